@@ -4,6 +4,8 @@ namespace coxswain::http {
 namespace {
 
 constexpr std::size_t kMaxQueuedBytes = 1024 * 1024;
+// Each piece is a task for the I/O thread, and a pod can make pieces of one byte.
+constexpr int kMaxQueuedPieces = 32;
 
 }  // namespace
 
@@ -14,8 +16,9 @@ void BlockingStream::watch_client() {
 }
 
 bool BlockingStream::push(std::string bytes) {
+  if (exchange_->queued_bytes() == 0) queued_pieces_ = 0;
   if (stop_.stop_requested() || !exchange_->write({Chunk::of(std::move(bytes))})) return false;
-  if (exchange_->queued_bytes() <= kMaxQueuedBytes) return true;
+  if (exchange_->queued_bytes() <= kMaxQueuedBytes && ++queued_pieces_ < kMaxQueuedPieces) return true;
   std::unique_lock lock(mutex_);
   is_drained_ = false;
   lock.unlock();

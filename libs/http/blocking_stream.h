@@ -24,6 +24,7 @@ class BlockingStream : public std::enable_shared_from_this<BlockingStream> {
  private:
   const std::shared_ptr<Exchange> exchange_;
   std::stop_source stop_;
+  int queued_pieces_ = 0;  // the calls of push() since the queue was last empty
   std::mutex mutex_;
   std::condition_variable drained_;
   bool is_drained_ = true;  // guarded by mutex_

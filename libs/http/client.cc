@@ -19,6 +19,7 @@ constexpr std::size_t kMaxIdleHandles = 16;
 constexpr std::size_t kMaxErrorBody = 1024 * 1024;
 // The limit for all response headers together. The server may be an untrusted pod.
 constexpr std::size_t kMaxHeaderBytes = 256 * 1024;
+constexpr std::size_t kBytesPerLine = 200;  // the memory that a header takes besides its text
 
 // The state of one call: the results of curl's callbacks, and the data that curl uses until the call ends.
 struct Call {
@@ -45,7 +46,7 @@ struct Call {
 
 // Returns false if the call must end.
 bool take_header(Call& call, std::string_view raw_line) {
-  call.header_bytes += raw_line.size();  // libcurl keeps the spaces, too
+  call.header_bytes += raw_line.size() + kBytesPerLine;  // libcurl keeps the spaces, too
   if (call.header_bytes > kMaxHeaderBytes) {
     call.too_large = true;
     return false;

@@ -273,6 +273,8 @@ class ExchangeImpl final : public Exchange,
   void allow_pauses(std::int64_t longest_ms) override { longest_pause_ms_ = longest_ms; }
   std::int64_t longest_pause_ms() const { return longest_pause_ms_; }
   HeldBytes take_held_answer() { return std::move(held_answer_); }
+  // Queued turns keep `token` alive, because they keep the request in memory.
+  void share_with_turns(const std::shared_ptr<void>& token) { token_ = token; }
   void mark_done();
   bool done() const { return done_; }
   bool watches_client() const { return when_closed_ != nullptr; }  // its handler has called on_closed()
@@ -303,6 +305,7 @@ class ExchangeImpl final : public Exchange,
   std::atomic<bool> cut_off_{false};
   std::atomic<std::int64_t> longest_pause_ms_{0};
   bool done_ = false;
+  std::weak_ptr<void> token_;
   std::function<void()> drained_;
   std::function<void()> when_closed_;
   std::vector<std::weak_ptr<Timer>> timers_;

@@ -48,6 +48,7 @@ Response error_response(int status, const std::string& message) {
 }
 
 void run_handler(const Handler& handler, std::shared_ptr<ExchangeImpl> exchange, std::shared_ptr<void> kept) {
+  exchange->share_with_turns(kept);
   // The handler's references are counted separately, so that the server notices when the handler drops the
   // exchange.
   std::shared_ptr<Exchange> handed(exchange.get(), [exchange, kept = std::move(kept)](Exchange*) mutable {
@@ -268,7 +269,9 @@ void ExchangeImpl::take_turn(std::int64_t delay_ms, std::function<void()> task) 
   const bool added = contain("turn of a stream", [&] {
     streams_.add(
         system_clock().now_ms() + delay_ms,
-        [self = shared_from_this(), task = std::move(task)]() mutable { self->contained(task); },
+        [self = shared_from_this(), token = token_.lock(), task = std::move(task)]() mutable {
+          self->contained(task);
+        },
         payer_->name);
   });
   if (!added) cut_off_.store(true, std::memory_order_relaxed);

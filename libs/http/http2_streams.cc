@@ -128,12 +128,11 @@ class Http2Streams::Stream final : public Responder,
     unsent_ = {};
     held_answer_.release();
     held_unread_.release();
-    if (exchange_ == nullptr) return;
     contain("cancelled request", [this] {
-      const std::shared_ptr<Handling> handling = handling_.lock();
+      const std::shared_ptr<Handling> handling = std::exchange(handling_, {}).lock();
       if (handling != nullptr && shared_.abandoned.take(*payer_, 1)) handling->budget = &shared_.abandoned;
     });
-    std::exchange(exchange_, nullptr)->mark_closed();
+    if (exchange_ != nullptr) std::exchange(exchange_, nullptr)->mark_closed();
   }
 
   void check(std::int64_t now_ms) {

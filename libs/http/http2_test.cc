@@ -12,6 +12,7 @@
 
 #include "libs/common/base/clock.h"
 #include "libs/common/pki/pki.h"
+#include "libs/http/blocking_stream.h"
 #include "libs/http/pauses.h"
 #include "libs/http/payer.h"
 #include "libs/http/test_peer.h"
@@ -89,6 +90,7 @@ struct Served {
       for (const auto& [name, value] : r.headers) seen += " " + name + "=" + value;
       return exchange->respond({200, {}, {Chunk::of(seen)}});
     }
+    if (r.path == "/turn") return exchange->take_turn(600'000, [] {});
     if (r.path == "/log") allow_pauses(*exchange, 60'000);
     if (r.path != "/silent") exchange->begin(200, {});
     if (r.path == "/log") exchange->write({Chunk::of(std::string(16 << 20, 'x'))});
@@ -282,6 +284,27 @@ TEST_CASE("HTTP/2: cancelled requests count until their handlers are done, also 
   }
   Client client(served);
   CHECK(client.result(client.get("/")) == kEcho);
+}
+
+TEST_CASE("HTTP/2: a request that has ended counts while one of its turns is queued") {
+  Served served;
+  Client client(served);
+  for (int i = 0; i < 1024; ++i) client.result(client.get("/turn"));
+  CHECK(client.result(client.get("/")).starts_with("429"));
+}
+
+TEST_CASE("HTTP/2: a producer of tiny pieces waits after a few of them") {
+  Served served;
+  Client client(served, 0);
+  CHECK(client.start_of(client.get("/stream")) == "200 ");
+  const std::shared_ptr<Exchange> exchange = served.let_go().at(0);
+  const auto stream = std::make_shared<BlockingStream>(exchange);
+  const std::jthread producer([&] {
+    while (stream->push("x")) continue;
+  });
+  std::this_thread::sleep_for(std::chrono::milliseconds(300));
+  stream->cancel();
+  CHECK(exchange->queued_bytes() < 100);
 }
 
 TEST_CASE("HTTP/2: oversized, endless and malformed frames end the connection") {

@@ -14,7 +14,9 @@ def serve(request):
     elif request.path == "/moved":
         request.reply(b"", 302, {"Location": "/there", "Access-Control-Allow-Origin": "*", "Set-Cookie": "a=b"})
     elif request.path == "/headers":
-        request.wfile.write(b"HTTP/1.1 200 OK\r\nContent-Length: 1\r\n" + b"Location:/\r\n" * 20_000 + b"\r\nx")
+        request.wfile.write(b"HTTP/1.1 200 OK\r\nContent-Length: 1\r\n" + b"Location:/\r\n" * 200 + b"\r\nx")
+    elif request.path == "/endless":
+        request.wfile.write(b"HTTP/1.1 200 OK\r\n" + b"a:\n" * 2_000)
     elif request.path in ("/stream", "/broken"):
         request.wfile.write(b"HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n6\r\nfirst\n\r\n")
         request.close_connection = True
@@ -70,6 +72,7 @@ def test_requests_and_answers_pass(s):
         equal((root.status, root.headers["Location"]), (301, f"{proxy}/?a=b"), f"{method} without a path")
     equal(s.call("GET", f"{proxy}/page").body, f'<a href="{proxy}/next">x</a>'.encode(), "a page")
     equal(s.call("GET", f"{proxy}/headers").status, 502, "an answer with very many headers")
+    equal(s.call("GET", f"{proxy}/endless").status, 503, "headers that do not end")
     moved = s.call("GET", f"{proxy}/moved")
     equal((moved.status, *map(moved.headers.get, ("Location", "Set-Cookie", "Access-Control-Allow-Origin"))),
           (302, f"{proxy}/there", "a=b", None), "a redirect")

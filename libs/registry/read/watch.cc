@@ -73,6 +73,7 @@ struct Watch : std::enable_shared_from_this<Watch> {
   bool yaml = false;                              // a stream of YAML documents
   std::optional<api::protobuf::Encoder> encoder;  // set for a stream of protobuf frames
   bool parsed_for_selector = false;               // in the current read
+  bool is_current = false;  // the watch has sent all events, so the next ones are in memory
   bool over = false;
   bool waiting_for_client = false;
   bool has_turn = false;  // a call of pump() is scheduled
@@ -246,6 +247,7 @@ struct Watch : std::enable_shared_from_this<Watch> {
     if (call->exchange->queued_bytes() <= kMaxQueuedBytes) return false;
     if (!waiting_for_client) {
       waiting_for_client = true;
+      is_current = false;
       call->exchange->on_drained([self = shared_from_this()] {
         self->waiting_for_client = false;
         self->pump_in(0);
@@ -385,7 +387,7 @@ struct Watch : std::enable_shared_from_this<Watch> {
   // Returns false if the watch must wait for its share of parsing time. pump() is then scheduled.
   bool may_parse() {
     // One large object can be expensive for thousands of idle watches that convert it.
-    if (!parses && !encoder && !cuts) return true;
+    if (is_current && !parses && !encoder && !cuts) return true;
     const std::int64_t wait_ms = call->core.parse_shares->wait_ms(call->payer, call->core.clock.now_ms());
     if (wait_ms == 0) return true;
     pump_in(wait_ms);
@@ -431,7 +433,9 @@ struct Watch : std::enable_shared_from_this<Watch> {
     const bool searched =
         more.ok() && !*more && looked_objects == looked_before && ended_ms - began_ms >= kLongSearchMs;
     if (searched) parses = true;
-    if (searched || turn.objects != parsed_before)
+    // Events in memory take microseconds, so a slow read of a watch that is behind has used the disk.
+    const bool read_disk = !std::exchange(is_current, false) && ended_ms - began_ms >= kLongSearchMs;
+    if (searched || read_disk || turn.objects != parsed_before)
       call->core.parse_shares->parsed(call->payer, began_ms, ended_ms);
     call->core.metrics.watch_events.fetch_add(framed, std::memory_order_relaxed);
     if (!out.empty()) {
@@ -469,6 +473,7 @@ struct Watch : std::enable_shared_from_this<Watch> {
   // New events do not wake a watch during its pause, because that would cost two more turns.
   void wait_for_events() {
     if (retired) return finish();
+    is_current = true;
     if (call->core.metrics.watchers.load(std::memory_order_relaxed) > kManyWatchers) {
       const std::int64_t rest_ms = pumped_ms + kCoalesceMs - call->core.clock.now_ms();
       if (rest_ms > 0) return pump_in(rest_ms);
