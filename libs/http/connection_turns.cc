@@ -5,13 +5,13 @@
 
 namespace coxswain::http {
 
-ConnectionTurns::Queue::Queue(std::size_t most, const Post& post)
-    : at_a_time(most), turns([this, post](std::int64_t) { post([this] { turns.serve(0); }); }, most) {}
+ConnectionTurns::Queue::Queue(std::size_t most, const Post& post, Clock* clock)
+    : at_a_time(most), turns([this, post](std::int64_t) { post([this] { turns.serve(0); }); }, most, clock) {}
 
-ConnectionTurns::ConnectionTurns(const Post& post) {
+ConnectionTurns::ConnectionTurns(const Post& post, Clock* clock) {
   for (std::size_t rank = 0; rank < kRanks; ++rank) {
     const bool is_stranger = rank == index_of(Rank::kStranger);
-    queues_[rank] = std::make_unique<Queue>(is_stranger ? kStrangersAtATime : kKnownAtATime, post);
+    queues_[rank] = std::make_unique<Queue>(is_stranger ? kStrangersAtATime : kKnownAtATime, post, clock);
   }
 }
 

@@ -5,7 +5,7 @@
 // then looks at its sockets again. So a request waits for a limited amount of work, however many connections,
 // addresses and names the clients of other ranks have. Nothing is refused. The control plane does not wait.
 //
-// Only for the I/O thread. It has no clock, so that a test can count turns instead of measuring time.
+// Only for the I/O thread.
 #pragma once
 
 #include <array>
@@ -27,7 +27,7 @@ class ConnectionTurns {
   // Strangers get fewer turns, because checking a forged token costs ten times as much as a usual request.
   static constexpr std::size_t kStrangersAtATime = 8, kKnownAtATime = 32;
 
-  explicit ConnectionTurns(const Post& post);
+  explicit ConnectionTurns(const Post& post, Clock* clock = nullptr);  // see StreamTurns for `clock`
   // Returns true if a connection of this rank may be served at once. Otherwise the caller must add() it.
   bool take_turn_now(Rank rank);
   // Throws if there is no memory; the task is then not queued.
@@ -37,7 +37,7 @@ class ConnectionTurns {
 
  private:
   struct Queue {
-    Queue(std::size_t most, const Post& post);
+    Queue(std::size_t most, const Post& post, Clock* clock);
     const std::size_t at_a_time;
     StreamTurns turns;  // every task is due immediately
     std::size_t waiting = 0;

@@ -6,7 +6,7 @@
 #include "libs/common/base/clock.h"
 #include "libs/common/base/strings.h"
 #include "libs/common/log/contain.h"
-#include "libs/http/connection.h"
+#include "libs/http/exchange.h"
 #include "libs/http/gzip.h"
 #include "libs/http/pauses.h"
 
@@ -75,15 +75,19 @@ struct Timer {
 IoLoop::IoLoop(Shared& s)
     : shared(s),
       options(s.options),
-      streams([this](std::int64_t delay_ms) {
-        if (delay_ms == 0) return boost::asio::post(io, [this] { streams.serve(system_clock().now_ms()); });
-        streams_due->timer.expires_after(std::chrono::milliseconds(delay_ms));
-        streams_due->timer.async_wait([this](const boost::system::error_code& error) {
-          if (!error) streams.look(system_clock().now_ms());
-        });
-      }),
+      streams(
+          [this](std::int64_t delay_ms) {
+            if (delay_ms == 0)
+              return boost::asio::post(io, [this] { streams.serve(system_clock().now_ms()); });
+            streams_due->timer.expires_after(std::chrono::milliseconds(delay_ms));
+            streams_due->timer.async_wait([this](const boost::system::error_code& error) {
+              if (!error) streams.look(system_clock().now_ms());
+            });
+          },
+          StreamTurns::kAtATime, &system_clock()),
       streams_due(std::make_shared<Timer>(io, 0)),
-      connections([this](ConnectionTurns::Task task) { boost::asio::post(io, std::move(task)); }) {}
+      connections([this](ConnectionTurns::Task task) { boost::asio::post(io, std::move(task)); },
+                  &system_clock()) {}
 
 void allow_pauses(Exchange& exchange, std::int64_t longest_ms) {
   if (auto* const able = dynamic_cast<Pausable*>(&exchange)) able->allow_pauses(longest_ms);

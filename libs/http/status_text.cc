@@ -1,6 +1,6 @@
 // The reason phrase of an HTTP status, and the Status object that a client gets when the HTTP server itself
 // refuses its request.
-#include "libs/http/connection.h"
+#include "libs/http/exchange.h"
 
 namespace coxswain::http {
 

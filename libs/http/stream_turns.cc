@@ -1,7 +1,6 @@
 #include "libs/http/stream_turns.h"
 
 #include <algorithm>
-#include <array>
 #include <utility>
 
 #include "libs/common/log/contain.h"
@@ -63,8 +62,10 @@ void StreamTurns::find_due(std::int64_t now_ms) {
   }
 }
 
-// At least one stream must be due.
+// Returns an empty task if no stream is due.
 StreamTurns::Task StreamTurns::next() {
+  const std::lock_guard lock(mutex_);
+  if (turns_.empty()) return nullptr;
   User& user = *turns_.front();
   Task task = std::move(user.due.begin()->second.task);
   user.due.erase(user.due.begin());
@@ -76,14 +77,17 @@ StreamTurns::Task StreamTurns::next() {
 }
 
 void StreamTurns::serve(std::int64_t now_ms) {
-  std::array<Task, kMostAtATime> turns;
-  std::size_t count = 0;
   {
     const std::lock_guard lock(mutex_);
     find_due(now_ms);
-    for (; count < at_a_time_ && !turns_.empty(); ++count) turns[count] = next();
   }
-  for (std::size_t i = 0; i < count; ++i) std::exchange(turns[i], nullptr)();
+  const std::int64_t began_ms = clock_ == nullptr ? 0 : clock_->now_ms();
+  for (std::size_t count = 0; count < at_a_time_; ++count) {
+    const Task task = next();
+    if (!task) break;
+    task();
+    if (clock_ != nullptr && clock_->now_ms() - began_ms >= kBatchMs) break;
+  }
   std::int64_t delay_ms = 0;
   {
     const std::lock_guard lock(mutex_);

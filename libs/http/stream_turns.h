@@ -15,6 +15,7 @@
 #include <mutex>
 #include <string_view>
 
+#include "libs/common/base/clock.h"
 #include "libs/common/base/text_map.h"
 
 namespace coxswain::http {
@@ -25,10 +26,14 @@ class StreamTurns {
   // Schedules a call on the I/O thread: serve() after the work that is queued there, or look() after a delay.
   // A new delay replaces the previous one. May throw when there is no memory.
   using Schedule = std::function<void(std::int64_t delay_ms)>;
-  static constexpr std::size_t kAtATime = 8, kMostAtATime = 32;
+  static constexpr std::size_t kAtATime = 8;
+  // A batch also ends after this time, so a request waits for one slow turn and not for many.
+  static constexpr std::int64_t kBatchMs = 3;
 
-  explicit StreamTurns(Schedule schedule, std::size_t at_a_time = kAtATime)
-      : schedule_(std::move(schedule)), at_a_time_(std::min(at_a_time, kMostAtATime)) {}
+  // `clock` measures the batches. Without it, they end only by count.
+  explicit StreamTurns(Schedule schedule, std::size_t at_a_time = kAtATime, Clock* clock = nullptr)
+      : schedule_(std::move(schedule)), at_a_time_(at_a_time), clock_(clock) {}
+
   // Any thread. Throws if there is no memory; the task is then not queued.
   void add(std::int64_t due_ms, Task task, std::string_view user = {});
   // Serves some of the streams that are due. Call it on the I/O thread.
@@ -57,6 +62,7 @@ class StreamTurns {
 
   const Schedule schedule_;
   const std::size_t at_a_time_;
+  Clock* const clock_;
   std::mutex mutex_;
   // mutex_ guards all fields below. Only add() allocates memory.
   Streams waiting_;                // streams not yet found to be due

@@ -130,3 +130,19 @@ TEST_CASE("streams that could not be scheduled are found later") {
   loop.streams.look(loop.now_ms);
   CHECK(served == 1);
 }
+
+TEST_CASE("a request waits for one slow stream, not for a batch of them") {
+  coxswain::ManualClock clock;
+  StreamTurns streams([](std::int64_t) {}, StreamTurns::kAtATime, &clock);
+  int served = 0;
+  for (int i = 0; i < 3; ++i) {
+    streams.add(0, [&] {
+      ++served;
+      clock.advance_ms(StreamTurns::kBatchMs);
+    });
+  }
+  for (const int expected : {1, 2, 3}) {
+    streams.serve(0);
+    CHECK(served == expected);
+  }
+}
