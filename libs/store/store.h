@@ -93,11 +93,15 @@ struct TxnResult {
   EntryPtr current;                // on failure, the current entry of the compared key; null if absent
 };
 
+struct Sieve;  // see sieve.h
+
 struct RangeRequest {
   std::string prefix;
   std::string after;      // start after this key; empty: at the prefix
   Revision revision = 0;  // read as of this revision; 0: now
   std::size_t limit = 0;  // 0: all
+  // Allows the store to leave out unwanted entries. `more` then means that further entries may follow.
+  const Sieve* sieve = nullptr;
 };
 struct RangeResult {
   std::vector<EntryPtr> entries;  // in key order

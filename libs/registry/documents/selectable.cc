@@ -33,6 +33,12 @@ std::uint32_t take_length(std::string_view& from) {
   return length;
 }
 
+Selectable::Label take_field(std::string_view& from) {
+  const std::size_t name_bytes = take_length(from);
+  const std::size_t value_bytes = take_length(from);
+  return {take(from, name_bytes), take(from, value_bytes)};
+}
+
 }  // namespace
 
 std::string_view uid_text(std::string_view text) {
@@ -84,15 +90,16 @@ Selectable::Label Selectable::label_at(std::string_view text, std::size_t index)
 }
 
 std::string_view Selectable::field(std::string_view name) const {
-  std::string_view rest = fields_;
-  while (!rest.empty()) {
-    const std::size_t name_bytes = take_length(rest);
-    const std::size_t value_bytes = take_length(rest);
-    const bool found = take(rest, name_bytes) == name;
-    const std::string_view value = take(rest, value_bytes);
-    if (found) return value;
+  for (std::string_view rest = fields_; !rest.empty();) {
+    if (const Label next = take_field(rest); next.key == name) return next.value;
   }
   return {};
+}
+
+std::vector<Selectable::Label> Selectable::fields() const {
+  std::vector<Label> all;
+  for (std::string_view rest = fields_; !rest.empty();) all.push_back(take_field(rest));
+  return all;
 }
 
 }  // namespace coxswain::registry

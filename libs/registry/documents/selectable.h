@@ -35,6 +35,7 @@ class Selectable {
   std::size_t labels() const { return labels_.size(); }
   // Returns "" if the object does not have the field.
   std::string_view field(std::string_view name) const;
+  std::vector<Label> fields() const;  // the fields that are not empty
   std::size_t bytes() const { return labels_.capacity() * sizeof(labels_[0]) + fields_.capacity(); }
 
  private:

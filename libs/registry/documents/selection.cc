@@ -6,6 +6,7 @@
 #include <span>
 #include <tuple>
 
+#include "libs/common/base/strings.h"
 #include "libs/registry/custom/definition.h"
 
 namespace coxswain::registry {
@@ -101,6 +102,11 @@ bool none_refuses(std::span<const api::Requirement> requirements, std::string_vi
   return true;
 }
 
+std::uint32_t sieve_term(std::string_view key) { return fnv1a_32(key); }
+std::uint32_t sieve_term(std::string_view key, std::string_view value) {
+  return 31 * fnv1a_32(key) + fnv1a_32(value);
+}
+
 auto place_of(const api::FieldTerm& term) {
   return std::make_tuple(!term.equals, std::string_view(term.field), std::string_view(term.value));
 }
@@ -136,6 +142,36 @@ bool Selection::selects(const api::schema::Resource& resource, const Strategy& s
   if (everything()) return true;
   if (reads_custom_fields_) return matches(entry, custom_selectable(resource, strategy, entry));
   return matches(entry, *selectable_of(resource, strategy, entry));
+}
+
+store::Sieve Selection::sieve(const api::schema::Resource& resource, const Strategy& strategy) const {
+  constexpr std::size_t kMostLists = 8, kMostChoices = 32;  // the store looks each term up many times
+  store::Sieve sieve;
+  // A conversion webhook may change the labels before such a selector sees them.
+  if (reads_custom_fields_) return sieve;
+  sieve.describe = [&resource, &strategy](const store::Entry& entry, store::Terms& out) {
+    const std::shared_ptr<const Selectable> selectable = selectable_of(resource, strategy, entry);
+    for (std::size_t i = 0; i < selectable->labels(); ++i) {
+      const auto [key, value] = selectable->label_at(entry.value, i);
+      out.insert(out.end(), {sieve_term(key), sieve_term(key, value)});
+    }
+    for (const auto& [name, value] : selectable->fields()) out.push_back(sieve_term(name, value));
+  };
+  for (const api::FieldTerm& term : fields_) {
+    if (term.equals && !term.value.empty() && !term.field.starts_with("metadata."))
+      sieve.wanted.push_back({sieve_term(term.field, term.value)});
+  }
+  for (const api::Requirement& requirement : labels_) {
+    if (!needs_label(requirement)) break;
+    store::Terms& choices = sieve.wanted.emplace_back();
+    if (requirement.op != Op::kIn || requirement.values.size() > kMostChoices) {
+      choices.push_back(sieve_term(requirement.key));
+      continue;
+    }
+    for (const std::string& value : requirement.values) choices.push_back(sieve_term(requirement.key, value));
+  }
+  if (sieve.wanted.size() > kMostLists) sieve.wanted.resize(kMostLists);
+  return sieve;
 }
 
 bool Selection::matches(const store::Entry& entry, const Selectable& selectable) const {

@@ -9,6 +9,7 @@
 #include "libs/api/rules/selector.h"
 #include "libs/api/schema/schema.h"
 #include "libs/registry/documents/stored_object.h"
+#include "libs/store/sieve.h"
 
 namespace coxswain::registry {
 
@@ -25,6 +26,10 @@ class Selection {
                const store::Entry& entry) const;
   // `selectable` must belong to `entry`.
   bool matches(const store::Entry& entry, const Selectable& selectable) const;
+  // Lets the store skip objects that cannot match. Nothing is `wanted` if the selectors only exclude objects.
+  // `resource` and `strategy` must outlive the result.
+  store::Sieve sieve(const api::schema::Resource& resource, const Strategy& strategy) const;
+
   // The name or namespace that the selector requires, or "" if there is none. They narrow the scan.
   const std::string& name() const { return name_; }
   const std::string& ns() const { return ns_; }

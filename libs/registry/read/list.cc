@@ -54,6 +54,8 @@ api::ApiResult<Page> read_page(const Call& call, const ListOptions& options, con
     return api::bad_request("continue key is not valid: it belongs to another list");
   const bool by_name = !selection.name().empty() && (!call.resource->namespaced || !ns.empty());
   if (by_name) range.prefix += selection.name();
+  const store::Sieve sieve = selection.sieve(*call.resource, *call.strategy);
+  if (!by_name && !sieve.wanted.empty()) range.sieve = &sieve;
   while (true) {
     range.limit = options.limit == 0 ? 0 : options.limit - page.entries.size();
     if (range.limit != 0 && !selection.everything()) range.limit = std::max<std::size_t>(range.limit, 500);

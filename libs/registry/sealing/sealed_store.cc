@@ -119,7 +119,9 @@ Result<store::EntryPtr> SealedStore::get(std::string_view key, store::Revision r
 
 Result<store::RangeResult> SealedStore::range(const store::RangeRequest& request) const {
   if (!may_have_sealed(request.prefix)) return below_.range(request);
-  COX_ASSIGN_OR_RETURN(store::RangeResult result, below_.range(request));
+  store::RangeRequest whole = request;
+  whole.sieve = nullptr;  // it cannot describe encrypted entries
+  COX_ASSIGN_OR_RETURN(store::RangeResult result, below_.range(whole));
   EntryOpener opener(keys_);
   for (store::EntryPtr& entry : result.entries)
     if (Result<void> opened = opener.open(entry); !opened.ok())

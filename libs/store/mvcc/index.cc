@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <atomic>
 
+#include "libs/store/sieve.h"
+
 namespace coxswain::store {
 namespace {
 constexpr std::size_t kMaxFanout = 64;
@@ -18,6 +20,15 @@ struct Index::Node {
   std::vector<Node*> children;    // branch: owns one reference to each child
   std::vector<std::string> lows;  // branch: no key of child i is below lows[i]; lows[0] is unused
 
+  // leaf: the sorted terms of all entries, or null. The first reader with a Sieve sets them.
+  mutable std::atomic<const Terms*> terms{nullptr};
+
+  ~Node() { forget_terms(); }
+  // No other thread may use the node.
+  void forget_terms() {
+    delete terms.load(std::memory_order_relaxed);
+    terms.store(nullptr, std::memory_order_relaxed);
+  }
   std::size_t size() const { return leaf ? entries.size() : children.size(); }
 };
 
@@ -39,7 +50,10 @@ void release(Node* node) {
 // snapshot that shared it last.
 Node* own(Node** slot) {
   Node* node = *slot;
-  if (node->refs.load(std::memory_order_acquire) == 1) return node;
+  if (node->refs.load(std::memory_order_acquire) == 1) {
+    node->forget_terms();
+    return node;
+  }
   auto* copy = new Node;
   copy->leaf = node->leaf;
   copy->count = node->count;
@@ -161,6 +175,44 @@ void remove(Node* node, std::string_view key) {
   if (i > 0) merge_children(node, i - 1);
 }
 
+const Terms& terms_of(const Node& leaf, const Sieve& sieve) {
+  const Terms* known = leaf.terms.load(std::memory_order_acquire);
+  if (known != nullptr) return *known;
+  Terms all;
+  for (const EntryPtr& entry : leaf.entries) sieve.describe(*entry, all);
+  std::sort(all.begin(), all.end());
+  auto made = std::make_unique<const Terms>(all.begin(), std::unique(all.begin(), all.end()));
+  return leaf.terms.compare_exchange_strong(known, made.get(), std::memory_order_acq_rel) ? *made.release()
+                                                                                          : *known;
+}
+
+bool may_be_wanted(const Terms& terms, const Sieve& sieve) {
+  const auto is_present = [&](std::uint32_t term) {
+    return std::binary_search(terms.begin(), terms.end(), term);
+  };
+  return std::all_of(sieve.wanted.begin(), sieve.wanted.end(), [&](const Terms& choices) {
+    return std::any_of(choices.begin(), choices.end(), is_present);
+  });
+}
+
+// The ranks `first` and `end` count from the first entry of `node`.
+bool sift_node(const Node& node, std::int64_t first, std::int64_t end, const Sieve& sieve,
+               const std::function<bool(const EntryPtr&)>& visit) {
+  if (end <= 0 || first >= node.count) return true;
+  for (const Node* child : node.children) {
+    if (!sift_node(*child, first, end, sieve, visit)) return false;
+    first -= child->count;
+    end -= child->count;
+  }
+  if (!node.leaf) return true;
+  // The sieve cannot describe entries outside of its range, so the leaves at both ends are never skipped.
+  if (first <= 0 && end >= node.count && !may_be_wanted(terms_of(node, sieve), sieve)) return true;
+  for (std::int64_t i = std::max<std::int64_t>(first, 0); i < std::min(end, node.count); ++i) {
+    if (!visit(node.entries[static_cast<std::size_t>(i)])) return false;
+  }
+  return true;
+}
+
 bool visit_from(const Node& node, std::string_view from, const std::function<bool(const EntryPtr&)>& visit) {
   if (node.leaf) {
     for (std::size_t i = from.empty() ? 0 : leaf_position(node, from); i < node.entries.size(); ++i) {
@@ -248,6 +300,11 @@ std::int64_t Index::count_prefix(std::string_view prefix) const {
 
 void Index::scan(std::string_view from, const std::function<bool(const EntryPtr&)>& visit) const {
   if (root_ != nullptr) visit_from(*root_, from, visit);
+}
+
+void Index::sift(std::int64_t first, std::int64_t end, const Sieve& sieve,
+                 const std::function<bool(const EntryPtr&)>& visit) const {
+  if (root_ != nullptr) sift_node(*root_, first, end, sieve, visit);
 }
 
 std::string prefix_end(std::string_view prefix) {

@@ -5,6 +5,7 @@
 
 #include "libs/common/base/clock.h"
 #include "libs/store/mvcc/index.h"
+#include "libs/store/sieve.h"
 
 namespace coxswain::store {
 namespace {
@@ -28,6 +29,44 @@ void require_equal(const Index& index, const Model& model) {
     return true;
   });
   REQUIRE(it == model.end());
+}
+
+TEST_CASE("a sieve finds every wanted entry of a changing index, and looks at few others") {
+  const auto random = seeded_random(3);
+  Index index, snapshot;
+  std::size_t described = 0, visited = 0, in_range = 0;
+  Sieve sieve{[&](const Entry& e, Terms& out) {
+                ++described;
+                REQUIRE(e.key.starts_with("key/1"));
+                out.push_back(static_cast<std::uint32_t>(e.mod_revision));
+              },
+              {}};
+  for (int step = 0; step < 40'000; ++step) {
+    const std::string key = key_of(random->below(2500));
+    const auto term = static_cast<std::uint32_t>(1 + random->below(1000));
+    if (random->below(10) < ((step / 10'000) % 2 == 1 ? 9u : 1u))
+      index.erase(key);
+    else
+      index.put(entry(key, term));
+    if (step % 1000 == 0) snapshot = index;  // so that some leaves are copied, and others change in place
+    if (step % 8 != 0) continue;
+    sieve.wanted = {{term}};
+    std::vector<EntryPtr> found, expected;
+    index.sift(index.rank("key/1"), index.rank("key/2"), sieve, [&](const EntryPtr& e) {
+      ++visited;
+      if (e->mod_revision == term) found.push_back(e);
+      return true;
+    });
+    index.scan("key/1", [&](const EntryPtr& e) {
+      if (!e->key.starts_with("key/1")) return false;
+      ++in_range;
+      if (e->mod_revision == term) expected.push_back(e);
+      return true;
+    });
+    REQUIRE(found == expected);
+  }
+  CHECK(visited < in_range / 3);
+  CHECK(described < in_range / 3);
 }
 
 TEST_CASE("an index is a map, and a snapshot of it never changes") {

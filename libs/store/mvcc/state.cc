@@ -114,8 +114,8 @@ void read_range(const Index& index, const Overlay& overlay, const RangeRequest& 
   const std::string from = range_start(request);
   const std::string end = prefix_end(request.prefix);
   const auto in_range = [&](std::string_view key) { return key >= from && has_prefix(key, request.prefix); };
-  std::int64_t total =
-      std::max<std::int64_t>(0, (end.empty() ? index.size() : index.rank(end)) - index.rank(from));
+  const std::int64_t first_rank = index.rank(from), end_rank = end.empty() ? index.size() : index.rank(end);
+  std::int64_t total = std::max<std::int64_t>(0, end_rank - first_rank);
   for (const auto& [key, entry] : overlay) {
     if (!in_range(key)) continue;
     const bool is_there = index.find(key) != nullptr;
@@ -123,7 +123,7 @@ void read_range(const Index& index, const Overlay& overlay, const RangeRequest& 
   }
   const auto all = static_cast<std::size_t>(std::max<std::int64_t>(total, 0));
   const std::size_t limit = request.limit == 0 ? all : std::min(all, request.limit);
-  result->entries.reserve(limit);
+  if (request.sieve == nullptr) result->entries.reserve(limit);
 
   const auto full = [&] { return result->entries.size() >= limit; };
   auto next = overlay.begin();
@@ -132,7 +132,7 @@ void read_range(const Index& index, const Overlay& overlay, const RangeRequest& 
     if (next->second != nullptr && in_range(next->first)) result->entries.push_back(next->second);
     ++next;
   };
-  index.scan(from, [&](const EntryPtr& entry) {
+  const auto visit = [&](const EntryPtr& entry) {
     // The limit was computed from the ranks, so the scan ends before the first key without the prefix.
     while (next != overlay.end() && next->first < entry->key && !full()) emit_overlay();
     if (full()) return false;
@@ -142,10 +142,15 @@ void read_range(const Index& index, const Overlay& overlay, const RangeRequest& 
       result->entries.push_back(entry);
     }
     return !full();
-  });
+  };
+  if (request.sieve == nullptr)
+    index.scan(from, visit);
+  else
+    index.sift(first_rank, end_rank, *request.sieve, visit);
   while (next != overlay.end() && !full()) emit_overlay();
   result->remaining = total - static_cast<std::int64_t>(result->entries.size());
-  result->more = result->remaining > 0;
+  result->more = full() && result->remaining > 0;
+  if (request.sieve != nullptr) result->remaining = 0;
 }
 
 }  // namespace coxswain::store
