@@ -17,6 +17,7 @@
 #include "libs/registry/request/identity.h"
 #include "libs/registry/request/local_exchange.h"
 #include "libs/registry/request/respond.h"
+#include "libs/registry/system/address_repair.h"
 #include "libs/registry/system/bootstrap.h"
 #include "libs/registry/system/event_expiry.h"
 #include "libs/registry/system/server_endpoints.h"
@@ -32,6 +33,9 @@ constexpr std::int64_t kCallLookMs = 100;
 // The retry interval while the store is not serving yet.
 constexpr std::int64_t kRetryMs = 250;
 constexpr std::int64_t kLogPauseMs = 5'000;
+// The repair of IPAddresses must not delay the start, or keep the server busy.
+constexpr int kRepairsAtStart = 10, kRepairsAtATime = 1'000;
+constexpr std::int64_t kRepairPauseMs = 10'000;
 
 }  // namespace
 
@@ -43,14 +47,21 @@ Registry::Registry(store::Store& store, Options options)
                              std::stop_token stop) { return call(method, target, body, std::move(stop)); };
   definition_watch_ = std::make_unique<DefinitionWatch>(core_->store, core_->catalogue, core_->clock, ask);
   api_service_watch_ = std::make_unique<ApiServiceWatch>(*core_, ask);
+  address_repair_ = std::make_unique<PrefixFollower>(
+      core_->store, kIpAddressPrefix,
+      [this, ask](const std::stop_token& stop) -> Result<PrefixFollower::Next> {
+        COX_RETURN_IF_ERROR(repair_ip_addresses(core_->store, ask, kRepairsAtATime, stop));
+        return PrefixFollower::Next{.earliest_ms = kRepairPauseMs};
+      });
   ServerEndpoints::Settings settings;
   settings.self = {core_->options.advertise_address, core_->options.advertise_port};
   settings.shared = core_->options.several_servers;
   settings.make_objects = make_objects_ = [this, ask](std::stop_token stop) {
     const KnownObjects known = core_->bootstrapped ? KnownObjects::kAsTheyAre : KnownObjects::kUpdated;
     const Result<void> made = make_system_objects(core_->options, ask, known, stop);
-    if (made.ok()) keep_authentication_map(core_->extensions->front_proxy.ca_pem, ask, std::move(stop));
-    return made;
+    if (made.ok()) keep_authentication_map(core_->extensions->front_proxy.ca_pem, ask, stop);
+    if (!made.ok() || core_->bootstrapped) return made;
+    return repair_ip_addresses(core_->store, ask, kRepairsAtStart, stop);
   };
   endpoints_ = std::make_unique<ServerEndpoints>(core_->store, core_->clock, ask, std::move(settings));
 }
@@ -63,6 +74,7 @@ Registry::~Registry() {
 void Registry::begin_shutdown() {
   core_->stopping = true;
   api_service_watch_->stop();
+  address_repair_->stop();
   role_watch_->stop();
   definition_watch_->stop();
   endpoints_->stop();
@@ -150,6 +162,7 @@ Result<void> Registry::bootstrap(std::stop_token stop) {
   }
   core_->bootstrapped = true;
   api_service_watch_->start();
+  address_repair_->start();
   role_watch_->start();
   definition_watch_->start();
   endpoints_->start();

@@ -46,6 +46,7 @@ class ApiServiceWatch;
 class CurrentCatalogue;
 class DefinitionWatch;
 class EventExpiry;
+class PrefixFollower;
 class RoleWatch;
 class ServerEndpoints;
 
@@ -106,6 +107,7 @@ class Registry {
   std::unique_ptr<RoleWatch> role_watch_;
   std::unique_ptr<DefinitionWatch> definition_watch_;
   std::unique_ptr<ApiServiceWatch> api_service_watch_;
+  std::unique_ptr<PrefixFollower> address_repair_;
 };
 
 }  // namespace coxswain::registry

@@ -4,6 +4,7 @@
 #include <bit>
 #include <string_view>
 
+#include "libs/api/rules/service_cidr.h"
 #include "libs/api/rules/service_of.h"
 #include "libs/client/core_kinds.h"
 #include "libs/common/base/own_addresses.h"
@@ -67,6 +68,17 @@ void from_json(const json::Value& value, NodeView& node) {
   }
 }
 
+struct ServiceCidrView : api::ServiceCidrKind {
+  NodeView::Metadata metadata;
+  Range range;
+};
+
+void from_json(const json::Value& value, ServiceCidrView& cidr) {
+  cidr.metadata.name = value.get_string_path({"metadata", "name"});
+  cidr.metadata.resourceVersion = value.get_string_path({"metadata", "resourceVersion"});
+  cidr.range = api::usable_range_of(value);
+}
+
 std::optional<std::vector<Range>> client_networks(const std::vector<std::string>& networks) {
   // "none" becomes the loopback range, which matches no packet from another machine.
   if (networks == std::vector<std::string>{"none"}) return std::vector{Range::parse("127.0.0.0/8")};
@@ -86,7 +98,8 @@ ClusterChanges::ClusterChanges(const ClusterOptions& options, client::InformerSe
     : options_(options),
       nodes_(informers.get<NodeView>()),
       services_(informers.get<api::RoutedService>()),
-      slices_(informers.get<api::RoutedSlice>()) {}
+      slices_(informers.get<api::RoutedSlice>()),
+      cidrs_(informers.get<ServiceCidrView>()) {}
 
 void ClusterChanges::watch(const std::function<void()>& notify) {
   // The pods of a new node count as external clients until the rules include that node.
@@ -95,6 +108,7 @@ void ClusterChanges::watch(const std::function<void()>& notify) {
                       change.old_object->pods == change.object->pods;
     if (!same) notify();
   });
+  cidrs_.add_handler([notify](const auto&) { notify(); });
   services_.add_handler([this, notify](const auto& change) {
     add(change.object->metadata.namespace_ + "/" + change.object->metadata.name);
     notify();
@@ -146,6 +160,9 @@ Surroundings ClusterChanges::surroundings() const {
   const auto kubernetes = services_.lister().get("default/kubernetes");
   if (!kubernetes || !out.services.contains(parse_ipv4(kubernetes->spec.clusterIP).value_or(0)))
     out.services = {};
+  for (const auto& cidr : cidrs_.lister().list()) {
+    if (cidr->metadata.name != api::kDefaultServiceCidr) out.more_services.push_back(cidr->range);
+  }
   add_api_servers(slices_of(slices_.lister(), "default/kubernetes"), out);
   return out;
 }

@@ -27,6 +27,7 @@ struct ClusterOptions {
 std::optional<std::vector<Range>> client_networks(const std::vector<std::string>& networks);
 
 struct NodeView;
+struct ServiceCidrView;
 
 // Thread-safe.
 class ClusterChanges {
@@ -46,6 +47,7 @@ class ClusterChanges {
   client::Informer<NodeView>& nodes_;
   client::Informer<api::RoutedService>& services_;
   client::Informer<api::RoutedSlice>& slices_;
+  client::Informer<ServiceCidrView>& cidrs_;
   std::mutex mutex_;
   std::set<std::string> names_;  // guarded by mutex_
 };

@@ -123,11 +123,20 @@ class Planner {
             labels.contains("service.kubernetes.io/headless"));
   }
 
+  bool is_in_service_cidr(Address ip) const {
+    return surroundings_.services.contains(ip) ||
+           std::ranges::any_of(surroundings_.more_services,
+                               [ip](const Range& range) { return range.contains(ip); });
+  }
+
   // An earlier api-server may have allocated a machine's or pod's address as a ClusterIP. Addresses in the
   // Service CIDR always belong to Services, even if a Node claims them or the pod CIDR contains them.
   bool is_of_a_machine_or_pod(Address ip) const {
     const Range& services = surroundings_.services;
     if (services.contains(ip)) return false;
+    // A further ServiceCIDR may overlap other networks by mistake. Nodes can report any address, so only the
+    // addresses that this machine knows by itself are protected.
+    if (is_in_service_cidr(ip)) return surroundings_.own.contains(ip) || surroundings_.pods.contains(ip);
     const auto machine = surroundings_.machines.lower_bound({ip, 0});
     const bool is_machine =
         surroundings_.nodes.contains(ip) || (machine != surroundings_.machines.end() && machine->first == ip);
@@ -150,11 +159,11 @@ class Planner {
   // Services.
   std::optional<Address> outside_address(const char* field, const std::string& text) {
     const auto address = parse_ipv4(text);
-    const char* why = !address                                    ? "not an IPv4 address"
-                      : is_special(*address)                      ? "no address that can be routed"
-                      : surroundings_.services.contains(*address) ? "in the range of ClusterIPs"
-                      : surroundings_.pods.contains(*address)     ? "in the pods' network"
-                                                                  : nullptr;
+    const char* why = !address                                ? "not an IPv4 address"
+                      : is_special(*address)                  ? "no address that can be routed"
+                      : is_in_service_cidr(*address)          ? "in the range of ClusterIPs"
+                      : surroundings_.pods.contains(*address) ? "in the pods' network"
+                                                              : nullptr;
     if (why == nullptr) return address;
     leave_out(field + text, why);
     return std::nullopt;

@@ -62,6 +62,7 @@ struct Surroundings {
   std::vector<DockerNetwork> containers{};
   std::set<Address> own{};                    // the addresses of this machine's network cards
   std::set<netfilter::Listener> listeners{};  // host sockets, whose traffic no Service may capture
+  std::vector<Range> more_services{};         // the ranges of further ServiceCIDRs
   bool operator==(const Surroundings&) const = default;
 };
 

@@ -28,6 +28,7 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -65,6 +66,8 @@ struct Context {
   const UserInfo* user = nullptr;                // never null in a request
   const ClusterSettings* settings = nullptr;     // never null in a request
   std::vector<std::string>* warnings = nullptr;  // become `Warning: 299` headers; may be null
+  // The ranges of the ServiceCIDRs that accept new Services. Only Strategy::allocate gets them.
+  std::span<const std::string> service_cidrs{};
 };
 
 // The format of metadata.name. It also applies to generateName, except for the rule about the last character.
@@ -135,6 +138,10 @@ struct Strategy {
   // takes new ones and drops old ones in the transaction of the object itself, so that a crash or a
   // race can neither leak nor double-allocate. Admission plugins can ask which object has a claim.
   void (*claims)(const json::Value& object, std::vector<std::string>& out) = nullptr;
+  // Returns the cluster-scoped object that shows a claim in the API (an IPAddress), or null if there is none.
+  // It is created and deleted with the claim. If a user has created it, the claim counts as taken.
+  json::Value (*record_of_claim)(const std::string& claim, std::string_view ns,
+                                 std::string_view name) = nullptr;
   // Allocates values for unset fields. `old` is null for a creation. It is called again if another writer
   // took the same claim first. Errors are appended as causes (422).
   void (*allocate)(const Context&, const json::Value* old, json::Value& object, const ClaimTaken& taken,

@@ -12,6 +12,7 @@
 #include "libs/registry/backends/service_address.h"
 #include "libs/registry/request/respond.h"
 #include "libs/registry/system/service_addresses.h"
+#include "libs/registry/system/service_cidrs.h"
 
 namespace coxswain::registry {
 namespace {
@@ -26,9 +27,11 @@ std::string why_not_called(const std::string& address, const OwnAddresses& own) 
   const std::string ip = api::canonical_ip(address);
   if (std::find(own.of_machine.begin(), own.of_machine.end(), ip) != own.of_machine.end())
     return "belongs to the machine of the api-server";
-  const std::optional<Ipv4Range> services = parse_service_range(own.service_cluster_ip_range);
   const std::optional<std::uint32_t> v4 = parse_ipv4(ip);
-  return services && v4 && services->contains(*v4) ? "is in the range of Services" : "";
+  for (const std::string& range : own.service_ranges) {
+    if (v4 && Ipv4Range::parse(range).contains(*v4)) return "is in the range of Services";
+  }
+  return {};
 }
 
 api::ApiResult<std::vector<std::string>> addresses_of_machine() {
@@ -82,7 +85,9 @@ api::ApiResult<http::ClientOptions> client_of_address(const std::string& scheme,
 api::ApiResult<http::ClientOptions> client_of_address(const Call& call, const std::string& scheme,
                                                       const std::string& ip, const std::string& port) {
   const Options& options = call.core.options;
-  OwnAddresses own{{}, options.settings.service_cluster_ip_range};
+  COX_ASSIGN_OR_RETURN(ServiceCidrs cidrs, read_service_cidrs(call.core));
+  OwnAddresses own{{}, std::move(cidrs.all)};
+  own.service_ranges.push_back(options.settings.service_cluster_ip_range);
   COX_ASSIGN_OR_RETURN(own.of_machine, addresses_of_machine());
   own.of_machine.push_back(api::canonical_ip(options.advertise_address));
   return client_of_address(scheme, ip, port, own);

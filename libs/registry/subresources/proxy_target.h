@@ -26,7 +26,7 @@ std::optional<ProxyName> split_proxy_name(std::string_view text);
 
 struct OwnAddresses {
   std::vector<std::string> of_machine;  // this machine's addresses, in canonical form
-  std::string service_cluster_ip_range;
+  std::vector<std::string> service_ranges;
 };
 
 // Returns a client without credentials for an IP address, or 400 if the address is not allowed. `port` is a

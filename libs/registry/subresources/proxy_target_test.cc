@@ -22,7 +22,7 @@ TEST_CASE("the name of a proxy may have a scheme and a port") {
 }
 
 TEST_CASE("a proxy refuses addresses that only the api-server can reach") {
-  const OwnAddresses own{{"192.168.1.2", "fd00::2"}, "10.96.0.0/16"};
+  const OwnAddresses own{{"192.168.1.2", "fd00::2"}, {"10.96.0.0/16"}};
   for (const char* ip : {"", "localhost", "example.com", "127.1", "127.0.0.2", "::1", "::ffff:127.0.0.1",
                          "0.0.0.0", "::", "169.254.169.254", "fe80::1", "224.0.0.1", "255.255.255.255",
                          "192.168.1.2", "::ffff:192.168.1.2", "fd00:0::2", "10.96.0.1", "10.0.0.1/x"}) {

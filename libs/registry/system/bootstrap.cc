@@ -6,6 +6,7 @@
 #include "libs/registry/request/call.h"
 #include "libs/registry/system/server_endpoints.h"
 #include "libs/registry/system/service_addresses.h"
+#include "libs/registry/write/companion.h"
 
 namespace coxswain::registry {
 namespace {
@@ -206,12 +207,8 @@ std::vector<std::string> vital_keys() {
     keys.push_back(object_key(*object.kind->resource, "", name));
     if (object.kind->resource->plural == "namespaces") keys.push_back(claim_key("namespace/" + name));
     if (object.kind->strategy->companions == nullptr) continue;
-    for (const json::Value& companion : object.kind->strategy->companions(object.document)) {
-      const CatalogueEntry* kind =
-          catalogue.find_kind(companion.get_string("apiVersion"), companion.get_string("kind"));
-      keys.push_back(object_key(*kind->resource, companion.get_string_path({"metadata", "namespace"}),
-                                companion.get_string_path({"metadata", "name"})));
-    }
+    for (const json::Value& companion : object.kind->strategy->companions(object.document))
+      keys.push_back(companion_key(companion));
   }
   return keys;
 }

@@ -4,6 +4,7 @@
 #include <map>
 #include <set>
 
+#include "libs/api/rules/service_cidr.h"
 #include "libs/common/base/strings.h"
 #include "libs/common/json/members.h"
 
@@ -21,7 +22,7 @@ bool wants_node_ports(const json::Value& spec) {
   return spec.get_string("type") == "NodePort" || spec.get_bool("allocateLoadBalancerNodePorts", true);
 }
 
-std::string cluster_ip_claim(const std::string& ip) { return "clusterip/" + ip; }
+std::string cluster_ip_claim(const std::string& ip) { return std::string(kClusterIpClaim) + ip; }
 std::string node_port_claim(const std::string& protocol, std::int64_t port) {
   return "nodeport/" + protocol + "/" + std::to_string(port);
 }
@@ -58,21 +59,50 @@ std::uint32_t reserved_band(std::uint32_t size) {
   return std::min<std::uint32_t>(std::max<std::uint32_t>(16, size / 16), 256);
 }
 
-std::string pick_cluster_ip(const Ipv4Range& range, const json::Value& service, const ClaimTaken& taken) {
+// A quick search tries only a few addresses. Returns "" if no address was found.
+std::string pick_in_range(const Ipv4Range& range, const json::Value& service, const ClaimTaken& taken,
+                          bool is_quick) {
+  constexpr std::uint32_t kQuickTries = 256;
   const std::uint32_t usable = range.size() - 2;  // excludes the network and broadcast addresses
   const std::uint32_t band = reserved_band(usable);
   const std::uint32_t span = usable - band;
   const std::uint32_t start = start_of(service, span);
   const auto free_in = [&](std::uint32_t first, std::uint32_t count, std::uint32_t from) -> std::string {
-    for (std::uint32_t i = 0; i < count; ++i) {
+    for (std::uint32_t i = 0; i < count && (!is_quick || i < kQuickTries); ++i) {
       const std::string ip = ipv4_text(range.network + 1 + first + (from + i) % count);
       if (!taken(cluster_ip_claim(ip))) return ip;
     }
     return {};
   };
   std::string ip = free_in(band, span, start);
-  if (ip.empty() && band > 0) ip = free_in(0, band, 0);
+  if (ip.empty() && band > 0 && !is_quick) ip = free_in(0, band, 0);
   return ip;
+}
+
+// All ranges get a quick search first, so that a full range does not slow down each new Service.
+std::string pick_cluster_ip(const std::vector<Ipv4Range>& ranges, const json::Value& service,
+                            const ClaimTaken& taken) {
+  for (const bool is_quick : {true, false}) {
+    for (const Ipv4Range& range : ranges) {
+      if (std::string ip = pick_in_range(range, service, taken, is_quick); !ip.empty()) return ip;
+    }
+  }
+  return {};
+}
+
+// The default range comes first. A range inside of an earlier one adds no addresses, and is left out.
+std::vector<Ipv4Range> cluster_ip_ranges(const Context& context) {
+  std::vector<Ipv4Range> ranges;
+  const auto add = [&ranges](const std::string& text) {
+    const std::optional<Ipv4Range> range = parse_service_range(text);
+    const auto covers = [&](const Ipv4Range& other) {
+      return other.length <= range->length && other.contains(range->network);
+    };
+    if (range && std::ranges::none_of(ranges, covers)) ranges.push_back(*range);
+  };
+  add(context.settings->service_cluster_ip_range);
+  std::ranges::for_each(context.service_cidrs, add);
+  return ranges;
 }
 
 void drop_cluster_ip(json::Value& spec) {
@@ -152,11 +182,12 @@ void allocate_cluster_ip(const Context& context, const json::Value* old, json::V
   const bool had_ip = old != nullptr && uses_cluster_ip(old->get_string_path({"spec", "type"}));
   const std::string old_ip = had_ip ? old->get_string_path({"spec", "clusterIP"}) : "";
   if (ip.empty() && !old_ip.empty()) ip = old_ip;
-  const std::optional<Ipv4Range> range = parse_service_range(context.settings->service_cluster_ip_range);
+  const std::vector<Ipv4Range> ranges = cluster_ip_ranges(context);
   if (ip.empty()) {
-    ip = range ? pick_cluster_ip(*range, service, taken) : std::string();
+    ip = pick_cluster_ip(ranges, service, taken);
     if (ip.empty()) {
-      return refuse(out, "spec.clusterIPs", "[]", "failed to allocate IP: range is full");
+      return refuse(out, "spec.clusterIPs", "[]",
+                    "failed to allocate IP: range is full; create a ServiceCIDR to add addresses");
     }
   } else if (ip != "None" && ip != old_ip) {
     const std::optional<std::uint32_t> parsed = parse_ipv4(ip);
@@ -167,12 +198,15 @@ void allocate_cluster_ip(const Context& context, const json::Value* old, json::V
                      "spec.clusterIPs[0]"});
       return;
     }
-    if (!range || !range->contains(*parsed) || *parsed == range->network ||
-        *parsed == range->network + range->size() - 1) {
+    // The first and the last address of a range are not used.
+    if (std::ranges::none_of(ranges, [&](const Ipv4Range& range) {
+          return range.contains(*parsed - 1) && range.contains(*parsed + 1);
+        })) {
       return refuse(out, "spec.clusterIPs", shown,
                     "failed to allocate IP " + ip + ": the provided IP (" + ip +
                         ") is not in the valid range. The range of valid IPs is " +
-                        context.settings->service_cluster_ip_range);
+                        context.settings->service_cluster_ip_range +
+                        (ranges.size() > 1 ? " or another ServiceCIDR" : ""));
     }
     if (taken(cluster_ip_claim(ip)) && claims_of(old).count(cluster_ip_claim(ip)) == 0) {
       return refuse(out, "spec.clusterIPs", shown,
@@ -384,7 +418,7 @@ void allocate_health_check(const Context& context, const json::Value* old, json:
 
 std::optional<Ipv4Range> parse_service_range(std::string_view cidr) {
   const Ipv4Range range = Ipv4Range::parse(cidr);
-  if (range.length < 8 || range.length > 30) return std::nullopt;
+  if (!api::is_usable_service_range(range)) return std::nullopt;
   return range;
 }
 
@@ -413,6 +447,17 @@ void service_claims(const json::Value& service, std::vector<std::string>& out) {
     std::string claim = node_port_claim(port.get_string("protocol", "TCP"), number);
     if (known.insert(claim).second) out.push_back(std::move(claim));
   }
+}
+
+json::Value ip_address_of_claim(const std::string& claim, std::string_view ns, std::string_view name) {
+  if (!claim.starts_with(kClusterIpClaim)) return nullptr;
+  json::Value address = json::Value::object({{"kind", "IPAddress"}, {"apiVersion", "networking.k8s.io/v1"}});
+  address["metadata"].set("name", claim.substr(kClusterIpClaim.size()));
+  address["metadata"].set("labels", json::Value::object({{"ipaddress.kubernetes.io/ip-family", "IPv4"},
+                                                         {kAddressManagerLabel, kAddressManager}}));
+  address["spec"].set("parentRef",
+                      json::Value::object({{"resource", "services"}, {"namespace", ns}, {"name", name}}));
+  return address;
 }
 
 NodePortShare::NodePortShare(const ClusterSettings& settings, std::string ns, Owner owner)

@@ -25,6 +25,13 @@ Result<Ipv4Range> service_range(const ClusterSettings& settings);
 // Appends the Service's claims, such as "clusterip/10.96.0.10" and "nodeport/TCP/30080".
 void service_claims(const json::Value& service, std::vector<std::string>& out);
 
+inline constexpr std::string_view kClusterIpClaim = "clusterip/";
+inline constexpr const char* kAddressManagerLabel = "ipaddress.kubernetes.io/managed-by";
+inline constexpr const char* kAddressManager = "ipallocator.k8s.io";
+
+// Returns the IPAddress for a claim of the Service `ns`/`name`, or null if the claim is not a cluster IP.
+json::Value ip_address_of_claim(const std::string& claim, std::string_view ns, std::string_view name);
+
 // Reserves the last node ports of the range, and gives each namespace only a few of them. So no user can take
 // all ports. Each request has its own instance.
 class NodePortShare {

@@ -6,8 +6,26 @@
 #include "libs/common/base/text_map.h"
 #include "libs/registry/documents/stored_object.h"
 #include "libs/registry/system/service_addresses.h"
+#include "libs/registry/system/service_cidrs.h"
+#include "libs/registry/write/companion.h"
 
 namespace coxswain::registry {
+
+namespace {
+
+// The server's own Service must be written even if the store is full, or a user has created its IPAddress. So
+// it gets its record later (system/address_repair.h).
+json::Value record_of(const Attempt& attempt, const std::string& claim) {
+  if (attempt.strategy().record_of_claim == nullptr || attempt.call.from_inside) return nullptr;
+  return attempt.strategy().record_of_claim(claim, attempt.operation.ns, attempt.operation.name);
+}
+
+bool has_record(const Attempt& attempt, const std::string& claim) {
+  const json::Value record = record_of(attempt, claim);
+  return !record.is_null() && attempt.call.core.store.get(companion_key(record)).ok();
+}
+
+}  // namespace
 
 api::ApiResult<void> allocate(Attempt& attempt) {
   const Strategy& strategy = attempt.strategy();
@@ -19,10 +37,13 @@ api::ApiResult<void> allocate(Attempt& attempt) {
   };
   NodePortShare share(*attempt.call.context().settings, operation.ns, owner);
   const ClaimTaken taken = [&](const std::string& claim) {
-    return !owner(claim).empty() || share.denies(claim);
+    return !owner(claim).empty() || has_record(attempt, claim) || share.denies(claim);
   };
   Causes causes;
-  strategy.allocate(attempt.call.context(), operation.old, attempt.operation.object, taken, causes);
+  COX_ASSIGN_OR_RETURN(const ServiceCidrs cidrs, read_service_cidrs(attempt.call.core));
+  Context context = attempt.call.context();
+  context.service_cidrs = cidrs.ready;
+  strategy.allocate(context, operation.old, attempt.operation.object, taken, causes);
   if (!causes.empty()) return invalid_object(attempt, std::move(causes));
   return {};
 }
@@ -43,10 +64,14 @@ api::ApiResult<void> take_claims(Attempt& attempt) {
     if (had.count(claim) != 0) continue;
     txn.compares.push_back({claim_key(claim), 0});
     txn.ops.push_back({store::Op::Type::kPut, claim_key(claim), operation.ns + "/" + operation.name});
+    if (json::Value record = record_of(attempt, claim); !record.is_null())
+      add_companion(attempt, std::move(record));
   }
   for (const std::string& claim : before) {
     if (has.count(claim) != 0) continue;
     txn.ops.push_back({store::Op::Type::kDelete, claim_key(claim), {}});
+    if (const json::Value record = record_of(attempt, claim); !record.is_null())
+      txn.ops.push_back({store::Op::Type::kDelete, companion_key(record), {}});
   }
   return {};
 }

@@ -7,6 +7,7 @@
 #include "libs/registry/documents/stored_managers.h"
 #include "libs/registry/documents/stored_object.h"
 #include "libs/registry/request/respond.h"
+#include "libs/registry/write/companion.h"
 #include "libs/registry/write/deletion.h"
 #include "libs/registry/write/managers.h"
 #include "libs/registry/write/namespace.h"
@@ -42,21 +43,8 @@ void add_object(store::Txn& txn, const std::string& key, store::Revision revisio
 // Adds the objects that are created together with the new object.
 void add_companions(Attempt& attempt) {
   if (attempt.strategy().companions == nullptr) return;
-  Call& call = attempt.call;
-  for (json::Value& companion : attempt.strategy().companions(attempt.operation.object)) {
-    const CatalogueEntry* kind =
-        call.catalogue->find_kind(companion.get_string("apiVersion"), companion.get_string("kind"));
-    COX_CHECK(kind != nullptr);
-    json::Value& metadata = companion["metadata"];
-    const std::string key =
-        object_key(*kind->resource, metadata.get_string("namespace"), metadata.get_string("name"));
-    if (call.core.store.get(key).ok()) continue;  // left over from an earlier object of the same name
-    metadata.set("uid", make_uuid(call.core.random));
-    metadata.set("creationTimestamp", format_rfc3339(call.now_unix_ms));
-    Encoded encoded = encode(companion);
-    attempt.txn.compares.push_back({key, 0});
-    attempt.txn.ops.push_back({Op::Type::kPut, key, std::move(encoded.bytes), encoded.splice_at});
-  }
+  for (json::Value& companion : attempt.strategy().companions(attempt.operation.object))
+    add_companion(attempt, std::move(companion));
 }
 
 // Returns the size limit of the object for this write. Users must leave room for the status and the node

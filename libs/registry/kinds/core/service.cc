@@ -201,6 +201,7 @@ Kind core_service() {
            .validate_update = validate_update,
            .validate_status_update = validate_status,
            .claims = service_claims,
+           .record_of_claim = ip_address_of_claim,
            .allocate = allocate_service_addresses,
            .successor = successor,
            .table_cell = table_cell},

@@ -4,6 +4,7 @@
 #include "libs/common/base/strings.h"
 #include "libs/registry/kinds/kind.h"
 #include "libs/registry/kinds/object_parts.h"
+#include "libs/registry/system/service_addresses.h"
 
 namespace coxswain::registry {
 namespace {
@@ -52,7 +53,17 @@ void validate_update(const Context&, const json::Value& old, const json::Value& 
   if (adds) rules(object, errors);
 }
 
-// Services get their addresses only from the range that the api-servers publish under this name.
+void validate_create(const Context& context, const json::Value& object, Causes& out) {
+  validate<rules>(context, object, out);
+  if (context.warnings == nullptr || !out.empty()) return;
+  for (const json::Value& range : list_at(spec_of(object), "cidrs")) {
+    if (!parse_service_range(range.as_string()))
+      context.warnings->push_back("no Service gets an address from " + range.as_string() +
+                                  ": Coxswain uses only IPv4 ranges from /8 to /30");
+  }
+}
+
+// The default range is ready before any controller runs.
 void set_readiness(const Context& context, json::Value& object) {
   clear_status(context, object);
   if (object.get_string_path({"metadata", "name"}) != "kubernetes") return;
@@ -77,7 +88,7 @@ Kind networking_service_cidr() {
   return {"networking.k8s.io",
           "ServiceCIDR",
           {.prepare_create = set_readiness,
-           .validate_create = validate<rules>,
+           .validate_create = validate_create,
            .validate_update = validate_update,
            .table_cell = table_cell}};
 }

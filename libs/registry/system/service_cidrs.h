@@ -1,0 +1,16 @@
+// Reads the ranges that ServiceCIDRs add to --service-cluster-ip-range.
+#pragma once
+
+#include "libs/registry/request/core.h"
+
+namespace coxswain::registry {
+
+struct ServiceCidrs {
+  std::vector<std::string> all;
+  std::vector<std::string> ready;  // new Services may get addresses from these ranges
+};
+
+// Only the first 256 ServiceCIDRs count, because each write of a Service reads them.
+api::ApiResult<ServiceCidrs> read_service_cidrs(Core& core);
+
+}  // namespace coxswain::registry

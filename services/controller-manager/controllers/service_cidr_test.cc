@@ -1,0 +1,34 @@
+#include "services/controller-manager/test_cluster.h"
+
+namespace coxswain::controllers {
+namespace {
+
+TEST_CASE("a deleted ServiceCIDR stays until its last Service is gone") {
+  TestCluster cluster;
+  const std::string cidrs = "/apis/networking.k8s.io/v1/servicecidrs",
+                    services = "/api/v1/namespaces/default/services";
+  const auto shows = [&](const std::string& name, const char* text) {
+    return eventually([&] {
+      return json::write(cluster.api.json("GET", cidrs + name, 200)).find(text) != std::string::npos;
+    });
+  };
+  cluster.api.json("POST", cidrs, 201, R"({"metadata":{"name":"used"},"spec":{"cidrs":["10.7.0.0/24"]}})");
+  cluster.api.json("POST", cidrs, 201, R"({"metadata":{"name":"v6"},"spec":{"cidrs":["fd00::/112"]}})");
+  cluster.api.json("POST", services, 201,
+                   R"({"metadata":{"name":"a"},"spec":{"clusterIP":"10.7.0.5","ports":[{"port":1}]}})");
+  cluster.run("service_cidr");
+  REQUIRE(shows("/used", "CIDR is ready"));
+  CHECK(shows("/v6", "Unsupported"));
+  cluster.api.json("DELETE", cidrs + "/used", 200);
+  CHECK(shows("/used", "Terminating"));
+  cluster.api.json("POST", services, 422,
+                   R"({"metadata":{"name":"b"},"spec":{"clusterIP":"10.7.0.6","ports":[{"port":1}]}})");
+  cluster.api.json("DELETE", services + "/a", 200);
+  const auto is_gone = [&] {
+    return cluster.api.json("GET", cidrs, 200).find("items")->as_array().size() == 2;
+  };
+  CHECK(eventually(is_gone));
+}
+
+}  // namespace
+}  // namespace coxswain::controllers
