@@ -45,7 +45,8 @@ Registry::Registry(store::Store& store, Options options)
       role_watch_(std::make_unique<RoleWatch>(core_->store, core_->roles)) {
   const OwnCall ask = [this](const std::string& method, const std::string& target, const std::string& body,
                              std::stop_token stop) { return call(method, target, body, std::move(stop)); };
-  definition_watch_ = std::make_unique<DefinitionWatch>(core_->store, core_->catalogue, core_->clock, ask);
+  definition_watch_ = std::make_unique<DefinitionWatch>(core_->store, core_->catalogue, core_->clock, ask,
+                                                        [this] { api_service_watch_->catalogue_changed(); });
   api_service_watch_ = std::make_unique<ApiServiceWatch>(*core_, ask);
   address_repair_ = std::make_unique<PrefixFollower>(
       core_->store, kIpAddressPrefix,
@@ -144,6 +145,7 @@ Result<void> Registry::bootstrap(std::stop_token stop) {
       if (made.ok()) made = endpoints_->register_self(stop);
       if (made.ok()) made = role_watch_->read();
       if (made.ok()) made = api_service_watch_->read();
+      if (made.ok()) api_service_watch_->keep_local(stop);
       if (made.ok()) made = core_->account_tokens.load(core_->store);
       if (made.ok()) break;
       why = made.error().message;

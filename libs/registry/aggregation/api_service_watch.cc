@@ -8,10 +8,13 @@
 #include "libs/common/json/members.h"
 #include "libs/registry/aggregation/extension_apis.h"
 #include "libs/registry/aggregation/extension_server.h"
+#include "libs/registry/aggregation/local_api_services.h"
 #include "libs/registry/backends/service_address.h"
+#include "libs/registry/custom/definition.h"
 #include "libs/registry/custom/definition_status.h"
 #include "libs/registry/documents/conditions.h"
 #include "libs/registry/documents/incoming_object.h"
+#include "libs/registry/documents/selectable.h"
 #include "libs/registry/kinds/object_parts.h"
 #include "libs/registry/usage/metrics_api.h"
 
@@ -19,6 +22,7 @@ namespace coxswain::registry {
 namespace {
 
 constexpr std::string_view kPrefix = "/registry/apiregistration.k8s.io/apiservices/";
+constexpr const char* kApiServicesPath = "/apis/apiregistration.k8s.io/v1/apiservices";
 constexpr std::int64_t kAvailableMs = 30'000, kUnavailableMs = 2'000;  // the intervals between checks
 constexpr std::int64_t kAnswerMs = 5'000;
 constexpr std::int64_t kPauseMs = 100;  // api-servers that disagree must not keep each other busy
@@ -46,6 +50,31 @@ json::Value condition_of_service(Core& core, const json::Value& reference, const
                      "service/" + name + " in " + json::write(ns) + " is not present");
   const bool has_port = name_of_service_port(**service, reference.get_int("port")).has_value();
   return available(false, has_port ? "MissingEndpoints" : "ServicePortError", why);
+}
+
+// A Service without a selector is called at its cluster IP, even if nothing is behind it.
+bool has_no_endpoints(Core& core, const json::Value& reference) {
+  const std::string ns = reference.get_string("namespace"), name = reference.get_string("name");
+  const Result<ParsedObjects::Pointer> service =
+      find_core_object(core.store, core.parsed_objects, "services", ns, name);
+  if (!service.ok() || *service == nullptr || !name_of_service_port(**service, reference.get_int("port")) ||
+      spec_of(**service).get_string("type") == "ExternalName" ||
+      core.store.get("/registry/core/endpoints/" + ns + "/" + name).ok())
+    return false;
+  const Result<store::RangeResult> slices =
+      core.store.range({.prefix = "/registry/discovery.k8s.io/endpointslices/" + ns + "/"});
+  return slices.ok() && std::ranges::none_of(slices->entries, [&](const store::EntryPtr& slice) {
+           return Selectable(slice->value, {}).label(slice->value, "kubernetes.io/service-name") == name;
+         });
+}
+
+// Another api-server may already serve a definition that this catalogue lacks.
+bool has_all_definitions(const Catalogue& catalogue, const store::Store& store) {
+  const Result<store::RangeResult> stored = store.range({.prefix = std::string(kDefinitionPrefix)});
+  return stored.ok() && std::ranges::all_of(stored->entries, [&](const store::EntryPtr& entry) {
+           return catalogue.definition(entry->key.substr(kDefinitionPrefix.size())).revision ==
+                  entry->mod_revision;
+         });
 }
 
 std::string path_of_version(const json::Value& spec) {
@@ -101,6 +130,29 @@ Result<void> ApiServiceWatch::read() {
   return {};
 }
 
+// Failed writes are repeated by the next look().
+void ApiServiceWatch::keep_local(const std::stop_token& stop) const {
+  const std::shared_ptr<const Catalogue> catalogue = core_.catalogue.get();
+  std::map<std::string, json::Value> missing = local_api_services(*catalogue);
+  for (const auto& [key, known] : known_) {
+    const json::Value& object = *known.object;
+    const std::string name = key.substr(kPrefix.size());
+    if (missing.erase(name) != 0 ||
+        object.get_string_path({"metadata", "labels", kAutomanagedLabel}) != "true" ||
+        spec_of(object).find("service") != nullptr || !has_all_definitions(*catalogue, core_.store))
+      continue;
+    json::Value options;
+    options["preconditions"].set("resourceVersion", object.get_string_path({"metadata", "resourceVersion"}));
+    if (call_("DELETE", kApiServicesPath + ("/" + name), json::write(options), stop).code >= 500 ||
+        stop.stop_requested())
+      return;
+  }
+  for (const auto& [name, object] : missing) {
+    if (call_("POST", kApiServicesPath, json::write(object), stop).code >= 500 || stop.stop_requested())
+      return;
+  }
+}
+
 void ApiServiceWatch::publish() const {
   std::vector<ExtensionApi> apis;
   for (const auto& [key, known] : known_) {
@@ -123,6 +175,10 @@ void ApiServiceWatch::check(Known& known, std::stop_token stop) const {
     known.condition = available(true, "Local", "Local APIServices are always available");
   } else if (!is_open_to_others(group)) {
     known.condition = available(false, "BuiltInGroup", "the api-server serves this group itself");
+  } else if (has_no_endpoints(core_, *service)) {
+    known.condition = available(false, "EndpointsNotFound",
+                                "cannot find endpointslices for service/" + service->get_string("name") +
+                                    " in " + json::write(service->get_string("namespace")));
   } else if (const Result<http::ClientOptions> server = client_of_extension(core_, spec); !server.ok()) {
     known.condition = condition_of_service(core_, *service, server.error().message);
   } else if (const Result<json::Value> list = read_resource_list(*server, spec, stop); !list.ok()) {
@@ -153,14 +209,13 @@ void ApiServiceWatch::report(const Known& known, std::stop_token stop) const {
   }
   json::Value object = *known.object;
   set_condition(object["status"], std::move(condition));
-  call_("PUT",
-        "/apis/apiregistration.k8s.io/v1/apiservices/" + object.get_string_path({"metadata", "name"}) +
-            "/status",
+  call_("PUT", std::string(kApiServicesPath) + "/" + object.get_string_path({"metadata", "name"}) + "/status",
         json::write(object), std::move(stop));
 }
 
 Result<PrefixFollower::Next> ApiServiceWatch::look(const std::stop_token& stop) {
   COX_RETURN_IF_ERROR(read());
+  keep_local(stop);
   PrefixFollower::Next next{.earliest_ms = kPauseMs};
   std::int64_t due_ms = system_clock().now_ms() + next.latest_ms;
   for (auto& [key, known] : known_) {
@@ -170,7 +225,7 @@ Result<PrefixFollower::Next> ApiServiceWatch::look(const std::stop_token& stop) 
       known.due_ms = 0;
       return next;
     }
-    if (is_due) publish();
+    if (is_due && spec_of(*known.object).find("service") != nullptr) publish();
     report(known, stop);
     due_ms = std::min(due_ms, known.due_ms);
   }

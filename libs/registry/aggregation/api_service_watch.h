@@ -20,6 +20,9 @@ class ApiServiceWatch {
 
   // Call it before the first request is served, and not after start(). It asks no other server.
   Result<void> read();
+  // Creates and deletes the APIServices of local_api_services.h. Call it after read(), and not after start().
+  void keep_local(const std::stop_token& stop) const;
+  void catalogue_changed() { follower_.wake(); }  // any thread
   void start() { follower_.start(); }
   void stop() { follower_.stop(); }
 

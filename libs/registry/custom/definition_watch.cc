@@ -43,9 +43,11 @@ std::shared_ptr<const KnownDefinition> load(const store::EntryPtr& entry, const 
 
 }  // namespace
 
-DefinitionWatch::DefinitionWatch(store::Store& store, CurrentCatalogue& catalogue, Clock& clock, OwnCall call)
+DefinitionWatch::DefinitionWatch(store::Store& store, CurrentCatalogue& catalogue, Clock& clock, OwnCall call,
+                                 std::function<void()> on_published)
     : store_(store),
       catalogue_(catalogue),
+      on_published_(std::move(on_published)),
       controller_(store, clock, std::move(call)),
       follower_(store, kDefinitionPrefix, [this](const std::stop_token&) { return look(); }) {}
 
@@ -100,6 +102,7 @@ void DefinitionWatch::publish() {
   std::sort(entries.begin(), entries.end(),
             [&](const auto& a, const auto& b) { return place(a) < place(b); });
   catalogue_.publish(std::make_shared<const Catalogue>(std::move(entries), std::move(states)));
+  on_published_();
 }
 
 void DefinitionWatch::stop() {

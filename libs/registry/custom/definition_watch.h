@@ -18,7 +18,8 @@ namespace coxswain::registry {
 class DefinitionWatch {
  public:
   // The store, the catalogue and the clock must outlive this object.
-  DefinitionWatch(store::Store& store, CurrentCatalogue& catalogue, Clock& clock, OwnCall call);
+  DefinitionWatch(store::Store& store, CurrentCatalogue& catalogue, Clock& clock, OwnCall call,
+                  std::function<void()> on_published);
 
   // Publishes a catalogue if a definition has changed. Call it before the first request is served, and not
   // after start().
@@ -32,6 +33,7 @@ class DefinitionWatch {
 
   store::Store& store_;
   CurrentCatalogue& catalogue_;
+  const std::function<void()> on_published_;
   DefinitionController controller_;
   std::map<std::string, std::shared_ptr<const KnownDefinition>> known_;  // by name
   PrefixFollower follower_;  // last, because its thread uses the other members

@@ -32,6 +32,7 @@ class PrefixFollower {
   // Call it from one thread at a time, also after stop(). The destructor stops the thread.
   void start();
   void stop();
+  void wake() { wake_->wake(); }  // acts like a change of the keys; any thread
 
  private:
   void run(const std::stop_token& stop);

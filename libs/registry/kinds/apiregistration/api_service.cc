@@ -1,6 +1,7 @@
 // APIServices. aggregation/ passes requests on to their servers.
 #include <string>
 
+#include "libs/common/base/clock.h"
 #include "libs/common/base/strings.h"
 #include "libs/registry/kinds/kind.h"
 #include "libs/registry/kinds/object_parts.h"
@@ -11,6 +12,17 @@ namespace {
 
 void default_object(json::Value& object) {
   if (json::Value* spec = object.find("spec")) default_webhook_client(*spec);
+}
+
+void prepare_create(const Context& context, json::Value& object) {
+  clear_status(context, object);
+  if (object_at(spec_of(object), "service") != nullptr) return;
+  object["status"]["conditions"].push_back(
+      json::Value::object({{"type", "Available"},
+                           {"status", "True"},
+                           {"lastTransitionTime", format_rfc3339(context.now_unix_ms)},
+                           {"reason", "Local"},
+                           {"message", "Local APIServices are always available"}}));
 }
 
 void validate_server(const json::Value& spec, FieldErrors& errors) {
@@ -81,7 +93,7 @@ Kind apiregistration_api_service() {
           {.name_rule = NameRule::kPathSegment,
            .allow_unconditional_update = false,
            .default_object = default_object,
-           .prepare_create = clear_status,
+           .prepare_create = prepare_create,
            .validate_create = validate<rules>,
            .validate_status_update = validate_status,
            .table_cell = table_cell}};

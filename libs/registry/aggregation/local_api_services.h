@@ -1,0 +1,17 @@
+// Each version of a built-in or custom group has a local APIService.
+// It has no effect on routing. Pure.
+#pragma once
+
+#include <map>
+
+#include "libs/registry/catalogue/catalogue.h"
+
+namespace coxswain::registry {
+
+// Its value is "onstart" for a built-in group, and "true" for a custom one.
+inline constexpr const char* kAutomanagedLabel = "kube-aggregator.kubernetes.io/automanaged";
+
+// Returns the APIServices by name.
+std::map<std::string, json::Value> local_api_services(const Catalogue& catalogue);
+
+}  // namespace coxswain::registry
