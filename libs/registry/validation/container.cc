@@ -131,9 +131,8 @@ void validate_file_key_ref(const json::Value& reference, const std::string& path
 }  // namespace
 
 void validate_new_container(const json::Value& container, const std::string& path, FieldErrors& errors) {
-  if (!list_at(container, "restartPolicyRules").empty())
-    errors.forbidden(path + ".restartPolicyRules",
-                     "Coxswain does not support restart rules yet; remove them");
+  if (!list_at(container, "restartPolicyRules").empty() && container.find("restartPolicy") == nullptr)
+    errors.required(path + ".restartPolicy", "must specify restartPolicy when restart rules are used");
   const std::string signal = container.get_string_path({"lifecycle", "stopSignal"});
   if (!signal.empty() && !signal_number(signal))
     errors.invalid(path + ".lifecycle.stopSignal", signal, "must be a signal of Linux, such as SIGTERM");

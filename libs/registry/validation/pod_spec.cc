@@ -24,6 +24,34 @@ void validate_host_ports(const json::Value& container, const std::string& path, 
   }
 }
 
+void validate_restart_rule(const json::Value& rule, const std::string& path, FieldErrors& errors) {
+  constexpr std::size_t kMostCodes = 255;
+  const std::string action = rule.get_string("action");
+  if (action == "RestartAllContainers")
+    errors.forbidden(path + ".action", "Coxswain does not support RestartAllContainers yet; use Restart");
+  else if (action != "Restart")
+    errors.not_supported(path + ".action", action, {"Restart"});
+  const json::Value* codes = object_at(rule, "exitCodes");
+  if (codes == nullptr) return errors.required(path + ".exitCodes", "must be specified");
+  if (const std::string op = codes->get_string("operator"); op != "In" && op != "NotIn")
+    errors.not_supported(path + ".exitCodes.operator", op, {"In", "NotIn"});
+  if (const std::size_t count = list_at(*codes, "values").size(); count > kMostCodes)
+    errors.too_many(path + ".exitCodes.values", count, kMostCodes);
+}
+
+void validate_restart_policy(const json::Value& container, const std::string& path, FieldErrors& errors) {
+  constexpr std::size_t kMostRules = 20;
+  if (container.find("restartPolicy") == nullptr) return;
+  const std::string policy = container.get_string("restartPolicy");
+  if (policy != "Always" && policy != "Never" && policy != "OnFailure")
+    errors.not_supported(path + ".restartPolicy", policy, {"Always", "Never", "OnFailure"});
+  const json::Array& rules = list_at(container, "restartPolicyRules");
+  if (rules.size() > kMostRules)
+    return errors.too_many(path + ".restartPolicyRules", rules.size(), kMostRules);
+  for (std::size_t i = 0; i < rules.size(); ++i)
+    validate_restart_rule(rules[i], indexed(path + ".restartPolicyRules", i), errors);
+}
+
 void validate_containers(const json::Value& spec, const std::string& path, const PodScope& scope,
                          FieldErrors& errors) {
   const json::Array& containers = list_at(spec, "containers");
@@ -35,8 +63,7 @@ void validate_containers(const json::Value& spec, const std::string& path, const
     const std::string name = containers[i].get_string("name");
     if (!names.insert(name).second) errors.duplicate(at + ".name", name);
     validate_handlers(containers[i], at, scope, errors);
-    if (containers[i].find("restartPolicy") != nullptr)
-      errors.forbidden(at + ".restartPolicy", "may not be set for non-init containers");
+    validate_restart_policy(containers[i], at, errors);
   }
   std::set<std::string> host_ports;
   for (std::size_t i = 0; i < containers.size(); ++i)
@@ -52,8 +79,7 @@ void validate_init_containers(const json::Value& spec, const std::string& path, 
     const std::string at = indexed(path + ".initContainers", index++);
     validate_container(container, at, scope, errors);
     const json::Value* restart = container.find("restartPolicy");
-    if (restart != nullptr && !(*restart == json::Value("Always")))
-      errors.not_supported(at + ".restartPolicy", container.get_string("restartPolicy"), {"Always"});
+    validate_restart_policy(container, at, errors);
     const std::string name = container.get_string("name");
     if (!name.empty() && !names.insert(name).second) errors.duplicate(at + ".name", name);
     std::set<std::string> host_ports;  // init containers run one by one

@@ -105,6 +105,11 @@ class Planner {
     return deletion_grace_ms(pod_);
   }
 
+  // Whether a container that the kubelet stops starts again, whatever its exit code is.
+  bool may_restart(const v1::Container* c) const {
+    return c != nullptr && c->restartPolicy.value_or(pod_.spec.restartPolicy) != "Never";
+  }
+
   bool sidecar_name(const std::string& name) const {
     bool init = false;
     const auto* c = find_container(pod_, name, &init);
@@ -198,7 +203,7 @@ class Planner {
     bool running = false;
     for (const auto& c : observed_.containers) {
       if (c.state != RunState::kRunning) continue;
-      kill(c, kMinimumGraceMs, kSandboxChanged, may_restart_);
+      kill(c, kMinimumGraceMs, kSandboxChanged, may_restart(find_container(pod_, c.name)));
       running = true;
     }
     if (running || held_back(memory_.sandbox)) return;
@@ -262,7 +267,10 @@ class Planner {
   // Adds the next action for a container that should run.
   void drive(const v1::Container& c, bool init, const ObservedContainer& sandbox) {
     const ObservedContainer* latest = observed_.latest(c.name);
-    if (!latest) return start(c, nullptr);
+    if (!latest) {
+      if (init || !ended_before_loss(pod_, c)) start(c, nullptr);
+      return;
+    }
     const bool here = latest->sandbox_id == sandbox.id;
     switch (latest->state) {
       case RunState::kRunning:
@@ -287,7 +295,7 @@ class Planner {
   // `runs_once` marks an init container, which is not restarted when its definition changes.
   void watch_running(const v1::Container& c, const ObservedContainer& running, bool here, bool runs_once) {
     const auto verdict = memory_.probes.find(running.id);
-    const bool again = may_restart_ || is_sidecar(c);
+    const bool again = may_restart(&c);
     if (!here) {
       kill(running, kMinimumGraceMs, kSandboxChanged, again);
     } else if (running.spec_hash != container_hash(c) && !runs_once) {
@@ -368,7 +376,6 @@ class Planner {
   const ObservedPod& observed_;
   const PodMemory& memory_;
   const std::int64_t now_ms_, unix_ms_;
-  const bool may_restart_ = pod_.spec.restartPolicy != "Never";
   bool starts_wait_ = false;       // a postStart hook runs, or will when this plan is carried out
   std::set<std::string> ensured_;  // several containers may wait for the image of one volume
   Plan plan_;

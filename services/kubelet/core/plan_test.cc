@@ -780,3 +780,42 @@ TEST_CASE("expansion and quantities") {
     CHECK_FALSE(quantity_milli(bad).has_value());
   }
 }
+
+TEST_CASE("the restart rules and the policy of a container override the policy of its pod") {
+  const auto rule = [](const std::string& op) {
+    return R"("Never","restartPolicyRules":[{"action":"Restart","exitCodes":{"operator":")" + op +
+           R"(","values":[42]}}])";
+  };
+  struct Row {
+    std::string pod, container;
+    int exit_code;
+    std::string phase;
+  };
+  for (const Row& row : std::vector<Row>{{"Never", rule("In"), 42, "Running"},
+                                         {"Always", rule("In"), 1, "Failed"},
+                                         {"Never", rule("NotIn"), 0, "Running"},
+                                         {"Never", rule("NotIn"), 42, "Failed"},
+                                         {"Never", R"("Always")", 0, "Running"},
+                                         {"Always", R"("OnFailure")", 0, "Succeeded"}}) {
+    CAPTURE(row.pod, row.container, row.exit_code);
+    World w(pod_from(R"({"restartPolicy":")" + row.pod +
+                     R"(","containers":[{"name":"a","image":"i","restartPolicy":)" + row.container + "}]}"));
+    w.settle();
+    w.exit("a", row.exit_code);
+    w.settle();
+    CHECK(w.status().phase == row.phase);
+    CHECK(w.started == (row.phase == "Running" ? 2 : 1));
+  }
+}
+
+TEST_CASE("a container that has ended for good does not run again when the runtime has lost its pod") {
+  World w(pod_from(kTwo));
+  w.pod.spec.restartPolicy = "OnFailure";
+  w.settle();
+  w.exit("a", 0);
+  w.pod.status = w.status();
+  w.observed = {};
+  w.restart_kubelet();
+  w.settle();
+  CHECK(w.order == std::vector<std::string>{"a", "b", "b"});
+}

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "libs/api/rules/restart_rules.h"
 #include "libs/common/base/strings.h"
 #include "services/kubelet/core/pod_references.h"
 
@@ -96,10 +97,13 @@ std::string container_hash(const v1::Container& container) {
 
 bool restarts(const v1::Pod& pod, const v1::Container& container, bool init, int exit_code) {
   if (init && is_sidecar(container)) return true;
-  const std::string& policy = pod.spec.restartPolicy;
-  if (policy == "Never") return false;
-  if (init || policy == "OnFailure") return exit_code != 0;
-  return true;
+  if (init && exit_code == 0) return false;
+  for (const v1::ContainerRestartRule& rule : container.restartPolicyRules) {
+    if (!container.restartPolicy || !rule.exitCodes) continue;  // earlier releases did not validate rules
+    const bool is_listed = std::ranges::count(rule.exitCodes->values, exit_code) != 0;
+    if (api::restart_rule_matches(rule.exitCodes->operator_, is_listed)) return true;
+  }
+  return api::policy_restarts(container.restartPolicy.value_or(pod.spec.restartPolicy), exit_code != 0);
 }
 
 bool starts_again(const v1::Pod& pod, const v1::Container& container, bool init,
@@ -126,6 +130,12 @@ api::Box<v1::ContainerStateTerminated> lost_end(const v1::ContainerStatus& statu
   unknown.message =
       "The container could not be located when the pod was deleted.  The container used to be Running";
   return unknown;
+}
+
+bool ended_before_loss(const v1::Pod& pod, const v1::Container& container) {
+  const auto* status = reported(pod, container.name);
+  const auto lost = status ? lost_end(*status) : api::Box<v1::ContainerStateTerminated>();
+  return lost && !restarts(pod, container, false, lost->exitCode);
 }
 
 int next_attempt(const v1::Pod& pod, const std::string& name, const ObservedContainer* latest) {
@@ -204,9 +214,7 @@ bool containers_finished(const v1::Pod& pod, const ObservedPod& observed, const 
       if (latest->state != RunState::kExited || starts_again(pod, c, false, *latest, memory)) return false;
       continue;
     }
-    const auto* status = reported(pod, c.name);
-    const auto lost = status ? lost_end(*status) : api::Box<v1::ContainerStateTerminated>();
-    if (!lost || restarts(pod, c, false, lost->exitCode)) return false;
+    if (!ended_before_loss(pod, c)) return false;
   }
   return true;
 }

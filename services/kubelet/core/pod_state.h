@@ -52,6 +52,8 @@ bool starts_again(const v1::Pod& pod, const v1::Container& container, bool init,
 const v1::ContainerStatus* reported(const v1::Pod& pod, const std::string& name);
 // How the last run of a lost container ended; nullopt: it never ran.
 api::Box<v1::ContainerStateTerminated> lost_end(const v1::ContainerStatus& status);
+// Whether an application container that the runtime has lost must not start again.
+bool ended_before_loss(const v1::Pod& pod, const v1::Container& container);
 // The restart count of the next container with this name. `latest` is the newest attempt in the runtime, or
 // null.
 int next_attempt(const v1::Pod& pod, const std::string& name, const ObservedContainer* latest);

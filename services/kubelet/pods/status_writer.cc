@@ -40,6 +40,21 @@ api::ApiResult<void> write_what_fits(PodApi& pod_api, const v1::Pod& pod, const 
   return written;
 }
 
+// If the API refuses a part of the status, the cluster must still learn the phase, the readiness and the
+// address. Otherwise Services would keep an address that may soon belong to another pod.
+api::ApiResult<void> write_what_is_accepted(PodApi& pod_api, const v1::Pod& pod, const v1::PodStatus& status,
+                                            std::size_t bytes) {
+  const auto written = write_what_fits(pod_api, pod, status, bytes);
+  if (written.ok() || written.error().code != 422 || client::is_of_another_object(written.error()))
+    return written;
+  v1::PodStatus reduced = status;
+  reduced.initContainerStatuses = pod.status.initContainerStatuses;
+  reduced.containerStatuses = pod.status.containerStatuses;
+  reduced.ephemeralContainerStatuses = pod.status.ephemeralContainerStatuses;
+  COX_RETURN_IF_ERROR(pod_api.write_status(pod, with_short_texts(std::move(reduced))));
+  return written;  // the refusal is still logged
+}
+
 }  // namespace
 
 void StatusWriter::start() {
@@ -118,7 +133,7 @@ void StatusWriter::loop(std::stop_token stop) {
     const Item item = items_[uid];
     last_namespace_ = item.pod->metadata.namespace_;
     lock.unlock();
-    const auto written = write_what_fits(pod_api_, *item.pod, item.status, item.text.size());
+    const auto written = write_what_is_accepted(pod_api_, *item.pod, item.status, item.text.size());
     lock.lock();
     const auto it = items_.find(uid);
     if (it == items_.end()) continue;

@@ -67,3 +67,23 @@ TEST_CASE("status writer: a failed status write is retried") {
   writer.stop();
   CHECK(cluster.order.find('1', 2) < 100);
 }
+
+TEST_CASE("status writer: the phase and the address arrive even if the status of a container is refused") {
+  struct Strict : FakePodApi {
+    api::ApiResult<void> write_status(const v1::Pod& pod, const v1::PodStatus& status) override {
+      if (!status.containerStatuses.empty()) return api::Status(422, "Invalid", "wrong container");
+      return FakePodApi::write_status(pod, status);
+    }
+  } cluster;
+  v1::PodStatus status;
+  status.phase = "Running";
+  status.podIP = "10.0.0.2";
+  status.containerStatuses.emplace_back();
+  StatusWriter writer(cluster);
+  writer.set(pod_with_uid("0"), status);
+  writer.start();
+  CHECK(writer.flush("0", 30'000));
+  writer.stop();
+  CHECK(cluster.statuses["0"].phase == "Running");
+  CHECK(cluster.statuses["0"].podIP == "10.0.0.2");
+}

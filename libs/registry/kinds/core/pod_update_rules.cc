@@ -2,8 +2,10 @@
 #include "libs/registry/kinds/object_parts.h"
 
 #include <algorithm>
+#include <map>
 #include <set>
 
+#include "libs/api/rules/restart_rules.h"
 #include "libs/common/base/text_map.h"
 #include "libs/registry/documents/zero_structs.h"
 #include "libs/registry/validation/pod_parts.h"
@@ -175,33 +177,45 @@ std::string state_of(const json::Value& status) {
   return {};
 }
 
+bool is_restarted(const json::Value& container, const std::string& pod_policy, std::int64_t exit_code) {
+  for (const json::Value& rule : list_at(container, "restartPolicyRules")) {
+    const bool is_listed =
+        std::ranges::count(list_at_path(rule, {"exitCodes", "values"}), json::Value(exit_code)) != 0;
+    if (api::restart_rule_matches(rule.get_string_path({"exitCodes", "operator"}), is_listed)) return true;
+  }
+  return api::policy_restarts(container.get_string("restartPolicy", pod_policy), exit_code != 0);
+}
+
 // A container that has terminated and will not be restarted must stay terminated.
 void validate_states(const json::Value& old, const json::Value& pod, const char* list, FieldErrors& errors) {
   const bool ephemeral = std::string_view(list) == "ephemeralContainerStatuses";
+  const bool init = std::string_view(list) == "initContainerStatuses";
   const std::string policy = ephemeral ? "Never" : old.get_string_path({"spec", "restartPolicy"});
-  if (policy == "Always") return;
+  std::map<std::string, const json::Value*> with_own_policy;
+  for (const char* containers : {"containers", "initContainers"}) {
+    for (const json::Value& container : list_at_path(old, {"spec", containers})) {
+      if (container.find("restartPolicy") != nullptr)
+        with_own_policy.emplace(container.get_string("name"), &container);
+    }
+  }
   // Init containers run again in a new sandbox. If that status were refused, the pod would keep the address
   // of the old sandbox.
-  if (policy == "OnFailure" && std::string_view(list) == "initContainerStatuses") return;
-  const json::Value* before = object_at(old, "status");
-  const json::Value* now = object_at(pod, "status");
-  if (before == nullptr || now == nullptr) return;
-  std::set<std::string> sidecars;
-  if (std::string_view(list) == "initContainerStatuses") sidecars = sidecars_of(old);
+  if (init ? policy != "Never" || !with_own_policy.empty() : policy == "Always" && with_own_policy.empty())
+    return;
   std::set<std::string> alive;
-  for (const json::Value& status : list_at(*now, list)) {
+  for (const json::Value& status : list_at_path(pod, {"status", list})) {
     if (state_of(status) != "terminated") alive.insert(status.get_string("name"));
   }
-  std::size_t index = 0;
-  for (const json::Value& status : list_at(*before, list)) {
-    const std::string at = indexed(std::string("status.") + list, index++) + ".state";
-    if (state_of(status) != "terminated") continue;
-    const json::Value* code = status.find_path({"state", "terminated", "exitCode"});
-    const bool failed = code != nullptr && !(*code == json::Value(0));
-    if (failed && policy == "OnFailure") continue;
-    const std::string name = status.get_string("name");
-    if (sidecars.count(name) == 0 && alive.count(name) != 0)
-      errors.forbidden(at, "may not be transitioned to non-terminated state");
+  const json::Value plain = json::Value::object();
+  const json::Array& before = list_at_path(old, {"status", list});
+  for (std::size_t i = 0; i < before.size(); ++i) {
+    const std::string name = before[i].get_string("name");
+    if (state_of(before[i]) != "terminated" || alive.erase(name) == 0) continue;
+    const auto own = with_own_policy.find(name);
+    if (!is_restarted(own == with_own_policy.end() ? plain : *own->second, policy,
+                      before[i].find_path({"state", "terminated"})->get_int("exitCode")))
+      errors.forbidden(indexed(std::string("status.") + list, i) + ".state",
+                       "may not be transitioned to non-terminated state");
   }
 }
 
