@@ -3990,8 +3990,7 @@ components:
          verbs: [create, delete, deletecollection, get, list, patch, update, watch], subresources: [], served: true,
          columns: [
            {name: Name, type: string, format: name, path: ".metadata.name"},
-           {name: ParentRef, type: string},
-           {name: Age, type: string}]}
+           {name: ParentRef, type: string}]}
       type: object
       properties:
         apiVersion: {type: string, description: "Group and version of this object's schema, for example apps/v1."}
@@ -4815,8 +4814,7 @@ components:
          verbs: [create, delete, deletecollection, get, list, patch, update, watch], subresources: [], served: true,
          columns: [
            {name: Name, type: string, format: name, path: ".metadata.name"},
-           {name: StorageClassName, type: string, path: ".storageClassName"},
-           {name: Capacity, type: string}]}
+           {name: Created At, type: string, path: ".metadata.creationTimestamp"}]}
       type: object
       properties:
         apiVersion: {type: string, description: "Group and version of this object's schema, for example apps/v1."}

@@ -51,7 +51,11 @@ api::LabelSelector read_selector(const api::Box<api::meta::v1::LabelSelector>& w
       // Stop here: a pod with this many keys is refused anyway, and each further key is expensive.
       if (selector.matchExpressions.size() > kMaxSelectorsSize) return;
       const auto own = labels.find(key);
-      if (own == labels.end()) continue;
+      // The api-server has merged the key already, unless an earlier release created the pod.
+      const auto is_merged = [&](const auto& given) {
+        return given.key == key && given.operator_ == op && given.values.size() == 1;
+      };
+      if (own == labels.end() || std::ranges::any_of(selector.matchExpressions, is_merged)) continue;
       api::meta::v1::LabelSelectorRequirement requirement;
       requirement.key = key;
       requirement.operator_ = op;

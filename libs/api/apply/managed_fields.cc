@@ -31,6 +31,16 @@ std::string writable(std::string fields, const Writer& writer) {
   return writer.only.empty() ? fields : inside(FieldSet(fields), FieldSet(writer.only));
 }
 
+// Adds the paths by which managers of the other version know the changed fields.
+void add_renamed(const Writer& writer, Changes& changes) {
+  for (const RenamedField& field : writer.renamed) {
+    for (std::string* set : {&changes.changed, &changes.removed}) {
+      if (!inside(FieldSet(*set), FieldSet(field.here)).empty())
+        *set = unite(FieldSet(*set), FieldSet(field.there));
+    }
+  }
+}
+
 // Other managers lose ownership of the fields that were changed or removed.
 void take_from_others(const Changes& changes, const Manager& writer, Managers& managers) {
   const FieldSet changed(changes.changed), removed(changes.removed);
@@ -48,7 +58,11 @@ void add_update(const KindSchema& kind, const json::Value* old, const json::Valu
   Changes changes =
       compare(kind, old == nullptr ? nothing : *old, object, {.without_status = writer.without_status});
   Manager& own = managers.entry(identity_of(writer, false, managers));
-  take_from_others(changes, own, managers);
+  if (managers.all().size() > 1) {
+    Changes in_all_versions = changes;
+    add_renamed(writer, in_all_versions);
+    take_from_others(in_all_versions, own, managers);
+  }
   if (!changes.removed.empty())
     managers.set_fields(own, outside(FieldSet(own.fields), FieldSet(changes.removed)));
   if (changes.changed.empty()) return;
@@ -224,6 +238,7 @@ ApiResult<Applied> apply_configuration(const KindSchema& kind, const json::Value
   if (old != nullptr && managers.all().size() > 1) {
     Changes changes = compare(kind, *old, object, {.applied = true});
     changes = {writable(std::move(changes.changed), writer), writable(std::move(changes.removed), writer)};
+    add_renamed(writer, changes);
     std::vector<Conflict> conflicts;
     if (!force) conflicts = find_conflicts(changes, own, managers);
     if (!conflicts.empty() && writer.manager == kKubectl)

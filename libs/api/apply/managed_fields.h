@@ -7,10 +7,12 @@
 #pragma once
 
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 
 #include "libs/api/apply/kind_schema.h"
+#include "libs/api/apply/renamed_field.h"
 #include "libs/api/meta/status.h"
 #include "libs/common/json/json.h"
 
@@ -26,6 +28,7 @@ struct Writer {
   // A request cannot own fields that it cannot write.
   bool without_status = false;
   std::string_view only;  // the writable fields and their children (field_set.h); empty: all fields
+  std::span<const RenamedField> renamed{};
 };
 
 struct ManagedFields {

@@ -34,6 +34,7 @@
 #include <utility>
 #include <vector>
 
+#include "libs/api/apply/renamed_field.h"
 #include "libs/api/meta/status.h"
 #include "libs/api/schema/schema.h"
 #include "libs/common/json/json.h"
@@ -177,6 +178,7 @@ struct Strategy {
   // served form.
   json::Value (*to_storage)(json::Value object) = nullptr;
   json::Value (*from_storage)(json::Value object) = nullptr;
+  std::span<const api::apply::RenamedField> renamed_fields{};  // so that managers of both versions conflict
 };
 
 }  // namespace coxswain::registry

@@ -150,9 +150,9 @@ json::Value table_row(const api::schema::Resource& resource, const Strategy& str
   return row;
 }
 
-json::Value table_head(const api::schema::Resource& resource, const std::string& revision) {
+json::Value table_head(const api::schema::Resource& resource, const std::string& revision, bool is_beta) {
   return json::Value::object({{"kind", "Table"},
-                              {"apiVersion", "meta.k8s.io/v1"},
+                              {"apiVersion", is_beta ? "meta.k8s.io/v1beta1" : "meta.k8s.io/v1"},
                               {"metadata", json::Value::object({{"resourceVersion", revision}})},
                               {"columnDefinitions", table_column_definitions(resource)},
                               {"rows", json::Value::array()}});

@@ -20,7 +20,8 @@ std::string human_age(const json::Value* timestamp, std::int64_t now_unix_ms);
 json::Value evaluate_json_path(const json::Value& object, std::string_view path);
 
 // A Table without rows.
-json::Value table_head(const api::schema::Resource& resource, const std::string& revision);
+json::Value table_head(const api::schema::Resource& resource, const std::string& revision,
+                       bool is_beta = false);
 json::Value table_column_definitions(const api::schema::Resource& resource);
 // One row. `include_object`: "Metadata" (default), "Object" or "None".
 json::Value table_row(const api::schema::Resource& resource, const Strategy& strategy,

@@ -21,7 +21,7 @@ json::Value head_of_computed_list(const Call& call, const ComputedKind& kind) {
   json::Value head =
       json::Value::object({{"kind", is_partial ? "PartialObjectMetadataList" : kind.resource.list_kind},
                            {"apiVersion", is_partial ? "meta.k8s.io/v1" : kind.api_version}});
-  if (wants_table(call)) head = table_head(kind.resource, "");
+  if (wants_table(call)) head = table_head(kind.resource, "", call.output.is_beta_table);
   head.set("metadata", json::Value::object());
   head.erase("rows");
   return head;

@@ -123,7 +123,8 @@ void respond_shaped_list(const CallPtr& call, Page page) {
   const bool partial = call->output.shape == Output::Shape::kPartial;
   const bool from_text = answers_from_text(*call);
   json::Value head =
-      table ? table_head(*call->resource, std::to_string(page.revision)) : json::Value::object();
+      table ? table_head(*call->resource, std::to_string(page.revision), call->output.is_beta_table)
+            : json::Value::object();
   if (!table) {
     head.set("kind", partial ? std::string_view("PartialObjectMetadataList") : call->resource->list_kind);
     head.set("apiVersion", partial ? std::string("meta.k8s.io/v1") : api_version(*call->resource));

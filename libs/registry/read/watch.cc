@@ -108,7 +108,8 @@ struct Watch : std::enable_shared_from_this<Watch> {
   json::Value shaped(json::Value object) {
     if (call->output.shape == Output::Shape::kPartial) return partial_metadata(object);
     if (!table) return object;
-    json::Value result = table_head(*call->resource, object.get_string_path({"metadata", "resourceVersion"}));
+    json::Value result = table_head(*call->resource, object.get_string_path({"metadata", "resourceVersion"}),
+                                    call->output.is_beta_table);
     if (!first_row) result.set("columnDefinitions", nullptr);  // only the first event has them
     first_row = false;
     result["rows"].push_back(table_row(*call->resource, *call->strategy, object,
@@ -214,7 +215,7 @@ struct Watch : std::enable_shared_from_this<Watch> {
                                               {"apiVersion", api_version(*call->resource)},
                                               {"metadata", std::move(metadata)}});
     if (table) {
-      json::Value head = table_head(*call->resource, std::to_string(revision));
+      json::Value head = table_head(*call->resource, std::to_string(revision), call->output.is_beta_table);
       head.set("rows", json::Value::array({json::Value::object(
                            {{"cells", json::Value::array()}, {"object", partial_metadata(object)}})}));
       object = std::move(head);

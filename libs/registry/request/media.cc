@@ -51,6 +51,7 @@ std::optional<Output> output_of(const MediaType& media) {
     return std::nullopt;
   if (media.as == "Table") {
     output.shape = Output::Shape::kTable;
+    output.is_beta_table = media.version == "v1beta1";
   } else if (media.as == "PartialObjectMetadata" || media.as == "PartialObjectMetadataList") {
     output.shape = Output::Shape::kPartial;
   } else {
@@ -106,7 +107,7 @@ std::optional<Output> negotiate(std::string_view accept, Offered offered) {
   double best_quality = 0;
   while (!accept.empty()) {
     const MediaType media = parse_media_type(next_part(accept, ','));
-    if (media.quality <= best_quality) continue;
+    if (media.quality <= best_quality || (offered.is_list && media.as == "PartialObjectMetadata")) continue;
     if (std::optional<Output> output = output_of(media); output && is_offered(*output, offered)) {
       best = output;
       best_quality = media.quality;

@@ -21,7 +21,8 @@ struct Output {
   enum class Shape { kFull, kTable, kPartial };  // kPartial: PartialObjectMetadata(List)
   Shape shape = Shape::kFull;
   BodyType type = BodyType::kJson;
-  bool pretty = false;  // has an effect only on JSON
+  bool pretty = false;         // has an effect only on JSON
+  bool is_beta_table = false;  // the client has asked for meta.k8s.io/v1beta1
   bool is_compact_json() const { return type == BodyType::kJson && !pretty; }
 };
 std::string_view content_type_of(BodyType type);
@@ -31,6 +32,7 @@ struct Offered {
   bool table = true;
   bool protobuf = false;           // for whole objects
   bool protobuf_metadata = false;  // for PartialObjectMetadata
+  bool is_list = false;            // the answer cannot be the metadata of one object
 };
 // The first alternative of `accept` that can be served, by quality and then order; nullopt: 406.
 std::optional<Output> negotiate(std::string_view accept, Offered offered = {});

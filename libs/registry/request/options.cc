@@ -12,7 +12,10 @@ Offered offered_for(const Call& call, const http::Request& head) {
       call.subresource != nullptr && call.subresource->name.empty() && head.method == "POST";
   const bool is_binary = http::find_header(head.headers, "Upgrade").empty();  // WebSocket events are text
   const bool is_custom = call.resource != nullptr && call.resource->custom;
-  return {.table = !is_review, .protobuf = is_binary && !is_custom, .protobuf_metadata = is_binary};
+  return {.table = !is_review,
+          .protobuf = is_binary && !is_custom,
+          .protobuf_metadata = is_binary,
+          .is_list = call.info.verb == "list"};
 }
 
 }  // namespace

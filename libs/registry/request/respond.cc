@@ -4,6 +4,7 @@
 #include "libs/registry/custom/definition.h"
 #include "libs/registry/documents/stored_object.h"
 #include "libs/registry/documents/table.h"
+#include "libs/registry/read/computed_objects.h"
 #include "libs/registry/request/conversion.h"
 #include "libs/registry/subresources/subresource.h"
 
@@ -119,7 +120,13 @@ void respond_entry(const CallPtr& call, int code, const store::EntryPtr& entry) 
 }
 
 void respond_object(const CallPtr& call, int code, const json::Value& object) {
-  if (const auto present = view_of(*call)) return respond_json(call, code, present(*call->resource, object));
+  if (const auto present = view_of(*call)) {
+    json::Value view = present(*call->resource, object);
+    if (call->output.shape == Output::Shape::kFull) return respond_json(call, code, view);
+    api::schema::Resource kind;
+    kind.columns = call->subresource->columns;
+    return respond_computed(call, {kind, Strategy(), ""}, std::move(view));
+  }
   switch (call->output.shape) {
     case Output::Shape::kFull:
       respond_json(call, code, object);
@@ -129,7 +136,7 @@ void respond_object(const CallPtr& call, int code, const json::Value& object) {
       return;
     case Output::Shape::kTable: {
       const std::string revision = object.get_string_path({"metadata", "resourceVersion"});
-      json::Value table = table_head(*call->resource, revision);
+      json::Value table = table_head(*call->resource, revision, call->output.is_beta_table);
       table["rows"].push_back(table_row(*call->resource, *call->strategy, object,
                                         call->request().query_value("includeObject"), call->now_unix_ms));
       respond_json(call, code, table);

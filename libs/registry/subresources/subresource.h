@@ -45,6 +45,8 @@ struct Subresource {
   // The inverse of `present`: copies a webhook's changes into `object`.
   void (*take_over)(const api::schema::Resource& resource, const json::Value& presented,
                     json::Value& object) = nullptr;
+  // The columns of the Table for the result of `present`.
+  std::span<const api::schema::PrinterColumn> columns{};
 };
 
 // Returns null if there is no such subresource.

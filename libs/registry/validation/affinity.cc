@@ -83,16 +83,16 @@ void validate_node_affinity(const json::Value& affinity, const std::string& path
   }
 }
 
-// The label keys that a selector looks at.
-std::set<std::string> selected_keys(const json::Value* selector) {
-  std::set<std::string> keys;
-  if (selector == nullptr) return keys;
-  if (const json::Value* labels = object_at(*selector, "matchLabels")) {
-    for (const json::Member& label : labels->as_object()) keys.insert(label.first);
+// The label keys that a selector names more than once. A key of matchLabelKeys is merged into it once.
+std::set<std::string> repeated_keys(const json::Value* selector) {
+  std::set<std::string> seen, repeated;
+  if (selector == nullptr) return repeated;
+  for (const json::Value& expression : list_at(*selector, "matchExpressions")) {
+    const std::string key = expression.get_string("key");
+    if (!seen.insert(key).second || selector->find_path({"matchLabels", key}) != nullptr)
+      repeated.insert(key);
   }
-  for (const json::Value& expression : list_at(*selector, "matchExpressions"))
-    keys.insert(expression.get_string("key"));
-  return keys;
+  return repeated;
 }
 
 void validate_label_keys(const json::Value& term, const char* list, const std::string& path,
@@ -168,12 +168,12 @@ void validate_spread_keys(const json::Value& constraint, const std::string& path
   if (selector == nullptr) {
     errors.forbidden(path + ".matchLabelKeys", "must not be specified when labelSelector is not set");
   }
-  const std::set<std::string> selected = selected_keys(selector);
+  const std::set<std::string> repeated = repeated_keys(selector);
   for (std::size_t i = 0; i < keys.size(); ++i) {
     if (!keys[i].is_string()) continue;
     const std::string at = indexed(path + ".matchLabelKeys", i);
     errors.invalid_each(at, keys[i], api::check_qualified_name(keys[i].as_string()));
-    if (selected.count(keys[i].as_string()) != 0)
+    if (repeated.count(keys[i].as_string()) != 0)
       errors.invalid(at, keys[i], "exists in both matchLabelKeys and labelSelector");
   }
 }

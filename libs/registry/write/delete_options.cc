@@ -25,6 +25,7 @@ api::ApiResult<void> set_orphan_dependents(bool orphan, DeleteOptions& options) 
     return invalid_propagation(options.propagation,
                                "orphanDependents and deletionPropagation cannot be both set");
   options.propagation = orphan ? "Orphan" : "Background";
+  options.reports_pending = !orphan;
   return {};
 }
 

@@ -15,6 +15,7 @@ struct DeleteOptions {
   std::string precondition_uid;
   std::string precondition_revision;
   bool dry_run = false;
+  bool reports_pending = false;  // orphanDependents is false, so an object that stays is answered with 202
 };
 
 // Reads the options from the body, and takes those that the body omits from the query.

@@ -58,7 +58,8 @@ class RequestWriter {
                .time = time_,
                .without_status = attempt.rules != Rules::kStatus &&
                                  std::find(names.begin(), names.end(), "status") != names.end(),
-               .only = subresource == nullptr ? std::string_view() : subresource->writes};
+               .only = subresource == nullptr ? std::string_view() : subresource->writes,
+               .renamed = attempt.strategy().renamed_fields};
   }
   RequestWriter(const RequestWriter&) = delete;
   const api::apply::Writer& get() const { return writer_; }

@@ -170,9 +170,9 @@ void run_write(const CallPtr& call, Write write) {
   std::make_shared<RunningWrite>(call, std::move(write))->run();
 }
 
-void respond_written(const CallPtr& call, const api::ApiResult<Written>& result) {
+void respond_written(const CallPtr& call, const api::ApiResult<Written>& result, int code_unless_created) {
   if (!result.ok()) return respond_status(call, result.error());
-  const int code = result->created ? 201 : 200;
+  const int code = result->created ? 201 : code_unless_created;
   if (result->entry != nullptr) return respond_entry(call, code, result->entry);
   respond_object(call, code, result->object);
 }

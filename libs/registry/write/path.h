@@ -55,6 +55,7 @@ Write write_of(const CallPtr& call, Action action);
 void run_write(const CallPtr& call, Write write);
 
 // The answer to most writes: the object, in the form that the client asked for.
-void respond_written(const CallPtr& call, const api::ApiResult<Written>& result);
+void respond_written(const CallPtr& call, const api::ApiResult<Written>& result,
+                     int code_unless_created = 200);
 
 }  // namespace coxswain::registry

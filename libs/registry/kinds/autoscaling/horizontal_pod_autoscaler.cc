@@ -1,6 +1,7 @@
 // HorizontalPodAutoscalers of autoscaling/v2, as they are stored.
 #include "libs/registry/kinds/autoscaling/scaler_cells.h"
 #include "libs/registry/kinds/autoscaling/scaler_rules.h"
+#include "libs/registry/kinds/autoscaling/scaler_versions.h"
 
 namespace coxswain::registry {
 namespace {
@@ -58,7 +59,8 @@ Kind autoscaling_horizontal_pod_autoscaler() {
            .validate_create = validate<rules>,
            .validate_update = validate_update,
            .validate_status_update = validate_scaler_status,
-           .table_cell = table_cell},
+           .table_cell = table_cell,
+           .renamed_fields = kScalerV2Renames},
           {},
           "v2"};
 }

@@ -68,7 +68,8 @@ Kind autoscaling_horizontal_pod_autoscaler_v1() {
            .validate_status_update = validate_scaler_status,
            .table_cell = table_cell,
            .to_storage = scaler_v2_of,
-           .from_storage = scaler_v1_of},
+           .from_storage = scaler_v1_of,
+           .renamed_fields = kScalerV1Renames},
           {},
           "v1"};
 }

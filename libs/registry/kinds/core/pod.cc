@@ -9,6 +9,7 @@
 #include "libs/api/rules/qos.h"
 #include "libs/common/base/clock.h"
 #include "libs/registry/documents/table.h"
+#include "libs/registry/kinds/core/pod_label_keys.h"
 #include "libs/registry/kinds/core/pod_update_rules.h"
 #include "libs/registry/kinds/kind.h"
 #include "libs/registry/kinds/pod_template.h"
@@ -94,6 +95,7 @@ void default_pod_requests(json::Value& spec) {
 void prepare_create(const Context& context, json::Value& object) {
   if (object.find("spec") == nullptr) object.set("spec", json::Value::object());
   default_pod_requests(*object.find("spec"));
+  merge_label_keys(object);
   const char* qos = api::qos_class(*object.find("spec"));
   object.set("status", json::Value::object({{"phase", "Pending"}, {"qosClass", qos}}));
   json::Value& spec = object["spec"];  // taken last: new members invalidate references

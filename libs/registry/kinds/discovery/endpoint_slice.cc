@@ -23,7 +23,10 @@ void validate_slice_address(const std::string& type, const std::string& address,
   }
   const bool fits = type == "IPv6" ? api::is_ipv6(address) : api::is_ipv4(address);
   if (type != "IPv4" && type != "IPv6") return;
-  if (!fits)
+  if (!fits &&
+      api::check_ip(address).empty())  // Kubernetes names the list for an address of the other family
+    errors.invalid(path.substr(0, path.rfind('[')), address, "must be an " + type + " address");
+  else if (!fits)
     errors.invalid(path, address,
                    type == "IPv4" ? "must be a valid IPv4 address" : "must be a valid IPv6 address");
   if (!special && api::check_ip(address).empty()) validate_non_special_ip(address, path, errors);

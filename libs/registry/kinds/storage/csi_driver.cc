@@ -27,7 +27,11 @@ void default_object(json::Value& object) {
 void drop_gated(json::Value& object) {
   if (json::Value* spec = object.find("spec")) spec->erase("preventPodSchedulingIfMissing");
 }
-void prepare_create(const Context&, json::Value& object) { drop_gated(object); }
+void prepare_create(const Context&, json::Value& object) {
+  drop_gated(object);
+  object["metadata"].erase("generation");  // Kubernetes counts only the changes
+}
+
 void prepare_update(const Context&, const json::Value&, json::Value& object) { drop_gated(object); }
 
 void validate_tokens(const json::Value& spec, FieldErrors& errors) {

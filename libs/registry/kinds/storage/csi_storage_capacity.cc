@@ -21,12 +21,6 @@ void validate_update(const Context&, const json::Value& old, const json::Value& 
     errors.immutable(member, old.find(member), object.find(member));
 }
 
-json::Value table_cell(const json::Value& object, std::string_view column, std::int64_t) {
-  if (column != "Capacity") return nullptr;
-  const auto capacity = quantity_at(object, "capacity");
-  return capacity ? capacity->to_string() : "<unset>";
-}
-
 }  // namespace
 
 Kind storage_csi_storage_capacity() {
@@ -34,8 +28,7 @@ Kind storage_csi_storage_capacity() {
           "CSIStorageCapacity",
           {.allow_unconditional_update = false,
            .validate_create = validate<rules>,
-           .validate_update = validate_update,
-           .table_cell = table_cell}};
+           .validate_update = validate_update}};
 }
 
 }  // namespace coxswain::registry

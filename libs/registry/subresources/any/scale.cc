@@ -46,7 +46,7 @@ void set_replicas(const api::schema::Resource& resource, std::int64_t count, jso
   *at = count;
 }
 
-json::Value to_scale(const api::schema::Resource& resource, const json::Value& object) {
+json::Value complete_scale(const api::schema::Resource& resource, const json::Value& object) {
   json::Value metadata = json::Value::object();
   for (const char* key : {"name", "namespace", "uid", "resourceVersion", "creationTimestamp"}) {
     if (const json::Value* value = object.find_path({"metadata", key})) metadata.set(key, *value);
@@ -64,6 +64,18 @@ json::Value to_scale(const api::schema::Resource& resource, const json::Value& o
                                            {"selector", selector_text(object)}}));
   return scale;
 }
+
+json::Value to_scale(const api::schema::Resource& resource, const json::Value& object) {
+  json::Value scale = complete_scale(resource, object);
+  if (scale["spec"].get_int("replicas") == 0) scale["spec"].erase("replicas");
+  return scale;
+}
+
+constexpr api::schema::PrinterColumn kScaleColumns[] = {
+    {"Name", "string", "name", "Name of the object.", ".metadata.name"},
+    {"Desired", "integer", "", "The wanted number of replicas.", ".spec.replicas"},
+    {"Available", "integer", "", "The current number of replicas.", ".status.replicas"},
+    {"Age", "date", "", "Time since the object was created.", ".metadata.creationTimestamp"}};
 
 void take_replicas(const api::schema::Resource& resource, const json::Value& scale, json::Value& object) {
   const json::Value* spec = scale.find("spec");
@@ -97,7 +109,7 @@ api::ApiResult<void> decode(Attempt& attempt) {
   }
   COX_RETURN_IF_ERROR(read_old(attempt));
   COX_ASSIGN_OR_RETURN(const json::Value wanted,
-                       wanted_scale(attempt.call, type, to_scale(attempt.resource(), attempt.old)));
+                       wanted_scale(attempt.call, type, complete_scale(attempt.resource(), attempt.old)));
   COX_RETURN_IF_ERROR(check_target(attempt, wanted));
   COX_RETURN_IF_ERROR(check_uid(attempt, wanted));
   COX_RETURN_IF_ERROR(check_revision(attempt, wanted));
@@ -133,7 +145,8 @@ Subresource any_scale() {
           .body = {"autoscaling", "v1", "Scale"},
           .writes = R"({"f:spec":{}})",
           .present = to_scale,
-          .take_over = take_replicas};
+          .take_over = take_replicas,
+          .columns = kScaleColumns};
 }
 
 }  // namespace coxswain::registry
