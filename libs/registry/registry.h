@@ -20,6 +20,8 @@
 
 namespace coxswain::registry {
 
+class Auditor;  // audit/auditor.h
+
 struct Options {
   ClusterSettings settings;
   std::string advertise_address = "127.0.0.1";  // the endpoint address of the Service `kubernetes`
@@ -38,6 +40,7 @@ struct Options {
   Clock* clock = nullptr;                    // null: the system clock
   Random* random = nullptr;                  // null: the system's random source
   std::vector<AdmissionPlugin> admission;    // plugins in addition to the built-in ones
+  std::shared_ptr<Auditor> auditor;          // null: no request is recorded
 };
 
 struct Core;

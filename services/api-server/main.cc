@@ -62,6 +62,22 @@ void add_cluster_options(coxswain::CommandLine& line, coxswain::apiserver::Serve
       .capture_default_str();
 }
 
+void add_audit_options(coxswain::CommandLine& line, coxswain::apiserver::AuditOptions& options) {
+  line.add_option("--audit-policy-file", options.policy_file,
+                  "Policy (audit.k8s.io/v1) that says which requests are recorded (default: changes, reads "
+                  "of Secrets, and connections to pods)");
+  line.add_option("--audit-log-path", options.log_path,
+                  "File for audit events, or - for standard output (default: audit/audit.log in --data-dir)");
+  line.add_option("--audit-log-maxsize", options.max_mib, "Size in MiB at which the audit log is rotated")
+      .range(1, 1 << 20)
+      .capture_default_str();
+  line.add_option("--audit-log-maxbackup", options.backups, "Number of rotated audit logs that are kept")
+      .range(1, 1000)
+      .capture_default_str();
+  line.add_option("--audit-webhook-config-file", options.webhook_config_file,
+                  "Kubeconfig of a server that also gets the audit events");
+}
+
 void add_quota_options(coxswain::CommandLine& line, coxswain::apiserver::ServerOptions& options) {
   line.add_option("--store-memory-quota-bytes", options.store_memory_quota_bytes,
                   "Refuse new data when the store's objects take this much memory (default: a third of the "
@@ -125,6 +141,7 @@ int main(int argc, char** argv) {
   add_group_options(line, options);
   add_log_options(line, options);
   add_quota_options(line, options);
+  add_audit_options(line, options.audit);
   line.add_option("--log-level", log_level, "debug, info, warning or error").capture_default_str();
   const coxswain::CommandLine cluster = line.add_subcommand(
       "issue-cluster",

@@ -247,6 +247,7 @@ Result<void> run(const ServerOptions& options, const std::function<void()>& wait
 
   registry::Options registry_options;
   registry_options.settings = settings;
+  COX_ASSIGN_OR_RETURN(registry_options.auditor, open_audit_log(options.audit, options.data_dir));
   registry_options.advertise_address = advertise;
   COX_ASSIGN_OR_RETURN(registry_options.authorize, uses_roles(options));
   registry_options.event_ttl_ms = options.event_ttl_s * 1000;

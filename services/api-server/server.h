@@ -8,6 +8,7 @@
 #include "libs/common/base/result.h"
 #include "libs/registry/system/bootstrap.h"
 #include "libs/store/open.h"
+#include "services/api-server/audit.h"
 
 namespace coxswain::apiserver {
 
@@ -30,6 +31,7 @@ struct ServerOptions {
   std::uint16_t shared_port = 0;       // a port that all api-servers on this machine share; 0: none
 
   std::string secrets_key_file;  // empty: pki/secrets.key, which is made when it is missing
+  AuditOptions audit;
 
   // Settings for an external etcd (libs/store/etcd/open.h).
   std::string etcd_prefix;  // empty: the store's default

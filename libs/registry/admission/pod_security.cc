@@ -5,6 +5,7 @@
 
 #include "libs/common/json/members.h"
 #include "libs/registry/admission/plugin.h"
+#include "libs/registry/audit/record.h"
 #include "libs/registry/pod_standards/controls.h"
 
 namespace coxswain::registry {
@@ -34,6 +35,12 @@ void warn_of_breach(const Context& context, const Standard& standard, const json
     context.warnings->push_back("would violate " + breach);
 }
 
+void audit_breach(const Context& context, const Standard& standard, const json::Value& pod) {
+  if (context.audit == nullptr || standard.level == pod_standards::Level::kPrivileged) return;
+  if (const std::string breach = breach_of(standard, pod); !breach.empty())
+    context.audit->annotate("pod-security.kubernetes.io/audit-violations", "would violate " + breach);
+}
+
 // A pod that is older than the namespace's label may still be updated, and lose its finalizers, as long as
 // its images stay the same.
 bool has_other_images(const json::Value& old, const json::Value& pod) {
@@ -51,6 +58,7 @@ bool has_other_images(const json::Value& old, const json::Value& pod) {
 std::string enforce_on_pod(Surroundings& surroundings, const Operation& operation) {
   if (operation.old != nullptr && !has_other_images(*operation.old, operation.object)) return {};
   const Standards standards = standards_around(surroundings, operation);
+  audit_breach(surroundings.context, standards.audit, operation.object);
   if (const std::string breach = breach_of(standards.enforce, operation.object); !breach.empty())
     return "violates " + breach;
   if (standards.warn != standards.enforce)
@@ -105,8 +113,11 @@ std::string check_pod_security(Surroundings& surroundings, const Operation& oper
   if (operation.action == Action::kDelete) return {};
   if (operation.group.empty() && operation.resource == "pods")
     return operation.subresource == "status" ? "" : enforce_on_pod(surroundings, operation);
-  if (const json::Value* pod = written_pod_template(operation))
-    warn_of_breach(surroundings.context, standards_around(surroundings, operation).warn, *pod);
+  if (const json::Value* pod = written_pod_template(operation)) {
+    const Standards standards = standards_around(surroundings, operation);
+    warn_of_breach(surroundings.context, standards.warn, *pod);
+    audit_breach(surroundings.context, standards.audit, *pod);
+  }
   if (operation.writes("", "namespaces") && operation.old != nullptr)
     warn_of_existing_pods(surroundings, operation);
   return {};

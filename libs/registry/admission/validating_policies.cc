@@ -4,8 +4,10 @@
 #include <vector>
 
 #include "libs/common/base/strings.h"
+#include "libs/common/base/utf8.h"
 #include "libs/common/json/members.h"
 #include "libs/common/json/string_list.h"
+#include "libs/registry/audit/record.h"
 #include "libs/registry/policies/invocations.h"
 #include "libs/registry/policies/policy_run.h"
 
@@ -19,6 +21,7 @@ struct Violation {
   std::string message;
   std::string reason = "Invalid";
   bool always_denies = false;  // overrides the binding's validationActions
+  std::size_t index = 0;       // the position in spec.validations
 };
 
 // A messageExpression is ignored if it fails or its result is not a single line.
@@ -58,17 +61,19 @@ std::vector<Violation> violations_of(PolicyWork& work, const AdmissionRequest& r
     if (holds.ok() && *holds == json::Value(true)) continue;
     if (holds.ok()) {
       found.push_back({message_of(run, validations[i], policy.messages[i]),
-                       validations[i].get_string("reason", "Invalid")});
+                       validations[i].get_string("reason", "Invalid"), false, i});
       continue;
     }
     fail(holds.error().message, false);
     if (run.out_of_budget()) return found;
   }
-  // The values of auditAnnotations are discarded, because there is no audit log. Their errors still count.
   if (!policy.annotations.empty()) run.start(api::cel::kObjectBudget);
-  for (const PolicyExpression& annotation : policy.annotations) {
-    if (const Result<json::Value> value = run.run(annotation); !value.ok())
-      return end_with(value.error().message, true);
+  const json::Array& annotations = json::list_at(invocation.spec(), "auditAnnotations");
+  for (std::size_t i = 0; i < annotations.size(); ++i) {
+    const Result<json::Value> value = run.run(policy.annotations[i]);
+    if (!value.ok()) return end_with(value.error().message, true);
+    if (AuditRecord* audit = work.surroundings.context.audit; audit != nullptr && value->is_string())
+      audit->annotate(invocation.policy_name() + "/" + annotations[i].get_string("key"), value->as_string());
   }
   return found;
 }
@@ -86,10 +91,28 @@ api::Status denial_of(const AdmissionRequest& request, const Invocation& invocat
   return status;
 }
 
+// Adds to the list in the annotation, as long as that stays complete JSON within the limit of an annotation.
+void audit_violation(AuditRecord& audit, const Invocation& invocation, const Violation& violation,
+                     json::Value& all) {
+  if (all.is_null()) return;
+  all.push_back(json::Value::object(
+      {{"message", utf8_start(violation.message, 512)},
+       {"policy", invocation.policy_name()},
+       {"binding", invocation.binding->get_string_path({"metadata", "name"})},
+       {"expressionIndex", static_cast<std::int64_t>(violation.index)},
+       {"validationActions", json::list_at_path(*invocation.binding, {"spec", "validationActions"})}}));
+  const std::string text = json::write(all);
+  if (text.size() > AuditRecord::kAnnotationBytes)
+    all = nullptr;
+  else
+    audit.annotate("validation.policy.admission.k8s.io/validation_failure", text);
+}
+
 // The client gets the warnings of all policies, and the first denial.
 api::ApiResult<void> validate(Surroundings& surroundings, const AdmissionRequest& request) {
   api::ApiResult<void> outcome;
   PolicyWork work(surroundings);
+  json::Value audited = json::Value::array();
   std::vector<std::string>* warnings = surroundings.context.warnings;
   for (const Invocation& invocation : find_invocations(surroundings, request, "validatingadmissionpolicies",
                                                        "validatingadmissionpolicybindings")) {
@@ -100,6 +123,8 @@ api::ApiResult<void> validate(Surroundings& surroundings, const AdmissionRequest
     const std::vector<Violation> violations = violations_of(work, request, invocation);
     if (work.starts_again) return {};
     for (const Violation& violation : violations) {
+      if (surroundings.context.audit != nullptr && !violation.always_denies && has_action("Audit"))
+        audit_violation(*surroundings.context.audit, invocation, violation, audited);
       if (violation.always_denies || has_action("Deny")) {
         if (outcome.ok()) outcome = denial_of(request, invocation, violation);
       } else if (has_action("Warn") && warnings != nullptr && warnings->size() < kMaxWarnings) {

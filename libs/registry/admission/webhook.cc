@@ -9,6 +9,7 @@
 #include "libs/common/base/utf8.h"
 #include "libs/common/json/members.h"
 #include "libs/registry/admission/matching.h"
+#include "libs/registry/audit/record.h"
 #include "libs/registry/backends/webhook_caller.h"
 #include "libs/registry/custom/definition.h"
 #include "libs/registry/documents/incoming_object.h"
@@ -38,6 +39,17 @@ api::Status denial_of(const Webhook& webhook, const json::Value* given) {
   status.message = "admission webhook " + json::write(webhook.name()) + " denied the request" +
                    (why.empty() ? " without explanation" : ": " + why);
   return status;
+}
+
+// `review` is null if the call has failed.
+void annotate_call(AuditRecord& audit, const Webhook& webhook, const json::Value* review) {
+  if (review == nullptr)
+    return audit.annotate(webhook.name() + "/failure-policy", webhook.settings.get_string("failurePolicy"));
+  const json::Value* given = review->find_path({"response", "auditAnnotations"});
+  if (given == nullptr || !given->is_object()) return;
+  for (const auto& [key, value] : given->as_object()) {
+    if (value.is_string()) audit.annotate(webhook.name() + "/" + key, value.as_string());
+  }
 }
 
 Error invalid_answer(const std::string& why) {
@@ -143,6 +155,8 @@ std::optional<WebhookVerdict> consult_webhook(Surroundings& surroundings, const 
       answer.review != nullptr
           ? read_verdict(webhook, review_version, uid, *answer.review)
           : make_error(ErrorCode::kUnavailable, "failed to call webhook: " + answer.failure);
+  if (AuditRecord* audit = surroundings.context.audit)
+    annotate_call(*audit, webhook, verdict.ok() ? answer.review : nullptr);
   if (verdict.ok()) {
     if (std::vector<std::string>* warnings = surroundings.context.warnings)
       warnings->insert(warnings->end(), verdict->warnings.begin(), verdict->warnings.end());

@@ -62,11 +62,14 @@ struct UserInfo {
   std::shared_ptr<const UserDetails> details{};  // may be null
 };
 
+class AuditRecord;  // audit/record.h
+
 struct Context {
   std::int64_t now_unix_ms = 0;                  // one instant for the whole request
   const UserInfo* user = nullptr;                // never null in a request
   const ClusterSettings* settings = nullptr;     // never null in a request
   std::vector<std::string>* warnings = nullptr;  // become `Warning: 299` headers; may be null
+  AuditRecord* audit = nullptr;                  // takes annotations; null if the request is not recorded
   // The ranges of the ServiceCIDRs that accept new Services. Only Strategy::allocate gets them.
   std::span<const std::string> service_cidrs{};
 };

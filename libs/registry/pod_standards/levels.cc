@@ -52,10 +52,12 @@ Standards standards_of(const json::Value& ns) {
     out.enforce.level = parse_level(*level).value_or(Level::kRestricted);
     if (parse_level(*level)) out.warn = out.enforce;
   }
-  if (const std::string* level = label_of(ns, kWarn.level_label))
-    out.warn = {parse_level(*level).value_or(Level::kPrivileged), kLatest};
-  if (const std::string* version = label_of(ns, kWarn.version_label))
-    out.warn.minor = parse_minor(*version).value_or(kLatest);
+  for (const auto& [mode, standard] : {std::pair(kWarn, &out.warn), std::pair(kAudit, &out.audit)}) {
+    if (const std::string* level = label_of(ns, mode.level_label))
+      *standard = {parse_level(*level).value_or(Level::kPrivileged), kLatest};
+    if (const std::string* version = label_of(ns, mode.version_label))
+      standard->minor = parse_minor(*version).value_or(kLatest);
+  }
   return out;
 }
 

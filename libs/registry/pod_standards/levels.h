@@ -24,6 +24,7 @@ std::string name_of(const Standard& standard);  // "baseline:v1.30", "restricted
 struct Standards {
   Standard enforce;
   Standard warn;  // defaults to the enforced standard
+  Standard audit{};
 };
 
 // An invalid level means `restricted` for enforcement, and no warnings. An invalid version means `latest`.

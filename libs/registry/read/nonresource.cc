@@ -9,6 +9,8 @@
 #include "libs/common/base/version.h"
 #include "libs/common/metrics/metrics.h"
 #include "libs/registry/aggregation/extension_apis.h"
+#include "libs/registry/audit/auditor.h"
+#include "libs/registry/audit/search.h"
 #include "libs/registry/custom/published_schema.h"
 #include "libs/registry/request/fairness.h"
 #include "libs/registry/request/respond.h"
@@ -61,6 +63,7 @@ std::string metrics_text(const Core& core) {
   gauge("store_data_bytes", "Memory that keys and values take.", health.data_bytes);
   gauge("store_data_bytes_limit", "New data is refused above this; 0: there is no limit.",
         health.max_data_bytes);
+  if (core.options.auditor != nullptr) out += core.options.auditor->metrics_text();
   return out;
 }
 
@@ -298,6 +301,7 @@ void handle_nonresource(const CallPtr& call) {
   while (path.size() > 1 && path.back() == '/') path.remove_suffix(1);
   if (request.method != "GET" && request.method != "HEAD") return respond_status(call, api::page_not_found());
   if (path == "/") return respond_root(call);
+  if (path == kAuditSearchPath) return handle_audit_search(call);
   if (path == "/version") return respond_version(call);
   if (path == "/cacerts") return respond_text(call, 200, call->core.extensions->front_proxy.ca_pem);
   if (path == "/.well-known/openid-configuration") return respond_json(call, 200, AccountTokens::discovery());

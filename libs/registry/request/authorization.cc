@@ -23,23 +23,6 @@ Permission permission(const Core& core, const UserInfo& user, const Access& acce
   return as_node == Permission::kAllowed || core.roles.allows(user, access) ? Permission::kAllowed : as_node;
 }
 
-// A rule may allow a list or watch of one object by its name. Other requests ignore the selector,
-// such as the creation of an object with another name.
-std::string selected_name(const RequestInfo& info, const http::Request& head) {
-  const bool reads_many = info.verb == "list" || info.verb == "watch";
-  return info.name.empty() && reads_many ? selected_value(head.query_value("fieldSelector"), "metadata.name")
-                                         : info.name;
-}
-
-Access access_to(const RequestInfo& info, std::string_view name) {
-  return {.verb = info.verb,
-          .group = info.group,
-          .resource = info.resource,
-          .subresource = info.subresource,
-          .ns = info.resource == "namespaces" ? info.name : info.ns,
-          .name = name};
-}
-
 // A WebSocket begins with a GET, but read-only roles must not allow commands in containers.
 // `nodes/proxy` can run such commands, too.
 bool reaches_into_pod(const RequestInfo& info, const http::Request& head) {
@@ -58,6 +41,23 @@ bool is_secret_beyond_ingress(const UserInfo& user, const RequestInfo& info, con
 }
 
 }  // namespace
+
+// A rule may allow a list or watch of one object by its name. Other requests ignore the selector,
+// such as the creation of an object with another name.
+std::string selected_name(const RequestInfo& info, const http::Request& head) {
+  const bool reads_many = info.verb == "list" || info.verb == "watch";
+  return info.name.empty() && reads_many ? selected_value(head.query_value("fieldSelector"), "metadata.name")
+                                         : info.name;
+}
+
+Access access_to(const RequestInfo& info, std::string_view name) {
+  return {.verb = info.verb,
+          .group = info.group,
+          .resource = info.resource,
+          .subresource = info.subresource,
+          .ns = info.resource == "namespaces" ? info.name : info.ns,
+          .name = name};
+}
 
 bool is_administrator(const UserInfo& user) {
   return std::find(user.groups.begin(), user.groups.end(), "system:masters") != user.groups.end();

@@ -20,4 +20,9 @@ bool is_administrator(const UserInfo& user);
 // Whether `user` is authorized for `access`, independently of the current request.
 bool may(const Core& core, const UserInfo& user, const Access& access);
 
+// The name in the URL, or in the field selector of a list or watch.
+std::string selected_name(const RequestInfo& info, const http::Request& head);
+// The result refers to the arguments.
+Access access_to(const RequestInfo& info, std::string_view name);
+
 }  // namespace coxswain::registry

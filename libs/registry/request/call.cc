@@ -4,7 +4,9 @@
 
 namespace coxswain::registry {
 
-Context Call::context() { return Context{now_unix_ms, &user, &core.options.settings, &warnings}; }
+Context Call::context() {
+  return Context{now_unix_ms, &user, &core.options.settings, &warnings, audit.get()};
+}
 
 api::GroupResource Call::group_resource() const { return {info.group, info.resource}; }
 

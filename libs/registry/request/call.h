@@ -32,6 +32,8 @@ struct Call {
   const Subresource* subresource = nullptr;          // null for the standard verbs of an object
   Handler handler = nullptr;                         // the handler that routing has chosen
   UserInfo user;
+  std::unique_ptr<const UserInfo> impersonator;  // the sender, if it acts as `user`
+  std::shared_ptr<AuditRecord> audit;            // null if the request is not recorded
   Output output;
   std::int64_t now_unix_ms = 0;
   std::int64_t started_ms = 0;

@@ -4,6 +4,7 @@
 #include <new>
 
 #include "libs/common/log/contain.h"
+#include "libs/registry/audit/record.h"
 #include "libs/registry/request/admit_request.h"
 #include "libs/registry/request/authorization.h"
 #include "libs/registry/request/body.h"
@@ -28,6 +29,11 @@ api::ApiResult<void> read_info(Call& call, const http::Request& head) {
 using Step = api::ApiResult<void> (*)(Call& call, const http::Request& head);
 constexpr Step kHeadSteps[] = {identify,  refuse_foreign_page, read_info,   check_room,
                                authorize, find_route,          read_options};
+
+api::ApiResult<void> pass_head_steps(Call& call, const http::Request& head) {
+  for (const Step step : kHeadSteps) COX_RETURN_IF_ERROR(step(call, head));
+  return {};
+}
 
 // A step for the body may wait. It either calls `go_on`, at once or later, or answers the request.
 using BodyStep = void (*)(const CallPtr& call, Call::Handler go_on);
@@ -66,8 +72,11 @@ api::ApiResult<void> pass_head(Call& call, const http::Request& head) {
   call.started_ms = call.core.clock.now_ms();
   call.now_unix_ms = call.core.clock.unix_ms();
   call.output.pretty = wants_pretty(head);
-  for (const Step step : kHeadSteps) COX_RETURN_IF_ERROR(step(call, head));
-  return {};
+  api::ApiResult<void> passed = pass_head_steps(call, head);
+  // Refused requests are recorded, too. They may not have reached the step that reads their URL.
+  if (!passed.ok() && !call.info.is_resource) call.info = parse_request_info(*call.catalogue, head);
+  if (call.audit == nullptr) call.audit = AuditRecord::begin(call, head);
+  return passed;
 }
 
 void pass_body(const CallPtr& call) {

@@ -28,6 +28,7 @@ void look_for_catalogue(const CallPtr& call) {
   if (!is_current(*call, *again->catalogue))
     return call->exchange->post(kLookEveryMs, [call] { look_for_catalogue(call); });
   again->from_inside = call->from_inside;
+  again->audit = call->audit;
   const api::ApiResult<void> passed = pass_head(*again, call->request());
   again->started_ms = call->started_ms;
   again->exchange = call->exchange;

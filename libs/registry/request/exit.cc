@@ -3,6 +3,7 @@
 #include <memory>
 #include <utility>
 
+#include "libs/registry/audit/record.h"
 #include "libs/registry/request/fairness.h"
 #include "libs/registry/request/warnings.h"
 
@@ -12,6 +13,22 @@ namespace {
 void count(const Call& call, int code) {
   call.core.metrics.count(call.info.is_resource ? std::string_view(call.info.verb) : "other", code,
                           call.core.clock.now_ms() - call.started_ms);
+}
+
+void add_audit_id(const Call& call, http::Headers& headers) {
+  headers.emplace_back("Audit-Id", call.audit != nullptr ? call.audit->id : make_uuid(system_random()));
+}
+
+void record_answer(const Call& call, http::Response& response) {
+  count(call, response.status);
+  add_audit_id(call, response.headers);
+  if (call.audit != nullptr)
+    call.audit->answered(call.exchange == nullptr ? nullptr : &call.request(), response);
+}
+
+void record_stream(const Call& call, int code) {
+  count(call, code);
+  if (call.audit != nullptr) call.audit->stream_started(code);
 }
 
 // Compression is too slow for I/O threads and the store's thread. If the workers' queue is full, the response
@@ -29,7 +46,7 @@ void pack_on_worker(const CallPtr& call, http::Response response) {
 
 void respond_raw(const CallPtr& call, http::Response response) {
   add_warnings(call->warnings, response.headers);
-  count(*call, response.status);
+  record_answer(*call, response);
   std::size_t bytes = 0;
   for (const http::Chunk& chunk : response.body) bytes += chunk.bytes.size();
   if (!WorkerPool::runs_this_thread() && http::will_pack(call->request(), bytes))
@@ -38,7 +55,7 @@ void respond_raw(const CallPtr& call, http::Response response) {
 }
 
 http::Response refusal_of(const Call& call, http::Response response) {
-  count(call, response.status);
+  record_answer(call, response);
   return response;
 }
 
@@ -50,13 +67,15 @@ void begin_stream(const CallPtr& call, std::string content_type) {
 
 void begin_stream(const CallPtr& call, int code, http::Headers headers) {
   add_warnings(call->warnings, headers);
-  count(*call, code);
+  add_audit_id(*call, headers);
+  record_stream(*call, code);
   call->exchange->begin(code, std::move(headers));
 }
 
 bool begin_upgrade(const CallPtr& call, http::Headers headers, http::Upgradable::OnBytes on_bytes) {
+  add_audit_id(*call, headers);
   if (!http::upgrade(*call->exchange, std::move(headers), std::move(on_bytes))) return false;
-  count(*call, 101);
+  record_stream(*call, 101);
   return true;
 }
 

@@ -142,7 +142,7 @@ api::ApiResult<void> impersonate(Call& call, const http::Request& head) {
   const auto has = [&](const char* group) { return std::ranges::count(other.groups, group) != 0; };
   const char* implied = other.name == "system:anonymous" ? "system:unauthenticated" : "system:authenticated";
   if (!has(implied) && !has("system:unauthenticated")) other.groups.emplace_back(implied);
-  call.user = std::move(other);
+  call.impersonator = std::make_unique<const UserInfo>(std::exchange(call.user, std::move(other)));
   return {};
 }
 

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "libs/common/log/contain.h"
+#include "libs/registry/audit/record.h"
 #include "libs/registry/request/definition.h"
 #include "libs/registry/request/fairness.h"
 #include "libs/registry/request/respond.h"
@@ -52,7 +53,11 @@ struct RunningWrite : std::enable_shared_from_this<RunningWrite> {
     ++remembered.attempt;
     call->warnings.resize(warnings);
     const auto attempt = std::make_shared<Attempt>(*call, remembered);
-    if (const api::ApiResult<void> passed = pass_steps(*attempt); !passed.ok()) {
+    const api::ApiResult<void> passed = pass_steps(*attempt);
+    if (call->audit != nullptr && write.action == Action::kCreate)
+      call->audit->set_name(attempt->operation.name);
+    if (call->audit != nullptr && write.dry_run) call->audit->annotate("coxswain.io/dry-run", "true");
+    if (!passed.ok()) {
       if (is_definition_changed(passed.error())) return start_again(call);
       if (!is_waiting_for_conversion(passed.error())) return write.done(passed.error());
     }

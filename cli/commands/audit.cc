@@ -1,0 +1,109 @@
+#include <set>
+
+#include "cli/command.h"
+#include "cli/objects.h"
+#include "cli/printer.h"
+#include "libs/common/base/strings.h"
+#include "libs/common/json/members.h"
+
+namespace coxswain::cli {
+namespace {
+
+struct AuditOptions {
+  std::vector<std::string> targets;
+  std::string by, output;
+  std::int64_t limit = 50;
+  bool reads = false, refused = false;
+};
+
+std::string audited_object(const json::Value& event) {
+  const auto part = [&](const char* field) { return event.get_string_path({"objectRef", field}); };
+  std::string text = part("resource");
+  if (text.empty()) return event.get_string("requestURI");
+  for (const char* field : {"name", "subresource"}) text += part(field).empty() ? "" : "/" + part(field);
+  return text;
+}
+
+std::vector<std::string> audit_row(const json::Value& event) {
+  std::string user = event.get_string_path({"user", "username"});
+  if (const json::Value* other = event.find("impersonatedUser"))
+    user += " as " + other->get_string("username");
+  const json::Array& sources = json::list_at(event, "sourceIPs");
+  const json::Value* code = event.find_path({"responseStatus", "code"});
+  const bool is_dry_run = event.find_path({"annotations", "coxswain.io/dry-run"}) != nullptr;
+  const std::string agent = event.get_string("userAgent");
+  return {event.get_string("requestReceivedTimestamp").substr(0, 19) + "Z",
+          user.empty() ? "<unknown>" : user,
+          event.get_string("verb") + (is_dry_run ? " (dry run)" : ""),
+          event.get_string_path({"objectRef", "namespace"}),
+          audited_object(event),
+          code == nullptr ? "<client left>" : json::write(*code),
+          sources.empty() || !sources[0].is_string() ? "" : sources[0].as_string(),
+          agent.substr(0, agent.find(' '))};
+}
+
+void print_audit_events(const json::Array& events) {
+  if (events.empty())
+    return complain("The audit log of this api-server has no such request. Try -A, --reads or --refused.\n");
+  std::vector<std::vector<std::string>> rows = {
+      {"TIME", "USER", "VERB", "NAMESPACE", "OBJECT", "CODE", "FROM", "CLIENT"}};
+  std::set<std::string> shown;  // a stream has one event for its start and one for its end
+  for (const json::Value& event : events) {
+    if (shown.insert(event.get_string("auditID")).second) rows.push_back(audit_row(event));
+  }
+  say(align(rows));
+}
+
+int run_audit(const GlobalOptions& global, const AuditOptions& options) {
+  auto session = connect_and_discover(global);
+  if (!session) return 1;
+  std::string query = "/audit/v1/events?limit=" + std::to_string(options.limit) +
+                      "&user=" + url_encode(options.by) + (options.reads ? "&reads" : "") +
+                      (options.refused ? "&refused" : "");
+  bool in_namespace = session->ns_is_given;
+  if (!options.targets.empty()) {
+    const auto targets = parse_targets(session->discovery, session->ns, options.targets);
+    if (!targets.ok()) return fail(targets.error());
+    if (targets->size() != 1) return fail_usage("name one object or one type, for example deployment/web");
+    const client::ResourceInfo kind = targets->front().kind->info();
+    query += "&apiGroup=" + url_encode(kind.group) + "&resource=" + url_encode(kind.plural);
+    if (!targets->front().name.empty()) query += "&name=" + url_encode(targets->front().name);
+    in_namespace = kind.namespaced;
+  }
+  if (in_namespace && !global.all_namespaces) query += "&namespace=" + url_encode(session->ns);
+  const auto list = session->api->raw("GET", query);
+  if (!list.ok()) return fail(list.error());
+  if (options.output == "json")
+    put(json::write_pretty(*list) + "\n");
+  else
+    print_audit_events(json::list_at(*list, "items"));
+  return 0;
+}
+
+}  // namespace
+
+Command audit_command() {
+  auto o = std::make_shared<AuditOptions>();
+  return {
+      .name = "audit",
+      .summary = "Show who changed an object, when, and from where",
+      .examples =
+          "Examples:\n  coxctl audit deployment/web\n  coxctl audit secret/db --reads\n  coxctl audit --by "
+          "alice --refused\n\n"
+          "Each api-server records only the requests that it has received.",
+      .arguments = {{"target",
+                     &o->targets,
+                     "TYPE, TYPE/NAME or TYPE NAME (default: everything)",
+                     {.offer = Offer::kObjects}},
+                    {"--by", &o->by, "Only requests of this user"},
+                    {"--reads", &o->reads, "Also show recorded reads, by default those of Secrets"},
+                    {"--refused", &o->refused,
+                     "Show requests that were refused for their credentials, rights or URL"},
+                    {"--limit", &o->limit, "The number of events", {.positive = true, .show_default = true}},
+                    {"-o,--output", &o->output, "Print the events instead of a table", {.one_of = {"json"}}}},
+      .run = [o](const GlobalOptions& global) { return run_audit(global, *o); },
+      .all_namespaces = true,
+  };
+}
+
+}  // namespace coxswain::cli

@@ -1,0 +1,115 @@
+#include "libs/registry/audit/auditor.h"
+
+#include <algorithm>
+
+#include "libs/common/base/sleep.h"
+#include "libs/common/log/contain.h"
+#include "libs/common/log/log.h"
+#include "libs/common/metrics/metrics.h"
+#include "libs/registry/documents/incoming_object.h"
+
+namespace coxswain::registry {
+namespace {
+
+// Bodies and refused requests may fill only a part of the queue, so that they cannot displace changes.
+constexpr std::size_t kAuditQueueBytes = 32 << 20, kAuditExtrasBytes = 4 << 20;
+constexpr std::size_t kAuditWriteBytes = 128 << 10;
+constexpr std::int64_t kAuditBatchMs = 20;
+
+void drop_managed_fields(json::Value& object) {
+  if (json::Value* metadata = object.find("metadata"); metadata != nullptr && metadata->is_object())
+    metadata->erase("managedFields");
+  if (json::Value* items = object.find("items"); items != nullptr && items->is_array())
+    std::ranges::for_each(items->as_array(), drop_managed_fields);
+}
+
+// Bodies are parsed and written again, so that they cannot forge a line. An unreadable body is left out.
+void complete_text(AuditEvent& event) {
+  constexpr std::size_t kMostBytes = 512 << 10;  // YAML aliases can make a body much larger
+  for (const AuditEvent::Body& body : event.bodies) {
+    api::ApiResult<json::Value> object = decode_any(body.bytes, body.type);
+    if (!object.ok() || object->get_string("kind") == "Secret")
+      continue;  // a Secret may be sent to a wrong URL
+    if (event.omits_managed_fields) drop_managed_fields(*object);
+    const std::string text = json::write_start(*object, kMostBytes + 16);
+    if (text.size() <= kMostBytes) event.text.append(",\"").append(body.field).append("\":").append(text);
+  }
+  event.text += '}';
+}
+
+}  // namespace
+
+Auditor::Auditor(AuditSettings given)
+    : settings(std::move(given)),
+      sender_(settings.webhook == nullptr ? nullptr : std::make_unique<AuditSender>(settings.webhook)),
+      thread_([this](const std::stop_token& stop) {
+        for (bool goes_on = true; goes_on;) {
+          wake_.wait_ms(3'600'000, stop);
+          goes_on = sleep_for_ms(kAuditBatchMs, stop);
+          contain("audit log", [this] { flush(); });
+        }
+      }) {}
+
+bool Auditor::has_room_for_bodies() const {
+  const std::lock_guard lock(mutex_);
+  return waiting_bytes_ < kAuditExtrasBytes;
+}
+
+void Auditor::add(AuditEvent event) {
+  ++made_;
+  std::unique_lock lock(mutex_);
+  if (waiting_bytes_ > (event.is_refusal ? 2 * kAuditExtrasBytes : kAuditQueueBytes)) {
+    lock.unlock();
+    return lose(1, "the events come faster than they can be written");
+  }
+  waiting_bytes_ += event.text.capacity();
+  for (const AuditEvent::Body& body : event.bodies) waiting_bytes_ += body.bytes.size();
+  waiting_.push_back(std::move(event));
+  if (waiting_.size() == 1) wake_.wake();
+}
+
+void Auditor::flush() {
+  const std::lock_guard writing(writing_);
+  std::unique_lock lock(mutex_);
+  std::vector<AuditEvent> events = std::exchange(waiting_, {});
+  waiting_bytes_ = 0;
+  lock.unlock();
+  struct Batch {
+    const AuditFile& file;
+    std::string lines{};
+  } changes{settings.file}, refusals{settings.refusals};
+  const auto write = [this](Batch& batch) {
+    if (batch.lines.empty()) return;
+    if (const Result<void> written = batch.file.append(batch.lines); !written.ok())
+      lose(static_cast<std::size_t>(std::ranges::count(batch.lines, '\n')), written.error().message);
+    batch.lines.clear();
+  };
+  for (AuditEvent& each : events) {
+    AuditEvent event = std::move(each);
+    complete_text(event);
+    Batch& batch = event.is_refusal && !refusals.file.path.empty() ? refusals : changes;
+    batch.lines.append(event.text).push_back('\n');
+    if (batch.lines.size() >= kAuditWriteBytes) write(batch);
+    if (sender_ != nullptr && !sender_->add(std::move(event.text), event.is_refusal))
+      lose(1, "too many events wait for the webhook");
+  }
+  write(changes);
+  write(refusals);
+}
+
+void Auditor::lose(std::size_t events, const std::string& why) {
+  lost_ += static_cast<std::int64_t>(events);
+  if (throttle_.due(why)) log_warning("audit events are lost", {{"reason", why}});
+}
+
+std::string Auditor::metrics_text() const {
+  std::string out;
+  metrics::family(out, "apiserver_audit_event_total", "counter", "Audit events that were made.");
+  metrics::sample(out, "apiserver_audit_event_total", "", made_);
+  metrics::family(out, "apiserver_audit_error_total", "counter",
+                  "Audit events that could not be queued or written.");
+  metrics::sample(out, "apiserver_audit_error_total", "", lost_);
+  return out;
+}
+
+}  // namespace coxswain::registry

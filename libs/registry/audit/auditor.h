@@ -1,0 +1,61 @@
+// The audit log of one api-server (decision 0054). Requests add events to a bounded queue, and a thread
+// writes them. So a slow disk or webhook delays no request. Thread-safe.
+#pragma once
+
+#include <atomic>
+
+#include "libs/common/log/throttle.h"
+#include "libs/registry/audit/event_sender.h"
+#include "libs/registry/audit/log_file.h"
+#include "libs/registry/audit/policy.h"
+#include "libs/registry/request/media.h"
+
+namespace coxswain::registry {
+
+struct AuditSettings {
+  AuditPolicy policy;
+  AuditFile file;
+  // If it has a path, refused requests go here, so that clients without rights cannot push changes out of
+  // `file`.
+  AuditFile refusals;
+  std::shared_ptr<http::Client> webhook;  // may be null
+};
+
+struct AuditEvent {
+  struct Body {
+    std::string_view field;  // "requestObject" or "responseObject"
+    BodyType type;
+    std::string bytes;
+  };
+  std::string text;  // JSON without the bodies and the closing brace
+  std::vector<Body> bodies{};
+  bool is_refusal = false;
+  bool omits_managed_fields = false;
+};
+
+class Auditor {
+ public:
+  explicit Auditor(AuditSettings given);  // the destructor writes the waiting events
+
+  bool has_room_for_bodies() const;
+  void add(AuditEvent event);
+  void flush();  // blocks until the waiting events are in the files
+  std::string metrics_text() const;
+
+  const AuditSettings settings;
+
+ private:
+  void lose(std::size_t events, const std::string& why);
+
+  const std::unique_ptr<AuditSender> sender_;  // may be null
+  std::atomic<std::int64_t> made_{0}, lost_{0};
+  LogThrottle throttle_{60'000};
+  Wake wake_;
+  std::mutex writing_;
+  mutable std::mutex mutex_;
+  std::vector<AuditEvent> waiting_;  // guarded by mutex_
+  std::size_t waiting_bytes_ = 0;    // guarded by mutex_
+  std::jthread thread_;              // last, because it uses the other members
+};
+
+}  // namespace coxswain::registry

@@ -1,0 +1,22 @@
+// A file of audit events with rotation. Older events are in PATH.1, PATH.2 and so on. Not thread-safe.
+#pragma once
+
+#include <cstdint>
+#include <string>
+
+#include "libs/common/base/result.h"
+
+namespace coxswain::registry {
+
+struct AuditFile {
+  std::string path;  // "-": standard output; empty: there is no file
+  std::uint64_t max_bytes = 32 << 20;
+  int backups = 3;
+  std::uint64_t least_free_bytes = 0;  // nothing is written while the disk has less room
+
+  std::string name(int age) const { return age == 0 ? path : path + "." + std::to_string(age); }
+  // Appends complete lines. The file is opened each time, so other programs may move it away.
+  Result<void> append(std::string_view lines) const;
+};
+
+}  // namespace coxswain::registry

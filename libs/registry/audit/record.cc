@@ -1,0 +1,180 @@
+#include "libs/registry/audit/record.h"
+
+#include "libs/common/base/strings.h"
+#include "libs/common/base/utf8.h"
+#include "libs/common/log/contain.h"
+#include "libs/registry/authentication/user_document.h"
+#include "libs/registry/request/authorization.h"
+
+namespace coxswain::registry {
+namespace {
+
+// Clients choose these texts, so an event has only their beginnings.
+constexpr std::size_t kAuditNameBytes = 256, kAuditUriBytes = 4096;
+constexpr std::size_t kAuditAnnotations = 32;
+constexpr std::size_t kAuditBodyBytes = 100 << 10;
+
+// `label` is the JSON before the value. An empty value is left out.
+void add_text(std::string& out, std::string_view label, std::string_view value,
+              std::size_t most = kAuditNameBytes) {
+  if (value.empty()) return;
+  out += label;
+  value = value.substr(0, most);
+  if (json::is_utf8(value)) return json::write_string(value, out);
+  json::write_string(utf8_repaired(value), out);
+}
+
+void add_user(std::string& out, std::string_view label, const UserInfo& user) {
+  out += label;
+  if (user.details != nullptr || user.name.empty()) return json::write_to(user_document(user), out);
+  add_text(out, R"({"username":)", user.name, kAuditUriBytes);
+  out += R"(,"groups":[)";
+  for (const std::string& group : user.groups) add_text(out, out.back() == '[' ? "" : ",", group);
+  out += "]}";
+}
+
+// The query of a proxied request belongs to another server, and may contain its credentials. Parameters that
+// say what a request does come first, so that a long query cannot push them out.
+std::string audited_uri(const http::Request& head, const Access& access) {
+  std::string uri = head.path.substr(0, kAuditUriBytes / 2);
+  if (access.subresource == "proxy") return uri;
+  const char* separator = "?";
+  for (const bool essential : {true, false}) {
+    for (const auto& [key, value] : head.query) {
+      if (essential != (key == "dryRun" || key == "command") || uri.size() > kAuditUriBytes) continue;
+      uri.append(std::exchange(separator, "&")).append(url_encode(key)).append("=").append(url_encode(value));
+    }
+  }
+  return uri;
+}
+
+// X-Forwarded-For is ignored, because every client can set it.
+std::string_view source_ip(std::string_view address) {
+  address = address.substr(0, address.rfind(':'));
+  return address.starts_with('[') ? address.substr(1, address.size() - 2) : address;
+}
+
+const UserInfo& sender_of(const Call& call) {
+  return call.impersonator != nullptr ? *call.impersonator : call.user;
+}
+
+}  // namespace
+
+std::shared_ptr<AuditRecord> AuditRecord::begin(const Call& call, const http::Request& head) {
+  const Auditor* auditor = call.core.options.auditor.get();
+  if (auditor == nullptr || call.from_inside) return nullptr;
+  const RequestInfo& info = call.info;
+  const std::string verb = info.is_resource ? "" : to_lower(head.method), name = selected_name(info, head);
+  const Access access = info.is_resource ? access_to(info, name) : Access{.verb = verb, .path = head.path};
+  const AuditDecision decision = auditor->settings.policy.decide(sender_of(call), access);
+  if (decision.level == AuditLevel::kNone) return nullptr;
+  return std::make_shared<AuditRecord>(call, head, access, decision);
+}
+
+AuditRecord::AuditRecord(const Call& call, const http::Request& head, const Access& access,
+                         AuditDecision decision)
+    : id(make_uuid(system_random())),
+      auditor_(call.core.options.auditor),
+      clock_(call.core.clock),
+      decision_(decision),
+      has_object_(!access.resource.empty()),
+      name_(access.name.substr(0, kAuditNameBytes)) {
+  head_.reserve(896);
+  head_.append(R"({"kind":"Event","apiVersion":"audit.k8s.io/v1","level":")").append(name_of(decision.level));
+  head_.append(R"(","auditID":")").append(id);
+  head_.append(R"(","requestReceivedTimestamp":")")
+      .append(format_rfc3339_micro(call.now_unix_ms))
+      .push_back('"');
+  add_text(head_, R"(,"requestURI":)", audited_uri(head, access), kAuditUriBytes);
+  add_text(head_, R"(,"verb":)", access.verb);
+  add_user(head_, R"(,"user":)", sender_of(call));
+  if (call.impersonator != nullptr) add_user(head_, R"(,"impersonatedUser":)", call.user);
+  head_.append(R"(,"sourceIPs":[")").append(source_ip(head.remote_address)).append("\"]");
+  add_text(head_, R"(,"userAgent":)", http::find_header(head.headers, "User-Agent"));
+  if (has_object_) {
+    add_text(head_, R"(,"objectRef":{"resource":)", access.resource);
+    add_text(head_, R"(,"namespace":)", access.ns);
+    add_text(head_, R"(,"apiGroup":)", access.group);
+    add_text(head_, R"(,"apiVersion":)", call.info.version);
+    add_text(head_, R"(,"subresource":)", access.subresource);
+  }
+  emit(AuditStage::kRequestReceived);
+}
+
+AuditRecord::~AuditRecord() {
+  contain("audit event", [this] { emit(AuditStage::kResponseComplete); });
+}
+
+void AuditRecord::set_name(std::string_view name) {
+  const std::lock_guard lock(mutex_);
+  name_ = name.substr(0, kAuditNameBytes);
+}
+
+void AuditRecord::annotate(std::string_view key, std::string_view value) {
+  const std::lock_guard lock(mutex_);
+  if (!value.empty() && annotations_.size() < kAuditAnnotations)
+    annotations_[std::string(key.substr(0, 2 * kAuditNameBytes))] = value.substr(0, kAnnotationBytes);
+}
+
+void AuditRecord::stream_started(int code) {
+  const std::lock_guard lock(mutex_);
+  code_ = code;
+  emit(AuditStage::kResponseStarted);
+}
+
+void AuditRecord::answered(const http::Request* request, const http::Response& response) {
+  const std::lock_guard lock(mutex_);
+  code_ = response.status;
+  is_refusal_ = request == nullptr;
+  emit(AuditStage::kResponseComplete, bodies_of(request, response));
+}
+
+std::vector<AuditEvent::Body> AuditRecord::bodies_of(const http::Request* request,
+                                                     const http::Response& response) {
+  std::vector<AuditEvent::Body> bodies;
+  const auto add = [&](std::string_view field, const http::Headers& headers,
+                       const std::vector<http::Chunk>& chunks) {
+    const std::string_view type = http::find_header(headers, "Content-Type");
+    AuditEvent::Body body{
+        field,
+        body_type(type).value_or(patch_type(type) == PatchType::kApply ? BodyType::kYaml : BodyType::kJson),
+        {}};
+    const std::size_t most = auditor_->has_room_for_bodies() ? kAuditBodyBytes : 0;
+    for (const http::Chunk& chunk : chunks) {
+      if (body.bytes.size() + chunk.bytes.size() > most) {
+        annotations_["audit.k8s.io/truncated"] = "true";
+        return;
+      }
+      body.bytes += chunk.bytes;
+    }
+    if (!body.bytes.empty()) bodies.push_back(std::move(body));
+  };
+  if (decision_.level >= AuditLevel::kRequest && request != nullptr)
+    add("requestObject", request->headers, {{nullptr, request->body}});
+  if (decision_.level == AuditLevel::kRequestResponse) add("responseObject", response.headers, response.body);
+  return bodies;
+}
+
+// responseStatus has no message, because errors can quote the values of a Secret.
+void AuditRecord::emit(AuditStage stage, std::vector<AuditEvent::Body> bodies) {
+  if (is_complete_ || decision_.omits(stage)) return;
+  is_complete_ = stage == AuditStage::kResponseComplete;
+  std::string text = is_complete_ ? std::move(head_) : std::string(head_);
+  if (has_object_) {
+    add_text(text, R"(,"name":)", name_);
+    text += '}';
+  }
+  text.append(R"(,"stage":")").append(name_of(stage));
+  text.append(R"(","stageTimestamp":")").append(format_rfc3339_micro(clock_.unix_ms())).push_back('"');
+  if (code_ != 0)
+    text.append(R"(,"responseStatus":{"metadata":{},"code":)").append(std::to_string(code_)).push_back('}');
+  const char* label = R"(,"annotations":{)";
+  for (const auto& [key, value] : annotations_) {
+    add_text(text, std::exchange(label, ","), key, key.size());
+    add_text(text, ":", value, value.size());
+  }
+  if (!annotations_.empty()) text += '}';
+  auditor_->add({std::move(text), std::move(bodies), is_refusal_, decision_.omits_managed_fields});
+}
+
+}  // namespace coxswain::registry

@@ -1,0 +1,49 @@
+// The audit events of one request. The request chain begins a record, and its exit completes it.
+#pragma once
+
+#include <map>
+
+#include "libs/registry/audit/auditor.h"
+#include "libs/registry/request/call.h"
+
+namespace coxswain::registry {
+
+// Thread-safe, because a deadline can answer a request while a worker still handles it.
+class AuditRecord {
+ public:
+  // Returns null if the policy does not record the request.
+  static std::shared_ptr<AuditRecord> begin(const Call& call, const http::Request& head);
+  AuditRecord(const Call& call, const http::Request& head, const Access& access, AuditDecision decision);
+  // Completes the record of a stream, or of a request whose client has left. Such a write may have succeeded.
+  ~AuditRecord();
+
+  // The URL of a creation has no name.
+  void set_name(std::string_view name);
+  static constexpr std::size_t kAnnotationBytes = 4096;  // longer values are cut off
+  void annotate(std::string_view key, std::string_view value);
+
+  void stream_started(int code);
+  // `request` is null if its body was not read.
+  void answered(const http::Request* request, const http::Response& response);
+
+  const std::string id;
+
+ private:
+  void emit(AuditStage stage, std::vector<AuditEvent::Body> bodies = {});
+  std::vector<AuditEvent::Body> bodies_of(const http::Request* request, const http::Response& response);
+
+  const std::shared_ptr<Auditor> auditor_;
+  const Clock& clock_;
+  const AuditDecision decision_;
+  const bool has_object_;
+  std::mutex mutex_;
+  // mutex_ guards all fields below.
+  std::string head_;  // the JSON that all stages share; it ends inside of objectRef, if there is one
+  std::string name_;
+  std::map<std::string, std::string> annotations_;
+  int code_ = 0;             // 0: there was no answer
+  bool is_refusal_ = false;  // the request was refused before it could have any effect
+  bool is_complete_ = false;
+};
+
+}  // namespace coxswain::registry

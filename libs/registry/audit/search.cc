@@ -1,0 +1,93 @@
+#include "libs/registry/audit/search.h"
+
+#include <algorithm>
+#include <deque>
+#include <fstream>
+
+#include "libs/common/base/strings.h"
+#include "libs/common/json/members.h"
+#include "libs/registry/audit/auditor.h"
+#include "libs/registry/request/fairness.h"
+#include "libs/registry/request/respond.h"
+
+namespace coxswain::registry {
+namespace {
+
+constexpr std::int64_t kMostFoundEvents = 1'000;
+
+bool is_searched(const json::Value& event, const http::Request& query) {
+  for (const char* field : {"apiGroup", "resource", "namespace", "name"}) {
+    const std::string value = event.get_string_path({"objectRef", field});
+    // A request for a whole collection may concern the object, too.
+    const bool is_collection =
+        value.empty() && std::string_view(field).starts_with("name") && event.get_string("verb") != "create";
+    if (query.has_query(field) && query.query_value(field) != value &&
+        !(is_collection && query.has_query("resource")))
+      return false;
+  }
+  const std::string_view user = query.query_value("user");
+  if (!user.empty() && user != event.get_string_path({"user", "username"}) &&
+      user != event.get_string_path({"impersonatedUser", "username"}))
+    return false;
+  const json::Value* status = json::object_at(event, "responseStatus");
+  const std::int64_t code = status == nullptr ? 0 : status->get_int("code");
+  const std::string verb = event.get_string("verb");
+  const bool is_read = (verb == "get" || verb == "list" || verb == "watch") && code != 101;
+  if (query_bool(query, "refused") ? code < 400 : is_read && !query_bool(query, "reads")) return false;
+  return event.get_string("stage") != "RequestReceived";
+}
+
+// Returns the last `limit` matches.
+std::deque<json::Value> search_file(const Call& call, const std::string& path, std::size_t limit) {
+  const http::Request& query = call.request();
+  std::deque<json::Value> found;
+  std::ifstream file(path);
+  for (std::string line; std::getline(file, line) && !call.exchange->closed() && !call.core.stopping;) {
+    if (line.find(query.query_value("resource")) == std::string::npos) continue;
+    Result<json::Value> event = json::parse(line);
+    if (!event.ok() || !event->is_object() || !is_searched(*event, query)) continue;
+    for (const char* large : {"requestObject", "responseObject"}) event->erase(large);
+    found.push_back(*std::move(event));
+    if (found.size() > limit) found.pop_front();
+  }
+  return found;
+}
+
+void search_audit_log(const CallPtr& call, std::size_t limit) {
+  Auditor& auditor = *call->core.options.auditor;
+  auditor.flush();
+  const AuditSettings& settings = auditor.settings;
+  const AuditFile& file = query_bool(call->request(), "refused") && !settings.refusals.path.empty()
+                              ? settings.refusals
+                              : settings.file;
+  json::Array events;
+  for (int age = 0; age <= file.backups && events.size() < limit; ++age) {
+    std::deque<json::Value> older = search_file(*call, file.name(age), limit - events.size());
+    events.insert(events.begin(), std::make_move_iterator(older.begin()),
+                  std::make_move_iterator(older.end()));
+  }
+  json::Value list = json::Value::object({{"kind", "EventList"}, {"apiVersion", "audit.k8s.io/v1"}});
+  list.set("items", std::move(events));
+  respond_json(call, 200, list);
+}
+
+}  // namespace
+
+void handle_audit_search(const CallPtr& call) {
+  const Auditor* auditor = call->core.options.auditor.get();
+  if (auditor == nullptr || auditor->settings.file.path == "-")
+    return respond_status(
+        call,
+        api::bad_request("this api-server keeps no audit log in a file; see its flag --audit-log-path"));
+  const http::Request& query = call->request();
+  const std::int64_t limit =
+      query.has_query("limit") ? parse_int64(query.query_value("limit")).value_or(0) : kMostFoundEvents;
+  if (limit < 1 || limit > kMostFoundEvents)
+    return respond_status(
+        call, api::bad_request("limit must be a number from 1 to " + std::to_string(kMostFoundEvents)));
+  if (!call->core.workers.submit(Lane::kOrdinary, call->payer,
+                                 [call, limit] { search_audit_log(call, static_cast<std::size_t>(limit)); }))
+    respond_status(call, too_many_waiting());
+}
+
+}  // namespace coxswain::registry

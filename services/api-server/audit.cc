@@ -1,0 +1,53 @@
+#include "services/api-server/audit.h"
+
+#include "libs/common/files/whole_file.h"
+#include "libs/common/kubeconfig/kubeconfig.h"
+#include "libs/registry/audit/auditor.h"
+
+namespace coxswain::apiserver {
+namespace {
+
+Result<registry::AuditPolicy> read_policy(const std::string& path) {
+  if (path.empty()) return registry::AuditPolicy::parse(registry::kDefaultAuditPolicy);
+  COX_ASSIGN_OR_RETURN(const std::string text, read_file(path));
+  return registry::AuditPolicy::parse(text);
+}
+
+Result<std::unique_ptr<http::Client>> connect_webhook(const std::string& path) {
+  COX_ASSIGN_OR_RETURN(const kubeconfig::Config config, kubeconfig::load(path));
+  return http::make_client({.base_url = config.server,
+                            .ca_pem = config.ca_pem,
+                            .certificate_pem = config.certificate_pem,
+                            .key_pem = config.key_pem,
+                            .bearer_token = config.token,
+                            .insecure_skip_verify = config.insecure_skip_verify});
+}
+
+template <typename T>
+Result<T> for_flag(const std::string& flag, Result<T> result) {
+  if (result.ok()) return result;
+  return make_error(result.error().code, flag + ": " + result.error().message);
+}
+
+}  // namespace
+
+Result<std::shared_ptr<registry::Auditor>> open_audit_log(const AuditOptions& options,
+                                                          const std::string& data_dir) {
+  registry::AuditSettings settings;
+  COX_ASSIGN_OR_RETURN(settings.policy, for_flag("--audit-policy-file", read_policy(options.policy_file)));
+  if (options.log_path.empty()) {
+    constexpr std::uint64_t kKeptForStore = 512 << 20, kRefusalBytes = 4 << 20;
+    settings.file = {data_dir + "/audit/audit.log", options.max_mib << 20, options.backups, kKeptForStore};
+    settings.refusals = {data_dir + "/audit/refused.log", kRefusalBytes, 1, kKeptForStore};
+  } else {
+    settings.file = {options.log_path, options.max_mib << 20, options.backups};
+    COX_RETURN_IF_ERROR(for_flag("--audit-log-path", settings.file.append("")));
+  }
+  if (!options.webhook_config_file.empty()) {
+    COX_ASSIGN_OR_RETURN(settings.webhook, for_flag("--audit-webhook-config-file",
+                                                    connect_webhook(options.webhook_config_file)));
+  }
+  return std::make_shared<registry::Auditor>(std::move(settings));
+}
+
+}  // namespace coxswain::apiserver

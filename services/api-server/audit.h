@@ -1,0 +1,24 @@
+// The flags --audit-*, and the audit log that they describe.
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <string>
+
+#include "libs/common/base/result.h"
+#include "libs/registry/registry.h"
+
+namespace coxswain::apiserver {
+
+struct AuditOptions {
+  std::string policy_file;  // empty: registry::kDefaultAuditPolicy
+  std::string log_path;     // empty: the folder `audit` of the data directory
+  std::uint64_t max_mib = 32;
+  int backups = 3;
+  std::string webhook_config_file;
+};
+
+Result<std::shared_ptr<registry::Auditor>> open_audit_log(const AuditOptions& options,
+                                                          const std::string& data_dir);
+
+}  // namespace coxswain::apiserver

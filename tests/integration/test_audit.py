@@ -1,0 +1,137 @@
+"""The audit log: what is recorded, what never is, rotation, the webhook, and `coxctl audit`."""
+from backends import *
+
+DEFAULT = "/api/v1/namespaces/default"
+CANARY = "canary-7f3a"
+
+
+def events_of(s, answer, file="audit.log", stage="ResponseComplete"):
+    def found():
+        path = s.data / "audit" / file
+        lines = path.read_text().split("\n")[:-1] if path.exists() else []
+        return [event for event in map(json.loads, lines) if event["auditID"] == answer.headers["Audit-Id"]]
+    wait_until("the request is recorded", 30, lambda: any(event["stage"] == stage for event in found()), 0.02)
+    return found()
+
+
+def start_with_rule(s, rule, *flags):
+    (s.home / "policy").write_text(json.dumps({"apiVersion": "audit.k8s.io/v1", "kind": "Policy", "rules": [rule]}))
+    s.flags += ["--audit-policy-file", s.home / "policy", *flags]
+    s.start()
+
+
+def coxctl_audit(s, *words):
+    command = [pathlib.Path(s.binary).with_name("coxctl"), "audit", "--kubeconfig", s.data / "kubeconfig/admin.conf", *words]
+    return [line.split()[1:] for line in subprocess.run(command, check=True, capture_output=True, text=True).stdout.splitlines()[1:]]
+
+
+def test_changes_are_recorded_by_default(s):
+    alice = user(s, "alice", {"apiGroups": [""], "resources": ["configmaps"], "verbs": ["*"]})
+    made = s.call("POST", f"{DEFAULT}/configmaps", {"metadata": {"generateName": "m-"}},
+                  {"User-Agent": 'x"\xff', "X-Forwarded-For": "192.0.2.1"}, alice)
+    name = made.json()["metadata"]["name"]
+    [event] = events_of(s, made)
+    equal(event["objectRef"], {"resource": "configmaps", "namespace": "default", "apiVersion": "v1", "name": name}, "the object")
+    equal((event["user"]["username"], event["sourceIPs"], event["responseStatus"]["code"]), ("alice", ["127.0.0.1"], 201), "the sender")
+    check(s.call("GET", f"{DEFAULT}/configmaps/{name}").headers["Audit-Id"], "a read has an id, too")
+    s.put_map("other", {})
+    s.call("DELETE", f"{DEFAULT}/configmaps", headers={"Impersonate-User": "alice"})
+    first, second = coxctl_audit(s, "--reads", f"cm/{name}")
+    equal((first[:2], second[1:4]), (["alice", "create"], ["as", "alice", "deletecollection"]), "the history")
+    equal((s.data / "audit/audit.log").stat().st_mode & 0o777, 0o600, "the mode")
+    refused = s.call("GET", "/audit/v1/events", context=alice)
+    equal(events_of(s, refused, "refused.log")[0]["responseStatus"]["code"], 403, "an ordinary user cannot search")
+    equal(len(coxctl_audit(s, "--refused", "--by", "alice")), 1, "the refusals")
+
+
+def test_a_client_that_leaves_cannot_hide_its_write(s):
+    for i in range(20):
+        body = json.dumps({"metadata": {"name": f"quick-{i}"}})
+        with s.raw() as connection:
+            connection.sendall(b"GET /livez HTTP/1.1\r\nHost: x\r\n\r\n")
+            connection.recv(4096)
+            connection.sendall(f"POST {DEFAULT}/configmaps HTTP/1.1\r\nHost: x\r\nContent-Type: application/json\r\n"
+                               f"Content-Length: {len(body)}\r\n\r\n{body}".encode())
+    s.stop()
+    s.start()
+    stored = {f"configmaps/{item['metadata']['name']}" for item in s.call("GET", f"{DEFAULT}/configmaps").json()["items"]}
+    check(stored, "no write arrived")
+    equal(stored - {row[3] for row in coxctl_audit(s, "cm")}, set(), "writes without a record")
+
+
+@starts_itself
+def test_bodies_are_recorded_but_never_credentials(s):
+    start_with_rule(s, {"level": "RequestResponse", "omitManagedFields": True})
+    created(s, f"{DEFAULT}/secrets", {"metadata": {"name": "s"}, "stringData": {"k": CANARY}})
+    token = created(s, f"{DEFAULT}/serviceaccounts/default/token", {"spec": {}})["status"]["token"]
+    created(s, "/apis/authentication.k8s.io/v1/tokenreviews", {"spec": {"token": token}})
+    s.call("GET", "/api/v1/secrets")
+    s.call("GET", "/api", headers={"Authorization": f"Bearer {token}"}, context=s.tls(None))
+    s.call("GET", f"{DEFAULT}/pods/p/proxy/?password={CANARY}")
+    made = s.call("POST", f"{DEFAULT}/configmaps", b"metadata:\n  name: m\n",
+                  {"Content-Type": "application/yaml", "Accept": "application/vnd.kubernetes.protobuf"})
+    _, event = events_of(s, made)
+    equal(event["requestObject"], {"metadata": {"name": "m"}}, "the request")
+    equal({"uid", "managedFields"} & set(event["responseObject"]["metadata"]), {"uid"}, "the answer")
+    equal(events_of(s, s.put_map("large", {"k": "x" * 200_000}))[1]["annotations"], {"audit.k8s.io/truncated": "true"}, "a large body")
+    watch = s.call("GET", f"{DEFAULT}/secrets?watch=1&timeoutSeconds=1")
+    equal([event["stage"] for event in events_of(s, watch)], ["RequestReceived", "ResponseStarted", "ResponseComplete"], "a watch")
+    text = "".join(path.read_text() for path in (s.data / "audit").iterdir())
+    for secret in (CANARY, base64.b64encode(CANARY.encode()).decode(), token):
+        check(secret not in text, f"the log contains {secret}")
+
+
+def test_admission_adds_annotations(s):
+    admission = "/apis/admissionregistration.k8s.io/v1"
+    rules = [{"apiGroups": [""], "apiVersions": ["v1"], "resources": ["pods"], "operations": ["CREATE"]}]
+    hook = Backend(lambda request: request.reply({"response": {"allowed": True, "auditAnnotations": {"seen": "yes"}}}), certificate=issue(s, "/CN=hook"))
+    created(s, f"{admission}/validatingwebhookconfigurations", {"metadata": {"name": "w"}, "webhooks": [{
+        "name": "w.example.com", "rules": rules, "sideEffects": "None", "admissionReviewVersions": ["v1beta1"],
+        "clientConfig": {"url": f"https://127.0.0.1:{hook.port}", "caBundle": ca_bundle(s)}}]})
+    created(s, f"{admission}/validatingadmissionpolicies", {"metadata": {"name": "p"}, "spec": {
+        "matchConstraints": {"resourceRules": rules}, "validations": [{"expression": "true"}, {"expression": "false", "message": "no"}],
+        "auditAnnotations": [{"key": "name", "valueExpression": "string(object.metadata.name)"}]}})
+    created(s, f"{admission}/validatingadmissionpolicybindings", {"metadata": {"name": "b"}, "spec": {"policyName": "p", "validationActions": ["Audit"]}})
+    patch(s, DEFAULT, {"metadata": {"labels": {"pod-security.kubernetes.io/audit": "restricted"}}})
+    made = s.call("POST", f"{DEFAULT}/pods", {"metadata": {"name": "a"}, "spec": {"containers": [{"name": "c", "image": "i"}]}})
+    notes = events_of(s, made)[0]["annotations"]
+    equal((made.status, notes["p/name"], notes["w.example.com/seen"]), (201, "a", "yes"), "the annotations")
+    equal(json.loads(notes["validation.policy.admission.k8s.io/validation_failure"]),
+          [{"message": "no", "policy": "p", "binding": "b", "expressionIndex": 1, "validationActions": ["Audit"]}], "the violation")
+    check("runAsNonRoot" in notes["pod-security.kubernetes.io/audit-violations"], notes)
+
+
+@starts_itself
+def test_the_log_is_rotated_and_searched(s):
+    start_with_rule(s, {"level": "Request"}, "--audit-log-maxsize", "1", "--audit-log-maxbackup", "2")
+    for i in range(60):
+        s.put_map(f"m{i}", {"k": "x" * 90_000})
+    equal([row[3] for row in coxctl_audit(s, "cm", "--limit", "15")], [f"configmaps/m{i}" for i in range(45, 60)], "the latest events")
+    sizes = [path.stat().st_size for path in (s.data / "audit").glob("audit.log*")]
+    check(len(sizes) == 3 and max(sizes) <= 1 << 20, f"the files have {sizes} bytes")
+
+
+@starts_itself
+def test_a_webhook_gets_the_events_after_it_has_failed(s):
+    calls = []
+
+    def handle(request):
+        calls.append((request.path, json.loads(request.body)["items"][0]["objectRef"]["name"]))
+        request.reply({}, 503 if len(calls) == 1 else 200)
+
+    (s.home / "webhook").write_text(json.dumps({
+        "clusters": [{"name": "c", "cluster": {"server": f"http://127.0.0.1:{Backend(handle).port}/events"}}],
+        "contexts": [{"name": "c", "context": {"cluster": "c"}}], "current-context": "c"}))
+    s.flags += ["--audit-webhook-config-file", s.home / "webhook"]
+    s.start()
+    s.put_map("m", {})
+    wait_until("the batch is sent again", 30, lambda: calls == [("/events", "m")] * 2, 0.05)
+
+
+def test_wrong_flags_are_named(s):
+    for flag in ("--audit-policy-file", "--audit-log-path", "--audit-webhook-config-file"):
+        code, lines = s.run_once(flag, "/proc/missing/file")
+        check(code == 1 and flag in lines[-1], f"{flag}: {lines}")
+
+
+main(globals())
