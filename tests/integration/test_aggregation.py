@@ -108,4 +108,16 @@ def test_requests_through_proxies_leave_the_places_of_apiservices_free(s):
         stream.close()
 
 
+def test_the_api_page_lists_what_is_served(s):
+    page = (pathlib.Path(__file__).resolve().parents[2] / "docs/api.md").read_text()
+    rows = [[cell.strip() for cell in line.split("|")] for line in page.splitlines() if line.startswith("| `")]
+    served = set()
+    for version in ["v1", *(each["groupVersion"] for group in s.call("GET", "/apis").json()["groups"] for each in group["versions"])]:
+        resources = s.call("GET", "/api/v1" if version == "v1" else f"/apis/{version}").json()["resources"]
+        for kind in (each for each in resources if "/" not in each["name"]):
+            below = sorted(each["name"].split("/")[1] for each in resources if each["name"].startswith(kind["name"] + "/"))
+            served.add((f"`{version}`", kind["kind"], ", ".join(below)))
+    equal(served ^ {tuple(row[1:4]) for row in rows}, set(), "rows that are missing or wrong")
+
+
 main(globals())

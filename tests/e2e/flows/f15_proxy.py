@@ -40,6 +40,14 @@ def test_no_endpoints_is_refused_at_once(c):
     check(refused("127.0.0.1", 30201) < 1, "node ports are not on loopback, and say so at once")
 
 
+def test_a_further_service_cidr_is_routed(c):
+    c.apply(json.dumps({"apiVersion": "networking.k8s.io/v1", "kind": "ServiceCIDR", "metadata": {"name": "more"},
+                        "spec": {"cidrs": ["10.97.0.0/24"]}}))
+    c.apply(service("far", NS, app="web", extra="  clusterIP: 10.97.0.5\n"))
+    wait_until("it answers", 20, lambda: c.curl("http://10.97.0.5/cgi-bin/who"))
+    c.kubectl("delete", "service/far", "servicecidr/more", "-n", NS, "--wait=false")
+
+
 def test_not_ready_addresses_may_be_published(c):
     c.apply(service("early", NS, app="unready", extra="  publishNotReadyAddresses: true\n") + "---" + service("late", NS, app="unready"))
     c.apply(deployment("unready", NS, replicas=1))

@@ -61,6 +61,21 @@ def test_crash_loop_backs_off(c):
     c.kubectl("delete", "pod", "crash", "-n", NS, "--force", "--grace-period=0")
 
 
+def test_restart_rules(c):
+    c.apply(pod("rules", NS, """  volumes: [{name: v}]
+  containers:
+  - name: c
+    image: "coxswain/e2e:1"
+    command: [/bin/sh, -c, "test -e /v/ran && exit 1; touch /v/ran; exit 42"]
+    volumeMounts: [{name: v, mountPath: /v}]
+    restartPolicy: Never
+    restartPolicyRules: [{action: Restart, exitCodes: {operator: In, values: [42]}}]
+"""))
+    wait_until("Failed", 40, lambda: c.get("pod", "rules", "-n", NS)["status"]["phase"] == "Failed")
+    status = c.get("pod", "rules", "-n", NS)["status"]["containerStatuses"][0]
+    check((status["restartCount"], status["state"]["terminated"]["exitCode"]) == (1, 1), f"one restart: {status}")
+
+
 def test_restart_policy_never(c):
     c.apply(pod("once", NS, """  restartPolicy: Never
   containers:

@@ -14,12 +14,18 @@ constexpr const char* kNotSource[] = {
     "capacity",     "accessModes",  "claimRef",   "persistentVolumeReclaimPolicy", "storageClassName",
     "mountOptions", "nodeAffinity", "volumeMode", "volumeAttributesClassName"};
 
+void default_host_path(json::Value& spec) {
+  json::Value* host = spec.find("hostPath");
+  if (host != nullptr && host->is_object() && host->find("type") == nullptr) host->set("type", "");
+}
+
 void default_object(json::Value& object) {
   json::Value& spec = object_in(object, "spec");
   if (spec.is_object()) {
     if (spec.get_string("persistentVolumeReclaimPolicy").empty())
       spec.set("persistentVolumeReclaimPolicy", "Retain");
     if (spec.find("volumeMode") == nullptr) spec.set("volumeMode", "Filesystem");
+    default_host_path(spec);
   }
   json::Value& status = object_in(object, "status");
   if (status.is_object() && status.get_string("phase").empty()) status.set("phase", "Pending");
@@ -53,6 +59,7 @@ void rules(const json::Value& object, FieldErrors& errors) {
 json::Value source_of(const json::Value& object) {
   json::Value spec = spec_of(object);
   for (const char* member : kNotSource) spec.erase(member);
+  default_host_path(spec);  // earlier releases did not set the type
   return spec;
 }
 
