@@ -41,7 +41,8 @@ def test_changes_are_recorded_by_default(s):
     equal((s.data / "audit/audit.log").stat().st_mode & 0o777, 0o600, "the mode")
     refused = s.call("GET", "/audit/v1/events", context=alice)
     equal(events_of(s, refused, "refused.log")[0]["responseStatus"]["code"], 403, "an ordinary user cannot search")
-    equal(len(coxctl_audit(s, "--refused", "--by", "alice")), 1, "the refusals")
+    s.call("DELETE", DEFAULT)  # it is refused after authorization
+    equal([len(coxctl_audit(s, "--refused", *by)) for by in (["--by", "alice"], [])], [1, 2], "the refusals")
 
 
 def test_a_client_that_leaves_cannot_hide_its_write(s):
@@ -76,6 +77,8 @@ def test_bodies_are_recorded_but_never_credentials(s):
     equal(events_of(s, s.put_map("large", {"k": "x" * 200_000}))[1]["annotations"], {"audit.k8s.io/truncated": "true"}, "a large body")
     watch = s.call("GET", f"{DEFAULT}/secrets?watch=1&timeoutSeconds=1")
     equal([event["stage"] for event in events_of(s, watch)], ["RequestReceived", "ResponseStarted", "ResponseComplete"], "a watch")
+    stranger = s.call("DELETE", f"{DEFAULT}/pods/p", context=s.tls(None))
+    equal(len(events_of(s, stranger, "refused.log")), 2, "both stages of a refusal are kept apart from the changes")
     text = "".join(path.read_text() for path in (s.data / "audit").iterdir())
     for secret in (CANARY, base64.b64encode(CANARY.encode()).decode(), token):
         check(secret not in text, f"the log contains {secret}")

@@ -13,6 +13,7 @@ def scheduler(s, *nodes):
     for name in nodes:
         node = {"metadata": {"name": name, "labels": {"kubernetes.io/hostname": name}}}
         equal(s.call("POST", "/api/v1/nodes", node).status, 201, f"node {name}")
+        s.call("PATCH", f"/api/v1/nodes/{name}", {"spec": {"taints": None}}, MERGE)  # as the controller-manager does
         status = {"status": {"allocatable": {"cpu": "4", "memory": "8Gi", "pods": "110"}}}
         equal(s.call("PATCH", f"/api/v1/nodes/{name}/status", status, MERGE).status, 200, f"status of {name}")
     process = subprocess.Popen([pathlib.Path(s.binary).parent / "scheduler", "--kubeconfig", s.data / "kubeconfig/scheduler.conf",

@@ -108,7 +108,8 @@ std::string Auditor::metrics_text() const {
   metrics::sample(out, "apiserver_audit_event_total", "", made_);
   metrics::family(out, "apiserver_audit_error_total", "counter",
                   "Audit events that could not be queued or written.");
-  metrics::sample(out, "apiserver_audit_error_total", "", lost_);
+  metrics::sample(out, "apiserver_audit_error_total", "",
+                  lost_ + (sender_ == nullptr ? 0 : sender_->rejected()));
   return out;
 }
 

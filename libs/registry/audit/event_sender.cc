@@ -27,6 +27,7 @@ bool AuditSender::fill(std::string& batch) {
   constexpr std::size_t kBatchBytes = 512 << 10;
   const std::lock_guard lock(mutex_);
   for (; !waiting_.empty() && batch.size() < kBatchBytes; waiting_.pop_front()) {
+    batch_events_ = batch.empty() ? 1 : batch_events_ + 1;
     batch.append(batch.empty() ? "" : ",").append(waiting_.front());
     waiting_bytes_ -= waiting_.front().size();
   }
@@ -62,6 +63,7 @@ void AuditSender::run(const std::stop_token& stop) {
                                   : "the audit webhook has refused events; they are not sent again";
     if (!sent.ok() && !stop.stop_requested() && throttle.due(problem))
       log_warning(problem, {{"error", sent.error().message}});
+    if (!sent.ok() && !repeats) rejected_ += batch_events_;
     if (repeats)
       sleep_for_ms(1'000, stop);
     else

@@ -1,6 +1,7 @@
 // Sends audit events to a webhook in batches, and repeats a batch until the webhook accepts it. Thread-safe.
 #pragma once
 
+#include <atomic>
 #include <deque>
 #include <mutex>
 #include <thread>
@@ -16,6 +17,7 @@ class AuditSender {
       std::shared_ptr<http::Client> webhook);  // the destructor tries for 2 s to send the rest
   // Returns false if too many events are waiting. Refused requests may fill only a part of the queue.
   bool add(std::string event, bool is_refusal);
+  std::int64_t rejected() const { return rejected_; }  // the events that the webhook has refused for good
 
  private:
   void run(const std::stop_token& stop);
@@ -23,6 +25,8 @@ class AuditSender {
   Result<void> send(const std::string& batch, std::int64_t timeout_ms, std::stop_token stop);
 
   const std::shared_ptr<http::Client> webhook_;
+  std::atomic<std::int64_t> rejected_{0};
+  std::int64_t batch_events_ = 0;  // only for the thread
   Wake wake_;
   std::mutex mutex_;
   std::deque<std::string> waiting_;  // guarded by mutex_

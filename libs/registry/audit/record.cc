@@ -60,7 +60,8 @@ const UserInfo& sender_of(const Call& call) {
 
 }  // namespace
 
-std::shared_ptr<AuditRecord> AuditRecord::begin(const Call& call, const http::Request& head) {
+std::shared_ptr<AuditRecord> AuditRecord::begin(const Call& call, const http::Request& head,
+                                                bool is_refusal) {
   const Auditor* auditor = call.core.options.auditor.get();
   if (auditor == nullptr || call.from_inside) return nullptr;
   const RequestInfo& info = call.info;
@@ -68,16 +69,17 @@ std::shared_ptr<AuditRecord> AuditRecord::begin(const Call& call, const http::Re
   const Access access = info.is_resource ? access_to(info, name) : Access{.verb = verb, .path = head.path};
   const AuditDecision decision = auditor->settings.policy.decide(sender_of(call), access);
   if (decision.level == AuditLevel::kNone) return nullptr;
-  return std::make_shared<AuditRecord>(call, head, access, decision);
+  return std::make_shared<AuditRecord>(call, head, access, decision, is_refusal);
 }
 
 AuditRecord::AuditRecord(const Call& call, const http::Request& head, const Access& access,
-                         AuditDecision decision)
+                         AuditDecision decision, bool is_refusal)
     : id(make_uuid(system_random())),
       auditor_(call.core.options.auditor),
       clock_(call.core.clock),
       decision_(decision),
       has_object_(!access.resource.empty()),
+      is_refusal_(is_refusal),
       name_(access.name.substr(0, kAuditNameBytes)) {
   head_.reserve(896);
   head_.append(R"({"kind":"Event","apiVersion":"audit.k8s.io/v1","level":")").append(name_of(decision.level));
@@ -125,7 +127,6 @@ void AuditRecord::stream_started(int code) {
 void AuditRecord::answered(const http::Request* request, const http::Response& response) {
   const std::lock_guard lock(mutex_);
   code_ = response.status;
-  is_refusal_ = request == nullptr;
   emit(AuditStage::kResponseComplete, bodies_of(request, response));
 }
 

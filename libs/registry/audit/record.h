@@ -12,8 +12,9 @@ namespace coxswain::registry {
 class AuditRecord {
  public:
   // Returns null if the policy does not record the request.
-  static std::shared_ptr<AuditRecord> begin(const Call& call, const http::Request& head);
-  AuditRecord(const Call& call, const http::Request& head, const Access& access, AuditDecision decision);
+  static std::shared_ptr<AuditRecord> begin(const Call& call, const http::Request& head, bool is_refusal);
+  AuditRecord(const Call& call, const http::Request& head, const Access& access, AuditDecision decision,
+              bool is_refusal);
   // Completes the record of a stream, or of a request whose client has left. Such a write may have succeeded.
   ~AuditRecord();
 
@@ -36,13 +37,13 @@ class AuditRecord {
   const Clock& clock_;
   const AuditDecision decision_;
   const bool has_object_;
+  const bool is_refusal_;  // the request was refused before its body was read
   std::mutex mutex_;
   // mutex_ guards all fields below.
   std::string head_;  // the JSON that all stages share; it ends inside of objectRef, if there is one
   std::string name_;
   std::map<std::string, std::string> annotations_;
-  int code_ = 0;             // 0: there was no answer
-  bool is_refusal_ = false;  // the request was refused before it could have any effect
+  int code_ = 0;  // 0: there was no answer
   bool is_complete_ = false;
 };
 

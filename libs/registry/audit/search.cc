@@ -33,7 +33,8 @@ bool is_searched(const json::Value& event, const http::Request& query) {
   const std::int64_t code = status == nullptr ? 0 : status->get_int("code");
   const std::string verb = event.get_string("verb");
   const bool is_read = (verb == "get" || verb == "list" || verb == "watch") && code != 101;
-  if (query_bool(query, "refused") ? code < 400 : is_read && !query_bool(query, "reads")) return false;
+  if (query_bool(query, "refused") ? code != 401 && code != 403 : is_read && !query_bool(query, "reads"))
+    return false;
   return event.get_string("stage") != "RequestReceived";
 }
 
@@ -53,18 +54,26 @@ std::deque<json::Value> search_file(const Call& call, const std::string& path, s
   return found;
 }
 
+json::Array search_rotated_files(const Call& call, const AuditFile& file, std::size_t limit) {
+  json::Array events;
+  for (int age = 0; !file.path.empty() && age <= file.backups && events.size() < limit; ++age) {
+    std::deque<json::Value> older = search_file(call, file.name(age), limit - events.size());
+    events.insert(events.begin(), std::make_move_iterator(older.begin()),
+                  std::make_move_iterator(older.end()));
+  }
+  return events;
+}
+
 void search_audit_log(const CallPtr& call, std::size_t limit) {
   Auditor& auditor = *call->core.options.auditor;
   auditor.flush();
-  const AuditSettings& settings = auditor.settings;
-  const AuditFile& file = query_bool(call->request(), "refused") && !settings.refusals.path.empty()
-                              ? settings.refusals
-                              : settings.file;
-  json::Array events;
-  for (int age = 0; age <= file.backups && events.size() < limit; ++age) {
-    std::deque<json::Value> older = search_file(*call, file.name(age), limit - events.size());
-    events.insert(events.begin(), std::make_move_iterator(older.begin()),
-                  std::make_move_iterator(older.end()));
+  json::Array events = search_rotated_files(*call, auditor.settings.file, limit);
+  if (query_bool(call->request(), "refused")) {  // the main file has the denials of admission
+    std::ranges::move(search_rotated_files(*call, auditor.settings.refusals, limit),
+                      std::back_inserter(events));
+    std::ranges::stable_sort(events, {},
+                             [](const json::Value& event) { return event.get_string("stageTimestamp"); });
+    events.erase(events.begin(), events.end() - static_cast<std::ptrdiff_t>(std::min(limit, events.size())));
   }
   json::Value list = json::Value::object({{"kind", "EventList"}, {"apiVersion", "audit.k8s.io/v1"}});
   list.set("items", std::move(events));

@@ -75,7 +75,7 @@ api::ApiResult<void> pass_head(Call& call, const http::Request& head) {
   api::ApiResult<void> passed = pass_head_steps(call, head);
   // Refused requests are recorded, too. They may not have reached the step that reads their URL.
   if (!passed.ok() && !call.info.is_resource) call.info = parse_request_info(*call.catalogue, head);
-  if (call.audit == nullptr) call.audit = AuditRecord::begin(call, head);
+  if (call.audit == nullptr) call.audit = AuditRecord::begin(call, head, !passed.ok());
   return passed;
 }
 

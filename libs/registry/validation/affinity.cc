@@ -124,8 +124,11 @@ void validate_pod_term(const json::Value& term, const std::string& path, FieldEr
   for (const json::Value& key : list_at(term, "mismatchLabelKeys")) {
     if (key.is_string()) mismatch.insert(key.as_string());
   }
+  const std::set<std::string> repeated = repeated_keys(object_at(term, "labelSelector"));
   std::size_t index = 0;
   for (const json::Value& key : list_at(term, "matchLabelKeys")) {
+    if (key.is_string() && repeated.contains(key.as_string()))
+      errors.invalid(indexed(path, index), key, "exists in both matchLabelKeys and labelSelector");
     const std::string at = indexed(path + ".matchLabelKeys", index++);
     if (key.is_string() && mismatch.count(key.as_string()) != 0)
       errors.invalid(at, key, "exists in both matchLabelKeys and mismatchLabelKeys");

@@ -1,3 +1,4 @@
+#include "libs/common/base/sleep.h"
 #include "services/controller-manager/test_cluster.h"
 
 namespace coxswain::controllers {
@@ -23,6 +24,8 @@ TEST_CASE("a deleted ServiceCIDR stays until its last Service is gone") {
   CHECK(shows("/used", "Terminating"));
   cluster.api.json("POST", services, 422,
                    R"({"metadata":{"name":"b"},"spec":{"clusterIP":"10.7.0.6","ports":[{"port":1}]}})");
+  sleep_for_ms(11'000, {});  // an unused range would be gone after this time
+  cluster.api.json("GET", cidrs + "/used", 200);
   cluster.api.json("DELETE", services + "/a", 200);
   const auto is_gone = [&] {
     return cluster.api.json("GET", cidrs, 200).find("items")->as_array().size() == 2;

@@ -123,7 +123,7 @@ const v1::ContainerStatus* reported(const v1::Pod& pod, const std::string& name)
 
 api::Box<v1::ContainerStateTerminated> lost_end(const v1::ContainerStatus& status) {
   if (status.state.terminated) return status.state.terminated;
-  if (status.lastState.terminated || !status.state.running) return status.lastState.terminated;
+  if (!status.state.running) return status.lastState.terminated;
   v1::ContainerStateTerminated unknown;  // the texts match Kubernetes' kubelet
   unknown.exitCode = 137;
   unknown.reason = "ContainerStatusUnknown";

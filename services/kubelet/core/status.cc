@@ -148,6 +148,12 @@ class StatusBuilder {
     if (!latest) {
       // The dead container may have been removed while the API still knows how it ended.
       if (before && before->state.terminated) return *before;
+      if (!init && ended_before_loss(in_.pod, c)) {
+        status.state.terminated = lost_end(*before);
+        status.restartCount = before->restartCount;
+        status.started = false;
+        return status;
+      }
       if (before) status.lastState.terminated = lost_end(*before);
       status.restartCount = next_attempt(in_.pod, c.name, nullptr);
       status.state.waiting = waiting(c.name, init);

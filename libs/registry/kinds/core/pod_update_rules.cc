@@ -200,8 +200,13 @@ void validate_states(const json::Value& old, const json::Value& pod, const char*
   }
   // Init containers run again in a new sandbox. If that status were refused, the pod would keep the address
   // of the old sandbox.
-  if (init ? policy != "Never" || !with_own_policy.empty() : policy == "Always" && with_own_policy.empty())
+  const auto has_own_policy = [](const json::Value& container) {
+    return container.find("restartPolicy") != nullptr;
+  };
+  if (init &&
+      (policy != "Never" || std::ranges::any_of(list_at_path(old, {"spec", "containers"}), has_own_policy)))
     return;
+  if (policy == "Always" && with_own_policy.empty()) return;
   std::set<std::string> alive;
   for (const json::Value& status : list_at_path(pod, {"status", list})) {
     if (state_of(status) != "terminated") alive.insert(status.get_string("name"));
