@@ -317,6 +317,18 @@ TEST_CASE("the ClusterIP of a Service is not the address of a machine or a pod")
   }
 }
 
+TEST_CASE("a further ServiceCIDR wins over the claims of other Nodes, but not over this machine") {
+  Surroundings surroundings = around();
+  surroundings.more_services = {Range::parse("10.7.0.0/24")};
+  surroundings.own = {*parse_ipv4("10.7.0.6")};
+  surroundings.nodes = {*parse_ipv4("10.7.0.5"), *parse_ipv4("10.7.0.6")};
+  for (const char* ip : {"10.7.0.5", "10.7.0.6"}) {
+    const auto service = make_service("a/b", R"("clusterIP":")" + std::string(ip) + "\"," + kPort);
+    Node node({{"a/b", service, {make_slice(R"({"addresses":["10.244.0.2"]})")}}}, surroundings);
+    CHECK(node.send(kPod, ip, 80).endpoints.empty() == surroundings.own.contains(*parse_ipv4(ip)));
+  }
+}
+
 // A kubelet writes the addresses of its Node.
 TEST_CASE("a Node that claims the ClusterIP of a Service does not cut it off") {
   Surroundings surroundings = around();

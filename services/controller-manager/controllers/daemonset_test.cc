@@ -16,6 +16,9 @@ json::Array items(TestCluster& cluster, const std::string& path) {
 void add_node(TestCluster& cluster, const std::string& name, const std::string& labels) {
   cluster.api.json("POST", "/api/v1/nodes", 201,
                    R"({"metadata":{"name":")" + name + R"(","labels":)" + labels + "}}");
+  // The controller that removes the taint of a new Node does not run here.
+  cluster.api.json("PATCH", "/api/v1/nodes/" + name, 200, R"({"spec":{"taints":null}})",
+                   "application/merge-patch+json");
 }
 
 std::string wanted_node(const json::Value& pod) {
