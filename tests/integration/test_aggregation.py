@@ -81,7 +81,7 @@ def test_only_a_trusted_server_and_no_built_in_group(s):
     created(s, f"{DEFAULT}/services", {"metadata": {"name": "server"}, "spec": {"type": "ExternalName", "externalName": "localhost"}})
     service = {"namespace": "default", "name": "server", "port": server.port}
     add_api(s, "example.com", service=service, caBundle=ca_bundle(s))
-    add_api(s, "apps", service=service, insecureSkipTLSVerify=True)
+    patch(s, f"{API_SERVICES}/v1.apps", {"spec": {"service": service, "insecureSkipTLSVerify": True}})
     add_api(s, "local.example.com")
     for group, reason in (("example.com", "FailedDiscoveryCheck"), ("apps", "BuiltInGroup"), ("local.example.com", "Local")):
         wait_for_reason(s, group, reason)

@@ -325,7 +325,8 @@ TEST_CASE("metadata-only requests parse no objects") {
   CHECK(read_until_current(*watch, cluster).revisions == stored_revisions(cluster));
   watch->close_and_forget();
 
-  auto listed = cluster.send("GET", kMaps, "", "", {{"Accept", kMetadata}});
+  auto listed = cluster.send(
+      "GET", kMaps, "", "", {{"Accept", "application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1"}});
   const json::Value list = json::parse(listed->body()).value();
   CHECK(list.get_string("kind") == "PartialObjectMetadataList");
   REQUIRE(list.find("items")->as_array().size() == 63);

@@ -20,9 +20,15 @@ json::Value record_of(const Attempt& attempt, const std::string& claim) {
   return attempt.strategy().record_of_claim(claim, attempt.operation.ns, attempt.operation.name);
 }
 
-bool has_record(const Attempt& attempt, const std::string& claim) {
+// A record that names this object is no obstacle. A backup tool may have restored it first.
+bool is_reserved_for_another(const Attempt& attempt, const std::string& claim) {
   const json::Value record = record_of(attempt, claim);
-  return !record.is_null() && attempt.call.core.store.get(companion_key(record)).ok();
+  if (record.is_null()) return false;
+  const Result<store::EntryPtr> entry = attempt.call.core.store.get(companion_key(record));
+  if (!entry.ok()) return false;
+  const api::ApiResult<ParsedObjects::Pointer> stored = attempt.call.core.parsed_objects.get(**entry);
+  return !stored.ok() || (*stored)->find("spec") == nullptr ||
+         *(*stored)->find("spec") != *record.find("spec");
 }
 
 }  // namespace
@@ -37,7 +43,7 @@ api::ApiResult<void> allocate(Attempt& attempt) {
   };
   NodePortShare share(*attempt.call.context().settings, operation.ns, owner);
   const ClaimTaken taken = [&](const std::string& claim) {
-    return !owner(claim).empty() || has_record(attempt, claim) || share.denies(claim);
+    return !owner(claim).empty() || is_reserved_for_another(attempt, claim) || share.denies(claim);
   };
   Causes causes;
   COX_ASSIGN_OR_RETURN(const ServiceCidrs cidrs, read_service_cidrs(attempt.call.core));

@@ -34,6 +34,7 @@ struct AddressCluster : TestCluster {
       AddressList found;
       const json::Value list = api.json("GET", kAllAddresses, 200);
       for (const json::Value& item : list.find("items")->as_array()) {
+        if (item.get_string_path({"spec", "parentRef", "name"}) == "kubernetes") continue;
         found[item.get_string_path({"metadata", "name"})] =
             item.get_string_path({"spec", "parentRef", "name"}) + " " +
             item.get_string_path({"metadata", "labels", "app"}) + " " +

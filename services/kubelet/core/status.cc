@@ -154,7 +154,13 @@ class StatusBuilder {
         status.started = false;
         return status;
       }
-      if (before) status.lastState.terminated = lost_end(*before);
+      // As in Kubernetes, a known end is preferred. But it must not say that the container has ended for
+      // good.
+      if (before) {
+        const auto& known = before->lastState.terminated;
+        status.lastState.terminated =
+            known && restarts(in_.pod, c, init, known->exitCode) ? known : lost_end(*before);
+      }
       status.restartCount = next_attempt(in_.pod, c.name, nullptr);
       status.state.waiting = waiting(c.name, init);
       if (!init) status.started = false;
