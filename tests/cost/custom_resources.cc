@@ -91,8 +91,10 @@ void add_definitions(std::vector<Row>& rows) {
 Row object_row(std::string_view name, const std::string& field, const std::string& head,
                const Element& before, const Element& after, const std::string& tail) {
   return {name, [=](std::size_t bytes) {
-            const auto definition = std::make_shared<const Definition>(store::make_entry("d", "", 1, 1, 1),
-                                                                       parsed(definition_text(field, 1)));
+            const json::Value given = parsed(definition_text(field, 1));
+            const auto definition = std::make_shared<const Definition>(
+                store::make_entry("d", json::write(given), 1, 1, 1), given);
+            definition->compile();
             const std::string stored = fill(bytes / 2, "{'a':" + head, before, tail + "}");
             const std::string sent = fill(bytes / 2, "{'a':" + head, after, tail + "}");
             return Work{stored.size() + sent.size(), [=] {
@@ -103,7 +105,7 @@ Row object_row(std::string_view name, const std::string& field, const std::strin
                           std::vector<std::string> warnings;
                           kind.check(&old, object, false, causes, warnings);
                           (void)api::find_json_path("..k", object, 100'000);
-                          const auto schema = registry::custom::apply_schema(kind.schema);
+                          const auto schema = registry::custom::apply_schema(kind.schema());
                           if (api::apply::check_configuration(schema, old).ok())
                             api::apply::merge(schema, old, object);
                         }};

@@ -30,7 +30,7 @@ Result<json::Value> applied(const json::Value& configuration, json::Value object
   const api::schema::Type* body = request.body.kind.empty() ? nullptr : type_of_body(request.body);
   api::apply::KindSchema kind = body != nullptr ? *body : *version.resource->type;
   if (const CustomKind* of = custom_kind(*version.resource); of != nullptr && body == nullptr)
-    kind = custom::apply_schema(of->schema);
+    kind = custom::apply_schema(of->schema());
   if (const Result<void> checked = api::apply::check_configuration(kind, configuration); !checked.ok()) {
     return failure("error applying patch: failed to convert patch object to typed object: " +
                    checked.error().message);

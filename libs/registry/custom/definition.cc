@@ -16,6 +16,7 @@
 #include "libs/registry/custom/pruning.h"
 #include "libs/registry/custom/value_rules.h"
 #include "libs/registry/documents/incoming_object.h"
+#include "libs/registry/documents/stored_object.h"
 #include "libs/registry/validation/field_errors.h"
 
 namespace coxswain::registry {
@@ -125,13 +126,11 @@ void bring_into_shape(const custom::Node& schema, json::Value& object) {
 
 }  // namespace
 
-CustomKind::CustomKind(const Definition& of, const json::Value& settings_in, custom::DefinitionCost& cost)
+CustomKind::CustomKind(const Definition& of, const json::Value& settings_in)
     : definition(of),
       settings(without_schema(settings_in)),
-      schema(custom::compile(value_at(settings_in, {"schema", "openAPIV3Schema"}))),
       api_version(api::join_api_version(of.group, text_at(settings, "name"))),
       has_status(settings.find_path({"subresources", "status"}) != nullptr),
-      rules_(value_at(settings_in, {"schema", "openAPIV3Schema"}), schema, cost),
       type_name_(type_name_of(of, text_at(settings, "name"))),
       type_(object_type(type_name_)) {
   if (has_status) subresources_.emplace_back("status");
@@ -165,6 +164,11 @@ CustomKind::CustomKind(const Definition& of, const json::Value& settings_in, cus
   stored_start_ = "{\"kind\":" + json::write(kind) + ",\"apiVersion\":" + json::write(api_version);
 }
 
+const custom::Node& CustomKind::schema() const {
+  definition.compile();
+  return schema_;
+}
+
 void CustomKind::add_columns() {
   columns_.push_back({"Name", "string", "name", "Name of the object.", ".metadata.name"});
   for (const json::Value& column : json::list_at(settings, "additionalPrinterColumns")) {
@@ -192,17 +196,18 @@ bool CustomKind::needs_webhook(std::string_view stored) const {
 
 json::Value CustomKind::served_form(json::Value stored) const {
   const CustomKind* written = definition.find_version(text_at(stored, "apiVersion"));
-  if (written != nullptr) bring_into_shape(written->schema, stored);
+  if (written != nullptr) bring_into_shape(written->schema(), stored);
   if (written == this) return stored;
   stored.set("apiVersion", api_version);
-  custom::prune(schema, stored);
+  custom::prune(schema(), stored);
   return stored;
 }
 
 json::Value CustomKind::stored_form(json::Value object) const {
   const CustomKind& storage = definition.storage_version();
   if (definition.webhook.is_null()) object.set("apiVersion", storage.api_version);
-  bring_into_shape(text_at(object, "apiVersion") == storage.api_version ? storage.schema : schema, object);
+  bring_into_shape(text_at(object, "apiVersion") == storage.api_version ? storage.schema() : schema(),
+                   object);
   return object;
 }
 
@@ -210,11 +215,12 @@ void CustomKind::check(const json::Value* old, const json::Value& object, bool o
                        api::StatusCauses& out, std::vector<std::string>& warnings) const {
   const DocumentPath root;
   if (!only_status) {
-    custom::check_value(schema, object, old, root, out);
-  } else if (const custom::Node* node = schema.property("status"); node != nullptr && object.find("status")) {
+    custom::check_value(schema(), object, old, root, out);
+  } else if (const custom::Node* node = schema().property("status");
+             node != nullptr && object.find("status")) {
     custom::check_value(*node, *object.find("status"), old->find("status"), root.member("status"), out);
   }
-  rules_.check(object, old, out, warnings);
+  rules_->check(object, old, out, warnings);
   if (!scale) return;
   FieldErrors errors(out);
   if (!only_status) check_replicas(object, scale->spec_replicas, errors);
@@ -248,14 +254,30 @@ Definition::Definition(store::EntryPtr stored, const json::Value& object)
                                                                                 : entry->mod_revision),
       short_names(texts_at(names, "shortNames")),
       categories(texts_at(names, "categories")) {
-  custom::DefinitionCost cost;
   for (const json::Value& settings : json::list_at_path(object, {"spec", "versions"})) {
-    const CustomKind& added = versions_.emplace_back(*this, settings, cost);
+    const CustomKind& added = versions_.emplace_back(*this, settings);
     if (storage_ == nullptr || settings.get_bool("storage")) storage_ = &added;
   }
   for (CustomKind& kind : versions_) {
     if (kind.settings.get_bool("deprecated")) kind.deprecation_warning = deprecation_of(kind);
   }
+}
+
+void Definition::compile() const {
+  if (is_compiled()) return;
+  const std::lock_guard lock(compiling_);
+  if (is_compiled()) return;
+  const api::ApiResult<json::Value> object = decode_stored(*entry);
+  if (!object.ok()) throw std::bad_alloc();  // the same bytes were parsed for the constructor
+  custom::DefinitionCost cost;
+  auto kind = versions_.begin();
+  for (const json::Value& settings : json::list_at_path(*object, {"spec", "versions"})) {
+    const json::Value& schema = value_at(settings, {"schema", "openAPIV3Schema"});
+    kind->schema_ = custom::compile(schema);
+    kind->rules_.emplace(schema, kind->schema_, cost);
+    ++kind;
+  }
+  is_compiled_.store(true, std::memory_order_release);
 }
 
 std::string Definition::fingerprint_of(const json::Value& object) {

@@ -3,6 +3,7 @@
 // custom_kind(). See docs/decisions/0021-custom-resources.md.
 #pragma once
 
+#include <atomic>
 #include <cstdint>
 #include <functional>
 #include <list>
@@ -38,7 +39,9 @@ struct ScalePaths {
 class CustomKind : public api::schema::Resource {
  public:
   // `settings` is this version's element of spec.versions.
-  CustomKind(const Definition& of, const json::Value& settings, custom::DefinitionCost& cost);
+  CustomKind(const Definition& of, const json::Value& settings);
+
+  const custom::Node& schema() const;  // may have to compile the definition first
 
   // Whether clients of this version get exactly these bytes. If not, the object was written in another
   // version or with an earlier schema.
@@ -59,7 +62,6 @@ class CustomKind : public api::schema::Resource {
 
   const Definition& definition;
   const json::Value settings;  // the element of spec.versions, without its schema
-  const custom::Node schema;
   const std::string api_version;
   const bool has_status;
   std::optional<ScalePaths> scale;
@@ -68,7 +70,10 @@ class CustomKind : public api::schema::Resource {
  private:
   void add_columns();
 
-  const custom::CelRules rules_;
+  friend class Definition;
+  // Definition::compile() sets these two members.
+  mutable custom::Node schema_;
+  mutable std::optional<custom::CelRules> rules_;
 
   // The storage that the members of Resource point to.
   const std::string type_name_;
@@ -83,7 +88,7 @@ class CustomKind : public api::schema::Resource {
 // Returns null if the kind is built in.
 const CustomKind* custom_kind(const api::schema::Resource& resource);
 
-// Immutable, except for retire(). Thread-safe.
+// Immutable, except for compile() and retire(). Thread-safe.
 class Definition {
  public:
   // `object` is the parsed `entry`. The definition's names must have been accepted.
@@ -96,6 +101,11 @@ class Definition {
   const std::list<CustomKind>& versions() const { return versions_; }
   const CustomKind* find_version(std::string_view api_version) const;  // null: there is none
   const CustomKind& storage_version() const { return *storage_; }
+
+  // Compiles the schemas and rules of all versions, once. They take twice the memory of the definition, and
+  // most kinds that operators install never get an object. So this waits for their first use.
+  void compile() const;
+  bool is_compiled() const { return is_compiled_.load(std::memory_order_acquire); }
 
   // Marks this state of the definition as no longer served.
   void retire() const;
@@ -117,6 +127,8 @@ class Definition {
   std::list<CustomKind> versions_;
   const CustomKind* storage_ = nullptr;
 
+  mutable std::mutex compiling_;
+  mutable std::atomic<bool> is_compiled_{false};
   mutable std::mutex mutex_;
   // Guarded by mutex_.
   mutable bool retired_ = false;

@@ -84,9 +84,9 @@ json::Value written_schema(const CustomKind& kind) {
 
 json::Value schema_of(const api::schema::Resource& resource, Dialect dialect) {
   const CustomKind& kind = *custom_kind(resource);
-  json::Value schema;
-  if (dialect == Dialect::kV3 || !kind.schema.keeps_unknown) schema = written_schema(kind);
-  if (schema.is_object()) {
+  json::Value schema = written_schema(kind);
+  if (schema.is_object() &&
+      (dialect == Dialect::kV3 || !schema.get_bool("x-kubernetes-preserve-unknown-fields"))) {
     publish(schema, dialect);
     add_object_members(schema, dialect);
   } else {

@@ -218,7 +218,23 @@ TEST_CASE("small definitions and custom objects are written on a worker") {
   call.exchange = std::make_shared<LocalExchange>(std::move(request));
   CHECK(bytes_to_parse(call) > std::size_t{1'000'000});
   call.resource = &shirts.storage_version();
+  shirts.compile();
   CHECK(bytes_to_parse(call) > std::size_t{1'000'000});
+}
+
+TEST_CASE("a definition is compiled only when its kind has objects") {
+  Shop shop;
+  const auto is_compiled = [&] {
+    return custom_kind(*shop.registry->catalogue().get()->find("example.com", "shirts")->resource)
+        ->definition.is_compiled();
+  };
+  shop.ask("GET", kShirts, 200);
+  shop.ask("GET", "/openapi/v2", 200);
+  CHECK_FALSE(is_compiled());
+  shop.ask("POST", kShirts, 201, "{'metadata':{'name':'a'}}");
+  CHECK(is_compiled());
+  shop.restart();
+  CHECK(is_compiled());
 }
 
 TEST_CASE("a table has a limited number of columns") {

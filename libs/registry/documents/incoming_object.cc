@@ -142,10 +142,10 @@ api::ApiResult<void> settle_unknown_fields(const schema::Resource& resource, jso
   std::size_t default_bytes = 0;
   if (const CustomKind* kind = custom_kind(resource)) {
     // Values of a wrong type are refused later (422), together with all else that breaks the schema.
-    custom::Pruned pruned = custom::prune(kind->schema, object);
+    custom::Pruned pruned = custom::prune(kind->schema(), object);
     if (!pruned.unreadable.empty()) return undecodable(resource, pruned.unreadable);
     unknown = std::move(pruned.unknown);
-    default_bytes = custom::default_bytes(kind->schema, object, most_default_bytes);
+    default_bytes = custom::default_bytes(kind->schema(), object, most_default_bytes);
   } else {
     default_bytes = prune_unknown(*resource.type, object, unknown);
   }
@@ -168,7 +168,7 @@ void apply_defaults(const schema::Resource& resource, const Strategy& strategy, 
   for (int pass = 0; pass < 2; ++pass) {
     set_schema_defaults(*resource.type, object);
     if (const CustomKind* kind = custom_kind(resource))
-      custom::set_defaults(kind->schema, object, kMaxDefaultBytesWithStatus);
+      custom::set_defaults(kind->schema(), object, kMaxDefaultBytesWithStatus);
     if (strategy.default_object != nullptr) strategy.default_object(object);
     if (!omit_empty_fields(*resource.type, object) || resource.custom) return;
   }

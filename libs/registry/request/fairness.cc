@@ -104,6 +104,9 @@ api::Status too_many_waiting() {
 std::size_t bytes_to_parse(const Call& call) {
   const http::Request& request = call.request();
   const std::string& verb = call.info.verb;
+  if (const CustomKind* kind = custom_kind(*call.resource);
+      kind != nullptr && !kind->definition.is_compiled() && !(verb == "get" && answers_stored_bytes(call)))
+    return kUnknown;
   // Objects of a custom kind may have been written with an earlier schema.
   const bool as_stored = answers_stored_bytes(call) && custom_kind(*call.resource) == nullptr;
   if (verb == "get") {

@@ -77,7 +77,7 @@ void keep(Attempt& attempt, api::apply::ManagedFields result) {
 }  // namespace
 
 api::apply::KindSchema schema_for_apply(const Call& call) {
-  if (const CustomKind* kind = custom_kind(*call.resource)) return custom::apply_schema(kind->schema);
+  if (const CustomKind* kind = custom_kind(*call.resource)) return custom::apply_schema(kind->schema());
   return *call.resource->type;
 }
 
