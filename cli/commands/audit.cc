@@ -1,6 +1,7 @@
 #include <set>
 
 #include "cli/command.h"
+#include "cli/json_text.h"
 #include "cli/objects.h"
 #include "cli/printer.h"
 #include "libs/common/base/strings.h"
@@ -11,7 +12,7 @@ namespace {
 
 struct AuditOptions {
   std::vector<std::string> targets;
-  std::string by, output;
+  std::string by, until, output;
   std::int64_t limit = 50;
   bool reads = false, refused = false;
 };
@@ -21,6 +22,12 @@ std::string audited_object(const json::Value& event) {
   std::string text = part("resource");
   if (text.empty()) return event.get_string("requestURI");
   for (const char* field : {"name", "subresource"}) text += part(field).empty() ? "" : "/" + part(field);
+  const std::string uri = event.get_string("requestURI");
+  if (!part("name").empty() || uri.find('?') == std::string::npos) return text;
+  for (const std::string& parameter : split(uri.substr(uri.find('?') + 1), '&')) {
+    if (parameter.starts_with("labelSelector=") || parameter.starts_with("fieldSelector="))
+      text += "[" + url_decode(parameter.substr(parameter.find('=') + 1)).value_or("") + "]";
+  }
   return text;
 }
 
@@ -58,8 +65,8 @@ int run_audit(const GlobalOptions& global, const AuditOptions& options) {
   auto session = connect_and_discover(global);
   if (!session) return 1;
   std::string query = "/audit/v1/events?limit=" + std::to_string(options.limit) +
-                      "&user=" + url_encode(options.by) + (options.reads ? "&reads" : "") +
-                      (options.refused ? "&refused" : "");
+                      "&user=" + url_encode(options.by) + "&until=" + url_encode(options.until) +
+                      (options.reads ? "&reads" : "") + (options.refused ? "&refused" : "");
   bool in_namespace = session->ns_is_given;
   if (!options.targets.empty()) {
     const auto targets = parse_targets(session->discovery, session->ns, options.targets);
@@ -73,10 +80,14 @@ int run_audit(const GlobalOptions& global, const AuditOptions& options) {
   if (in_namespace && !global.all_namespaces) query += "&namespace=" + url_encode(session->ns);
   const auto list = session->api->raw("GET", query);
   if (!list.ok()) return fail(list.error());
+  const json::Array& events = json::list_at(*list, "items");
   if (options.output == "json")
-    put(json::write_pretty(*list) + "\n");
+    put(pretty_json(*list) + "\n");
   else
-    print_audit_events(json::list_at(*list, "items"));
+    print_audit_events(events);
+  if (std::ssize(events) == options.limit)
+    complain("For older events, add --until " + events.front().get_string("stageTimestamp") +
+             ", or raise --limit.\n");
   return 0;
 }
 
@@ -93,12 +104,17 @@ Command audit_command() {
           "Each api-server records only the requests that it has received.",
       .arguments = {{"target",
                      &o->targets,
-                     "TYPE, TYPE/NAME or TYPE NAME (default: everything)",
+                     "TYPE, TYPE/NAME or TYPE NAME (default: all namespaces, or that of -n)",
                      {.offer = Offer::kObjects}},
                     {"--by", &o->by, "Only requests of this user"},
+                    {"--until", &o->until,
+                     "Only events up to this time in UTC, like 2026-12-30 or 2026-12-30T09:15"},
                     {"--reads", &o->reads, "Also show recorded reads, by default those of Secrets"},
                     {"--refused", &o->refused, "Show requests that were refused with 401 or 403"},
-                    {"--limit", &o->limit, "The number of events", {.positive = true, .show_default = true}},
+                    {"--limit",
+                     &o->limit,
+                     "The number of events, at most 1000",
+                     {.positive = true, .show_default = true}},
                     {"-o,--output", &o->output, "Print the events instead of a table", {.one_of = {"json"}}}},
       .run = [o](const GlobalOptions& global) { return run_audit(global, *o); },
       .all_namespaces = true,

@@ -36,9 +36,10 @@ Result<std::shared_ptr<registry::Auditor>> open_audit_log(const AuditOptions& op
   registry::AuditSettings settings;
   COX_ASSIGN_OR_RETURN(settings.policy, for_flag("--audit-policy-file", read_policy(options.policy_file)));
   if (options.log_path.empty()) {
-    constexpr std::uint64_t kKeptForStore = 512 << 20, kRefusalBytes = 4 << 20;
+    constexpr std::uint64_t kKeptForStore = 512 << 20, kSmallFileBytes = 4 << 20;
     settings.file = {data_dir + "/audit/audit.log", options.max_mib << 20, options.backups, kKeptForStore};
-    settings.refusals = {data_dir + "/audit/refused.log", kRefusalBytes, 1, kKeptForStore};
+    settings.reads = {data_dir + "/audit/reads.log", kSmallFileBytes, 3, kKeptForStore};
+    settings.refusals = {data_dir + "/audit/refused.log", kSmallFileBytes, 1, kKeptForStore};
   } else {
     settings.file = {options.log_path, options.max_mib << 20, options.backups};
     COX_RETURN_IF_ERROR(for_flag("--audit-log-path", settings.file.append("")));

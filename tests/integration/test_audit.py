@@ -45,6 +45,25 @@ def test_changes_are_recorded_by_default(s):
     equal([len(coxctl_audit(s, "--refused", *by)) for by in (["--by", "alice"], [])], [1, 2], "the refusals")
 
 
+def test_floods_of_refusals_and_reads_leave_the_changes_alone(s):
+    node = s.tls(None)
+    node.load_cert_chain(*issue(s, "/O=system:nodes/CN=system:node:n"))
+    for method, target, context in (("DELETE", "pods/p", s.tls(None)), ("GET", "secrets/s", node), ("GET", "secrets/s", None)):
+        connection = s.connect(context)
+        for _ in range(200):
+            s.call(method, f"{DEFAULT}/{target}?a={'x' * 3000}", connection=connection)
+    events_of(s, s.call("DELETE", DEFAULT, headers={"Impersonate-User": "bob"}), "refused.log")
+    check(not (s.data / "audit/audit.log").exists(), "nothing was changed")
+    check((s.data / "audit/refused.log").stat().st_size < 400_000, "the refusals exceed their shares")
+
+
+def test_a_long_query_does_not_hide_a_command(s):
+    [event] = events_of(s, s.call("GET", f"{DEFAULT}/pods/p/exec?{'dryRun=All&' * 20}a={'x' * 5000}&command=rm"))
+    check("command=rm" in event["requestURI"] and event["annotations"]["audit.k8s.io/truncated"], event)
+    equal(s.call("POST", f"{DEFAULT}/configmaps?dryRun=All&dryRun=x", {"metadata": {"name": "m"}}).status, 422, "a second dryRun")
+    equal([len(coxctl_audit(s, "pod/p", "--until", year)) for year in ("2000", "9999")], [0, 1], "events until a time")
+
+
 def test_a_client_that_leaves_cannot_hide_its_write(s):
     for i in range(20):
         body = json.dumps({"metadata": {"name": f"quick-{i}"}})
@@ -76,7 +95,7 @@ def test_bodies_are_recorded_but_never_credentials(s):
     equal({"uid", "managedFields"} & set(event["responseObject"]["metadata"]), {"uid"}, "the answer")
     equal(events_of(s, s.put_map("large", {"k": "x" * 200_000}))[1]["annotations"], {"audit.k8s.io/truncated": "true"}, "a large body")
     watch = s.call("GET", f"{DEFAULT}/secrets?watch=1&timeoutSeconds=1")
-    equal([event["stage"] for event in events_of(s, watch)], ["RequestReceived", "ResponseStarted", "ResponseComplete"], "a watch")
+    equal([event["stage"] for event in events_of(s, watch, "reads.log")], ["RequestReceived", "ResponseStarted", "ResponseComplete"], "a watch")
     stranger = s.call("DELETE", f"{DEFAULT}/pods/p", context=s.tls(None))
     equal(len(events_of(s, stranger, "refused.log")), 2, "both stages of a refusal are kept apart from the changes")
     text = "".join(path.read_text() for path in (s.data / "audit").iterdir())

@@ -11,7 +11,7 @@
 namespace coxswain::registry {
 namespace {
 
-// Bodies and refused requests may fill only a part of the queue, so that they cannot displace changes.
+// Bodies, reads and refused requests may fill only a part of the queue, so that they cannot displace changes.
 constexpr std::size_t kAuditQueueBytes = 32 << 20, kAuditExtrasBytes = 4 << 20;
 constexpr std::size_t kAuditWriteBytes = 128 << 10;
 constexpr std::int64_t kAuditBatchMs = 20;
@@ -39,6 +39,15 @@ void complete_text(AuditEvent& event) {
 
 }  // namespace
 
+// A connection to a pod may begin with a GET.
+AuditClass audit_class_of(const Access& access) {
+  const bool reads = access.verb == "get" || access.verb == "list" || access.verb == "watch";
+  const std::string_view part = access.subresource;
+  return reads && part != "exec" && part != "attach" && part != "portforward" && part != "proxy"
+             ? AuditClass::kRead
+             : AuditClass::kChange;
+}
+
 Auditor::Auditor(AuditSettings given)
     : settings(std::move(given)),
       sender_(settings.webhook == nullptr ? nullptr : std::make_unique<AuditSender>(settings.webhook)),
@@ -55,10 +64,22 @@ bool Auditor::has_room_for_bodies() const {
   return waiting_bytes_ < kAuditExtrasBytes;
 }
 
-void Auditor::add(AuditEvent event) {
+// A refusal costs its sender almost nothing. Without a share, it could erase the refusals of others, and keep
+// the disk busy.
+bool Auditor::charge_refusal(const std::string& payer, std::size_t bytes) {
+  constexpr std::size_t kBytesPerMinute = 64 << 10;
+  const std::int64_t minute = system_clock().now_ms() / 60'000;
+  const std::lock_guard lock(mutex_);
+  if (std::exchange(minute_, minute) != minute) refusal_bytes_.clear();
+  return (refusal_bytes_[payer] += bytes) <= kBytesPerMinute;
+}
+
+void Auditor::add(AuditEvent event, const std::string& payer) {
   ++made_;
+  if (event.type == AuditClass::kRefusal && !charge_refusal(payer, event.text.size()))
+    return lose(1, "one client has sent too many refused requests in this minute");
   std::unique_lock lock(mutex_);
-  if (waiting_bytes_ > (event.is_refusal ? 2 * kAuditExtrasBytes : kAuditQueueBytes)) {
+  if (waiting_bytes_ > (event.type == AuditClass::kChange ? kAuditQueueBytes : 2 * kAuditExtrasBytes)) {
     lock.unlock();
     return lose(1, "the events come faster than they can be written");
   }
@@ -77,7 +98,7 @@ void Auditor::flush() {
   struct Batch {
     const AuditFile& file;
     std::string lines{};
-  } changes{settings.file}, refusals{settings.refusals};
+  } batches[] = {{settings.file}, {settings.reads}, {settings.refusals}};  // in the order of AuditClass
   const auto write = [this](Batch& batch) {
     if (batch.lines.empty()) return;
     if (const Result<void> written = batch.file.append(batch.lines); !written.ok())
@@ -87,14 +108,14 @@ void Auditor::flush() {
   for (AuditEvent& each : events) {
     AuditEvent event = std::move(each);
     complete_text(event);
-    Batch& batch = event.is_refusal && !refusals.file.path.empty() ? refusals : changes;
+    Batch& own = batches[static_cast<std::size_t>(event.type)];
+    Batch& batch = own.file.path.empty() ? batches[0] : own;
     batch.lines.append(event.text).push_back('\n');
     if (batch.lines.size() >= kAuditWriteBytes) write(batch);
-    if (sender_ != nullptr && !sender_->add(std::move(event.text), event.is_refusal))
+    if (sender_ != nullptr && !sender_->add(std::move(event.text), event.type == AuditClass::kChange))
       lose(1, "too many events wait for the webhook");
   }
-  write(changes);
-  write(refusals);
+  std::ranges::for_each(batches, write);
 }
 
 void Auditor::lose(std::size_t events, const std::string& why) {

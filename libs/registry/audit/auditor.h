@@ -4,6 +4,7 @@
 
 #include <atomic>
 
+#include "libs/common/base/text_map.h"
 #include "libs/common/log/throttle.h"
 #include "libs/registry/audit/event_sender.h"
 #include "libs/registry/audit/log_file.h"
@@ -15,11 +16,14 @@ namespace coxswain::registry {
 struct AuditSettings {
   AuditPolicy policy;
   AuditFile file;
-  // If it has a path, refused requests go here, so that clients without rights cannot push changes out of
-  // `file`.
-  AuditFile refusals;
+  // These files keep clients that cannot change anything from rotating changes out of `file`. If they have no
+  // path, their events go to `file`.
+  AuditFile reads, refusals;
   std::shared_ptr<http::Client> webhook;  // may be null
 };
+
+enum class AuditClass : std::uint8_t { kChange, kRead, kRefusal };
+AuditClass audit_class_of(const Access& access);  // for a request that is not refused
 
 struct AuditEvent {
   struct Body {
@@ -29,7 +33,7 @@ struct AuditEvent {
   };
   std::string text;  // JSON without the bodies and the closing brace
   std::vector<Body> bodies{};
-  bool is_refusal = false;
+  AuditClass type = AuditClass::kChange;
   bool omits_managed_fields = false;
 };
 
@@ -38,13 +42,14 @@ class Auditor {
   explicit Auditor(AuditSettings given);  // the destructor writes the waiting events
 
   bool has_room_for_bodies() const;
-  void add(AuditEvent event);
-  void flush();  // blocks until the waiting events are in the files
+  void add(AuditEvent event, const std::string& payer);  // see Call::payer; it is empty for all strangers
+  void flush();                                          // blocks until the waiting events are in the files
   std::string metrics_text() const;
 
   const AuditSettings settings;
 
  private:
+  bool charge_refusal(const std::string& payer, std::size_t bytes);
   void lose(std::size_t events, const std::string& why);
 
   const std::unique_ptr<AuditSender> sender_;  // may be null
@@ -53,9 +58,11 @@ class Auditor {
   Wake wake_;
   std::mutex writing_;
   mutable std::mutex mutex_;
-  std::vector<AuditEvent> waiting_;  // guarded by mutex_
-  std::size_t waiting_bytes_ = 0;    // guarded by mutex_
-  std::jthread thread_;              // last, because it uses the other members
+  std::vector<AuditEvent> waiting_;     // guarded by mutex_
+  std::size_t waiting_bytes_ = 0;       // guarded by mutex_
+  TextMap<std::size_t> refusal_bytes_;  // by payer, in this minute; guarded by mutex_
+  std::int64_t minute_ = 0;             // guarded by mutex_
+  std::jthread thread_;                 // last, because it uses the other members
 };
 
 }  // namespace coxswain::registry

@@ -11,6 +11,7 @@ namespace {
 
 // Clients choose these texts, so an event has only their beginnings.
 constexpr std::size_t kAuditNameBytes = 256, kAuditUriBytes = 4096;
+constexpr const char* kAuditTruncated = "audit.k8s.io/truncated";
 constexpr std::size_t kAuditAnnotations = 32;
 constexpr std::size_t kAuditBodyBytes = 100 << 10;
 
@@ -33,15 +34,15 @@ void add_user(std::string& out, std::string_view label, const UserInfo& user) {
   out += "]}";
 }
 
-// The query of a proxied request belongs to another server, and may contain its credentials. Parameters that
-// say what a request does come first, so that a long query cannot push them out.
+// The query of a proxied request belongs to another server, and may contain its credentials. The command of
+// an exec comes first, so that other parameters cannot push it out.
 std::string audited_uri(const http::Request& head, const Access& access) {
   std::string uri = head.path.substr(0, kAuditUriBytes / 2);
   if (access.subresource == "proxy") return uri;
   const char* separator = "?";
   for (const bool essential : {true, false}) {
     for (const auto& [key, value] : head.query) {
-      if (essential != (key == "dryRun" || key == "command") || uri.size() > kAuditUriBytes) continue;
+      if (essential != (key == "command") || uri.size() > kAuditUriBytes) continue;
       uri.append(std::exchange(separator, "&")).append(url_encode(key)).append("=").append(url_encode(value));
     }
   }
@@ -79,7 +80,8 @@ AuditRecord::AuditRecord(const Call& call, const http::Request& head, const Acce
       clock_(call.core.clock),
       decision_(decision),
       has_object_(!access.resource.empty()),
-      is_refusal_(is_refusal),
+      payer_(call.payer),
+      class_(is_refusal ? AuditClass::kRefusal : audit_class_of(access)),
       name_(access.name.substr(0, kAuditNameBytes)) {
   head_.reserve(896);
   head_.append(R"({"kind":"Event","apiVersion":"audit.k8s.io/v1","level":")").append(name_of(decision.level));
@@ -87,7 +89,9 @@ AuditRecord::AuditRecord(const Call& call, const http::Request& head, const Acce
   head_.append(R"(","requestReceivedTimestamp":")")
       .append(format_rfc3339_micro(call.now_unix_ms))
       .push_back('"');
-  add_text(head_, R"(,"requestURI":)", audited_uri(head, access), kAuditUriBytes);
+  const std::string uri = audited_uri(head, access);
+  if (uri.size() > kAuditUriBytes) annotations_[kAuditTruncated] = "true";
+  add_text(head_, R"(,"requestURI":)", uri, kAuditUriBytes);
   add_text(head_, R"(,"verb":)", access.verb);
   add_user(head_, R"(,"user":)", sender_of(call));
   if (call.impersonator != nullptr) add_user(head_, R"(,"impersonatedUser":)", call.user);
@@ -118,6 +122,11 @@ void AuditRecord::annotate(std::string_view key, std::string_view value) {
     annotations_[std::string(key.substr(0, 2 * kAuditNameBytes))] = value.substr(0, kAnnotationBytes);
 }
 
+void AuditRecord::mark_refused() {
+  const std::lock_guard lock(mutex_);
+  class_ = AuditClass::kRefusal;
+}
+
 void AuditRecord::stream_started(int code) {
   const std::lock_guard lock(mutex_);
   code_ = code;
@@ -143,13 +152,14 @@ std::vector<AuditEvent::Body> AuditRecord::bodies_of(const http::Request* reques
     const std::size_t most = auditor_->has_room_for_bodies() ? kAuditBodyBytes : 0;
     for (const http::Chunk& chunk : chunks) {
       if (body.bytes.size() + chunk.bytes.size() > most) {
-        annotations_["audit.k8s.io/truncated"] = "true";
+        annotations_[kAuditTruncated] = "true";
         return;
       }
       body.bytes += chunk.bytes;
     }
     if (!body.bytes.empty()) bodies.push_back(std::move(body));
   };
+  if (class_ == AuditClass::kRefusal) return bodies;
   if (decision_.level >= AuditLevel::kRequest && request != nullptr)
     add("requestObject", request->headers, {{nullptr, request->body}});
   if (decision_.level == AuditLevel::kRequestResponse) add("responseObject", response.headers, response.body);
@@ -175,7 +185,7 @@ void AuditRecord::emit(AuditStage stage, std::vector<AuditEvent::Body> bodies) {
     add_text(text, ":", value, value.size());
   }
   if (!annotations_.empty()) text += '}';
-  auditor_->add({std::move(text), std::move(bodies), is_refusal_, decision_.omits_managed_fields});
+  auditor_->add({std::move(text), std::move(bodies), class_, decision_.omits_managed_fields}, payer_);
 }
 
 }  // namespace coxswain::registry

@@ -18,11 +18,12 @@ class AuditRecord {
   // Completes the record of a stream, or of a request whose client has left. Such a write may have succeeded.
   ~AuditRecord();
 
-  // The URL of a creation has no name.
+  // The URL of a creation or a binding has no name.
   void set_name(std::string_view name);
   static constexpr std::size_t kAnnotationBytes = 4096;  // longer values are cut off
   void annotate(std::string_view key, std::string_view value);
 
+  void mark_refused();  // for a refusal that comes after the body
   void stream_started(int code);
   // `request` is null if its body was not read.
   void answered(const http::Request* request, const http::Response& response);
@@ -37,10 +38,11 @@ class AuditRecord {
   const Clock& clock_;
   const AuditDecision decision_;
   const bool has_object_;
-  const bool is_refusal_;  // the request was refused before its body was read
+  const std::string payer_;
   std::mutex mutex_;
   // mutex_ guards all fields below.
   std::string head_;  // the JSON that all stages share; it ends inside of objectRef, if there is one
+  AuditClass class_;
   std::string name_;
   std::map<std::string, std::string> annotations_;
   int code_ = 0;  // 0: there was no answer

@@ -31,10 +31,16 @@ bool is_searched(const json::Value& event, const http::Request& query) {
     return false;
   const json::Value* status = json::object_at(event, "responseStatus");
   const std::int64_t code = status == nullptr ? 0 : status->get_int("code");
-  const std::string verb = event.get_string("verb");
-  const bool is_read = (verb == "get" || verb == "list" || verb == "watch") && code != 101;
-  if (query_bool(query, "refused") ? code != 401 && code != 403 : is_read && !query_bool(query, "reads"))
+  const std::string verb = event.get_string("verb"),
+                    subresource = event.get_string_path({"objectRef", "subresource"});
+  const bool is_refused = code == 401 || code == 403;
+  // The deletion of a collection may have deleted some objects before it was refused.
+  if (query_bool(query, "refused") ? !is_refused : is_refused && verb != "deletecollection") return false;
+  if (!is_refused && !query_bool(query, "reads") &&
+      audit_class_of({.verb = verb, .subresource = subresource}) == AuditClass::kRead)
     return false;
+  const std::string_view until = query.query_value("until");
+  if (event.get_string("stageTimestamp").substr(0, until.size()) > until) return false;
   return event.get_string("stage") != "RequestReceived";
 }
 
@@ -68,9 +74,10 @@ void search_audit_log(const CallPtr& call, std::size_t limit) {
   Auditor& auditor = *call->core.options.auditor;
   auditor.flush();
   json::Array events = search_rotated_files(*call, auditor.settings.file, limit);
-  if (query_bool(call->request(), "refused")) {  // the main file has the denials of admission
-    std::ranges::move(search_rotated_files(*call, auditor.settings.refusals, limit),
-                      std::back_inserter(events));
+  if (const bool refused = query_bool(call->request(), "refused");
+      refused || query_bool(call->request(), "reads")) {
+    const AuditFile& other = refused ? auditor.settings.refusals : auditor.settings.reads;
+    std::ranges::move(search_rotated_files(*call, other, limit), std::back_inserter(events));
     std::ranges::stable_sort(events, {},
                              [](const json::Value& event) { return event.get_string("stageTimestamp"); });
     events.erase(events.begin(), events.end() - static_cast<std::ptrdiff_t>(std::min(limit, events.size())));

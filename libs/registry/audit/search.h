@@ -1,6 +1,6 @@
 // GET /audit/v1/events returns the latest events of this api-server's audit log, the oldest first. The
-// parameters apiGroup, resource, namespace, name, user and limit narrow the search. With `reads`, it includes
-// requests that change nothing, and with `refused`, it searches the refused requests.
+// parameters apiGroup, resource, namespace, name, user, until and limit narrow the search. With `reads`, it
+// includes requests that change nothing, and with `refused`, it searches the refused requests.
 #pragma once
 
 #include "libs/registry/request/call.h"

@@ -4,6 +4,7 @@
 
 #include "libs/common/base/strings.h"
 #include "libs/common/pki/identities.h"
+#include "libs/registry/audit/record.h"
 #include "libs/registry/authorization/node_access.h"
 #include "libs/registry/authorization/node_relations.h"
 #include "libs/registry/read/nonresource.h"
@@ -117,6 +118,7 @@ void when_related(const CallPtr& call, void (*go_on)(const CallPtr&)) {
     const Access access = access_to(call->info, name);
     if (call->core.node_relations->find(*call->catalogue, node, access))
       return call->exchange->post(0, [call, go_on] { go_on(call); });
+    if (call->audit != nullptr) call->audit->mark_refused();
     respond_status(call,
                    api::forbidden({call->info.group, call->info.resource}, name,
                                   describe_refusal(call->user.name, access) +

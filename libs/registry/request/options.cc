@@ -44,13 +44,14 @@ api::ApiResult<void> read_options(Call& call, const http::Request& head) {
   if (call.output.shape == Output::Shape::kTable && !include.empty() && include != "Metadata" &&
       include != "Object" && include != "None")
     return api::bad_request("includeObject must be 'Metadata', 'Object', 'None', or empty");
-  const std::string_view dry_run = head.query_value("dryRun");
-  if (!dry_run.empty() && dry_run != "All") {
+  for (const auto& [key, value] : head.query) {
+    if (key != "dryRun" || value.empty()) continue;
+    call.dry_run = true;
+    if (value == "All") continue;
     Causes causes;
-    FieldErrors(causes).not_supported("dryRun", std::string(dry_run), {"All"});
+    FieldErrors(causes).not_supported("dryRun", value, {"All"});
     return api::invalid({"meta.k8s.io", "CreateOptions"}, "", std::move(causes));
   }
-  call.dry_run = !dry_run.empty();
   return {};
 }
 

@@ -54,8 +54,7 @@ struct RunningWrite : std::enable_shared_from_this<RunningWrite> {
     call->warnings.resize(warnings);
     const auto attempt = std::make_shared<Attempt>(*call, remembered);
     const api::ApiResult<void> passed = pass_steps(*attempt);
-    if (call->audit != nullptr && write.action == Action::kCreate)
-      call->audit->set_name(attempt->operation.name);
+    if (call->audit != nullptr && call->info.verb == "create") call->audit->set_name(attempt->operation.name);
     if (call->audit != nullptr && write.dry_run) call->audit->annotate("coxswain.io/dry-run", "true");
     if (!passed.ok()) {
       if (is_definition_changed(passed.error())) return start_again(call);

@@ -175,11 +175,19 @@ void remove(Node* node, std::string_view key) {
   if (i > 0) merge_children(node, i - 1);
 }
 
+// Each write to a leaf makes the next reader describe it again. So a leaf with very many terms gets only
+// kAnyTerm, and is never skipped.
+constexpr std::size_t kMostTerms = 4096;
+constexpr std::uint32_t kAnyTerm = 0;
+
 const Terms& terms_of(const Node& leaf, const Sieve& sieve) {
   const Terms* known = leaf.terms.load(std::memory_order_acquire);
   if (known != nullptr) return *known;
   Terms all;
-  for (const EntryPtr& entry : leaf.entries) sieve.describe(*entry, all);
+  for (const EntryPtr& entry : leaf.entries) {
+    if (all.size() <= kMostTerms) sieve.describe(*entry, all);
+  }
+  if (all.size() > kMostTerms) all = {kAnyTerm};
   std::sort(all.begin(), all.end());
   auto made = std::make_unique<const Terms>(all.begin(), std::unique(all.begin(), all.end()));
   return leaf.terms.compare_exchange_strong(known, made.get(), std::memory_order_acq_rel) ? *made.release()
@@ -187,6 +195,7 @@ const Terms& terms_of(const Node& leaf, const Sieve& sieve) {
 }
 
 bool may_be_wanted(const Terms& terms, const Sieve& sieve) {
+  if (!terms.empty() && terms.front() == kAnyTerm) return true;
   const auto is_present = [&](std::uint32_t term) {
     return std::binary_search(terms.begin(), terms.end(), term);
   };

@@ -69,6 +69,19 @@ TEST_CASE("a sieve finds every wanted entry of a changing index, and looks at fe
   CHECK(described < in_range / 3);
 }
 
+TEST_CASE("a sieve gives up on entries with thousands of terms, and still finds them") {
+  Index index;
+  for (std::uint64_t i = 0; i < 1000; ++i) index.put(entry(key_of(i), 1));
+  int described = 0, visited = 0;
+  const auto describe = [&](const Entry&, Terms& out) {
+    ++described;
+    out.resize(out.size() + 3000, 7);
+  };
+  index.sift(0, index.size(), {describe, {{7}}}, [&](const EntryPtr&) { return ++visited > 0; });
+  CHECK(visited == 1000);
+  CHECK(described < 100);
+}
+
 TEST_CASE("an index is a map, and a snapshot of it never changes") {
   const auto random = seeded_random(7);
   Index index;
