@@ -67,10 +67,8 @@ ApiResult<ServedKinds> discover(ApiClient& client) {
 
 bool is_kind_not_served(const api::Status& status) { return status.code == 404 && status.name.empty(); }
 
-ApiResult<std::vector<ServedKind>> discover_deletable(ApiClient& client) {
+ApiResult<ServedKinds> discover_deletable(ApiClient& client) {
   COX_ASSIGN_OR_RETURN(ServedKinds served, discover(client));
-  if (!served.unknown.empty())
-    return api::service_unavailable("the server cannot list the kinds of " + join(served.unknown, ", "));
   std::set<std::pair<std::string, std::string>>
       seen;  // a custom kind need not have all versions of its group
   std::vector<ServedKind> out;
@@ -80,7 +78,7 @@ ApiResult<std::vector<ServedKind>> discover_deletable(ApiClient& client) {
         kind.has_verb("get") && kind.has_verb("list") && kind.has_verb("watch") && kind.has_verb("delete");
     if (deletable) out.push_back(std::move(kind));
   }
-  return out;
+  return ServedKinds{std::move(out), std::move(served.unknown)};
 }
 
 }  // namespace coxswain::client

@@ -43,8 +43,8 @@ ApiResult<ServedKinds> discover(ApiClient& client);
 // Whether a 404 is about the kind or its version, and says nothing about an object.
 bool is_kind_not_served(const api::Status& status);
 
-// The kinds whose objects can be listed, watched and deleted, each in the best version that it has. Fails if
-// the server cannot list all kinds: with a partial list, a caller could conclude that no objects are left.
-ApiResult<std::vector<ServedKind>> discover_deletable(ApiClient& client);
+// The kinds whose objects can be listed, watched and deleted, each in the best version that it has. While
+// `unknown` is not empty, a caller must not conclude that no objects are left.
+ApiResult<ServedKinds> discover_deletable(ApiClient& client);
 
 }  // namespace coxswain::client

@@ -11,7 +11,7 @@ constexpr const char* kCore = R"({"items":[{"versions":[{"version":"v1","freshne
   {"resource":"pods","responseKind":{"kind":"Pod"},"scope":"Namespaced","verbs":["get","list","watch","delete"]},
   {"resource":"componentstatuses","responseKind":{"kind":"ComponentStatus"},"verbs":["get","list"]}]}]}]})";
 
-ApiResult<std::vector<ServedKind>> ask(const std::string& groups) {
+ApiResult<ServedKinds> ask(const std::string& groups) {
   ApiClient client(std::make_shared<FakeTransport>([&](const http::ClientRequest& request) {
                      return answer_of(200, request.target == "/api" ? kCore : groups);
                    }),
@@ -28,17 +28,17 @@ TEST_CASE("objects are deleted in the best version that their kind has") {
                                  {"resource":"bees","responseKind":{"kind":"Bee"},"scope":"Cluster",
                                   "verbs":["delete","get","list","watch"]}]}]}]})");
   REQUIRE(kinds.ok());
-  REQUIRE(kinds->size() == 3);
-  CHECK(kinds->front().info().path("a") == "/api/v1/namespaces/a/pods");
-  CHECK(kinds->at(1).info().path("a") == "/apis/x.io/v2/ants");
-  CHECK(kinds->at(2).info().path("a") == "/apis/x.io/v1/bees");
+  REQUIRE(kinds->kinds.size() == 3);
+  CHECK(kinds->kinds.front().info().path("a") == "/api/v1/namespaces/a/pods");
+  CHECK(kinds->kinds.at(1).info().path("a") == "/apis/x.io/v2/ants");
+  CHECK(kinds->kinds.at(2).info().path("a") == "/apis/x.io/v1/bees");
 }
 
-TEST_CASE("discovery of deletable kinds fails if the list of kinds is incomplete") {
+TEST_CASE("discovery of deletable kinds names the versions that are missing") {
   const auto kinds = ask(
       R"({"items":[{"metadata":{"name":"metrics.k8s.io"},"versions":[{"version":"v1beta1","freshness":"Stale"}]}]})");
-  REQUIRE_FALSE(kinds.ok());
-  CHECK(kinds.error().message.find("metrics.k8s.io/v1beta1") != std::string::npos);
+  REQUIRE(kinds.ok());
+  CHECK(kinds->unknown == std::vector<std::string>{"metrics.k8s.io/v1beta1"});
 }
 
 TEST_CASE("a server that cannot list its kinds gives an error, not an empty list") {

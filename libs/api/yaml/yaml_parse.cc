@@ -234,6 +234,7 @@ class Parser {
  public:
   explicit Parser(std::string_view text) : text_(text) {
     if (yaml_parser_initialize(&parser_) == 0) throw std::bad_alloc();
+    if (text.empty()) text = "";  // libyaml aborts for a null pointer
     yaml_parser_set_input_string(&parser_, reinterpret_cast<const unsigned char*>(text.data()), text.size());
   }
   Parser(const Parser&) = delete;

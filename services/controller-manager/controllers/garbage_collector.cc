@@ -168,7 +168,7 @@ class Collector : public Loop {
 
  private:
   void follow_discovery(std::stop_token stop);
-  void follow(const std::vector<ServedKind>& kinds);
+  void follow(const client::ServedKinds& served);
   void retire(Feed& feed);
   void add_feed(const ServedKind& kind);
   // Keys have the namespace in front of the uid, because the queue lets namespaces take turns. Needs mutex_.
@@ -279,9 +279,9 @@ void Collector::add_feed(const ServedKind& kind) {
   feeds_[index]->start();
 }
 
-void Collector::follow(const std::vector<ServedKind>& kinds) {
+void Collector::follow(const client::ServedKinds& served) {
   TextMap<const ServedKind*> wanted;
-  for (const ServedKind& kind : kinds) {
+  for (const ServedKind& kind : served.kinds) {
     const bool is_event = kind.kind == "Event" && (kind.group.empty() || kind.group == "events.k8s.io");
     if (!is_event) wanted.emplace(kind.plural + "." + kind.group, &kind);  // events own nothing and expire
   }
@@ -291,6 +291,8 @@ void Collector::follow(const std::vector<ServedKind>& kinds) {
     const ServedKind& followed = feed->resource();
     const auto found = wanted.find(followed.plural + "." + followed.group);
     if (found == wanted.end()) {
+      // The objects of an APIService still exist while its server is down.
+      if (std::ranges::count(served.unknown, followed.info().api_version()) != 0) continue;
       if (!feed->missing_since_ms) feed->missing_since_ms = now_ms;
       if (now_ms - *feed->missing_since_ms >= kLastEventsMs) retire(*feed);
     } else if (const ServedKind& kind = *found->second; kind.version != followed.version ||

@@ -15,6 +15,28 @@ std::string owner(const std::string& kind, const std::string& name, const std::s
   return R"({"apiVersion":"v1","kind":")" + kind + R"(","name":")" + name + R"(","uid":")" + uid + "\"}";
 }
 
+TEST_CASE("an unavailable APIService stops neither garbage collection nor the emptying of a namespace") {
+  TestCluster cluster;
+  cluster.api.json("POST", "/apis/apiregistration.k8s.io/v1/apiservices", 201,
+                   R"({"metadata":{"name":"v1.down.io"},"spec":{"group":"down.io","version":"v1",
+                   "groupPriorityMinimum":1,"versionPriority":1,"service":{"namespace":"a","name":"b"}}})");
+  const auto shows = [&](const std::string& path, const char* text) {
+    return eventually([&] { return cluster.api.send("GET", path)->body().find(text) != std::string::npos; });
+  };
+  REQUIRE(shows("/apis", "down.io"));
+  const std::string ns = "/api/v1/namespaces/n";
+  cluster.api.json("POST", "/api/v1/namespaces", 201, R"({"metadata":{"name":"n"}})");
+  cluster.api.json("POST", ns + "/configmaps", 201, map_of("m", owner("Pod", "gone", "1")));
+  SECTION("garbage") { cluster.run("garbage_collector"); }
+  SECTION("a namespace") {
+    cluster.api.json("DELETE", ns, 200);
+    cluster.run("namespace");
+    CHECK(shows(ns, "DiscoveryFailed"));
+  }
+  CHECK(shows(ns + "/configmaps/m", "NotFound"));
+  cluster.api.json("GET", ns, 200);
+}
+
 TEST_CASE("objects with thousands of owners do not hold up the collection of others") {
   TestCluster cluster;
   const auto exists = [&](const std::string& name) {

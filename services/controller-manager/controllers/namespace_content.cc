@@ -5,6 +5,7 @@
 #include <optional>
 #include <utility>
 
+#include "libs/common/base/strings.h"
 #include "libs/common/json/members.h"
 #include "libs/controllers/turn.h"
 
@@ -166,7 +167,9 @@ NamespaceContent empty_namespace(client::ApiClient& client, const std::string& n
     round.content.discovery_failure = resources.error().message;
     return std::move(round.content);
   }
-  for (const client::ServedKind& resource : *resources) {
+  if (!resources->unknown.empty())
+    round.content.discovery_failure = "the server cannot list the kinds of " + join(resources->unknown, ", ");
+  for (const client::ServedKind& resource : resources->kinds) {
     // Two API groups serve the same Events, so deleting them in one group is enough.
     if (resource.namespaced && resource.group != "events.k8s.io") round.empty(resource);
   }

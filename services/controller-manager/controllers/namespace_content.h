@@ -35,7 +35,7 @@ struct NamespaceContent {
 // The resources of which a namespace has no objects, such as "pods.". No object can be created in a namespace
 // that is being deleted, so they need not be listed again.
 using EmptyResources = std::set<std::string>;
-using Discover = std::function<api::ApiResult<std::vector<client::ServedKind>>()>;
+using Discover = std::function<api::ApiResult<client::ServedKinds>()>;
 
 // One round. It calls `discover` only when the pods are gone, and adds to `known_empty`.
 NamespaceContent empty_namespace(client::ApiClient& client, const std::string& ns, const Discover& discover,

@@ -22,7 +22,11 @@ struct Place {
 
   NamespaceContent run_round(client::ApiClient& client, Clock& clock) {
     return empty_namespace(
-        client, "ns", [] { return kServed; }, known_empty, clock);
+        client, "ns",
+        [] {
+          return client::ServedKinds{kServed, {}};
+        },
+        known_empty, clock);
   }
 
   Result<http::ClientResponse> answer(const http::ClientRequest& request) {
