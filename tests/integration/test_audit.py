@@ -60,6 +60,9 @@ def test_floods_of_refusals_and_reads_leave_the_changes_alone(s):
 def test_a_long_query_does_not_hide_a_command(s):
     [event] = events_of(s, s.call("GET", f"{DEFAULT}/pods/p/exec?{'dryRun=All&' * 20}a={'x' * 5000}&command=rm"))
     check("command=rm" in event["requestURI"] and event["annotations"]["audit.k8s.io/truncated"], event)
+    for method, sent, recorded in (("GET", "///api/v1/nodes/n/proxy/exec/a/b/c?x=y&command=rm", "/api/v1/nodes/n/proxy/exec/a/b/c?command=rm"),
+                                   ("DELETE", f"{DEFAULT}/secrets?labelSelector=&labelSelector=a", f"{DEFAULT}/secrets")):
+        equal(events_of(s, s.call(method, sent))[0]["requestURI"], recorded, "the URI")
     equal(s.call("POST", f"{DEFAULT}/configmaps?dryRun=All&dryRun=x", {"metadata": {"name": "m"}}).status, 422, "a second dryRun")
     equal([len(coxctl_audit(s, "pod/p", "--until", year)) for year in ("2000", "9999")], [0, 1], "events until a time")
 

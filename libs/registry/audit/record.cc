@@ -34,17 +34,27 @@ void add_user(std::string& out, std::string_view label, const UserInfo& user) {
   out += "]}";
 }
 
-// The query of a proxied request belongs to another server, and may contain its credentials. The command of
-// an exec comes first, so that other parameters cannot push it out.
+// The query of a proxied request belongs to another server, and may contain its credentials. Commands and
+// selectors come first, so that other parameters cannot push them out.
 std::string audited_uri(const http::Request& head, const Access& access) {
-  std::string uri = head.path.substr(0, kAuditUriBytes / 2);
-  if (access.subresource == "proxy") return uri;
+  const std::size_t start = std::min(head.path.find_first_not_of('/'), head.path.size());
+  std::string uri = "/" + head.path.substr(start, kAuditUriBytes / 2);
+  const bool is_proxy = access.subresource == "proxy";
+  const bool runs_command = access.subresource == "exec" || (is_proxy && access.resource == "nodes");
   const char* separator = "?";
-  for (const bool essential : {true, false}) {
-    for (const auto& [key, value] : head.query) {
-      if (essential != (key == "command") || uri.size() > kAuditUriBytes) continue;
+  const auto add = [&](std::string_view key, std::string_view value) {
+    if (uri.size() <= kAuditUriBytes)
       uri.append(std::exchange(separator, "&")).append(url_encode(key)).append("=").append(url_encode(value));
-    }
+  };
+  for (const auto& [key, value] : head.query) {
+    if (runs_command && key == "command") add(key, value);
+  }
+  if (is_proxy) return uri;
+  for (const char* key : {"labelSelector", "fieldSelector"}) {
+    if (!head.query_value(key).empty()) add(key, head.query_value(key));  // only the first one has an effect
+  }
+  for (const auto& [key, value] : head.query) {
+    if (key != "command" && key != "labelSelector" && key != "fieldSelector") add(key, value);
   }
   return uri;
 }

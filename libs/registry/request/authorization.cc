@@ -56,7 +56,7 @@ Access access_to(const RequestInfo& info, std::string_view name) {
           .group = info.group,
           .resource = info.resource,
           .subresource = info.subresource,
-          .ns = info.resource == "namespaces" ? info.name : info.ns,
+          .ns = info.group.empty() && info.resource == "namespaces" ? info.name : info.ns,
           .name = name};
 }
 

@@ -50,7 +50,9 @@ std::string verb_of(const http::Request& request, const RequestInfo& info, bool 
   if (method == "HEAD"sv && info.subresource == "proxy"sv) return "get";
   // HEAD is not treated as GET. It is not a Kubernetes verb, and would let a client start lists and watches
   // without having to receive them.
-  if (method != "GET"sv) return to_lower(method);
+  if (method == "HEAD"sv || method == "OPTIONS"sv) return to_lower(method);
+  // A client must not choose the verb. LIST with a name would be authorized for one object, and return all.
+  if (method != "GET"sv) return "unknown";
   if (watch_path) return "watch";
   if (!info.name.empty()) return "get";
   return query_bool(request, "watch") ? "watch" : "list";

@@ -50,7 +50,10 @@ constexpr Subresource::Verb kVerbs[] = {
 
 Call::Handler find_object_handler(const Call& call) {
   const RequestInfo& info = call.info;
-  if (info.verb == "create" && !info.name.empty()) return nullptr;
+  // These handlers ignore the name, although the request was authorized for it.
+  const bool is_for_collection =
+      info.verb == "create" || info.verb == "list" || info.verb == "deletecollection";
+  if (is_for_collection && !info.name.empty()) return nullptr;
   if ((info.verb == "update" || info.verb == "patch") && info.name.empty()) return nullptr;
   if (!contains(call.resource->verbs, info.verb)) return nullptr;
   for (const Subresource::Verb& known : kVerbs) {
