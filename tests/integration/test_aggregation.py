@@ -76,6 +76,18 @@ def test_a_server_serves_its_group(s):
     wait_until("the group is gone", 30, lambda: discovered(s) == [] and s.call("GET", THINGS).status == 404, 0.02)
 
 
+def test_requests_for_its_objects_are_authorized_and_audited(s):
+    server = Backend(serve, certificate=issue(s, "/CN=server", "DNS:server.default.svc"))
+    created(s, f"{DEFAULT}/services", {"metadata": {"name": "server"}, "spec": {"type": "ExternalName", "externalName": "localhost"}})
+    add_api(s, "example.com", service={"namespace": "default", "name": "server", "port": server.port}, caBundle=ca_bundle(s))
+    wait_for_reason(s, "example.com", "Passed")
+    s.call("DELETE", f"{THINGS}/a")
+    paths = ("/apis/example.com/v1/", f"{THINGS}/a", f"{THINGS}/a/%ff")
+    equal(([s.call("GET", path, headers={"Impersonate-User": "bob"}).status for path in paths],
+           [event["verb"] for event in s.call("GET", "/audit/v1/events?resource=things").json()["items"] if event["stage"] == "ResponseStarted"]),
+          ([200, 403, 404], ["delete"]), "the answers for a user without rights, and the audit log")
+
+
 def test_only_a_trusted_server_and_no_built_in_group(s):
     server = Backend(serve, certificate=issue(s, "/CN=server", "DNS:other"))
     created(s, f"{DEFAULT}/services", {"metadata": {"name": "server"}, "spec": {"type": "ExternalName", "externalName": "localhost"}})

@@ -35,4 +35,40 @@ def test_a_custom_kind_called_namespaces_belongs_to_its_namespace(s):
     wait_until("bob lists his own objects", 30, lambda: status("/apis/bus.io/v1/namespaces/default/namespaces") == 200, 0.02)
 
 
+def deny_unless(s, group, resource, operation, expression):
+    admission, name = "/apis/admissionregistration.k8s.io/v1", resource.replace("/", "-")
+    rules = [{"apiGroups": [group], "apiVersions": ["v1"], "resources": [resource], "operations": [operation]}]
+    created(s, f"{admission}/validatingadmissionpolicies", {"metadata": {"name": name}, "spec": {
+        "matchConstraints": {"resourceRules": rules}, "validations": [{"expression": expression}]}})
+    created(s, f"{admission}/validatingadmissionpolicybindings", {"metadata": {"name": name}, "spec": {"policyName": name, "validationActions": ["Deny"]}})
+
+
+def test_a_namespace_cannot_forge_the_label_with_its_name(s):
+    forged = {"kubernetes.io/metadata.name": "kube-system"}
+    made = created(s, "/api/v1/namespaces", {"metadata": {"generateName": "n-", "labels": forged}})["metadata"]
+    equal(list(made["labels"].values()), [made["name"]], "a generated name")
+    for path in ("/api/v1/namespaces/default", "/api/v1/namespaces/default/status"):
+        s.call("PATCH", f"{path}?fieldManager=m&force=true", {"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": "", "labels": forged}},
+               {"Content-Type": "application/apply-patch+yaml"})
+        equal(list(s.call("GET", path).json()["metadata"]["labels"].values()), ["default"], path)
+
+
+def test_admission_sees_the_true_target_and_the_defaults_of_a_token(s):
+    deny_unless(s, "", "serviceaccounts/token", "CREATE", "object.metadata.namespace == 'sandbox' || object.spec.?expirationSeconds.orValue(0) <= 600")
+    for metadata, spec, status in (({"namespace": "sandbox"}, {}, 400), ({"name": "other"}, {}, 400), ({}, {}, 422), ({}, {"expirationSeconds": 600}, 201)):
+        equal(s.call("POST", "/api/v1/namespaces/default/serviceaccounts/default/token", {"metadata": metadata, "spec": spec}).status, status, f"{metadata} {spec}")
+
+
+def test_another_version_does_not_bypass_a_policy(s):
+    schema = {"openAPIV3Schema": {"type": "object", "x-kubernetes-preserve-unknown-fields": True}}
+    created(s, "/apis/apiextensions.k8s.io/v1/customresourcedefinitions", {"metadata": {"name": "ts.x.io"}, "spec": {
+        "group": "x.io", "scope": "Cluster", "names": {"plural": "ts", "kind": "T"},
+        "versions": [{"name": name, "served": True, "storage": name == "v2", "schema": schema} for name in ("v1", "v2")],
+        "conversion": {"strategy": "Webhook", "webhook": {"conversionReviewVersions": ["v1"], "clientConfig": {"url": "https://127.0.0.1:1"}}}}})
+    wait_until("the kind is served", 30, lambda: s.call("GET", "/apis/x.io/v2/ts").status == 200, 0.02)
+    deny_unless(s, "x.io", "ts", "CREATE", "!has(object.root)")
+    answer = s.call("POST", "/apis/x.io/v2/ts", {"apiVersion": "x.io/v2", "kind": "T", "metadata": {"name": "a"}, "renamedRoot": True})
+    check(answer.status == 422 and b"needs this object in x.io/v1" in answer.body, answer.body)
+
+
 main(globals())

@@ -59,6 +59,7 @@ def start_kubelet(s):
 
 def test_requests_and_answers_pass(s):
     _, proxy = start_kubelet(s)
+    equal(s.call("GET", f"{proxy}/admin#.css").json()["path"], "/admin%23.css", "a path with #")
     for method in ("GET", "POST", "PUT", "PATCH", "DELETE", "OPTIONS"):
         got = s.call(method, f"{proxy}/a%2Fb//c/?dryRun=x&q=1%262", "text").json()
         equal((got["method"], got["path"], got["body"]), (method, "/a/b//c/?dryRun=x&q=1%262", "text"), "the request")

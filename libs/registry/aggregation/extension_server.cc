@@ -82,6 +82,11 @@ http::Headers identity_headers(const UserInfo& user) {
 bool route_to_extension(Call& call, const http::Request& head) {
   const json::Value spec = spec_for(call.core, head.path);
   if (spec.is_null()) return false;
+  // A path that could not be parsed was authorized as discovery, which every user may read.
+  const std::string discovery = "/apis/" + call.info.group + "/" + call.info.version;
+  if (!call.info.is_resource && head.path.starts_with("/apis/") && head.path != discovery &&
+      head.path != discovery + "/")
+    return false;
   if (spec.find("service") == nullptr) return route_to_metrics_api(call);
   call.handler = handle;
   call.info.is_resource = false;  // the steps that follow are for objects in this store

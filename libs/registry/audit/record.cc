@@ -76,8 +76,9 @@ std::shared_ptr<AuditRecord> AuditRecord::begin(const Call& call, const http::Re
   const Auditor* auditor = call.core.options.auditor.get();
   if (auditor == nullptr || call.from_inside) return nullptr;
   const RequestInfo& info = call.info;
-  const std::string verb = info.is_resource ? "" : to_lower(head.method), name = selected_name(info, head);
-  const Access access = info.is_resource ? access_to(info, name) : Access{.verb = verb, .path = head.path};
+  const bool has_resource = !info.resource.empty();  // routing clears is_resource for APIServices
+  const std::string verb = has_resource ? "" : to_lower(head.method), name = selected_name(info, head);
+  const Access access = has_resource ? access_to(info, name) : Access{.verb = verb, .path = head.path};
   const AuditDecision decision = auditor->settings.policy.decide(sender_of(call), access);
   if (decision.level == AuditLevel::kNone) return nullptr;
   return std::make_shared<AuditRecord>(call, head, access, decision, is_refusal);

@@ -70,6 +70,15 @@ void write_options(const schema::Type& type, const json::Value& options, Call& c
   }
 }
 
+// Handlers act on the object in the URL, so admission must not see another one in the body.
+api::ApiResult<void> complete_body(const Attempt& attempt, json::Value& body) {
+  COX_RETURN_IF_ERROR(check_target(attempt, body));
+  if (!attempt.operation.name.empty()) body["metadata"].set("name", attempt.operation.name);
+  if (!attempt.operation.ns.empty()) body["metadata"].set("namespace", attempt.operation.ns);
+  if (const auto set_defaults = attempt.call.subresource->default_body) set_defaults(body);
+  return {};
+}
+
 void write_body(const json::Value& body, Call& call) {
   http::Request& request = call.exchange->mutable_request();
   request.body = json::write(body);
@@ -117,6 +126,7 @@ struct WaitingRequest : std::enable_shared_from_this<WaitingRequest> {
     request.ns = attempt.operation.ns = call->info.ns;
     request.name = attempt.operation.name =
         call->info.name.empty() ? object.get_string_path({"metadata", "name"}) : call->info.name;
+    if (!connects(*call)) COX_RETURN_IF_ERROR(complete_body(attempt, object));
     request.dry_run = call->dry_run && !connects(*call);  // connections have no dry run
     request.object = &object;
     COX_RETURN_IF_ERROR(mutate_request(attempt, request));

@@ -118,7 +118,8 @@ void relay_to(const CallPtr& call, FindServer find) {
     }
     Backend backend;
     COX_ASSIGN_OR_RETURN(backend.server, find(asked, *named));
-    backend.path = with_plain_slashes(info.proxy_path);
+    // libcurl would drop a fragment, and so call another path than the one that admission has seen.
+    backend.path = join(split(with_plain_slashes(info.proxy_path), '#'), "%23");
     // Uses the names of the objects that were found, not the raw path, so the prefix is safe in a header and
     // in HTML.
     backend.prefix = "/api/v1/" + (info.ns.empty() ? "" : "namespaces/" + info.ns + "/") + info.resource +

@@ -47,6 +47,8 @@ struct Subresource {
                     json::Value& object) = nullptr;
   // The columns of the Table for the result of `present`.
   std::span<const api::schema::PrinterColumn> columns{};
+  // Sets the defaults of a `create` body, so that admission sees the values that take effect.
+  void (*default_body)(json::Value& body) = nullptr;
 };
 
 // Returns null if there is no such subresource.

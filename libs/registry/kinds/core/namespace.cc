@@ -6,7 +6,19 @@
 namespace coxswain::registry {
 namespace {
 
+// Policies and webhooks trust this label. The defaults may see an empty name, so each write sets the label
+// again when the name is final.
+void set_name_label(json::Value& object) {
+  const std::string name = object.get_string_path({"metadata", "name"});
+  if (!name.empty()) object["metadata"]["labels"].set("kubernetes.io/metadata.name", name);
+}
+
+void prepare_status_update(const Context&, const json::Value&, json::Value& object) {
+  set_name_label(object);
+}
+
 void prepare_create(const Context&, json::Value& object) {
+  set_name_label(object);
   object.set("status", json::Value::object({{"phase", "Active"}}));
   json::Value& finalizers = object["spec"]["finalizers"];
   if (!finalizers.is_array()) finalizers = json::Value::array();
@@ -16,12 +28,8 @@ void prepare_create(const Context&, json::Value& object) {
   finalizers.push_back("kubernetes");
 }
 
-void default_object(json::Value& object) {
-  const std::string name = object.get_string_path({"metadata", "name"});
-  if (!name.empty()) object["metadata"]["labels"].set("kubernetes.io/metadata.name", name);
-}
-
 void prepare_update(const Context&, const json::Value& old, json::Value& object) {
+  set_name_label(object);
   // spec.finalizers change through the finalize subresource only.
   if (const json::Value* spec = old.find("spec")) object.set("spec", *spec);
 }
@@ -86,13 +94,14 @@ Kind core_namespace() {
   return {"",
           "Namespace",
           {.name_rule = NameRule::kDnsLabel,
-           .default_object = default_object,
+           .default_object = set_name_label,
            .prepare_create = prepare_create,
            .validate_create = validate_create,
            .companions = companions,
            .system_objects = system_objects,
            .prepare_update = prepare_update,
            .validate_update = validate_update,
+           .prepare_status_update = prepare_status_update,
            .validate_status_update = validate_status,
            .forbids_deletion = forbids_deletion,
            .on_terminating = on_terminating,

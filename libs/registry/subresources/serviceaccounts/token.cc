@@ -90,6 +90,11 @@ api::ApiResult<void> bind(const Call& call, const json::Value& request, TokenCla
   return {};
 }
 
+void default_lifetime(json::Value& request) {
+  if (json::Value& seconds = request["spec"]["expirationSeconds"]; !seconds.is_integer())
+    seconds = kDefaultSeconds;
+}
+
 api::ApiResult<json::Value> make(const Call& call) {
   COX_ASSIGN_OR_RETURN(json::Value request,
                        read_subresource_body(call, "io.k8s.api.authentication.v1.TokenRequest"));
@@ -102,10 +107,8 @@ api::ApiResult<json::Value> make(const Call& call) {
   claims.account_uid = account.get_string_path({"metadata", "uid"});
   claims.audiences = json::strings_in(json::list_at_path(request, {"spec", "audiences"}));
   if (claims.audiences.empty()) claims.audiences = {kTokenIssuer};
-  const json::Value* asked = request.find_path({"spec", "expirationSeconds"});
-  const std::int64_t seconds = asked != nullptr && asked->is_integer()
-                                   ? request.find("spec")->get_int("expirationSeconds")
-                                   : kDefaultSeconds;
+  default_lifetime(request);
+  const std::int64_t seconds = request["spec"].get_int("expirationSeconds");
   Causes causes;
   FieldErrors errors(causes);
   if (seconds < kLeastSeconds)
@@ -126,7 +129,6 @@ api::ApiResult<json::Value> make(const Call& call) {
   json::Value metadata = json::Value::object({{"name", call.info.name}, {"namespace", call.info.ns}});
   request.set("metadata", std::move(metadata));
   json::Value& spec = request["spec"];
-  spec.set("expirationSeconds", static_cast<long long>(seconds));
   spec.set("audiences", json::list_of_strings(claims.audiences));
   request.set("status",
               json::Value::object(
@@ -146,7 +148,8 @@ Subresource serviceaccounts_token() {
   return {.resource = "serviceaccounts",
           .name = "token",
           .verbs = {{"create", handle}},
-          .body = {"authentication.k8s.io", "v1", "TokenRequest"}};
+          .body = {"authentication.k8s.io", "v1", "TokenRequest"},
+          .default_body = default_lifetime};
 }
 
 }  // namespace coxswain::registry
