@@ -9,6 +9,7 @@
 #include "api/types/core_v1.h"
 #include "libs/client/event_correlator.h"
 #include "libs/client/event_recorder.h"
+#include "libs/client/failover.h"
 #include "libs/client/fake_transport.h"
 #include "libs/client/leader_elector.h"
 #include "libs/common/base/sleep.h"
@@ -25,6 +26,13 @@ TEST_CASE("paths") {
   REQUIRE(leases.api_version() == "coordination.k8s.io/v1");
   REQUIRE(split_key("ns/name").name == "name");
   REQUIRE(split_key("name").ns.empty());
+}
+
+TEST_CASE("a very long name in a URL does not make a server count as failed") {
+  const http::ClientRequest request{.target = "/" + std::string(100'000, 'a')};
+  const auto outcome = http::make_client({.base_url = "http://127.0.0.1:1"}).value()->send(request);
+  REQUIRE_FALSE(outcome.ok());
+  CHECK(judge(request, outcome).server == Judgement::Server::kGood);
 }
 
 TEST_CASE("errors are told apart") {

@@ -65,7 +65,8 @@ class Scales {
     if (!served.ok()) return served.error().message;
     for (const client::ServedKind& kind : served->kinds) {
       const client::ResourceInfo info = kind.info();
-      if (kind.kind != owner.kind || info.api_version() != owner.apiVersion) continue;
+      // The author of the pod may have no right to read a cluster-scoped object.
+      if (!kind.namespaced || kind.kind != owner.kind || info.api_version() != owner.apiVersion) continue;
       const auto scale = client_.raw("GET", info.path(ns, owner.name, "scale"));
       if (!scale.ok() && scale.error().code != 404) return scale.error().message;
       if (scale.ok() && scale->get_string_path({"metadata", "uid"}) == owner.uid) {

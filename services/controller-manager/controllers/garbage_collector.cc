@@ -353,13 +353,13 @@ api::ApiResult<bool> Collector::owner_present(const OwnerLink& owner, const Grap
           served.group == api::split_api_version(owner.api_version).group)
         resource = served;
     }
+    // A cluster-scoped object cannot have a namespaced owner. As in Kubernetes, it is then never collected.
+    if (resource && resource->namespaced && object.ns.empty()) return true;
     if (deleted_.contains(owner.uid)) return false;
     if (!resource) {
       if (graph_.find(object.uid) != nullptr) of_unknown_kinds_.insert(object.uid);
       return true;  // assume that the owner exists until its kind is served
     }
-    if (resource->namespaced && object.ns.empty())
-      return false;  // a cluster-scoped object cannot have a namespaced owner
     path = resource->info().path(resource->namespaced ? object.ns : "", owner.name);
     const auto found = known_.find(path);
     const bool is_gone =

@@ -37,6 +37,18 @@ TEST_CASE("an unavailable APIService stops neither garbage collection nor the em
   cluster.api.json("GET", ns, 200);
 }
 
+TEST_CASE("a cluster-scoped object with a namespaced owner is not collected") {
+  TestCluster cluster;
+  const std::string role = "/apis/rbac.authorization.k8s.io/v1/clusterroles";
+  cluster.api.json("POST", role, 201,
+                   map_of("r", owner("ConfigMap", "m", "1") + "," + owner("Node", "gone", "2")));
+  cluster.run("garbage_collector");
+  // The removal of the other owner shows that the collector has looked at the object.
+  CHECK(eventually(
+      [&] { return cluster.api.send("GET", role + "/r")->body().find("gone") == std::string::npos; }));
+  cluster.api.json("GET", role + "/r", 200);
+}
+
 TEST_CASE("objects with thousands of owners do not hold up the collection of others") {
   TestCluster cluster;
   const auto exists = [&](const std::string& name) {

@@ -93,6 +93,17 @@ json::Value class_of(const json::Value& claim) {
   return name == nullptr ? json::Value() : *name;
 }
 
+// The annotation overrides spec.storageClassName, so a change would move the claim out of its quota. It may
+// only be replaced by that field.
+void validate_class_annotation(const json::Value& old, const json::Value& object, FieldErrors& errors) {
+  constexpr const char* kKey = "volume.beta.kubernetes.io/storage-class";
+  const json::Value* before = old.find_path({"metadata", "annotations", kKey});
+  const json::Value* now = object.find_path({"metadata", "annotations", kKey});
+  if (before != nullptr && now == nullptr && api::storage_class_of(old) == api::storage_class_of(object))
+    return;
+  errors.immutable(std::string("metadata.annotations.") + kKey, before, now);
+}
+
 void validate_update(const Context&, const json::Value& old, const json::Value& object, Causes& out) {
   FieldErrors errors(out);
   rules(object, errors);
@@ -102,6 +113,7 @@ void validate_update(const Context&, const json::Value& old, const json::Value& 
                      "volumeAttributesClassName for bound claims");
   }
   validate_size(old, object, errors);
+  validate_class_annotation(old, object, errors);
   errors.immutable("volumeMode", spec_of(old).find("volumeMode"), spec_of(object).find("volumeMode"));
   const json::Value name = class_of(object);
   if (name == class_of(old) || old.find_path({"status", "currentVolumeAttributesClassName"}) == nullptr)
