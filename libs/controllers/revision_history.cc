@@ -22,7 +22,9 @@ void add_zero_values(json::Value& value) {
   } else if (value.is_object()) {
     for (json::Member& member : value.as_object()) {
       add_zero_values(member.second);
-      if (member.first == "resourceFieldRef" && member.second.find("divisor") == nullptr)
+      // A map of texts, such as nodeSelector, may have this key, too.
+      if (member.first == "resourceFieldRef" && member.second.is_object() &&
+          member.second.find("divisor") == nullptr)
         member.second.set("divisor", "0");
     }
   }
@@ -53,6 +55,20 @@ json::Value sorted(json::Value value) {
     return json::Value(std::move(out));
   }
   return value;
+}
+
+// The api-server does not validate the data of a revision, and an empty list element can take a kilobyte
+// when it is decoded.
+constexpr std::size_t kMostDecodedElements = 4096;
+
+std::size_t count_elements(const json::Value& value) {
+  std::size_t count = 0;
+  if (value.is_array()) {
+    for (const json::Value& item : value.as_array()) count += 1 + count_elements(item);
+  } else if (value.is_object()) {
+    for (const json::Member& member : value.as_object()) count += count_elements(member.second);
+  }
+  return count;
 }
 
 bool newer(const RevisionView& a, const RevisionView& b) {
@@ -94,8 +110,8 @@ void from_json(const json::Value& value, RevisionView& revision) {
   if (data == nullptr) return;
   // Another client may have written the revision, with its fields in a different order.
   const json::Value* saved = data->find_path({"spec", "template"});
-  if (saved == nullptr || !saved->is_object()) {
-    revision.digest = revision_digest(*data);
+  if (saved == nullptr || !saved->is_object() || count_elements(*saved) > kMostDecodedElements) {
+    revision.digest = revision_digest(sorted(*data));
     return;
   }
   PodTemplateSpec pod_template;
@@ -121,7 +137,7 @@ RevisionPlan plan_revisions(const std::vector<RevisionPointer>& revisions, std::
   RevisionPlan plan;
   for (const auto& revision : revisions) {
     if (revision->digest != digest) {
-      plan.number = std::max(plan.number, revision->revision + 1);
+      plan.number = std::max(plan.number, std::min(revision->revision, INT64_MAX - 1) + 1);
     } else if (!plan.current || newer(*revision, *plan.current)) {
       plan.current = revision;
     }
@@ -260,6 +276,13 @@ api::ApiResult<json::Value> RevisionHistory::template_of(const RevisionView& rev
   if (!object.ok()) return std::move(object).error();
   json::Value* saved = object->find_path({"data", "spec", "template"});
   if (saved == nullptr) return json::Value::object();
+  // Controllers add fields to these parts. The api-server checks the rest when the pod is created.
+  for (const json::Value* part :
+       {saved, saved->find("spec"), saved->find("metadata"), saved->find_path({"metadata", "labels"})}) {
+    if (part != nullptr && !part->is_null() && !part->is_object())
+      return api::bad_request("the ControllerRevision " + revision.metadata.name +
+                              " has no valid pod template; delete it");
+  }
   saved->erase("$patch");
   return std::move(*saved);
 }

@@ -29,6 +29,20 @@ TEST_CASE("a ControllerRevision has the bytes that clients in Go expect") {
       R"("image":"i","name":"c","resources":{}}],"restartPolicy":"Always","securityContext":{}}}}})");
 }
 
+TEST_CASE("a huge revision is recognized without being decoded, and odd keys do no harm") {
+  api::core::v1::PodTemplateSpec pod_template;
+  pod_template.spec.nodeSelector = {{"resourceFieldRef", "x"}};
+  pod_template.spec.containers.emplace_back().args.assign(5000, "a");
+  const std::size_t digest = revision_digest(template_patch(pod_template));
+  json::Value object = json::Value::object({{"data", template_patch(pod_template)}});
+  RevisionView view;
+  from_json(object, view);
+  CHECK(view.digest == digest);
+  object["data"]["spec"]["template"].set("unknown", 1);  // decoding would drop it
+  from_json(object, view);
+  CHECK(view.digest != digest);
+}
+
 TEST_CASE("a ControllerRevision is recognized even if another client wrote it") {
   api::core::v1::PodTemplateSpec pod_template;
   pod_template.metadata.labels = {{"a", "b"}};

@@ -142,5 +142,22 @@ TEST_CASE("a StatefulSet limits its requests for missing claims") {
   CHECK(cluster.requests("persistentvolumeclaims/t") < 200);
 }
 
+TEST_CASE("a malformed ControllerRevision does not end the controller") {
+  const std::string saved = GENERATE("5", R"({"spec":5})", R"({"metadata":{"labels":[1]}})");
+  TestCluster cluster;
+  const std::string apps = "/apis/apps/v1/namespaces/default/";
+  cluster.api.json(
+      "POST", apps + "controllerrevisions", 201,
+      R"({"metadata":{"name":"bad","labels":{"a":"b"}},"revision":1,"data":{"spec":{"template":)" + saved +
+          "}}}");
+  cluster.api.json("POST", apps + "statefulsets", 201, R"({"metadata":{"name":"s"},"spec":{
+      "selector":{"matchLabels":{"a":"b"}},"updateStrategy":{"rollingUpdate":{"partition":5}},
+      "template":{"metadata":{"labels":{"a":"b"}},"spec":{"containers":[{"name":"c","image":"i"}]}}}})");
+  cluster.api.json("PATCH", apps + "statefulsets/s/status", 200, R"({"status":{"currentRevision":"bad"}})",
+                   "application/merge-patch+json");
+  cluster.run("statefulset");
+  CHECK(eventually([&] { return cluster.requests("GET " + apps + "controllerrevisions/bad") >= 2; }));
+}
+
 }  // namespace
 }  // namespace coxswain::controllers
