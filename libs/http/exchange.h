@@ -154,7 +154,8 @@ class ExchangeImpl final : public Exchange,
   std::vector<std::weak_ptr<Timer>> timers_;
 };
 
-// Passes the exchange to the handler. `kept` is released when the handler has let go of the exchange.
+// Passes the exchange to the handler. `kept` lives until the handler drops its last reference to the
+// exchange.
 void run_handler(const Handler& handler, std::shared_ptr<ExchangeImpl> exchange,
                  std::shared_ptr<void> kept = nullptr);
 

@@ -17,7 +17,7 @@ class AuditSender {
       std::shared_ptr<http::Client> webhook);  // the destructor tries for 2 s to send the rest
   // Returns false if too many events are waiting. Most of the queue is kept for changes.
   bool add(std::string event, bool is_change);
-  std::int64_t rejected() const { return rejected_; }  // the events that the webhook has refused for good
+  std::int64_t rejected() const { return rejected_; }  // the events that the webhook has refused permanently
 
  private:
   void run(const std::stop_token& stop);

@@ -16,7 +16,7 @@ namespace coxswain::registry {
 struct Invocation {
   const json::Value* policy = nullptr;
   const json::Value* binding = nullptr;  // null: `failure` concerns the policy itself
-  std::string failure;                   // the configuration is wrong; the members below are not set then
+  std::string failure;                   // why the policy cannot run; the members below may be unset then
   std::shared_ptr<const CompiledPolicy> compiled;
   const CatalogueEntry* version = nullptr;  // the version in which the policy sees the objects
   const json::Value* params = nullptr;

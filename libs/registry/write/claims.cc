@@ -14,13 +14,13 @@ namespace coxswain::registry {
 namespace {
 
 // The server's own Service must be written even if the store is full, or a user has created its IPAddress. So
-// it gets its record later (system/address_repair.h).
+// it gets its IPAddress later (system/address_repair.h).
 json::Value record_of(const Attempt& attempt, const std::string& claim) {
   if (attempt.strategy().record_of_claim == nullptr || attempt.call.from_inside) return nullptr;
   return attempt.strategy().record_of_claim(claim, attempt.operation.ns, attempt.operation.name);
 }
 
-// A record that names this object is no obstacle. A backup tool may have restored it first.
+// An IPAddress that names this Service does not block it, because a backup tool may restore that first.
 bool is_reserved_for_another(const Attempt& attempt, const std::string& claim) {
   const json::Value record = record_of(attempt, claim);
   if (record.is_null()) return false;
