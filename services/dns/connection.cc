@@ -6,6 +6,7 @@
 #include <string_view>
 #include <utility>
 
+#include "libs/common/base/clock.h"
 #include "services/dns/sockets.h"
 
 namespace coxswain::dns {
@@ -50,10 +51,11 @@ std::string with_length(const std::string& message) {
 }  // namespace
 
 Connection::Connection(Descriptor client, const Names& names, const std::vector<sockaddr_in>& others,
-                       std::int64_t step_ms, std::int64_t now_ms)
+                       std::size_t first_other, std::int64_t step_ms, std::int64_t now_ms)
     : client_(std::move(client)),
       names_(names),
       others_(others),
+      first_other_(first_other),
       step_ms_(step_ms),
       until_ms_(now_ms + step_ms) {}
 
@@ -69,6 +71,9 @@ bool Connection::go_on(std::int64_t now_ms) {
   if (step_ == kReceive) return look_up(now_ms);
   if (step_ == kHear) {
     other_ = Descriptor();
+    if (known_.is_ours)
+      bytes_ = with_length(make_alias_answer(message_, query_, known_.records, known_.alias,
+                                             bytes_.substr(kLengthBytes), kMostBytes));
     begin(kAnswer, std::exchange(bytes_, {}), now_ms);
   } else {
     begin(step_ == kAsk ? kHear : kReceive, {}, now_ms);
@@ -84,9 +89,11 @@ bool Connection::look_up(std::int64_t now_ms) {
   const std::string_view message = std::string_view(bytes_).substr(kLengthBytes);
   const std::optional<Query> query = parse_query(message);
   if (!query) return false;
-  const Names::Answer known = names_.look_up(query->question);
-  if (!known.is_ours) {
-    query_ = std::exchange(bytes_, {});
+  const Names::Answer known = names_.resolve(query->question, system_random().next());
+  if (!known.is_ours || !known.alias.empty()) {
+    message_ = message;
+    query_ = *query;
+    known_ = known;
     next_other_ = 0;
     return ask_next(now_ms);
   }
@@ -99,14 +106,17 @@ bool Connection::look_up(std::int64_t now_ms) {
 
 bool Connection::ask_next(std::int64_t now_ms) {
   while (next_other_ < others_.size()) {
-    const sockaddr_in& server = others_[next_other_++];
+    const sockaddr_in& server = others_[(first_other_ + next_other_++) % others_.size()];
     other_ = Descriptor(::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0));
     // The connection ends with a reset. Otherwise each query would leave a port of the node in TIME_WAIT for
     // a minute.
     const linger at_once{.l_onoff = 1, .l_linger = 0};
     ::setsockopt(other_.get(), SOL_SOCKET, SO_LINGER, &at_once, sizeof at_once);
     if (::connect(other_.get(), generic(server), sizeof server) != 0 && errno != EINPROGRESS) continue;
-    begin(kAsk, query_, now_ms);
+    begin(
+        kAsk,
+        with_length(known_.is_ours ? make_query(query_.id, {known_.alias, query_.question.type}) : message_),
+        now_ms);
     return true;
   }
   return false;

@@ -18,7 +18,7 @@ class Connection {
  public:
   // `names` and `others` (the upstream name servers) must outlive the connection.
   Connection(Descriptor client, const Names& names, const std::vector<sockaddr_in>& others,
-             std::int64_t step_ms, std::int64_t now_ms);
+             std::size_t first_other, std::int64_t step_ms, std::int64_t now_ms);
 
   int socket() const { return step_ == kAsk || step_ == kHear ? other_.get() : client_.get(); }
   bool writes() const { return step_ == kAsk || step_ == kAnswer; }
@@ -39,10 +39,14 @@ class Connection {
   const Descriptor client_;
   const Names& names_;
   const std::vector<sockaddr_in>& others_;
+  const std::size_t first_other_;
   const std::int64_t step_ms_;  // the time for each step
   Descriptor other_;
   std::size_t next_other_ = 0;
-  std::string query_;  // the query to forward upstream
+  // These are set while the query is forwarded.
+  std::string message_;
+  Query query_;
+  Names::Answer known_;
   Step step_ = kReceive;
   std::string bytes_;  // the bytes received so far, or those still to be sent
   std::int64_t until_ms_ = 0;

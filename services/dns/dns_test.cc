@@ -70,6 +70,7 @@ TEST_CASE("names of Services and pods") {
   names.set_service(service("db", "None"), false);
   names.set_service(service("out", "", "Example.com"), false);
   names.set_slice(slice("db"), false);
+  names.set_slice(slice("web"), false);
   struct Row {
     const char* name;
     std::uint16_t type;
@@ -81,7 +82,10 @@ TEST_CASE("names of Services and pods") {
            Row{"db.shop.svc.cluster.local", kA, "10.244.0.5 10.244.0.6"},
            Row{"db-0.db.shop.svc.cluster.local", kA, "10.244.0.5"},
            Row{"10-244-0-6.db.shop.svc.cluster.local", kA, "10.244.0.6"},
-           Row{"db-0.web.shop.svc.cluster.local", kA, "no such name"},
+           Row{"db-0.web.shop.svc.cluster.local", kA, "10.244.0.5"},
+           Row{"db.shop.svc.cluster.local", kSrv, "record 33 of 38 record 33 of 44"},
+           Row{"web.shop.svc.cluster.local", kSrv, "record 33 of 34"},
+           Row{"dns-version.cluster.local", kTxt, "record 16 of 6"},
            Row{"_http._tcp.web.shop.svc.cluster.local", kSrv, "record 33 of 34"},
            Row{"_http._tcp.db.shop.svc.cluster.local", kSrv, "record 33 of 38 record 33 of 44"},
            Row{"_http._udp.web.shop.svc.cluster.local", kSrv, "no such name"},
@@ -137,7 +141,7 @@ TEST_CASE("messages are read and written, and damaged ones are refused") {
   CHECK_FALSE(parse_query(answer));
 
   const std::string cut = make_answer(message, *query, kNoError, std::vector<Record>(50, records[0]), 512);
-  CHECK(parse_answer(cut, kA)->empty());
+  CHECK(parse_answer(cut, kA)->size() == 30);
   CHECK((static_cast<std::uint8_t>(cut[2]) & 2) != 0);  // the truncation flag is set
   for (std::size_t size = 0; size < message.size(); ++size) CHECK_FALSE(parse_query(message.substr(0, size)));
   std::string circle = message;
@@ -175,10 +179,36 @@ TEST_CASE("the answer for a Service with very many pods has as many records as f
     const std::string message = make_query(1, question);
     const std::vector<Record> records = names.look_up(question).records;
     const std::string answer = make_answer(message, parse_query(message).value(), kNoError, records, 65535);
-    CHECK(answer.size() > 60'000);
+    CHECK(records.size() == (question.type == kA ? 1561 : 696));
     CHECK(parse_answer(answer, question.type).value().size() == records.size());
   }
   CHECK(names.look_up({"last-8.db.shop.svc.cluster.local", kA}).exists);
   CHECK_FALSE(
       names.look_up({"last-19.db.shop.svc.cluster.local", kA}).exists);  // beyond the limit of the search
+}
+
+TEST_CASE("aliases are followed, and addresses take turns") {
+  Names names("cluster.local");
+  names.set_service(service("db", "None"), false);
+  names.set_slice(slice("db"), false);
+  const auto duplicate = slice("db");
+  duplicate->metadata.name = "again";
+  names.set_slice(duplicate, false);
+  names.set_service(service("a", "", "b.shop.svc.cluster.local."), false);
+  names.set_service(service("b", "", "db.shop.svc.cluster.local"), false);
+  names.set_service(service("loop", "", "loop.shop.svc.cluster.local"), false);
+  const Question question{"a.shop.svc.cluster.local", kA};
+  CHECK(described(names.resolve(question, 0)) == "record 5 of 26 record 5 of 27 10.244.0.5 10.244.0.6");
+  CHECK(described(names.resolve(question, 1)) == "record 5 of 26 record 5 of 27 10.244.0.6 10.244.0.5");
+  CHECK(names.resolve({"loop.shop.svc.cluster.local", kA}, 0).alias.empty());
+}
+
+TEST_CASE("forwarding keeps EDNS, truncation and failures") {
+  std::string message = make_query(7, {"Example.COM", kA}) + std::string("\0\0\x29\x04\0\0\0\x80\0\0\0", 11);
+  message[11] = 1;
+  const Query query = parse_query(message).value();
+  CHECK(forwarded_query(message, query, 7) == message);
+  for (const std::string& other : {make_answer(message, query, kNoError, {{"x", kA, address_data(1)}}, 0),
+                                   make_answer(message, query, kServerFailure, {}, 512)})
+    CHECK(make_alias_answer(message, query, {}, "x", other, 512) == other);
 }

@@ -13,6 +13,7 @@ constexpr int kMostJumps = kMostNameBytes / 2;  // at most one compression point
 constexpr std::uint32_t kSeconds = 5;           // the TTL of answers, as with Kubernetes' name server
 constexpr std::uint16_t kInternet = 1;
 constexpr std::uint16_t kOptions = 41;
+constexpr std::uint16_t kCutOff = 0x0200;
 constexpr std::size_t kMostUdpBytes = 4096;
 
 std::uint16_t number_at(std::string_view message, std::size_t at) {
@@ -38,7 +39,7 @@ std::optional<std::string> read_name(std::string_view message, std::size_t& at) 
       if (place + 2 > message.size()) return std::nullopt;
       const std::size_t target = number_at(message, place) & 0x3fff;
       if (jumps == 0) at = place + 2;
-      if (target >= least || ++jumps > kMostJumps) return std::nullopt;
+      if (target < kHeadBytes || target >= least || ++jumps > kMostJumps) return std::nullopt;
       place = least = target;
       continue;
     }
@@ -69,37 +70,78 @@ std::optional<Query> parse_query(std::string_view message) {
   out.question_end = at + 4;
   // The client's UDP size limit is in a record with an empty name after the question (RFC 6891).
   if (number_at(message, 10) == 1 && message.size() >= out.question_end + 11 &&
-      message[out.question_end] == '\0' && number_at(message, out.question_end + 1) == kOptions)
+      message[out.question_end] == '\0' && number_at(message, out.question_end + 1) == kOptions) {
     out.most_bytes = std::clamp<std::size_t>(number_at(message, out.question_end + 3), 512, kMostUdpBytes);
+    out.edns_flags = number_at(message, out.question_end + 7);
+  }
   return out;
 }
 
 std::string make_answer(std::string_view message, const Query& query, Code code,
                         const std::vector<Record>& records, std::size_t most_bytes) {
   constexpr std::uint16_t kAnswer = 0x8480;  // authoritative, recursion available
-  constexpr std::uint16_t kCutOff = 0x0200;
   std::string body(message.substr(kHeadBytes, query.question_end - kHeadBytes));
+  constexpr std::uint16_t kPointerToQuestion = 0xc000 | kHeadBytes;
+  std::uint16_t count = 0;
   for (const Record& record : records) {
-    if (kHeadBytes + body.size() > most_bytes) break;  // a truncated answer has no records anyway
-    body += name_data(record.name);
+    const std::size_t before = body.size();
+    if (record.name == query.question.name)
+      append(body, kPointerToQuestion);
+    else
+      body += name_data(record.name);
     append(body, record.type);
     append(body, kInternet);
     append(body, 0);
     append(body, kSeconds);
     append(body, static_cast<std::uint16_t>(record.data.size()));
     body += record.data;
+    if (kHeadBytes + body.size() > most_bytes) {
+      body.resize(before);
+      break;
+    }
+    ++count;
   }
-  const bool fits = kHeadBytes + body.size() <= most_bytes && records.size() < 0xffff;
-  if (!fits) body.resize(query.question_end - kHeadBytes);
+  const bool fits = count == records.size();
   std::string out;
   append(out, query.id);
   append(out, static_cast<std::uint16_t>(kAnswer | (number_at(message, 2) & 0x0100) | code |
                                          (fits ? 0 : kCutOff)));
   append(out, 1);
-  append(out, fits ? static_cast<std::uint16_t>(records.size()) : std::uint16_t{0});
+  append(out, count);
   append(out, 0);
   append(out, 0);
   return out + body;
+}
+
+std::string make_alias_answer(std::string_view message, const Query& query, std::vector<Record> aliases,
+                              const std::string& target, std::string_view other_answer,
+                              std::size_t most_bytes) {
+  const int code = other_answer.size() < kHeadBytes ? kFormatError : other_answer[3] & 0xf;
+  if (code != kNoError && code != kNoSuchName)
+    return make_answer(message, query, kServerFailure, {}, most_bytes);
+  for (Record& record : parse_answer(other_answer, query.question.type).value_or(std::vector<Record>()))
+    if (record.type == kA || record.type == kAaaa)  // other types may have compressed names
+      aliases.push_back({target, record.type, std::move(record.data)});
+  std::string out = make_answer(message, query, kNoError, aliases, most_bytes);
+  out[2] = static_cast<char>(out[2] | (other_answer[2] & kCutOff >> 8));
+  return out;
+}
+
+std::string forwarded_query(std::string_view message, const Query& query, std::uint16_t id) {
+  constexpr int kRecursion = 0x0100, kDnssecFlags = 0x0030, kDnssecOk = 0x8000;
+  std::string out;
+  append(out, id);
+  for (const int number :
+       {kRecursion | (number_at(message, 2) & kDnssecFlags), 1, 0, 0, query.edns_flags ? 1 : 0})
+    append(out, static_cast<std::uint16_t>(number));
+  out += message.substr(kHeadBytes, query.question_end - kHeadBytes);
+  if (!query.edns_flags) return out;
+  out += '\0';
+  // Larger answers are fragmented, which makes them easier to forge.
+  const int size = std::min(static_cast<int>(query.most_bytes), 1232);
+  for (const int number : {int{kOptions}, size, 0, *query.edns_flags & kDnssecOk, 0})
+    append(out, static_cast<std::uint16_t>(number));
+  return out;
 }
 
 std::string make_query(std::uint16_t id, const Question& question) {

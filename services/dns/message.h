@@ -10,7 +10,16 @@
 
 namespace coxswain::dns {
 
-enum Type : std::uint16_t { kA = 1, kCname = 5, kSoa = 6, kPtr = 12, kAaaa = 28, kSrv = 33, kAny = 255 };
+enum Type : std::uint16_t {
+  kA = 1,
+  kCname = 5,
+  kSoa = 6,
+  kPtr = 12,
+  kTxt = 16,
+  kAaaa = 28,
+  kSrv = 33,
+  kAny = 255
+};
 enum Code : std::uint8_t { kNoError = 0, kFormatError = 1, kServerFailure = 2, kNoSuchName = 3 };
 
 struct Question {
@@ -21,8 +30,9 @@ struct Question {
 struct Query {
   std::uint16_t id = 0;
   Question question;
-  std::size_t question_end = 0;  // the offset after the question
-  std::size_t most_bytes = 512;  // the size limit for a UDP answer
+  std::size_t question_end = 0;               // the offset after the question
+  std::size_t most_bytes = 512;               // the size limit for a UDP answer
+  std::optional<std::uint16_t> edns_flags{};  // nullopt: the client does not use EDNS
 };
 
 struct Record {
@@ -34,10 +44,18 @@ struct Record {
 // Returns nullopt unless the message is a query with one question.
 std::optional<Query> parse_query(std::string_view message);
 
-// The answer to `query`, which was parsed from `message`. An answer longer than `most_bytes` is sent without
-// records, and tells the client to retry over TCP.
+// The answer to `query`, which was parsed from `message`. An answer longer than `most_bytes` keeps the
+// records that fit, and tells the client to retry over TCP.
 std::string make_answer(std::string_view message, const Query& query, Code code,
                         const std::vector<Record>& records, std::size_t most_bytes);
+// Like make_answer(), for `aliases` that lead to the outside name `target`. Adds the addresses from another
+// server's answer, and passes on its failure or truncation.
+std::string make_alias_answer(std::string_view message, const Query& query, std::vector<Record> aliases,
+                              const std::string& target, std::string_view other_answer,
+                              std::size_t most_bytes);
+// The query for another server. It keeps the client's spelling, size limit and DNSSEC flags, but none of its
+// EDNS options.
+std::string forwarded_query(std::string_view message, const Query& query, std::uint16_t id);
 std::string make_query(std::uint16_t id, const Question& question);
 
 // Returns the records of this type in another server's answer, or nullopt if the message is malformed.

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <optional>
+#include <set>
 
 #include "libs/common/base/ipv4.h"
 #include "libs/common/base/strings.h"
@@ -124,8 +125,10 @@ void Names::add_service(const Question& question, const Known& known, Answer& ou
   if (spec.type == "ExternalName") {
     out.records.push_back({question.name, kCname, name_data(spec.externalName)});
     if (question.type != kCname) out.alias = to_lower(spec.externalName);
+    if (out.alias.ends_with('.')) out.alias.pop_back();
     return;
   }
+  if (question.type == kSrv) return add_port(question, known, "", "", out);
   if (!wants(question, kA)) return;
   if (const auto address = parse_ipv4(spec.clusterIP)) {
     out.records.push_back({question.name, kA, address_data(*address)});
@@ -138,11 +141,12 @@ void Names::add_service(const Question& question, const Known& known, Answer& ou
   out.exists = !out.records.empty();
 }
 
-// Answers a query that has labels like "_http._tcp" before the Service's name.
+// Answers a query that has labels like "_http._tcp" before the Service's name. An empty `port` means all
+// ports.
 void Names::add_port(const Question& question, const Known& known, std::string port, std::string protocol,
                      Answer& out) const {
   const auto matches = [&](std::string_view name, std::string_view of) {
-    return is_label_of(port, name) && is_label_of(protocol, of);
+    return port.empty() || (is_label_of(port, name) && is_label_of(protocol, of));
   };
   const std::string service = name_of(*known.service);
   const bool has_address = parse_ipv4(known.service->spec.clusterIP).has_value();
@@ -154,20 +158,21 @@ void Names::add_port(const Question& question, const Known& known, std::string p
   };
   if (has_address) {
     for (const auto& one : known.service->spec.ports)
-      if (matches(one.name, one.protocol)) add(one.port, service);
+      if (matches(one.name, one.protocol) && pods.look_at(1)) add(one.port, service);
     return;
   }
   // Find the port before visiting the pods: a slice can have thousands of ports, each with a name of its own.
   for (const auto& [name, slice] : known.slices) {
     if (!pods.look_at(1 + slice->ports.size())) return;
-    const auto found = std::find_if(slice->ports.begin(), slice->ports.end(), [&](const auto& one) {
-      return one.port && matches(one.name ? std::string_view(*one.name) : "",
-                                 one.protocol ? std::string_view(*one.protocol) : "TCP");
-    });
-    if (found == slice->ports.end()) continue;
-    pods.each_endpoint(*slice, [&](const Endpoint& endpoint, std::uint32_t) {
-      add(*found->port, host_of(endpoint) + "." + service);
-    });
+    for (const auto& one : slice->ports) {
+      if (!one.port || !matches(one.name ? std::string_view(*one.name) : "",
+                                one.protocol ? std::string_view(*one.protocol) : "TCP"))
+        continue;
+      if (!pods.each_endpoint(*slice, [&](const Endpoint& endpoint, std::uint32_t) {
+            add(*one.port, host_of(endpoint) + "." + service);
+          }))
+        return;
+    }
   }
 }
 
@@ -184,7 +189,7 @@ void Names::look_up_service(const Question& question, const std::vector<std::str
   if (known == nullptr) return;
   if (count == 2) return add_service(question, *known, out);
   if (count == 4) return add_port(question, *known, labels[0], labels[1], out);
-  if (parse_ipv4(known->service->spec.clusterIP)) return;  // only pods of headless Services have names
+  if (known->service->spec.type == "ExternalName") return;
   PodRecords pods(out.records);
   pods.each_endpoint_of_all(known->slices, [&](const Endpoint& endpoint, std::uint32_t address) {
     if (host_of(endpoint) != labels[0]) return;
@@ -227,12 +232,35 @@ Names::Answer Names::look_up(const Question& question) const {
     else
       look_up_service(question, labels, out);
   }
+  if (kind == "dns-version" && labels.empty()) {
+    out.exists = true;
+    if (wants(question, kTxt)) out.records.push_back({question.name, kTxt, "\0051.1.0"});
+  }
   if (kind == "pod" && labels.size() == 2) {
     std::replace(labels[0].begin(), labels[0].end(), '-', '.');
     const auto address = parse_ipv4(labels[0]);
     out.exists = address.has_value();
     if (address && wants(question, kA)) out.records.push_back({question.name, kA, address_data(*address)});
   }
+  return out;
+}
+
+Names::Answer Names::resolve(const Question& question, std::uint64_t turn) const {
+  constexpr std::size_t kMostAliases = 10;
+  Answer out = look_up(question);
+  while (!out.alias.empty()) {
+    Answer next = look_up({out.alias, question.type});
+    if (!next.is_ours) break;
+    out.alias = out.records.size() < kMostAliases ? std::move(next.alias) : "";
+    std::ranges::move(next.records, std::back_inserter(out.records));
+  }
+  std::set<std::string> seen;  // an endpoint can be in two slices
+  std::erase_if(out.records, [&](const Record& record) {
+    return record.type != kCname && !seen.insert(record.data).second;
+  });
+  const auto first = out.records.end() - std::ssize(seen);
+  if (!seen.empty())
+    std::rotate(first, first + static_cast<std::ptrdiff_t>(turn % seen.size()), out.records.end());
   return out;
 }
 

@@ -38,6 +38,9 @@ class Names {
     std::string alias;  // the Service's externalName, which must be resolved too
   };
   Answer look_up(const Question& question) const;
+  // Also follows aliases, so a remaining alias is an outside name. `turn` rotates the addresses, because many
+  // clients take the first one.
+  Answer resolve(const Question& question, std::uint64_t turn) const;
 
  private:
   using Slices = std::map<std::string, std::shared_ptr<const EndpointSlice>>;  // by name

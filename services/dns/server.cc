@@ -134,7 +134,7 @@ void Server::answer(const sockaddr_in& client, std::string_view message, const Q
 }
 
 void Server::fail(const Waiting& waiting) const {
-  answer(waiting.client, waiting.message, waiting.query, kServerFailure, {});
+  if (!waiting.is_probe) answer(waiting.client, waiting.message, waiting.query, kServerFailure, {});
 }
 
 bool Server::receive_query(const Descriptor& socket) {
@@ -147,22 +147,36 @@ bool Server::receive_query(const Descriptor& socket) {
   const std::string_view message(buffer, static_cast<std::size_t>(count));
   const std::optional<Query> query = parse_query(message);
   if (!query) return true;
-  Names::Answer known = names_.look_up(query->question);
+  Names::Answer known = names_.resolve(query->question, system_random().next());
   if (known.is_ours && known.alias.empty()) {
     answer(client, message, *query, known.exists ? kNoError : kNoSuchName, known.records);
     return true;
   }
   Question asked = query->question;
-  if (!known.alias.empty()) {
-    asked.name = known.alias;
-    if (const Names::Answer target = names_.look_up(asked); target.is_ours) {
-      known.records.insert(known.records.end(), target.records.begin(), target.records.end());
-      answer(client, message, *query, kNoError, known.records);
-      return true;
-    }
-  }
+  if (!known.alias.empty()) asked.name = known.alias;
   forward({client, std::string(message), *query, std::move(asked), std::move(known.records), 0, 0, 0, {}});
   return true;
+}
+
+std::size_t Server::first_server() const {
+  return system_clock().now_ms() < substitute_until_ms_ ? substitute_ : 0;
+}
+
+// A pod can make the first server slow for one of its own names. That must not send all queries to another
+// server, which may lack the internal names. So the first server is passed over only while it also ignores a
+// query that pods cannot influence.
+void Server::note_answer(const Waiting& waiting) {
+  constexpr std::int64_t kSubstituteMs = 30'000;
+  const std::size_t server = (waiting.first_server + waiting.next_server - 1) % others_.size();
+  const std::int64_t now = system_clock().now_ms();
+  if (waiting.is_probe) {
+    substitute_ = server;
+    substitute_until_ms_ = now + kSubstituteMs;
+  } else if (server != 0 && now >= next_probe_ms_) {
+    next_probe_ms_ = now + kSubstituteMs / 3;
+    const std::string message = make_query(0, {"", kSoa});
+    forward({.message = message, .query = *parse_query(message), .is_probe = true});
+  }
 }
 
 void Server::forward(Waiting waiting) {
@@ -170,6 +184,7 @@ void Server::forward(Waiting waiting) {
   const Places::Outcome place = waiting_places_.take(ipv4_of(waiting.client), id);
   if (!place.taken) return fail(waiting);
   if (place.displaced) fail(end_waiting(*place.displaced));
+  waiting.first_server = waiting.is_probe ? 0 : first_server();
   waiting_.emplace(id, std::move(waiting));
   ask_next(id);
 }
@@ -179,10 +194,12 @@ void Server::ask_next(Id id) {
   static std::random_device random;  // a predictable id would allow forged answers
   Waiting& waiting = waiting_.at(id);
   while (waiting.next_server < others_.size()) {
-    const sockaddr_in& server = others_[waiting.next_server++];
+    const sockaddr_in& server = others_[(waiting.first_server + waiting.next_server++) % others_.size()];
     waiting.asked_id = static_cast<std::uint16_t>(random());
     waiting.until_ms = system_clock().now_ms() + settings_.answer_ms;
-    const std::string query = make_query(waiting.asked_id, waiting.asked);
+    const std::string query = waiting.records.empty()
+                                  ? forwarded_query(waiting.message, waiting.query, waiting.asked_id)
+                                  : make_query(waiting.asked_id, waiting.asked);
     // A connected socket receives only datagrams from this server.
     waiting.socket = Descriptor(::socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0));
     if (::connect(waiting.socket.get(), generic(server), sizeof server) == 0 &&
@@ -210,16 +227,15 @@ void Server::receive_answer(Id id) {
                                                              static_cast<std::uint8_t>(message[1])))
     return;
   const Waiting waiting = end_waiting(id);
+  note_answer(waiting);
+  if (waiting.is_probe) return;
   if (waiting.records.empty()) {  // relay the answer unchanged, with the client's query id
     message[0] = static_cast<char>(waiting.query.id >> 8);
     message[1] = static_cast<char>(waiting.query.id & 0xff);
     return send_to(waiting.client, message);
   }
-  std::vector<Record> records = waiting.records;
-  for (Record& record : parse_answer(message, waiting.asked.type).value_or(std::vector<Record>()))
-    if (record.type == kA || record.type == kAaaa)  // other types may have compressed names
-      records.push_back({waiting.asked.name, record.type, std::move(record.data)});
-  answer(waiting.client, waiting.message, waiting.query, kNoError, records);
+  send_to(waiting.client, make_alias_answer(waiting.message, waiting.query, waiting.records,
+                                            waiting.asked.name, message, waiting.query.most_bytes));
 }
 
 bool Server::accept_client(const Descriptor& socket) {
@@ -232,9 +248,9 @@ bool Server::accept_client(const Descriptor& socket) {
   const Places::Outcome place = client_places_.take(ipv4_of(from), id);
   if (!place.taken) return true;
   if (place.displaced) clients_.erase(*place.displaced);
-  clients_.emplace(
-      id, Client{ipv4_of(from), std::make_unique<Connection>(std::move(client), names_, others_,
-                                                             settings_.step_ms, system_clock().now_ms())});
+  clients_.emplace(id, Client{ipv4_of(from),
+                              std::make_unique<Connection>(std::move(client), names_, others_, first_server(),
+                                                           settings_.step_ms, system_clock().now_ms())});
   wait_or_end(id, true);
   return true;
 }

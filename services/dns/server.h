@@ -66,6 +66,8 @@ class Server {
     std::uint16_t asked_id = 0;
     std::int64_t until_ms = 0;
     Descriptor socket;  // one per query, so that a forged answer must also guess the port
+    std::size_t first_server = 0;
+    bool is_probe = false;  // the query has no client: see note_answer()
   };
 
   struct Client {
@@ -86,6 +88,8 @@ class Server {
   void send_to(const sockaddr_in& client, std::string_view message) const;
   void answer(const sockaddr_in& client, std::string_view message, const Query& query, Code code,
               const std::vector<Record>& records) const;
+  std::size_t first_server() const;
+  void note_answer(const Waiting& waiting);
   void forward(Waiting waiting);
   void ask_next(Id id);
   void receive_answer(Id id);
@@ -100,6 +104,8 @@ class Server {
   const Names& names_;
   const Settings settings_;
   std::vector<sockaddr_in> others_;
+  std::size_t substitute_ = 0;  // the server that is asked first while others_[0] is silent
+  std::int64_t substitute_until_ms_ = 0, next_probe_ms_ = 0;
   Descriptor epoll_;
   std::vector<Descriptor> udp_, tcp_;  // by queue_of()
   // An id identifies a socket in epoll events. udp_ and tcp_ use the lowest ids; waiting_ and clients_ use

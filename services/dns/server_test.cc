@@ -256,5 +256,56 @@ TEST_CASE("a second name server does not get the same port") {
   CHECK_FALSE(Server::listen("127.0.0.1", node.port.number(), node.names, {}, {}).ok());
 }
 
+TEST_CASE("an alias to an outside name gets its address over TCP") {
+  const Descriptor outside = bound_socket(SOCK_STREAM, 1);
+  REQUIRE(::listen(outside.get(), 1) == 0);
+  Node node({.port_of_others = port_of(outside)}, {INADDR_LOOPBACK});
+  const auto service = std::make_shared<Service>();
+  service->metadata.name = service->metadata.namespace_ = "a";
+  service->spec.type = "ExternalName";
+  service->spec.externalName = "example.com";
+  node.names.set_service(service, false);
+  node.start();
+  const Descriptor client = node.connect(SOCK_STREAM, 2);
+  send(client, framed(make_query(9, {"a.a.svc.cluster.local", kA})));
+  REQUIRE(is_readable(outside));
+  const Descriptor asking(::accept4(outside.get(), nullptr, nullptr, SOCK_CLOEXEC));
+  send(asking, framed(answer_to(receive_framed(asking))));
+  CHECK(has_address(receive_framed(client)));
+}
+
+// Answers one datagram, and returns the name in it.
+std::string serve_datagram(const Descriptor& socket) {
+  REQUIRE(is_readable(socket));
+  std::string query(512, '\0');
+  sockaddr_in from{};
+  socklen_t size = sizeof from;
+  REQUIRE(::recvfrom(socket.get(), query.data(), query.size(), 0, reinterpret_cast<sockaddr*>(&from), &size) >
+          0);
+  const std::string answer = answer_to(query);
+  ::sendto(socket.get(), answer.data(), answer.size(), 0, generic(from), size);
+  return parse_query(query)->question.name;
+}
+
+TEST_CASE("a silent upstream server is passed over, but not one that is slow for one name") {
+  const bool is_dead = GENERATE(true, false);
+  const Descriptor first = bound_socket(SOCK_DGRAM, 1), second(::socket(AF_INET, SOCK_DGRAM, 0));
+  const sockaddr_in address = loopback(9, port_of(first));
+  REQUIRE(::bind(second.get(), generic(address), sizeof address) == 0);
+  Node node({.port_of_others = port_of(first)}, {0x7f000001, 0x7f000009}, 1'500);
+  node.start();
+  const Descriptor client = node.connect(SOCK_DGRAM, 2);
+  send(client, make_query(1, {"slow", kA}));
+  receive(first);
+  CHECK(serve_datagram(second) == "slow");
+  if (is_dead) receive(first);
+  CHECK(serve_datagram(is_dead ? second : first).empty());
+  REQUIRE(is_served(node.connect(SOCK_STREAM, 3)));  // the server has seen that answer by now
+  send(client, make_query(2, {"next", kA}));
+  CHECK(serve_datagram(is_dead ? second : first) == "next");
+  char byte = 0;
+  CHECK(::recv((is_dead ? first : second).get(), &byte, 1, MSG_DONTWAIT) < 0);
+}
+
 }  // namespace
 }  // namespace coxswain::dns

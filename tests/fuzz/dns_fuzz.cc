@@ -15,6 +15,8 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     const std::string answer = make_answer(message, *query, kNoError, found.records, query->most_bytes);
     COX_CHECK(answer.size() <= query->most_bytes || found.records.empty());
     COX_CHECK(parse_answer(answer, kA).has_value());
+    COX_CHECK(parse_query(forwarded_query(message, *query, 1)).has_value());
+    (void)make_alias_answer(message, *query, {}, "a", message, 512);
   }
   (void)parse_answer(message, kA);
   return 0;
