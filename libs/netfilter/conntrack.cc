@@ -37,17 +37,23 @@ bool is_closed(const AttributeReader& entry) {
          ((*state)[0] == TCP_CONNTRACK_TIME_WAIT || (*state)[0] == TCP_CONNTRACK_CLOSE);
 }
 
+std::uint16_t tuple_port(std::string_view tuple, std::uint16_t which) {
+  const auto bytes = AttributeReader(AttributeReader(tuple).find(CTA_TUPLE_PROTO).value_or("")).find(which);
+  std::uint16_t port = 0;
+  if (bytes && bytes->size() == sizeof port) std::memcpy(&port, bytes->data(), sizeof port);
+  return ntohs(port);
+}
+
 bool read_flow(const AttributeReader& entry, Flow& out) {
   const auto original = entry.find(CTA_TUPLE_ORIG), reply = entry.find(CTA_TUPLE_REPLY);
   if (!original || !reply) return false;
   const auto protocol = AttributeReader(*original).find(CTA_TUPLE_PROTO);
   if (!protocol) return false;
   const auto number = AttributeReader(*protocol).find(CTA_PROTO_NUM);
-  const auto port = AttributeReader(*protocol).find(CTA_PROTO_DST_PORT);
   if (!number || number->size() != 1) return false;
   out.protocol = static_cast<std::uint8_t>((*number)[0]);
-  if (port && port->size() == 2) std::memcpy(&out.port, port->data(), sizeof out.port);
-  out.port = ntohs(out.port);
+  out.port = tuple_port(*original, CTA_PROTO_DST_PORT);
+  out.answers_port = tuple_port(*reply, CTA_PROTO_SRC_PORT);
   out.source = address_of(AttributeReader(*original), CTA_IP_V4_SRC);
   out.destination = address_of(AttributeReader(*original), CTA_IP_V4_DST);
   out.answers = address_of(AttributeReader(*reply), CTA_IP_V4_SRC);

@@ -20,6 +20,7 @@ struct Flow {
   bool assured = false;            // traffic continued after a reply, so a full table does not evict it
   bool closed = false;             // a TCP connection that has ended
   std::string_view source_ipv6{};  // 16 bytes, valid during the call; the other addresses are 0 then
+  std::uint16_t answers_port = 0;  // the port that replies
 };
 
 // Deletes the IPv4 flows for which `stale` returns true, and returns their number.

@@ -242,7 +242,7 @@ TEST_CASE("conntrack deletes the selected flows, and the client's next packet fo
   REQUIRE(others.ok());
   CHECK(*others == 0);
   const auto forgotten = forget_udp_flows([](const Flow& flow) {
-    return flow.destination == kService && flow.port == 53 && flow.answers == kNode;
+    return flow.destination == kService && flow.port == 53 && flow.answers == kNode && flow.answers_port != 0;
   });
   if (!forgotten.ok()) FAIL(forgotten.error().message);
   CHECK(*forgotten == 1);

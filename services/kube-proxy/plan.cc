@@ -322,10 +322,11 @@ class Planner {
     // A missing condition means ready, for publishers that do not track readiness.
     const bool ready = endpoint.conditions.ready.value_or(true);
     const bool draining =
-        endpoint.conditions.serving.value_or(false) && endpoint.conditions.terminating.value_or(false);
+        endpoint.conditions.serving.value_or(true) && endpoint.conditions.terminating.value_or(false);
     if (!ready && !draining) return;
     const std::string node = endpoint.nodeName.value_or("");
     Group::Members& members = ready ? group.ready : group.draining;
+    if (!ready) out_.draining.push_back(*address);
     members.anywhere.push_back(*address);
     if (node == surroundings_.node_name) members.here.push_back(*address);
     if (node.empty() || node == surroundings_.node_name) out_.neighbours.push_back(*address);
@@ -342,6 +343,7 @@ class Planner {
   }
 
   void finish_groups() {
+    sort_and_unite(out_.draining);
     for (auto& [ports, group] : groups_) {
       for (Group::Members* members : {&group.ready, &group.draining}) {
         sort_and_unite(members->anywhere);

@@ -111,6 +111,7 @@ struct ServicePlan {
   // ports and 1,000 endpoints needs 1,400 entries, not 400,000.
   std::vector<std::vector<Address>> lists;
   std::vector<Address> neighbours;  // endpoints on this node: they may reach themselves through the Service
+  std::vector<Address> draining;  // terminating endpoints that still serve, sorted; they keep their UDP flows
   std::vector<PortPlan> ports;
   std::vector<std::string> left_out;  // a few messages about what was skipped, and why
   bool operator==(const ServicePlan&) const = default;

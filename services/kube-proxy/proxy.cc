@@ -49,11 +49,12 @@ bool has_udp(const ServicePlan& plan) {
                      [](const auto& port) { return port.protocol == IPPROTO_UDP; });
 }
 
-bool leads_to(const ServicePlan& plan, const PortPlan& port, Address endpoint) {
+bool leads_to(const ServicePlan& plan, const PortPlan& port, const netfilter::Flow& flow) {
+  if (std::ranges::binary_search(plan.draining, flow.answers)) return true;
   for (const auto* choices : {&port.anywhere, &port.here}) {
     for (const Choice& choice : *choices) {
       const auto& list = plan.lists[choice.list];
-      if (std::binary_search(list.begin(), list.end(), endpoint)) return true;
+      if (choice.port == flow.answers_port && std::ranges::binary_search(list, flow.answers)) return true;
     }
   }
   return false;
@@ -186,9 +187,10 @@ Result<void> Proxy::apply() {
 void Proxy::note_applied(const std::string& name) {
   const PlanPtr old_plan = before_.extract(name).mapped();
   if (has_udp(*services_.at(name).plan) || (old_plan && has_udp(*old_plan))) udp_to_forget_ = true;
+  // The new plan counts, because it may reuse a map that a plan before the old one has filled.
+  for (const auto& [map, choices] : client_maps(*services_.at(name).plan)) clients_to_forget_[map] = name;
   if (!old_plan) return;
   each_udp_destination(*old_plan, [&](const Destination& where, const PortPlan&) { old_udp_.insert(where); });
-  for (const auto& [map, choices] : client_maps(*old_plan)) clients_to_forget_[map] = name;
 }
 
 Result<void, netfilter::Failure> Proxy::commit(const Changes& changes) {
@@ -293,19 +295,20 @@ void Proxy::forget_udp() {
       known.try_emplace(where, plan.get(), &port);
     });
   }
-  const auto is_stale = [&](const Destination& where, Address answers) {
+  const auto is_stale = [&](const Destination& where, const netfilter::Flow& flow) {
     const auto found = known.find(where);
     if (found == known.end()) return old_udp_.contains(where);
-    return !leads_to(*found->second.first, *found->second.second, answers);
+    return !leads_to(*found->second.first, *found->second.second, flow);
   };
   const auto done = dataplane_.forget_udp([&](const netfilter::Flow& flow) {
     const Destination service{flow.destination, flow.port}, node_port{0, flow.port};
     const bool is_node_port = surroundings_.nodes.contains(flow.destination) && known.contains(node_port);
     if (!is_node_port && (known.contains(service) || old_udp_.contains(service)))
-      return is_stale(service, flow.answers);
-    // A node port may be reached by any address of this machine. A flow that was not translated does not
-    // belong to a Service.
-    return flow.destination != flow.answers && is_stale(node_port, flow.answers);
+      return is_stale(service, flow);
+    // A node port may be reached by any address of this machine. An untranslated flow to such an address
+    // began before the port had a rule.
+    const bool is_to_machine = surroundings_.own.contains(flow.destination) && known.contains(node_port);
+    return (is_to_machine || flow.destination != flow.answers) && is_stale(node_port, flow);
   });
   if (!done.ok()) return log_warning("cannot look for old UDP flows", {{"error", done.error().message}});
   udp_to_forget_ = false;

@@ -235,7 +235,10 @@ TEST_CASE("UDP flows to removed endpoints are deleted from conntrack") {
   FakeKernel kernel;
   Proxy proxy(kernel);
   const auto flow = [](const char* to, int port, const char* answers) {
-    return netfilter::Flow{*parse_ipv4(to), static_cast<std::uint16_t>(port), *parse_ipv4(answers)};
+    return netfilter::Flow{.destination = *parse_ipv4(to),
+                           .port = static_cast<std::uint16_t>(port),
+                           .answers = *parse_ipv4(answers),
+                           .answers_port = 53};
   };
   const std::string node_port =
       R"("clusterIP":"10.96.0.1","type":"NodePort","ports":[{"name":"dns","port":53,"nodePort":30053,"protocol":"UDP"}])";
@@ -285,6 +288,7 @@ TEST_CASE("UDP flows of a node port stay when another Service has the node's add
   around.nodes = {*parse_ipv4("192.0.2.1")};
   kernel.flows = {{*parse_ipv4("192.0.2.1"), 30053, *parse_ipv4("10.244.0.2")},
                   {*parse_ipv4("192.0.2.1"), 30053, *parse_ipv4("10.244.0.3")}};
+  for (netfilter::Flow& flow : kernel.flows) flow.answers_port = 53;
   REQUIRE(proxy.sync(around, {dns, other}, 0).ok());
   REQUIRE(kernel.flows.size() == 1);
   CHECK(kernel.flows[0].answers == *parse_ipv4("10.244.0.2"));
@@ -304,6 +308,34 @@ TEST_CASE("clients with affinity are not led to an endpoint that is gone") {
   REQUIRE(proxy.sync(kAround, {numbered(0, R"({"addresses":["10.244.0.3"]})", affinity)}, 0).ok());
   REQUIRE(clients.size() == 1);
   CHECK((clients[0].endpoint == stays && clients[0].port == 80 && clients[0].endpoint_port == 8080));
+  REQUIRE(proxy.sync(kAround, {numbered(0, "", affinity)}, 0).ok());
+  REQUIRE(proxy.sync(kAround, {numbered(0, R"({"addresses":["10.244.0.4"]})", affinity)}, 0).ok());
+  CHECK(kernel.clients["clients/all/ns/s0"].empty());
+}
+
+TEST_CASE("a UDP flow stays only while it leads to the current port of a serving endpoint") {
+  for (const auto& [answers, port, stays] : {std::tuple{"10.244.0.2", 53, true},
+                                             {"10.244.0.2", 54, false},
+                                             {"10.244.0.3", 53, true},
+                                             {"192.0.2.1", 30053, false}}) {
+    CAPTURE(answers, port);
+    FakeKernel kernel;
+    Surroundings around = kAround;
+    around.own = {*parse_ipv4("192.0.2.1")};
+    kernel.flows = {{.destination = *parse_ipv4("192.0.2.1"),
+                     .port = 30053,
+                     .answers = *parse_ipv4(answers),
+                     .answers_port = static_cast<std::uint16_t>(port)}};
+    const ServiceInput dns{
+        "ns/dns",
+        make_service("ns/dns", R"("clusterIP":"10.96.0.1","type":"NodePort",)"
+                               R"("ports":[{"name":"dns","port":53,"nodePort":30053,"protocol":"UDP"}])"),
+        {make_slice(R"({"addresses":["10.244.0.2"]},)"
+                    R"({"addresses":["10.244.0.3"],"conditions":{"ready":false,"terminating":true}})",
+                    R"({"name":"dns","port":53,"protocol":"UDP"})")}};
+    REQUIRE(Proxy(kernel).sync(around, {dns}, 0).ok());
+    CHECK(kernel.flows.empty() != stays);
+  }
 }
 
 TEST_CASE(
