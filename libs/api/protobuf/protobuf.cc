@@ -385,7 +385,10 @@ bool Decoder::field(WireReader& reader, const WireField& wire, const Field& fiel
   if (field.container != Container::kOne) return map_entry(reader, wire, field, out, depth);
   json::Value item;
   if (!value(reader, wire, field, item, depth)) return false;
-  if (is_omitted_zero(field, item)) return true;
+  if (is_omitted_zero(field, item)) {
+    out.erase(field.name);  // the last value of a repeated field wins
+    return true;
+  }
   out.set(field.name, std::move(item));
   return charge_member(reader, field.name);
 }

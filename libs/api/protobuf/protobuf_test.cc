@@ -162,6 +162,12 @@ TEST_CASE("a small body cannot allocate a huge number of values") {
         std::string::npos);
 }
 
+TEST_CASE("the last value of a field wins, even if it is empty") {
+  const auto decoded =
+      api::protobuf::decode(envelope("v1", "Secret", bytes_field(3, "a") + bytes_field(3, "")));
+  CHECK(decoded->value.find("type") == nullptr);
+}
+
 TEST_CASE("a field of the wrong wire type is refused") {
   const std::string name = bytes_field(1, bytes_field(1, "name"));
   const std::string fixed64("\x19\1\2\3\4\5\6\7\x08", 9);  // Secret.type = 3, a string
