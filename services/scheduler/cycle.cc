@@ -160,6 +160,7 @@ void post_filter(const PodInfo& pod, Search& search, const Cluster& cluster, Plu
     if (plugin.post_filter == nullptr) continue;
     const PostFilterResult result = plugin.post_filter(pod, cluster, refusals);
     if (!result.message.empty()) decision.post_filter += " " + result.message;
+    decision.is_incomplete = decision.is_incomplete || result.is_incomplete;
     if (result.nominated_node) decision.nominated_node = *result.nominated_node;
     for (const PodInfo* victim : result.victims) decision.victims.push_back(cluster.pod(victim->key()));
     if (!result.nominated_node.value_or("").empty()) return;

@@ -20,6 +20,7 @@ struct Decision {
   std::string post_filter;          // the message of the post_filter plugins
   std::string nominated_node;       // where the pod will fit when the victims are gone; or ""
   std::vector<PodPointer> victims;  // the pods to preempt
+  bool is_incomplete = false;       // see PostFilterResult
   std::size_t nodes_seen = 0;
   std::size_t nodes_total = 0;
 

@@ -11,6 +11,7 @@ namespace {
 // The API shows a pod with its node some milliseconds after the bind. When it still shows the pod without a
 // node after this time, the bind is lost, for example because the store was restored from a snapshot.
 constexpr std::int64_t kBindIsLostMs = 60'000;
+constexpr int kMostIncompleteSearches = 30;  // after these, the pod waits for a change of the cluster
 
 PodPointer with(const PodPointer& pod, const Details& reserved) {
   if (reserved.values().empty()) return pod;
@@ -147,7 +148,9 @@ void Framework::schedule(Queue::Entry entry, std::int64_t now_ms) {
     const PodPointer pod = entry.pod;
     changed(cluster_.nominate(pod, decision.nominated_node), now_ms);
     tasks_.push_back({.pod = pod, .message = decision.message(), .node = decision.nominated_node});
+    const bool searches_on = decision.is_incomplete && entry.attempts < kMostIncompleteSearches;
     queue_.add_unschedulable(std::move(entry), std::move(decision.refused_by), now_ms);
+    if (searches_on) queue_.try_again(pod->key(), now_ms);
     for (const PodPointer& victim : decision.victims) preempt(victim, pod, decision.nominated_node, now_ms);
     return;
   }
@@ -225,6 +228,7 @@ bool Framework::pass_step(const std::string& key, Assumed& assumed, const NodeIn
                      "s at plugin " + step.plugin->name;
   if (!answer.refused.empty()) {
     refuse(key, answer.refused, now_ms);
+    if (answer.try_again) queue_.try_again(key, now_ms);
     return false;
   }
   if (answer.wait_ms > 0) {

@@ -83,6 +83,7 @@ struct PostFilterResult {
   // priority is higher. "" clears the nomination, and nullopt keeps it.
   std::optional<std::string> nominated_node = {};
   std::vector<const PodInfo*> victims = {};  // the pods that the scheduler must delete
+  bool is_incomplete = false;                // another attempt would search other nodes
 };
 
 using Nodes = std::span<const NodeInfo* const>;
@@ -111,6 +112,8 @@ struct Answer {
   // The pod waits until the same function lets it continue. The function is called again after changes of the
   // pod, and after those that `retry_on` names. The pod is refused when it has waited for this long.
   std::int64_t wait_ms = 0;
+  // The refused pod may fit another node, so it does not wait for a change of the cluster.
+  bool try_again = false;
 };
 
 // A kind of API object that a plugin reads.

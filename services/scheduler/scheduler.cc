@@ -142,13 +142,18 @@ void Scheduler::run(std::stop_token stop) {
 }
 
 void Scheduler::loop(std::stop_token stop) {
+  constexpr std::int64_t kMostLockedMs = 20;
   std::unique_lock lock(mutex_);
+  std::int64_t locked_ms = clock_.now_ms();
   while (!stop.stop_requested()) {
     // When the api-server is slow, binds pile up: deciding faster would only fill memory.
-    if (backlogged()) {
+    // Watches and binders need the lock, too, even while one namespace has thousands of pods that fit
+    // nowhere.
+    if (const bool is_slow = backlogged(); is_slow || clock_.now_ms() - locked_ms >= kMostLockedMs) {
       lock.unlock();
-      sleep_for_ms(10, stop);
+      sleep_for_ms(is_slow ? 10 : 2, stop);
       lock.lock();
+      locked_ms = clock_.now_ms();
       continue;
     }
     if (auto task = framework_.next(clock_.now_ms())) {
@@ -160,6 +165,7 @@ void Scheduler::loop(std::stop_token stop) {
     bool woken = false;
     changed_.wait_for(lock, stop, std::chrono::milliseconds(wait_ms),
                       [&] { return std::exchange(woken, true); });
+    locked_ms = clock_.now_ms();
   }
 }
 

@@ -63,7 +63,7 @@ TEST_CASE("one node, one pod: whether it fits, and the message if it does not") 
       {"cordoned", "{}", R"("spec":{"unschedulable":true})",
        "0/1 nodes are available: 1 node(s) were unschedulable."},
       {"taint", "{}", R"("spec":{"taints":[{"key":"k","value":"v","effect":"NoSchedule"}]})",
-       "0/1 nodes are available: 1 node(s) had untolerated taint {k: v}."},
+       "0/1 nodes are available: 1 node(s) had untolerated taint(s)."},
       {"tolerated", R"({"tolerations":[{"key":"k","operator":"Exists"}]})",
        R"("spec":{"taints":[{"key":"k","value":"v","effect":"NoSchedule"}]})", ""},
       {"tolerated by value",
@@ -204,8 +204,7 @@ TEST_CASE("the message counts and sorts the reasons of all nodes, and adds the p
         node("t" + std::to_string(i), R"("spec":{"taints":[{"key":"k","effect":"NoExecute"}]})"));
   const char* two_cpus = R"({"containers":[{"name":"c","image":"i","resources":{"requests":{"cpu":"2"}}}]})";
   const std::string reasons =
-      "0/12 nodes are available: 1 Insufficient cpu, 1 Too many pods, 10 node(s) had untolerated taint {k: "
-      "}.";
+      "0/12 nodes are available: 1 Insufficient cpu, 1 Too many pods, 10 node(s) had untolerated taint(s).";
   CHECK(decide(pod("b", two_cpus), cluster, 3, 0).message() ==
         reasons +
             " preemption: 0/12 nodes are available: 1 No preemption victims found for incoming pod, "
@@ -265,15 +264,14 @@ TEST_CASE("scores prefer the emptier node") {
 }
 
 // Half of each node is free, so that only BalancedAllocation sees a difference.
-TEST_CASE("scores prefer the node with balanced resource usage") {
+TEST_CASE("scores prefer the node whose balance the pod improves") {
   Cluster cluster;
   cluster.set_node(node("n1"));
   cluster.set_node(node("n2"));
   cluster.assume(share(pod("a", asking_for("1", "6Gi").c_str())), "n1");
   cluster.assume(share(pod("b", asking_for("2", "4Gi").c_str())), "n2");
-  CHECK(choice(pod("p"), cluster) == "n2");
-  cluster.assume(share(pod("b", asking_for("3500m", "1Gi").c_str())), "n2");
-  CHECK(choice(pod("p"), cluster) == "n1");
+  CHECK(choice(pod("p"), cluster) == "a tie");
+  CHECK(choice(pod("p", asking_for("1", "1Mi")), cluster) == "n1");
 }
 
 TEST_CASE("scores prefer fewer soft taints") {

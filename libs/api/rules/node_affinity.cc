@@ -1,4 +1,5 @@
 #include "libs/api/rules/node_affinity.h"
+#include "libs/common/json/members.h"
 
 #include <algorithm>
 
@@ -55,6 +56,20 @@ bool node_matches(const Labels& selector, const Box<core::v1::NodeAffinity>& aff
   const auto& terms = affinity->requiredDuringSchedulingIgnoredDuringExecution->nodeSelectorTerms;
   return std::any_of(terms.begin(), terms.end(),
                      [&](const NodeSelectorTerm& term) { return term_matches(term, node, labels); });
+}
+
+VolumeAffinity VolumeAffinity::of(const json::Value& volume) {
+  VolumeAffinity out;
+  for (const json::Value& term :
+       json::list_at_path(volume, {"spec", "nodeAffinity", "required", "nodeSelectorTerms"}))
+    from_json(term, out.terms.emplace_back());
+  return out;
+}
+
+bool VolumeAffinity::allows(const std::string& node, const Labels& labels) const {
+  return terms.empty() || std::ranges::any_of(terms, [&](const NodeSelectorTerm& term) {
+           return term_matches(term, node, labels);
+         });
 }
 
 }  // namespace coxswain::api

@@ -12,6 +12,14 @@ bool term_matches(const core::v1::NodeSelectorTerm& term, const std::string& nod
 // Whether a node matches the Pod's nodeSelector and required node affinity.
 bool node_matches(const Labels& selector, const Box<core::v1::NodeAffinity>& affinity,
                   const std::string& node, const Labels& labels);
+// The nodes that can use a PersistentVolume. Without terms, all nodes can.
+struct VolumeAffinity {
+  static VolumeAffinity of(const json::Value& volume);
+  bool allows(const std::string& node, const Labels& labels) const;
+
+  std::vector<core::v1::NodeSelectorTerm> terms;
+};
+
 // Whether it would take too long to compare this affinity with every node. Such a pod is never scheduled.
 bool is_too_large(const Box<core::v1::NodeAffinity>& affinity);
 

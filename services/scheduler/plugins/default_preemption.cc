@@ -18,6 +18,7 @@ constexpr std::size_t kCandidates = 100;
 // Limits the filter calls and pod comparisons of one attempt to a few milliseconds, because no other pod is
 // scheduled meanwhile. The current node is always evaluated completely.
 constexpr std::size_t kSteps = 20'000;
+constexpr std::size_t kStepsForBudgets = 20 * kSteps;  // the limit while each candidate violates a budget
 constexpr const char* kNoVictims = "No preemption victims found for incoming pod";
 
 struct Candidate {
@@ -48,19 +49,28 @@ class Search {
     const auto& nodes = refusals_.helped_by_preemption;
     std::vector<Candidate> found;
     std::size_t seen = 0;
-    for (; seen < nodes.size() && found.size() < enough && steps_ < kSteps; ++seen) {
+    bool all_violate = true;
+    const auto goes_on = [&] {
+      return !found.empty() && all_violate ? steps_ < kStepsForBudgets
+                                           : found.size() < enough && steps_ < kSteps;
+    };
+    for (; seen < nodes.size() && goes_on(); ++seen) {
       const NodeInfo* node = nodes[(refusals_.start + seen) % nodes.size()];
       Candidate candidate = victims_on(*node);
-      if (!candidate.victims.empty()) found.push_back(std::move(candidate));
+      if (candidate.victims.empty()) continue;
+      all_violate = all_violate && candidate.violations > 0;
+      found.push_back(std::move(candidate));
     }
     // An incomplete search gets a fixed message. Each attempt sees different nodes, and every changed message
     // would be reported.
-    if (seen < nodes.size()) why_not_ = {{kNoVictims, static_cast<int>(nodes.size())}};
+    is_incomplete_ = seen < nodes.size();
+    if (is_incomplete_) why_not_ = {{kNoVictims, static_cast<int>(nodes.size())}};
     const auto best = std::min_element(found.begin(), found.end(),
                                        [](const auto& a, const auto& b) { return cost(a) < cost(b); });
     return best == found.end() ? Candidate{} : std::move(*best);
   }
   std::map<std::string, int>& why_not() { return why_not_; }
+  bool is_incomplete() const { return is_incomplete_; }
 
  private:
   // Candidates are ranked by violated budgets, then by the victims' priorities, their number, and how long
@@ -146,6 +156,7 @@ class Search {
   const Refusals& refusals_;
   const Budgets budgets_;
   std::size_t steps_ = 0;
+  bool is_incomplete_ = false;
   std::map<std::string, int> why_not_;  // reason -> number of nodes
 };
 
@@ -170,7 +181,9 @@ PostFilterResult post_filter(const PodInfo& pod, const Cluster& cluster, const R
   const std::size_t helped = refusals.helped_by_preemption.size();
   if (refusals.nodes > helped)
     search.why_not()["Preemption is not helpful for scheduling"] += static_cast<int>(refusals.nodes - helped);
-  return {.message = "preemption: " + list_reasons(refusals.nodes, search.why_not()), .nominated_node = ""};
+  return {.message = "preemption: " + list_reasons(refusals.nodes, search.why_not()),
+          .nominated_node = "",
+          .is_incomplete = search.is_incomplete()};
 }
 
 }  // namespace

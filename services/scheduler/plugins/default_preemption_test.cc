@@ -277,3 +277,20 @@ TEST_CASE("DefaultPreemption: budgets are violated only where nothing else makes
     CHECK(answer(made({"new", 2, 10}), cluster) == row.answer);
   }
 }
+TEST_CASE("DefaultPreemption: the search goes on while all candidates violate a budget") {
+  Cluster cluster;
+  for (int i = 100; i <= 250; ++i) {
+    const std::string name = std::to_string(i);
+    cluster.set_node(node(name));
+    PodInfo info = made({name.c_str(), 4, 1});
+    if (i < 250) info.labels = {{"app", "a"}};
+    place(cluster, std::move(info), name);
+  }
+  auto budget = std::make_shared<Budget>();
+  from_json(
+      *coxswain::json::parse(
+          R"({"metadata":{"namespace":"ns"},"spec":{"selector":{"matchLabels":{"app":"a"}}},"status":{}})"),
+      *budget);
+  cluster.set_object(typeid(Budget), "ns/b", budget);
+  CHECK(answer(made({"p", 1, 10}), cluster) == "250: 250");
+}

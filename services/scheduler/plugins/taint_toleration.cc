@@ -14,8 +14,8 @@ const Taint* untolerated(const PodInfo& pod, const NodeInfo& node) {
 }
 
 void filter(const Attempt& attempt, const NodeInfo& node, std::vector<std::string>& reasons) {
-  if (const Taint* taint = untolerated(attempt.pod, node))
-    reasons.push_back("node(s) had untolerated taint {" + taint->key + ": " + taint->value + "}");
+  // The message does not name the taint, because the owner of the pod may have no right to read Nodes.
+  if (untolerated(attempt.pod, node) != nullptr) reasons.push_back("node(s) had untolerated taint(s)");
 }
 
 std::int64_t score(const Attempt& attempt, const NodeInfo& node) {

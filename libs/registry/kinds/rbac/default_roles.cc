@@ -60,6 +60,12 @@ constexpr Line kLines[] = {
     {"system:aggregate-to-view", kRead, "networking.k8s.io", "networkpolicies,ingresses,ingresses/status"},
     {"system:aggregate-to-view", kRead, "resource.k8s.io",
      "resourceclaims,resourceclaims/status,resourceclaimtemplates"},
+    // This group is not served any more. But the Roles of many charts name it, and users can grant only what
+    // they have.
+    {"system:aggregate-to-view", kRead, "extensions",
+     "daemonsets,daemonsets/status,deployments,deployments/scale,deployments/status,ingresses,"
+     "ingresses/status,replicasets,replicasets/scale,replicasets/status,replicationcontrollers/scale,"
+     "networkpolicies"},
     {"system:aggregate-to-view", kRead, "metrics.k8s.io", "pods,nodes"},
 
     {"system:aggregate-to-edit", kRead, "core",
@@ -77,6 +83,9 @@ constexpr Line kLines[] = {
      "replicasets/scale"},
     {"system:aggregate-to-edit", kWrite, "autoscaling", "horizontalpodautoscalers"},
     {"system:aggregate-to-edit", kWrite, "batch", "jobs,cronjobs"},
+    {"system:aggregate-to-edit", kWrite, "extensions",
+     "daemonsets,deployments,deployments/scale,deployments/rollback,ingresses,replicasets,"
+     "replicasets/scale,replicationcontrollers/scale,networkpolicies"},
     {"system:aggregate-to-edit", kWrite, "policy", "poddisruptionbudgets"},
     {"system:aggregate-to-edit", kWrite, "networking.k8s.io", "networkpolicies,ingresses"},
     {"system:aggregate-to-edit", kReadWrite, "coordination.k8s.io", "leases"},
@@ -127,6 +136,7 @@ constexpr Line kLines[] = {
     {"system:kube-scheduler", kRead, "core",
      "nodes,namespaces,services,replicationcontrollers,persistentvolumeclaims,persistentvolumes"},
     {"system:kube-scheduler", "update,patch", "core", "persistentvolumeclaims"},
+    {"system:kube-scheduler", "patch", "core", "persistentvolumes"},
     {"system:kube-scheduler", "get,list,watch,delete", "core", "pods"},
     {"system:kube-scheduler", "create", "core", "pods/binding,bindings"},
     {"system:kube-scheduler", "patch,update", "core", "pods/status"},
@@ -177,6 +187,23 @@ constexpr Line kLines[] = {
     {"system:persistent-volume-provisioner", "get,list,watch,update", "core", "persistentvolumeclaims"},
     {"system:persistent-volume-provisioner", kRead, "storage.k8s.io", "storageclasses"},
     {"system:persistent-volume-provisioner", "watch,create,patch,update", "core", "events"},
+    {"system:node-problem-detector", "get", "core", "nodes"},
+    {"system:node-problem-detector", "patch", "core", "nodes/status"},
+    {"system:node-problem-detector", "create,patch,update", "core,events.k8s.io", "events"},
+    {"system:volume-scheduler", "get,list,watch,update,patch", "core",
+     "persistentvolumes,persistentvolumeclaims"},
+    {"system:volume-scheduler", kRead, "storage.k8s.io", "storageclasses"},
+    {"system:kubelet-api-admin", "get,list,watch,proxy", "core", "nodes"},
+    {"system:kubelet-api-admin", "*", "core",
+     "nodes/proxy,nodes/metrics,nodes/stats,nodes/log,nodes/pods,nodes/healthz,nodes/configz"},
+    {"system:certificates.k8s.io:legacy-unknown-approver", "approve", "certificates.k8s.io", "signers",
+     "kubernetes.io/legacy-unknown"},
+    {"system:certificates.k8s.io:kubelet-serving-approver", "approve", "certificates.k8s.io", "signers",
+     "kubernetes.io/kubelet-serving"},
+    {"system:certificates.k8s.io:kube-apiserver-client-approver", "approve", "certificates.k8s.io", "signers",
+     "kubernetes.io/kube-apiserver-client"},
+    {"system:certificates.k8s.io:kube-apiserver-client-kubelet-approver", "approve", "certificates.k8s.io",
+     "signers", "kubernetes.io/kube-apiserver-client-kubelet"},
 };
 
 // Aggregated roles. A controller collects their rules from all ClusterRoles with the label.
