@@ -2,7 +2,7 @@ add_subdirectory(${PROJECT_SOURCE_DIR}/docker/pause ${PROJECT_BINARY_DIR}/docker
 coxswain_optimise_less()
 
 # Decisions without I/O.
-coxswain_folder(kubelet_core core TEST kubelet_core_test
+coxswain_folder(kubelet_core core TEST kubelet_core_test TEST_DEPS cox_api_patch cox_api_schema
   DEPS cox_api_rules cox_api_types cox_base cox_json PRIVATE_DEPS cox_api_meta)
 coxswain_folder(kubelet_network network DEPS cox_base cox_netfilter PRIVATE_DEPS cox_files cox_log)
 coxswain_folder(kubelet_policies policies TEST kubelet_policies_test TEST_DEPS cox_files

@@ -51,7 +51,10 @@ PodManagerOptions pod_options(const Flags& flags, const Machine& machine) {
   out.node_name = flags.node_name;
   out.host_ip = flags.node_ip;
   out.node = machine.capacity;
-  out.allocatable = allocatable(machine, flags.max_pods);
+  // node_options() reports a mistake in this flag.
+  out.allocatable =
+      allocatable(machine, parse_eviction_hard(flags.eviction_hard).value_or({}), flags.max_pods);
+  out.node.allocatable = out.allocatable;
   out.reserved_ports = {flags.reserved_ports.begin(), flags.reserved_ports.end()};
   out.allowed_sysctls = flags.allowed_sysctls;
   out.dns = {flags.cluster_dns, flags.cluster_domain, read_file(flags.resolv_conf).value_or("")};
@@ -69,12 +72,22 @@ Result<NodeAgentOptions> node_options(const Flags& flags, const std::string& roo
   return out;
 }
 
-ServerSettings server_settings(const Flags& flags) {
+ServerSettings server_settings(const Flags& flags, client::ApiClient& api) {
   ServerSettings out;
   out.node_name = flags.node_name;
   out.address = flags.address;
   out.port = static_cast<std::uint16_t>(flags.port);
   out.tls = {flags.cert, flags.key, flags.client_ca, true};
+  out.create_review = [&api](std::string_view kind, json::Value spec) -> Result<json::Value> {
+    const client::ResourceInfo tokens{"authentication.k8s.io", "v1", "TokenReview", "tokenreviews", false};
+    const client::ResourceInfo access{"authorization.k8s.io", "v1", "SubjectAccessReview",
+                                      "subjectaccessreviews", false};
+    auto review = api.create_json(kind == tokens.kind ? tokens : access, "",
+                                  json::Value::object({{"spec", std::move(spec)}}));
+    if (!review.ok())
+      return make_error(ErrorCode::kUnavailable, "the api-server has not reviewed this request; try again");
+    return *std::move(review);
+  };
   return out;
 }
 
@@ -139,7 +152,7 @@ Result<void> run(const Flags& flags, Daemon& daemon) {
   PodManager pods(*runtime, cluster, volumes, options);
   manager = &pods;
 
-  COX_ASSIGN_OR_RETURN(auto server, serve_kubelet(server_settings(flags), pods, *runtime));
+  COX_ASSIGN_OR_RETURN(auto server, serve_kubelet(server_settings(flags, *client), pods, *runtime));
 
   COX_ASSIGN_OR_RETURN(const NodeAgentOptions node, node_options(flags, root, server->port()));
   NodeAgent agent(

@@ -545,6 +545,16 @@ TEST_CASE("the containers that run at the same time share the limits of their po
   }
 }
 
+TEST_CASE("pod-level requests give CPU weight, and protect containers and sidecars from the OOM killer") {
+  const v1::Pod pod = pod_with(R"({"resources":{"requests":{"memory":"768Mi","cpu":"3"}},
+    "initContainers":[{"name":"s","restartPolicy":"Always"}],
+    "containers":[{"name":"a","resources":{"requests":{"memory":"256Mi","cpu":"1"}}}]})");
+  CHECK(resource_settings(pod, pod.spec.containers[0], {}).cpu_shares == 2048);
+  CHECK(resource_settings(pod, pod.spec.initContainers[0], {}).oom_score_adj == 500);
+  CHECK(resource_field(pod, pod.spec.containers[0], "limits.ephemeral-storage", "1Gi",
+                       {.allocatable = {{"ephemeral-storage", "7Gi"}}}) == "7");
+}
+
 TEST_CASE("a container still gets limits when the other containers use up the pod's limits") {
   const v1::Pod pod = pod_with(R"({"resources":{"limits":{"memory":"64Mi","cpu":"1"}},"containers":[
     {"name":"a"},{"name":"b","resources":{"requests":{"memory":"64Mi","cpu":"1"}}}]})");

@@ -75,10 +75,7 @@ class Builder {
 
   Result<Environment> run() {
     COX_RETURN_IF_ERROR(services());
-    for (const auto& source : container_.envFrom) {
-      COX_RETURN_IF_ERROR(from(source));
-      COX_RETURN_IF_ERROR(check_size());
-    }
+    for (const auto& source : container_.envFrom) COX_RETURN_IF_ERROR(from(source));
     for (const auto& variable : container_.env) {
       if (variable.valueFrom) {
         COX_RETURN_IF_ERROR(from_reference(variable.name, *variable.valueFrom));
@@ -135,18 +132,25 @@ class Builder {
     return config_error(why);
   }
 
+  // The size is checked after each key, because each gets a copy of the prefix.
+  Result<void> set_all(const std::string& prefix, const std::map<std::string, std::string>& data) {
+    for (const auto& [key, value] : data) {
+      env_.set(prefix + key, value);
+      COX_RETURN_IF_ERROR(check_size());
+    }
+    return {};
+  }
+
   Result<void> from(const v1::EnvFromSource& source) {
     if (source.configMapRef) {
       const auto map = objects_.config_map(ns_, source.configMapRef->name);
       if (!map) COX_RETURN_IF_ERROR(do_without("configmap", *source.configMapRef));
-      if (map)
-        for (const auto& [key, value] : map->data) env_.set(source.prefix + key, value);
+      if (map) COX_RETURN_IF_ERROR(set_all(source.prefix, map->data));
     }
     if (source.secretRef) {
       const auto secret = objects_.secret(ns_, source.secretRef->name);
       if (!secret) COX_RETURN_IF_ERROR(do_without("secret", *source.secretRef));
-      if (secret)
-        for (const auto& [key, value] : secret->data) env_.set(source.prefix + key, value);
+      if (secret) COX_RETURN_IF_ERROR(set_all(source.prefix, secret->data));
     }
     return {};
   }
@@ -251,7 +255,7 @@ Result<std::string> pod_resource(const v1::Pod& pod, const v1::ResourceFieldSele
   return make_error(ErrorCode::kInvalidArgument, "unsupported container resource: " + ref.resource);
 }
 
-Result<std::string> expand(const std::string& text, const Environment& environment) {
+Result<std::string> expand(const std::string& text, const Environment& environment, bool needs_values) {
   std::string out;
   std::size_t next_close = 0;  // each part of the text is searched once
   const auto find_close = [&](std::size_t from) {
@@ -275,6 +279,9 @@ Result<std::string> expand(const std::string& text, const Environment& environme
       continue;
     }
     const std::string* value = environment.find(text.substr(i + 2, close - i - 2));
+    if (needs_values && (value == nullptr || value->empty()))
+      return config_error("missing value for " +
+                          text.substr(i + 2, std::min<std::size_t>(close - i - 2, 256)));
     out += value ? *value : text.substr(i, close - i + 1);
     i = close;
   }

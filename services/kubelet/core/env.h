@@ -20,6 +20,7 @@ namespace coxswain::kubelet {
 struct ClaimedVolume {
   std::string local_volume;  // the name of the kubelet's folder; "": the files are in `host_path`
   std::string host_path;
+  std::optional<std::string> host_path_type{};  // set only for a PersistentVolume with `hostPath`
 };
 
 // Look-ups return nullptr when the object does not exist, or could not be read.
@@ -89,8 +90,9 @@ Result<Environment> make_environment(const v1::Pod& pod, const v1::Container& co
                                      const PodFacts& facts, const ObjectSource& objects);
 
 // "$(NAME)" becomes its value when known, else stays; "$$(NAME)" is a literal "$(NAME)". Fails if the result
-// has more than kMostArgumentBytes.
-Result<std::string> expand(const std::string& text, const Environment& environment);
+// has more than kMostArgumentBytes. With `needs_values`, it also fails for an unknown or empty variable.
+Result<std::string> expand(const std::string& text, const Environment& environment,
+                           bool needs_values = false);
 
 // fieldRef of the downward API. The error says which path is not supported.
 Result<std::string> pod_field(const v1::Pod& pod, const std::string& path, const PodFacts& facts);

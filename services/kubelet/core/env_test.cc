@@ -226,3 +226,14 @@ TEST_CASE("env: the downward API shows the resources of any container, including
   ref.resource = "limits.disks";
   CHECK(value("app") == "unsupported container resource: limits.disks");
 }
+TEST_CASE("env: a long prefix is not copied for all keys") {
+  auto map = std::make_shared<v1::ConfigMap>();
+  for (int i = 0; i < 40; ++i) map->data[std::to_string(i)];
+  ObjectSource objects;
+  objects.config_map = [&](const std::string&, const std::string&) { return map; };
+  v1::Container container;
+  container.envFrom.emplace_back().prefix = std::string(1'000'000, 'x');
+  container.envFrom[0].configMapRef.emplace();
+  // Copying all keys would exceed the other limit, of 16 MiB.
+  CHECK_THAT(make_environment({}, container, {}, objects).error().message, Catch::Contains("the 2 MiB"));
+}

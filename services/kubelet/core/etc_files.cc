@@ -25,7 +25,9 @@ Resolver parse(const std::string& text) {
                  : key == "search"   ? &out.searches
                  : key == "options"  ? &out.options
                                      : nullptr;
-    while (list && words >> word) list->push_back(word);
+    if (key == "search") list->clear();  // the last line wins
+    while (list && words >> word)
+      if (word != ".") list->push_back(word);
   }
   return out;
 }
@@ -42,7 +44,8 @@ void add_options(std::vector<std::string>& list, const std::vector<v1::PodDNSCon
   TextSet seen;
   std::vector<std::string> own;
   for (auto o = more.rbegin(); o != more.rend(); ++o) {
-    if (seen.insert(o->name).second) own.push_back(o->value ? o->name + ":" + *o->value : o->name);
+    if (seen.insert(o->name).second)
+      own.push_back(o->value && !o->value->empty() ? o->name + ":" + *o->value : o->name);
   }
   std::erase_if(list, [&](const std::string& old) { return seen.count(split(old, ':').front()) > 0; });
   list.insert(list.end(), own.rbegin(), own.rend());

@@ -42,7 +42,7 @@ TEST_CASE("hosts: the pod's own name, its domain, hostAliases") {
 
 TEST_CASE("resolv.conf by dnsPolicy and dnsConfig") {
   DnsSettings dns;
-  dns.node_resolv_conf = "nameserver 9.9.9.9\nsearch example.org\noptions timeout:3\n";
+  dns.node_resolv_conf = "nameserver 9.9.9.9\nsearch old\nsearch example.org .\noptions timeout:3\n";
   const std::string node = resolv_conf(pod_from(R"({"dnsPolicy":"Default"})"), dns);
   CHECK(has(node, "nameserver 9.9.9.9\n"));
   CHECK(has(node, "example.org"));

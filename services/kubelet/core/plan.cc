@@ -138,10 +138,12 @@ class Planner {
     }
     const bool in_turn = !memory_.ending_since_ms || now_ms_ < *memory_.ending_since_ms + grace_ms();
     for (auto it = pod_.spec.initContainers.rbegin(); it != pod_.spec.initContainers.rend(); ++it) {
-      if (waiting && in_turn) return false;
       const auto* c = observed_.latest(it->name);
       if (!c || c->state != RunState::kRunning) continue;
-      end_with_pod(*c);
+      // All preStop hooks begin at once, because the application may wait for one. Only SIGTERM takes turns.
+      const bool begins_hook =
+          it->lifecycle && it->lifecycle->preStop && grace_ms() > 0 && !memory_.kills.contains(c->id);
+      if (!waiting || !in_turn || begins_hook) end_with_pod(*c);
       waiting = true;
     }
     return !waiting;

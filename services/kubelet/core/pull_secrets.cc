@@ -43,35 +43,36 @@ RegistryLocation location_of_key(std::string_view key) {
   }
   RegistryLocation out = split_location(key);
   // Docker's keys may contain a version of the registry protocol, which is not part of the repository path.
-  for (const std::string_view version : {"/v1", "/v2"}) {
-    if (out.path == version) out.path.clear();
-  }
+  if (const std::string path = out.path + "/"; path.starts_with("/v1/") || path.starts_with("/v2/"))
+    out.path.erase(0, 3);
   return out;
 }
 
 // `*` matches any sequence of characters and `?` any one character, within one label.
 bool label_matches(std::string_view pattern, std::string_view label) {
-  if (pattern.empty()) return label.empty();
-  if (pattern.front() == '*') {
-    for (std::size_t skip = 0; skip <= label.size(); ++skip) {
-      if (label_matches(pattern.substr(1), label.substr(skip))) return true;
+  constexpr std::size_t kMostLabelBytes = 63, kNone = std::string_view::npos;
+  if (label.size() > kMostLabelBytes) return pattern == label;
+  // After a mismatch only the last `*` takes one more character, which bounds the cost.
+  std::size_t at = 0, star = kNone, resume = 0;
+  for (std::size_t i = 0; i < label.size();) {
+    if (at < pattern.size() && pattern[at] == '*') {
+      star = at++;
+      resume = i;
+    } else if (at < pattern.size() && (pattern[at] == '?' || pattern[at] == label[i])) {
+      ++at;
+      ++i;
+    } else if (star != kNone) {
+      at = star + 1;
+      i = ++resume;
+    } else {
+      return false;
     }
-    return false;
   }
-  if (label.empty() || (pattern.front() != '?' && pattern.front() != label.front())) return false;
-  return label_matches(pattern.substr(1), label.substr(1));
+  return pattern.find_first_not_of('*', at) == kNone;
 }
 
-bool host_matches(const std::string& pattern, const std::string& host) {
-  const std::vector<std::string> patterns = split(pattern, '.');
-  const std::vector<std::string> labels = split(host, '.');
-  if (patterns.size() != labels.size()) return false;
-  for (std::size_t i = 0; i < labels.size(); ++i) {
-    // At most two wildcards are allowed, so that no Secret can make matching expensive.
-    if (std::count(patterns[i].begin(), patterns[i].end(), '*') > 2) return false;
-    if (!label_matches(patterns[i], labels[i])) return false;
-  }
-  return true;
+bool host_matches(const std::string& pattern, const std::vector<std::string>& labels) {
+  return std::ranges::equal(split(pattern, '.'), labels, label_matches);
 }
 
 bool path_matches(const std::string& prefix, const std::string& path) {
@@ -80,7 +81,7 @@ bool path_matches(const std::string& prefix, const std::string& path) {
 
 Credentials read_credential(const std::string& server, const json::Value& auth) {
   Credentials out{server, auth.get_string("username"), auth.get_string("password")};
-  if (const auto both = base64_decode(auth.get_string("auth")); out.user.empty() && both) {
+  if (const auto both = base64_decode(auth.get_string("auth")); both && !both->empty()) {
     const std::size_t colon = both->find(':');
     out.user = both->substr(0, colon);
     out.password = colon == std::string::npos ? "" : both->substr(colon + 1);
@@ -93,6 +94,7 @@ Credentials read_credential(const std::string& server, const json::Value& auth) 
 std::vector<Credentials> credentials_for(std::string_view image,
                                          const std::vector<std::string_view>& configs) {
   const RegistryLocation wanted = split_location(api::image_repository(image));
+  const std::vector<std::string> labels = split(wanted.host, '.');
   std::vector<Credentials> found;
   for (const std::string_view text : configs) {
     const Result<json::Value> config = json::parse(text);
@@ -102,8 +104,7 @@ std::vector<Credentials> credentials_for(std::string_view image,
     if (!auths->is_object()) continue;
     for (const json::Member& entry : auths->as_object()) {
       const RegistryLocation key = location_of_key(entry.first);
-      if (key.port != wanted.port || !host_matches(key.host, wanted.host) ||
-          !path_matches(key.path, wanted.path))
+      if (key.port != wanted.port || !host_matches(key.host, labels) || !path_matches(key.path, wanted.path))
         continue;
       Credentials credential = read_credential(entry.first, entry.second);
       if (credential.server.size() + credential.user.size() + credential.password.size() <=

@@ -1,5 +1,6 @@
 #include "services/kubelet/core/pull_secrets.h"
 
+#include <ctime>
 #include <catch2/catch.hpp>
 
 using namespace coxswain;
@@ -24,6 +25,9 @@ TEST_CASE("a credential goes to its registry and to no other") {
       {"registry.example.com", "registry.example.com:5000/a", false},
       {"registry.example.com:5000", "registry.example.com:5000/a", true},
       {"https://registry.example.com/v2/", "registry.example.com/a", true},
+      {"https://r.io/v2/team", "r.io/team/app", true},
+      {"*a*b*.io", "xaxxb.io/app", true},
+      {"*a*b.io", "abx.io/app", false},
       {"example.com", "registry.example.com/a", false},
       {"registry.example.com", "registry.example.com.evil.org/a", false},
       {"*.example.com", "registry.example.com/a", true},
@@ -52,7 +56,7 @@ TEST_CASE("all pull secret formats are read, the longest key wins, and damaged s
   const std::string image = "r.example.com/team/app";
   const auto found =
       credentials_for(image, {"not json", "[]", R"({"auths":7})", config("r.example.com", "wide"),
-                              R"({"r.example.com/team":{"auth":"bmFycm93OmE6Yg=="}})"});
+                              R"({"r.example.com/team":{"username":"x","auth":"bmFycm93OmE6Yg=="}})"});
   REQUIRE(found.size() == 2);
   CHECK(found[0].user == "narrow");
   CHECK(found[0].password == "a:b");
@@ -62,4 +66,13 @@ TEST_CASE("all pull secret formats are read, the longest key wins, and damaged s
 TEST_CASE("a credential that does not fit into a header is skipped") {
   CHECK(credentials_for("r.example.com/a", {config("r.example.com", std::string(60'000, 'u'))}).size() == 1);
   CHECK(credentials_for("r.example.com/a", {config("r.example.com", std::string(70'000, 'u'))}).empty());
+}
+
+TEST_CASE("wildcards cannot make matching expensive") {
+  const std::string hostile = config("**" + std::string(50, '?') + "x.a");
+  const std::clock_t before = std::clock();
+  for (const std::size_t length : {63U, 248U})
+    CHECK(credentials_for(std::string(length, 'a') + ".a/x", std::vector<std::string_view>(8'000, hostile))
+              .empty());
+  CHECK(std::clock() - before < 4 * CLOCKS_PER_SEC);
 }

@@ -91,13 +91,40 @@ std::int64_t enforced_limit(const v1::Pod& pod, const v1::Container& c, const st
   return std::max<std::int64_t>(own.with(extra), 1);
 }
 
+// The containers that run together share the part of the pod-level request that none of them requests.
+std::int64_t unclaimed_share(const v1::Pod& pod, const std::string& name) {
+  if (!pod.spec.resources) return 0;
+  std::int64_t left =
+                   std::max<std::int64_t>(0, resource_milli(pod.spec.resources->requests, name).value_or(0)),
+               count = 0;
+  for (const auto* list : {&pod.spec.containers, &pod.spec.initContainers}) {
+    for (const v1::Container& c : *list) {
+      if (list == &pod.spec.initContainers && !api::is_sidecar(c)) continue;
+      left -= std::clamp<std::int64_t>(request_or_limit(c, name).value_or(0), 0, left);
+      ++count;
+    }
+  }
+  return left / std::max<std::int64_t>(count, 1);
+}
+
+// A sidecar counts at least like the smallest application container, so that the kernel does not kill it
+// first.
+std::int64_t scored_memory_bytes(const v1::Pod& pod, const v1::Container& c) {
+  const auto bytes = [](const v1::Container& one) {
+    return request_or_limit(one, "memory").value_or(0) / 1000;
+  };
+  std::int64_t own = bytes(c);
+  if (api::is_sidecar(c) && !pod.spec.containers.empty())
+    own = std::max(own, bytes(*std::ranges::min_element(pod.spec.containers, {}, bytes)));
+  return own + unclaimed_share(pod, "memory") / 1000;
+}
+
 int oom_score(const v1::Pod& pod, const v1::Container& c, const NodeCapacity& node) {
   const std::string_view qos = api::qos_class_of(pod);
   if (pod.spec.priorityClassName == "system-node-critical" || qos == "Guaranteed") return -997;
   if (qos == "BestEffort") return 1000;
   const std::int64_t memory = std::max<std::int64_t>(node.memory_bytes, 1);
-  const std::int64_t request =
-      std::clamp<std::int64_t>(request_or_limit(c, "memory").value_or(0) / 1000, 0, memory);
+  const std::int64_t request = std::clamp<std::int64_t>(scored_memory_bytes(pod, c), 0, memory);
   const std::int64_t score = 1000 - 1000 * request / memory;
   return static_cast<int>(std::clamp<std::int64_t>(score, 3, 999));
 }
@@ -124,7 +151,9 @@ std::int64_t most_processes(const v1::Pod& pod, const NodeCapacity& node) {
 
 ResourceSettings resource_settings(const v1::Pod& pod, const v1::Container& c, const NodeCapacity& node) {
   ResourceSettings out;
-  const std::int64_t cpu = std::clamp<std::int64_t>(request_or_limit(c, "cpu").value_or(0), 0, kMostMilliCpu);
+  const std::int64_t cpu =
+      std::clamp<std::int64_t>(request_or_limit(c, "cpu").value_or(0), 0, kMostMilliCpu) +
+      std::min(unclaimed_share(pod, "cpu"), kMostMilliCpu);
   out.cpu_shares = std::clamp<std::int64_t>(cpu * 1024 / 1000, 2, kMaxShares);
   if (const std::int64_t limit = enforced_limit(pod, c, "cpu"); limit > 0) {
     out.cpu_period_us = kPeriodUs;
@@ -150,9 +179,7 @@ std::optional<std::string> resource_field(const v1::Pod& pod, const v1::Containe
   }
   auto value = list == "limits" ? limit_of(pod, c, name) : resource_milli(c.resources.requests, name);
   if (!value && list == "requests") value = resource_milli(c.resources.limits, name);
-  if (!value && list == "limits") {  // without a limit, use the node's capacity
-    value = name == "cpu" ? node.milli_cpu : name == "memory" ? node.memory_bytes * 1000 : 0;
-  }
+  if (list == "limits" && value.value_or(0) == 0) value = resource_milli(node.allocatable, name);
   const std::int64_t by = std::max<std::int64_t>(
       1, quantity_milli(divisor.empty() || divisor == "0" ? "1" : divisor).value_or(1000));
   const std::int64_t v = value.value_or(0);

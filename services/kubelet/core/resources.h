@@ -19,6 +19,7 @@ struct NodeCapacity {
   std::int64_t processes = 32'768;   // threads count, too
   bool app_armor = false;            // whether the runtime can apply AppArmor profiles
   bool ipc_settings = true;  // whether a sandbox may have IPC sysctls; some nested machines forbid them
+  std::map<std::string, std::string> allocatable{};
 };
 
 // Thousandths: "250m" is 250, "2" is 2000, "1Ki" is 1024000. nullopt: not a quantity.

@@ -7,6 +7,7 @@
 #include "libs/common/base/strings.h"
 #include "services/kubelet/core/image_volumes.h"
 #include "services/kubelet/core/pod_state.h"
+#include "services/kubelet/core/status_patch.h"
 
 namespace coxswain::kubelet {
 namespace {
@@ -337,13 +338,6 @@ class StatusBuilder {
     out_.conditions.push_back(std::move(c));
   }
 
-  bool foreign(const std::string& type) const {
-    static const char* const kOurs[] = {"PodReadyToStartContainers", "Initialized",  "Ready",
-                                        "ContainersReady",           "PodScheduled", "PodResizePending",
-                                        "PodResizeInProgress"};
-    return std::find(std::begin(kOurs), std::end(kOurs), type) == std::end(kOurs);
-  }
-
   bool gates_pass() const {
     return std::all_of(
         in_.pod.spec.readinessGates.begin(), in_.pod.spec.readinessGates.end(), [&](const auto& gate) {
@@ -408,7 +402,8 @@ class StatusBuilder {
     const bool disrupted = over && ended && ended->disruption && out_.reason == ended->reason;
     if (disrupted) condition("DisruptionTarget", true, "TerminationByKubelet", ended->message);
     for (const auto& c : old().conditions) {
-      if (foreign(c.type) && !(disrupted && c.type == "DisruptionTarget")) out_.conditions.push_back(c);
+      if (!is_kubelet_condition(c.type) && !(disrupted && c.type == "DisruptionTarget"))
+        out_.conditions.push_back(c);
     }
   }
 

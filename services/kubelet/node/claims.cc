@@ -1,6 +1,7 @@
 #include "services/kubelet/node/claims.h"
 
 #include "libs/api/rules/local_volume.h"
+#include "libs/api/rules/node_affinity.h"
 #include "libs/client/finalizers.h"
 #include "libs/common/base/sleep.h"
 #include "libs/common/json/members.h"
@@ -38,10 +39,21 @@ Result<ClaimedVolume> find_claimed_volume(client::ApiClient& client, const std::
     return ClaimedVolume{volume->get_string_path({"spec", "csi", "volumeHandle"}), ""};
   if (volume->get_string_path({"spec", "csi", "driver"}) == api::kLocalDriver)
     return failed("has its files on the disk of another node");
-  for (const char* source : {"hostPath", "local"}) {
-    const std::string path = volume->get_string_path({"spec", source, "path"});
-    if (!path.empty()) return ClaimedVolume{"", path};
+  // A pod can bypass the scheduler with spec.nodeName. On this node, the same path may be another tenant's
+  // volume.
+  if (const auto affinity = api::VolumeAffinity::of(*volume); !affinity.terms.empty()) {
+    const auto own = client.get_json(client::resource_of<v1::Node>(), "", node);
+    if (!own.ok())
+      return failed("needs the labels of this node, which cannot be read: " + own.error().message);
+    v1::Node parsed;
+    from_json(*own, parsed);
+    if (!affinity.allows(node, parsed.metadata.labels))
+      return failed("has a volume whose nodeAffinity excludes this node");
   }
+  if (const json::Value* host = volume->find_path({"spec", "hostPath"}))
+    return ClaimedVolume{"", host->get_string("path"), host->get_string("type")};
+  if (const json::Value* local = volume->find_path({"spec", "local"}))
+    return ClaimedVolume{"", local->get_string("path")};
   return failed("has a volume of a kind that Coxswain cannot mount: it has local and hostPath volumes only");
 }
 

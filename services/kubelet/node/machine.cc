@@ -74,14 +74,6 @@ std::string go_architecture() {
   return machine == "x86_64" ? "amd64" : machine == "aarch64" ? "arm64" : machine;
 }
 
-std::map<std::string, std::string> allocatable(const Machine& machine, int max_pods) {
-  const std::int64_t memory = std::max<std::int64_t>(0, machine.capacity.memory_bytes - kLowMemoryBytes);
-  return {{"cpu", std::to_string(machine.capacity.milli_cpu / 1000)},
-          {"memory", std::to_string(memory / 1024) + "Ki"},
-          {"ephemeral-storage", std::to_string(machine.disk.bytes / 10 * 9)},
-          {"pods", std::to_string(max_pods)}};
-}
-
 Machine read_machine(const std::string& path, const std::string& image_path) {
   Machine out;
   out.capacity.milli_cpu = ::sysconf(_SC_NPROCESSORS_ONLN) * 1000;

@@ -2,7 +2,6 @@
 #pragma once
 
 #include <cstdint>
-#include <map>
 #include <string>
 
 #include "services/kubelet/core/resources.h"
@@ -15,8 +14,6 @@ struct DiskSpace {
   std::uint64_t device = 0;                // tells file systems apart
 };
 
-inline constexpr std::int64_t kLowMemoryBytes = 100LL << 20;  // memory that is reserved for the node
-
 struct Machine {
   NodeCapacity capacity;
   DiskSpace disk;        // the disk with the kubelet's root folder
@@ -24,9 +21,6 @@ struct Machine {
   std::int64_t memory_available_bytes = 0;
   std::string machine_id, boot_id, system_uuid, kernel, os_image, architecture;
 };
-
-// The allocatable resources of this machine, as the node status shows them.
-std::map<std::string, std::string> allocatable(const Machine& machine, int max_pods);
 
 // If `image_path` is empty (unknown), the disk of `path` is also used as the image disk.
 Machine read_machine(const std::string& path, const std::string& image_path = {});

@@ -57,7 +57,9 @@ v1::NodeStatus NodeAgent::make_status(const NodeAgentOptions& options, const Mac
                   {"memory", kib(machine.capacity.memory_bytes)},
                   {"ephemeral-storage", kib(machine.disk.bytes)},
                   {"pods", std::to_string(options.max_pods)}};
-  out.allocatable = allocatable(machine, options.max_pods);
+  out.allocatable = allocatable(machine, options.eviction_hard, options.max_pods);
+  out.allocatable.insert(old.capacity.begin(),
+                         old.capacity.end());  // the extended resources that an administrator has added
   condition(out, old, "MemoryPressure", pressure.memory,
             pressure.memory ? "KubeletHasInsufficientMemory" : "KubeletHasSufficientMemory",
             pressure.memory ? "kubelet has insufficient memory available"
@@ -82,12 +84,17 @@ v1::NodeStatus NodeAgent::make_status(const NodeAgentOptions& options, const Mac
   out.nodeInfo.kubeletVersion = kKubernetesVersion;
   out.nodeInfo.operatingSystem = "linux";
   out.nodeInfo.architecture = machine.architecture;
+  // Users choose the names, and a Node that is too large could not report its conditions any more.
+  constexpr std::ptrdiff_t kNamesReported = 5;
   for (const auto& image : images) {
-    if (image.names.empty() || out.images.size() >= kImagesReported) continue;
-    out.images.push_back({image.names, image.size_bytes});
+    const auto end = image.names.begin() + std::min(std::ssize(image.names), kNamesReported);
+    if (!image.names.empty())
+      out.images.push_back({std::vector<std::string>(image.names.begin(), end), image.size_bytes});
   }
-  std::sort(out.images.begin(), out.images.end(),
-            [](const auto& a, const auto& b) { return a.sizeBytes > b.sizeBytes; });
+  std::ranges::sort(out.images, [](const auto& a, const auto& b) {
+    return std::tie(b.sizeBytes, a.names) < std::tie(a.sizeBytes, b.names);
+  });
+  if (out.images.size() > kImagesReported) out.images.resize(kImagesReported);
   return out;
 }
 
@@ -184,13 +191,12 @@ void NodeAgent::report() {
   v1::NodeStatus timeless = status;
   for (auto& c : timeless.conditions) c.lastHeartbeatTime = c.lastTransitionTime = {};
   const std::string text = json::write(to_json(timeless));
-  const bool foreign_change = std::any_of(node->status.conditions.begin(), node->status.conditions.end(),
-                                          [](const auto& c) { return c.status == "Unknown"; });
-  if (text == reported_ && !foreign_change && !node->status.conditions.empty() &&
-      now - reported_ms_ < options_.full_report_ms) {
+  if (text == reported_ && node->metadata.resourceVersion == reported_version_ &&
+      now - reported_ms_ < options_.full_report_ms)
     return;
-  }
   json::Value body = json::Value::object({{"status", to_json(status)}});
+  for (const auto& [name, amount] : node->status.allocatable)
+    if (!status.allocatable.contains(name)) body["status"]["allocatable"].set(name, nullptr);
   // Conditions of other writers, such as a network plug-in, are kept: the strategic merge is by type.
   auto written = client_.patch_json(client::resource_of<v1::Node>(), "", options_.node_name,
                                     client::PatchType::kStrategicMerge, body, "status");
@@ -199,6 +205,7 @@ void NodeAgent::report() {
     return;
   }
   reported_ = text;
+  reported_version_ = written->get_string_path({"metadata", "resourceVersion"});
   reported_ms_ = now;
 }
 
@@ -271,17 +278,12 @@ void NodeAgent::beat() {
   auto renewed = client_.patch_json(client::resource_of<Lease>(), kLeaseNamespace, options_.node_name,
                                     client::PatchType::kMerge, json::Value::object({{"spec", spec}}));
   if (renewed.ok() || !client::is_not_found(renewed.error())) return;
-  if (node_uid_.empty()) {
-    auto node = client_.get<v1::Node>("", options_.node_name);
-    if (node.ok()) node_uid_ = node->metadata.uid;
-  }
+  // The Node is read each time, because it gets a new uid when it registers again.
+  const auto node = client_.get<v1::Node>("", options_.node_name);
   json::Value metadata = json::Value::object({{"name", options_.node_name}, {"namespace", kLeaseNamespace}});
-  if (!node_uid_.empty()) {
-    metadata.set(
-        "ownerReferences",
-        json::Value::array({json::Value::object(
-            {{"apiVersion", "v1"}, {"kind", "Node"}, {"name", options_.node_name}, {"uid", node_uid_}})}));
-  }
+  if (node.ok())
+    metadata["ownerReferences"].push_back(json::Value::object(
+        {{"apiVersion", "v1"}, {"kind", "Node"}, {"name", options_.node_name}, {"uid", node->metadata.uid}}));
   auto made = client_.create_json(client::resource_of<Lease>(), kLeaseNamespace,
                                   json::Value::object({{"metadata", metadata}, {"spec", spec}}));
   if (!made.ok()) log_debug("cannot make the node's lease yet", {{"error", made.error().message}});

@@ -82,11 +82,10 @@ class NodeAgent {
   bool network_ready_ = false;
   std::string pod_cidr_;  // empty until the network is ready
   std::string network_problem_ = "the node has no podCIDR yet";
-  std::string reported_;  // last status without heartbeat times
+  std::string reported_;          // last status without heartbeat times
+  std::string reported_version_;  // another resourceVersion means that the status may have been changed
   std::int64_t reported_ms_ = 0;
   bool complained_ = false;
-  // Lease thread only.
-  std::string node_uid_;
   std::jthread thread_;
   std::jthread lease_thread_;
 };

@@ -2,6 +2,7 @@
 
 #include "services/kubelet/core/pod_references.h"
 #include "services/kubelet/core/pod_state.h"
+#include "services/kubelet/core/status_patch.h"
 #include "services/kubelet/node/claims.h"
 #include "services/kubelet/volumes/volume_files.h"
 
@@ -19,23 +20,6 @@ std::string field_path(const v1::Pod& pod, const std::string& container) {
   if (!ephemeral && !find_container(pod, container)) return {};  // the pull of an image volume
   return (ephemeral ? "spec.ephemeralContainers{" : "spec.containers{") + container + "}";
 }
-
-// The fields of a status that are the kubelet's. A merge patch leaves the others alone.
-constexpr const char* kOwned[] = {"observedGeneration",
-                                  "phase",
-                                  "conditions",
-                                  "message",
-                                  "reason",
-                                  "hostIP",
-                                  "hostIPs",
-                                  "podIP",
-                                  "podIPs",
-                                  "startTime",
-                                  "initContainerStatuses",
-                                  "containerStatuses",
-                                  "ephemeralContainerStatuses",
-                                  "qosClass",
-                                  "resources"};
 
 }  // namespace
 
@@ -65,16 +49,9 @@ void PodApiClient::stop() {
 }
 
 api::ApiResult<void> PodApiClient::write_status(const v1::Pod& pod, const v1::PodStatus& status) {
-  const json::Value full = to_json(status);
-  json::Value owned = json::Value::object();
-  for (const char* name : kOwned) {
-    const json::Value* value = full.find(name);
-    owned.set(name, value ? *value : json::Value());  // null removes the field
-  }
-  const json::Value body = json::Value::object(
-      {{"metadata", json::Value::object({{"uid", pod.metadata.uid}})}, {"status", std::move(owned)}});
+  const json::Value body = status_patch(pod.metadata.uid, status);
   auto patched = client_.patch_json(client::resource_of<v1::Pod>(), pod.metadata.namespace_,
-                                    pod.metadata.name, client::PatchType::kMerge, body, "status");
+                                    pod.metadata.name, client::PatchType::kStrategicMerge, body, "status");
   if (!patched.ok()) return std::move(patched).error();
   return {};
 }

@@ -78,4 +78,15 @@ Pressure LastingPressure::update(const Pressure& seen, std::int64_t now_ms) {
   return {now_ms < memory_until_ms_, now_ms < disk_until_ms_};
 }
 
+std::map<std::string, std::string> allocatable(const Machine& machine, const EvictionHard& limits,
+                                               int max_pods) {
+  const auto less = [](std::int64_t whole, const Threshold& kept) {
+    return std::max<std::int64_t>(0, whole - kept.of(whole));
+  };
+  return {{"cpu", std::to_string(machine.capacity.milli_cpu / 1000)},
+          {"memory", std::to_string(less(machine.capacity.memory_bytes, limits.memory) / 1024) + "Ki"},
+          {"ephemeral-storage", std::to_string(less(machine.disk.bytes, limits.disk))},
+          {"pods", std::to_string(max_pods)}};
+}
+
 }  // namespace coxswain::kubelet

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <string>
 #include <vector>
 
@@ -28,6 +29,11 @@ inline constexpr const char* kDefaultEvictionHard =
     "memory.available<100Mi,nodefs.available<10%,nodefs.inodesFree<5%,"
     "imagefs.available<15%,imagefs.inodesFree<5%";
 Result<EvictionHard> parse_eviction_hard(const std::string& text);
+
+// Pods may request the capacity minus the thresholds, so pods that stay within their requests cause no
+// eviction.
+std::map<std::string, std::string> allocatable(const Machine& machine, const EvictionHard& limits,
+                                               int max_pods);
 
 // Memory is listed first, because the kernel kills processes when it runs out.
 std::vector<Shortage> shortages_of(const EvictionHard& limits, const Machine& machine);

@@ -183,13 +183,13 @@ bool PodActions::prepare_volumes(PodEntry& entry) {
     look_at_tokens_later(entry, ended);
     return true;
   }
+  pod_api_.event(*entry.pod, "", true, "FailedMount", made.error().message);
   // A running pod keeps its files when an object that it refers to is deleted.
   if (entry.observed.any_running()) {
     entry.memory.volumes_ready = true;
     look_at_tokens_later(entry, ended);
     return true;
   }
-  pod_api_.event(*entry.pod, "", true, "FailedMount", made.error().message);
   entry.memory.volumes = {ImageStep::kUnknown, "FailedMount", made.error().message,
                           now_ms() + pause_ms(ended - began)};
   return true;

@@ -67,6 +67,29 @@ TEST_CASE("preStop comes before SIGTERM, and a grace period of 0 skips both") {
   }
 }
 
+TEST_CASE("the preStop hook of a sidecar runs while the application is stopping") {
+  Node node;
+  const std::string sidecar =
+      kServe + pre_stop("exec", R"({"command":["true"]})") + R"(,"restartPolicy":"Always")";
+  node.run(pod_from(R"({"initContainers":[)" + container("s", sidecar) + R"(],"containers":[)" +
+                    container("c", kStubborn) + "]}"));
+  REQUIRE(node.eventually([&] { return node.ready(); }));
+  node.remove_pod(30);
+  REQUIRE(node.eventually([&] { return node.runtime.calls("exec").size() == 1; }));
+  node.settle();
+  CHECK(node.runtime.calls("signal") == std::vector<std::string>{"c SIGTERM"});
+  node.clock.advance_ms(30'000);
+  CHECK(node.eventually([&] { return node.cluster.is_deleted("uid-1"); }));
+}
+
+TEST_CASE("variables are expanded in the command of a probe") {
+  Node node;
+  const std::string probe =
+      R"j(,"env":[{"name":"X","value":"true"}],"readinessProbe":{"exec":{"command":["$(X)"]}})j";
+  node.run(pod_from(R"({"containers":[)" + container("c", kServe + probe) + "]}"));
+  CHECK(node.eventually([&] { return node.ready(); }));
+}
+
 TEST_CASE("every kind of preStop hook runs before SIGTERM") {
   using Clock = std::chrono::steady_clock;
   for (const std::string kind : {"exec", "httpGet", "tcpSocket", "sleep"}) {

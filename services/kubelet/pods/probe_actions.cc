@@ -9,6 +9,7 @@
 #include "libs/grpc/protobuf.h"
 #include "libs/http/client.h"
 #include "libs/http/connect.h"
+#include "services/kubelet/core/env.h"
 #include "services/kubelet/core/http_probe.h"
 #include "services/kubelet/pods/prober.h"
 
@@ -31,7 +32,7 @@ ProbeOutcome tcp_connect(const v1::TCPSocketAction& action, const v1::Container&
   place.host = action.host;
   place.port = action.port;
   const auto probe = http_probe(place, container, ip);
-  if (!probe.ok()) return {false, probe.error().message};
+  if (!probe.ok()) return {false, probe.error().message, !container_port(action.port, container).ok()};
   const auto connected = http::try_connect(probe->server(), timeout_ms, stop);
   if (connected.ok()) return {true, ""};
   return {false,
@@ -116,7 +117,7 @@ std::string health_name(std::uint64_t status) {
 ProbeOutcome http_get(const v1::HTTPGetAction& action, const v1::Container& container, const std::string& ip,
                       std::int64_t timeout_ms, std::stop_token stop) {
   const HttpOutcome got = get(action, container, ip, agent_of("kube-probe"), timeout_ms, stop);
-  if (got.status == 0) return {false, got.problem};
+  if (got.status == 0) return {false, got.problem, !container_port(action.port, container).ok()};
   if (got.status >= 200 && got.status < 400) return {true, ""};
   return {false, "HTTP probe failed with statuscode: " + std::to_string(got.status)};
 }
@@ -157,6 +158,20 @@ ProbeOutcome grpc_check(const v1::GRPCAction& action, const std::string& ip, std
   return {false, "service unhealthy (responded with \"" + health_name(fields.ok() ? status : 0) + "\")"};
 }
 
+v1::Probe expanded_probe(v1::Probe probe, const v1::Container& container) {
+  if (!probe.exec) return probe;
+  Environment environment;
+  for (const v1::EnvVar& variable : container.env) environment.set(variable.name, variable.value);
+  std::size_t bytes = 0;
+  for (std::string& word : probe.exec->command) {
+    // A command that has become too long stays just long enough for run_probe_action() to refuse it.
+    const Result<std::string> expanded = expand(word, environment);
+    word = expanded.ok() ? expanded->substr(0, kMostCommandBytes) : std::string(kMostCommandBytes, ' ');
+    if ((bytes += word.size()) >= kMostCommandBytes) break;
+  }
+  return probe;
+}
+
 ProbeOutcome run_probe_action(Runtime& runtime, const std::string& container_id,
                               const v1::Container& container, const v1::Probe& probe, const std::string& ip,
                               std::stop_token stop) {
@@ -174,8 +189,10 @@ ProbeOutcome run_probe_action(Runtime& runtime, const std::string& container_id,
     auto ran = runtime.exec(container_id, probe.exec->command, timeout_ms, stop);
     if (!ran.ok()) {
       const bool late = ran.error().code == ErrorCode::kDeadlineExceeded;
-      return {false, late ? "command timed out after " + std::to_string(timeout_ms / 1000) + "s"
-                          : ran.error().message};
+      return {
+          false,
+          late ? "command timed out after " + std::to_string(timeout_ms / 1000) + "s" : ran.error().message,
+          ran.error().code == ErrorCode::kUnavailable};
     }
     return {ran->exit_code == 0, ran->output};
   }

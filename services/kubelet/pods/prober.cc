@@ -50,7 +50,7 @@ void Prober::add(const std::string& pod_uid, const std::string& container_id,
   target->ip = ip;
   target->spec = *spec;
   const auto track = [&](ProbeKind kind, const api::Box<v1::Probe>& probe) {
-    if (probe) target->tracks.push_back({kind, *probe, ProbeCounter(kind, *probe)});
+    if (probe) target->tracks.push_back({kind, expanded_probe(*probe, *spec), ProbeCounter(kind, *probe)});
   };
   track(ProbeKind::kStartup, spec->startupProbe);
   track(ProbeKind::kLiveness, spec->livenessProbe);
@@ -143,7 +143,8 @@ void Prober::run(const std::string& key, Target& target) {
   if (target.stop.stop_requested()) return;  // probing has been stopped meanwhile
   const std::lock_guard lock(target.mutex);
   if (!target.wants(track.kind)) return;
-  const bool changed = track.counter.observe(outcome.success);
+  target.has_been_ready = target.has_been_ready || target.ready;
+  const bool changed = !outcome.is_unknown && track.counter.observe(outcome.success);
   const std::int64_t now_ms = system_clock().now_ms();
   if (!outcome.success &&
       (track.reported_ms == 0 || now_ms - track.reported_ms >= std::min(period_ms, kReportEveryMs))) {
@@ -153,7 +154,8 @@ void Prober::run(const std::string& key, Target& target) {
   if (track.kind == ProbeKind::kStartup && track.counter.passing()) target.started = true;
   if (changed && track.kind == ProbeKind::kReadiness) target.ready = track.counter.passing();
   if (changed) report(target);
-  const bool eager = track.kind == ProbeKind::kReadiness && !target.ready;
+  const bool eager =
+      track.kind == ProbeKind::kReadiness && !target.ready && !target.has_been_ready && !outcome.success;
   if (track.kind != ProbeKind::kStartup || !target.started) {
     queue_.add_after(key, eager ? std::min(period_ms, kEagerPeriodMs) : period_ms);
   }

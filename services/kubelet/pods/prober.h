@@ -20,7 +20,11 @@ namespace coxswain::kubelet {
 struct ProbeOutcome {
   bool success = false;
   std::string message;
+  bool is_unknown = false;  // the probe could not be run, which says nothing about the container
 };
+
+// Expands $(NAME) in the command. As in Kubernetes, only the literal values of `env` are known.
+v1::Probe expanded_probe(v1::Probe probe, const v1::Container& container);
 
 // Runs the probe action once. `ip` is the pod's address. After a stop request, the call returns soon and its
 // outcome is meaningless.
@@ -72,10 +76,11 @@ class Prober {
     v1::Container spec;  // a copy; otherwise each container could keep its own version of the pod in memory
     std::stop_source stop;  // the container is not probed any more
     std::mutex mutex;
-    std::vector<Track> tracks;  // guarded by mutex
-    bool started = false;       // guarded by mutex
-    bool ready = false;         // guarded by mutex
-    bool stopping = false;      // guarded by mutex; see keep_readiness()
+    std::vector<Track> tracks;    // guarded by mutex
+    bool started = false;         // guarded by mutex
+    bool ready = false;           // guarded by mutex
+    bool has_been_ready = false;  // guarded by mutex
+    bool stopping = false;        // guarded by mutex; see keep_readiness()
     bool wants(ProbeKind kind) const { return kind == ProbeKind::kReadiness || !stopping; }
   };
   void dispatch(const std::string& key);

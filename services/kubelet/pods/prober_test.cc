@@ -188,3 +188,23 @@ TEST_CASE("prober: the size of a command is limited") {
              Catch::Contains("hundreds of arguments"));
   CHECK(runtime.calls("exec").size() == 1);
 }
+
+TEST_CASE("prober: a probe that cannot be run does not make a container unready") {
+  SharedManualClock clock;
+  FakeRuntime runtime(clock);
+  runtime.set_reachable(false);
+  std::atomic<int> unready{0}, failures{0};
+  Prober prober(
+      runtime,
+      [&](const auto&, const auto&, const ProbeVerdict& verdict) { unready += verdict.ready ? 0 : 1; },
+      [&](const auto&...) { ++failures; });
+  v1::Probe probe;
+  probe.exec.emplace().command = {"true"};
+  probe.failureThreshold = 1;
+  prober.start(1);
+  prober.add("uid", "id", ready_when(probe), "c", "127.0.0.1", 0, true, true);
+  for (int i = 0; i < 6'000 && failures == 0; ++i) std::this_thread::sleep_for(std::chrono::milliseconds(5));
+  prober.stop();
+  CHECK(failures > 0);
+  CHECK(unready == 0);
+}

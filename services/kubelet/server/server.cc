@@ -13,6 +13,7 @@
 #include "libs/common/base/sleep.h"
 #include "libs/common/base/strings.h"
 #include "libs/common/json/json.h"
+#include "libs/common/log/contain.h"
 #include "libs/common/log/log.h"
 #include "libs/common/metrics/metrics.h"
 #include "libs/common/threads/stream_threads.h"
@@ -27,10 +28,10 @@
 namespace coxswain::kubelet {
 namespace {
 
-// Only the api-server is authorized. Other certificates of the cluster, such as another node's, authenticate
-// a client but grant no access here.
+// The api-server may do everything. Other clients need a review (reviews.h).
 constexpr std::string_view kApiServer = "kube-apiserver-kubelet-client";
 constexpr std::size_t kMaxStreams = 256;
+constexpr std::int64_t kRefusedReviewMs = 1'000;
 constexpr std::size_t kMaxUsageReaders = 16;
 constexpr std::size_t kSearchesAtOnce = 2;  // concurrent searches of logs for a start time
 constexpr std::int64_t kMostSearchMs = 5'000;
@@ -52,6 +53,7 @@ void answer_error(http::Exchange& exchange, const Error& error) {
   const ErrorCode code = error.code;
   const int status = code == ErrorCode::kNotFound            ? 404
                      : code == ErrorCode::kInvalidArgument   ? 400
+                     : code == ErrorCode::kUnauthenticated   ? 401
                      : code == ErrorCode::kPermissionDenied  ? 403
                      : code == ErrorCode::kResourceExhausted ? 429
                                                              : 500;
@@ -65,11 +67,12 @@ class ServerImpl : public KubeletServer {
 
   Result<void> start(const ServerSettings& settings) {
     node_name_ = settings.node_name;
+    create_review_ = settings.create_review;
     http::ServerOptions options;
     options.address = settings.address;
     options.port = settings.port;
     options.tls = settings.tls;
-    options.tls.require_client_certificate = true;
+    options.tls.require_client_certificate = create_review_ == nullptr;
     options.io_threads = 1;
     options.max_body_bytes = kMaxBodyBytes;
     options.write_stall_timeout_ms = http::kLongestPauseMs;
@@ -81,6 +84,7 @@ class ServerImpl : public KubeletServer {
   void stop() override {
     stop_.request_stop();
     if (server_) server_->shutdown(500);
+    reviewers_.stop();
     streams_.stop();
     usage_readers_.stop();
     server_.reset();
@@ -89,11 +93,31 @@ class ServerImpl : public KubeletServer {
  private:
   void handle(std::shared_ptr<http::Exchange> exchange) {
     const http::Request& request = exchange->request();
-    if (request.peer.common_name != kApiServer) {
-      return answer(*exchange, 403,
-                    "Forbidden (user=" + request.peer.common_name +
-                        ", verb=get, resource=nodes, subresource(s)=[proxy])\n");
-    }
+    if (request.peer.common_name == kApiServer) return route(exchange);
+    if (request.peer.common_name.empty() && http::find_header(request.headers, "Authorization").empty())
+      return answer(*exchange, 401, "Unauthorized\n");
+    if (create_review_ == nullptr || subresource_for(request).empty())
+      return answer(*exchange, 403, "Forbidden: only the api-server may request this path\n");
+    const ReviewBook::Step step = reviews_.begin(request, system_clock().now_ms());
+    if (step == ReviewBook::Step::kAllow) return route(exchange);
+    if (step == ReviewBook::Step::kRefuse)
+      return answer(*exchange, 429, "too many requests are being authorized; try again\n");
+    if (!contain("review", [&] { reviewers_.run([this, exchange] { review(exchange); }); }))
+      reviews_.end(request, false, 0);
+  }
+
+  void review(const std::shared_ptr<http::Exchange>& exchange) {
+    Result<void> allowed = make_error(ErrorCode::kInternal, "the review failed; try again");
+    contain("review", [&] { allowed = review_request(create_review_, node_name_, exchange->request()); });
+    // A refusal is slow, so that strangers cannot flood the api-server in this node's name.
+    if (!allowed.ok()) sleep_for_ms(kRefusedReviewMs, stop_.get_token());
+    reviews_.end(exchange->request(), allowed.ok(), system_clock().now_ms());
+    if (allowed.ok()) return route(exchange);
+    answer_error(*exchange, allowed.error());
+  }
+
+  void route(const std::shared_ptr<http::Exchange>& exchange) {
+    const http::Request& request = exchange->request();
     const auto parts = split(request.path, '/');
     if (parts.size() == 5 && (parts[1] == "exec" || parts[1] == "attach"))
       return run_command(exchange, parts);
@@ -193,8 +217,12 @@ class ServerImpl : public KubeletServer {
   Result<ObservedContainer> find_any_running(const std::string& ns, const std::string& name) {
     for (const auto& pod : pods_.pods()) {
       if (pod->metadata.namespace_ != ns || pod->metadata.name != name) continue;
-      for (const v1::Container& container : pod->spec.containers) {
-        if (Result<ObservedContainer> seen = find_running(ns, name, container.name); seen.ok()) return seen;
+      std::vector<std::string> names;
+      for (const auto& container : pod->spec.containers) names.push_back(container.name);
+      for (const auto& container : pod->spec.initContainers) names.push_back(container.name);
+      for (const auto& container : pod->spec.ephemeralContainers) names.push_back(container.name);
+      for (const std::string& container : names) {
+        if (Result<ObservedContainer> seen = find_running(ns, name, container); seen.ok()) return seen;
       }
       return make_error(ErrorCode::kInternal, "no container of pod \"" + name + "\" runs");
     }
@@ -288,6 +316,9 @@ class ServerImpl : public KubeletServer {
   std::string node_name_;
   UsageMeter meter_;
   StreamThreads usage_readers_;
+  CreateReview create_review_;
+  ReviewBook reviews_;
+  StreamThreads reviewers_;
   std::unique_ptr<http::Server> server_;
 };
 

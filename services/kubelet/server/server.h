@@ -1,4 +1,4 @@
-// The kubelet's HTTPS server, for the api-server: container logs, commands in containers, ports of pods,
+// The kubelet's HTTPS server: container logs, commands in containers, ports of pods,
 // health, the pods it knows, and their CPU and memory usage.
 #pragma once
 
@@ -6,6 +6,7 @@
 
 #include "libs/http/server.h"
 #include "services/kubelet/pods/pod_manager.h"
+#include "services/kubelet/server/reviews.h"
 
 namespace coxswain::kubelet {
 
@@ -13,7 +14,8 @@ struct ServerSettings {
   std::string node_name;
   std::string address = "0.0.0.0";
   std::uint16_t port = 10250;
-  http::TlsConfig tls;  // client certificates are required
+  http::TlsConfig tls;
+  CreateReview create_review;  // null: only the api-server is served
 };
 
 class KubeletServer {

@@ -64,8 +64,9 @@ Result<void> write_files(const fs::path& folder, const VolumeFiles& files, std::
     out << *file.content;
     out.close();
     if (!out) return io_error("cannot write", target.string());
-    if (group >= 0 && ::chown(target.c_str(), static_cast<uid_t>(-1), static_cast<gid_t>(group)) != 0) {
-      return io_error("cannot set the fsGroup as the group of", target.string());
+    if ((group >= 0 || file.user >= 0) &&
+        ::chown(target.c_str(), static_cast<uid_t>(file.user), static_cast<gid_t>(group)) != 0) {
+      return io_error("cannot set the owner of", target.string());
     }
     if (::chmod(target.c_str(), static_cast<mode_t>(file.mode)) != 0)
       return io_error("cannot chmod", target.string());
@@ -73,7 +74,8 @@ Result<void> write_files(const fs::path& folder, const VolumeFiles& files, std::
   return {};
 }
 
-// Links each top-level name to ..data/name, and removes obsolete links.
+// Links each top-level name to ..data/name, and removes obsolete links. Folders stay, because they are mount
+// points.
 Result<void> link_parts(const std::string& folder, const VolumeFiles& files) {
   std::set<std::string> wanted;
   for (const auto& [path, file] : files) wanted.insert(first_part(path));
@@ -85,7 +87,8 @@ Result<void> link_parts(const std::string& folder, const VolumeFiles& files) {
   std::error_code ec;
   for (const auto& entry : fs::directory_iterator(folder, ec)) {
     const std::string name = entry.path().filename();
-    if (name.compare(0, 2, "..") != 0 && !wanted.count(name)) fs::remove(entry.path(), ec);
+    if (name.compare(0, 2, "..") != 0 && !wanted.count(name) && entry.is_symlink(ec))
+      fs::remove(entry.path(), ec);
   }
   return {};
 }

@@ -19,6 +19,7 @@ struct VolumeFile {
   std::shared_ptr<const std::string>
       content;  // never null; mostly a part of a ConfigMap or Secret, not a copy
   int mode;
+  std::int64_t user = -1;  // the owner; -1: the kubelet
 };
 using VolumeFiles = std::map<std::string, VolumeFile>;  // by relative path
 

@@ -110,6 +110,18 @@ Result<void> mount_sub_path(const std::string& volume, const std::string& relati
   return {};
 }
 
+Result<void> make_nested_point(const std::string& volume, const std::string& relative,
+                               const std::function<Result<void>()>& may_create) {
+  if (relative.starts_with(".."))
+    return make_error(ErrorCode::kInvalidArgument,
+                      "names that begin with '..' are reserved in this volume: choose another mountPath");
+  const Descriptor root(::open(volume.c_str(), O_PATH | O_DIRECTORY | O_CLOEXEC));
+  if (!root) return io_error("cannot open volume " + volume);
+  if (open_inside(root.get(), relative, O_PATH, Inside::kFolder)) return {};
+  COX_RETURN_IF_ERROR(may_create());
+  return make_folders(root.get(), relative);
+}
+
 Descriptor release_sub_path(const std::string& point) {
   Descriptor mounted(::open(point.c_str(), O_PATH | O_NOFOLLOW | O_CLOEXEC));
   struct statx seen {};

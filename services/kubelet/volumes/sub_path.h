@@ -19,6 +19,10 @@ Result<void> mount_sub_path(const std::string& volume, const std::string& relati
                             const std::string& propagation, const std::function<Result<void>()>& may_create,
                             const SourceCheck& may_mount);
 
+// Creates the folder `relative` in `volume` if that path is missing and `may_create` succeeds.
+Result<void> make_nested_point(const std::string& volume, const std::string& relative,
+                               const std::function<Result<void>()>& may_create);
+
 // Unmounts `point` and removes it, so that no container can start with an empty folder in its place. If a
 // regular file was mounted there, it returns a descriptor (O_PATH) of that file. After a failure, the pod's
 // teardown removes the leftovers.

@@ -1,4 +1,5 @@
 #include "services/kubelet/volumes/volume_files.h"
+#include "libs/common/base/strings.h"
 
 #include <algorithm>
 
@@ -11,6 +12,21 @@ Error missing(std::string message) { return make_error(ErrorCode::kNotFound, std
 
 using Data = std::map<std::string, std::string>;
 using Text = std::shared_ptr<const std::string>;
+
+// Returns the runAsUser that all containers share, or -1.
+std::int64_t common_user(const v1::PodSpec& spec) {
+  const std::int64_t of_pod = spec.securityContext ? spec.securityContext->runAsUser.value_or(-1) : -1;
+  std::optional<std::int64_t> common;
+  for (const auto* list : {&spec.initContainers, &spec.containers}) {
+    for (const v1::Container& container : *list) {
+      const std::int64_t user =
+          container.securityContext ? container.securityContext->runAsUser.value_or(of_pod) : of_pod;
+      if (common.value_or(user) != user) return -1;
+      common = user;
+    }
+  }
+  return common.value_or(-1);
+}
 
 class Collector {
  public:
@@ -44,7 +60,10 @@ class Collector {
   }
   Result<void> token(const v1::ServiceAccountTokenProjection& wanted, int mode) {
     COX_ASSIGN_OR_RETURN(std::string token, objects_.token(pod_, wanted));
-    return put(wanted.path, std::make_shared<const std::string>(std::move(token)), mode);
+    const std::int64_t user = common_user(pod_.spec);
+    const bool has_owner = user >= 0 || (pod_.spec.securityContext && pod_.spec.securityContext->fsGroup);
+    return put(wanted.path, std::make_shared<const std::string>(std::move(token)), has_owner ? 0600 : mode,
+               user);
   }
   VolumeFiles files;
 
@@ -53,7 +72,7 @@ class Collector {
     const std::string why = objects_.why_needed(kind, pod_.metadata.namespace_, name, optional);
     return why.empty() ? Result<void>() : missing(why);
   }
-  Result<void> put(const std::string& path, Text value, int mode) {
+  Result<void> put(const std::string& path, Text value, int mode, std::int64_t user = -1) {
     const auto folders = static_cast<std::size_t>(std::count(path.begin(), path.end(), '/'));
     // Walking a path takes a descriptor for each folder, and memory that grows with the square of its depth.
     constexpr std::size_t kMostFolders = 32;
@@ -68,7 +87,11 @@ class Collector {
                                                            std::to_string(kMostFileBytes >> 20) + " MiB");
     }
     left_ -= bytes;
-    files.insert_or_assign(path, VolumeFile(std::move(value), mode & 0777));
+    std::vector<std::string> parts = split(path, '/');
+    std::erase_if(parts, [](const std::string& part) { return part.empty() || part == "."; });
+    VolumeFile file(std::move(value), mode & 0777);
+    file.user = user;
+    files.insert_or_assign(join(parts, "/"), std::move(file));
     return {};
   }
   // Adds a file for each listed key, or for all keys if none are listed. `data` is in `object`, which the

@@ -14,13 +14,14 @@
 #include <filesystem>
 #include <fstream>
 
-#include "libs/common/base/strings.h"
 #include "libs/common/base/text_map.h"
 #include "libs/common/files/descriptor.h"
+#include "libs/common/files/disk_use.h"
 #include "libs/common/files/mounts.h"
 #include "libs/common/files/remove_tree.h"
 #include "libs/common/files/whole_file.h"
 #include "services/kubelet/core/memory_limits.h"
+#include "services/kubelet/volumes/fs_group.h"
 #include "services/kubelet/volumes/sub_path.h"
 #include "services/kubelet/volumes/volume_files.h"
 
@@ -116,6 +117,15 @@ bool replaces_devices(const std::string& target) {
   return path == "/dev/" || path == "/dev/null/" || path == "/dev/console/" || path.starts_with("/dev/pts/");
 }
 
+// An empty variable or ".." would expose more of the volume than the pod's author has intended.
+Result<std::string> sub_path_of(const v1::VolumeMount& mount, const Environment& environment) {
+  if (mount.subPathExpr.empty()) return mount.subPath;
+  COX_ASSIGN_OR_RETURN(std::string path, expand(mount.subPathExpr, environment, /*needs_values=*/true));
+  if (("/" + path + "/").find("/../") != std::string::npos || path.find('\0') != std::string::npos)
+    return make_error(ErrorCode::kInvalidArgument, "the expanded subPathExpr must not contain '..' or NUL");
+  return path;
+}
+
 // hostPath types: https://kubernetes.io/docs/concepts/storage/volumes/#hostpath
 Result<void> check_host_path(const v1::HostPathVolumeSource& source) {
   const std::string type = source.type.value_or("");
@@ -197,13 +207,20 @@ Result<void> VolumeManager::prepare(const v1::Pod& pod, const PodFacts& facts, c
     return make_error(error.code,
                       "MountVolume.SetUp failed for volume \"" + volume.name + "\" : " + error.message);
   };
-  std::vector<VolumeFiles> files;
-  std::size_t left = kMostFileBytes, held = 0;
+  // A volume that fails keeps its old files. The others are still refreshed, so that tokens do not expire.
+  std::vector<Result<VolumeFiles>> files;
+  std::size_t left = kMostFileBytes, held = 0, kept = 0;
   for (const auto& volume : pod.spec.volumes) {
     if (auto named = check_name(volume.name); !named.ok()) return failed(volume, named.error());
-    auto found = volume_files(pod, volume, facts, objects, left);
-    if (!found.ok()) return failed(volume, found.error());
-    files.push_back(*std::move(found));
+    const auto& found = files.emplace_back(volume_files(pod, volume, facts, objects, left));
+    if (!found.ok()) {
+      const std::string dir = volume_dir(pod.metadata.uid, volume.name);
+      if (::access(dir.c_str(), F_OK) != 0 || found.error().code == ErrorCode::kResourceExhausted)
+        return failed(volume, found.error());
+      COX_ASSIGN_OR_RETURN(const DiskUse old, disk_use(dir, kMostFileBytes, {}));
+      kept += std::max(static_cast<std::size_t>(old.bytes), static_cast<std::size_t>(old.files) * kPageBytes);
+      if (kept > kMostFileBytes) return failed(volume, found.error());
+    }
     if (keeps_secrets(volume)) held += tmpfs_bytes(volume_dir(pod.metadata.uid, volume.name));
   }
   if (held > 2 * kMostFileBytes) {
@@ -212,22 +229,29 @@ Result<void> VolumeManager::prepare(const v1::Pod& pod, const PodFacts& facts, c
                           " MiB of old files of its Secrets and projected volumes open. It gets new files "
                           "when they have closed them");
   }
-  COX_RETURN_IF_ERROR(claim_file_bytes(pod.metadata.uid, std::max(held, kMostFileBytes - left)));
+  COX_RETURN_IF_ERROR(claim_file_bytes(pod.metadata.uid, std::max(held, kept + kMostFileBytes - left)));
+  Result<void> outcome;
   for (std::size_t i = 0; i < files.size(); ++i) {
     const v1::Volume& volume = pod.spec.volumes[i];
+    if (!files[i].ok()) {
+      if (outcome.ok()) outcome = failed(volume, files[i].error());
+      continue;
+    }
+    if (!outcome.ok() && !has_files(volume)) continue;  // only files need a refresh
     auto made = volume.persistentVolumeClaim ? mount_claim(pod, volume, objects)
-                                             : prepare_one(pod, volume, files[i], facts.node.memory_bytes);
-    if (!made.ok()) return failed(volume, made.error());
+                                             : prepare_one(pod, volume, *files[i], facts.node.memory_bytes);
+    if (!made.ok() && outcome.ok()) outcome = failed(volume, made.error());
   }
-  return {};
+  return outcome;
 }
 
-// Pods with few files never wait, so pods with many files cannot block their start.
+// Pods with few files never wait, so pods with many files cannot block their start. Files that do not grow
+// are always refreshed.
 Result<void> VolumeManager::claim_file_bytes(const std::string& uid, std::size_t bytes) {
   const std::lock_guard lock(mutex_);
   std::size_t sum = bytes;
   for (const auto& [other, size] : file_bytes_) sum += other == uid ? 0 : size;
-  if (bytes > kFewFileBytes && sum > most_file_bytes_) {
+  if (bytes > std::max(kFewFileBytes, file_bytes_[uid]) && sum > most_file_bytes_) {
     return make_error(ErrorCode::kResourceExhausted,
                       "the files of ConfigMaps, Secrets and the downward API would take more than " +
                           std::to_string(most_file_bytes_ >> 20) +
@@ -250,10 +274,23 @@ Result<void> VolumeManager::count_missing_sub_path(const std::string& uid) {
                         "the names of their files, or create the pod again");
 }
 
+// Records that the pod uses this folder. Returns false if a pod does already.
+bool VolumeManager::record_first_use(const std::string& uid, const std::string& folder) {
+  struct stat seen {};
+  if (::stat(folder.c_str(), &seen) != 0) return false;
+  const std::pair<std::uint64_t, std::uint64_t> id(seen.st_dev, seen.st_ino);
+  const std::lock_guard lock(mutex_);
+  const bool is_used =
+      std::ranges::any_of(used_folders_, [&](const auto& pod) { return pod.second.contains(id); });
+  used_folders_[uid].insert(id);
+  return !is_used;
+}
+
 void VolumeManager::forget_pod(const std::string& uid) {
   const std::lock_guard lock(mutex_);
   missing_sub_paths_.erase(uid);
   file_bytes_.erase(uid);
+  used_folders_.erase(uid);
   sub_path_files_.erase(uid);
   sub_path_sources_.forget_pod(uid);
 }
@@ -288,7 +325,10 @@ Result<void> VolumeManager::prepare_one(const v1::Pod& pod, const v1::Volume& vo
 Result<void> VolumeManager::mount_claim(const v1::Pod& pod, const v1::Volume& volume,
                                         const ObjectSource& objects) {
   const std::string dir = volume_dir(pod.metadata.uid, volume.name);
-  if (is_mount_point(dir)) return {};
+  if (is_mount_point(dir)) {
+    record_first_use(pod.metadata.uid, dir);  // an earlier kubelet may have mounted it
+    return {};
+  }
   COX_ASSIGN_OR_RETURN(const ClaimedVolume found,
                        objects.claim(pod.metadata.namespace_, volume.persistentVolumeClaim->claimName));
   std::string source = found.host_path;
@@ -297,9 +337,24 @@ Result<void> VolumeManager::mount_claim(const v1::Pod& pod, const v1::Volume& vo
     source = root_dir_ + kLocalVolumes + "/" + found.local_volume;
     COX_RETURN_IF_ERROR(prepare_empty_dir(source, {}, fs_group(pod), {}));
   }
+  if (found.host_path_type) {
+    v1::HostPathVolumeSource host;
+    host.path = source;
+    host.type = *found.host_path_type;
+    COX_RETURN_IF_ERROR(check_host_path(host));
+  }
   struct stat known {};
   if (::stat(source.c_str(), &known) != 0 || !S_ISDIR(known.st_mode))
     return make_error(ErrorCode::kNotFound, "the folder " + source + " of the volume is not there");
+  // The files of a volume that is in use must not change under its pod.
+  if (record_first_use(pod.metadata.uid, source) && fs_group(pod) >= 0 && !found.host_path_type &&
+      !volume.persistentVolumeClaim->readOnly) {
+    // Our own volumes get their group when they are created, so their files keep the modes that their
+    // programs chose.
+    const std::string policy = pod.spec.securityContext->fsGroupChangePolicy.value_or(
+        found.local_volume.empty() ? "Always" : "OnRootMismatch");
+    COX_RETURN_IF_ERROR(give_to_group(source, fs_group(pod), policy == "OnRootMismatch"));
+  }
   COX_RETURN_IF_ERROR(make_dirs(dir));
   if (::mount(source.c_str(), dir.c_str(), nullptr, MS_BIND | MS_REC, nullptr) != 0)
     return io_error("cannot mount " + source);
@@ -313,9 +368,31 @@ Result<void> VolumeManager::remove_local_volume(const std::string& name) {
   return remove_tree(root_dir_ + kLocalVolumes + "/" + name);
 }
 
+// The runtime cannot create a mount point inside a volume of a ConfigMap or Secret, because that is
+// read-only.
+Result<void> VolumeManager::make_nested_points(const std::string& uid, const std::vector<Mount>& mounts,
+                                               const std::vector<bool>& is_projected) {
+  std::map<std::string, std::size_t> by_target;
+  for (std::size_t i = 0; i < mounts.size(); ++i)
+    by_target[fs::path(mounts[i].target + "/").lexically_normal()] = i;
+  std::vector<std::pair<std::string_view, std::size_t>> enclosing;
+  for (const auto& [target, i] : by_target) {
+    while (!enclosing.empty() && !target.starts_with(enclosing.back().first)) enclosing.pop_back();
+    if (!enclosing.empty() && is_projected[enclosing.back().second]) {
+      const std::size_t start = enclosing.back().first.size();
+      COX_RETURN_IF_ERROR(make_nested_point(mounts[enclosing.back().second].source,
+                                            target.substr(start, target.size() - start - 1),
+                                            [&] { return count_missing_sub_path(uid); }));
+    }
+    enclosing.emplace_back(target, i);
+  }
+  return {};
+}
+
 Result<std::vector<Mount>> VolumeManager::mounts(const v1::Pod& pod, const v1::Container& container,
                                                  const Environment& environment) {
   std::vector<Mount> out;
+  std::vector<bool> is_projected;
   const std::string& uid = pod.metadata.uid;
   COX_RETURN_IF_ERROR(check_name(uid));
   COX_RETURN_IF_ERROR(check_name(container.name));
@@ -351,10 +428,7 @@ Result<std::vector<Mount>> VolumeManager::mounts(const v1::Pod& pod, const v1::C
     mount.propagation = propagation == "HostToContainer" ? "rslave"
                         : propagation == "Bidirectional" ? "rshared"
                                                          : "";
-    std::string relative = m.subPath;
-    if (!m.subPathExpr.empty()) {
-      COX_ASSIGN_OR_RETURN(relative, expand(m.subPathExpr, environment));
-    }
+    COX_ASSIGN_OR_RETURN(const std::string relative, sub_path_of(m, environment));
     if (!relative.empty()) {
       const std::string point = pod_dir(uid) + "/subpaths/" + container.name + "/" + std::to_string(i);
       const auto may_create = [&] {
@@ -367,8 +441,10 @@ Result<std::vector<Mount>> VolumeManager::mounts(const v1::Pod& pod, const v1::C
           mount_sub_path(mount.source, relative, point, mount.propagation, may_create, may_mount));
       mount.source = point;
     }
+    is_projected.push_back(has_files(*volume) && relative.empty());
     out.push_back(std::move(mount));
   }
+  COX_RETURN_IF_ERROR(make_nested_points(uid, out, is_projected));
   const auto has = [&](const char* target) {
     return std::any_of(out.begin(), out.end(), [&](const Mount& m) { return m.target == target; });
   };

@@ -7,6 +7,7 @@
 #include <map>
 #include <memory>
 #include <mutex>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -75,9 +76,12 @@ class VolumeManager {
   Result<void> prepare_one(const v1::Pod& pod, const v1::Volume& volume, const VolumeFiles& files,
                            std::int64_t node_memory_bytes);
   Result<void> mount_claim(const v1::Pod& pod, const v1::Volume& volume, const ObjectSource& objects);
+  Result<void> make_nested_points(const std::string& uid, const std::vector<Mount>& mounts,
+                                  const std::vector<bool>& is_projected);
   Result<void> claim_file_bytes(const std::string& uid, std::size_t bytes);
   Result<void> count_missing_sub_path(const std::string& uid);
   void remove_sub_paths(const SubPathSources::Owner& owner);
+  bool record_first_use(const std::string& uid, const std::string& folder);
   void forget_pod(const std::string& uid);
   const std::string root_dir_;
   const std::size_t most_file_bytes_;
@@ -85,6 +89,8 @@ class VolumeManager {
   mutable std::mutex mutex_;
   std::map<std::string, std::size_t> file_bytes_;         // by pod uid; guarded by mutex_
   std::map<std::string, std::size_t> missing_sub_paths_;  // by pod uid; guarded by mutex_
+  // The device and inode of each claim, by pod uid; guarded by mutex_.
+  std::map<std::string, std::set<std::pair<std::uint64_t, std::uint64_t>>> used_folders_;
   // By pod uid and mount point; guarded by mutex_.
   std::map<std::string, std::map<std::string, std::shared_ptr<const Descriptor>>> sub_path_files_;
 };

@@ -131,7 +131,7 @@ TEST_CASE("volumes: the volumes of a finished pod are deleted, except host paths
     std::ofstream(volumes.volume_dir("uid-1", name) + "/file") << "data";
   struct statvfs memory {};
   REQUIRE(::statvfs(volumes.volume_dir("uid-1", "scratchMemory").c_str(), &memory) == 0);
-  CHECK(memory.f_blocks * memory.f_frsize == NodeCapacity().memory_bytes / 2);
+  CHECK(memory.f_blocks * memory.f_frsize == static_cast<std::uint64_t>(NodeCapacity().memory_bytes / 2));
   CHECK(memory.f_files == memory.f_blocks * memory.f_frsize / 65'536);  // empty files take memory, too
   for (int times = 0; times < 2; ++times) {
     CHECK(volumes.remove_volumes(pod).ok());
@@ -569,4 +569,80 @@ TEST_CASE("volumes: a name that would escape its folder is refused") {
     CHECK_FALSE(volumes.write_etc_files(name, "", "", "").ok());
   }
   CHECK(fs::exists(disk.host() + "/precious"));
+}
+
+TEST_CASE("volumes: nested mount points and the token outlive a deleted ConfigMap") {
+  NEEDS_MOUNTS();
+  const Disk disk;
+  VolumeManager volumes(disk.root());
+  v1::Pod pod;
+  from_json(json::parse(R"({"metadata":{"uid":"u"},"spec":{"securityContext":{"runAsUser":1000},
+    "volumes":[{"name":"a","configMap":{"name":"m","items":[{"key":"k","path":"./x//y"}]}},
+      {"name":"b","projected":{"sources":[{"serviceAccountToken":{"path":"token"}}]}}],
+    "containers":[{"name":"c","volumeMounts":[{"name":"b","mountPath":"/app/tls"},
+      {"name":"b","mountPath":"/app-2"},{"name":"a","mountPath":"/app/"}]}]}})")
+                .value(),
+            pod);
+  auto map = std::make_shared<v1::ConfigMap>();
+  map->data["k"] = "v";
+  int tokens = 0;
+  ObjectSource objects;
+  objects.config_map = [&](const auto&...) { return map; };
+  objects.token = [&](const auto&...) { return std::to_string(++tokens); };
+  REQUIRE(volumes.prepare(pod, {}, objects).ok());
+  REQUIRE(volumes.mounts(pod, pod.spec.containers[0], {}).ok());
+  REQUIRE(volumes.prepare(pod, {}, objects).ok());
+  map = nullptr;
+  CHECK_FALSE(volumes.prepare(pod, {}, objects).ok());
+  CHECK(fs::is_directory(volumes.volume_dir("u", "a") + "/tls"));
+  CHECK(read_file(volumes.volume_dir("u", "a") + "/x/y").value_or("") == "v");
+  const std::string token = volumes.volume_dir("u", "b") + "/..data/token";
+  CHECK(read_file(token).value_or("") == "3");
+  struct stat seen {};
+  CHECK((::stat(token.c_str(), &seen) == 0 && seen.st_uid == 1000 && mode_of(token) == 0600));
+}
+
+TEST_CASE("volumes: a subPathExpr needs values that stay in its folder") {
+  NEEDS_MOUNTS();
+  const Disk disk;
+  VolumeManager volumes(disk.root());
+  v1::Container app = container("data", "");
+  app.volumeMounts[0].subPathExpr = "a/$(X)";
+  for (const auto& [name, value, works] :
+       {std::tuple{"X", "b", true}, {"Y", "b", false}, {"X", "", false}, {"X", "..", false}})
+    CHECK(volumes.mounts(pod_with(host_path(disk.host())), app, {{name, value}}).ok() == works);
+}
+
+TEST_CASE("volumes: a local PersistentVolume gets the fsGroup, and one with a hostPath is created") {
+  NEEDS_MOUNTS();
+  const Disk disk;
+  VolumeManager volumes(disk.root());
+  v1::Pod pod = pod_with({});
+  pod.spec.volumes[0].name = "data";
+  pod.spec.volumes[0].persistentVolumeClaim.emplace();
+  pod.spec.securityContext.emplace().fsGroup = 2000;
+  std::ofstream(disk.path + "/outside") << "data";
+  fs::create_symlink(disk.path + "/outside", disk.host() + "/link");
+  for (const std::string& file : {disk.path + "/outside", disk.host() + "/precious"})
+    ::chmod(file.c_str(), 04700);
+  for (const ClaimedVolume& found :
+       {ClaimedVolume{"", disk.host()}, {"", disk.path + "/new", "DirectoryOrCreate"}}) {
+    CHECK(volumes.prepare(pod, {}, {.claim = [&](const auto&...) { return found; }}).ok());
+    CHECK(volumes.tear_down("uid-1").ok());
+    CHECK((mode_of(found.host_path) & S_ISGID) == (found.host_path_type ? 0 : S_ISGID));
+  }
+  CHECK(mode_of(disk.host() + "/precious") == 0760);
+  CHECK(mode_of(disk.path + "/outside") == 04700);
+
+  for (const std::string uid : {"first", "second"}) {
+    pod.metadata.uid = uid;
+    ::chmod((disk.host() + "/precious").c_str(), 0600);
+    CHECK(volumes.prepare(pod, {},
+                          {.claim =
+                               [&](const auto&...) {
+                                 return ClaimedVolume{"", disk.host()};
+                               }})
+              .ok());
+    CHECK(mode_of(disk.host() + "/precious") == (uid == "first" ? 0660 : 0600));
+  }
 }

@@ -1,4 +1,6 @@
 """PersistentVolumeClaims: data that outlive their pods, until somebody deletes the claim."""
+import json
+
 from cluster import check, wait_until
 from flows.manifests import namespace, pod
 
@@ -37,6 +39,40 @@ def test_another_pod_finds_the_data(c):
     c.apply(pod("reader", NS, WRITER))
     c.wait_ready(NS, None, 1)
     check(c.kubectl("exec", "reader", *N, "--", "cat", "/data/file") == "kept\n", "the file is still there")
+
+
+def add_local_volume(c, name, system, claim_spec):
+    """Creates a volume for nodes with this operating system, and a claim of the same name."""
+    (c.home / name).mkdir()
+    common = {"storageClassName": "disks", "accessModes": ["ReadWriteOnce"]}
+    nodes = {"required": {"nodeSelectorTerms": [{"matchExpressions": [{"key": "kubernetes.io/os", "operator": "In", "values": [system]}]}]}}
+    for kind, spec in (("PersistentVolume", {"capacity": {"storage": "1Gi"}, "local": {"path": str(c.home / name)}, "nodeAffinity": nodes}),
+                       ("PersistentVolumeClaim", {"resources": {"requests": {"storage": "1Gi"}}, **claim_spec})):
+        c.kubectl("create", *N, "-f", "-", stdin=json.dumps({"apiVersion": "v1", "kind": kind, "metadata": {"name": name}, "spec": {**common, **spec}}))
+    return WRITER.replace("claimName: data", f"claimName: {name}")
+
+
+def test_a_local_volume_is_used_only_on_its_nodes(c):
+    c.apply("apiVersion: storage.k8s.io/v1\nkind: StorageClass\nmetadata: {name: disks}\n"
+            "provisioner: kubernetes.io/no-provisioner\nvolumeBindingMode: WaitForFirstConsumer\n")
+    node = c.get("pod", "reader", *N)["spec"]["nodeName"]
+    c.apply(pod("far", NS, f"  nodeName: {node}\n" + add_local_volume(c, "far", "windows", {"volumeName": "far"})))
+    c.apply(pod("near", NS, "  securityContext: {runAsUser: 1000, fsGroup: 2000}\n" + add_local_volume(c, "near", "linux", {})))
+    wait_until("the kubelet refuses the mount", 60, lambda: "nodeAffinity excludes this node" in c.kubectl("get", "events", *N))
+    c.kubectl("delete", "pod", "far", *N)
+    c.wait_ready(NS, None, 2)
+    c.kubectl("exec", "near", *N, "--", "sh", "-c", "echo x > /data/file")
+    check((c.home / "near/file").stat().st_gid == 2000, "the file belongs to the fsGroup")
+    c.kubectl("delete", "pod/near", "pvc/near", "pvc/far", "pv/near", "pv/far", "storageclass/disks", "--wait=false", *N)
+
+
+def test_a_claim_can_be_mounted_inside_a_config_map(c):
+    c.kubectl("create", "configmap", "outer", "--from-literal=k=v", *N)
+    spec = WRITER.replace("/data}", "/app/data}, {name: outer, mountPath: /app}").replace("volumes: [", "volumes: [{name: outer, configMap: {name: outer}}, ")
+    c.apply(pod("nested", NS, spec))
+    c.kubectl("wait", "--for=condition=Ready", "pod/nested", *N)
+    check(c.kubectl("exec", "nested", *N, "--", "cat", "/app/k", "/app/data/file") == "vkept\n", "both volumes are there")
+    c.kubectl("delete", "pod", "nested", *N)
 
 
 def test_a_deleted_claim_takes_its_data_along(c):

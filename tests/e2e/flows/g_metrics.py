@@ -1,4 +1,5 @@
 """kubectl top, kubectl autoscale, kubectl debug and kubectl create token."""
+import json
 import subprocess
 
 from cluster import IMAGE, NODE, check, wait_until
@@ -98,3 +99,17 @@ def test_a_token_of_a_viewer(c):
     check(c.kubectl(*viewer, "auth", "can-i", "delete", "pods", *N, ok=False).stdout.strip() == "no", "it may not delete them")
     check("forbidden" in c.kubectl(*viewer, "top", "node", ok=False).stderr, "it may not read the metrics of nodes")
     c.kubectl("delete", "namespace", NS, "--wait=false")
+
+
+def test_the_kubelet_serves_the_paths_that_a_token_may_read(c):
+    c.kubectl("create", "serviceaccount", "scraper")
+    c.kubectl("create", "clusterrole", "scraper", "--verb=get", "--resource=nodes/metrics,nodes/proxy")
+    c.kubectl("create", "clusterrolebinding", "scraper", "--clusterrole=scraper", "--serviceaccount=default:scraper")
+    token = json.loads(c.api("POST", "/api/v1/namespaces/default/serviceaccounts/scraper/token", '{"spec":{}}')[1])["status"]["token"]
+    port = c.get("node", NODE)["status"]["daemonEndpoints"]["kubeletEndpoint"]["Port"]
+    for sent, path, status in ((token, "stats/summary", 403), (token, "metrics/resource", 200), (token, "pods", 200), (token, "exec/a/b/c", 403),
+                               (token, "containerLogs/a/b/c", 403), (token[:-9], "pods", 401), ("", "pods", 401)):
+        got = c.curl(f"https://127.0.0.1:{port}/{path}", "--no-fail", "--cacert", c.home / "pki/ca.crt", "-H", f"Authorization: Bearer {sent}",
+                     "-o", "/dev/null", "-w", "%{http_code}", timeout=30)
+        check(got == str(status), f"/{path}: wanted {status}, got {got}")
+    c.kubectl("delete", "serviceaccount,clusterrole,clusterrolebinding", "scraper")

@@ -1,0 +1,108 @@
+#include "services/kubelet/server/reviews.h"
+
+#include <algorithm>
+#include "libs/common/base/strings.h"
+#include "libs/common/json/members.h"
+#include "libs/common/json/string_list.h"
+
+namespace coxswain::kubelet {
+namespace {
+
+// Returns the user's fields of a SubjectAccessReviewSpec.
+Result<json::Value> authenticate(const CreateReview& create, const http::Request& request) {
+  if (!request.peer.common_name.empty()) {
+    json::Value groups = json::list_of_strings(request.peer.organizations);
+    groups.push_back("system:authenticated");
+    return json::Value::object({{"user", request.peer.common_name}, {"groups", std::move(groups)}});
+  }
+  constexpr std::string_view kScheme = "Bearer ";
+  constexpr std::size_t kMostBytes =
+      12 * 1024;  // larger reviews would wait in the same queue as this node's writes
+  const Error unknown = make_error(ErrorCode::kUnauthenticated, "Unauthorized");
+  const std::string_view header = http::find_header(request.headers, "Authorization");
+  if (!iequals(header.substr(0, kScheme.size()), kScheme) || header.size() > kMostBytes ||
+      !json::is_utf8(header))
+    return unknown;
+  COX_ASSIGN_OR_RETURN(
+      const json::Value review,
+      create("TokenReview", json::Value::object({{"token", trim(header.substr(kScheme.size()))}})));
+  const json::Value* user = review.find_path({"status", "user"});
+  if (user == nullptr || !review.find("status")->get_bool("authenticated")) return unknown;
+  json::Value spec = json::Value::object({{"user", user->get_string("username")}});
+  for (const char* field : {"uid", "groups", "extra"})
+    if (const json::Value* value = user->find(field)) spec.set(field, *value);
+  return spec;
+}
+
+std::string review_key(const http::Request& request) {
+  const bool has_certificate = !request.peer.common_name.empty();
+  return request.path + (has_certificate
+                             ? json::write(request.peer.common_name) +
+                                   json::write(json::list_of_strings(request.peer.organizations))
+                             : " " + std::string(http::find_header(request.headers, "Authorization")));
+}
+
+std::string client_address(const http::Request& request) {
+  return request.remote_address.substr(0, request.remote_address.rfind(':'));
+}
+
+}  // namespace
+
+std::string_view subresource_for(const http::Request& request) {
+  if (request.method != "GET") return {};
+  for (const auto& [path, subresource] : {std::pair{"/metrics/resource", "metrics"},
+                                          {"/stats/summary", "stats"},
+                                          {"/pods", "pods"},
+                                          {"/healthz", "healthz"}})
+    if (request.path == path) return subresource;
+  return {};
+}
+
+Result<void> review_request(const CreateReview& create, const std::string& node,
+                            const http::Request& request) {
+  COX_ASSIGN_OR_RETURN(json::Value spec, authenticate(create, request));
+  std::vector<std::string> sufficient = {std::string(subresource_for(request))};
+  if (sufficient[0] == "pods" || sufficient[0] == "healthz") sufficient.emplace_back("proxy");
+  for (const std::string& subresource : sufficient) {
+    spec.set("resourceAttributes", json::Value::object({{"verb", "get"},
+                                                        {"version", "v1"},
+                                                        {"resource", "nodes"},
+                                                        {"subresource", subresource},
+                                                        {"name", node}}));
+    COX_ASSIGN_OR_RETURN(const json::Value review, create("SubjectAccessReview", spec));
+    if (const json::Value* status = json::object_at(review, "status");
+        status != nullptr && status->get_bool("allowed"))
+      return {};
+  }
+  return make_error(ErrorCode::kPermissionDenied, "Forbidden (user=" + spec.get_string("user") +
+                                                      ", verb=get, resource=nodes, subresource(s)=[" +
+                                                      join(sufficient, " ") + "])");
+}
+
+ReviewBook::Step ReviewBook::begin(const http::Request& request, std::int64_t now_ms) {
+  constexpr std::int64_t kRememberedMs = 120'000;
+  constexpr std::size_t kOfAddress = 4, kPart = 32;
+  const std::string address = client_address(request);
+  const std::lock_guard lock(mutex_);
+  const auto known = allowed_ms_.find(review_key(request));
+  if (known != allowed_ms_.end() && now_ms - known->second < kRememberedMs) return Step::kAllow;
+  // One part of the places is kept for addresses without a review, and one for clients that are no strangers.
+  const std::size_t own = running_.count(address);
+  const bool is_known = known != allowed_ms_.end() || !request.peer.common_name.empty();
+  if (own >= kOfAddress || running_.size() >= kPart * (is_known ? 3 : own == 0 ? 2 : 1)) return Step::kRefuse;
+  running_.insert(address);
+  return Step::kReview;
+}
+
+void ReviewBook::end(const http::Request& request, bool is_allowed, std::int64_t now_ms) {
+  constexpr std::size_t kMostRemembered = 256;
+  const std::lock_guard lock(mutex_);
+  running_.extract(client_address(request));
+  allowed_ms_.erase(review_key(request));
+  if (!is_allowed) return;
+  if (allowed_ms_.size() >= kMostRemembered)
+    allowed_ms_.erase(std::ranges::min_element(allowed_ms_, {}, [](const auto& one) { return one.second; }));
+  allowed_ms_[review_key(request)] = now_ms;
+}
+
+}  // namespace coxswain::kubelet

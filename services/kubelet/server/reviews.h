@@ -1,0 +1,41 @@
+// Asks the api-server whether a client, such as Prometheus, may read from the kubelet's port.
+#pragma once
+
+#include <functional>
+#include <mutex>
+#include <set>
+#include <string>
+
+#include "libs/common/base/text_map.h"
+#include "libs/common/json/json.h"
+#include "libs/http/server.h"
+
+namespace coxswain::kubelet {
+
+// Creates a TokenReview or a SubjectAccessReview with this spec, and returns the result. It blocks.
+using CreateReview = std::function<Result<json::Value>(std::string_view kind, json::Value spec)>;
+
+// Returns the subresource of `nodes` that the request needs. Returns "" for logs, commands and ports, which
+// are only for the api-server, so that they cannot bypass admission and the audit log.
+std::string_view subresource_for(const http::Request& request);
+
+// Fails with kUnauthenticated, kPermissionDenied, or the error of `create`.
+Result<void> review_request(const CreateReview& create, const std::string& node,
+                            const http::Request& request);
+
+// Remembers permissions, and limits the reviews that run at the same time. Thread-safe.
+class ReviewBook {
+ public:
+  enum class Step { kAllow, kReview, kRefuse };
+  // After kReview, call end().
+  Step begin(const http::Request& request, std::int64_t now_ms);
+  void end(const http::Request& request, bool is_allowed, std::int64_t now_ms);
+
+ private:
+  std::mutex mutex_;
+  // Guarded by mutex_.
+  TextMap<std::int64_t> allowed_ms_;    // by path and credential
+  std::multiset<std::string> running_;  // the addresses of the clients
+};
+
+}  // namespace coxswain::kubelet
