@@ -11,6 +11,7 @@
 #include "libs/registry/aggregation/extension_apis.h"
 #include "libs/registry/authorization/role_watch.h"
 #include "libs/registry/custom/definition_watch.h"
+#include "libs/registry/flow/flow_control.h"
 #include "libs/registry/request/body.h"
 #include "libs/registry/request/chain.h"
 #include "libs/registry/request/exit.h"
@@ -36,6 +37,7 @@ constexpr std::int64_t kLogPauseMs = 5'000;
 // The repair of IPAddresses must not delay the start, or keep the server busy.
 constexpr int kRepairsAtStart = 10, kRepairsAtATime = 1'000;
 constexpr std::int64_t kRepairPauseMs = 10'000;
+constexpr std::int64_t kFlowPauseMs = 20, kFlowIdleMs = 600'000;
 
 }  // namespace
 
@@ -54,14 +56,22 @@ Registry::Registry(store::Store& store, Options options)
         COX_RETURN_IF_ERROR(repair_ip_addresses(core_->store, ask, kRepairsAtATime, stop));
         return PrefixFollower::Next{.earliest_ms = kRepairPauseMs};
       });
+  flow_watch_ = std::make_unique<PrefixFollower>(
+      core_->store, kFlowControlPrefix,
+      [this, ask](const std::stop_token& stop) -> Result<PrefixFollower::Next> {
+        COX_ASSIGN_OR_RETURN(const bool is_done,
+                             core_->flow_control->read(core_->store, core_->options.seats, ask, stop));
+        return PrefixFollower::Next{kFlowPauseMs, is_done ? kFlowIdleMs : kRepairPauseMs};
+      });
   ServerEndpoints::Settings settings;
   settings.self = {core_->options.advertise_address, core_->options.advertise_port};
   settings.shared = core_->options.several_servers;
-  settings.make_objects = make_objects_ = [this, ask](std::stop_token stop) {
+  settings.make_objects = make_objects_ = [this, ask](std::stop_token stop) -> Result<void> {
     const KnownObjects known = core_->bootstrapped ? KnownObjects::kAsTheyAre : KnownObjects::kUpdated;
     const Result<void> made = make_system_objects(core_->options, ask, known, stop);
     if (made.ok()) keep_authentication_map(core_->extensions->front_proxy.ca_pem, ask, stop);
     if (!made.ok() || core_->bootstrapped) return made;
+    COX_RETURN_IF_ERROR(core_->flow_control->read(core_->store, core_->options.seats, ask, stop));
     return repair_ip_addresses(core_->store, ask, kRepairsAtStart, stop);
   };
   endpoints_ = std::make_unique<ServerEndpoints>(core_->store, core_->clock, ask, std::move(settings));
@@ -76,12 +86,14 @@ void Registry::begin_shutdown() {
   core_->stopping = true;
   api_service_watch_->stop();
   address_repair_->stop();
+  flow_watch_->stop();
   role_watch_->stop();
   definition_watch_->stop();
   endpoints_->stop();
 }
 
 void Registry::end_shutdown() {
+  core_->flow_control->stop();
   core_->webhooks.stop();
   core_->workers.stop();
   core_->log_threads.stop();
@@ -165,6 +177,7 @@ Result<void> Registry::bootstrap(std::stop_token stop) {
   core_->bootstrapped = true;
   api_service_watch_->start();
   address_repair_->start();
+  flow_watch_->start();
   role_watch_->start();
   definition_watch_->start();
   endpoints_->start();

@@ -20,7 +20,9 @@
 
 namespace coxswain::registry {
 
-class Auditor;  // audit/auditor.h
+class Auditor;               // audit/auditor.h
+class AuthorizationWebhook;  // authorization/webhook.h
+class ExternalTokens;        // authentication/external_tokens.h
 
 struct Options {
   ClusterSettings settings;
@@ -41,6 +43,10 @@ struct Options {
   Random* random = nullptr;                  // null: the system's random source
   std::vector<AdmissionPlugin> admission;    // plugins in addition to the built-in ones
   std::shared_ptr<Auditor> auditor;          // null: no request is recorded
+
+  std::shared_ptr<ExternalTokens> external_tokens;              // optional
+  std::shared_ptr<AuthorizationWebhook> authorization_webhook;  // optional
+  std::int64_t seats = 600;  // the concurrency that the priority levels share (flow/seats.h)
 };
 
 struct Core;
@@ -111,6 +117,7 @@ class Registry {
   std::unique_ptr<DefinitionWatch> definition_watch_;
   std::unique_ptr<ApiServiceWatch> api_service_watch_;
   std::unique_ptr<PrefixFollower> address_repair_;
+  std::unique_ptr<PrefixFollower> flow_watch_;
 };
 
 }  // namespace coxswain::registry

@@ -1,8 +1,8 @@
 #include "services/api-server/audit.h"
 
 #include "libs/common/files/whole_file.h"
-#include "libs/common/kubeconfig/kubeconfig.h"
 #include "libs/registry/audit/auditor.h"
+#include "services/api-server/webhook_config.h"
 
 namespace coxswain::apiserver {
 namespace {
@@ -11,16 +11,6 @@ Result<registry::AuditPolicy> read_policy(const std::string& path) {
   if (path.empty()) return registry::AuditPolicy::parse(registry::kDefaultAuditPolicy);
   COX_ASSIGN_OR_RETURN(const std::string text, read_file(path));
   return registry::AuditPolicy::parse(text);
-}
-
-Result<std::unique_ptr<http::Client>> connect_webhook(const std::string& path) {
-  COX_ASSIGN_OR_RETURN(const kubeconfig::Config config, kubeconfig::load(path));
-  return http::make_client({.base_url = config.server,
-                            .ca_pem = config.ca_pem,
-                            .certificate_pem = config.certificate_pem,
-                            .key_pem = config.key_pem,
-                            .bearer_token = config.token,
-                            .insecure_skip_verify = config.insecure_skip_verify});
 }
 
 template <typename T>
@@ -45,8 +35,9 @@ Result<std::shared_ptr<registry::Auditor>> open_audit_log(const AuditOptions& op
     COX_RETURN_IF_ERROR(for_flag("--audit-log-path", settings.file.append("")));
   }
   if (!options.webhook_config_file.empty()) {
-    COX_ASSIGN_OR_RETURN(settings.webhook, for_flag("--audit-webhook-config-file",
-                                                    connect_webhook(options.webhook_config_file)));
+    const std::string flag = "--audit-webhook-config-file";
+    COX_ASSIGN_OR_RETURN(const auto server, read_webhook_config(flag, options.webhook_config_file));
+    COX_ASSIGN_OR_RETURN(settings.webhook, for_flag(flag, http::make_client(server)));
   }
   return std::make_shared<registry::Auditor>(std::move(settings));
 }

@@ -18,6 +18,14 @@ void add_store_options(coxswain::CommandLine& line, coxswain::apiserver::ServerO
   line.add_option("--secrets-key-file", options.secrets_key_file,
                   "File with the master keys that encrypt Secrets, the same for all api-servers (default: "
                   "pki/secrets.key in --data-dir, which the first start makes)");
+  line.add_option("--kms-endpoint", options.kms_endpoint,
+                  "unix:///PATH of a KMS v2 plugin that holds the master key. An existing cluster begins to "
+                  "use it at `coxctl store keys rotate`");
+  line.add_flag("--kms-decrypt-only", options.kms_decrypt_only,
+                "Make the next rotation go back from the KMS plugin to the key file");
+  line.add_flag(
+      "--kms-key-is-lost", options.kms_key_is_lost,
+      "Without --kms-endpoint, allow `coxctl store keys reset` to delete the Secrets that need the KMS");
   line.add_option("--etcd-prefix", options.etcd_prefix, "Prefix of all keys in etcd (default: /coxswain)");
   line.add_option("--etcd-cafile", options.etcd_ca_path,
                   "CA that signed the certificates of etcd; turns on TLS");
@@ -57,9 +65,15 @@ void add_cluster_options(coxswain::CommandLine& line, coxswain::apiserver::Serve
       .capture_default_str();
   line.add_option("--service-node-port-range", options.service_node_port_range, "Ports of NodePort Services")
       .capture_default_str();
-  line.add_option("--authorization-mode", options.authorization_mode,
-                  "Node,RBAC; or AlwaysAllow: each client with a certificate may do everything")
+  line.add_option("--max-requests-inflight", options.max_requests_inflight,
+                  "Seats for concurrent requests, which the priority levels share")
+      .range(1, 1'000'000)
       .capture_default_str();
+  line.add_option("--max-mutating-requests-inflight", options.max_mutating_requests_inflight,
+                  "Added to --max-requests-inflight, as in Kubernetes")
+      .range(0, 1'000'000)
+      .capture_default_str();
+  coxswain::apiserver::add_access_options(line, options.access);
 }
 
 void add_audit_options(coxswain::CommandLine& line, coxswain::apiserver::AuditOptions& options) {

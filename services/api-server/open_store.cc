@@ -8,6 +8,7 @@
 
 #include "libs/common/log/log.h"
 #include "libs/registry/sealing/key_file.h"
+#include "libs/registry/sealing/kms.h"
 #include "libs/registry/sealing/sealed_store.h"
 #include "libs/store/etcd/open.h"
 #include "libs/store/note.h"
@@ -132,8 +133,14 @@ std::unique_ptr<store::Store> with_sealing(std::unique_ptr<store::Store> store, 
   auto masters = options.secrets_key_file.empty()
                      ? sealing::open_key_file(options.data_dir + "/pki/secrets.key", certificates.ca.key_path)
                      : sealing::open_key_file(options.secrets_key_file, "");
+  if (!options.kms_endpoint.empty()) {
+    const grpc::CallRequest plugin{
+        .timeout_ms = 3'000, .unix_socket = options.kms_endpoint.substr(std::string_view("unix://").size())};
+    masters = sealing::open_kms({plugin, options.kms_decrypt_only}, std::move(masters), *store);
+  }
   sealing::SealingOptions settings;
   if (may_share_store(options)) settings.server = server;
+  settings.kms_key_is_lost = options.kms_key_is_lost;
   settings.admin = store::admin_of(*store);
   return std::make_unique<sealing::SealedStore>(std::move(store), std::move(masters), std::move(settings));
 }

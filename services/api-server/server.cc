@@ -63,14 +63,6 @@ std::string advertised(const ServerOptions& options) {
   return one_address ? options.bind_address : default_address();
 }
 
-Result<bool> uses_roles(const ServerOptions& options) {
-  const std::string& mode = options.authorization_mode;
-  if (mode == "Node,RBAC" || mode == "RBAC,Node") return true;
-  if (mode == "AlwaysAllow") return false;
-  return make_error(ErrorCode::kInvalidArgument,
-                    "--authorization-mode must be Node,RBAC or AlwaysAllow, not \"" + mode + "\"");
-}
-
 Result<registry::ClusterSettings> cluster_settings(const ServerOptions& options) {
   registry::ClusterSettings settings;
   settings.service_cluster_ip_range = options.service_cluster_ip_range;
@@ -236,6 +228,10 @@ Result<void> run(const ServerOptions& options, const std::function<void()>& wait
   raise_descriptor_limit();
   memory::use_fast_allocation();
   COX_ASSIGN_OR_RETURN(const registry::ClusterSettings settings, cluster_settings(options));
+  registry::Options registry_options;
+  COX_RETURN_IF_ERROR(configure_access(options.access, registry_options));
+  if (!options.kms_endpoint.empty() && !options.kms_endpoint.starts_with("unix:///"))
+    return make_error(ErrorCode::kInvalidArgument, "--kms-endpoint must look like unix:///run/kms.sock");
   const std::string advertise = advertised(options);
   COX_RETURN_IF_ERROR(make_data_dir(options.data_dir));
   COX_ASSIGN_OR_RETURN(const auto lock, store::posix_env().lock(options.data_dir + "/LOCK"));
@@ -245,11 +241,10 @@ Result<void> run(const ServerOptions& options, const std::function<void()>& wait
   COX_ASSIGN_OR_RETURN(std::unique_ptr<store::Store> store, open_store(options, certificates, advertise));
   ::unlink((options.data_dir + kNewClusterFile).c_str());
 
-  registry::Options registry_options;
   registry_options.settings = settings;
   COX_ASSIGN_OR_RETURN(registry_options.auditor, open_audit_log(options.audit, options.data_dir));
   registry_options.advertise_address = advertise;
-  COX_ASSIGN_OR_RETURN(registry_options.authorize, uses_roles(options));
+  registry_options.seats = options.max_requests_inflight + options.max_mutating_requests_inflight;
   registry_options.event_ttl_ms = options.event_ttl_s * 1000;
   registry_options.several_servers = may_share_store(options);
   registry_options.store_admin = store::admin_of(*store);

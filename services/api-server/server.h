@@ -8,6 +8,7 @@
 #include "libs/common/base/result.h"
 #include "libs/registry/system/bootstrap.h"
 #include "libs/store/open.h"
+#include "services/api-server/access.h"
 #include "services/api-server/audit.h"
 
 namespace coxswain::apiserver {
@@ -18,7 +19,6 @@ struct ServerOptions {
   std::uint16_t port = 6443;      // 0: any free port
   std::string advertise_address;  // empty: the address of the default route
   std::string service_cluster_ip_range = "10.96.0.0/16";
-  std::string authorization_mode = "Node,RBAC";  // "Node,RBAC" or "AlwaysAllow"
   std::string service_node_port_range = "30000-32767";
   std::string store_backend = "local";  // "local", "memory" or "etcd://HOST:PORT,..."
   std::int64_t compaction_interval_s = 300;
@@ -31,7 +31,11 @@ struct ServerOptions {
   std::uint16_t shared_port = 0;       // a port that all api-servers on this machine share; 0: none
 
   std::string secrets_key_file;  // empty: pki/secrets.key, which is made when it is missing
+  std::string kms_endpoint;      // unix:///PATH; empty: no KMS plugin
+  bool kms_decrypt_only = false, kms_key_is_lost = false;
   AuditOptions audit;
+  AccessOptions access;
+  int max_requests_inflight = 400, max_mutating_requests_inflight = 200;
 
   // Settings for an external etcd (libs/store/etcd/open.h).
   std::string etcd_prefix;  // empty: the store's default

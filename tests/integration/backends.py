@@ -17,6 +17,12 @@ def start_in_own_network(s):
     s.start()
 
 
+def restart_with(s, *flags):
+    s.stop()
+    s.flags += flags
+    s.start()
+
+
 def issue(s, subject, names="IP:127.0.0.1"):
     """Issues a certificate from the cluster's CA. Returns the certificate file and the key file."""
     base = pathlib.Path(tempfile.mkdtemp(dir=s.home))

@@ -71,4 +71,63 @@ def test_another_version_does_not_bypass_a_policy(s):
     check(answer.status == 422 and b"needs this object in x.io/v1" in answer.body, answer.body)
 
 
+def test_the_right_to_impersonate_accounts_covers_no_malformed_name(s):
+    bob = user(s, "bob", {"apiGroups": [""], "resources": ["serviceaccounts"], "verbs": ["impersonate"]})
+    for name, status in (("a:b", 200), ("a", 403), ("a:", 403), ("a:b:c", 403)):
+        equal(s.call("GET", "/api", headers={"Impersonate-User": f"system:serviceaccount:{name}"}, context=bob).status, status, name)
+
+
+def start_authorizer(s, decide, *flags):
+    """Restarts the api-server with a webhook that answers decide(attributes). Returns the list of the specs that it gets."""
+    specs = []
+
+    def serve(request):
+        equal((request.path.partition("?")[0], request.headers["Authorization"]), ("/review", "Bearer t"), "the request")
+        specs.append(json.loads(request.body)["spec"])
+        request.reply({"status": decide(specs[-1].get("resourceAttributes", {}))})
+
+    url = f"https://127.0.0.1:{Backend(serve, certificate=issue(s, '/CN=authorizer')).port}/review"
+    (s.home / "webhook").write_text(json.dumps({
+        "clusters": [{"name": "a", "cluster": {"server": url, "certificate-authority-data": ca_bundle(s)}}], "users": [{"name": "a", "user": {"token": "t"}}],
+        "contexts": [{"name": "a", "context": {"cluster": "a", "user": "a"}}], "current-context": "a"}))
+    restart_with(s, "--authorization-webhook-config-file", s.home / "webhook", *flags)
+    return specs
+
+
+def test_a_webhook_decides_all_checks_that_roles_leave_open(s):
+    bob, verbs = user(s, "bob", {"apiGroups": [""], "resources": ["podtemplates"], "verbs": ["list"]}), set()
+    specs = start_authorizer(s, lambda asked: {"allowed": asked["verb"] in verbs}, "--authorization-mode=Node,RBAC,Webhook", "--authorization-webhook-version=v1",
+                             "--authorization-webhook-cache-authorized-ttl=0s", "--authorization-webhook-cache-unauthorized-ttl=0s")
+    equal((s.call("GET", "/api/v1/podtemplates", context=bob).status, specs), (200, []), "a role is enough")
+    role = {"metadata": {"name": "r"}, "rules": [{"apiGroups": [""], "resources": ["pods"], "verbs": ["get"]}]}
+    apply = ("PATCH", f"{MAPS}/m?fieldManager=m", {"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": "m"}}, {"Content-Type": "application/apply-patch+yaml"})
+    for needed, request in ((["list"], ("GET", MAPS)), (["patch", "create"], apply),
+                            (["escalate"], ("POST", "/apis/rbac.authorization.k8s.io/v1/clusterroles", role)),
+                            (["impersonate"], ("GET", MAPS, None, {"Impersonate-User": "jane", "Impersonate-Group": "g"}))):
+        for verb in needed:
+            equal(s.call(*request, context=bob).status, 403, f"without {verb}")
+            verbs.add(verb)
+        check(s.call(*request, context=bob).status < 300, f"with {needed}")
+    equal(specs[-1], {"user": "jane", "groups": ["g", "system:authenticated"],
+                      "resourceAttributes": {"namespace": "default", "verb": "list", "version": "v1", "resource": "configmaps"}}, "the review")
+    review = {"spec": {"user": "x", "extra": {"k": ["v"]}, "resourceAttributes": {"verb": "list", "resource": "pods"}}}
+    check(created(s, "/apis/authorization.k8s.io/v1/subjectaccessreviews", review)["status"]["allowed"] and specs[-1]["extra"] == {"k": ["v"]}, specs[-1])
+    deny_unless(s, "", "configmaps", "CREATE", "!authorizer.group('').resource('pods').check('list').allowed()")
+    equal(s.put_map("n", {}, context=bob).status, 422, "a policy waits for the decision")
+
+
+def test_a_webhook_before_the_roles_can_deny_and_fails_closed(s):
+    bob = user(s, "bob", {"apiGroups": [""], "resources": ["configmaps"], "verbs": ["get"]})
+    answers = {"denied": {"denied": True, "reason": "frozen"}, "open": {}, "broken": {"denied": "yes"}}
+    specs = start_authorizer(s, lambda asked: answers[asked["name"]], "--authorization-mode=Node,Webhook,RBAC")
+    for name, status in 2 * [("denied", 403), ("open", 404), ("broken", 500)]:
+        answer = s.call("GET", f"{MAPS}/{name}", context=bob)
+        equal((answer.status, b": frozen" in answer.body), (status, name == "denied"), name)
+    equal(s.call("GET", f"{MAPS}/broken").status, 404, "administrators need no webhook")
+    equal(s.call("GET", f"{MAPS}/broken", headers={"Impersonate-User": "system:kube-controller-manager"}).status, 404, "controllers need no webhook")
+    review = {"spec": {"user": "x" * 100_000, "resourceAttributes": {"name": "open"}}}
+    equal(s.call("POST", "/apis/authorization.k8s.io/v1/subjectaccessreviews", review).status, 403, "a huge review is not sent")
+    equal([spec["group"] for spec in specs], 4 * [["system:authenticated"]], "only failures are asked again, in v1beta1")
+
+
 main(globals())

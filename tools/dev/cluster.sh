@@ -23,6 +23,7 @@ daemon_arguments() {
     api-server | api-server-*)
       api_server_arguments "$1"
       printf '%s\n' --healthz-bind-address "unix:$(health_socket "$1")" --store-memory-quota-bytes "$(store_quota)"
+      grep -sv '^\s*\(#\|$\)' "$COXSWAIN_HOME/api-server.flags" || true
       ;;
     *) printf '%s\n' --healthz-bind-address "127.0.0.1:$(daemon_port "$1"),unix:$(health_socket "$1")" ;;
   esac

@@ -5,7 +5,7 @@ HOME_MARKER=.coxswain-home
 
 # Patterns for the files of a cluster.
 HOME_ENTRIES=(pki kubeconfig audit store store.lock STORE STORE.tmp NEW-CLUSTER 'store.replaced-*' 'store.before-force-alone*' kubelet logs run docker LOCK 'api-server-[2-9]'
-  'node-[2-9]' node-name example-applied example-guestbook settings settings.new)
+  'node-[2-9]' node-name example-applied example-guestbook settings settings.new api-server.flags)
 
 # home_foreign_entries: prints the names of the files in the data directory that do not belong to a cluster.
 home_foreign_entries() {

@@ -21,7 +21,7 @@ LAYERS = {
     "libs/store": ["libs/common", "libs/grpc", "libs/store"],
     "libs/api": ["libs/common", "libs/api"],
     "libs/http": ["libs/common", "libs/http"],
-    "libs/registry": ["libs/common", "libs/store", "libs/api", "libs/http", "libs/registry"],
+    "libs/registry": ["libs/common", "libs/store", "libs/api", "libs/grpc", "libs/http", "libs/registry"],
     "libs/daemon": ["libs/common", "libs/http", "libs/daemon"],
     "libs/client": ["libs/common", "libs/api", "libs/http", "libs/daemon", "libs/client"],
     "libs/controllers": ["libs/common", "libs/api", "libs/client", "libs/controllers"],

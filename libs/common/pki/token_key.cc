@@ -53,8 +53,10 @@ Result<TokenKey> TokenKey::from_pem(std::string_view pem) {
   const Owned<BIO, free_bio> bio(BIO_new_mem_buf(pem.data(), static_cast<int>(pem.size())));
   EVP_PKEY* key = bio ? PEM_read_bio_PrivateKey(bio.get(), nullptr, nullptr, nullptr) : nullptr;
   if (key == nullptr) return failed("read the key for tokens");
-  return TokenKey(
-      std::shared_ptr<void>(key, [](void* owned) { EVP_PKEY_free(static_cast<EVP_PKEY*>(owned)); }));
+  TokenKey out(std::shared_ptr<void>(key, [](void* owned) { EVP_PKEY_free(static_cast<EVP_PKEY*>(owned)); }));
+  COX_ASSIGN_OR_RETURN(const Point point, out.public_point());
+  COX_ASSIGN_OR_RETURN(out.public_, PublicKey::elliptic("P-256", point.x, point.y));
+  return out;
 }
 
 Result<std::string> TokenKey::sign(std::string_view text) const {
@@ -74,24 +76,7 @@ Result<std::string> TokenKey::sign(std::string_view text) const {
 }
 
 bool TokenKey::has_signed(std::string_view text, std::string_view signature) const {
-  if (signature.size() != 2 * kNumberBytes) return false;
-  const Signature numbers(ECDSA_SIG_new());
-  BIGNUM* r = BN_bin2bn(bytes_of(signature), kNumberBytes, nullptr);
-  BIGNUM* s = BN_bin2bn(bytes_of(signature) + kNumberBytes, kNumberBytes, nullptr);
-  if (!numbers || r == nullptr || s == nullptr || ECDSA_SIG_set0(numbers.get(), r, s) != 1) {
-    BN_free(r);
-    BN_free(s);
-    return false;
-  }
-  unsigned char* der = nullptr;
-  const int size = i2d_ECDSA_SIG(numbers.get(), &der);
-  const Context context(EVP_MD_CTX_new());
-  const bool good =
-      size > 0 && context &&
-      EVP_DigestVerifyInit(context.get(), nullptr, EVP_sha256(), nullptr, key_of(key_)) == 1 &&
-      EVP_DigestVerify(context.get(), der, static_cast<std::size_t>(size), bytes_of(text), text.size()) == 1;
-  OPENSSL_free(der);
-  return good;
+  return public_.has_signed("ES256", text, signature);
 }
 
 Result<TokenKey::Point> TokenKey::public_point() const {

@@ -6,6 +6,7 @@
 #include <string_view>
 
 #include "libs/common/base/result.h"
+#include "libs/common/pki/public_key.h"
 
 namespace coxswain::pki {
 
@@ -26,6 +27,7 @@ class TokenKey {
  private:
   explicit TokenKey(std::shared_ptr<void> key) : key_(std::move(key)) {}
   std::shared_ptr<void> key_;  // OpenSSL's EVP_PKEY
+  PublicKey public_;
 };
 
 }  // namespace coxswain::pki

@@ -62,7 +62,17 @@ std::string mutate(Surroundings& surroundings, Operation& operation) {
   if (api::is_mirror_pod(operation.object)) return {};
   json::Value& spec = operation.object["spec"];
   if (!wants_token(surroundings, operation, spec)) return {};
-  const std::string name = volume_name(surroundings.context.now_unix_ms);
+  // The pod may have the volume already: from its author, or because this plugin runs again after a webhook.
+  std::string name;
+  for (const json::Value& volume : list_at(spec, "volumes")) {
+    constexpr std::size_t kMostNameBytes =
+        63;  // the name is not validated yet, and each container gets a copy
+    std::string own = volume.get_string("name");
+    if (name.empty() && own.starts_with("kube-api-access-") && own.size() <= kMostNameBytes)
+      name = std::move(own);
+  }
+  const bool is_there = !name.empty();
+  if (!is_there) name = volume_name(surroundings.context.now_unix_ms);
   const json::Value mount = json::Value::object({{"name", name}, {"readOnly", true}, {"mountPath", kFolder}});
   bool is_used = false;
   for (const char* list : {"initContainers", "containers"}) {
@@ -79,10 +89,6 @@ std::string mutate(Surroundings& surroundings, Operation& operation) {
       is_used = true;
     }
   }
-  // The volume already exists when this plugin runs again for a container that a webhook has added.
-  const json::Array& volumes = list_at(spec, "volumes");
-  const bool is_there = std::any_of(volumes.begin(), volumes.end(),
-                                    [&](const json::Value& one) { return one.get_string("name") == name; });
   if (is_used && !is_there) spec["volumes"].push_back(volume_named(name));
   return {};
 }

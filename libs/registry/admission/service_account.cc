@@ -1,7 +1,10 @@
 // The ServiceAccount of a new pod must exist, and is "default" if the pod names none. The pod gets the
 // account's imagePullSecrets.
 #include "libs/api/rules/mirror_pod.h"
+#include "libs/common/base/strings.h"
+#include "libs/common/base/text_map.h"
 #include "libs/registry/admission/plugin.h"
+#include "libs/registry/authorization/pod_references.h"
 #include "libs/registry/validation/field_errors.h"
 
 namespace coxswain::registry {
@@ -36,8 +39,38 @@ std::string mutate(Surroundings& surroundings, Operation& operation) {
   return {};
 }
 
+// An annotation of the account can restrict its pods to the Secrets that the account lists.
+std::string check_mountable_secrets(Surroundings& surroundings, const Operation& operation) {
+  const bool debugs = operation.group.empty() && operation.resource == "pods" &&
+                      operation.subresource == "ephemeralcontainers";
+  if (!debugs && (!operation.writes("", "pods") || operation.old != nullptr)) return {};
+  const std::string name = operation.object.get_string_path({"spec", "serviceAccountName"});
+  const json::Value* account = surroundings.find("", "serviceaccounts", operation.ns, name);
+  if (account == nullptr) return {};
+  const std::string enforces =
+      account->get_string_path({"metadata", "annotations", "kubernetes.io/enforce-mountable-secrets"});
+  if (enforces != "1" && !iequals(enforces, "t") && !iequals(enforces, "true")) return {};
+  for (const std::string_view part :
+       {"ephemeralContainers", "initContainers", "containers", "volumes", "imagePullSecrets"}) {
+    TextSet allowed;
+    for (const json::Value& one : list_at(*account, part == "imagePullSecrets" ? part : "secrets"))
+      allowed.insert(one.get_string("name"));
+    json::Value pod;
+    pod["spec"].set(part, json::list_at_path(operation.object, {"spec", part}));
+    for (const PodReference& used : references_of(pod)) {
+      if (used.resource == "secrets" && !allowed.contains(used.name))
+        return "secret \"" + used.name + "\" is not allowed because service account " + name +
+               " does not reference that secret";
+    }
+    if (debugs) break;
+  }
+  return {};
+}
+
 }  // namespace
 
-AdmissionPlugin service_account() { return {.name = "ServiceAccount", .order = 20, .mutate = mutate}; }
+AdmissionPlugin service_account() {
+  return {.name = "ServiceAccount", .order = 20, .mutate = mutate, .validate = check_mountable_secrets};
+}
 
 }  // namespace coxswain::registry

@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <array>
 
-#include "libs/api/yaml/yaml.h"
 #include "libs/common/json/members.h"
 #include "libs/common/json/string_list.h"
+#include "libs/registry/documents/config_file.h"
 
 namespace coxswain::registry {
 
@@ -58,21 +58,6 @@ Result<unsigned> index_in(const AuditNames& names, const std::string& name) {
   std::string message = json::write(name) + " is not one of";
   for (const std::string_view each : names) message.append(" ").append(each);
   return bad_policy(message);
-}
-
-// `shape` has an example for each allowed field.
-Result<void> check_shape(const json::Value& value, const json::Value& shape, const std::string& path) {
-  if (value.type() != shape.type())
-    return bad_policy(path + " must have the type " + std::string(json::to_string(shape.type())));
-  for (std::size_t i = 0; value.is_array() && i < value.as_array().size(); ++i)
-    COX_RETURN_IF_ERROR(
-        check_shape(value.as_array()[i], shape.as_array()[0], path + "[" + std::to_string(i) + "]"));
-  if (!value.is_object() || shape.as_object().empty()) return {};
-  for (const auto& [name, member] : value.as_object()) {
-    if (shape.find(name) == nullptr) return bad_policy(path + " has the unknown field " + json::write(name));
-    if (!member.is_null()) COX_RETURN_IF_ERROR(check_shape(member, *shape.find(name), path + "." + name));
-  }
-  return {};
 }
 
 constexpr const char* kPolicyShape = R"({"apiVersion":"","kind":"","metadata":{},"omitStages":[""],
@@ -156,8 +141,7 @@ std::string_view name_of(AuditLevel level) { return kAuditLevels[static_cast<std
 std::string_view name_of(AuditStage stage) { return kAuditStages[static_cast<std::size_t>(stage)]; }
 
 Result<AuditPolicy> AuditPolicy::parse(std::string_view yaml_text) {
-  COX_ASSIGN_OR_RETURN(const json::Value given, yaml::parse(yaml_text));
-  COX_RETURN_IF_ERROR(check_shape(given, *json::parse(kPolicyShape), "policy"));
+  COX_ASSIGN_OR_RETURN(const json::Value given, parse_config_file(yaml_text, kPolicyShape, "policy"));
   if (given.get_string("apiVersion") != "audit.k8s.io/v1" || given.get_string("kind") != "Policy")
     return bad_policy("the file must have apiVersion audit.k8s.io/v1 and kind Policy");
   AuditPolicy policy;

@@ -24,6 +24,7 @@ json::Value to_json(const TokenClaims& claims) {
       {{"namespace", claims.ns}, {"serviceaccount", named(claims.account, claims.account_uid)}});
   if (!claims.pod.empty()) about.set("pod", named(claims.pod, claims.pod_uid));
   if (!claims.node.empty()) about.set("node", named(claims.node, claims.node_uid));
+  if (!claims.secret.empty()) about.set("secret", named(claims.secret, claims.secret_uid));
   const auto issued = static_cast<long long>(claims.issued_s);
   return json::Value::object({{"aud", json::list_of_strings(claims.audiences)},
                               {"exp", static_cast<long long>(claims.expires_s)},
@@ -48,6 +49,8 @@ std::optional<TokenClaims> parse_claims(std::string_view text) {
   out.pod_uid = value->get_string_path({kPrivateClaim, "pod", "uid"});
   out.node = value->get_string_path({kPrivateClaim, "node", "name"});
   out.node_uid = value->get_string_path({kPrivateClaim, "node", "uid"});
+  out.secret = value->get_string_path({kPrivateClaim, "secret", "name"});
+  out.secret_uid = value->get_string_path({kPrivateClaim, "secret", "uid"});
   out.id = value->get_string("jti");
   out.audiences = json::strings_in(json::list_at(*value, "aud"));
   out.issued_s = value->get_int("iat");
@@ -131,6 +134,11 @@ std::shared_ptr<const TokenClaims> AccountTokens::verify(std::string_view token,
   return verified;
 }
 
+bool AccountTokens::remembers(std::string_view token) const {
+  const std::lock_guard lock(mutex_);
+  return verified_.contains(token);
+}
+
 Result<json::Value> AccountTokens::public_keys() const {
   const std::shared_ptr<const Key> known = key();
   if (known == nullptr) return make_error(ErrorCode::kUnavailable, "the server is starting");
@@ -158,6 +166,10 @@ std::optional<UserInfo> user_of(const TokenClaims& claims, const FindUid& find_u
       find_uid("serviceaccounts", claims.ns, claims.account) != claims.account_uid)
     return std::nullopt;
   if (!claims.pod.empty() && find_uid("pods", claims.ns, claims.pod) != claims.pod_uid) return std::nullopt;
+  if (!claims.secret.empty() && find_uid("secrets", claims.ns, claims.secret) != claims.secret_uid)
+    return std::nullopt;
+  if (claims.pod.empty() && !claims.node.empty() && find_uid("nodes", "", claims.node) != claims.node_uid)
+    return std::nullopt;
   UserInfo user{account_user_name(claims.ns, claims.account), account_groups(claims.ns), claims.details};
   user.groups.emplace_back("system:authenticated");
   return user;

@@ -25,11 +25,12 @@ inline constexpr const char* kTokenIssuer = "https://kubernetes.default.svc.clus
 struct TokenClaims {
   std::string ns, account, account_uid;
   std::string pod, pod_uid;    // the token is valid while this pod exists; empty if it is not bound to a pod
-  std::string node, node_uid;  // the pod's node when the token was issued; informational only
+  std::string node, node_uid;  // without a pod, the token is valid while this Node exists
   std::string id;              // the token's id; "" in tokens of earlier releases
   std::vector<std::string> audiences;
   std::int64_t issued_s = 0, expires_s = 0;
   std::shared_ptr<const UserDetails> details{};  // verify() derives it from the other members
+  std::string secret{}, secret_uid{};            // if set, the token is valid while this Secret exists
 };
 
 // Thread-safe.
@@ -41,6 +42,8 @@ class AccountTokens {
   Result<std::string> issue(const TokenClaims& claims) const;
   // Returns null if this cluster did not issue the token, or if the token has expired.
   std::shared_ptr<const TokenClaims> verify(std::string_view token, std::int64_t now_s);
+  // Whether verify() has recently found this cluster's signature on the token.
+  bool remembers(std::string_view token) const;
   // The documents with which other programs verify tokens: /openid/v1/jwks and its description.
   Result<json::Value> public_keys() const;
   static json::Value discovery();
@@ -59,7 +62,7 @@ class AccountTokens {
   TextMap<std::shared_ptr<const TokenClaims>> verified_;
 };
 
-// Returns the user of a token, or nullopt if its ServiceAccount or its pod no longer exists.
+// Returns the user of a token, or nullopt if its ServiceAccount or its bound object no longer exists.
 using FindUid =
     std::function<std::string(std::string_view resource, std::string_view ns, std::string_view name)>;
 std::optional<UserInfo> user_of(const TokenClaims& claims, const FindUid& find_uid);

@@ -62,7 +62,7 @@ class WebhookCaller::Impl {
 
   void call(const std::string& payer, WebhookCall call, Done done) {
     const auto open = std::make_shared<OpenCall>();
-    open->place = places_.take(payer);
+    open->place = (call.server == nullptr ? places_ : review_places_).take(payer);
     if (open->place == nullptr)
       return done(make_error(ErrorCode::kResourceExhausted, "too many requests are waiting for webhooks"));
     if (const Result<void> prepared = prepare(std::move(call), *open); !prepared.ok()) {
@@ -92,7 +92,7 @@ class WebhookCaller::Impl {
   }
 
  private:
-  // The webhook gets no credentials, and no request before its certificate has been checked.
+  // The webhook gets no request before its certificate has been checked.
   Result<void> prepare(WebhookCall call, OpenCall& open) const {
     const json::Value& config = call.client_config;
     std::string path;
@@ -100,7 +100,8 @@ class WebhookCaller::Impl {
       COX_ASSIGN_OR_RETURN(open.server, client_of_service(store_, objects_, *service, random_.next()));
       path = service->get_string("path");
     } else {
-      const std::string url = config.get_string("url");
+      if (call.server != nullptr) open.server = *call.server;
+      const std::string url = config.get_string("url", open.server.base_url);
       constexpr std::string_view kScheme = "https://";
       if (!url.starts_with(kScheme))
         return make_error(ErrorCode::kInvalidArgument, "the URL of the webhook must begin with https://");
@@ -110,7 +111,7 @@ class WebhookCaller::Impl {
     }
     const std::optional<std::string> bundle = base64_decode(config.get_string("caBundle"));
     if (!bundle) return make_error(ErrorCode::kInvalidArgument, "the caBundle of the webhook is not base64");
-    open.server.ca_pem = *bundle;
+    if (call.server == nullptr) open.server.ca_pem = *bundle;
     open.server.user_agent = "kube-apiserver-admission";
     open.server.connect_timeout_ms = std::int64_t{call.timeout_seconds} * 1000;
     http::ClientRequest& request = open.request;
@@ -156,6 +157,8 @@ class WebhookCaller::Impl {
   ParsedObjects& objects_;
   Random& random_;
   UserPlaces places_{kMostCalls, kMostCallsOfUser};
+  UserPlaces review_places_{kMostCalls / 2,
+                            kMostCallsOfUser / 8};  // users need no permission to cause these calls
   LogThrottle throttle_{10'000};
   std::stop_source stop_;
   std::mutex mutex_;

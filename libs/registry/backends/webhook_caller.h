@@ -1,5 +1,5 @@
-// Calls webhooks, for admission and for the conversion of custom resources. One thread makes all calls; it
-// starts with the first call. Thread-safe.
+// Calls webhooks, for authorization, admission and the conversion of custom resources. One thread makes all
+// calls; it starts with the first call. Thread-safe.
 #pragma once
 
 #include <cstddef>
@@ -12,6 +12,9 @@
 
 namespace coxswain {
 class Random;
+namespace http {
+struct ClientOptions;
+}
 namespace store {
 class Store;
 }
@@ -27,6 +30,8 @@ struct WebhookCall {
   int timeout_seconds = 30;
   // Large enough for a base64 patch that replaces the largest body.
   std::size_t max_answer_bytes = 5 * 1024 * 1024;
+  // Replaces `client_config` for a server from a kubeconfig, which may get credentials.
+  const http::ClientOptions* server = nullptr;
 };
 
 class WebhookCaller {

@@ -12,8 +12,10 @@
 #include "libs/registry/audit/auditor.h"
 #include "libs/registry/audit/search.h"
 #include "libs/registry/custom/published_schema.h"
+#include "libs/registry/flow/flow_control.h"
 #include "libs/registry/request/fairness.h"
 #include "libs/registry/request/respond.h"
+#include "libs/registry/sealing/sealed_store.h"
 #include "libs/registry/store_admin/store_admin.h"
 #include "libs/registry/subresources/subresource.h"
 #include "libs/store/health.h"
@@ -54,7 +56,7 @@ std::string store_problem(const Core& core) {
 }
 
 std::string metrics_text(const Core& core) {
-  std::string out = core.metrics.text(core.store.stats());
+  std::string out = core.metrics.text(core.store.stats()) + core.flow_control->metrics_text();
   const store::StoreHealth health = store::health_of(core.store);
   const auto gauge = [&out](std::string_view name, std::string_view help, std::uint64_t value) {
     metrics::family(out, name, "gauge", help);
@@ -67,16 +69,23 @@ std::string metrics_text(const Core& core) {
   return out;
 }
 
+// A rolling restart must stop at the first server that cannot get its keys back.
+std::string kms_problem(const Core& core) {
+  auto* const sealed = dynamic_cast<sealing::SealedStore*>(&core.store);
+  return sealed == nullptr ? "" : sealed->keeper().kms_problem();
+}
+
 struct Check {
   std::string_view name;
   std::string (*problem)(const Core& core);  // returns "" if the check passes
   bool readiness_only;
 };
-const std::array<Check, 5> kChecks = {{
+const std::array<Check, 6> kChecks = {{
     {"ping", [](const Core&) { return std::string(); }, false},
     // When /livez fails, ./dev or systemd starts the process again.
     {"restart", [](const Core& core) { return store::health_of(core.store).needs_restart; }, false},
     {"store", store_problem, true},
+    {"kms-providers", kms_problem, true},
     {"bootstrap",
      [](const Core& core) {
        return std::string(

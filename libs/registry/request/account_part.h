@@ -1,5 +1,6 @@
-// The ServiceAccounts of each namespace are one payer, so there can be very many such payers. Together they
-// leave a quarter of each queue and of all places to clients with certificates: daemons and administrators.
+// The ServiceAccounts of each namespace are one payer, and so is each user of an outside issuer. There can be
+// very many such payers. Together they leave a quarter of each queue and of all places to clients with
+// certificates: daemons and administrators.
 #pragma once
 
 #include <string_view>
@@ -8,10 +9,13 @@
 
 namespace coxswain::registry {
 
+inline constexpr std::string_view kExternalPayerPrefix = "external:";
+
 // Returns how much of `total` may be in use before this payer is refused.
 template <typename Number>
 Number usable_part(Number total, std::string_view payer) {
-  return payer.starts_with(kAccountUserPrefix) ? total - total / 4 : total;
+  return payer.starts_with(kAccountUserPrefix) || payer.starts_with(kExternalPayerPrefix) ? total - total / 4
+                                                                                          : total;
 }
 
 }  // namespace coxswain::registry

@@ -7,6 +7,7 @@
 #include "libs/common/base/strings.h"
 #include "libs/common/base/utf8.h"
 #include "libs/common/json/members.h"
+#include "libs/registry/request/access_reviews.h"
 #include "libs/registry/request/respond.h"
 #include "libs/registry/subresources/subresource.h"
 #include "libs/registry/write/admission.h"
@@ -101,6 +102,7 @@ struct WaitingRequest : std::enable_shared_from_this<WaitingRequest> {
     call->warnings.resize(warnings);
     Attempt attempt(*call, remembered);
     api::ApiResult<void> outcome = admit(attempt);
+    if (has_open_review(*call)) return send_open_review(call, [self = shared_from_this()] { self->run(); });
     if (outcome.ok() && attempt.questions.empty()) return go_on(call);
     if (outcome.ok()) {
       outcome = send_questions(call, remembered, rounds_left, attempt.questions,

@@ -8,6 +8,7 @@
 #include "libs/registry/authorization/node_access.h"
 #include "libs/registry/authorization/node_relations.h"
 #include "libs/registry/read/nonresource.h"
+#include "libs/registry/request/access_reviews.h"
 #include "libs/registry/request/fairness.h"
 #include "libs/registry/request/respond.h"
 #include "libs/registry/store_admin/store_admin.h"
@@ -16,12 +17,31 @@
 namespace coxswain::registry {
 namespace {
 
-Permission permission(const Core& core, const UserInfo& user, const Access& access,
-                      const Selectors& selectors) {
+// The webhook may run in a pod. These daemons must be able to replace that pod while it is down.
+bool is_needed_for_pods(const UserInfo& user) {
+  return node_of(user) || user.name == "system:kube-controller-manager" ||
+         user.name == "system:kube-scheduler" || user.name == "system:kube-proxy";
+}
+
+// Sets `said` if the webhook is consulted.
+Permission permission(const Call& call, const UserInfo& user, const Access& access,
+                      const Selectors& selectors, WebhookDecision& said) {
+  const Core& core = call.core;
   if (is_administrator(user) || !core.options.authorize) return Permission::kAllowed;
   const std::optional<std::string_view> node = node_of(user);
   const Permission as_node = node ? node_may(*node, access, selectors) : Permission::kRefused;
-  return as_node == Permission::kAllowed || core.roles.allows(user, access) ? Permission::kAllowed : as_node;
+  if (as_node == Permission::kAllowed) return as_node;
+  const bool has_role = core.roles.allows(user, access);
+  const AuthorizationWebhook* webhook = core.options.authorization_webhook.get();
+  if (has_role && (webhook == nullptr || !webhook->settings.is_before_roles || is_needed_for_pods(user)))
+    return Permission::kAllowed;
+  // Kubelets must be able to start pods while the webhook is down.
+  if (webhook == nullptr || as_node == Permission::kIfRelated || (user.name.empty() && user.groups.empty()))
+    return as_node;
+  using enum WebhookDecision::Verdict;
+  said = decision_of_webhook(call, user, access);
+  return said.verdict == kAllow || (said.verdict == kNoOpinion && has_role) ? Permission::kAllowed
+                                                                            : Permission::kRefused;
 }
 
 // A WebSocket begins with a GET, but read-only roles must not allow commands in containers.
@@ -64,8 +84,10 @@ bool is_administrator(const UserInfo& user) {
   return std::find(user.groups.begin(), user.groups.end(), "system:masters") != user.groups.end();
 }
 
-bool may(const Core& core, const UserInfo& user, const Access& access) {
-  const Permission found = permission(core, user, access, {});
+bool may(const Call& call, const UserInfo& user, const Access& access) {
+  const Core& core = call.core;
+  WebhookDecision said;
+  const Permission found = permission(call, user, access, {}, said);
   if (found != Permission::kIfRelated) return found == Permission::kAllowed;
   return core.node_relations->find(*core.catalogue.get(), *node_of(user), access);
 }
@@ -95,17 +117,22 @@ api::ApiResult<void> authorize(Call& call, const http::Request& head) {
   const std::string name = selected_name(info, head);
   const std::string verb = to_lower(head.method);
   Access access = info.is_resource ? access_to(info, name) : Access{.verb = verb, .path = head.path};
-  Permission found = permission(call.core, user, access, selectors);
+  WebhookDecision said;
+  Permission found = permission(call, user, access, selectors, said);
   if (found == Permission::kAllowed && info.is_resource && reaches_into_pod(info, head)) {
     access.verb = "create";
-    found = permission(call.core, user, access, selectors);
+    found = permission(call, user, access, selectors, said);
   }
   if (is_secret_beyond_ingress(user, info, selectors)) found = Permission::kRefused;
   call.needs_relation = found == Permission::kIfRelated;
   if (found != Permission::kRefused) return {};
+  if (said.verdict == WebhookDecision::Verdict::kFailed)
+    return api::internal_error("the authorization webhook gave no decision: see the log of the api-server");
   const api::GroupResource about =
       info.is_resource ? api::GroupResource{info.group, info.resource} : api::GroupResource{};
-  return api::forbidden(about, info.name, describe_refusal(user.name, access));
+  return api::forbidden(
+      about, info.name,
+      describe_refusal(user.name, access) + (said.reason.empty() ? "" : ": " + said.reason));
 }
 
 void when_related(const CallPtr& call, void (*go_on)(const CallPtr&)) {

@@ -1,5 +1,5 @@
 // Authorizes requests. Administrators may do everything, kubelets have the permissions that their node needs,
-// and other users get their permissions from RBAC.
+// and other users get their permissions from RBAC or a webhook.
 #pragma once
 
 #include "libs/http/server.h"
@@ -17,8 +17,9 @@ void when_related(const CallPtr& call, void (*go_on)(const CallPtr&));
 
 bool is_administrator(const UserInfo& user);
 
-// Whether `user` is authorized for `access`, independently of the current request.
-bool may(const Core& core, const UserInfo& user, const Access& access);
+// Whether `user` is authorized for `access`, which may differ from the request. A false result is provisional
+// if has_open_review() is true (access_reviews.h).
+bool may(const Call& call, const UserInfo& user, const Access& access);
 
 // The name in the URL, or in the field selector of a list or watch.
 std::string selected_name(const RequestInfo& info, const http::Request& head);

@@ -5,6 +5,7 @@
 
 #include "libs/common/log/contain.h"
 #include "libs/registry/audit/record.h"
+#include "libs/registry/request/access_reviews.h"
 #include "libs/registry/request/admit_request.h"
 #include "libs/registry/request/authorization.h"
 #include "libs/registry/request/body.h"
@@ -14,6 +15,7 @@
 #include "libs/registry/request/freshness.h"
 #include "libs/registry/request/identity.h"
 #include "libs/registry/request/options.h"
+#include "libs/registry/request/priority.h"
 #include "libs/registry/request/respond.h"
 #include "libs/registry/request/route.h"
 #include "libs/registry/request/web_socket.h"
@@ -66,22 +68,41 @@ void pass_body_steps(const CallPtr& call) {
     call->handler(call);
 }
 
+void dispatch(const CallPtr& call) {
+  if (has_open_review(*call))
+    return send_open_review(call, [call] { pass_again(*call, std::make_shared<Call>(call->core)); });
+  if (!call->info.is_resource) return call->handler(call);
+  pass_body_steps<0>(call);
+}
+
 }  // namespace
 
 api::ApiResult<void> pass_head(Call& call, const http::Request& head) {
   call.started_ms = call.core.clock.now_ms();
   call.now_unix_ms = call.core.clock.unix_ms();
   call.output.pretty = wants_pretty(head);
+  if (call.reviews == nullptr && call.core.options.authorization_webhook != nullptr)
+    call.reviews = std::make_shared<AccessReviews>();
   api::ApiResult<void> passed = pass_head_steps(call, head);
   // Refused requests are recorded, too. They may not have reached the step that reads their URL.
   if (!passed.ok() && !call.info.is_resource) call.info = parse_request_info(*call.catalogue, head);
+  if (has_open_review(call)) return {};  // pass_body() asks the webhook, and repeats these steps
   if (call.audit == nullptr) call.audit = AuditRecord::begin(call, head, !passed.ok());
   return passed;
 }
 
-void pass_body(const CallPtr& call) {
-  if (!call->info.is_resource) return call->handler(call);
-  pass_body_steps<0>(call);
+void pass_body(const CallPtr& call) { when_seated(call, dispatch); }
+
+void pass_again(const Call& call, const CallPtr& again) {
+  leave_seats(call);
+  again->from_inside = call.from_inside;
+  again->audit = call.audit;
+  again->reviews = call.reviews;
+  const api::ApiResult<void> passed = pass_head(*again, call.request());
+  again->started_ms = call.started_ms;
+  again->exchange = call.exchange;
+  if (!passed.ok()) return respond_status(again, passed.error());
+  pass_body(again);
 }
 
 }  // namespace coxswain::registry

@@ -1,7 +1,8 @@
 // The request chain: what happens to every request, in this order. Each step is a file of its own.
 //
 //   headers: identity -> foreign pages -> request info -> fairness -> authorisation -> route -> options
-//   body:    freshness -> authorisation of nodes -> definition -> WebSocket handshake -> fairness
+//   body:    priority level -> authorisation webhook
+//            -> freshness -> authorisation of nodes -> definition -> WebSocket handshake -> fairness
 //            -> unpacked body -> admission of requests that are not plain writes -> handler -> exit
 //
 // The server keeps nothing of a body before the request has passed the steps for its headers. Admission is a
@@ -19,5 +20,8 @@ api::ApiResult<void> pass_head(Call& call, const http::Request& head);
 // Runs the remaining steps once the body has arrived and call->exchange is set. Responds now or later, on any
 // thread.
 void pass_body(const CallPtr& call);
+
+// Runs all steps once more, with the new Call `again`. `call` must not be answered afterwards.
+void pass_again(const Call& call, const CallPtr& again);
 
 }  // namespace coxswain::registry

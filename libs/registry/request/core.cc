@@ -2,6 +2,7 @@
 
 #include "libs/registry/aggregation/extension_apis.h"
 #include "libs/registry/authorization/node_relations.h"
+#include "libs/registry/flow/flow_control.h"
 #include "libs/registry/read/parse_share.h"
 #include "libs/registry/write/admission.h"
 
@@ -16,6 +17,7 @@ Core::Core(store::Store& store_in, Options options_in)
       workers(options.workers),
       parse_shares(std::make_shared<ParseShares>()),
       extensions(std::make_shared<ExtensionApis>()),
-      node_relations(std::make_shared<NodeRelations>(store)) {}
+      node_relations(std::make_shared<NodeRelations>(store)),
+      flow_control(std::make_shared<FlowControl>()) {}
 
 }  // namespace coxswain::registry

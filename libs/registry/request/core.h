@@ -27,6 +27,7 @@
 namespace coxswain::registry {
 
 class ExtensionApis;
+class FlowControl;
 class NodeRelations;
 class ParseShares;
 
@@ -59,6 +60,7 @@ struct Core {
   const std::shared_ptr<ParseShares> parse_shares;      // throttles watches; see read/parse_share.h
   const std::shared_ptr<ExtensionApis> extensions;      // see aggregation/extension_apis.h
   const std::shared_ptr<NodeRelations> node_relations;  // see authorization/node_relations.h
+  const std::shared_ptr<FlowControl> flow_control;      // see flow/flow_control.h
 };
 
 }  // namespace coxswain::registry

@@ -6,10 +6,14 @@
 
 namespace coxswain::registry {
 
+bool is_long_running(const RequestInfo& info) {
+  for (const std::string_view stream : {"attach", "exec", "log", "portforward", "proxy"})
+    if (info.subresource == stream) return true;
+  return false;
+}
+
 std::optional<std::int64_t> time_left_ms(const Call& call) {
-  if (call.info.verb == "watch") return std::nullopt;
-  for (const char* stream : {"attach", "exec", "log", "portforward", "proxy"})
-    if (call.info.subresource == stream) return std::nullopt;
+  if (call.info.verb == "watch" || is_long_running(call.info)) return std::nullopt;
   constexpr std::int64_t kLongestMs = 60'000;
   const std::int64_t asked_ms = parse_duration_ms(call.request().query_value("timeout")).value_or(0);
   return call.started_ms + (asked_ms > 0 ? std::min(asked_ms, kLongestMs) : kLongestMs) -

@@ -8,6 +8,9 @@
 
 namespace coxswain::registry {
 
+// Whether the request is a stream to or from another server. Watches do not count.
+bool is_long_running(const RequestInfo& info);
+
 // As in Kubernetes, a request has one minute, or less if its parameter `timeout` says so. Returns nullopt for
 // watches and other streams, which have no limit.
 std::optional<std::int64_t> time_left_ms(const Call& call);

@@ -27,13 +27,7 @@ void look_for_catalogue(const CallPtr& call) {
   const auto again = std::make_shared<Call>(call->core);
   if (!is_current(*call, *again->catalogue))
     return call->exchange->post(kLookEveryMs, [call] { look_for_catalogue(call); });
-  again->from_inside = call->from_inside;
-  again->audit = call->audit;
-  const api::ApiResult<void> passed = pass_head(*again, call->request());
-  again->started_ms = call->started_ms;
-  again->exchange = call->exchange;
-  if (!passed.ok()) return respond_status(again, passed.error());
-  pass_body(again);
+  pass_again(*call, again);
 }
 
 }  // namespace

@@ -5,6 +5,7 @@
 
 #include "libs/registry/audit/record.h"
 #include "libs/registry/request/fairness.h"
+#include "libs/registry/request/priority.h"
 #include "libs/registry/request/warnings.h"
 
 namespace coxswain::registry {
@@ -15,18 +16,22 @@ void count(const Call& call, int code) {
                           call.core.clock.now_ms() - call.started_ms);
 }
 
-void add_audit_id(const Call& call, http::Headers& headers) {
+void add_ids(const Call& call, http::Headers& headers) {
+  headers.reserve(headers.size() + 3);
+  add_priority_headers(call, headers);
   headers.emplace_back("Audit-Id", call.audit != nullptr ? call.audit->id : make_uuid(system_random()));
 }
 
 void record_answer(const Call& call, http::Response& response) {
+  leave_seats(call);
   count(call, response.status);
-  add_audit_id(call, response.headers);
+  add_ids(call, response.headers);
   if (call.audit != nullptr)
     call.audit->answered(call.exchange == nullptr ? nullptr : &call.request(), response);
 }
 
 void record_stream(const Call& call, int code) {
+  leave_seats(call);
   count(call, code);
   if (call.audit != nullptr) call.audit->stream_started(code);
 }
@@ -67,13 +72,13 @@ void begin_stream(const CallPtr& call, std::string content_type) {
 
 void begin_stream(const CallPtr& call, int code, http::Headers headers) {
   add_warnings(call->warnings, headers);
-  add_audit_id(*call, headers);
+  add_ids(*call, headers);
   record_stream(*call, code);
   call->exchange->begin(code, std::move(headers));
 }
 
 bool begin_upgrade(const CallPtr& call, http::Headers headers, http::Upgradable::OnBytes on_bytes) {
-  add_audit_id(*call, headers);
+  add_ids(*call, headers);
   if (!http::upgrade(*call->exchange, std::move(headers), std::move(on_bytes))) return false;
   record_stream(*call, 101);
   return true;

@@ -8,8 +8,10 @@
 #include "libs/common/pki/joining.h"
 #include "libs/registry/authentication/account_user.h"
 #include "libs/registry/authentication/bootstrap_tokens.h"
+#include "libs/registry/authentication/external_tokens.h"
 #include "libs/registry/documents/selectable.h"
 #include "libs/registry/read/nonresource.h"
+#include "libs/registry/request/account_part.h"
 #include "libs/registry/request/authorization.h"
 
 namespace coxswain::registry {
@@ -56,20 +58,21 @@ std::optional<TokenUser> user_of_bootstrap_token(Core& core, std::string_view to
   if (!entry.ok() || (*entry)->value.size() > kMostBytes) return std::nullopt;
   std::optional<UserInfo> user = bootstrap_user(token, (*entry)->value, core.clock.unix_ms());
   if (!user) return std::nullopt;
-  return TokenUser{*std::move(user), {}};
+  return TokenUser{*std::move(user), {kTokenIssuer}};
 }
 
 // The permission that is needed to impersonate this user. A ServiceAccount belongs to a namespace, and its
 // name says which.
 Access impersonation_of(std::string_view user) {
-  if (!user.starts_with(kAccountUserPrefix))
+  const std::string_view rest =
+      user.starts_with(kAccountUserPrefix) ? user.substr(kAccountUserPrefix.size()) : "";
+  const std::size_t colon = rest.find(':');
+  if (colon == std::string_view::npos || colon == 0 || colon + 1 == rest.size() || colon != rest.rfind(':'))
     return {.verb = "impersonate", .resource = "users", .name = user};
-  user.remove_prefix(kAccountUserPrefix.size());
-  const std::size_t colon = user.find(':');
   return {.verb = "impersonate",
           .resource = "serviceaccounts",
-          .ns = user.substr(0, colon),
-          .name = colon == std::string_view::npos ? "" : user.substr(colon + 1)};
+          .ns = rest.substr(0, colon),
+          .name = rest.substr(colon + 1)};
 }
 
 // The ServiceAccounts of a namespace share one payer, because users can create any number of them. kube-proxy
@@ -84,8 +87,7 @@ std::string payer_of(const UserInfo& user) {
 
 api::ApiResult<void> check_impersonation(const Call& call, const Access& access) {
   // With authorization off, only administrators may impersonate, so that no user can become an administrator.
-  if (call.core.options.authorize ? may(call.core, call.user, access) : is_administrator(call.user))
-    return {};
+  if (call.core.options.authorize ? may(call, call.user, access) : is_administrator(call.user)) return {};
   return api::forbidden({std::string(access.group), std::string(access.resource)},
                         std::string(access.name.substr(0, 256)), describe_refusal(call.user.name, access));
 }
@@ -137,7 +139,7 @@ api::ApiResult<void> impersonate(Call& call, const http::Request& head) {
     return api::bad_request(
         "requested groups, a uid or extra fields to impersonate without impersonating a user");
   }
-  if (other.groups.empty() && other.name.starts_with(kAccountUserPrefix))
+  if (other.groups.empty() && !impersonation_of(other.name).ns.empty())
     other.groups = account_groups(impersonation_of(other.name).ns);
   const auto has = [&](const char* group) { return std::ranges::count(other.groups, group) != 0; };
   const char* implied = other.name == "system:anonymous" ? "system:unauthenticated" : "system:authenticated";
@@ -146,10 +148,8 @@ api::ApiResult<void> impersonate(Call& call, const http::Request& head) {
   return {};
 }
 
-}  // namespace
-
-std::optional<TokenUser> user_of_token(Core& core, std::string_view token,
-                                       const std::vector<std::string>& audiences) {
+std::optional<TokenUser> user_of_account_token(Core& core, std::string_view token,
+                                               const std::vector<std::string>& audiences) {
   const auto claims = core.account_tokens.verify(token, core.clock.unix_ms() / 1000);
   if (claims == nullptr) return std::nullopt;
   TokenUser out;
@@ -160,8 +160,9 @@ std::optional<TokenUser> user_of_token(Core& core, std::string_view token,
                });
   if (out.audiences.empty()) return std::nullopt;
   const auto find_uid = [&core](std::string_view resource, std::string_view ns, std::string_view name) {
-    const Result<store::EntryPtr> entry = core.store.get("/registry/core/" + std::string(resource) + "/" +
-                                                         std::string(ns) + "/" + std::string(name));
+    const Result<store::EntryPtr> entry =
+        core.store.get("/registry/core/" + std::string(resource) + "/" + std::string(ns) +
+                       (ns.empty() ? "" : "/") + std::string(name));
     if (!entry.ok() || is_long_deleted((*entry)->value, core.clock.unix_ms())) return std::string();
     return std::string(uid_text((*entry)->value));
   };
@@ -171,17 +172,34 @@ std::optional<TokenUser> user_of_token(Core& core, std::string_view token,
   return out;
 }
 
+}  // namespace
+
+api::ApiResult<TokenUser> user_of_token(Core& core, std::string_view token,
+                                        const std::vector<std::string>& audiences) {
+  // Only the tokens of ServiceAccounts can be meant for other servers.
+  const bool is_for_api = std::ranges::count(audiences, kTokenIssuer) > 0;
+  if (is_for_api && core.options.external_tokens != nullptr && !core.account_tokens.remembers(token)) {
+    Result<UserInfo> user = core.options.external_tokens->user_of(token, core.clock.unix_ms() / 1000);
+    if (user.ok()) return TokenUser{*std::move(user), {kTokenIssuer}, true};
+    if (user.error().code == ErrorCode::kUnavailable) return api::too_many_requests(user.error().message, 1);
+  }
+  std::optional<TokenUser> known = is_for_api && pki::is_bootstrap_token(token)
+                                       ? user_of_bootstrap_token(core, token)
+                                       : user_of_account_token(core, token, audiences);
+  if (!known) return api::unauthorized("Unauthorized");
+  return *std::move(known);
+}
+
 api::ApiResult<void> identify(Call& call, const http::Request& head) {
+  bool is_external = false;
   if (!call.core.options.authenticate && !call.from_inside)
     call.user = {"kubernetes-admin", {"system:masters", "system:authenticated"}};
   else
     call.user = user_of(head.peer);
   if (const std::string_view token = bearer_token(head); call.user.name.empty() && !token.empty()) {
-    std::optional<TokenUser> known = pki::is_bootstrap_token(token)
-                                         ? user_of_bootstrap_token(call.core, token)
-                                         : user_of_token(call.core, token, {kTokenIssuer});
-    if (!known) return api::unauthorized("Unauthorized");
-    call.user = std::move(known->user);
+    COX_ASSIGN_OR_RETURN(TokenUser known, user_of_token(call.core, token, {kTokenIssuer}));
+    call.user = std::move(known.user);
+    is_external = known.is_external;
   }
   if (call.user.name == kApiServerUser && !call.from_inside)
     return api::forbidden(
@@ -189,7 +207,7 @@ api::ApiResult<void> identify(Call& call, const http::Request& head) {
         "User \"" + call.user.name +
             "\" is reserved for requests of an api-server to itself: use another client certificate");
   if (call.user.name.empty() && !is_public_path(head.path)) return api::unauthorized("Unauthorized");
-  call.payer = payer_of(call.user);
+  call.payer = is_external ? std::string(kExternalPayerPrefix) + call.user.name : payer_of(call.user);
   return impersonate(call, head);
 }
 

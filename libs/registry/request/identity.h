@@ -16,12 +16,15 @@ inline constexpr std::string_view kApiServerUser = "system:apiserver";
 struct TokenUser {
   UserInfo user;
   std::vector<std::string> audiences;  // the requested audiences for which the token is valid
+  bool is_external = false;            // this cluster did not issue the token
 };
-// Returns the user of a ServiceAccount token, or nullopt if the token is not valid for any of `audiences`.
-std::optional<TokenUser> user_of_token(Core& core, std::string_view token,
-                                       const std::vector<std::string>& audiences);
 
-// Sets call.user from the client certificate or a ServiceAccount token. Without credentials, only public
+// Returns the user of any kind of bearer token. Fails with 401 if the token is not valid for any of
+// `audiences`, and with 429 if that is not known yet.
+api::ApiResult<TokenUser> user_of_token(Core& core, std::string_view token,
+                                        const std::vector<std::string>& audiences);
+
+// Sets call.user from the client certificate or a bearer token. Without credentials, only public
 // paths such as health and version are allowed (401).
 //
 // With the header Impersonate-User, the request runs as that user. Fails with 403 if the sender may not

@@ -112,6 +112,9 @@ class KeyFile : public KeyWrapper {
   }
 
   Error lacks(const std::string& id) const {
+    if (is_kms_master(id))
+      return make_error(ErrorCode::kNotFound,
+                        "their master key is in a KMS: start this api-server with --kms-endpoint");
     return make_error(ErrorCode::kNotFound,
                       "the master key " + id + " is not in " + path_ +
                           ". Copy that file from another api-server or from a backup; no "

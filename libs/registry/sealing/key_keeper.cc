@@ -379,7 +379,13 @@ Result<void> KeyKeeper::end_rewriting(const DataKeys& keys, const std::stop_toke
 
 // ---- the operator ----
 
+std::string KeyKeeper::kms_problem() const {
+  const DataKeysPtr keys = keys_.get().value_or(nullptr);
+  return keys != nullptr && keys->problem && is_kms_master(keys->ring.master) ? keys->problem->message : "";
+}
+
 Result<KeyStatus> KeyKeeper::status() {
+  wrapper_.expire();
   const Result<std::vector<std::string>> masters = refresh();
   COX_ASSIGN_OR_RETURN(const DataKeysPtr keys, keys_.get());
   KeyStatus status{.ring = keys->ring,
@@ -409,6 +415,7 @@ Result<KeyStatus> KeyKeeper::status() {
 }
 
 Result<void> KeyKeeper::rotate(const std::stop_token& stop) {
+  wrapper_.expire();
   const Result<std::vector<std::string>> masters = refresh();
   for (int attempt = 0; attempt < kRingAttempts; ++attempt) {
     COX_RETURN_IF_ERROR(catch_up_with(store_, stop));
@@ -457,11 +464,15 @@ Result<std::int64_t> KeyKeeper::delete_unreadable(const DataKeys& keys, bool dry
 
 // The ring changes last, so a reset that was interrupted can be repeated.
 Result<std::int64_t> KeyKeeper::reset(bool dry_run, const std::stop_token& stop) {
+  wrapper_.expire();
   const Result<std::vector<std::string>> masters = refresh();
   if (!masters.ok()) return not_now(masters.error().message);
   COX_RETURN_IF_ERROR(catch_up_with(store_, stop));
   COX_ASSIGN_OR_RETURN(const DataKeysPtr keys, keys_.get());
   if (keys->problem && keys->problem->code == ErrorCode::kUnavailable) return *keys->problem;
+  if (keys->problem && is_kms_master(keys->ring.master) && !options_.kms_key_is_lost)
+    return not_now(keys->problem->message +
+                   ". If that key is destroyed, start it with --kms-key-is-lost instead");
   COX_ASSIGN_OR_RETURN(const std::vector<LiveServer> servers, others());
   for (const LiveServer& server : servers) {
     if (!has_master(*masters, keys->ring.master) && server.has(keys->ring.master))

@@ -30,6 +30,7 @@ struct SealingOptions {
   // The api-servers of a new cluster need a moment to learn that none of them runs an earlier release. The
   // first Secrets wait this long, instead of being stored in plain text.
   std::int64_t patience_ms = 10'000;
+  bool kms_key_is_lost = false;  // allows reset() to delete the values whose master key is in a KMS
 };
 
 struct KeyStatus {
@@ -54,6 +55,8 @@ class KeyKeeper {
             Decided decided);
 
   void stop() { follower_.stop(); }
+  // Returns why the data keys of a KMS are not available, or "". It never waits.
+  std::string kms_problem() const;
 
   // The next functions serve the operator's requests. They wait for the store, and may be called from any
   // thread.

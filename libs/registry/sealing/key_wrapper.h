@@ -1,5 +1,5 @@
-// The interface to the master keys, which encrypt ("wrap") the data keys in the store. key_file.h implements
-// it, and a key management service could too. Thread-safe.
+// The interface to the master keys, which encrypt ("wrap") the data keys in the store. key_file.h and kms.h
+// implement it. Thread-safe.
 #pragma once
 
 #include <string>
@@ -10,6 +10,9 @@
 
 namespace coxswain::registry::sealing {
 
+inline constexpr std::string_view kKmsMasterPrefix = "kms:";
+inline bool is_kms_master(std::string_view id) { return id.starts_with(kKmsMasterPrefix); }
+
 class KeyWrapper {
  public:
   virtual ~KeyWrapper() = default;
@@ -19,6 +22,8 @@ class KeyWrapper {
 
   // Reloads the master keys, and returns their ids: at least one. The first is for new data keys.
   virtual Result<std::vector<std::string>> refresh() = 0;
+  // Makes the next refresh() ask its source, if it caches the answers.
+  virtual void expire() {}
   // Makes this master key durable, because the cluster depends on it or is about to.
   virtual Result<void> keep(const std::string& id) = 0;
 

@@ -5,7 +5,10 @@
 
 #include "libs/common/base/strings.h"
 #include "libs/common/files/whole_file.h"
+#include "libs/grpc/protobuf.h"
+#include "libs/grpc/test_server.h"
 #include "libs/registry/sealing/key_file.h"
+#include "libs/registry/sealing/kms.h"
 #include "libs/registry/sealing/sealed_store.h"
 #include "libs/registry/system/server_endpoints_plan.h"
 #include "libs/store/open.h"
@@ -441,4 +444,95 @@ TEST_CASE_METHOD(Sealing,
   const store::Revision together = raw->txn_wait(both).value().revision;
   CHECK(soon([&] { return raw->get(kKeyRingCopyKey).value()->mod_revision > together; }));
   CHECK(raw->get(kKeyRingKey).value()->mod_revision == together);
+}
+
+namespace {
+
+// A KMS plugin whose "ciphertext" is the reversed key.
+struct KmsPlugin {
+  grpc::TestServer::Answer answer(const std::string& path, const std::string& message) const {
+    if (is_down) return {14, "sealed vault"};
+    std::map<std::uint64_t, std::string> in;
+    for (grpc::FieldReader reader(message); reader.next();) in[reader.field()] = reader.bytes();
+    const std::string reversed(in[1].rbegin(), in[1].rend()), id = std::to_string(version);
+    std::vector<std::string> fields = {"v2", "ok", id};
+    if (path == "/v2.KeyManagementService/Encrypt") fields = {reversed, id, "annotation " + id};
+    if (path == "/v2.KeyManagementService/Decrypt")
+      fields = {in[4] == "annotation " + in[3] && !has_wrong_key && std::stoi(in[3]) >= oldest ? reversed
+                                                                                               : in[1]};
+    std::string out;
+    for (std::uint32_t i = 0; i < fields.size(); ++i) grpc::put_field(&out, i + 1, fields[i]);
+    return {0, out};
+  }
+  void restart(Sealing& s, bool decrypt_only = false) const {
+    s.sealed.reset();
+    // An entry keeps its decrypted copy, which a real restart loses.
+    if (s.raw->get(kSecrets + "a/b").ok()) s.put_raw(kSecrets + "a/b", s.stored("a/b"));
+    const KmsOptions options{{.address = "127.0.0.1", .port = server.port(), .timeout_ms = 20'000},
+                             decrypt_only};
+    s.sealed = std::make_unique<SealedStore>(
+        std::make_unique<Borrowed>(*s.raw),
+        open_kms(options, open_key_file(s.dir + "/keys", s.dir + "/ca.key"), *s.raw), SealingOptions());
+  }
+
+  std::atomic<bool> is_down{false}, has_wrong_key{false};
+  std::atomic<int> version{1}, oldest{1};
+  grpc::TestServer server{
+      [this](const std::string& path, const std::string& message) { return answer(path, message); }};
+};
+
+}  // namespace
+
+TEST_CASE("Secrets move from the key file to a KMS, to its next key, and back") {
+  KmsPlugin plugin;
+  Sealing s;
+  s.start();
+  s.put("a/b", "canary");
+  for (const int version : {1, 2}) {
+    plugin.version = version;
+    plugin.restart(s);
+    CHECK(s.reads("a/b", "canary"));
+    s.rotate();
+    CHECK(s.ring().master == "kms:" + std::to_string(version));
+  }
+  s.start();
+  CHECK(fails_with(s.sealed->get(kSecrets + "a/b"), ErrorCode::kCorruption, "--kms-endpoint"));
+  CHECK_FALSE(s.sealed->keeper().reset(false, {}).ok());
+  s.start({.kms_key_is_lost = true});
+  CHECK(s.sealed->keeper().reset(/*dry_run=*/true, {}).value() == 1);
+  plugin.restart(s, /*decrypt_only=*/true);
+  s.rotate();
+  s.start();
+  CHECK(s.reads("a/b", "canary"));
+}
+
+TEST_CASE("a failing KMS loses no Secret") {
+  KmsPlugin plugin;
+  Sealing s;
+  plugin.restart(s);
+  s.put("a/b", "canary");
+  CHECK_FALSE(std::filesystem::exists(s.dir + "/keys"));
+  for (std::atomic<bool>* fault : {&plugin.is_down, &plugin.has_wrong_key}) {
+    *fault = true;
+    CHECK_FALSE(s.sealed->keeper().rotate({}).ok());
+    s.put("a/c", "a running server has the keys");
+    plugin.restart(s);
+    CHECK(fails_with(s.sealed->get(kSecrets + "a/b"), ErrorCode::kUnavailable, "KMS"));
+    CHECK_FALSE(s.sealed->keeper().reset(false, {}).ok());
+    CHECK_FALSE(s.sealed->keeper().kms_problem().empty());
+    *fault = false;
+    CHECK(soon([&] { return s.reads("a/b", "canary"); }));
+  }
+}
+
+TEST_CASE("a running server notices that its key in the KMS is gone, and can save the Secrets") {
+  KmsPlugin plugin;
+  Sealing s;
+  plugin.restart(s);
+  s.put("a/b", "canary");
+  plugin.version = plugin.oldest = 2;
+  CHECK_THAT(s.sealed->keeper().status()->problem, Catch::Contains("could not read Secrets after a restart"));
+  CHECK(s.sealed->keeper().reset(false, {}).value() == 0);
+  plugin.restart(s);
+  CHECK(s.reads("a/b", "canary"));
 }

@@ -2,6 +2,7 @@
 
 #include "libs/common/json/members.h"
 #include "libs/common/json/string_list.h"
+#include "libs/registry/request/access_reviews.h"
 #include "libs/registry/request/authorization.h"
 #include "libs/registry/request/respond.h"
 #include "libs/registry/validation/field_errors.h"
@@ -10,10 +11,25 @@
 namespace coxswain::registry {
 namespace {
 
-UserInfo user_of(const json::Value& review) {
+constexpr std::size_t kMostAccessReviewBytes = 256 * 1024;
+
+api::ApiResult<UserInfo> user_of(const json::Value& review) {
   UserInfo user;
   user.name = review.get_string_path({"spec", "user"});
   user.groups = json::strings_in(json::list_at_path(review, {"spec", "groups"}));
+  UserDetails details{.uid = review.get_string_path({"spec", "uid"})};
+  if (const json::Value* extra = review.find_path({"spec", "extra"});
+      extra != nullptr && extra->is_object()) {
+    std::size_t bytes = 0;  // each value gets a copy of its key
+    for (const auto& [key, values] : extra->as_object()) {
+      for (std::string& value : json::strings_in(json::list_at(*extra, key))) {
+        if ((bytes += key.size() + sizeof(value)) > kMostAccessReviewBytes)
+          return api::request_too_large("spec.extra has too many values");
+        details.extra.emplace_back(key, std::move(value));
+      }
+    }
+  }
+  user.details = std::make_shared<UserDetails>(std::move(details));
   return user;
 }
 
@@ -38,12 +54,16 @@ void validate(const Call& call, const json::Value& review, const UserInfo& user,
 }  // namespace
 
 void answer_access_review(const CallPtr& call, const char* kind, const UserInfo* user) {
+  // The body stays in memory while the request waits for the webhook.
+  if (call->reviews != nullptr && call->request().body.size() > kMostAccessReviewBytes)
+    return respond_status(call, api::request_too_large("the review is too large"));
   api::ApiResult<json::Value> review =
       read_subresource_body(*call, std::string("io.k8s.api.authorization.v1.") + kind);
   if (!review.ok()) return respond_status(call, review.error());
-  const UserInfo other = user == nullptr ? user_of(*review) : *user;
+  const api::ApiResult<UserInfo> other = user == nullptr ? user_of(*review) : *user;
+  if (!other.ok()) return respond_status(call, other.error());
   Causes causes;
-  validate(*call, *review, other, causes);
+  validate(*call, *review, *other, causes);
   if (!causes.empty())
     return respond_status(call, api::invalid({"authorization.k8s.io", kind}, "", std::move(causes)));
   const auto text = [&](const char* part, const char* member) {
@@ -55,7 +75,7 @@ void answer_access_review(const CallPtr& call, const char* kind, const UserInfo*
                     group = text(kObject, "group"), resource = text(kObject, "resource"),
                     subresource = text(kObject, "subresource"), ns = text(kObject, "namespace"),
                     name = text(kObject, "name");
-  const bool allowed = may(call->core, other,
+  const bool allowed = may(*call, *other,
                            {.verb = verb,
                             .path = path,
                             .group = group,
@@ -63,6 +83,7 @@ void answer_access_review(const CallPtr& call, const char* kind, const UserInfo*
                             .subresource = subresource,
                             .ns = ns,
                             .name = name});
+  if (has_open_review(*call)) return send_open_review(call, [call] { call->handler(call); });
   review->set("kind", kind);
   review->set("apiVersion", "authorization.k8s.io/v1");
   review->set("status", json::Value::object({{"allowed", allowed}}));

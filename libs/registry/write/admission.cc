@@ -9,6 +9,7 @@
 #include "libs/registry/admission/plugin.h"
 #include "libs/registry/catalogue/catalogue.h"
 #include "libs/registry/documents/stored_object.h"
+#include "libs/registry/request/access_reviews.h"
 #include "libs/registry/request/admit_request.h"
 #include "libs/registry/request/authorization.h"
 #include "libs/registry/request/respond.h"
@@ -106,7 +107,7 @@ class View : public Surroundings {
     return find(group, plural, holder.ns, std::string(holder.name));
   }
 
-  bool user_may(const Access& access) override { return may(attempt_.call.core, attempt_.call.user, access); }
+  bool user_may(const Access& access) override { return other_user_may(attempt_.call.user, access); }
   std::vector<PolicyRule> rules_of_user(std::string_view ns) override {
     return attempt_.call.core.roles.rules_of(attempt_.call.user, ns);
   }
@@ -139,7 +140,10 @@ class View : public Surroundings {
 
   const Catalogue& catalogue() const override { return *attempt_.call.catalogue; }
   bool other_user_may(const UserInfo& user, const Access& access) override {
-    return may(attempt_.call.core, user, access);
+    const bool allowed = may(attempt_.call, user, access);
+    if (has_open_review(attempt_.call))
+      failed_ = api::service_unavailable("the authorization webhook has not answered yet", 1);
+    return allowed;
   }
   bool is_on_worker() const override { return attempt_.call.on_worker; }
   void continue_on_worker() override {

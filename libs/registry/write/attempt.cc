@@ -46,7 +46,7 @@ api::ApiResult<void> create_instead(Attempt& attempt) {
                         .resource = call.info.resource,
                         .ns = call.info.ns,
                         .name = call.info.name};
-  if (!may(call.core, call.user, creation))
+  if (!may(call, call.user, creation))
     return api::forbidden(call.group_resource(), attempt.operation.name,
                           describe_refusal(call.user.name, creation));
   attempt.operation.action = Action::kCreate;

@@ -5,6 +5,7 @@
 
 #include "libs/common/log/contain.h"
 #include "libs/registry/audit/record.h"
+#include "libs/registry/request/access_reviews.h"
 #include "libs/registry/request/definition.h"
 #include "libs/registry/request/fairness.h"
 #include "libs/registry/request/respond.h"
@@ -54,6 +55,10 @@ struct RunningWrite : std::enable_shared_from_this<RunningWrite> {
     call->warnings.resize(warnings);
     const auto attempt = std::make_shared<Attempt>(*call, remembered);
     const api::ApiResult<void> passed = pass_steps(*attempt);
+    if (has_open_review(*call)) {
+      turn.reset();  // the answer may take long
+      return send_open_review(call, [self = shared_from_this()] { self->run(); });
+    }
     if (call->audit != nullptr && call->info.verb == "create") call->audit->set_name(attempt->operation.name);
     if (call->audit != nullptr && write.dry_run) call->audit->annotate("coxswain.io/dry-run", "true");
     if (!passed.ok()) {

@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "libs/common/base/text_map.h"
+#include "libs/registry/flow/defaults.h"
 #include "libs/registry/kinds/flowcontrol/flow_conditions.h"
 #include "libs/registry/kinds/kind.h"
 #include "libs/registry/kinds/object_parts.h"
@@ -146,6 +147,10 @@ void validate_rule(const json::Value& rule, const std::string& path, FieldErrors
 
 void rules(const json::Value& object, FieldErrors& errors) {
   const json::Value& spec = spec_of(object);
+  if (changes_mandatory_spec(object, default_flow_schemas))
+    errors.invalid(
+        "spec", spec,
+        "spec of '" + object.get_string_path({"metadata", "name"}) + "' must equal the fixed value");
   const std::string at = "spec.matchingPrecedence";
   const std::int64_t precedence = spec.get_int("matchingPrecedence");
   if (precedence <= 0) errors.invalid(at, precedence, "must be a positive value");
@@ -193,6 +198,7 @@ Kind flowcontrol_flow_schema() {
            .default_object = default_object,
            .prepare_create = clear_status,
            .validate_create = validate<rules>,
+           .system_objects = default_flow_schemas,
            .validate_status_update = validate_flow_conditions,
            .table_cell = table_cell}};
 }

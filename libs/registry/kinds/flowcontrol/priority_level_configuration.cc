@@ -1,6 +1,7 @@
 // PriorityLevelConfigurations.
 #include <cmath>
 
+#include "libs/registry/flow/defaults.h"
 #include "libs/registry/kinds/flowcontrol/flow_conditions.h"
 #include "libs/registry/kinds/kind.h"
 #include "libs/registry/kinds/object_parts.h"
@@ -91,6 +92,10 @@ void validate_limited(const json::Value& limited, FieldErrors& errors) {
 
 void rules(const json::Value& object, FieldErrors& errors) {
   const json::Value& spec = spec_of(object);
+  if (changes_mandatory_spec(object, default_priority_levels))
+    errors.invalid(
+        "spec", spec,
+        "spec of '" + object.get_string_path({"metadata", "name"}) + "' must equal the fixed value");
   const std::string type = spec.get_string("type");
   const json::Value* limited = object_at(spec, "limited");
   const json::Value* exempt = object_at(spec, "exempt");
@@ -140,6 +145,7 @@ Kind flowcontrol_priority_level_configuration() {
            .default_object = default_object,
            .prepare_create = clear_status,
            .validate_create = validate<rules>,
+           .system_objects = default_priority_levels,
            .validate_status_update = validate_flow_conditions,
            .table_cell = table_cell}};
 }

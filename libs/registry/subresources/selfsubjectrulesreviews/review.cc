@@ -18,11 +18,12 @@ void handle(const CallPtr& call) {
     (rule.paths.empty() ? rules : path_rules).push_back(to_json(rule));
   review->set("kind", "SelfSubjectRulesReview");
   review->set("apiVersion", "authorization.k8s.io/v1");
-  review->set("status",
-              // The list is incomplete for a node, whose built-in permissions do not come from roles.
-              json::Value::object({{"resourceRules", std::move(rules)},
-                                   {"nonResourceRules", std::move(path_rules)},
-                                   {"incomplete", node_of(call->user).has_value()}}));
+  review->set(
+      "status",
+      // The permissions from the node authorizer and from a webhook cannot be listed.
+      json::Value::object({{"resourceRules", std::move(rules)},
+                           {"nonResourceRules", std::move(path_rules)},
+                           {"incomplete", node_of(call->user).has_value() || call->reviews != nullptr}}));
   respond_json(call, 201, *review);
 }
 

@@ -1,7 +1,9 @@
 // serviceaccounts/token: issues a token for a ServiceAccount. Kubelets request tokens for their pods, and
 // users run `kubectl create token`.
+#include "libs/common/base/strings.h"
 #include "libs/common/json/members.h"
 #include "libs/common/json/string_list.h"
+#include "libs/registry/audit/record.h"
 #include "libs/registry/authorization/node_access.h"
 #include "libs/registry/documents/stored_object.h"
 #include "libs/registry/request/respond.h"
@@ -15,9 +17,10 @@ namespace {
 constexpr std::int64_t kDefaultSeconds = 3600, kLeastSeconds = 600, kMostSeconds = std::int64_t{1} << 32;
 constexpr std::size_t kMostAudiences = 100;
 
-api::ApiResult<json::Value> find_object(const Call& call, const char* resource, const std::string& name) {
-  const Result<store::EntryPtr> entry =
-      call.core.store.get("/registry/core/" + std::string(resource) + "/" + call.info.ns + "/" + name);
+api::ApiResult<json::Value> find_object(const Call& call, const std::string& resource,
+                                        const std::string& name) {
+  const std::string ns = resource == "nodes" ? "" : call.info.ns + "/";
+  const Result<store::EntryPtr> entry = call.core.store.get("/registry/core/" + resource + "/" + ns + name);
   if (!entry.ok()) return status_of_read_error(entry.error(), {"", resource}, name);
   return decode_stored(**entry);
 }
@@ -50,7 +53,8 @@ api::ApiResult<void> check_pod_is_on_node(const Call& call, const json::Value& r
     return api::forbidden({"", "serviceaccounts"}, call.info.name, why);
   };
   const std::string name = request.get_string_path({"spec", "boundObjectRef", "name"});
-  if (name.empty()) return refuse("node requested token not bound to a pod");
+  if (name.empty() || request.get_string_path({"spec", "boundObjectRef", "kind"}) != "Pod")
+    return refuse("node requested token not bound to a pod");
   const api::ApiResult<json::Value> pod = find_object(call, "pods", name);
   if (!pod.ok() && pod.error().code != 404) return pod.error();
   if (pod.ok() && pod->get_string_path({"spec", "nodeName"}) == node &&
@@ -59,21 +63,9 @@ api::ApiResult<void> check_pod_is_on_node(const Call& call, const json::Value& r
   return refuse("the node has no such pod with this service account");
 }
 
-// Binds the token to a pod, if the request names one.
-api::ApiResult<void> bind(const Call& call, const json::Value& request, TokenClaims& claims) {
-  const json::Value* to = request.find_path({"spec", "boundObjectRef"});
+api::ApiResult<void> bind_to_pod(const Call& call, const json::Value& request, const json::Value& pod,
+                                 TokenClaims& claims) {
   const std::optional<std::string_view> node = node_of(call.user);
-  if (to == nullptr) return {};
-  if (to->get_string("kind") != "Pod" || to->get_string("name").empty())
-    return api::bad_request("cannot bind token to object of type " + json::write(to->get_string("kind")) +
-                            ": only to a Pod that has a name");
-  COX_ASSIGN_OR_RETURN(const json::Value pod, find_object(call, "pods", to->get_string("name")));
-  claims.pod = to->get_string("name");
-  claims.pod_uid = pod.get_string_path({"metadata", "uid"});
-  if (const std::string uid = to->get_string("uid"); !uid.empty() && uid != claims.pod_uid)
-    return api::conflict(
-        {"", "pods"}, claims.pod,
-        "the UID in the bound object reference (" + uid + ") does not match the UID in record");
   if (pod.get_string_path({"spec", "serviceAccountName"}) != call.info.name)
     return api::bad_request("cannot bind token for serviceaccount " + json::write(call.info.name) +
                             " to pod running with different serviceaccount name");
@@ -88,6 +80,36 @@ api::ApiResult<void> bind(const Call& call, const json::Value& request, TokenCla
   const Result<store::EntryPtr> stored = call.core.store.get("/registry/core/nodes/" + claims.node);
   if (stored.ok()) claims.node_uid = uid_text((*stored)->value);
   return {};
+}
+
+// Binds the token to the Pod, Secret or Node that the request names, if any.
+api::ApiResult<void> bind(const Call& call, const json::Value& request, TokenClaims& claims) {
+  const json::Value* to = request.find_path({"spec", "boundObjectRef"});
+  if (to == nullptr) return {};
+  const std::string kind = to->get_string("kind"), name = to->get_string("name");
+  if ((kind != "Pod" && kind != "Secret" && kind != "Node") || name.empty())
+    return api::bad_request("cannot bind token to object of type " + json::write(kind) +
+                            ": only to a Pod, Secret or Node that has a name");
+  const std::string resource = to_lower(kind) + "s";
+  COX_ASSIGN_OR_RETURN(const json::Value object, find_object(call, resource, name));
+  const std::string uid = object.get_string_path({"metadata", "uid"});
+  if (const std::string given = to->get_string("uid"); !given.empty() && given != uid)
+    return api::conflict(
+        {"", resource}, name,
+        "the UID in the bound object reference (" + given + ") does not match the UID in record");
+  if (kind == "Secret") std::tie(claims.secret, claims.secret_uid) = std::tie(name, uid);
+  if (kind == "Node") std::tie(claims.node, claims.node_uid) = std::tie(name, uid);
+  if (kind != "Pod") return {};
+  std::tie(claims.pod, claims.pod_uid) = std::tie(name, uid);
+  return bind_to_pod(call, request, object, claims);
+}
+
+// As in Kubernetes, the default token of a pod is valid for a year, or until the pod is gone, because many
+// programs read it only once. It is recognized by its odd lifetime.
+std::int64_t real_lifetime(const TokenClaims& claims, std::int64_t seconds) {
+  const bool is_default =
+      seconds == 3607 && !claims.pod.empty() && claims.audiences == std::vector<std::string>{kTokenIssuer};
+  return is_default ? 365 * 24 * 3600 : seconds;
 }
 
 void default_lifetime(json::Value& request) {
@@ -105,6 +127,10 @@ api::ApiResult<json::Value> make(const Call& call) {
   claims.ns = call.info.ns;
   claims.account = call.info.name;
   claims.account_uid = account.get_string_path({"metadata", "uid"});
+  if (const std::string uid = request.get_string_path({"metadata", "uid"});
+      !uid.empty() && uid != claims.account_uid)
+    return api::conflict({"authentication.k8s.io", "TokenRequest"}, call.info.name,
+                         "the UID in the token request does not match the UID of the service account");
   claims.audiences = json::strings_in(json::list_at_path(request, {"spec", "audiences"}));
   if (claims.audiences.empty()) claims.audiences = {kTokenIssuer};
   default_lifetime(request);
@@ -121,7 +147,9 @@ api::ApiResult<json::Value> make(const Call& call) {
   if (!causes.empty()) return api::invalid({"authentication.k8s.io", "TokenRequest"}, "", std::move(causes));
   COX_RETURN_IF_ERROR(bind(call, request, claims));
   claims.issued_s = call.now_unix_ms / 1000;
-  claims.expires_s = claims.issued_s + seconds;
+  claims.expires_s = claims.issued_s + real_lifetime(claims, seconds);
+  if (call.audit != nullptr)
+    call.audit->annotate("authentication.kubernetes.io/issued-credential-id", "JTI=" + claims.id);
   const Result<std::string> token = call.core.account_tokens.issue(claims);
   if (!token.ok()) return api::internal_error(token.error().message);
   request.set("kind", "TokenRequest");
@@ -130,9 +158,9 @@ api::ApiResult<json::Value> make(const Call& call) {
   request.set("metadata", std::move(metadata));
   json::Value& spec = request["spec"];
   spec.set("audiences", json::list_of_strings(claims.audiences));
-  request.set("status",
-              json::Value::object(
-                  {{"token", *token}, {"expirationTimestamp", format_rfc3339(claims.expires_s * 1000)}}));
+  request.set("status", json::Value::object(
+                            {{"token", *token},
+                             {"expirationTimestamp", format_rfc3339((claims.issued_s + seconds) * 1000)}}));
   return request;
 }
 

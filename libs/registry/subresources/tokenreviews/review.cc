@@ -29,7 +29,9 @@ void handle(const CallPtr& call) {
   if (audiences.empty()) audiences = {kTokenIssuer};
   const std::string token = review->get_string_path({"spec", "token"});
   json::Value status = json::Value::object({{"authenticated", false}});
-  if (const auto known = user_of_token(call->core, token, audiences)) {
+  const api::ApiResult<TokenUser> known = user_of_token(call->core, token, audiences);
+  if (!known.ok() && known.error().code != 401) return respond_status(call, known.error());
+  if (known.ok()) {
     status = json::Value::object({{"authenticated", true},
                                   {"user", user_document(known->user)},
                                   {"audiences", json::list_of_strings(known->audiences)}});

@@ -1,0 +1,55 @@
+// API Priority and Fairness: the stored FlowSchemas and priority levels, and the seats that requests occupy
+// (decision 0056).
+#pragma once
+
+#include <functional>
+#include <memory>
+#include <mutex>
+
+#include "libs/common/threads/brief_mutex.h"
+#include "libs/registry/flow/schema.h"
+#include "libs/registry/flow/seats.h"
+#include "libs/registry/system/own_call.h"
+
+namespace coxswain::registry {
+
+inline constexpr std::string_view kFlowControlPrefix = "/registry/flowcontrol.apiserver.k8s.io/";
+
+// Thread-safe.
+class FlowControl {
+ public:
+  struct Route {
+    FlowSchema schema;
+    std::string level_uid;
+    bool is_exempt = false;
+  };
+  struct Request : Seats::Request {
+    std::function<void()> on_start;  // runs once if the request has waited, on any thread
+  };
+
+  // Reads the stored objects, and corrects the condition Dangling of the schemas. A failed correction only
+  // returns false.
+  Result<bool> read(const store::Store& store, std::int64_t total_seats, const OwnCall& call,
+                    const std::stop_token& stop);
+
+  // Returns null if no schema matches.
+  std::shared_ptr<const Route> find_route(const UserInfo& user, const Access& access);
+  Seats::Outcome enter(Request& request, const std::string& level, const std::string& flow);
+  void leave(Request& request);
+  bool leave_if_waiting(Request& request);
+  void stop();  // no on_start is called any more, because the I/O threads are about to end
+
+  std::string metrics_text();
+
+ private:
+  void announce(const Seats::Started& started, std::unique_lock<BriefMutex>& lock);
+
+  BriefMutex mutex_;
+  // Guarded by mutex_.
+  std::shared_ptr<const std::vector<Route>> routes_ =
+      std::make_shared<std::vector<Route>>();  // sorted by precedence
+  Seats seats_;
+  bool is_stopped_ = false;
+};
+
+}  // namespace coxswain::registry

@@ -1,0 +1,77 @@
+"""FlowSchemas and priority levels decide which requests run, wait or get 429."""
+import concurrent.futures
+
+from backends import *
+
+FLOW = "/apis/flowcontrol.apiserver.k8s.io/v1"
+RULE = {"apiGroups": [""], "resources": ["configmaps"], "verbs": ["*"]}
+
+
+def wait_for_metric(s, name, value):
+    line = f'apiserver_flowcontrol_{name}{{priority_level="small"}} {value}\n'
+    wait_until(line, 12, lambda: line.encode() in s.call("GET", "/metrics").body, 0.02)
+
+
+def limit_to_one_seat(s, context):
+    schema = created(s, f"{FLOW}/flowschemas", {"metadata": {"name": "maps"}, "spec": {
+        "priorityLevelConfiguration": {"name": "small"}, "distinguisherMethod": {"type": "ByUser"},
+        "rules": [{"subjects": [{"kind": "Group", "group": {"name": "*"}}], "resourceRules": [{**RULE, "namespaces": ["*"]}]}]}})
+    wait_until("the schema dangles", 30, lambda: b'"NotFound"' in s.call("GET", f"{FLOW}/flowschemas/maps").body, 0.02)
+    equal(s.call("GET", MAPS, context=context).headers["X-Kubernetes-PF-FlowSchema-UID"],
+          s.call("GET", f"{FLOW}/flowschemas/global-default").json()["metadata"]["uid"], "a dangling schema is skipped")
+    level = created(s, f"{FLOW}/prioritylevelconfigurations", {"metadata": {"name": "small"}, "spec": {"type": "Limited", "limited": {
+        "nominalConcurrencyShares": 0, "borrowingLimitPercent": 0,
+        "limitResponse": {"type": "Queue", "queuing": {"queues": 2, "handSize": 1, "queueLengthLimit": 1}}}}})
+    wait_until("the schema has its level", 30, lambda: b'"Found"' in s.call("GET", f"{FLOW}/flowschemas/maps").body, 0.02)
+    headers = s.call("GET", MAPS, context=context).headers
+    equal([headers[f"X-Kubernetes-PF-{name}-UID"] for name in ("FlowSchema", "PriorityLevel")], [one["metadata"]["uid"] for one in (schema, level)], "the headers")
+
+
+def test_a_full_level_delays_only_the_user_who_fills_it(s):
+    bob, jane, release = user(s, "bob", RULE), user(s, "jane", RULE), threading.Event()
+    limit_to_one_seat(s, bob)
+    hook = Backend(lambda request: release.wait(60) and request.reply({}), certificate=issue(s, "/CN=hook"))
+    created(s, "/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations", {"metadata": {"name": "slow"}, "webhooks": [{
+        "name": "slow.example.com", "admissionReviewVersions": ["v1"], "sideEffects": "None", "failurePolicy": "Ignore", "timeoutSeconds": 30,
+        "clientConfig": {"url": f"https://127.0.0.1:{hook.port}", "caBundle": ca_bundle(s)},
+        "rules": [{"apiGroups": [""], "apiVersions": ["v1"], "resources": ["configmaps"], "operations": ["CREATE"]}]}]})
+    watch = s.connect(bob)
+    watch.request("GET", f"{MAPS}?watch=1")
+    watch.getresponse()
+    wait_for_metric(s, "current_executing_seats", 0)  # an open watch has no seat
+    pool = concurrent.futures.ThreadPoolExecutor()
+    running = pool.submit(s.put_map, "running", {}, context=bob)
+    wait_for_metric(s, "current_executing_seats", 1)
+    equal(s.call("POST", f"{MAPS}?timeout=1s", {"metadata": {"name": "late"}}, context=bob).status, 429, "a request that waits too long")
+    gone = s.connect(bob)
+    gone.request("POST", MAPS, '{"metadata":{"name":"late"}}', {"Content-Type": "application/json"})
+    wait_for_metric(s, "current_inqueue_requests", 1)
+    gone.close()
+    wait_for_metric(s, "current_inqueue_requests", 0)
+    waiting = pool.submit(s.put_map, "waiting", {}, context=bob)
+    wait_for_metric(s, "current_inqueue_requests", 1)
+    refused = s.call("GET", MAPS, context=bob)
+    equal((refused.status, refused.headers["Retry-After"]), (429, "1"), "the queue is full")
+    equal([s.call("GET", MAPS, context=other).status for other in (jane, None)], [200, 200], "other users")
+    release.set()
+    equal([running.result().status, waiting.result().status, s.call("GET", f"{MAPS}/late").status], [201, 201, 404], "the writes")
+    wait_for_metric(s, "current_executing_seats", 0)
+
+
+def test_clients_that_leave_keep_no_seats(s):
+    bob = user(s, "bob", RULE)
+    limit_to_one_seat(s, bob)
+
+    def leave(number):
+        connection = s.connect(bob)
+        connection.request("POST", MAPS, json.dumps({"metadata": {"name": f"m{number}"}}), {"Content-Type": "application/json"})
+        if number % 2:
+            check(connection.getresponse().status in (201, 429), "the status")
+        connection.close()
+
+    list(concurrent.futures.ThreadPoolExecutor(8).map(leave, range(300)))
+    wait_for_metric(s, "current_inqueue_requests", 0)
+    wait_for_metric(s, "current_executing_seats", 0)
+
+
+main(globals())
