@@ -6,6 +6,7 @@
 #include "cli/store/store.h"
 #include "libs/common/base/clock.h"
 #include "libs/common/json/members.h"
+#include "libs/common/json/string_list.h"
 
 namespace coxswain::cli {
 namespace {
@@ -36,7 +37,14 @@ void say_keys(const json::Value& status) {
     }
     sayf("\nmaster key: %s\n", status.get_string("masterKey").c_str());
   }
-  sayf("key file: %s (a snapshot needs it: back it up)\n", status.get_string("keyFile").c_str());
+  const std::string master = status.get_string("masterKey");
+  if (master.starts_with("kms:"))
+    sayf("A snapshot needs this key of the KMS: keep it as long as the snapshot.\n");
+  else
+    sayf("key file: %s (a snapshot needs it: back it up)\n", status.get_string("keyFile").c_str());
+  const std::vector<std::string> masters = json::strings_in(json::list_at(status, "masterKeys"));
+  if (!master.empty() && !masters.empty() && masters[0] != master && status.get_string("problem").empty())
+    sayf("The master key %s is not in use yet: run `coxctl store keys rotate`.\n", masters[0].c_str());
   if (const long long plain = status.get_int("plainSecrets"); plain > 0)
     sayf("Secrets in plain text: %lld\n", plain);
   if (const long long lost = status.get_int("secretsWithoutKey"); lost > 0)
@@ -108,14 +116,15 @@ int run_keys_reset(const GlobalOptions& global, const StoreOptions& options) {
   if (options.yes) {
     sayf(
         "Secrets that were deleted: %lld. The log of the api-server names them. The cluster has a new key: "
-        "back up the key file.\n",
+        "back up the key file, unless you use a KMS.\n",
         count);
     return 0;
   }
-  return fail(make_error(ErrorCode::kConflict,
-                         "Secrets that cannot be decrypted, and would be deleted: " + std::to_string(count) +
-                             ". Nothing was changed. If no backup has the key file, save a snapshot, and run "
-                             "this again with --yes"));
+  return fail(
+      make_error(ErrorCode::kConflict,
+                 "Secrets that cannot be decrypted, and would be deleted: " + std::to_string(count) +
+                     ". Nothing was changed. If you cannot get the master key back, save a snapshot, and run "
+                     "this again with --yes"));
 }
 
 }  // namespace coxswain::cli

@@ -157,7 +157,7 @@ Result<store::SnapshotSummary> finish_saving(store::SnapshotDecoder& decoder, Pa
   sayf("saved %s: %s\n", path.c_str(), describe(summary).c_str());
   sayf(
       "To read its Secrets, a restore needs the key file of the api-server, pki/secrets.key: back it up, "
-      "too.\n");
+      "too. With a KMS, it needs the key that `coxctl store keys status` shows.\n");
   return summary;
 }
 

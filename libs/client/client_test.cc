@@ -246,6 +246,11 @@ TEST_CASE("events: repeats raise the count, similar events are combined, floods 
   EventCorrelator correlator;
   EventRecord event{{"v1", "Pod", "ns", "p", "u", "", ""}, EventType::kWarning, "BackOff", "restarting"};
 
+  SECTION("normal events do not hide a warning") {
+    for (int i = 0; i < 30; ++i)
+      correlator.decide({event.object, EventType::kNormal, "Pulled", "done"}, start);
+    CHECK(correlator.decide(event, start).action == Action::kCreate);
+  }
   SECTION("a burst of 25, then one every 5 minutes; the count goes on") {
     std::int64_t now = start;
     const auto first = correlator.decide(event, now);

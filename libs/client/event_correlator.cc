@@ -44,7 +44,9 @@ EventCorrelator::Decision EventCorrelator::decide(const EventRecord& event, std:
   decision.count = ++seen.count;
   decision.first_unix_ms = seen.first_unix_ms;
   seen.last_unix_ms = now_unix_ms;
-  if (!take_token(id, now_unix_ms)) decision.action = Decision::Action::kDrop;
+  // Warnings have their own budget, so that normal events do not hide them.
+  if (!take_token(id + (event.type == EventType::kWarning ? "!" : ""), now_unix_ms))
+    decision.action = Decision::Action::kDrop;
   return decision;
 }
 

@@ -71,7 +71,7 @@ void InformerSet::start() {
 
 bool InformerSet::wait_for_sync(std::stop_token stop) const {
   for (const auto& [view, informer] : *views_) {
-    while (!informer->synced()) {
+    while (!view.second.is_optional && !informer->synced()) {
       if (!sleep_for_ms(5, stop)) return false;
     }
   }

@@ -6,6 +6,7 @@
 
 #include "libs/common/base/clock.h"
 #include "libs/common/base/strings.h"
+#include "libs/common/base/text_map.h"
 #include "libs/common/json/members.h"
 #include "libs/common/json/string_list.h"
 
@@ -37,21 +38,16 @@ bool is_tracked(const json::Value& pod) {
   return json::has_string(json::list_at_path(pod, {"metadata", "finalizers"}), kJobFinalizer);
 }
 
-// Sidecars terminate after all other containers.
-bool is_sidecar(const json::Value& pod, const std::string& name) {
-  for (const json::Value& container : json::list_at_path(pod, {"spec", "initContainers"})) {
-    if (container.get_string("name") == name) return container.get_string("restartPolicy") == "Always";
-  }
-  return false;
-}
-
 // Returns when the last container ended, or nullopt if a container has not ended or there are none.
 std::optional<std::int64_t> end_of_containers(const json::Value& pod, const json::Value& status) {
+  TextSet sidecars;  // they terminate after all other containers
+  for (const json::Value& container : json::list_at_path(pod, {"spec", "initContainers"}))
+    if (container.get_string("restartPolicy") == "Always") sidecars.insert(container.get_string("name"));
   std::optional<std::int64_t> last;
   for (const char* list : {"containerStatuses", "initContainerStatuses"}) {
     const bool init = std::string_view(list) == "initContainerStatuses";
     for (const json::Value& container : list_at(status, list)) {
-      if (init && !is_sidecar(pod, container.get_string("name"))) continue;
+      if (init && !sidecars.contains(container.get_string("name"))) continue;
       const json::Value* end = container.find_path({"state", "terminated"});
       const auto at = end == nullptr ? std::nullopt : time_at(*end, "finishedAt");
       if (!at) return std::nullopt;

@@ -83,7 +83,8 @@ Claim plan_claim(const Claimant& owner, const std::vector<Claimable>& objects) {
     const bool matches = !empty && selector.matches(*object.labels) &&
                          (owner.accepts == nullptr || owner.accepts(owner.name, object.name));
     if (controller != nullptr) {
-      if (matches || owner.deleting || object.inactive) {
+      // An empty selector adopts nothing, but it excludes none of the objects that its owner has created.
+      if (matches || (empty && owner.selector != nullptr) || owner.deleting || object.inactive) {
         claim.owned.push_back(i);
       } else {
         claim.release.push_back(i);

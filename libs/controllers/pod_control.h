@@ -35,6 +35,8 @@ class PodControl {
   // Whether the informer shows all pods that were created and deleted for the owner with this key. After five
   // minutes it is true in any case.
   bool settled(const std::string& key) const { return expectations_.satisfied(key, tools_.clock.now_ms()); }
+  // How soon an unsettled owner must be reconciled again, because the event that it waits for may be lost.
+  static constexpr std::int64_t kUnsettledMs = 30'000;
   void forget(const std::string& key) { expectations_.forget(key); }  // call it when the owner is deleted
 
   // Creates `count` pods from the JSON of a PodTemplateSpec, in slow-start batches of 1, 2, 4 and so on. It

@@ -72,14 +72,17 @@ void from_json(const json::Value& value, PodView& pod) {
       std::string claim = volume.get_string_path({"persistentVolumeClaim", "claimName"});
       if (!claim.empty()) pod.claims.push_back(std::move(claim));
     }
-    for (const auto& container : list_at(*spec, "containers")) {
+    const auto add_ports = [&pod](const json::Value& container) {
       for (const auto& port : list_at(container, "ports")) {
         const std::string name = port.get_string("name");
         if (name.empty()) continue;
         pod.named_ports.push_back({name, port.get_string("protocol", "TCP"),
                                    static_cast<std::int32_t>(port.get_int("containerPort"))});
       }
-    }
+    };
+    for (const auto& container : list_at(*spec, "containers")) add_ports(container);
+    for (const auto& container : list_at(*spec, "initContainers"))
+      if (container.get_string("restartPolicy") == "Always") add_ports(container);
   }
   const auto* status = value.find("status");
   if (status == nullptr) return;
@@ -104,7 +107,7 @@ std::vector<std::string> node_of(const PodView& pod) { return {pod.node}; }
 
 std::vector<std::string> claims_of(const PodView& pod) {
   std::vector<std::string> keys;
-  if (pod.finished()) return keys;
+  if (pod.node.empty()) return keys;
   for (const std::string& claim : pod.claims)
     keys.push_back(client::object_key(pod.metadata.namespace_, claim));
   return keys;

@@ -65,7 +65,7 @@ using PodPointer = std::shared_ptr<const PodView>;
 void from_json(const json::Value& value, PodView& pod);
 
 std::vector<std::string> node_of(const PodView& pod);    // an index; "" finds the pods that wait for a node
-std::vector<std::string> claims_of(const PodView& pod);  // an index of pods that have not finished, by claim
+std::vector<std::string> claims_of(const PodView& pod);  // an index of scheduled pods, by claim
 
 inline bool inactive(const PodView& pod) { return !pod.active(); }  // a finished pod is not worth adopting
 

@@ -14,6 +14,7 @@ TEST_CASE("pod view keeps the fields that controllers read") {
     "deletionTimestamp":"2026-01-01T00:00:00Z","annotations":{"controller.kubernetes.io/pod-deletion-cost":"-5"},
     "ownerReferences":[{"apiVersion":"apps/v1","kind":"ReplicaSet","name":"r","uid":"o","controller":true}]},
     "spec":{"nodeName":"n","containers":[{"ports":[{"name":"web","containerPort":80},{"containerPort":9}]}],
+    "initContainers":[{"ports":[{"name":"init"}]},{"restartPolicy":"Always","ports":[{"name":"sidecar"}]}],
     "volumes":[{"name":"e","emptyDir":{}},{"name":"v","persistentVolumeClaim":{"claimName":"data"}}]},
     "status":{"phase":"Running","podIP":"10.0.0.1","conditions":[
     {"type":"PodScheduled","status":"True","lastTransitionTime":"1970-01-01T00:00:07Z"},{"type":"Ready","status":"True",
@@ -22,8 +23,11 @@ TEST_CASE("pod view keeps the fields that controllers read") {
   const auto pod = client::decode<PodView>(*value);
   CHECK(pod.metadata.deleting);
   CHECK(pod.deletion_cost == -5);
-  CHECK(pod.named_ports.size() == 1);
+  CHECK(pod.named_ports.size() == 2);
   CHECK(claims_of(pod) == std::vector<std::string>{"a/data"});
+  PodView unscheduled = pod;
+  unscheduled.node.clear();
+  CHECK(claims_of(unscheduled).empty());
   CHECK(pod.ips == std::vector<std::string>{"10.0.0.1"});
   CHECK(pod.bound_ms == 7'000);
   CHECK(pod.ready);

@@ -72,7 +72,7 @@ Result<void> configure_authorization(const AccessOptions& options, registry::Opt
         "not \"" +
         mode + "\"");
   if (has_webhook == options.webhook_config.empty())
-    return bad_flag(flag + " and an --authorization-mode with Webhook need each other");
+    return bad_flag("set " + flag + " and add Webhook to --authorization-mode, or do neither");
   if (!has_webhook) return {};
   COX_ASSIGN_OR_RETURN(const http::ClientOptions server, read_webhook_config(flag, options.webhook_config));
   if (!server.base_url.starts_with("https://"))

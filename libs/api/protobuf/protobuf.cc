@@ -386,7 +386,7 @@ bool Decoder::field(WireReader& reader, const WireField& wire, const Field& fiel
   json::Value item;
   if (!value(reader, wire, field, item, depth)) return false;
   if (is_omitted_zero(field, item)) {
-    out.erase(field.name);  // the last value of a repeated field wins
+    out.erase(field.name);  // if a singular field occurs twice, its last value wins
     return true;
   }
   out.set(field.name, std::move(item));

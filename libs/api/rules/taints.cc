@@ -22,10 +22,6 @@ Pattern pattern_of(const Toleration& t) {
   return {t.key, t.effect, t.operator_ == "Equal" ? "" : std::string_view(t.operator_), t.value};
 }
 
-bool is_shorter(const Toleration& a, const Toleration& b) {
-  return a.tolerationSeconds && (!b.tolerationSeconds || *a.tolerationSeconds < *b.tolerationSeconds);
-}
-
 }  // namespace
 
 bool tolerates(const Toleration& toleration, const Taint& taint) {
@@ -36,34 +32,32 @@ bool tolerates(const Toleration& toleration, const Taint& taint) {
   return toleration.value == taint.value;
 }
 
-Tolerations::Tolerations(std::vector<Toleration> tolerations) : sorted_(std::move(tolerations)) {
-  if (sorted_.size() <= kFew) return;
-  std::sort(sorted_.begin(), sorted_.end(), [](const Toleration& a, const Toleration& b) {
-    const auto order = pattern_of(a) <=> pattern_of(b);
-    return order != 0 ? order < 0 : is_shorter(a, b);
-  });
+Tolerations::Tolerations(std::vector<Toleration> tolerations) : all_(std::move(tolerations)) {
+  if (all_.size() <= kFew) return;
+  for (std::size_t i = 0; i < all_.size(); ++i) sorted_.push_back(i);
+  std::ranges::stable_sort(sorted_, {}, [this](std::size_t i) { return pattern_of(all_[i]); });
 }
 
-const Toleration* Tolerations::shortest_for(const Taint& taint) const {
-  const Toleration* shortest = nullptr;
+const Toleration* Tolerations::first_for(const Taint& taint) const {
+  const Toleration* earliest = nullptr;
   const auto consider = [&](const Toleration& one) {
-    if (tolerates(one, taint) && (shortest == nullptr || is_shorter(one, *shortest))) shortest = &one;
+    if ((earliest == nullptr || &one < earliest) && tolerates(one, taint)) earliest = &one;
   };
-  if (sorted_.size() <= kFew) {
-    std::for_each(sorted_.begin(), sorted_.end(), consider);
-    return shortest;
+  if (sorted_.empty()) {
+    std::ranges::for_each(all_, consider);
+    return earliest;
   }
   for (const std::string_view key : {std::string_view(taint.key), std::string_view()}) {
     for (const std::string_view effect : {std::string_view(taint.effect), std::string_view()}) {
       for (const Pattern& wanted :
            {Pattern{key, effect, "Exists", ""}, Pattern{key, effect, "", taint.value}}) {
         const auto first = std::partition_point(sorted_.begin(), sorted_.end(),
-                                                [&](const Toleration& t) { return pattern_of(t) < wanted; });
-        if (first != sorted_.end()) consider(*first);
+                                                [&](std::size_t i) { return pattern_of(all_[i]) < wanted; });
+        if (first != sorted_.end()) consider(all_[*first]);
       }
     }
   }
-  return shortest;
+  return earliest;
 }
 
 const Taint* untolerated_taint(const std::vector<Taint>& taints, const Tolerations& tolerations) {

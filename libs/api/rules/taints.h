@@ -17,13 +17,15 @@ class Tolerations {
   Tolerations() = default;
   explicit Tolerations(std::vector<core::v1::Toleration> tolerations);
 
-  // Of the tolerations that match `taint`, the one with the shortest tolerationSeconds; null if none matches.
-  const core::v1::Toleration* shortest_for(const core::v1::Taint& taint) const;
-  bool tolerate(const core::v1::Taint& taint) const { return shortest_for(taint) != nullptr; }
-  std::size_t size() const { return sorted_.size(); }
+  // Returns the first toleration that matches `taint`, which decides the time of an eviction; null if none
+  // matches.
+  const core::v1::Toleration* first_for(const core::v1::Taint& taint) const;
+  bool tolerate(const core::v1::Taint& taint) const { return first_for(taint) != nullptr; }
+  std::size_t size() const { return all_.size(); }
 
  private:
-  std::vector<core::v1::Toleration> sorted_;
+  std::vector<core::v1::Toleration> all_;
+  std::vector<std::size_t> sorted_;  // indexes into all_; empty if there are only a few
 };
 
 // The first taint that keeps a Pod with these tolerations from being scheduled to the Node, or null.

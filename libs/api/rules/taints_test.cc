@@ -77,9 +77,9 @@ TEST_CASE("searching many tolerations gives the same result as a linear scan") {
     const Taint one = taint(round % 3 == 0 ? "a" : "c", round % 7 < 3 ? "" : "1", "NoExecute");
     const Toleration* wanted = nullptr;
     for (const Toleration& t : some)
-      if (tolerates(t, one) && (wanted == nullptr || seconds_of(&t) < seconds_of(wanted))) wanted = &t;
+      if (tolerates(t, one) && wanted == nullptr) wanted = &t;
     const Tolerations sorted(some);
-    REQUIRE(seconds_of(sorted.shortest_for(one)) == seconds_of(wanted));
+    REQUIRE(seconds_of(sorted.first_for(one)) == seconds_of(wanted));
   }
 }
 

@@ -7,6 +7,7 @@
 #include "libs/api/rules/mirror_pod.h"
 #include "libs/common/base/strings.h"
 #include "libs/registry/admission/plugin.h"
+#include "libs/registry/authentication/account_tokens.h"
 #include "libs/registry/validation/field_errors.h"
 
 namespace coxswain::registry {
@@ -33,7 +34,7 @@ std::string volume_name(std::int64_t now_unix_ms) {
 
 json::Value unnamed_volume() {
   using json::Value;
-  const Value token = Value::object({{"expirationSeconds", 3607}, {"path", "token"}});
+  const Value token = Value::object({{"expirationSeconds", kDefaultPodTokenSeconds}, {"path", "token"}});
   const Value certificate =
       Value::object({{"name", "kube-root-ca.crt"},
                      {"items", Value::array({Value::object({{"key", "ca.crt"}, {"path", "ca.crt"}})})}});

@@ -22,6 +22,9 @@ namespace coxswain::registry {
 // The API of this cluster. It issues all tokens, and is their audience unless the client asks for others.
 inline constexpr const char* kTokenIssuer = "https://kubernetes.default.svc.cluster.local";
 
+// The lifetime that a pod's default token asks for. The api-server recognizes the token by it.
+inline constexpr int kDefaultPodTokenSeconds = 3607;
+
 struct TokenClaims {
   std::string ns, account, account_uid;
   std::string pod, pod_uid;    // the token is valid while this pod exists; empty if it is not bound to a pod

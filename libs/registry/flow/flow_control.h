@@ -27,8 +27,8 @@ class FlowControl {
     std::function<void()> on_start;  // runs once if the request has waited, on any thread
   };
 
-  // Reads the stored objects, and corrects the condition Dangling of the schemas. A failed correction only
-  // returns false.
+  // Reads the stored objects, and corrects the condition Dangling of the schemas. Returns false if a
+  // condition could not be written; the configuration is in force anyway.
   Result<bool> read(const store::Store& store, std::int64_t total_seats, const OwnCall& call,
                     const std::stop_token& stop);
 

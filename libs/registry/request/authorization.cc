@@ -8,9 +8,9 @@
 #include "libs/registry/authorization/node_access.h"
 #include "libs/registry/authorization/node_relations.h"
 #include "libs/registry/read/nonresource.h"
-#include "libs/registry/request/access_reviews.h"
 #include "libs/registry/request/fairness.h"
 #include "libs/registry/request/respond.h"
+#include "libs/registry/request/webhook_reviews.h"
 #include "libs/registry/store_admin/store_admin.h"
 #include "libs/registry/subresources/subresource.h"
 

@@ -18,7 +18,7 @@ void when_related(const CallPtr& call, void (*go_on)(const CallPtr&));
 bool is_administrator(const UserInfo& user);
 
 // Whether `user` is authorized for `access`, which may differ from the request. A false result is provisional
-// if has_open_review() is true (access_reviews.h).
+// if has_open_review() is true (webhook_reviews.h).
 bool may(const Call& call, const UserInfo& user, const Access& access);
 
 // The name in the URL, or in the field selector of a list or watch.

@@ -16,8 +16,8 @@
 
 namespace coxswain::registry {
 
-struct AccessReviews;  // access_reviews.h
-struct FlowTicket;     // priority.cc
+struct WebhookReviews;  // webhook_reviews.h
+struct FlowTicket;      // priority.cc
 struct Subresource;
 
 // The code that will answer the request keeps its Call alive. A Call is made when the headers have arrived:
@@ -36,7 +36,7 @@ struct Call {
   UserInfo user;
   std::unique_ptr<const UserInfo> impersonator;  // the sender, if it acts as `user`
   std::shared_ptr<AuditRecord> audit;            // null if the request is not recorded
-  std::shared_ptr<AccessReviews> reviews;        // null without an authorization webhook
+  std::shared_ptr<WebhookReviews> reviews;       // null without an authorization webhook
   std::shared_ptr<FlowTicket> ticket;            // null if no FlowSchema applies
   Output output;
   std::int64_t now_unix_ms = 0;

@@ -5,7 +5,6 @@
 
 #include "libs/common/log/contain.h"
 #include "libs/registry/audit/record.h"
-#include "libs/registry/request/access_reviews.h"
 #include "libs/registry/request/admit_request.h"
 #include "libs/registry/request/authorization.h"
 #include "libs/registry/request/body.h"
@@ -19,6 +18,7 @@
 #include "libs/registry/request/respond.h"
 #include "libs/registry/request/route.h"
 #include "libs/registry/request/web_socket.h"
+#include "libs/registry/request/webhook_reviews.h"
 
 namespace coxswain::registry {
 namespace {
@@ -82,7 +82,7 @@ api::ApiResult<void> pass_head(Call& call, const http::Request& head) {
   call.now_unix_ms = call.core.clock.unix_ms();
   call.output.pretty = wants_pretty(head);
   if (call.reviews == nullptr && call.core.options.authorization_webhook != nullptr)
-    call.reviews = std::make_shared<AccessReviews>();
+    call.reviews = std::make_shared<WebhookReviews>();
   api::ApiResult<void> passed = pass_head_steps(call, head);
   // Refused requests are recorded, too. They may not have reached the step that reads their URL.
   if (!passed.ok() && !call.info.is_resource) call.info = parse_request_info(*call.catalogue, head);

@@ -160,9 +160,10 @@ std::string KeyKeeper::problem_of(const DataKeys& keys,
     return ready.ok() ? "" : "Secrets are not encrypted yet: " + ready.error().message;
   }
   if (has_master(*masters, keys.ring.master)) return {};
-  return "the master key " + keys.ring.master + " is no longer in " + wrapper_.place() +
+  return "the master key " + keys.ring.master + " is no longer in " +
+         (is_kms_master(keys.ring.master) ? "the KMS" : wrapper_.place()) +
          ", so this api-server could not read Secrets after a restart. Put it back. If it is lost, run "
-         "`coxctl store keys reset` before you restart this api-server. No Secret is lost then";
+         "`coxctl store keys reset --yes` before you restart this api-server. No Secret is lost then";
 }
 
 Result<bool> KeyKeeper::add_key(const DataKeys& keys, const std::string& master,
@@ -472,10 +473,14 @@ Result<std::int64_t> KeyKeeper::reset(bool dry_run, const std::stop_token& stop)
   if (keys->problem && keys->problem->code == ErrorCode::kUnavailable) return *keys->problem;
   if (keys->problem && is_kms_master(keys->ring.master) && !options_.kms_key_is_lost)
     return not_now(keys->problem->message +
-                   ". If that key is destroyed, start it with --kms-key-is-lost instead");
+                   ". If that key is destroyed, start this api-server with --kms-key-is-lost instead");
   COX_ASSIGN_OR_RETURN(const std::vector<LiveServer> servers, others());
   for (const LiveServer& server : servers) {
-    if (!has_master(*masters, keys->ring.master) && server.has(keys->ring.master))
+    const bool only_other_has_key = !has_master(*masters, keys->ring.master) && server.has(keys->ring.master);
+    if (only_other_has_key && is_kms_master(keys->ring.master))
+      return not_now("the KMS plugin of the api-server " + server.address +
+                     " had the master key a moment ago: check the plugins, and try again in 20 s");
+    if (only_other_has_key)
       return not_now("the master key is not lost: copy the key file of the api-server " + server.address +
                      " to " + wrapper_.place());
     // The other api-servers are checked too, because behind a load balancer the operator cannot choose which

@@ -6,6 +6,7 @@
 #include "libs/common/json/json.h"
 #include "libs/common/json/members.h"
 #include "libs/common/json/string_list.h"
+#include "libs/registry/sealing/key_wrapper.h"
 #include "libs/registry/system/server_endpoints_plan.h"
 
 namespace coxswain::registry::sealing {
@@ -89,9 +90,11 @@ Result<void> check_all_can_read(const std::vector<LiveServer>& servers, const st
   }
   for (const LiveServer& server : servers) {
     if (server.has(master)) continue;
-    return make_error(ErrorCode::kConflict, "the api-server " + server.address +
-                                                " does not have the master key " + master +
-                                                ": give all api-servers the same key file, and wait 10 s");
+    return make_error(
+        ErrorCode::kConflict,
+        "the api-server " + server.address + " does not have the master key " + master +
+            (is_kms_master(master) ? ": try again in 20 s, and check its KMS plugin if this lasts"
+                                   : ": give all api-servers the same key file, and wait 10 s"));
   }
   return {};
 }

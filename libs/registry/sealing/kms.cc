@@ -42,17 +42,20 @@ class Kms : public KeyWrapper {
   Kms(KmsOptions options, std::unique_ptr<KeyWrapper> file, const store::Store& store)
       : options_(std::move(options)), file_(std::move(file)), store_(store) {}
 
-  std::string place() const override {
-    return "the KMS plugin at " + options_.plugin.unix_socket + " and " + file_->place();
-  }
+  std::string place() const override { return file_->place(); }
 
   Result<std::vector<std::string>> refresh() override {
     Result<std::vector<std::string>> ids = file_->refresh();
     const Result<store::EntryPtr> row = store_.get(kKeyRingKey);
     const KeyRing ring = row.ok() ? parse_key_ring((*row)->value).value_or({}) : KeyRing();
-    if (is_kms_master(ring.master)) {
-      for (const WrappedKey& key : ring.keys)
-        if (!unwrap(ring.master, key.wrapped).ok()) COX_RETURN_IF_ERROR(decrypt(key.wrapped));
+    // After a failure, the current key is still reported. Otherwise this server would keep the others from
+    // saving the Secrets with that key.
+    for (const WrappedKey& key : ring.keys) {
+      if (!is_kms_master(ring.master) || unwrap(ring.master, key.wrapped).ok()) continue;
+      const Result<void> decrypted = decrypt(key.wrapped);
+      const std::lock_guard lock(mutex_);
+      failure_ = decrypted.ok() ? "" : decrypted.error().message;
+      if (!decrypted.ok()) break;
     }
     if (!ids.ok()) return ids;
     COX_ASSIGN_OR_RETURN(const std::vector<std::string> own, cached_ids(ring));
@@ -87,7 +90,9 @@ class Kms : public KeyWrapper {
     if (const auto found = decrypted_.find(wrapped); found != decrypted_.end()) return found->second;
     return make_error(
         ErrorCode::kUnavailable,
-        "the KMS plugin has not decrypted their keys yet. If this lasts, see `coxctl store keys status`");
+        failure_.empty()
+            ? "the KMS plugin has not decrypted their keys yet; try again"
+            : failure_ + ". If its key is gone, restart no other api-server, and see docs/access.md");
   }
 
  private:
@@ -175,6 +180,7 @@ class Kms : public KeyWrapper {
   std::string asked_for_, tried_id_;                                      // guarded by asking_
   mutable std::mutex mutex_;                                              // never held during a call
   mutable std::map<std::string, pki::CipherKey, std::less<>> decrypted_;  // guarded by mutex_
+  std::string failure_;  // why the ring is not decrypted; guarded by mutex_
 };
 
 }  // namespace

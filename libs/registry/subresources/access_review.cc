@@ -2,9 +2,9 @@
 
 #include "libs/common/json/members.h"
 #include "libs/common/json/string_list.h"
-#include "libs/registry/request/access_reviews.h"
 #include "libs/registry/request/authorization.h"
 #include "libs/registry/request/respond.h"
+#include "libs/registry/request/webhook_reviews.h"
 #include "libs/registry/validation/field_errors.h"
 #include "libs/registry/write/body.h"
 

@@ -9,10 +9,10 @@
 #include "libs/registry/admission/plugin.h"
 #include "libs/registry/catalogue/catalogue.h"
 #include "libs/registry/documents/stored_object.h"
-#include "libs/registry/request/access_reviews.h"
 #include "libs/registry/request/admit_request.h"
 #include "libs/registry/request/authorization.h"
 #include "libs/registry/request/respond.h"
+#include "libs/registry/request/webhook_reviews.h"
 #include "libs/registry/write/shown_write.h"
 
 namespace coxswain::registry {

@@ -5,10 +5,10 @@
 
 #include "libs/common/log/contain.h"
 #include "libs/registry/audit/record.h"
-#include "libs/registry/request/access_reviews.h"
 #include "libs/registry/request/definition.h"
 #include "libs/registry/request/fairness.h"
 #include "libs/registry/request/respond.h"
+#include "libs/registry/request/webhook_reviews.h"
 #include "libs/registry/write/admission.h"
 #include "libs/registry/write/claims.h"
 #include "libs/registry/write/commit.h"

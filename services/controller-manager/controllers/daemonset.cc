@@ -90,6 +90,15 @@ ReconcileResult DaemonSets::apply(const DaemonSet& set, const DaemonPlacement& p
   ReconcileResult done = Requeue::none();
   if (!plan.create.empty()) {
     const json::Value pod = pod_from_template(ref, daemon_template(set, placement, revision));
+    // Such a pod would be released and replaced without end.
+    const auto selector =
+        api::LabelSelector::from_json(set.spec.selector ? to_json(*set.spec.selector) : json::Value());
+    if (selector.ok() && !selector->matches(pod.find_path({"metadata", "labels"}))) {
+      context_.events.record_as(kComponent, {ref, client::EventType::kWarning, "FailedCreate",
+                                             "The selector excludes a label that the controller adds to each "
+                                             "pod: create the DaemonSet with another selector"});
+      return done;
+    }
     const auto created = control_.create(ref, static_cast<int>(plan.create.size()), [&](int number) {
       return daemon_template_on(pod, plan.create[static_cast<std::size_t>(number)]);
     });
@@ -114,7 +123,8 @@ ReconcileResult DaemonSets::sync(const std::string& key, const DaemonSet& set, c
       failures_.remember(key, pods, [](const PodView& pod) { return target_node(pod); });
   DaemonSetPlan plan =
       plan_daemonset(set, nodes(placement), pods, revision, failed, context_.clock.unix_ms());
-  ReconcileResult result = settled ? apply(set, placement, revision, plan) : Requeue::none();
+  ReconcileResult result =
+      settled ? apply(set, placement, revision, plan) : Requeue::after(PodControl::kUnsettledMs);
   plan.status.collisionCount = revisions.collisions;
   if (!settled) plan.status.observedGeneration = set.status.observedGeneration;
   const auto written =

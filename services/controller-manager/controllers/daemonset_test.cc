@@ -126,5 +126,18 @@ TEST_CASE("a DaemonSet replaces a pod that has failed") {
   }));
 }
 
+TEST_CASE("a DaemonSet creates no pod that its selector excludes") {
+  TestCluster cluster;
+  add_node(cluster, "n1", "{}");
+  cluster.api.json("POST", kSets, 201, R"({"metadata":{"name":"d"},"spec":{
+    "selector":{"matchExpressions":[{"key":"controller-revision-hash","operator":"DoesNotExist"}]},
+    "template":{"spec":{"containers":[{"name":"c","image":"i"}]}}}})");
+  cluster.run("daemonset");
+  CHECK(eventually([&] {
+    return json::write(items(cluster, "/api/v1/events")).find("The selector excludes") != std::string::npos;
+  }));
+  CHECK(items(cluster, kPods).empty());
+}
+
 }  // namespace
 }  // namespace coxswain::controllers

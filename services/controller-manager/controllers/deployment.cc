@@ -60,6 +60,13 @@ ReconcileResult Deployments::count_collision(const Deployment& d) {
 }
 
 ReconcileResult Deployments::create_set(const Deployment& d, const ReplicaSet& set) {
+  // Such a ReplicaSet would be released and replaced without end.
+  if (d.spec.selector && !api::PreparedSelector(*d.spec.selector).matches(set.metadata.labels)) {
+    event(
+        d, client::EventType::kWarning, "ReplicaSetCreateError",
+        "The selector must not use the label pod-template-hash: create the Deployment with another selector");
+    return Requeue::none();
+  }
   auto created = context_.client.create(set);
   if (created.ok()) {
     if (*set.spec.replicas > 0) {

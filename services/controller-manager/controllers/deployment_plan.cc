@@ -417,7 +417,8 @@ void Round::judge_progress(DeploymentStatus& status) {
   if (plan_.create) {
     progress("True", "NewReplicaSetCreated",
              "Created new replica set \"" + plan_.create->metadata.name + "\"", true);
-  } else if (moved || was_complete || current == nullptr || current->reason == "DeploymentResumed") {
+  } else if (moved || was_complete || current == nullptr || current->reason == "DeploymentResumed" ||
+             current->reason == "DeploymentPaused") {
     progress("True", "ReplicaSetUpdated", who + " is progressing.", true);
   } else if (current->reason != "ProgressDeadlineExceeded") {
     const std::int64_t left_ms = current->lastUpdateTime.unix_ms + deadline_s * 1000LL - now_;

@@ -206,5 +206,14 @@ TEST_CASE("the template of a ReplicaSet is read once, and compared without its h
   }
 }
 
+TEST_CASE("a pause does not count for the progress deadline") {
+  Deployment d = deployment(4);
+  const std::vector<ReplicaSet> sets = {set_of(d, "old", "old", 3, 3), set_of(d, "new", "new", 2, 0)};
+  d.spec.paused = true;
+  d.status = plan_deployment(d, sets, false, kNow).status;
+  d.spec.paused = false;
+  CHECK(progressing(plan_deployment(d, sets, false, kNow + 3'600'000))->status == "True");
+}
+
 }  // namespace
 }  // namespace coxswain::controllers

@@ -227,8 +227,12 @@ ReconcileResult ServiceEndpoints::publish(const Service& service) {
              "different numbers than the other pods do. Use numbers as targetPort, or fewer ports"});
   }
   const std::string key = client::key_of(service);
-  ReconcileResult written =
-      slices_.update(key, [&](const auto& existing) { return plan_slices(service, groups, existing); });
+  ReconcileResult written = slices_.update(key, [&](const auto& existing) {
+    SlicePlan plan = plan_slices(service, groups, existing);
+    if (service.metadata.deletionTimestamp)
+      plan.create.clear();  // the garbage collector may be deleting the slices
+    return plan;
+  });
   if (!written.ok()) return written;
   const ReconcileResult legacy = write_legacy(service, plan_subsets(service, groups));
   return legacy.ok() ? written : legacy;
@@ -259,7 +263,6 @@ ReconcileResult ServiceEndpoints::reconcile(const std::string& key) {
     }
     return slices_.remove_all(key);
   }
-  if (service->metadata.deletionTimestamp) return Requeue::none();
   if (service->spec.type == "ExternalName") return slices_.remove_all(key);
   if (service->spec.selector.empty()) return Requeue::none();
   if (const std::int64_t wait_ms = slices_.wait_ms(key); wait_ms > 0) return Requeue::after(wait_ms);
@@ -268,7 +271,6 @@ ReconcileResult ServiceEndpoints::reconcile(const std::string& key) {
 
 ReconcileResult Mirror::reconcile(const std::string& key) {
   const auto service = services_.get(key);
-  if (service && service->metadata.deletionTimestamp) return Requeue::none();
   const auto endpoints = endpoints_.get(key);
   const bool wanted = service && key != kApiService && service->spec.selector.empty() &&
                       service->spec.type != "ExternalName" && endpoints && wants_mirror(*endpoints);

@@ -104,7 +104,12 @@ class Subsets {
     endpoint.addresses = {address.ip};
     endpoint.conditions.ready = ready;
     endpoint.nodeName = address.nodeName;
-    endpoint.targetRef = address.targetRef;
+    // An address can be in a hundred slices, and the API does not limit the size of its reference.
+    if (const auto& ref = address.targetRef;
+        ref && ref->kind.size() + ref->namespace_.size() + ref->name.size() + ref->uid.size() +
+                       ref->apiVersion.size() + ref->resourceVersion.size() + ref->fieldPath.size() <=
+                   1024)
+      endpoint.targetRef = ref;
     if (!address.hostname.empty()) endpoint.hostname = address.hostname;
     return endpoint;
   }
@@ -123,7 +128,6 @@ bool wants_mirror(const Endpoints& endpoints) {
   const auto& meta = endpoints.metadata;
   const auto skip = meta.labels.find("endpointslice.kubernetes.io/skip-mirror");
   return !meta.deletionTimestamp && (skip == meta.labels.end() || skip->second != "true") &&
-         !meta.labels.contains("endpoints.kubernetes.io/managed-by") &&
          !meta.annotations.contains("control-plane.alpha.kubernetes.io/leader");
 }
 

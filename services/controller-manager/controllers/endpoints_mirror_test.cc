@@ -165,14 +165,23 @@ TEST_CASE("overlapping subsets yield only a few endpoints per address") {
   }
 }
 
+TEST_CASE("a huge targetRef is not mirrored") {
+  Endpoints by_hand = endpoints(kByHand);
+  by_hand.subsets.at(0).addresses.at(0).targetRef.emplace().fieldPath.assign(100'000, 'x');
+  const auto slices = plan_mirror(by_hand, {}).create;
+  REQUIRE_FALSE(slices.empty());
+  for (const EndpointSlice& slice : slices) CHECK(json::write(to_json(slice)).size() < 10'000);
+}
+
 TEST_CASE("which endpoints are mirrored") {
   Endpoints by_hand = endpoints(kByHand);
   CHECK(wants_mirror(by_hand));
   by_hand.metadata.labels["endpointslice.kubernetes.io/skip-mirror"] = "true";
   CHECK_FALSE(wants_mirror(by_hand));
   by_hand = endpoints(kByHand);
-  by_hand.metadata.labels["endpoints.kubernetes.io/managed-by"] = "endpoint-controller";
-  CHECK_FALSE(wants_mirror(by_hand));
+  by_hand.metadata.labels["endpoints.kubernetes.io/managed-by"] =
+      "endpoint-controller";  // left over from a removed selector
+  CHECK(wants_mirror(by_hand));
   by_hand = endpoints(kByHand);
   by_hand.metadata.annotations["control-plane.alpha.kubernetes.io/leader"] = "{}";
   CHECK_FALSE(wants_mirror(by_hand));

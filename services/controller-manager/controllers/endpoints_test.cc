@@ -63,6 +63,10 @@ TEST_CASE("the endpoints of Services follow the labels of a pod") {
     });
   };
   CHECK(only("a"));
+  // A Service that waits for a finalizer still gets traffic.
+  cluster.api.json("PATCH", kNamespace + "services/a", 200, R"({"metadata":{"finalizers":["a.io/b"]}})",
+                   kMerge);
+  cluster.api.json("DELETE", kNamespace + "services/a", 200);
   set_app(cluster, "p", "b");
   CHECK(only("b"));
   for (int i = 0; i < 10; ++i) {  // more versions than the controller remembers

@@ -137,9 +137,29 @@ api::ApiResult<bool> Jobs::release(const std::vector<PodPointer>& pods, Memory& 
   return true;
 }
 
+// A pod that the selector excludes would be released and replaced without end. Returns whether there was one.
+bool drop_unselected(const Job& job, std::vector<NewJobPod>& pods) {
+  if (pods.empty() || pods.front().index < 0 || !job.spec.selector) return false;
+  const api::PreparedSelector selector(*job.spec.selector);
+  api::Labels labels = job.spec.template_.metadata.labels;
+  return std::erase_if(pods, [&](const NewJobPod& pod) {
+           labels[std::string(kJobIndex)] = std::to_string(pod.index);
+           return !selector.matches(labels);
+         }) > 0;
+}
+
 ReconcileResult Jobs::apply(const Job& job, JobPlan plan, Memory& memory,
                             const std::vector<PodPointer>& pods) {
   const client::ObjectRef owner = client::ref_to(job);
+  Job current = job;
+  // The outcome is stored first. Deleted pods count as failed, and the next turn could otherwise fail a Job
+  // that has succeeded.
+  if (plan.end && !plan.remove.empty()) {
+    JobStatus decided = job.status;
+    decided.conditions = plan.status.conditions;
+    decided.startTime = plan.status.startTime;
+    COX_RETURN_IF_ERROR(write(current, decided, memory));
+  }
   if (!plan.remove.empty()) {
     const auto removed =
         control_.remove(owner, plan.remove, plan.remove_uncounted ? kJobFinalizer : std::string_view());
@@ -147,6 +167,10 @@ ReconcileResult Jobs::apply(const Job& job, JobPlan plan, Memory& memory,
     // The planned status is only right when all these pods are deleted.
     if (static_cast<std::size_t>(removed.count) < plan.remove.size()) return Requeue::after(0);
   }
+  if (drop_unselected(job, plan.create))
+    tell(job,
+         {{true, "FailedCreate",
+           "The selector excludes the completion index of a pod: create the Job with another selector"}});
   PodControl::Changes created;
   if (!plan.create.empty()) {
     const json::Value base = pod_from_template(owner, job_pod_template(job));
@@ -157,7 +181,7 @@ ReconcileResult Jobs::apply(const Job& job, JobPlan plan, Memory& memory,
     });
     plan.status.active += created.count;
   }
-  auto counted = count(job, plan, plan.status, memory, pods);
+  auto counted = count(current, plan, plan.status, memory, pods);
   return created.result.ok() ? counted : created.result;
 }
 
@@ -204,6 +228,7 @@ ReconcileResult Jobs::reconcile(const std::string& key) {
   const std::vector<PodPointer>& pods = **claimed;
   const TextSet released = still_released(*memory, pods);
   JobPlan plan = plan_job({*job, pods, settled, released, memory->failures, context_.clock.unix_ms()});
+  if (!settled && plan.recheck_ms < 0) plan.recheck_ms = PodControl::kUnsettledMs;
   auto result = apply(*job, std::move(plan), *memory, pods);
   const bool goes_on = result.ok() && result->after_ms == 0;
   const auto pause_ms = goes_on ? 0 : static_cast<std::int64_t>(pods.size()) * kPauseForPodMs;

@@ -86,7 +86,7 @@ class Planner {
     if (indexed_) look_at_indexes();
     find_end();
     if (plan_.end) {
-      plan_.remove = active_;
+      if (in_.settled || announced_ || !plan_.end->success) plan_.remove = active_;
       if (!in_.settled) plan_.end.reset();  // the informer may not show all pods yet
     } else {
       manage();

@@ -217,5 +217,38 @@ TEST_CASE("a finished Job and its pods are deleted after the TTL") {
   CHECK(end_of(cluster, "never") == "Complete: CompletionsReached");
 }
 
+TEST_CASE("a Job stores its success before it deletes its other pods") {
+  TestCluster cluster;
+  make_job(cluster, "j",
+           R"("completions":2,"parallelism":2,"completionMode":"Indexed","backoffLimit":0,)"
+           R"("successPolicy":{"rules":[{"succeededIndexes":"0"}]})");
+  cluster.run("job");
+  REQUIRE(eventually([&] { return pods_of(cluster, "j").size() == 2; }));
+  cluster.hold("/pods/j-1");
+  end_pod(cluster, pods_of(cluster, "j").front(), "Succeeded");
+  CHECK(eventually(
+      [&] { return json::write(status_of(cluster, "j")).find("SuccessCriteriaMet") != std::string::npos; }));
+  cluster.release();
+}
+
+TEST_CASE("a Job with a manual selector creates only pods that it keeps") {
+  TestCluster cluster;
+  make_job(cluster, "all", R"("manualSelector":true,"selector":{})");
+  make_job(cluster, "one",
+           R"("manualSelector":true,"completions":2,"parallelism":2,"completionMode":"Indexed",
+    "selector":{"matchExpressions":[
+      {"key":"batch.kubernetes.io/job-completion-index","operator":"NotIn","values":["0"]}]})");
+  cluster.run("job");
+  REQUIRE(eventually([&] {
+    return status_of(cluster, "all").get_int("active") + status_of(cluster, "one").get_int("active") == 2;
+  }));
+  const json::Value pods = cluster.api.json("GET", kPods, 200);
+  for (const json::Value& pod : json::list_at(pods, "items")) end_pod(cluster, pod, "Succeeded");
+  CHECK(eventually([&] {
+    return !end_of(cluster, "all").empty() && status_of(cluster, "one").get_int("succeeded") == 1;
+  }));
+  CHECK(cluster.requests("POST " + kPods) == 2);
+}
+
 }  // namespace
 }  // namespace coxswain::controllers

@@ -184,7 +184,9 @@ ReconcileResult NodeLifecycle::evict(const std::vector<Taint>& taints, std::vect
       break;
     }
     if (pod->metadata.deleting) continue;
-    const auto due = eviction_unix_ms(taints, pod->tolerations, pod->bound_ms, now);
+    // A node can report a time in the future.
+    const std::int64_t bound_ms = pod->bound_ms > now ? pod->metadata.created_ms : pod->bound_ms;
+    const auto due = eviction_unix_ms(taints, pod->tolerations, bound_ms, now);
     if (!due) continue;
     if (*due > now) {
       *next_ms = std::min(*next_ms, *due - now);

@@ -49,6 +49,10 @@ std::vector<Taint> wanted_taints(const Node& node,
   return wanted;
 }
 
+bool evicts(const Taint& taint) {
+  return taint.effect == "NoExecute" && (taint.key == kNotReady || taint.key == kUnreachable);
+}
+
 std::optional<std::vector<Taint>> plan_taints(const Node& node,
                                               const std::vector<api::core::v1::NodeCondition>& conditions,
                                               std::int64_t now_unix_ms) {
@@ -62,7 +66,7 @@ std::optional<std::vector<Taint>> plan_taints(const Node& node,
     });
     if (it != wanted.end()) {
       wanted.erase(it);
-    } else if (managed(taint.key)) {
+    } else if ((managed(taint.key) && taint.effect == "NoSchedule") || evicts(taint)) {
       changed = true;
       continue;
     }
@@ -75,6 +79,9 @@ std::optional<std::vector<Taint>> plan_taints(const Node& node,
   }
   for (auto& taint : wanted) {
     taint.timeAdded = api::Time{now_unix_ms};
+    // A node that alternates between not ready and unreachable must not postpone its evictions.
+    for (const auto& old : node.spec.taints)
+      if (evicts(taint) && evicts(old) && old.timeAdded) taint.timeAdded = old.timeAdded;
     out.push_back(std::move(taint));
     changed = true;
   }
@@ -126,13 +133,7 @@ NodePlan plan_node(const Node& node, const std::string& sign, NodeHeartbeat& hea
   return plan;
 }
 
-namespace {
-
-bool evicts(const Taint& taint) {
-  return taint.effect == "NoExecute" && (taint.key == kNotReady || taint.key == kUnreachable);
-}
-
-}  // namespace
+namespace {}  // namespace
 
 bool same_taints(const std::vector<Taint>& some, const std::vector<Taint>& others) {
   return std::ranges::equal(some, others, [](const Taint& a, const Taint& b) {
@@ -160,10 +161,10 @@ std::optional<std::int64_t> eviction_unix_ms(const std::vector<Taint>& taints,
   std::optional<std::int64_t> when;
   for (const auto& taint : taints) {
     if (taint.effect != "NoExecute") continue;
-    const api::core::v1::Toleration* shortest = tolerations.shortest_for(taint);
-    if (shortest == nullptr) return now_unix_ms;
-    if (!shortest->tolerationSeconds) continue;
-    const std::int64_t seconds = std::clamp<std::int64_t>(*shortest->tolerationSeconds, 0, kMostSeconds);
+    const api::core::v1::Toleration* first = tolerations.first_for(taint);
+    if (first == nullptr) return now_unix_ms;
+    if (!first->tolerationSeconds) continue;
+    const std::int64_t seconds = std::clamp<std::int64_t>(*first->tolerationSeconds, 0, kMostSeconds);
     const std::int64_t added = taint.timeAdded ? taint.timeAdded->unix_ms : now_unix_ms;
     // The bind time may come from a kubelet whose clock is ahead.
     const std::int64_t since = std::max(added, std::min(bound_unix_ms, now_unix_ms));

@@ -29,7 +29,8 @@ TEST_CASE("a silent node becomes unknown and tainted, and recovers") {
   node.spec.taints = *plan.taints;
   node.spec.taints.push_back({"mine", "", "NoSchedule", std::nullopt});
   node.status.conditions = {{"Ready", "False", {}, {}, "", ""}, {"MemoryPressure", "True", {}, {}, "", ""}};
-  plan = plan_node(node, "3", heartbeat, 50'000, 90'000, kNow);
+  plan = plan_node(node, "3", heartbeat, 50'000, 90'000, kNow + 10'000);
+  CHECK(plan.taints->at(2).timeAdded->unix_ms == kNow);
   std::vector<std::string> taints;
   for (const auto& taint : *plan.taints) taints.push_back(taint.key + ":" + taint.effect);
   CHECK(taints == std::vector<std::string>{"mine:NoSchedule", "node.kubernetes.io/not-ready:NoSchedule",
@@ -40,6 +41,8 @@ TEST_CASE("a silent node becomes unknown and tainted, and recovers") {
   plan = plan_node(node, "4", heartbeat, 50'000, 95'000, kNow);
   REQUIRE(plan.taints);
   CHECK(plan.taints->empty());
+  node.spec.taints = {{"node.kubernetes.io/unschedulable", "", "NoExecute", api::Time{kNow}}};  // set by hand
+  CHECK_FALSE(plan_node(node, "5", heartbeat, 50'000, 96'000, kNow).taints);
 }
 
 TEST_CASE("by default a node may be silent for 50 s: at 49 s it is healthy, at 51 s it is lost") {
@@ -109,7 +112,8 @@ TEST_CASE("evictions follow tolerations") {
       {{unreachable}, {seconds300}, kNow + 300'000, kNow + 3'600'000},  // the node's clock is ahead
       {{unreachable}, {forever}, std::nullopt},
       {{unreachable}, {{"", "Exists", "", "NoExecute", INT64_MAX}}, kNow - 10'000 + INT32_MAX * 1000LL},
-      {{unreachable}, {forever, seconds300}, kNow + 290'000},
+      {{unreachable}, {forever, seconds300}, std::nullopt},
+      {{unreachable}, {seconds300, forever}, kNow + 290'000},
       {{unreachable, {"other", "v", "NoExecute", std::nullopt}}, {seconds300}, kNow},
       {{{"other", "v", "NoExecute", std::nullopt}},
        {{"other", "Equal", "v", "", std::nullopt}},

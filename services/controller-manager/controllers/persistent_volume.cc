@@ -8,6 +8,14 @@
 namespace coxswain::controllers {
 namespace {
 
+std::vector<std::string> claim_of_volume(const VolumeView& volume) { return {volume.claim}; }
+
+// A user can give the claim another volume after this one was reserved for it.
+bool holds(const ClaimView& claim, const VolumeView& volume) {
+  return claim.metadata.uid == volume.claim_uid &&
+         (claim.volume.empty() || claim.volume == volume.metadata.name);
+}
+
 class Volumes {
  public:
   explicit Volumes(Context& context)
@@ -23,7 +31,9 @@ class Volumes {
     std::string phase = "Available";
     if (!volume->claim_uid.empty()) {
       const auto claim = claims_.get(volume->claim);
-      phase = claim && claim->metadata.uid == volume->claim_uid ? "Bound" : "Released";
+      const bool is_spare = claim && claim->metadata.uid == volume->claim_uid && !holds(*claim, *volume);
+      if (is_spare && volume->is_bound_by_controller) return unreserve(volume->metadata);
+      phase = claim && holds(*claim, *volume) ? "Bound" : "Released";
     }
     // The claim cache may lag behind the volume cache, so the api-server is asked before any data is deleted.
     if (phase == "Released" && still_has_claim(*volume)) return Requeue::after(1'000);
@@ -44,6 +54,13 @@ class Volumes {
     return Requeue::none();
   }
 
+  std::vector<std::string> keys_of(const ClaimView& claim) const {
+    std::vector<std::string> names;
+    for (const auto& volume : volumes_.by_index(claim_of_volume, client::key_of(claim)))
+      names.push_back(volume->metadata.name);
+    return names;
+  }
+
  private:
   // A kubelet is not allowed to list all volumes. This label lets it find the volumes that it must delete.
   api::ApiResult<void> tell_node(const VolumeView& volume) {
@@ -60,6 +77,18 @@ class Volumes {
     return patched.error();
   }
 
+  // No pod has used the volume, so another claim may have it.
+  ReconcileResult unreserve(const MetaView& volume) {
+    json::Value patch;
+    patch["metadata"].set("resourceVersion", volume.resourceVersion);
+    patch["metadata"]["annotations"].set(api::kBoundByController, nullptr);
+    patch["spec"].set("claimRef", nullptr);
+    const auto patched = context_.client.patch_json(client::resource_of<VolumeView>(), "", volume.name,
+                                                    client::PatchType::kMerge, patch);
+    if (!patched.ok() && !client::is_not_found(patched.error())) return patched.error();
+    return Requeue::none();
+  }
+
   ReconcileResult let_go(const MetaView& volume) {
     const auto patched = client::remove_finalizer(context_.client, client::resource_of<VolumeView>(),
                                                   {"", volume.name, volume.uid}, api::kVolumeProtection);
@@ -72,7 +101,7 @@ class Volumes {
     const auto claim = context_.client.get_json(
         client::resource_of<ClaimView>(), volume.claim.substr(0, slash), volume.claim.substr(slash + 1));
     if (!claim.ok()) return !client::is_not_found(claim.error());
-    return claim->get_string_path({"metadata", "uid"}) == volume.claim_uid;
+    return holds(client::decode<ClaimView>(*claim), volume);
   }
 
   Context& context_;
@@ -80,17 +109,12 @@ class Volumes {
   const client::Lister<VolumeView>& volumes_;
 };
 
-std::vector<std::string> volume_of(const ClaimView& claim) {
-  if (claim.volume.empty()) return {};
-  return {claim.volume};
-}
-
 }  // namespace
 
 std::unique_ptr<Loop> make_persistent_volume(Context& context) {
   return build_controller<Volumes>(context, {.name = "persistentvolume"})
       .reconciles<VolumeView>()
-      .watches<ClaimView>(volume_of)
+      .watches<ClaimView>(&Volumes::keys_of)
       .loop();
 }
 

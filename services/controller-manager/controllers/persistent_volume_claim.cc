@@ -3,6 +3,7 @@
 
 #include "api/types/core_v1.h"
 #include "libs/api/rules/local_volume.h"
+#include "libs/client/event_recorder.h"
 #include "libs/client/finalizers.h"
 #include "libs/common/json/members.h"
 #include "libs/common/json/string_list.h"
@@ -39,7 +40,7 @@ json::Value local_volume_for(const ClaimView& claim, const StorageClassView& sto
                                                                    api::kLocalProvisioner}})}})},
        {"spec",
         Value::object({{"capacity", Value::object({{"storage", claim.size}})},
-                       {"accessModes", json::list_of_strings(claim.access_modes)},
+                       {"accessModes", json::list_of_strings(claim.traits.access_modes)},
                        {"claimRef", reference_to(claim)},
                        {"persistentVolumeReclaimPolicy", storage_class.reclaim_policy},
                        {"storageClassName", storage_class.metadata.name},
@@ -61,14 +62,17 @@ class Claims {
     if (!claim) return Requeue::none();
     if (claim->metadata.deleting) return let_go(*claim);
     const auto storage_class =
-        claim->storage_class.empty() ? nullptr : classes_.get("", claim->storage_class);
+        claim->traits.storage_class.empty() ? nullptr : classes_.get("", claim->traits.storage_class);
     const ClaimStep step = next_step(*claim, storage_class.get(), volumes_for(*claim));
     switch (step.kind) {
       case ClaimStep::Kind::kNothing:
         return Requeue::none();
-      case ClaimStep::Kind::kReserve:
+      case ClaimStep::Kind::kReserve: {
+        json::Value body;
+        if (step.volume->claim.empty()) body["metadata"]["annotations"].set(api::kBoundByController, "yes");
         return patch<VolumeView>(*step.volume, "spec",
-                                 json::Value::object({{"claimRef", reference_to(*claim)}}));
+                                 json::Value::object({{"claimRef", reference_to(*claim)}}), std::move(body));
+      }
       case ClaimStep::Kind::kTake:
         return patch<ClaimView>(*claim, "spec",
                                 json::Value::object({{"volumeName", step.volume->metadata.name}}));
@@ -76,10 +80,25 @@ class Claims {
         return patch<ClaimView>(
             *claim, "status",
             json::Value::object({{"phase", "Bound"},
-                                 {"accessModes", json::list_of_strings(step.volume->access_modes)},
+                                 {"accessModes", json::list_of_strings(step.volume->traits.access_modes)},
                                  {"capacity", json::Value::object({{"storage", step.volume->size}})}}));
       case ClaimStep::Kind::kVolumeIsLost:
         return patch<ClaimView>(*claim, "status", json::Value::object({{"phase", "Lost"}}));
+      case ClaimStep::Kind::kCannotMake:
+        context_.events.record_as("persistentvolume-controller",
+                                  {{"v1", "PersistentVolumeClaim", claim->metadata.namespace_,
+                                    claim->metadata.name, claim->metadata.uid},
+                                   client::EventType::kWarning,
+                                   "ProvisioningFailed",
+                                   "This StorageClass creates only empty folders. Create the claim without a "
+                                   "dataSource, and with volumeMode Filesystem"});
+        return Requeue::none();
+      case ClaimStep::Kind::kAskProvisioner: {
+        json::Value metadata;
+        for (const char* name : {kStorageProvisioner, "volume.beta.kubernetes.io/storage-provisioner"})
+          metadata["annotations"].set(name, storage_class->provisioner);
+        return patch<ClaimView>(*claim, "metadata", std::move(metadata));
+      }
       case ClaimStep::Kind::kMakeVolume:
         break;
     }
@@ -101,9 +120,16 @@ class Claims {
     if (!volume.claim.empty()) return {volume.claim};
     std::vector<std::string> out;
     for (const auto& claim : claims_.list())
-      if (claim->volume.empty() && claim->storage_class == volume.storage_class)
+      if (claim->volume.empty() ? claim->traits.storage_class == volume.traits.storage_class
+                                : claim->volume == volume.metadata.name)
         out.push_back(client::key_of(*claim));
     return out;
+  }
+
+  std::vector<std::string> waiting_for(const StorageClassView& storage_class) const {
+    VolumeView any;
+    any.traits.storage_class = storage_class.metadata.name;
+    return keys_of(any);
   }
 
  private:
@@ -116,14 +142,13 @@ class Claims {
     return {named};
   }
 
-  // `part`: "spec" or "status". The server refuses the patch if the object has changed meanwhile. Then the
-  // controller tries again.
+  // `part`: "metadata", "spec" or "status". The server refuses the patch if the object has changed meanwhile.
+  // Then the controller tries again.
   template <typename T>
-  ReconcileResult patch(const T& object, const char* part, json::Value change) {
-    json::Value body = json::Value::object(
-        {{"metadata", json::Value::object({{"resourceVersion", object.metadata.resourceVersion}})}});
+  ReconcileResult patch(const T& object, const char* part, json::Value change, json::Value body = {}) {
     const bool is_status = std::string_view(part) == "status";
     body.set(part, std::move(change));
+    body["metadata"].set("resourceVersion", object.metadata.resourceVersion);
     const auto patched =
         context_.client.patch_json(client::resource_of<T>(), object.metadata.namespace_, object.metadata.name,
                                    client::PatchType::kMerge, body, is_status ? "status" : "");
@@ -140,8 +165,7 @@ class Claims {
     const auto read = context_.client.for_each(
         client::resource_of<api::core::v1::Pod>(), claim.metadata.namespace_, {},
         [&](const json::Value& pod) {
-          const std::string phase = pod.get_string_path({"status", "phase"});
-          if (phase == "Succeeded" || phase == "Failed") return;
+          if (pod.get_string_path({"spec", "nodeName"}).empty()) return;
           for (const json::Value& volume : json::list_at_path(pod, {"spec", "volumes"}))
             is_used = is_used ||
                       volume.get_string_path({"persistentVolumeClaim", "claimName"}) == claim.metadata.name;
@@ -169,6 +193,7 @@ std::unique_ptr<Loop> make_persistent_volume_claim(Context& context) {
   return build_controller<Claims>(context, {.name = "persistentvolumeclaim"})
       .reconciles<ClaimView>()
       .watches<VolumeView>(&Claims::keys_of)
+      .watches<StorageClassView>(&Claims::waiting_for)
       .loop();
 }
 

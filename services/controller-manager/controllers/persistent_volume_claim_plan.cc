@@ -10,26 +10,16 @@ namespace {
 
 using Kind = ClaimStep::Kind;
 
-api::Quantity quantity(const std::string& text) {
-  const Result<api::Quantity> parsed = api::Quantity::parse(text);
-  return parsed.ok() ? *parsed : api::Quantity();
-}
-
 // This check also applies to a volume that the claim names. Quotas count the claim for its own StorageClass
 // and size.
 bool satisfies(const VolumeView& volume, const ClaimView& claim) {
-  const auto allows = [&](const std::string& mode) {
-    return std::find(volume.access_modes.begin(), volume.access_modes.end(), mode) !=
-           volume.access_modes.end();
-  };
-  return !volume.metadata.deleting && volume.storage_class == claim.storage_class &&
-         volume.mode == claim.mode && quantity(volume.size) >= quantity(claim.size) &&
-         std::all_of(claim.access_modes.begin(), claim.access_modes.end(), allows);
+  return !volume.metadata.deleting && volume.traits.satisfy(claim.traits);
 }
 
 bool fits(const ClaimView& claim, const VolumeView& volume) {
+  // Other kinds of affinity need the labels of the node. The scheduler reserves such volumes itself.
   const bool is_near =
-      volume.nodes.empty() || claim.selected_node.empty() ||
+      !volume.has_affinity || claim.selected_node.empty() ||
       std::find(volume.nodes.begin(), volume.nodes.end(), claim.selected_node) != volume.nodes.end();
   return volume.claim.empty() && is_near && claim.selector.matches(volume.metadata.labels) &&
          satisfies(volume, claim);
@@ -58,14 +48,15 @@ ClaimStep next_step(const ClaimView& claim, const StorageClassView* storage_clas
       if (volume->claim_uid.empty()) return {Kind::kReserve, volume};
     }
     // Choose the smallest volume, so that large volumes are left for large claims.
-    if (fits(claim, *volume) && (best == nullptr || quantity(volume->size) < quantity(best->size)))
-      best = volume;
+    if (fits(claim, *volume) && (best == nullptr || volume->traits.size < best->traits.size)) best = volume;
   }
   if (storage_class != nullptr && storage_class->waits && claim.selected_node.empty()) return {};
   if (best != nullptr) return {Kind::kReserve, best};
-  const bool is_local = storage_class != nullptr && storage_class->provisioner == api::kLocalProvisioner;
-  return {is_local && claim.mode != "Block" && !claim.selected_node.empty() ? Kind::kMakeVolume
-                                                                            : Kind::kNothing};
+  if (storage_class == nullptr || storage_class->provisioner == api::kNoProvisioner) return {};
+  if (storage_class->provisioner != api::kLocalProvisioner)
+    return {claim.provisioner == storage_class->provisioner ? Kind::kNothing : Kind::kAskProvisioner};
+  if (claim.traits.mode == "Block" || claim.has_source) return {Kind::kCannotMake};
+  return {claim.selected_node.empty() ? Kind::kNothing : Kind::kMakeVolume};
 }
 
 }  // namespace coxswain::controllers

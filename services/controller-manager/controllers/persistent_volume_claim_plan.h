@@ -12,11 +12,13 @@ namespace coxswain::controllers {
 struct ClaimStep {
   enum class Kind {
     kNothing,
-    kReserve,      // write the claim into the volume
-    kTake,         // write the volume into the claim
-    kFinish,       // claim and volume name each other: the claim is bound
-    kMakeVolume,   // create a volume on the claim's selected node
-    kVolumeIsLost  // a bound claim has no volume any more
+    kReserve,         // write the claim into the volume
+    kTake,            // write the volume into the claim
+    kFinish,          // claim and volume name each other: the claim is bound
+    kMakeVolume,      // create a volume on the claim's selected node
+    kCannotMake,      // the built-in provisioner cannot create such a volume
+    kAskProvisioner,  // annotate the claim for an external provisioner
+    kVolumeIsLost     // a bound claim has no volume any more
   };
   Kind kind = Kind::kNothing;
   std::shared_ptr<const VolumeView> volume = nullptr;

@@ -153,12 +153,16 @@ TEST_CASE("local volumes are created only for the built-in provisioner") {
   from_json(parsed(R"({"metadata":{"annotations":{"volume.kubernetes.io/selected-node":"n1"}}})"), claim);
   StorageClassView other;
   other.provisioner = "csi.example.com";
+  CHECK(next_step(claim, &other, {}).kind == Kind::kAskProvisioner);
+  claim.provisioner = other.provisioner;
   CHECK(next_step(claim, &other, {}).kind == Kind::kNothing);
   CHECK(next_step(claim, nullptr, {}).kind == Kind::kNothing);
   other.provisioner = "coxswain.io/local";
   CHECK(next_step(claim, &other, {}).kind == Kind::kMakeVolume);
-  claim.mode = "Block";
-  CHECK(next_step(claim, &other, {}).kind == Kind::kNothing);
+  claim.traits.mode = "Block";
+  CHECK(next_step(claim, &other, {}).kind == Kind::kCannotMake);
+  from_json(parsed(R"({"spec":{"dataSourceRef":{}}})"), claim);
+  CHECK(next_step(claim, &other, {}).kind == Kind::kCannotMake);
 }
 
 }  // namespace

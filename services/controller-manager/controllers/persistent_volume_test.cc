@@ -33,5 +33,48 @@ TEST_CASE("a deleted local volume gets the label by which its node finds it") {
   }));
 }
 
+TEST_CASE("a claim gets the volume that it names when that is created later") {
+  TestCluster cluster;
+  const std::string claims = "/api/v1/namespaces/default/persistentvolumeclaims";
+  for (const std::string name : {"a", "b"})
+    cluster.api.json("POST", claims, 201,
+                     R"({"metadata":{"name":")" + name + R"("},"spec":{"volumeName":")" + name +
+                         R"(","storageClassName":"","accessModes":["ReadWriteOnce"],)"
+                         R"("resources":{"requests":{"storage":"1"}}}})");
+  cluster.run("persistent_volume_claim");
+  for (const std::string name : {"b", "a"}) {
+    cluster.api.json("POST", "/api/v1/persistentvolumes", 201,
+                     R"({"metadata":{"name":")" + name +
+                         R"("},"spec":{"capacity":{"storage":"1"},)"
+                         R"("accessModes":["ReadWriteOnce"],"hostPath":{"path":"/a"}}})");
+    CHECK(eventually([&] {
+      return cluster.api.json("GET", claims + "/" + name, 200).get_string_path({"status", "phase"}) ==
+             "Bound";
+    }));
+  }
+}
+
+TEST_CASE("a reserved volume is free again when its claim takes another one") {
+  TestCluster cluster;
+  const std::string claims = "/api/v1/namespaces/default/persistentvolumeclaims";
+  const json::Value claim = cluster.api.json("POST", claims, 201, R"({"metadata":{"name":"c"},
+    "spec":{"accessModes":["ReadWriteOnce"],"resources":{"requests":{"storage":"1"}}}})");
+  cluster.api.json("POST", "/api/v1/persistentvolumes", 201,
+                   R"({"metadata":{"name":"v",
+    "annotations":{"pv.kubernetes.io/bound-by-controller":"yes"}},"spec":{
+    "capacity":{"storage":"1"},"accessModes":["ReadWriteOnce"],"hostPath":{"path":"/a"},
+    "claimRef":{"namespace":"default","name":"c","uid":")" +
+                       claim.get_string_path({"metadata", "uid"}) + R"("}}})");
+  cluster.run("persistent_volume");
+  for (const char* phase : {"Bound", "Available"}) {
+    CHECK(eventually([&] {
+      return cluster.api.json("GET", "/api/v1/persistentvolumes/v", 200)
+                 .get_string_path({"status", "phase"}) == phase;
+    }));
+    cluster.api.json("PATCH", claims + "/c", 200, R"({"spec":{"volumeName":"other"}})",
+                     "application/merge-patch+json");
+  }
+}
+
 }  // namespace
 }  // namespace coxswain::controllers

@@ -76,6 +76,7 @@ ReconcileResult ReplicaKeeper::reconcile(const std::string& key, const ReplicaSe
   if (settled && !plan.remove.empty()) managed = control_.remove(ref, plan.remove);
   auto result = write_status(*set, plan.status, managed);
   if (result.ok() && plan.recheck_ms >= 0) return Requeue::after(plan.recheck_ms);
+  if (result.ok() && !settled) return Requeue::after(PodControl::kUnsettledMs);
   return result;
 }
 

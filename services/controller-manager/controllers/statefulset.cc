@@ -164,7 +164,8 @@ ReconcileResult StatefulSets::sync(const std::string& key, const StatefulSet& se
   const FailedPlaces failed =
       failures_.remember(key, pods, [](const PodView& pod) { return pod.metadata.name; });
   StatefulSetPlan plan = plan_statefulset(set, pods, names, failed, context_.clock.unix_ms());
-  ReconcileResult result = settled ? apply(set, plan, revisions, current) : Requeue::none();
+  ReconcileResult result =
+      settled ? apply(set, plan, revisions, current) : Requeue::after(PodControl::kUnsettledMs);
   plan.status.collisionCount = revisions.collisions.value_or(0);
   auto written = write_status(set, plan.status);
   if (!result.ok()) return result;

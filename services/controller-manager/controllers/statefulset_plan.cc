@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 
 #include "libs/api/rules/int_or_percent.h"
 #include "libs/common/base/strings.h"
@@ -246,14 +247,10 @@ json::Value stateful_template(const StatefulSet& set, json::Value pod_template, 
   if (!set.spec.serviceName.empty()) spec.set("subdomain", set.spec.serviceName);
   if (!set.spec.volumeClaimTemplates.empty()) {
     json::Array volumes = claim_volumes(set, ordinal);
-    const std::size_t claims = volumes.size();
-    for (const json::Value& volume : json::list_at(spec, "volumes")) {
-      const std::string name = volume.get_string("name");
-      const auto end = volumes.begin() + static_cast<std::ptrdiff_t>(claims);
-      const bool replaced = std::any_of(
-          volumes.begin(), end, [&](const json::Value& claim) { return claim.get_string("name") == name; });
-      if (!replaced) volumes.push_back(volume);
-    }
+    std::set<std::string> replaced;
+    for (const json::Value& claim : volumes) replaced.insert(claim.get_string("name"));
+    for (const json::Value& volume : json::list_at(spec, "volumes"))
+      if (!replaced.contains(volume.get_string("name"))) volumes.push_back(volume);
     spec.set("volumes", std::move(volumes));
   }
   return pod_template;

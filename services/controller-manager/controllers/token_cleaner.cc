@@ -9,8 +9,8 @@
 namespace coxswain::controllers {
 namespace {
 
-const client::ReflectorOptions kTokens{.ns = "kube-system",
-                                       .field_selector = "type=bootstrap.kubernetes.io/token"};
+const client::ReflectorOptions kTokens{
+    .ns = "kube-system", .field_selector = "type=bootstrap.kubernetes.io/token", .is_optional = true};
 
 // A view of a bootstrap token's Secret, without the token itself.
 struct BootstrapToken {

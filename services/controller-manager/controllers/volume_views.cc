@@ -8,10 +8,6 @@
 namespace coxswain::controllers {
 namespace {
 
-std::vector<std::string> texts_at(const json::Value& value, std::initializer_list<std::string_view> path) {
-  return json::strings_in(json::list_at_path(value, path));
-}
-
 bool has_finalizer(const json::Value& object, std::string_view name) {
   return json::has_string(json::list_at_path(object, {"metadata", "finalizers"}), name);
 }
@@ -23,14 +19,15 @@ void from_json(const json::Value& value, ClaimView& claim) {
   claim.phase = value.get_string_path({"status", "phase"});
   claim.volume = value.get_string_path({"spec", "volumeName"});
   claim.selected_node = value.get_string_path({"metadata", "annotations", api::kSelectedNode});
-  claim.storage_class = api::storage_class_of(value);
-  claim.mode = value.get_string_path({"spec", "volumeMode"});
-  claim.access_modes = texts_at(value, {"spec", "accessModes"});
   claim.size = value.get_string_path({"spec", "resources", "requests", "storage"});
   if (const json::Value* selector = value.find_path({"spec", "selector"})) {
     Result<api::LabelSelector> parsed = api::LabelSelector::from_json(*selector);
     claim.selector = parsed.ok() ? std::move(*parsed) : api::LabelSelector::nothing();
   }
+  claim.traits = api::VolumeTraits::of(value, claim.size);
+  claim.provisioner = value.get_string_path({"metadata", "annotations", kStorageProvisioner});
+  claim.has_source = value.find_path({"spec", "dataSourceRef"}) != nullptr ||
+                     value.find_path({"spec", "dataSource"}) != nullptr;
   claim.is_protected = has_finalizer(value, api::kClaimProtection);
 }
 
@@ -42,12 +39,13 @@ void from_json(const json::Value& value, VolumeView& volume) {
     volume.claim = value.get_string_path({"spec", "claimRef", "namespace"}) + "/" +
                    value.get_string_path({"spec", "claimRef", "name"});
   volume.claim_uid = value.get_string_path({"spec", "claimRef", "uid"});
-  volume.storage_class = api::storage_class_of(value);
-  volume.mode = value.get_string_path({"spec", "volumeMode"});
   volume.reclaim_policy = value.get_string_path({"spec", "persistentVolumeReclaimPolicy"});
   volume.driver = value.get_string_path({"spec", "csi", "driver"});
-  volume.access_modes = texts_at(value, {"spec", "accessModes"});
   volume.size = value.get_string_path({"spec", "capacity", "storage"});
+  volume.traits = api::VolumeTraits::of(value, volume.size);
+  volume.is_bound_by_controller =
+      value.find_path({"metadata", "annotations", api::kBoundByController}) != nullptr;
+  volume.has_affinity = value.find_path({"spec", "nodeAffinity"}) != nullptr;
   volume.nodes = api::nodes_of_volume(value);
 }
 

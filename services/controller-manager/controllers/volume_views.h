@@ -6,9 +6,13 @@
 #include <vector>
 
 #include "libs/api/rules/selector.h"
+#include "libs/api/rules/volume_traits.h"
 #include "libs/controllers/meta_view.h"
 
 namespace coxswain::controllers {
+
+// The annotation of a claim for which an external provisioner waits.
+inline constexpr const char* kStorageProvisioner = "volume.kubernetes.io/storage-provisioner";
 
 struct ClaimView {
   static constexpr std::string_view kGroup = "", kVersion = "v1", kKind = "PersistentVolumeClaim",
@@ -18,10 +22,11 @@ struct ClaimView {
   std::string phase;
   std::string volume;         // spec.volumeName
   std::string selected_node;  // the node that the scheduler has selected
-  std::string storage_class, mode;
-  std::vector<std::string> access_modes;
+  api::VolumeTraits traits;
   std::string size;  // "1Gi"
   api::LabelSelector selector;
+  std::string provisioner;    // the value of kStorageProvisioner
+  bool has_source = false;    // the volume must begin as a copy of other data
   bool is_protected = false;  // the claim has the protection finalizer
 };
 void from_json(const json::Value& value, ClaimView& claim);
@@ -34,10 +39,11 @@ struct VolumeView {
   std::string phase;
   std::string claim;      // "NAMESPACE/NAME"; "": the volume is free
   std::string claim_uid;  // "": the volume is only reserved for a claim of that name
-  std::string storage_class, mode, reclaim_policy, driver;
-  std::vector<std::string> access_modes;
+  api::VolumeTraits traits;
+  std::string reclaim_policy, driver;
   std::string size;
-  std::vector<std::string> nodes;  // the nodes that can use the volume; if empty, all can
+  bool has_affinity = false, is_bound_by_controller = false;
+  std::vector<std::string> nodes;  // the host names in the node affinity
   bool is_protected = false;       // the volume has the protection finalizer
 };
 void from_json(const json::Value& value, VolumeView& volume);

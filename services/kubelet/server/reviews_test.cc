@@ -22,4 +22,17 @@ TEST_CASE("strangers cannot lock out a client that was allowed before") {
   CHECK(book.begin(request(0, "good"), 120'000) == kReview);
 }
 
+TEST_CASE("a certificate alone allows nothing, and one address gets four reviews at a time") {
+  const http::Request request{.method = "GET", .path = "/pods", .peer = {"system:node:other", {}}};
+  const auto refuse = [](std::string_view, const json::Value& spec) {
+    CHECK(spec.get_string("user") == "system:node:other");
+    return json::parse(R"({"status":{"allowed":false}})");
+  };
+  CHECK(review_request(refuse, "n", request).error().code == ErrorCode::kPermissionDenied);
+  using enum ReviewBook::Step;
+  ReviewBook book;
+  for (const auto wanted : {kReview, kReview, kReview, kReview, kRefuse})
+    CHECK(book.begin(request, 0) == wanted);
+}
+
 }  // namespace coxswain::kubelet

@@ -274,7 +274,7 @@ Result<void> VolumeManager::count_missing_sub_path(const std::string& uid) {
                         "the names of their files, or create the pod again");
 }
 
-// Records that the pod uses this folder. Returns false if a pod does already.
+// Records that the pod uses this folder. Returns false if the folder is already in use.
 bool VolumeManager::record_first_use(const std::string& uid, const std::string& folder) {
   struct stat seen {};
   if (::stat(folder.c_str(), &seen) != 0) return false;

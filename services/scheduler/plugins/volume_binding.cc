@@ -25,7 +25,7 @@ struct Volume {
   std::string name, resource_version;
   std::string claim, claim_uid;  // NAMESPACE/NAME; "": the volume is free
   api::Labels labels;
-  VolumeTraits traits;
+  api::VolumeTraits traits;
   api::VolumeAffinity nodes;
   bool is_deleted = false;
 };
@@ -40,7 +40,7 @@ void from_json(const json::Value& value, Volume& volume) {
       labels != nullptr && labels->is_object())
     for (const json::Member& label : labels->as_object())
       volume.labels[label.first] = labels->get_string(label.first);
-  volume.traits = VolumeTraits::of(value, value.get_string_path({"spec", "capacity", "storage"}));
+  volume.traits = api::VolumeTraits::of(value, value.get_string_path({"spec", "capacity", "storage"}));
   volume.nodes = api::VolumeAffinity::of(value);
   volume.is_deleted = value.find_path({"metadata", "deletionTimestamp"}) != nullptr;
 }
@@ -55,7 +55,7 @@ struct Class {
 
 void from_json(const json::Value& value, Class& storage_class) {
   storage_class.waits = value.get_string("volumeBindingMode") == "WaitForFirstConsumer";
-  storage_class.provisions = value.get_string("provisioner") != "kubernetes.io/no-provisioner";
+  storage_class.provisions = value.get_string("provisioner") != api::kNoProvisioner;
   for (const json::Value& topology : json::list_at(value, "allowedTopologies")) {
     auto& term = storage_class.nodes.terms.emplace_back();
     for (json::Value rule : json::list_at(topology, "matchLabelExpressions")) {
@@ -240,6 +240,7 @@ Answer bind_claim(const AssumedPod& assumed, const std::string& name, const std:
       return choose_again("the chosen volume is no longer available");
     path = "/api/v1/persistentvolumes/" + volume_name;
     patch["metadata"].set("resourceVersion", volume->resource_version);
+    patch["metadata"]["annotations"].set(api::kBoundByController, "yes");
     patch["spec"].set("claimRef", json::Value::object({{"kind", "PersistentVolumeClaim"},
                                                        {"apiVersion", "v1"},
                                                        {"namespace", ns},

@@ -105,10 +105,10 @@ api::ApiResult<void> bind(const Call& call, const json::Value& request, TokenCla
 }
 
 // As in Kubernetes, the default token of a pod is valid for a year, or until the pod is gone, because many
-// programs read it only once. It is recognized by its odd lifetime.
+// programs read it only once.
 std::int64_t real_lifetime(const TokenClaims& claims, std::int64_t seconds) {
-  const bool is_default =
-      seconds == 3607 && !claims.pod.empty() && claims.audiences == std::vector<std::string>{kTokenIssuer};
+  const bool is_default = seconds == kDefaultPodTokenSeconds && !claims.pod.empty() &&
+                          claims.audiences == std::vector<std::string>{kTokenIssuer};
   return is_default ? 365 * 24 * 3600 : seconds;
 }
 

@@ -1,4 +1,4 @@
-#include "libs/registry/request/access_reviews.h"
+#include "libs/registry/request/webhook_reviews.h"
 
 #include "libs/registry/audit/record.h"
 #include "libs/registry/request/fairness.h"
@@ -17,7 +17,7 @@ void refuse_review(const CallPtr& call, const api::Status& status) {
 }  // namespace
 
 WebhookDecision decision_of_webhook(const Call& call, const UserInfo& user, const Access& access) {
-  AccessReviews& reviews = *call.reviews;
+  WebhookReviews& reviews = *call.reviews;
   AuthorizationWebhook& webhook = *call.core.options.authorization_webhook;
   const std::lock_guard lock(reviews.mutex);
   if (!reviews.open.empty()) return {WebhookDecision::Verdict::kFailed};
@@ -37,7 +37,7 @@ bool has_open_review(const Call& call) {
 
 void send_open_review(const CallPtr& call, std::function<void()> again) {
   constexpr std::size_t kMostReviews = 128, kMostReviewBytes = 64 << 10, kMostBytes = 512 << 10;
-  AccessReviews& reviews = *call->reviews;
+  WebhookReviews& reviews = *call->reviews;
   AuthorizationWebhook& webhook = *call->core.options.authorization_webhook;
   std::unique_lock lock(reviews.mutex);
   const std::string review = std::exchange(reviews.open, {});

@@ -12,7 +12,7 @@
 
 namespace coxswain::registry {
 
-struct AccessReviews {
+struct WebhookReviews {
   std::mutex mutex;
   // Guarded by mutex.
   TextMap<WebhookDecision> answers;

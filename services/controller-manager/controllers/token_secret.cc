@@ -1,0 +1,116 @@
+// Fills Secrets of the type kubernetes.io/service-account-token with a token that is valid as long as the
+// Secret exists.
+#include "libs/api/meta/names.h"
+#include "libs/common/base/strings.h"
+#include "libs/controllers/builder.h"
+#include "libs/controllers/deletion.h"
+#include "libs/controllers/meta_view.h"
+#include "services/controller-manager/context.h"
+
+namespace coxswain::controllers {
+namespace {
+
+const client::ReflectorOptions kTokenSecrets{.field_selector = "type=kubernetes.io/service-account-token",
+                                             .is_optional = true};
+constexpr const char* kAccountUid = "kubernetes.io/service-account.uid";
+constexpr std::int64_t kLongestTokenSeconds = std::int64_t{1} << 32;
+
+struct AccountName {
+  static constexpr std::string_view kGroup = "", kVersion = "v1", kKind = "ServiceAccount",
+                                    kPlural = "serviceaccounts";
+  static constexpr bool kNamespaced = true;
+  MetaView metadata;
+};
+
+void from_json(const json::Value& value, AccountName& account) {
+  read_metadata(value, account.metadata);
+  account.metadata.labels.clear();
+}
+
+// A view without the token itself.
+struct TokenSecret {
+  static constexpr std::string_view kGroup = "", kVersion = "v1", kKind = "Secret", kPlural = "secrets";
+  static constexpr bool kNamespaced = true;
+  MetaView metadata;
+  std::string account, account_uid;
+  bool needs_token = false;
+};
+
+void from_json(const json::Value& value, TokenSecret& secret) {
+  read_metadata(value, secret.metadata);
+  secret.account = value.get_string_path({"metadata", "annotations", "kubernetes.io/service-account.name"});
+  if (!api::check_dns1123_subdomain(secret.account).empty())
+    secret.account.clear();  // the name goes into URLs
+  secret.account_uid = value.get_string_path({"metadata", "annotations", kAccountUid});
+  secret.needs_token = value.get_string_path({"data", "token"}).empty() && !value.get_bool("immutable");
+}
+
+std::vector<std::string> account_of_secret(const TokenSecret& secret) {
+  return {client::object_key(secret.metadata.namespace_, secret.account)};
+}
+
+class TokenSecrets {
+ public:
+  explicit TokenSecrets(Context& context)
+      : context_(context), secrets_(context.informers.get<TokenSecret>(kTokenSecrets).lister()) {}
+
+  ReconcileResult reconcile(const std::string& key) {
+    const auto secret = secrets_.get(key);
+    if (!secret || secret->account.empty() || secret->metadata.deleting) return Requeue::none();
+    // The server is asked, because an informer that lags must not cause a deletion.
+    const auto account = context_.client.get_json(client::resource_of<AccountName>(),
+                                                  secret->metadata.namespace_, secret->account);
+    if (!account.ok() && !client::is_not_found(account.error())) return account.error();
+    const std::string uid = account.ok() ? account->get_string_path({"metadata", "uid"}) : "";
+    if (!secret->account_uid.empty() && secret->account_uid != uid) {
+      const auto removed = remove_if_unchanged(context_.client, *secret);
+      return removed.ok() ? Requeue::none() : ignore_not_found(removed.error());
+    }
+    return account.ok() && secret->needs_token ? fill(*secret, uid) : Requeue::none();
+  }
+
+  std::vector<std::string> keys_of(const AccountName& account) const {
+    std::vector<std::string> keys;
+    for (const auto& secret : secrets_.by_index(account_of_secret, client::key_of(account)))
+      keys.push_back(client::key_of(*secret));
+    return keys;
+  }
+
+ private:
+  ReconcileResult fill(const TokenSecret& secret, const std::string& account_uid) {
+    const MetaView& meta = secret.metadata;
+    json::Value request, patch;
+    request["metadata"].set("uid", account_uid);
+    request["spec"].set("expirationSeconds", kLongestTokenSeconds);
+    request["spec"].set(
+        "boundObjectRef",
+        json::Value::object(
+            {{"apiVersion", "v1"}, {"kind", "Secret"}, {"name", meta.name}, {"uid", meta.uid}}));
+    const auto made = context_.client.create_json(client::resource_of<AccountName>(), meta.namespace_,
+                                                  request, secret.account, "token");
+    if (!made.ok()) return ignore_not_found(made.error());
+    patch["metadata"].set("resourceVersion", meta.resourceVersion);
+    patch["metadata"]["annotations"].set(kAccountUid, account_uid);
+    patch.set("data",
+              json::Value::object({{"token", base64_encode(made->get_string_path({"status", "token"}))},
+                                   {"ca.crt", base64_encode(context_.settings.root_ca_pem)},
+                                   {"namespace", base64_encode(meta.namespace_)}}));
+    const auto patched = context_.client.patch_json(client::resource_of<TokenSecret>(), meta.namespace_,
+                                                    meta.name, client::PatchType::kMerge, patch);
+    return patched.ok() ? Requeue::none() : ignore_not_found(patched.error());
+  }
+
+  Context& context_;
+  const client::Lister<TokenSecret>& secrets_;
+};
+
+}  // namespace
+
+std::unique_ptr<Loop> make_token_secret(Context& context) {
+  return build_controller<TokenSecrets>(context, {.name = "serviceaccount-token"})
+      .reconciles<TokenSecret>(kTokenSecrets)
+      .watches<AccountName>(&TokenSecrets::keys_of)
+      .loop();
+}
+
+}  // namespace coxswain::controllers
