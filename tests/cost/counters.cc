@@ -6,6 +6,9 @@
 
 #include <atomic>
 #include <cerrno>
+#include <filesystem>
+#include <fstream>
+#include <thread>
 
 namespace {
 
@@ -108,8 +111,24 @@ void* memchr(const void* memory, int wanted, std::size_t size) {
 }  // extern "C"
 
 namespace coxswain::cost {
+namespace {
+
+// Includes the calling thread.
+int count_runnable_threads() {
+  int runnable = 0;
+  for (const auto& thread : std::filesystem::directory_iterator("/proc/self/task")) {
+    std::string stat;
+    std::getline(std::ifstream(thread.path() / "stat"), stat);
+    runnable += stat.find(") R ") != std::string::npos;
+  }
+  return runnable;
+}
+
+}  // namespace
 
 Usage measure(const std::function<void()>& work) {
+  // A new registry reads its roles and FlowSchemas in the background, which costs more than a small request.
+  while (count_runnable_threads() > 1) std::this_thread::sleep_for(std::chrono::milliseconds(1));
   operations = 0;
   live_bytes = 0;
   peak_bytes = 0;

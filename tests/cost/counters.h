@@ -16,7 +16,7 @@ struct Usage {
   std::size_t peak_bytes = 0;  // the most memory that was allocated at one time since the start
 };
 
-// Runs `work` on this thread. The work of other threads at the same time is counted, too.
+// Waits until all other threads sleep, and then runs `work`. Their work from then on is counted, too.
 Usage measure(const std::function<void()>& work);
 
 }  // namespace coxswain::cost

@@ -444,7 +444,7 @@ def break_committed_record(member):
     segment = sorted((member.data / "store/raft").glob("*.wal"))[-1]
     log = bytearray(segment.read_bytes())
     used = len(log.rstrip(b"\0"))
-    log[used // 2] ^= 4
+    log[log.index(CHUNK.encode(), used // 2)] ^= 4  # in a value, because the padding between records has no checksum
     segment.write_bytes(log)
 
 
