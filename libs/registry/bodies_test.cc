@@ -302,8 +302,12 @@ TEST_CASE("likely mistakes cause warnings") {
                           "}}") ==
       std::vector<std::string>{
           R"(299 - "spec.containers[0].env[1]: hides previous definition of \"A\", which may be dropped when using apply")",
-          R"(299 - "spec.containers[0].ports[1]: duplicate port definition with spec.containers[0].ports[0]")",
-          R"(299 - "spec.terminationGracePeriodSeconds: must be >= 0; negative values are invalid and will be treated as 1")"});
+          R"(299 - "spec.containers[0].ports[1]: duplicate port definition with spec.containers[0].ports[0]")"});
+  CHECK(
+      warnings("/api/v1/namespaces/default/podtemplates", R"({"metadata":{"name":"t"},"template":{"spec":{
+    "terminationGracePeriodSeconds":-1,"containers":[{"name":"c","image":"i"}]}}})") ==
+      std::vector<std::string>{
+          R"(299 - "template.spec.terminationGracePeriodSeconds: must be >= 0; negative values are invalid and will be treated as 1")"});
   CHECK(
       warnings(
           kDeployments,

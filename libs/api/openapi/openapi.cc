@@ -189,7 +189,7 @@ class DocumentWriter {
                         const std::string& path) const {
     json::Value out = json::Value::object();
     out.set("operationId", std::string(how.action) + path);
-    out.set("parameters", parameters(how));
+    if (json::Value list = parameters(how); !list.as_array().empty()) out.set("parameters", std::move(list));
     add_body(how, resource, out);
     const std::string_view verb = how.verb;
     const std::string answer = verb == "list" ? list_type_name(resource)

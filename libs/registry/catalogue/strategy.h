@@ -77,8 +77,7 @@ struct Context {
 // The format of metadata.name. It also applies to generateName, except for the rule about the last character.
 enum class NameRule : std::uint8_t {
   kDnsSubdomain,  // RFC 1123 subdomain, up to 253 characters (most kinds)
-  kDnsLabel,      // RFC 1123 label, up to 63 characters (Namespace)
-  kDns1035Label,  // RFC 1035 label, up to 63 characters (Service)
+  kDnsLabel,      // RFC 1123 label, up to 63 characters (Namespace, Service)
   kPathSegment,   // up to 1024 characters; not "." or "..", and without "/" or "%" (events, RBAC)
   kIpAddress,     // a canonical IP address (IPAddress)
 };

@@ -13,8 +13,6 @@ NameCheck check_of(NameRule rule) {
       return api::check_dns1123_subdomain;
     case NameRule::kDnsLabel:
       return api::check_dns1123_label;
-    case NameRule::kDns1035Label:
-      return api::check_dns1035_label;
     case NameRule::kPathSegment:
       return api::check_path_segment;
     case NameRule::kIpAddress:

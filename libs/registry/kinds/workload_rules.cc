@@ -87,10 +87,11 @@ void validate_workload_status(const Context&, const json::Value& old, const json
   FieldErrors errors(out);
   const json::Value* status = object_at(object, "status");
   if (status == nullptr) return;
-  validate_counts(*status,
-                  {"observedGeneration", "replicas", "updatedReplicas", "fullyLabeledReplicas",
-                   "readyReplicas", "availableReplicas", "unavailableReplicas", "collisionCount"},
-                  {"updatedReplicas", "fullyLabeledReplicas", "readyReplicas", "availableReplicas"}, errors);
+  validate_counts(
+      *status,
+      {"observedGeneration", "replicas", "updatedReplicas", "fullyLabeledReplicas", "readyReplicas",
+       "availableReplicas", "unavailableReplicas", "terminatingReplicas", "collisionCount"},
+      {"updatedReplicas", "fullyLabeledReplicas", "readyReplicas", "availableReplicas"}, errors);
   const std::int64_t available = status->get_int("availableReplicas");
   if (available > status->get_int("readyReplicas"))
     errors.invalid("status.availableReplicas", available, "cannot be greater than readyReplicas");

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "libs/common/base/strings.h"
+#include "libs/api/rules/go_numbers.h"
 
 namespace coxswain::registry {
 
@@ -15,7 +15,8 @@ bool is_long_running(const RequestInfo& info) {
 std::optional<std::int64_t> time_left_ms(const Call& call) {
   if (call.info.verb == "watch" || is_long_running(call.info)) return std::nullopt;
   constexpr std::int64_t kLongestMs = 60'000;
-  const std::int64_t asked_ms = parse_duration_ms(call.request().query_value("timeout")).value_or(0);
+  const std::int64_t asked_ms =
+      api::go_duration(call.request().query_value("timeout")).value_or(0) / 1'000'000;
   return call.started_ms + (asked_ms > 0 ? std::min(asked_ms, kLongestMs) : kLongestMs) -
          call.core.clock.now_ms();
 }

@@ -1,5 +1,7 @@
 #include "libs/registry/request/options.h"
 
+#include "libs/api/rules/go_numbers.h"
+#include "libs/registry/request/deadline.h"
 #include "libs/registry/subresources/subresource.h"
 #include "libs/registry/validation/field_errors.h"
 
@@ -27,6 +29,11 @@ bool wants_pretty(const http::Request& head) {
 }
 
 api::ApiResult<void> read_options(Call& call, const http::Request& head) {
+  if (const std::string_view timeout = head.query_value("timeout");
+      !timeout.empty() && call.info.verb != "watch" && !is_long_running(call.info)) {
+    if (const auto parsed = api::go_duration(timeout); !parsed.ok())
+      return api::bad_request("invalid timeout specified in the request URL - " + parsed.error().message);
+  }
   if (!call.info.is_resource || (call.subresource != nullptr && call.subresource->is_proxy)) return {};
   const bool is_object =
       call.subresource == nullptr || !(call.subresource->streams || call.subresource->leaves_http);

@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "libs/common/base/strings.h"
+#include "libs/common/base/text_map.h"
 #include "libs/registry/validation/pod_parts.h"
 #include "libs/registry/validation/pod_resources.h"
 
@@ -262,10 +263,35 @@ void validate_hostname_override(const json::Value& spec, const std::string& path
   errors.invalid_each(at, *name, api::check_dns1123_subdomain(name->as_string()));
 }
 
+// The volumes are indexed only for the few pods that have a fileKeyRef.
+void validate_env_file_volumes(const json::Value& spec, const std::string& path, FieldErrors& errors) {
+  TextMap<bool> is_empty_dir;
+  for (const char* list : {"containers", "initContainers"}) {
+    const json::Array& containers = list_at(spec, list);
+    for (std::size_t i = 0; i < containers.size(); ++i) {
+      const json::Array& variables = list_at(containers[i], "env");
+      for (std::size_t j = 0; j < variables.size(); ++j) {
+        const std::string name = variables[j].get_string_path({"valueFrom", "fileKeyRef", "volumeName"});
+        if (name.empty()) continue;
+        if (is_empty_dir.empty())
+          for (const json::Value& volume : list_at(spec, "volumes"))
+            is_empty_dir[volume.get_string("name")] = volume.find("emptyDir") != nullptr;
+        const std::string at =
+            indexed(indexed(path + "." + list, i) + ".env", j) + ".valueFrom.fileKeyRef.volumeName";
+        if (!is_empty_dir.contains(name))
+          errors.not_found(at, name);
+        else if (!is_empty_dir[name])
+          errors.invalid(at, name, "referenced volume must be of type emptyDir");
+      }
+    }
+  }
+}
+
 // Earlier releases have stored pods that break these rules. Their updates must still pass.
 void validate_new_spec(const json::Value& spec, const std::string& path, FieldErrors& errors) {
   validate_pod_resources(spec, path, errors);
   validate_hostname_override(spec, path, errors);
+  validate_env_file_volumes(spec, path, errors);
   for (const char* list : {"containers", "initContainers"}) {
     std::size_t index = 0;
     for (const json::Value& container : list_at(spec, list))

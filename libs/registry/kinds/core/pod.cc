@@ -66,6 +66,7 @@ void default_object(json::Value& object) {
   }
   if (!spec->is_object()) return;
   default_pod_spec(*spec);
+  if (spec->get_int("terminationGracePeriodSeconds") < 0) spec->set("terminationGracePeriodSeconds", 1);
   if (spec->find("enableServiceLinks") == nullptr) spec->set("enableServiceLinks", true);
   for (const char* list : {"initContainers", "containers"}) {
     json::Value* containers = spec->find(list);

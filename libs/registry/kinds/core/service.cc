@@ -192,7 +192,7 @@ json::Value table_cell(const json::Value& object, std::string_view column, std::
 Kind core_service() {
   return {"",
           "Service",
-          {.name_rule = NameRule::kDns1035Label,
+          {.name_rule = NameRule::kDnsLabel,
            .deletion_returns_object = true,
            .default_object = default_object,
            .prepare_create = prepare_create,
