@@ -50,18 +50,20 @@ std::vector<std::shared_ptr<const api::discovery::v1::EndpointSlice>> slices_of(
 
 }  // namespace
 
-// A node as the informer keeps it: its addresses, and the range of its pods.
+// A node as the informer keeps it: its addresses, its zone, and the range of its pods.
 struct NodeView : client::NodeKind {
   struct Metadata {
     std::string namespace_, name, resourceVersion;
   } metadata;
   std::vector<Address> addresses;
+  std::string zone{};
   Range pods{};  // the node's pod CIDR; its length is 0 until it is allocated
 };
 
 void from_json(const json::Value& value, NodeView& node) {
   node.metadata.name = value.get_string_path({"metadata", "name"});
   node.metadata.resourceVersion = value.get_string_path({"metadata", "resourceVersion"});
+  node.zone = value.get_string_path({"metadata", "labels", "topology.kubernetes.io/zone"});
   node.pods = Range::parse(value.get_string_path({"spec", "podCIDR"}));
   for (const json::Value& entry : json::list_at_path(value, {"status", "addresses"})) {
     if (const auto address = parse_ipv4(entry.get_string("address"))) node.addresses.push_back(*address);
@@ -103,9 +105,11 @@ ClusterChanges::ClusterChanges(const ClusterOptions& options, client::InformerSe
 
 void ClusterChanges::watch(const std::function<void()>& notify) {
   // The pods of a new node count as external clients until the rules include that node.
-  nodes_.add_handler([notify](const auto& change) {
+  nodes_.add_handler([this, notify](const auto& change) {
     const bool same = change.old_object && change.old_object->addresses == change.object->addresses &&
-                      change.old_object->pods == change.object->pods;
+                      change.old_object->pods == change.object->pods &&
+                      (change.old_object->zone == change.object->zone ||
+                       change.object->metadata.name != options_.node_name);
     if (!same) notify();
   });
   cidrs_.add_handler([notify](const auto&) { notify(); });
@@ -150,6 +154,7 @@ Surroundings ClusterChanges::surroundings() const {
     out.listeners = netfilter::read_listeners();
   const auto nodes = nodes_.lister().list();
   for (const auto& node : nodes) add_node(node->metadata.name, node->addresses, out);
+  if (const auto self = nodes_.lister().get(options_.node_name)) out.zone = self->zone;
   // In a single-node cluster, only this node's pod CIDR is trusted: any other source in the cluster CIDR is
   // forged.
   if (nodes.size() == 1 && nodes[0]->metadata.name == options_.node_name && nodes[0]->pods.length != 0)

@@ -48,8 +48,10 @@ using PortName = std::pair<std::string, std::uint8_t>;
 struct Group {
   struct Members {
     std::vector<Address> anywhere, here;
+    std::vector<Address> for_node, for_zone;  // the endpoints whose hints name this node, or its zone
   };
-  Members ready, draining;  // draining: terminating, but still serving
+  bool lacks_node_hints = false, lacks_zone_hints = false;  // whether a ready endpoint has none
+  Members ready, draining;                                  // draining: terminating, but still serving
 };
 
 // Chains are named after Services. The api-server validates their names, but kube-proxy does not rely on
@@ -118,9 +120,7 @@ class Planner {
   // All pods need the Service `kubernetes`, so kube-proxy routes it whatever labels it has.
   bool belongs_to_another_proxy() const {
     const auto& labels = service_.metadata.labels;
-    return out_.name != "default/kubernetes" &&
-           (labels.contains("service.kubernetes.io/service-proxy-name") ||
-            labels.contains("service.kubernetes.io/headless"));
+    return out_.name != "default/kubernetes" && labels.contains("service.kubernetes.io/service-proxy-name");
   }
 
   bool is_in_service_cidr(Address ip) const {
@@ -295,6 +295,8 @@ class Planner {
 
   void add_slice(const EndpointSlice& slice) {
     if (slice.addressType != "IPv4") return;
+    if (slice.metadata.labels.contains("service.kubernetes.io/headless") && out_.name != "default/kubernetes")
+      return;
     std::map<PortName, std::uint16_t> ports;
     for (const auto& port : slice.ports) {
       const auto protocol = parse_protocol(port.protocol.value_or("TCP"));
@@ -326,10 +328,22 @@ class Planner {
     if (!ready && !draining) return;
     const std::string node = endpoint.nodeName.value_or("");
     Group::Members& members = ready ? group.ready : group.draining;
-    if (!ready) out_.draining.push_back(*address);
+    if (!ready || endpoint.hints) out_.keep_flows.push_back(*address);
     members.anywhere.push_back(*address);
     if (node == surroundings_.node_name) members.here.push_back(*address);
     if (node.empty() || node == surroundings_.node_name) out_.neighbours.push_back(*address);
+    if (ready) add_hints(endpoint, *address, group);
+  }
+
+  void add_hints(const Endpoint& endpoint, Address address, Group& group) const {
+    const auto& hints = endpoint.hints;
+    if (!hints || hints->forNodes.empty()) group.lacks_node_hints = true;
+    if (!hints || hints->forZones.empty()) group.lacks_zone_hints = true;
+    if (!hints) return;
+    for (const auto& node : hints->forNodes)
+      if (node.name == surroundings_.node_name) group.ready.for_node.push_back(address);
+    for (const auto& zone : hints->forZones)
+      if (!zone.name.empty() && zone.name == surroundings_.zone) group.ready.for_zone.push_back(address);
   }
 
   // The first address of a Docker network is the machine's own. An api-server may run in a container. The
@@ -343,11 +357,11 @@ class Planner {
   }
 
   void finish_groups() {
-    sort_and_unite(out_.draining);
+    sort_and_unite(out_.keep_flows);
     for (auto& [ports, group] : groups_) {
       for (Group::Members* members : {&group.ready, &group.draining}) {
-        sort_and_unite(members->anywhere);
-        sort_and_unite(members->here);
+        for (auto* list : {&members->anywhere, &members->here, &members->for_node, &members->for_zone})
+          sort_and_unite(*list);
       }
       for (const auto& [name, number] : ports) by_port_[name].push_back({&group, number});
     }
@@ -365,7 +379,7 @@ class Planner {
     if (const auto found = by_port_.find({port.name, *protocol}); found != by_port_.end()) {
       // KEP-1669: with a Local policy the choice between ready and draining is made among the node's own
       // endpoints, so that a node serves the traffic that a load balancer still sends to it.
-      plan.anywhere = choose(found->second, &Group::Members::anywhere);
+      plan.anywhere = choose_nearest(found->second);
       plan.here = choose(found->second, &Group::Members::here);
       bound_choices(what, plan.anywhere, choices_anywhere_);
       bound_choices(what, plan.here, choices_here_);
@@ -405,6 +419,16 @@ class Planner {
       if (!out.empty()) break;
     }
     return out;
+  }
+
+  // Hints count only if all ready endpoints have them. Otherwise the others would get no traffic at all.
+  std::vector<Choice> choose_nearest(const std::vector<Offer>& offers) {
+    std::vector<Choice> out;
+    if (std::ranges::none_of(offers, &Group::lacks_node_hints, &Offer::first))
+      out = choose(offers, &Group::Members::for_node);
+    if (out.empty() && std::ranges::none_of(offers, &Group::lacks_zone_hints, &Offer::first))
+      out = choose(offers, &Group::Members::for_zone);
+    return out.empty() ? choose(offers, &Group::Members::anywhere) : out;
   }
 
   std::size_t list_of(const std::vector<Address>& members) {

@@ -63,6 +63,7 @@ struct Surroundings {
   std::set<Address> own{};                    // the addresses of this machine's network cards
   std::set<netfilter::Listener> listeners{};  // host sockets, whose traffic no Service may capture
   std::vector<Range> more_services{};         // the ranges of further ServiceCIDRs
+  std::string zone{};                         // the zone of this node, or ""
   bool operator==(const Surroundings&) const = default;
 };
 
@@ -88,7 +89,7 @@ struct PortPlan {
   std::uint8_t protocol = 0;
   std::uint16_t port = 0;
   std::uint16_t node_port = 0;   // 0: none
-  std::vector<Choice> anywhere;  // all endpoints to use
+  std::vector<Choice> anywhere;  // all endpoints to use, or those that hints prefer
   std::vector<Choice> here;      // the endpoints on this node
   // The addresses of the load balancer. `balancer_nodes` are addresses of other nodes; those nodes route the
   // traffic, because they know their own programs and endpoints.
@@ -111,7 +112,9 @@ struct ServicePlan {
   // ports and 1,000 endpoints needs 1,400 entries, not 400,000.
   std::vector<std::vector<Address>> lists;
   std::vector<Address> neighbours;  // endpoints on this node: they may reach themselves through the Service
-  std::vector<Address> draining;  // terminating endpoints that still serve, sorted; they keep their UDP flows
+  // Endpoints that may get no new clients, but keep their UDP flows: those that terminate but still serve,
+  // and those with hints. Sorted.
+  std::vector<Address> keep_flows;
   std::vector<PortPlan> ports;
   std::vector<std::string> left_out;  // a few messages about what was skipped, and why
   bool operator==(const ServicePlan&) const = default;

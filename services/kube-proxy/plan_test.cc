@@ -67,9 +67,16 @@ TEST_CASE("a Service that belongs to another proxy gets no rules") {
   CHECK(ports("ns/web", "") == 1);
   CHECK(ports("ns/web", "app") == 1);
   CHECK(ports("ns/web", "service.kubernetes.io/service-proxy-name") == 0);
-  CHECK(ports("ns/web", "service.kubernetes.io/headless") == 0);
+  CHECK(ports("ns/web", "service.kubernetes.io/headless") == 1);  // this label counts only for slices
   // All pods need this Service, so a label must not disable it.
-  CHECK(ports("default/kubernetes", "service.kubernetes.io/headless") == 1);
+  CHECK(ports("default/kubernetes", "service.kubernetes.io/service-proxy-name") == 1);
+}
+
+TEST_CASE("a slice with the label headless is not routed") {
+  const auto slice =
+      std::make_shared<api::discovery::v1::EndpointSlice>(*make_slice(R"({"addresses":["10.244.0.2"]})"));
+  slice->metadata.labels["service.kubernetes.io/headless"] = "";
+  CHECK(Node({web(kPort, {slice})}).send(kPod, "10.96.0.5", 80).otherwise == Outcome::kRejected);
 }
 
 TEST_CASE("a ClusterIP spreads over its ready endpoints") {
@@ -265,6 +272,23 @@ TEST_CASE("internal Local: only the node's own endpoints are used") {
   CHECK(Node({web(spec)}).ask(kPod, "10.96.0.5", 80) == Endpoints{{"10.244.0.2", 8080}});
   CHECK(Node({web(spec)}, around("n3")).send(kPod, "10.96.0.5", 80).otherwise == Outcome::kDropped);
   CHECK(Node({web(spec, {})}).send(kPod, "10.96.0.5", 80).otherwise == Outcome::kRejected);
+}
+
+TEST_CASE("hints prefer the same node, then the same zone, but only if all ready endpoints have them") {
+  const std::string hinted = R"(
+    {"addresses":["10.244.0.2"],"hints":{"forNodes":[{"name":"n1"}],"forZones":[{"name":"a"}]}},
+    {"addresses":["10.244.1.2"],"hints":{"forNodes":[{"name":"n2"}],"forZones":[{"name":"a"}]}},
+    {"addresses":["10.244.2.2"],"hints":{"forNodes":[{"name":"n3"}],"forZones":[{"name":"b"}]}},
+    {"addresses":["10.244.2.3"],"conditions":{"ready":false}})";
+  const auto reached = [&](const char* node, const char* zone, const char* more = "") {
+    Surroundings surroundings = around(node);
+    surroundings.zone = zone;
+    return Node({web(kPort, {make_slice(hinted + more)})}, surroundings).ask(kPod, "10.96.0.5", 80);
+  };
+  CHECK(reached("n1", "a") == Endpoints{{"10.244.0.2", 8080}});
+  CHECK(reached("n4", "a") == Endpoints{{"10.244.0.2", 8080}, {"10.244.1.2", 8080}});
+  CHECK(reached("n4", "c").size() == 3);
+  CHECK(reached("n1", "a", R"(,{"addresses":["10.244.2.4"]})").size() == 4);
 }
 
 TEST_CASE("no Service can capture or block another Service's traffic") {

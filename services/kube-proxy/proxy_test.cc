@@ -317,11 +317,13 @@ TEST_CASE("a UDP flow stays only while it leads to the current port of a serving
   for (const auto& [answers, port, stays] : {std::tuple{"10.244.0.2", 53, true},
                                              {"10.244.0.2", 54, false},
                                              {"10.244.0.3", 53, true},
+                                             {"10.244.1.4", 53, true},
                                              {"192.0.2.1", 30053, false}}) {
     CAPTURE(answers, port);
     FakeKernel kernel;
     Surroundings around = kAround;
     around.own = {*parse_ipv4("192.0.2.1")};
+    around.zone = "near";
     kernel.flows = {{.destination = *parse_ipv4("192.0.2.1"),
                      .port = 30053,
                      .answers = *parse_ipv4(answers),
@@ -330,7 +332,8 @@ TEST_CASE("a UDP flow stays only while it leads to the current port of a serving
         "ns/dns",
         make_service("ns/dns", R"("clusterIP":"10.96.0.1","type":"NodePort",)"
                                R"("ports":[{"name":"dns","port":53,"nodePort":30053,"protocol":"UDP"}])"),
-        {make_slice(R"({"addresses":["10.244.0.2"]},)"
+        {make_slice(R"({"addresses":["10.244.0.2"],"hints":{"forZones":[{"name":"near"}]}},)"
+                    R"({"addresses":["10.244.1.4"],"hints":{"forZones":[{"name":"far"}]}},)"
                     R"({"addresses":["10.244.0.3"],"conditions":{"ready":false,"terminating":true}})",
                     R"({"name":"dns","port":53,"protocol":"UDP"})")}};
     REQUIRE(Proxy(kernel).sync(around, {dns}, 0).ok());
