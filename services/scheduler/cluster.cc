@@ -47,11 +47,18 @@ void Cluster::account(const PodInfo& pod, const std::string& on, int sign) const
 
 void Cluster::index(const PodInfo& pod, const NodeInfo& node) const {
   by_namespace_[pod.ns].emplace(&pod, &node);
+  if (!pod.workload.empty() && !pod.deleting) ++by_workload_[pod.workload][&node];
   for (const auto& [type, value] : pod.details.values()) by_detail_[*type].emplace(&pod, &node);
 }
 
 void Cluster::unindex(const PodInfo& pod) const {
   const auto at = by_namespace_.find(pod.ns);
+  if (!pod.workload.empty() && !pod.deleting) {
+    PodCounts& counts = by_workload_[pod.workload];
+    const NodeInfo* node = at->second[&pod];
+    if (--counts[node] <= 0) counts.erase(node);
+    if (counts.empty()) by_workload_.erase(pod.workload);
+  }
   at->second.erase(&pod);
   if (at->second.empty()) by_namespace_.erase(at);
   for (const auto& [type, value] : pod.details.values()) by_detail_[*type].erase(&pod);

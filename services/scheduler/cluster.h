@@ -49,6 +49,7 @@ struct Change {
 };
 
 using PlacedPods = std::unordered_map<const PodInfo*, const NodeInfo*>;
+using PodCounts = std::unordered_map<const NodeInfo*, std::int64_t>;
 
 // In a Trial, a pod has been added to a node (sign 1) or removed from it (-1).
 struct Move {
@@ -91,6 +92,8 @@ class Cluster {
     return find(by_detail_, std::type_index(typeid(T)));
   }
   const PlacedPods& pods_in(const std::string& ns) const { return find(by_namespace_, ns); }
+  // How many pods with this PodInfo::workload each node has. Terminating pods do not count.
+  const PodCounts& replicas_of(const std::string& workload) const { return find(by_workload_, workload); }
   // An object of a kind that a plugin reads. Null: there is none.
   template <class T>
   const T* object(std::string_view key) const {
@@ -122,8 +125,8 @@ class Cluster {
   void index(const PodInfo& pod, const NodeInfo& node) const;
   void unindex(const PodInfo& pod) const;
   template <class Map, class Key>
-  static const PlacedPods& find(const Map& pods, const Key& key) {
-    static const PlacedPods none;
+  static const typename Map::mapped_type& find(const Map& pods, const Key& key) {
+    static const typename Map::mapped_type none;
     const auto at = pods.find(key);
     return at == pods.end() ? none : at->second;
   }
@@ -135,6 +138,7 @@ class Cluster {
   // A Trial changes these fields temporarily.
   mutable TextMap<PlacedPods> by_namespace_;
   mutable std::unordered_map<std::type_index, PlacedPods> by_detail_;
+  mutable TextMap<PodCounts> by_workload_;
   mutable std::vector<Move> moves_;
   mutable std::uint64_t move_number_ = 0;
   // The pods on nodes that are not known (yet), by the name of the node.

@@ -8,7 +8,7 @@ namespace coxswain::scheduler {
 
 void FailureReports::shown(const PodInfo& pod, std::size_t message, std::int64_t now_ms) {
   Told& told = told_[pod.key()];
-  if (told.uid != pod.uid) told = {pod.uid, message, now_ms, pod.nominated_node};
+  if (told.uid != pod.uid) told = {pod.uid, message, now_ms, pod.nominated_node, pod.generation};
 }
 
 bool FailureReports::add(PodPointer pod, std::string message, std::int64_t now_ms,
@@ -18,8 +18,9 @@ bool FailureReports::add(PodPointer pod, std::string message, std::int64_t now_m
   const std::string key = pod->key();
   const auto told = told_.find(key);
   const bool first = told == told_.end() || told->second.uid != pod->uid;
-  const bool changed =
-      first || told->second.message != hash_text(message) || told->second.nominated_node != nominated_node;
+  const bool changed = first || told->second.message != hash_text(message) ||
+                       told->second.nominated_node != nominated_node ||
+                       told->second.generation != pod->generation;
   if (!changed && now_ms - told->second.at_ms < kRenewMs) {
     stop_waiting(key);  // the last reported message is current again
     return false;
@@ -42,7 +43,8 @@ std::optional<FailureReports::Report> FailureReports::next(std::int64_t now_ms) 
     std::erase_if(told_, [&](const auto& told) { return now_ms - told.second.at_ms >= 2 * kRenewMs; });
     swept_ms_ = now_ms;
   }
-  told_[key] = {report.pod->uid, hash_text(report.message), now_ms, report.nominated_node};
+  told_[key] = {report.pod->uid, hash_text(report.message), now_ms, report.nominated_node,
+                report.pod->generation};
   return report;
 }
 

@@ -44,6 +44,7 @@ class FailureReports {
     std::size_t message = 0;  // the hash of the message
     std::int64_t at_ms = 0;
     std::string nominated_node = {};
+    std::int64_t generation = 0;
   };
   struct Waiting {
     std::uint64_t number = 0;

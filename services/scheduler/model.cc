@@ -48,10 +48,16 @@ PodInfo pod_info(const api::core::v1::Pod& pod) {
   info.name = pod.metadata.name;
   info.uid = pod.metadata.uid;
   info.labels = pod.metadata.labels;
+  for (const auto& owner : pod.metadata.ownerReferences) {
+    if (owner.controller == true &&
+        (owner.kind == "ReplicaSet" || owner.kind == "StatefulSet" || owner.kind == "ReplicationController"))
+      info.workload = info.ns + "/" + owner.uid.substr(0, 36);  // only a forged uid is longer
+  }
   info.node_name = pod.spec.nodeName;
   info.nominated_node = pod.status.nominatedNodeName;
   info.scheduler_name = pod.spec.schedulerName;
   info.priority = pod.spec.priority.value_or(0);
+  info.generation = pod.metadata.generation;
   info.created_unix_ms = pod.metadata.creationTimestamp.unix_ms;
   info.requests = api::held_requests(pod);
   for (const Container& container : pod.spec.containers) {

@@ -74,8 +74,10 @@ struct PodInfo {
   std::string ns, name, uid;
   std::map<std::string, std::string> labels;
   std::string node_name;  // "" until bound
+  std::string workload;   // NAMESPACE/UID of its ReplicaSet, StatefulSet or ReplicationController, or ""
   std::string scheduler_name;
   std::int32_t priority = 0;
+  std::int64_t generation = 0;
   std::int64_t created_unix_ms = 0;
   std::int64_t started_unix_ms = 0;    // when the kubelet started the pod; 0: not yet
   std::string nominated_node;          // status.nominatedNodeName

@@ -204,6 +204,7 @@ api::ApiResult<json::Value> Scheduler::patch_status(const PodInfo& pod, json::Va
                                                     std::optional<std::string> nominated_node) {
   json::Value patch = json::Value::object();
   patch["metadata"].set("uid", pod.uid);
+  condition.set("observedGeneration", pod.generation);
   patch["status"].set("conditions", json::Value::array({std::move(condition)}));
   if (nominated_node)
     patch["status"].set("nominatedNodeName", nominated_node->empty() ? json::Value() : *nominated_node);

@@ -99,15 +99,18 @@ TEST_CASE("one node, one pod: whether it fits, and the message if it does not") 
 TEST_CASE("a pod waits for the claims that it names") {
   const std::string claim = R"({"name":"v","persistentVolumeClaim":{"claimName":"data"}})";
   const std::string ephemeral = R"({"name":"scratch","ephemeral":{"volumeClaimTemplate":{"spec":{}}}})";
-  for (const auto& [volume, name] : {std::pair(claim, "data"), std::pair(ephemeral, "p-scratch")}) {
+  for (const auto& [volume, why] :
+       {std::pair(claim, "persistentvolumeclaim \"data\" not found."),
+        std::pair(
+            ephemeral,
+            "waiting for ephemeral volume controller to create the persistentvolumeclaim \"p-scratch\".")}) {
     INFO(volume);
     const PodInfo wanted = pod("p", (R"({"volumes":[)" + volume + "]}").c_str());
     Cluster cluster;
     cluster.set_node(node("n1"));
     const Decision decision = decide(wanted, cluster, 0, 0);
     CHECK(decision.node.empty());
-    CHECK(decision.message() == std::string("0/1 nodes are available: persistentvolumeclaim \"") + name +
-                                    "\" not found." + kHopeless);
+    CHECK(decision.message() == std::string("0/1 nodes are available: ") + why + kHopeless);
   }
   Cluster cluster;
   cluster.set_node(node("n1"));

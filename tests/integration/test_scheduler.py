@@ -65,6 +65,7 @@ def test_pods_that_avoid_each_other_get_nodes_of_their_own(s):
         create(s, "c", affinity=affinity("podAntiAffinity"))
         wait_until("it is said why c has no node", 15, lambda: condition(s, "c").get("message"))
         check("2 node(s) didn't match pod anti-affinity rules" in condition(s, "c")["message"], condition(s, "c"))
+        equal(condition(s, "c").get("observedGeneration"), 1, "the generation that the condition describes")
         free = node_of(s, "a")
         s.call("DELETE", f"{PODS}/a?gracePeriodSeconds=0")
         equal(bound(s, "c"), free, "c gets the node of the pod that is gone")

@@ -1,6 +1,6 @@
 // spec.topologySpreadConstraints: the nodes with the same value of a label are a domain, and the pods that a
 // selector matches are to be spread over the domains. Constraints with DoNotSchedule are filters, the others
-// are scores. Kubernetes' default constraints, for pods that specify none, are not implemented.
+// are scores. A pod without constraints prefers the nodes and zones with the fewest replicas of its workload.
 #include <algorithm>
 #include <cmath>
 #include <limits>
@@ -203,6 +203,42 @@ void filter(const Attempt& attempt, const NodeInfo& node, std::vector<std::strin
   if (const char* why = refusal(attempt, node)) reasons.emplace_back(why);
 }
 
+// ---- The default constraints of Kubernetes
+
+const std::string kZone = "topology.kubernetes.io/zone";
+constexpr double kDefaultNodeSkew = 3, kDefaultZoneSkew = 5;
+
+double weight_of_domains(std::size_t count) { return std::log(static_cast<double>(count + 2)); }
+
+struct Replicas {
+  const PodCounts* by_node = nullptr;
+  Domains by_zone = {};
+  double node_weight = 0, zone_weight = 0;
+};
+
+Prepared count_replicas(const PodInfo& pod, const Cluster& cluster, Nodes feasible) {
+  Replicas replicas{.by_node = &cluster.replicas_of(pod.workload)};
+  if (replicas.by_node->empty()) return {.skip = true};
+  for (const NodeInfo* node : feasible)
+    if (const std::string* zone = label(*node, kZone)) replicas.by_zone.try_emplace(*zone, 0);
+  replicas.node_weight = weight_of_domains(feasible.size());
+  replicas.zone_weight = weight_of_domains(replicas.by_zone.size());
+  if (replicas.by_zone.size() > 1) {
+    for (const auto& [node, count] : *replicas.by_node)
+      if (const std::string* zone = label(*node, kZone)) replicas.by_zone[*zone] += count;
+  }
+  return {.state = std::move(replicas)};
+}
+
+std::int64_t score_replicas(const Replicas& replicas, const NodeInfo& node) {
+  double sum = kDefaultNodeSkew - 1;
+  if (const auto here = replicas.by_node->find(&node); here != replicas.by_node->end())
+    sum += static_cast<double>(here->second) * replicas.node_weight;
+  if (const std::string* zone = replicas.by_zone.size() > 1 ? label(node, kZone) : nullptr)
+    sum += static_cast<double>(replicas.by_zone.at(*zone)) * replicas.zone_weight + kDefaultZoneSkew - 1;
+  return std::llround(sum);
+}
+
 // ---- ScheduleAnyway
 
 struct Preference {
@@ -212,7 +248,8 @@ struct Preference {
 
 Prepared pre_score(const PodInfo& pod, const Cluster& cluster, Nodes feasible) {
   const auto* spread = pod.details.find<Spread>();
-  if (spread == nullptr || spread->preferred.empty()) return {.skip = true};
+  if (spread == nullptr) return count_replicas(pod, cluster, feasible);
+  if (spread->preferred.empty()) return {.skip = true};
   const Constraints& constraints = spread->preferred;
   std::vector<Domains> domains(constraints.size());
   std::size_t scored = 0;
@@ -228,13 +265,14 @@ Prepared pre_score(const PodInfo& pod, const Cluster& cluster, Nodes feasible) {
   std::vector<Preference> preferences;
   for (std::size_t i = 0; i < constraints.size(); ++i) {
     const std::size_t size = constraints[i].key == kHostname ? scored : domains[i].size();
-    preferences.push_back({std::move(domains[i]), std::log(static_cast<double>(size + 2))});
+    preferences.push_back({std::move(domains[i]), weight_of_domains(size)});
   }
   return {.state = std::move(preferences)};
 }
 
 // The more matching pods the node's domains have, the higher the score. normalize() reverses the order.
 std::int64_t score(const Attempt& attempt, const NodeInfo& node) {
+  if (const auto* replicas = std::any_cast<Replicas>(&attempt.state)) return score_replicas(*replicas, node);
   const auto& preferences = attempt.state_as<std::vector<Preference>>();
   const Constraints& constraints = attempt.pod.details.find<Spread>()->preferred;
   if (!has_all_labels(node, constraints)) return kNotScored;

@@ -188,3 +188,27 @@ TEST_CASE("PodTopologySpread: which changes are worth a retry") {
   CHECK(plugin->update_helps(wanted, unlabelled));
   CHECK_FALSE(plugin->update_helps(wanted, wanted));
 }
+
+TEST_CASE("PodTopologySpread: replicas without constraints avoid each other's nodes and zones") {
+  const auto replica = [](const std::string& name) {
+    auto object = pod_object(name);
+    auto& owner = object.metadata.ownerReferences.emplace_back();
+    owner.kind = "ReplicaSet";
+    owner.uid = "set";
+    owner.controller = true;
+    return pod_info(object);
+  };
+  const std::string busy = R"({"containers":[{"resources":{"requests":{"cpu":"200m","memory":"400Mi"}}}]})";
+  Cluster cluster;
+  for (const char* name : {"a", "b"})
+    cluster.set_node(labelled(name, {{"topology.kubernetes.io/zone", "one"}}));
+  place(cluster, pod("other", busy), "b");
+  CHECK(decide(replica("new"), cluster, 0, 0).node == "a");
+  place(cluster, replica("first"), "a");
+  CHECK(decide(replica("new"), cluster, 0, 0).node == "b");
+  cluster.set_node(labelled("c", {{"topology.kubernetes.io/zone", "two"}}));
+  for (const char* name : {"x", "y"}) place(cluster, pod(name, busy), "c");
+  CHECK(decide(replica("new"), cluster, 0, 0).node == "c");
+  cluster.remove_node("a");
+  CHECK(cluster.replicas_of("ns/set").empty());
+}

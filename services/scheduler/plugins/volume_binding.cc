@@ -3,6 +3,7 @@
 // or else a new one.
 #include <algorithm>
 
+#include "libs/api/rules/ephemeral_volume.h"
 #include "libs/api/rules/local_volume.h"
 #include "libs/api/rules/node_affinity.h"
 #include "libs/common/json/json.h"
@@ -67,14 +68,16 @@ void from_json(const json::Value& value, Class& storage_class) {
 
 struct ClaimNames {
   std::set<std::string, std::less<>> names;
+  std::set<std::string> ephemeral;  // the claims among them that the pod must own
 };
 
 void read_pod(const api::core::v1::Pod& pod, PodInfo& info) {
   ClaimNames claims;
   for (const auto& volume : pod.spec.volumes) {
     if (volume.persistentVolumeClaim) claims.names.insert(volume.persistentVolumeClaim->claimName);
-    if (volume.ephemeral) claims.names.insert(pod.metadata.name + "-" + volume.name);
+    if (volume.ephemeral) claims.ephemeral.insert(api::ephemeral_claim_name(pod.metadata.name, volume.name));
   }
+  claims.names.insert(claims.ephemeral.begin(), claims.ephemeral.end());
   if (!claims.names.empty()) info.details.add(std::move(claims));
 }
 
@@ -151,8 +154,15 @@ Prepared pre_filter(const PodInfo& pod, const Cluster& cluster) {
   PodVolumes volumes;
   for (const std::string& name : claims->names) {
     const VolumeClaim* claim = find_claim(cluster, pod, name);
+    const bool is_ephemeral = claims->ephemeral.contains(name);
+    if (claim == nullptr && is_ephemeral)
+      return {.fits_nowhere =
+                  "waiting for ephemeral volume controller to create the persistentvolumeclaim \"" + name +
+                  "\""};
     if (claim == nullptr) return {.fits_nowhere = "persistentvolumeclaim \"" + name + "\" not found"};
     if (claim->is_deleted) return {.fits_nowhere = "persistentvolumeclaim \"" + name + "\" is being deleted"};
+    if (is_ephemeral && claim->owner_uid != pod.uid)
+      return {.fits_nowhere = api::foreign_claim_message(name)};
     if (claim->is_bound) {
       volumes.bound.push_back(cluster.object<Volume>(claim->volume));
       continue;

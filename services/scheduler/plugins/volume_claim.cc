@@ -1,5 +1,6 @@
 #include "services/scheduler/plugins/volume_claim.h"
 
+#include "libs/api/rules/ephemeral_volume.h"
 #include "libs/api/rules/local_volume.h"
 #include "libs/api/rules/storage_class.h"
 #include "libs/common/json/members.h"
@@ -12,6 +13,7 @@ void from_json(const json::Value& value, VolumeClaim& claim) {
   claim.ns = value.get_string_path({"metadata", "namespace"});
   claim.name = value.get_string_path({"metadata", "name"});
   claim.uid = value.get_string_path({"metadata", "uid"});
+  claim.owner_uid = api::owner_of_claim(value);
   claim.traits =
       api::VolumeTraits::of(value, value.get_string_path({"spec", "resources", "requests", "storage"}));
   if (const json::Value* selector = value.find_path({"spec", "selector"})) {

@@ -14,7 +14,7 @@ struct VolumeClaim {
   static constexpr std::string_view kGroup = "", kVersion = "v1", kKind = "PersistentVolumeClaim",
                                     kPlural = "persistentvolumeclaims";
   static constexpr bool kNamespaced = true;
-  std::string ns, name, uid, volume, selected_node;
+  std::string ns, name, uid, owner_uid, volume, selected_node;
   api::VolumeTraits traits;
   api::LabelSelector selector;
   bool is_bound = false, is_deleted = false;
