@@ -37,6 +37,9 @@ ObjectSource objects() {
   ObjectSource out;
   out.config_map = [](const std::string&, const std::string& name) { return name == "none" ? nullptr : map; };
   out.secret = [](const std::string&, const std::string& name) { return name == "none" ? nullptr : secret; };
+  out.env_file = [](const v1::FileKeySelector& file) {
+    return file.path;
+  };  // lets the fuzzer choose the contents
   return out;
 }
 

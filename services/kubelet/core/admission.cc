@@ -150,7 +150,7 @@ std::optional<Rejection> too_many_ports(const PodRoom& room, const std::map<std:
 std::size_t mounts_of(const v1::Pod& pod) {
   std::size_t out = 0;
   for (const v1::Volume& v : pod.spec.volumes)
-    if (v.secret || v.projected || v.image || v.persistentVolumeClaim ||
+    if (v.secret || v.projected || v.image || v.persistentVolumeClaim || v.ephemeral ||
         (v.emptyDir && v.emptyDir->medium == "Memory"))
       ++out;
   for (const auto* containers : {&pod.spec.initContainers, &pod.spec.containers})

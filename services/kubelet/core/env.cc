@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cctype>
 
+#include "services/kubelet/core/env_file.h"
 #include "services/kubelet/core/pod_state.h"
 
 namespace coxswain::kubelet {
@@ -169,6 +170,23 @@ class Builder {
                         (kind == "secret" ? "Secret " : "ConfigMap ") + ns_ + "/" + ref.name);
   }
 
+  Result<void> from_file(const std::string& variable, const v1::FileKeySelector& ref) {
+    const std::string file = "file \"" + ref.path + "\" of volume \"" + ref.volumeName + "\"";
+    const Result<std::string> text = objects_.env_file(ref);
+    if (!text.ok()) return config_error("cannot read " + file + ": " + text.error().message);
+    constexpr std::size_t kCostOfOpening = 16 << 10;
+    if ((file_bytes_ += kCostOfOpening + text->size()) > kMostWrittenBytes)
+      return config_error(
+          "the files of fileKeyRef take too long to read: use smaller files or fewer variables");
+    const Result<std::string_view> value = find_in_env_file(*text, ref.key);
+    if (!value.ok()) return config_error("couldn't parse env " + file + ": " + value.error().message);
+    if (!value->empty())
+      env_.set(variable, std::string(*value));
+    else if (!ref.optional.value_or(false))
+      return config_error("environment variable key \"" + ref.key + "\" not found in " + file);
+    return {};
+  }
+
   Result<void> from_reference(const std::string& name, const v1::EnvVarSource& source) {
     if (source.fieldRef) {
       COX_ASSIGN_OR_RETURN(std::string value, pod_field(pod_, source.fieldRef->fieldPath, facts_));
@@ -182,6 +200,8 @@ class Builder {
                       *source.configMapKeyRef);
     } else if (source.secretKeyRef) {
       return from_key(name, "secret", objects_.secret(ns_, source.secretKeyRef->name), *source.secretKeyRef);
+    } else if (source.fileKeyRef && objects_.env_file) {
+      return from_file(name, *source.fileKeyRef);
     } else {
       return config_error("env " + name + " has a valueFrom that this kubelet does not support");
     }
@@ -194,6 +214,7 @@ class Builder {
   const ObjectSource& objects_;
   const std::string& ns_;
   Environment env_;
+  std::size_t file_bytes_ = 0;
 };
 
 // metadata.labels['key'] -> key

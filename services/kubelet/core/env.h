@@ -29,8 +29,11 @@ struct ObjectSource {
       config_map;
   std::function<std::shared_ptr<const v1::Secret>(const std::string& ns, const std::string& name)> secret;
   std::function<std::vector<std::shared_ptr<const v1::Service>>()> services;
-  // Finds the volume of a claim. It blocks while it asks the api-server.
-  std::function<Result<ClaimedVolume>(const std::string& ns, const std::string& claim)> claim;
+  // Finds the volume of a claim. It blocks while it asks the api-server. Unless `owner_uid` is empty, the
+  // claim must have that controller.
+  std::function<Result<ClaimedVolume>(const std::string& ns, const std::string& claim,
+                                      const std::string& owner_uid)>
+      claim;
   // Returns a token of the pod's ServiceAccount. It may block while it asks the api-server.
   std::function<Result<std::string>(const v1::Pod& pod, const v1::ServiceAccountTokenProjection& wanted)>
       token;
@@ -38,6 +41,8 @@ struct ObjectSource {
   std::function<std::optional<std::string>(const std::string& name)> runtime_handler;
   // Whether a look-up has failed only because the API gave no answer. `kind` is "configmap" or "secret".
   std::function<bool(const std::string& kind, const std::string& ns, const std::string& name)> is_unread{};
+  // Reads a file in one of the pod's emptyDir volumes.
+  std::function<Result<std::string>(const v1::FileKeySelector& file)> env_file{};
 
   // Returns the pod's error message for a look-up that returned nullptr, or "" if the pod does not need the
   // object.

@@ -1,5 +1,6 @@
 #include "services/kubelet/node/claims.h"
 
+#include "libs/api/rules/ephemeral_volume.h"
 #include "libs/api/rules/local_volume.h"
 #include "libs/api/rules/node_affinity.h"
 #include "libs/client/finalizers.h"
@@ -22,12 +23,15 @@ client::ResourceInfo volumes() { return client::resource_of<v1::PersistentVolume
 }  // namespace
 
 Result<ClaimedVolume> find_claimed_volume(client::ApiClient& client, const std::string& node,
-                                          const std::string& ns, const std::string& name) {
+                                          const std::string& ns, const std::string& name,
+                                          const std::string& owner_uid) {
   const auto failed = [&](const std::string& why) {
     return make_error(ErrorCode::kUnavailable, "persistentvolumeclaim \"" + name + "\" " + why);
   };
   const auto claim = client.get_json(client::resource_of<v1::PersistentVolumeClaim>(), ns, name);
   if (!claim.ok()) return failed("cannot be read: " + claim.error().message);
+  if (!owner_uid.empty() && api::owner_of_claim(*claim) != owner_uid)
+    return make_error(ErrorCode::kUnavailable, api::foreign_claim_message(name));
   const std::string volume_name = claim->get_string_path({"spec", "volumeName"});
   if (volume_name.empty() || claim->get_string_path({"status", "phase"}) != "Bound")
     return failed("is not bound");

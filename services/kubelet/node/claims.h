@@ -14,7 +14,8 @@ namespace coxswain::kubelet {
 
 // Asks the API where the files of a claim are on this node. The error is the message of a FailedMount event.
 Result<ClaimedVolume> find_claimed_volume(client::ApiClient& client, const std::string& node,
-                                          const std::string& ns, const std::string& claim);
+                                          const std::string& ns, const std::string& claim,
+                                          const std::string& owner_uid);
 
 // Deletes the folders of local volumes whose PersistentVolume is deleted, unless its policy is to retain
 // them, and then removes the finalizer of the PersistentVolume. A folder without a PersistentVolume stays:

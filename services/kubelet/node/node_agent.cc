@@ -277,16 +277,20 @@ void NodeAgent::beat() {
                            {"renewTime", time}});
   auto renewed = client_.patch_json(client::resource_of<Lease>(), kLeaseNamespace, options_.node_name,
                                     client::PatchType::kMerge, json::Value::object({{"spec", spec}}));
-  if (renewed.ok() || !client::is_not_found(renewed.error())) return;
-  // The Node is read each time, because it gets a new uid when it registers again.
+  if (!renewed.ok() && !client::is_not_found(renewed.error())) return;
+  if (renewed.ok() && renewed->find_path({"metadata", "ownerReferences"}) != nullptr) return;
+  // The first Lease may be older than its Node, and a Node gets a new uid when it registers again.
   const auto node = client_.get<v1::Node>("", options_.node_name);
   json::Value metadata = json::Value::object({{"name", options_.node_name}, {"namespace", kLeaseNamespace}});
   if (node.ok())
     metadata["ownerReferences"].push_back(json::Value::object(
         {{"apiVersion", "v1"}, {"kind", "Node"}, {"name", options_.node_name}, {"uid", node->metadata.uid}}));
-  auto made = client_.create_json(client::resource_of<Lease>(), kLeaseNamespace,
-                                  json::Value::object({{"metadata", metadata}, {"spec", spec}}));
-  if (!made.ok()) log_debug("cannot make the node's lease yet", {{"error", made.error().message}});
+  const json::Value lease = json::Value::object({{"metadata", metadata}, {"spec", spec}});
+  const auto written = renewed.ok()
+                           ? client_.patch_json(client::resource_of<Lease>(), kLeaseNamespace,
+                                                options_.node_name, client::PatchType::kMerge, lease)
+                           : client_.create_json(client::resource_of<Lease>(), kLeaseNamespace, lease);
+  if (!written.ok()) log_debug("cannot write the node's Lease yet", {{"error", written.error().message}});
 }
 
 }  // namespace coxswain::kubelet

@@ -87,8 +87,8 @@ ObjectSource PodApiClient::objects() {
     const auto all = services_.lister().list();
     return std::vector<std::shared_ptr<const v1::Service>>(all.begin(), all.end());
   };
-  out.claim = [this](const std::string& ns, const std::string& claim) {
-    return find_claimed_volume(client_, node_name_, ns, claim);
+  out.claim = [this](const std::string& ns, const std::string& claim, const std::string& owner_uid) {
+    return find_claimed_volume(client_, node_name_, ns, claim, owner_uid);
   };
   out.token = [this](const v1::Pod& pod, const v1::ServiceAccountTokenProjection& wanted) {
     return tokens_.get(pod, wanted);

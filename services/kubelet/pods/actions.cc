@@ -306,8 +306,11 @@ Result<ContainerSpec> PodActions::make_spec(PodEntry& entry, const v1::Container
                                hosts_file(*entry.pod, facts(entry).pod_ip, options_.dns.cluster_domain,
                                           read_file("/etc/hosts").value_or("")),
                                resolv_conf(*entry.pod, options_.dns), hostname + "\n"));
-  COX_ASSIGN_OR_RETURN(request.environment,
-                       make_environment(*entry.pod, c, facts(entry), pod_api_.objects()));
+  ObjectSource objects = pod_api_.objects();
+  objects.env_file = [&](const v1::FileKeySelector& file) {
+    return volumes_.read_env_file(*entry.pod, file);
+  };
+  COX_ASSIGN_OR_RETURN(request.environment, make_environment(*entry.pod, c, facts(entry), objects));
   COX_RETURN_IF_ERROR(mount_images(entry, c.name));
   COX_ASSIGN_OR_RETURN(request.mounts, volumes_.mounts(*entry.pod, c, request.environment));
   COX_ASSIGN_OR_RETURN(request.termination_message_path,

@@ -419,8 +419,10 @@ void PodManager::publish(PodEntry& entry) {
     first.ready = !(spec && spec->readinessProbe) || was_ready;
     entry.memory.probes[c.id] = first;
     prober_.add(entry.pod->metadata.uid, c.id, entry.pod, c.name, ip, c.started_ms, was_ready, was_started);
-    if (entry.memory.kills.contains(c.id)) prober_.keep_readiness(c.id);  // it is being stopped already
   }
+  // A sidecar that waits for its turn to stop needs no liveness probes either.
+  for (const auto& c : entry.observed.containers)
+    if (entry.memory.ending_since_ms || entry.memory.kills.contains(c.id)) prober_.keep_readiness(c.id);
   v1::PodStatus status =
       compute_status({*entry.pod, entry.observed, entry.memory, options_.host_ip, unix_ms()});
   {

@@ -14,6 +14,7 @@
 #include <filesystem>
 #include <fstream>
 
+#include "libs/api/rules/ephemeral_volume.h"
 #include "libs/common/base/text_map.h"
 #include "libs/common/files/descriptor.h"
 #include "libs/common/files/disk_use.h"
@@ -238,8 +239,9 @@ Result<void> VolumeManager::prepare(const v1::Pod& pod, const PodFacts& facts, c
       continue;
     }
     if (!outcome.ok() && !has_files(volume)) continue;  // only files need a refresh
-    auto made = volume.persistentVolumeClaim ? mount_claim(pod, volume, objects)
-                                             : prepare_one(pod, volume, *files[i], facts.node.memory_bytes);
+    auto made = volume.persistentVolumeClaim || volume.ephemeral
+                    ? mount_claim(pod, volume, objects)
+                    : prepare_one(pod, volume, *files[i], facts.node.memory_bytes);
     if (!made.ok() && outcome.ok()) outcome = failed(volume, made.error());
   }
   return outcome;
@@ -315,9 +317,10 @@ Result<void> VolumeManager::prepare_one(const v1::Pod& pod, const v1::Volume& vo
   if (volume.image) return make_dirs(dir);  // the runtime mounts it when the image is there
   // A volume without a source is an emptyDir. All remaining kinds are unsupported.
   if (to_json(volume).as_object().size() <= 1) return prepare_empty_dir(dir, {}, fs_group(pod), {});
-  return make_error(ErrorCode::kUnimplemented,
-                    "Coxswain has emptyDir, configMap, secret, downwardAPI, projected, hostPath, image and "
-                    "persistentVolumeClaim volumes only");
+  return make_error(
+      ErrorCode::kUnimplemented,
+      "Coxswain has emptyDir, configMap, secret, downwardAPI, projected, hostPath, image, ephemeral and "
+      "persistentVolumeClaim volumes only");
 }
 
 // Mounts the claim's folder among the pod's volumes. Its files outlive the pod, because cleanup deletes
@@ -329,8 +332,10 @@ Result<void> VolumeManager::mount_claim(const v1::Pod& pod, const v1::Volume& vo
     record_first_use(pod.metadata.uid, dir);  // an earlier kubelet may have mounted it
     return {};
   }
-  COX_ASSIGN_OR_RETURN(const ClaimedVolume found,
-                       objects.claim(pod.metadata.namespace_, volume.persistentVolumeClaim->claimName));
+  const std::string claim = volume.ephemeral ? api::ephemeral_claim_name(pod.metadata.name, volume.name)
+                                             : volume.persistentVolumeClaim->claimName;
+  COX_ASSIGN_OR_RETURN(const ClaimedVolume found, objects.claim(pod.metadata.namespace_, claim,
+                                                                volume.ephemeral ? pod.metadata.uid : ""));
   std::string source = found.host_path;
   if (!found.local_volume.empty()) {
     COX_RETURN_IF_ERROR(check_name(found.local_volume));
@@ -348,7 +353,7 @@ Result<void> VolumeManager::mount_claim(const v1::Pod& pod, const v1::Volume& vo
     return make_error(ErrorCode::kNotFound, "the folder " + source + " of the volume is not there");
   // The files of a volume that is in use must not change under its pod.
   if (record_first_use(pod.metadata.uid, source) && fs_group(pod) >= 0 && !found.host_path_type &&
-      !volume.persistentVolumeClaim->readOnly) {
+      (volume.ephemeral || !volume.persistentVolumeClaim->readOnly)) {
     // Our own volumes get their group when they are created, so their files keep the modes that their
     // programs chose.
     const std::string policy = pod.spec.securityContext->fsGroupChangePolicy.value_or(
@@ -359,6 +364,24 @@ Result<void> VolumeManager::mount_claim(const v1::Pod& pod, const v1::Volume& vo
   if (::mount(source.c_str(), dir.c_str(), nullptr, MS_BIND | MS_REC, nullptr) != 0)
     return io_error("cannot mount " + source);
   return {};
+}
+
+Result<std::string> VolumeManager::read_env_file(const v1::Pod& pod, const v1::FileKeySelector& file) const {
+  constexpr off_t kMostBytes = 1 << 20;
+  const auto volume = std::ranges::find(pod.spec.volumes, file.volumeName, &v1::Volume::name);
+  if (volume == pod.spec.volumes.end() || !volume->emptyDir)
+    return make_error(ErrorCode::kInvalidArgument, "the volume must be an emptyDir of this pod");
+  COX_RETURN_IF_ERROR(check_name(volume->name));
+  const Descriptor root(
+      ::open(volume_dir(pod.metadata.uid, volume->name).c_str(), O_PATH | O_DIRECTORY | O_CLOEXEC));
+  if (!root) return io_error("open");
+  const Descriptor found = open_inside(root.get(), file.path, O_PATH, Inside::kRoot);
+  struct stat seen {};
+  if (!found || ::fstat(found.get(), &seen) != 0) return io_error("open");
+  if (!S_ISREG(seen.st_mode) || seen.st_size > kMostBytes)
+    return make_error(ErrorCode::kInvalidArgument, "it must be a regular file of at most 1 MiB");
+  return read_file_at_once("/proc/self/fd/" + std::to_string(found.get()),
+                           static_cast<std::size_t>(seen.st_size));
 }
 
 std::vector<std::string> VolumeManager::local_volumes() const { return names_in(root_dir_ + kLocalVolumes); }

@@ -58,6 +58,9 @@ class VolumeManager {
   // release that kept no records.
   std::vector<std::string> others_on_disk() const;
 
+  // Reads a file that the pod has written. It follows no link out of the volume, and opens no device or FIFO.
+  Result<std::string> read_env_file(const v1::Pod& pod, const v1::FileKeySelector& file) const;
+
   // Volumes of PersistentVolumeClaims on the disk of this node, by name. They outlive the pods.
   std::vector<std::string> local_volumes() const;
   Result<void> remove_local_volume(const std::string& name);

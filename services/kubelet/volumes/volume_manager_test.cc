@@ -519,9 +519,7 @@ TEST_CASE("volumes: the files of a claim outlive its pods") {
   claim.name = "data";
   claim.persistentVolumeClaim.emplace().claimName = "data";
   ObjectSource objects;
-  objects.claim = [](const std::string&, const std::string&) -> Result<ClaimedVolume> {
-    return ClaimedVolume{"pvc-1", ""};
-  };
+  objects.claim = [](const auto&...) -> Result<ClaimedVolume> { return ClaimedVolume{"pvc-1", ""}; };
   for (const bool again : {false, true}) {
     REQUIRE(volumes.prepare(pod_with(claim), {}, objects).ok());
     REQUIRE(volumes.prepare(pod_with(claim), {}, objects).ok());
@@ -536,9 +534,7 @@ TEST_CASE("volumes: the files of a claim outlive its pods") {
   CHECK_FALSE(volumes.remove_local_volume("../pods").ok());
   CHECK(volumes.remove_local_volume("pvc-1").ok());
   CHECK(volumes.local_volumes().empty());
-  objects.claim = [](const std::string&, const std::string&) -> Result<ClaimedVolume> {
-    return ClaimedVolume{"../x", ""};
-  };
+  objects.claim = [](const auto&...) -> Result<ClaimedVolume> { return ClaimedVolume{"../x", ""}; };
   CHECK_FALSE(volumes.prepare(pod_with(claim), {}, objects).ok());
 }
 
@@ -645,4 +641,20 @@ TEST_CASE("volumes: a local PersistentVolume gets the fsGroup, and one with a ho
               .ok());
     CHECK(mode_of(disk.host() + "/precious") == (uid == "first" ? 0660 : 0600));
   }
+}
+TEST_CASE("volumes: an env file must be a small regular file inside of its emptyDir") {
+  const Disk disk;
+  VolumeManager volumes(disk.root());
+  const v1::Pod pod = pod_with(empty_dir());
+  REQUIRE(volumes.prepare(pod, {}, {}).ok());
+  const std::string dir = volumes.volume_dir("uid-1", "data");
+  std::ofstream(dir + "/good") << "A='1'";
+  std::ofstream(dir + "/large") << std::string(2 << 20, '#');
+  fs::create_symlink(disk.host() + "/precious", dir + "/absolute");
+  fs::create_symlink(fs::relative(disk.host() + "/precious", dir), dir + "/relative");
+  REQUIRE(::mkfifo((dir + "/fifo").c_str(), 0600) == 0);
+  CHECK(volumes.read_env_file(pod, {"data", "good"}).value() == "A='1'");
+  for (const char* path : {"large", "absolute", "relative", "fifo", "missing", "."})
+    CHECK_FALSE(volumes.read_env_file(pod, {"data", path}).ok());
+  CHECK_FALSE(volumes.read_env_file(pod_with(host_path(disk.host())), {"data", "good"}).ok());
 }

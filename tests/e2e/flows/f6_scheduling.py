@@ -65,3 +65,10 @@ def test_taint_holds_pods_off(c):
     c.kubectl("taint", "node", NODE, "dedicated:NoSchedule-")
     c.wait_ready(NS, "run=tainted", 1, seconds=15)
     c.kubectl("delete", "namespace", NS, "--wait=false")
+
+
+def test_a_node_owns_its_lease(c):
+    node = c.get("nodes")["items"][0]["metadata"]
+    lease = ["lease", node["name"], "-n", "kube-node-lease"]
+    c.kubectl("patch", *lease, "--type=merge", "-p", '{"metadata": {"ownerReferences": null}}')
+    wait_until("the kubelet sets the owner", 25, lambda: node["uid"] in str(c.get(*lease)["metadata"].get("ownerReferences")))

@@ -227,7 +227,7 @@ class DockerRuntime : public Runtime {
 
   Result<ExecResult> exec(const std::string& id, const std::vector<std::string>& command,
                           std::int64_t timeout_ms, std::stop_token stop) override {
-    COX_RETURN_IF_ERROR(earlier_command_has_begun(id));
+    COX_RETURN_IF_ERROR(wait_for_earlier_command(id, timeout_ms, stop));
     COX_RETURN_IF_ERROR(cover_before_command(id));
     COX_ASSIGN_OR_RETURN(const std::string exec_id, make_command(id, command, {false, true, true, false}));
     http::ClientRequest request;
@@ -680,6 +680,18 @@ class DockerRuntime : public Runtime {
       return make_error(ErrorCode::kInternal, "an earlier command in this container has not begun yet");
     forget_command(container);
     return {};
+  }
+
+  // On a busy node, a probe can time out before it begins. That must not fail a hook, which has only one
+  // attempt.
+  Result<void> wait_for_earlier_command(const std::string& container, std::int64_t timeout_ms,
+                                        const std::stop_token& stop) {
+    constexpr std::int64_t kLongestMs = 10'000, kPauseMs = 250;
+    const std::int64_t end_ms = system_clock().now_ms() + std::min(timeout_ms, kLongestMs);
+    while (true) {
+      Result<void> begun = earlier_command_has_begun(container);
+      if (begun.ok() || system_clock().now_ms() >= end_ms || !sleep_for_ms(kPauseMs, stop)) return begun;
+    }
   }
 
   void forget_command(const std::string& container) {

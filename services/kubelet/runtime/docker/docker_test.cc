@@ -476,6 +476,20 @@ TEST_CASE("a container is stopped even if it blocks the Engine", "[docker]") {
   CHECK(node.runtime->remove(*id).ok());
 }
 
+TEST_CASE("a hook runs after a probe that has timed out before it began", "[docker]") {
+  const char* socket = socket_path();
+  if (!socket) return;
+  REQUIRE(import_image(socket));
+  Node node(socket);
+  const auto id = node.runtime->create(container(
+      node, {"sh", "-c",
+             "mkfifo /etc/passwd; sleep 5; exec 3<>/etc/passwd; rm /etc/passwd; exec 3>&-; sleep 1000"}));
+  REQUIRE(id.ok());
+  REQUIRE(node.runtime->start(*id).ok());
+  REQUIRE(node.eventually([&] { return !node.runtime->exec(*id, {"true"}, 500).ok(); }, 5));
+  CHECK(node.runtime->exec(*id, {"true"}, 60'000).ok());
+}
+
 // Reading this link needs the same permission as tracing the process.
 TEST_CASE("a container with all usual capabilities cannot reach into its sandbox", "[docker]") {
   const char* socket = socket_path();
