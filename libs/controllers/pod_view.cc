@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "libs/api/rules/ephemeral_volume.h"
 #include "libs/api/rules/mirror_pod.h"
 #include "libs/api/rules/quota_usage.h"
 #include "libs/client/informer.h"
@@ -70,7 +71,9 @@ void from_json(const json::Value& value, PodView& pod) {
     pod.tolerations = api::Tolerations(std::move(tolerations));
     for (const auto& volume : list_at(*spec, "volumes")) {
       std::string claim = volume.get_string_path({"persistentVolumeClaim", "claimName"});
-      if (!claim.empty()) pod.claims.push_back(std::move(claim));
+      if (!claim.empty()) pod.claims.push_back({std::move(claim)});
+      if (volume.find("ephemeral") != nullptr)
+        pod.claims.push_back({api::ephemeral_claim_name(pod.metadata.name, volume.get_string("name")), true});
     }
     const auto add_ports = [&pod](const json::Value& container) {
       for (const auto& port : list_at(container, "ports")) {
@@ -104,13 +107,5 @@ void from_json(const json::Value& value, PodView& pod) {
 }
 
 std::vector<std::string> node_of(const PodView& pod) { return {pod.node}; }
-
-std::vector<std::string> claims_of(const PodView& pod) {
-  std::vector<std::string> keys;
-  if (pod.node.empty()) return keys;
-  for (const std::string& claim : pod.claims)
-    keys.push_back(client::object_key(pod.metadata.namespace_, claim));
-  return keys;
-}
 
 }  // namespace coxswain::controllers

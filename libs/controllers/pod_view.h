@@ -23,6 +23,12 @@ struct PodPort {
   std::int32_t port = 0;
 };
 
+// A PersistentVolumeClaim that a volume names.
+struct PodClaim {
+  std::string name;
+  bool is_ephemeral = false;  // the pod uses the claim only if it owns it
+};
+
 struct PodView : client::PodKind {
   // Defined in pod_view.cc, so that the controllers do not compile these functions again.
   PodView();
@@ -39,7 +45,7 @@ struct PodView : client::PodKind {
   std::string hostname;
   std::string subdomain;
   std::vector<PodPort> named_ports;  // Services look up only named ports
-  std::vector<std::string> claims;   // the PersistentVolumeClaims of its volumes
+  std::vector<PodClaim> claims;
   api::Tolerations tolerations;
   std::string phase;
   std::vector<std::string> ips;
@@ -64,8 +70,7 @@ using PodPointer = std::shared_ptr<const PodView>;
 
 void from_json(const json::Value& value, PodView& pod);
 
-std::vector<std::string> node_of(const PodView& pod);    // an index; "" finds the pods that wait for a node
-std::vector<std::string> claims_of(const PodView& pod);  // an index of scheduled pods, by claim
+std::vector<std::string> node_of(const PodView& pod);  // an index; "" finds the pods that wait for a node
 
 inline bool inactive(const PodView& pod) { return !pod.active(); }  // a finished pod is not worth adopting
 

@@ -24,10 +24,7 @@ TEST_CASE("pod view keeps the fields that controllers read") {
   CHECK(pod.metadata.deleting);
   CHECK(pod.deletion_cost == -5);
   CHECK(pod.named_ports.size() == 2);
-  CHECK(claims_of(pod) == std::vector<std::string>{"a/data"});
-  PodView unscheduled = pod;
-  unscheduled.node.clear();
-  CHECK(claims_of(unscheduled).empty());
+  CHECK(pod.claims.at(0).name == "data");
   CHECK(pod.ips == std::vector<std::string>{"10.0.0.1"});
   CHECK(pod.bound_ms == 7'000);
   CHECK(pod.ready);

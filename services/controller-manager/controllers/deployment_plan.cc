@@ -358,7 +358,9 @@ DeploymentStatus Round::status() const {
   out.collisionCount = d_.status.collisionCount;
   out.conditions = d_.status.conditions;
   std::int32_t sizes = 0;
+  out.terminatingReplicas = 0;
   for (const auto& entry : entries_) {
+    *out.terminatingReplicas += entry.set->status.terminatingReplicas.value_or(0);
     out.replicas += entry.set->status.replicas;
     out.readyReplicas += entry.set->status.readyReplicas;
     out.availableReplicas += entry.set->status.availableReplicas;

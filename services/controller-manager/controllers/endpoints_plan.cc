@@ -103,6 +103,16 @@ std::string address_of(const PodView& pod) {
   return found == pod.ips.end() ? "" : *found;
 }
 
+// Tells kube-proxy which clients should prefer the endpoint. Each trafficDistribution prefers the same zone.
+void add_hints(const Service& service, Endpoint& endpoint) {
+  if (!service.spec.trafficDistribution) return;
+  api::discovery::v1::EndpointHints hints;
+  if (endpoint.zone) hints.forZones.emplace_back().name = *endpoint.zone;
+  if (endpoint.nodeName && service.spec.trafficDistribution == "PreferSameNode")
+    hints.forNodes.emplace_back().name = *endpoint.nodeName;
+  if (!hints.forZones.empty() || !hints.forNodes.empty()) endpoint.hints = std::move(hints);
+}
+
 Endpoint endpoint_of(const Service& service, const PodView& pod,
                      const std::map<std::string, std::string>& zones) {
   Endpoint endpoint;
@@ -117,6 +127,7 @@ Endpoint endpoint_of(const Service& service, const PodView& pod,
     if (const auto zone = zones.find(pod.node); zone != zones.end() && !zone->second.empty())
       endpoint.zone = zone->second;
   }
+  if (*endpoint.conditions.ready) add_hints(service, endpoint);
   api::core::v1::ObjectReference target;
   target.kind = "Pod";
   target.namespace_ = pod.metadata.namespace_;

@@ -182,5 +182,22 @@ TEST_CASE(
   CHECK(slices.size() == 1);
 }
 
+TEST_CASE("trafficDistribution gives hints to endpoints") {
+  const auto pod = std::make_shared<PodView>();
+  pod->node = "n";
+  pod->ips = {"10.244.0.2"};
+  pod->ready = true;
+  const auto hints = [&](std::optional<std::string> distribution, const char* zone) {
+    Service wanting;
+    wanting.spec.trafficDistribution = std::move(distribution);
+    return json::write(
+        to_json(group_endpoints(wanting, {pod}, {{"n", zone}}).at(0).endpoints.at(0))["hints"]);
+  };
+  CHECK(hints({}, "z") == "null");
+  CHECK(hints("PreferSameZone", "") == "null");
+  CHECK(hints("PreferClose", "z") == R"({"forZones":[{"name":"z"}]})");
+  CHECK(hints("PreferSameNode", "") == R"({"forNodes":[{"name":"n"}]})");
+}
+
 }  // namespace
 }  // namespace coxswain::controllers

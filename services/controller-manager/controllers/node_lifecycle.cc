@@ -54,6 +54,7 @@ class NodeLifecycle {
   const client::Lister<PodView>& pods_;
   // Used only by the single worker:
   std::map<std::string, NodeHeartbeat> heartbeats_;
+  std::map<std::string, std::vector<Taint>> unwritten_;  // for the nodes whose last write has failed
   NodeZones zones_;
   std::int64_t zones_read_ms_ = 0;
   bool all_disrupted_ = false;
@@ -210,6 +211,7 @@ ReconcileResult NodeLifecycle::reconcile(const std::string& name) {
   const auto node = nodes_.get("", name);
   if (!node) {
     heartbeats_.erase(name);
+    unwritten_.erase(name);
     zones_.remove(name);
     return Requeue::none();
   }
@@ -218,9 +220,16 @@ ReconcileResult NodeLifecycle::reconcile(const std::string& name) {
                 context_.clock.now_ms(), context_.clock.unix_ms());
   limit_eviction(*node, plan);
   auto written = write(*node, plan);
-  if (!written.ok()) return ignore_not_found(written.error());
+  if (!written.ok() && client::is_not_found(written.error())) return Requeue::none();
   const auto pods = pods_.by_index(node_of, name);
   std::int64_t next_ms = std::min(plan.recheck_ms + 20, context_.settings.node_monitor_period_ms);
+  if (!written.ok()) {
+    std::vector<Taint>& taints = unwritten_[name];
+    taints = taints_that_still_evict(*node, plan, taints, context_.clock.unix_ms());
+    const ReconcileResult evicted = evict(taints, pods, &next_ms);
+    return evicted.ok() ? written : evicted;
+  }
+  unwritten_.erase(name);
   if (plan.mark_pods_not_ready) {
     const auto marked = mark_not_ready(pods);
     if (!marked.ok())

@@ -133,7 +133,18 @@ NodePlan plan_node(const Node& node, const std::string& sign, NodeHeartbeat& hea
   return plan;
 }
 
-namespace {}  // namespace
+std::vector<Taint> taints_that_still_evict(const Node& node, const NodePlan& plan,
+                                           const std::vector<Taint>& earlier, std::int64_t now_unix_ms) {
+  const bool is_lost = !plan.taints || std::ranges::any_of(*plan.taints, evicts);
+  std::vector<Taint> out;
+  for (Taint taint : node.spec.taints) {
+    if (taint.effect != "NoExecute" || (evicts(taint) && !is_lost)) continue;
+    const auto seen = std::ranges::find(earlier, taint.key, &Taint::key);
+    if (!taint.timeAdded) taint.timeAdded = seen == earlier.end() ? api::Time{now_unix_ms} : seen->timeAdded;
+    out.push_back(std::move(taint));
+  }
+  return out;
+}
 
 bool same_taints(const std::vector<Taint>& some, const std::vector<Taint>& others) {
   return std::ranges::equal(some, others, [](const Taint& a, const Taint& b) {

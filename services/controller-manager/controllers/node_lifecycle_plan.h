@@ -37,6 +37,12 @@ bool wants_eviction_turn(const std::vector<Taint>& now, const std::vector<Taint>
 std::optional<std::vector<Taint>> without_eviction(const std::vector<Taint>& now,
                                                    const std::optional<std::vector<Taint>>& wanted);
 
+// Returns the stored NoExecute taints that the plan keeps. They evict even if the plan cannot be written,
+// because a kubelet can make each write of its Node conflict. `earlier` is the last result, which says when
+// taints without timeAdded were first seen.
+std::vector<Taint> taints_that_still_evict(const Node& node, const NodePlan& plan,
+                                           const std::vector<Taint>& earlier, std::int64_t now_unix_ms);
+
 // Returns when NoExecute taints evict the pod: nullopt means never, and a past time means now. A toleration's
 // time starts when both the taint and the pod are on the node. `bound_unix_ms`: when the pod was bound.
 std::optional<std::int64_t> eviction_unix_ms(const std::vector<Taint>& taints,

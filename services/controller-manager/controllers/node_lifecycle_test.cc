@@ -51,5 +51,27 @@ TEST_CASE("a taint survives if it is added while the controller marks a silent n
   CHECK(has(node, "untrusted"));
 }
 
+TEST_CASE("a taint evicts pods even if the Node cannot be written") {
+  const std::string pods = "/api/v1/namespaces/default/pods";
+  TestCluster cluster;
+  cluster.api.json(
+      "POST", "/api/v1/nodes", 201,
+      R"({"metadata":{"name":"n"},"spec":{"taints":[{"key":"untrusted","effect":"NoExecute"}]}})");
+  cluster.api.json("POST", pods, 201, R"({"metadata":{"name":"p"},"spec":{"nodeName":"n",
+    "tolerations":[{"key":"untrusted","effect":"NoExecute","tolerationSeconds":1}],
+    "containers":[{"name":"c","image":"i"}]}})");
+  const std::string admission = "/apis/admissionregistration.k8s.io/v1/validatingadmission";
+  cluster.api.json("POST", admission + "policies", 201, R"({"metadata":{"name":"p"},"spec":{
+    "validations":[{"expression":"false"}],"matchConstraints":{"resourceRules":[
+      {"apiGroups":[""],"apiVersions":["v1"],"operations":["UPDATE"],"resources":["nodes"]}]}}})");
+  cluster.api.json("POST", admission + "policybindings", 201,
+                   R"({"metadata":{"name":"p"},"spec":{"policyName":"p","validationActions":["Deny"]}})");
+  cluster.run("node_lifecycle");
+  CHECK(eventually([&] {
+    return cluster.api.json("GET", pods + "/p", 200).find_path({"metadata", "deletionTimestamp"}) != nullptr;
+  }));
+  CHECK_THAT(cluster.api.send("GET", "/api/v1/nodes/n")->body(), !Catch::Contains("timeAdded"));
+}
+
 }  // namespace
 }  // namespace coxswain::controllers

@@ -49,6 +49,11 @@ bool NodeZones::all_disrupted() const {
 }
 
 std::int64_t NodeZones::take_turn_ms(const std::string& key, std::int64_t now_ms) {
+  // A node can name a new zone with each write.
+  std::erase_if(zones_, [&](const auto& entry) {
+    const Zone& old = entry.second;
+    return old.ready + old.not_ready == 0 && now_ms >= old.last_turn_ms.value_or(0) + kSlowTurnMs;
+  });
   if (all_disrupted()) return kAskAgainMs;
   Zone& zone = zones_[key];
   std::int64_t pause_ms = kTurnMs;

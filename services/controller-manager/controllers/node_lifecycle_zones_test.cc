@@ -89,5 +89,15 @@ TEST_CASE("a lost node gets its NoExecute taint in its turn, and loses the taint
   CHECK(size_of(without_eviction({own, no_schedule, no_execute}, std::nullopt)) == 2);
 }
 
+TEST_CASE("the zones that a node has left are forgotten") {
+  NodeZones zones;
+  zones.set("healthy", "home", true);
+  for (int second = 0; second < 1'000; ++second) {
+    zones.set("moving", std::to_string(second), false);
+    zones.take_turn_ms(std::to_string(second), second * 1'000);
+  }
+  CHECK(zones.zone_count() < 110);
+}
+
 }  // namespace
 }  // namespace coxswain::controllers

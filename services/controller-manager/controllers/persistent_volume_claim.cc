@@ -4,18 +4,15 @@
 #include "api/types/core_v1.h"
 #include "libs/api/rules/local_volume.h"
 #include "libs/client/event_recorder.h"
-#include "libs/client/finalizers.h"
-#include "libs/common/json/members.h"
 #include "libs/common/json/string_list.h"
 #include "libs/controllers/builder.h"
-#include "libs/controllers/pod_view.h"
 #include "services/controller-manager/context.h"
 #include "services/controller-manager/controllers/persistent_volume_claim_plan.h"
 
 namespace coxswain::controllers {
 namespace {
 
-constexpr std::int64_t kLookAgainMs = 5'000;  // how often to check whether pods still use a deleted claim
+constexpr std::int64_t kLookAgainMs = 5'000;  // how often to check whether a selected node exists
 
 json::Value reference_to(const ClaimView& claim) {
   return json::Value::object({{"kind", "PersistentVolumeClaim"},
@@ -54,13 +51,11 @@ class Claims {
       : context_(context),
         claims_(context.informers.get<ClaimView>().lister()),
         volumes_(context.informers.get<VolumeView>().lister()),
-        classes_(context.informers.get<StorageClassView>().lister()),
-        pods_(context.informers.get<PodView>().lister()) {}
+        classes_(context.informers.get<StorageClassView>().lister()) {}
 
   ReconcileResult reconcile(const std::string& key) {
     const auto claim = claims_.get(key);
-    if (!claim) return Requeue::none();
-    if (claim->metadata.deleting) return let_go(*claim);
+    if (!claim || claim->metadata.deleting) return Requeue::none();
     const auto storage_class =
         claim->traits.storage_class.empty() ? nullptr : classes_.get("", claim->traits.storage_class);
     const ClaimStep step = next_step(*claim, storage_class.get(), volumes_for(*claim));
@@ -156,35 +151,10 @@ class Claims {
     return Requeue::none();
   }
 
-  // A claim that is deleted stays as long as a pod uses it.
-  ReconcileResult let_go(const ClaimView& claim) {
-    if (!claim.is_protected) return Requeue::none();
-    if (!pods_.by_index(claims_of, client::key_of(claim)).empty()) return Requeue::after(kLookAgainMs);
-    // The informer may not show a new pod yet, so the server is asked before the claim goes.
-    bool is_used = false;
-    const auto read = context_.client.for_each(
-        client::resource_of<api::core::v1::Pod>(), claim.metadata.namespace_, {},
-        [&](const json::Value& pod) {
-          if (pod.get_string_path({"spec", "nodeName"}).empty()) return;
-          for (const json::Value& volume : json::list_at_path(pod, {"spec", "volumes"}))
-            is_used = is_used ||
-                      volume.get_string_path({"persistentVolumeClaim", "claimName"}) == claim.metadata.name;
-        });
-    if (!read.ok()) return read.error();
-    if (is_used) return Requeue::after(kLookAgainMs);
-    const MetaView& meta = claim.metadata;
-    const auto patched =
-        client::remove_finalizer(context_.client, client::resource_of<ClaimView>(),
-                                 {meta.namespace_, meta.name, meta.uid}, api::kClaimProtection);
-    if (!patched.ok() && !client::is_not_found(patched.error())) return patched.error();
-    return Requeue::none();
-  }
-
   Context& context_;
   const client::Lister<ClaimView>& claims_;
   const client::Lister<VolumeView>& volumes_;
   const client::Lister<StorageClassView>& classes_;
-  const client::Lister<PodView>& pods_;
 };
 
 }  // namespace

@@ -35,7 +35,9 @@ ReconcileResult ReplicaKeeper::write_status(const ReplicaSet& set, api::apps::v1
                                             const ReconcileResult& managed) {
   if (managed.ok()) {
     remove_condition(status.conditions, "ReplicaFailure");
-  } else {
+  } else if (find_condition(status.conditions, "ReplicaFailure") == nullptr) {
+    // The first message stays. Each refusal may name another pod, and each new status starts another attempt
+    // at once.
     api::apps::v1::ReplicaSetCondition failure;
     failure.type = "ReplicaFailure";
     failure.status = "True";
@@ -43,6 +45,7 @@ ReconcileResult ReplicaKeeper::write_status(const ReplicaSet& set, api::apps::v1
     failure.message = managed.error().message;
     set_condition(status.conditions, std::move(failure), context_.clock.unix_ms());
   }
+  if (sets_.kind.kind != ReplicaSet::kKind) status.terminatingReplicas.reset();
   auto written = controllers::write_status(context_.client, sets_.kind, set.metadata, to_json(set.status),
                                            to_json(status));
   if (!written.ok() && !client::is_not_found(written.error())) return std::move(written).error();

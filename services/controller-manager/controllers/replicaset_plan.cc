@@ -62,8 +62,10 @@ ReplicaSetPlan plan_replicaset(const api::apps::v1::ReplicaSet& set, const std::
                                const FailedRounds& failed) {
   ReplicaSetPlan plan;
   std::vector<PodPointer> active;
+  plan.status.terminatingReplicas = 0;
   for (const auto& pod : pods) {
     if (pod->active()) active.push_back(pod);
+    if (pod->metadata.deleting && !pod->finished()) ++*plan.status.terminatingReplicas;
   }
   plan.status.conditions = set.status.conditions;
   plan.status.observedGeneration = set.metadata.generation;

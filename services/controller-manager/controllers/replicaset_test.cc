@@ -95,5 +95,47 @@ TEST_CASE("a ReplicaSet reports why its pods are refused, and recovers once they
   CHECK(eventually([&] { return failure().empty(); }));
 }
 
+TEST_CASE("a refusal that names each new pod does not rewrite the status again and again") {
+  TestCluster cluster;
+  cluster.api.json("POST", "/api/v1/namespaces/default/serviceaccounts", 201,
+                   R"({"metadata":{"name":"bad"},"imagePullSecrets":[{"name":"Invalid"}]})");
+  cluster.api.json("POST", "/apis/apps/v1/namespaces/default/replicasets", 201, R"({"metadata":{"name":"r"},
+    "spec":{"selector":{"matchLabels":{"a":"b"}},"template":{"metadata":{"labels":{"a":"b"}},
+      "spec":{"serviceAccountName":"bad","containers":[{"name":"c","image":"i"}]}}}})");
+  cluster.run("replicaset");
+  const auto status = [&] {
+    return json::write(
+        cluster.api.json("GET", "/apis/apps/v1/namespaces/default/replicasets/r", 200)["status"]);
+  };
+  const auto wait_for_attempts = [&](std::size_t count) {
+    REQUIRE(eventually([&] { return cluster.requests("POST /api/v1/namespaces/default/pods") >= count; }));
+  };
+  wait_for_attempts(8);
+  const std::string before = status();
+  CHECK_THAT(before, Catch::Contains("imagePullSecrets"));
+  wait_for_attempts(cluster.requests("POST /api/v1/namespaces/default/pods") + 2);
+  CHECK(status() == before);
+}
+
+TEST_CASE("ReplicaSets and Deployments count their terminating pods") {
+  const std::string pods = "/api/v1/namespaces/default/pods",
+                    deployments = "/apis/apps/v1/namespaces/default/deployments";
+  TestCluster cluster;
+  cluster.api.json("POST", deployments, 201, R"({"metadata":{"name":"d"},"spec":{
+    "selector":{"matchLabels":{"a":"b"}},"template":{"metadata":{"labels":{"a":"b"}},
+      "spec":{"nodeName":"n","containers":[{"name":"c","image":"i"}]}}}})");
+  cluster.run(TestCluster::kAll);
+  const auto shows = [&](const char* count, int wanted) {
+    return eventually([&] {
+      return cluster.api.json("GET", deployments + "/d", 200)["status"].get_int(count, -1) == wanted;
+    });
+  };
+  REQUIRE(shows("replicas", 1));
+  cluster.api.json("DELETE", pods, 200);
+  CHECK(shows("terminatingReplicas", 1));
+  cluster.api.json("DELETE", pods + "?gracePeriodSeconds=0", 200);
+  CHECK(shows("terminatingReplicas", 0));
+}
+
 }  // namespace
 }  // namespace coxswain::controllers

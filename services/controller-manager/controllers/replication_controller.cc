@@ -5,7 +5,7 @@
 namespace coxswain::controllers {
 namespace {
 
-// Read as a ReplicaSet with the same pods. The status of both kinds has the same members.
+// Read as a ReplicaSet with the same pods. Its status has the same members, except terminatingReplicas.
 struct ReplicationController : api::apps::v1::ReplicaSet {
   static constexpr std::string_view kGroup = "";
   static constexpr std::string_view kVersion = "v1";

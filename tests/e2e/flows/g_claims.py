@@ -75,6 +75,47 @@ def test_a_claim_can_be_mounted_inside_a_config_map(c):
     c.kubectl("delete", "pod", "nested", *N)
 
 
+EPHEMERAL = WRITER.replace("persistentVolumeClaim: {claimName: data}",
+                           "ephemeral: {volumeClaimTemplate: {spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Mi}}}}}")
+
+
+def test_an_ephemeral_volume_begins_and_ends_with_its_pod(c):
+    for cascade in ("background", "foreground"):
+        c.apply(pod("scratch", NS, EPHEMERAL))
+        c.kubectl("wait", "--for=condition=Ready", "pod/scratch", *N)
+        check(c.kubectl("exec", "scratch", *N, "--", "sh", "-c", "ls /data; echo x > /data/file") == "", "the volume is empty")
+        folder = c.home / "kubelet/local-volumes" / c.get("pvc", "scratch-data", *N)["spec"]["volumeName"]
+        check((folder / "file").exists(), f"{folder}")
+        c.kubectl("delete", "pod", "scratch", f"--cascade={cascade}", *N)
+    wait_until("the folder is gone", 40, lambda: not folder.exists())
+
+
+def test_an_ephemeral_volume_does_not_use_an_unrelated_claim(c):
+    node = c.get("pod", "reader", *N)["spec"]["nodeName"]
+    for name, spec in (("scheduled", EPHEMERAL), ("placed", f"  nodeName: {node}\n" + EPHEMERAL)):
+        c.apply(CLAIM.replace("name: data", f"name: {name}-data"))
+        c.apply(pod(name, NS, spec))
+        wait_until("the pod says why it waits", 30, lambda: "pod is not owner" in c.kubectl("describe", "pod", name, *N))
+        c.kubectl("delete", "pod", name, *N)
+
+
+def test_an_init_container_sets_variables_through_a_file(c):
+    c.apply(pod("env-file", NS, """  restartPolicy: Never
+  initContainers:
+  - {name: i, image: "coxswain/e2e:1", command: [sh, -c, "echo \\"A='a b'\\" > /v/env"], volumeMounts: [{name: v, mountPath: /v}]}
+  containers:
+  - name: c
+    image: coxswain/e2e:1
+    command: [sh, -c, "echo $X,${Z-unset}"]
+    env:
+    - {name: X, valueFrom: {fileKeyRef: {volumeName: v, path: env, key: A}}}
+    - {name: Z, valueFrom: {fileKeyRef: {volumeName: v, path: env, key: B, optional: true}}}
+  volumes: [{name: v, emptyDir: {}}]
+"""))
+    wait_until("the pod has succeeded", 30, lambda: c.get("pod", "env-file", *N)["status"]["phase"] == "Succeeded")
+    check(c.kubectl("logs", "env-file", *N) == "a b,unset\n", "the variables")
+
+
 def test_a_deleted_claim_takes_its_data_along(c):
     volume = c.get("pvc", "data", *N)["spec"]["volumeName"]
     folder = c.home / "kubelet/local-volumes" / volume
