@@ -34,6 +34,12 @@ def equal(got, wanted, what):
     check(got == wanted, f"{what}: wanted {wanted!r}, got {got!r}"[:2000])
 
 
+def processor_seconds(process):
+    """Returns the processor time that the process has used so far."""
+    fields = pathlib.Path(f"/proc/{process.pid}/stat").read_text().rpartition(")")[2].split()
+    return (int(fields[11]) + int(fields[12])) / os.sysconf("SC_CLK_TCK")
+
+
 class Answer:
     def __init__(self, response, body):
         self.status, self.headers, self.body = response.status, response.headers, body
@@ -87,9 +93,7 @@ class Server:
         return code
 
     def processor_seconds(self):
-        """Returns the processor time that the process has used so far."""
-        fields = pathlib.Path(f"/proc/{self.process.pid}/stat").read_text().rpartition(")")[2].split()
-        return (int(fields[11]) + int(fields[12])) / os.sysconf("SC_CLK_TCK")
+        return processor_seconds(self.process)
 
     def remove(self):
         if self.process is not None:
