@@ -381,6 +381,8 @@ class Planner {
       // endpoints, so that a node serves the traffic that a load balancer still sends to it.
       plan.anywhere = choose_nearest(found->second);
       plan.here = choose(found->second, &Group::Members::here);
+      if (*protocol == IPPROTO_UDP)
+        for (const auto& [group, target] : found->second) plan.udp_targets.insert(target);
       bound_choices(what, plan.anywhere, choices_anywhere_);
       bound_choices(what, plan.here, choices_here_);
     }

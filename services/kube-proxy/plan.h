@@ -94,6 +94,7 @@ struct PortPlan {
   // The addresses of the load balancer. `balancer_nodes` are addresses of other nodes; those nodes route the
   // traffic, because they know their own programs and endpoints.
   std::vector<Address> balancer_ips{}, balancer_nodes{};
+  std::set<std::uint16_t> udp_targets{};  // the target ports in all slices; empty for other protocols
   bool operator==(const PortPlan&) const = default;
 };
 

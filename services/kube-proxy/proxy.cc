@@ -50,17 +50,16 @@ bool has_udp(const ServicePlan& plan) {
 }
 
 bool leads_to(const ServicePlan& plan, const PortPlan& port, const netfilter::Flow& flow) {
-  const bool keeps_flows = std::ranges::binary_search(plan.keep_flows, flow.answers);
-  bool has_other_port = false;
+  if (std::ranges::binary_search(plan.keep_flows, flow.answers) &&
+      port.udp_targets.contains(flow.answers_port))
+    return true;
   for (const auto* choices : {&port.anywhere, &port.here}) {
     for (const Choice& choice : *choices) {
       const auto& list = plan.lists[choice.list];
-      if (!std::ranges::binary_search(list, flow.answers)) continue;
-      if (choice.port == flow.answers_port) return true;
-      has_other_port = true;
+      if (choice.port == flow.answers_port && std::ranges::binary_search(list, flow.answers)) return true;
     }
   }
-  return keeps_flows && !has_other_port;
+  return false;
 }
 
 // Returns a predicate for clients whose endpoint is no longer in the plan for that Service port.

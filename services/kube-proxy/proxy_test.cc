@@ -318,6 +318,7 @@ TEST_CASE("a UDP flow stays only while it leads to the current port of a serving
                                              {"10.244.0.2", 54, false},
                                              {"10.244.0.3", 53, true},
                                              {"10.244.1.4", 53, true},
+                                             {"10.244.1.4", 54, false},
                                              {"192.0.2.1", 30053, false}}) {
     CAPTURE(answers, port);
     FakeKernel kernel;

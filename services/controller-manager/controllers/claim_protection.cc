@@ -1,4 +1,5 @@
 // Removes the finalizer of a deleted PersistentVolumeClaim when no pod uses the claim any more.
+#include <algorithm>
 #include "libs/api/rules/local_volume.h"
 #include "libs/client/finalizers.h"
 #include "libs/client/pods.h"
@@ -55,8 +56,12 @@ class ClaimProtection {
       from_json(object, pod);
       erase_claims_in_use(pod, unused);
     }));
+    if (unused.empty()) return result;
+    // Each turn begins at another claim, so that claims which cannot be changed do not block the others.
+    std::vector<std::pair<std::string, ClaimsByName::mapped_type>> order(unused.begin(), unused.end());
+    std::ranges::rotate(order, order.begin() + context_.clock.now_ms() % std::ssize(order));
     const Turn turn(context_.clock);
-    for (const auto& [name, claim] : unused) {
+    for (const auto& [name, claim] : order) {
       const auto patched = client::remove_finalizer(context_.client, client::resource_of<ClaimView>(),
                                                     {ns, name, claim->metadata.uid}, api::kClaimProtection);
       if (!patched.ok() && !client::is_not_found(patched.error())) result = patched.error();

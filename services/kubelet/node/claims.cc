@@ -32,6 +32,10 @@ Result<ClaimedVolume> find_claimed_volume(client::ApiClient& client, const std::
   if (!claim.ok()) return failed("cannot be read: " + claim.error().message);
   if (!owner_uid.empty() && api::owner_of_claim(*claim) != owner_uid)
     return make_error(ErrorCode::kUnavailable, api::foreign_claim_message(name));
+  // Without that finalizer, the files could be deleted while the pod runs.
+  if (claim->find_path({"metadata", "deletionTimestamp"}) != nullptr &&
+      !json::has_string(json::list_at_path(*claim, {"metadata", "finalizers"}), api::kClaimProtection))
+    return failed("is being deleted");
   const std::string volume_name = claim->get_string_path({"spec", "volumeName"});
   if (volume_name.empty() || claim->get_string_path({"status", "phase"}) != "Bound")
     return failed("is not bound");

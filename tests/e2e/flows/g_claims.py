@@ -99,6 +99,17 @@ def test_an_ephemeral_volume_does_not_use_an_unrelated_claim(c):
         c.kubectl("delete", "pod", name, *N)
 
 
+def test_a_claim_that_has_lost_its_protection_is_not_mounted(c):
+    c.apply(CLAIM.replace("name: data", "name: held, finalizers: [example.com/hold]"))
+    c.kubectl("delete", "pvc", "held", "--wait=false", *N)
+    wait_until("only the other finalizer is left", 30, lambda: c.get("pvc", "held", *N)["metadata"]["finalizers"] == ["example.com/hold"])
+    node = c.get("pod", "reader", *N)["spec"]["nodeName"]
+    c.apply(pod("late", NS, f"  nodeName: {node}\n" + WRITER.replace("claimName: data", "claimName: held")))
+    wait_until("the pod says why it waits", 30, lambda: "is being deleted" in c.kubectl("describe", "pod", "late", *N))
+    c.kubectl("delete", "pod", "late", *N)
+    c.kubectl("patch", "pvc", "held", "--type=merge", "-p", '{"metadata": {"finalizers": null}}', *N)
+
+
 def test_an_init_container_sets_variables_through_a_file(c):
     c.apply(pod("env-file", NS, """  restartPolicy: Never
   initContainers:
