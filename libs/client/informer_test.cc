@@ -126,6 +126,7 @@ TEST_CASE("informer lists again when the store is behind the last seen revision"
   Informer<Pod> informer(client, {.backoff_min_ms = 2, .backoff_max_ms = 4});
   informer.start();
   for (int i = 0; i < 20'000 && informer.lister().get("ns", "restored") == nullptr; ++i) sleep_for_ms(2, {});
+  for (int i = 0; i < 20'000 && informer.lister().get("ns", "lost") != nullptr; ++i) sleep_for_ms(2, {});
   CHECK(informer.lister().get("ns", "restored") != nullptr);
   CHECK(informer.lister().get("ns", "lost") == nullptr);
   informer.stop();
