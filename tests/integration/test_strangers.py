@@ -16,6 +16,11 @@ def first_line(connection):
     return connection.recv(65536).split(b"\r\n")[0].decode()
 
 
+def test_a_malformed_timeout_gets_a_short_answer(s):
+    answer = s.call("GET", "/version?timeout=1" + "%01" * 15000, context=s.tls(None))
+    check(answer.status == 400 and len(answer.body) < 1000, f"status {answer.status} with {len(answer.body)} bytes")
+
+
 def test_a_body_is_refused_before_it_is_sent(s):
     nobody = s.tls(None)
     for size, more in ((3_000_000, b""), (3_000_000, b"Expect: 100-continue\r\n"), (10, b"")):

@@ -31,8 +31,9 @@ bool wants_pretty(const http::Request& head) {
 api::ApiResult<void> read_options(Call& call, const http::Request& head) {
   if (const std::string_view timeout = head.query_value("timeout");
       !timeout.empty() && call.info.verb != "watch" && !is_long_running(call.info)) {
-    if (const auto parsed = api::go_duration(timeout); !parsed.ok())
-      return api::bad_request("invalid timeout specified in the request URL - " + parsed.error().message);
+    // Clients without credentials get here, so the message does not repeat their text.
+    if (!api::go_duration(timeout).ok())
+      return api::bad_request("invalid timeout specified in the request URL: use a duration such as 30s");
   }
   if (!call.info.is_resource || (call.subresource != nullptr && call.subresource->is_proxy)) return {};
   const bool is_object =
