@@ -12,6 +12,7 @@
 #include "libs/registry/write/admission.h"
 #include "libs/registry/write/claims.h"
 #include "libs/registry/write/commit.h"
+#include "libs/registry/write/commit_group.h"
 #include "libs/registry/write/defaults.h"
 #include "libs/registry/write/definition.h"
 #include "libs/registry/write/deletion.h"
@@ -70,7 +71,14 @@ struct RunningWrite : std::enable_shared_from_this<RunningWrite> {
     if (!planned.ok()) return write.done(planned.error());
     if (*planned) return write.done(std::move(**planned));
     if (attempt->changes_others && turn == nullptr && !take_turn(write.ns)) return;
-    commit(attempt);
+    // A delay would cause more conflicts for updates, and for writes that change other keys, too.
+    const bool only_creates = write.action == Action::kCreate && attempt->txn.ops.size() == 1;
+    if (!only_creates || turn != nullptr || call->on_worker) return commit(attempt);
+    commit_in_group(call->exchange, [self = shared_from_this(), attempt] {
+      if (contain("write", [&] { self->commit(attempt); })) return;
+      contain("answer to a write",
+              [&] { self->write.done(api::internal_error("the write failed; try again")); });
+    });
   }
 
   // Returns false if this write must wait for other writes. They change the objects that it has read, so its

@@ -7,6 +7,7 @@
 
 #include "libs/common/base/check.h"
 #include "libs/store/replica/disk_check.h"
+#include "libs/store/write_burst.h"
 
 namespace coxswain::store {
 namespace {
@@ -189,7 +190,7 @@ void Replica::refuse_waiting() {
 // up only to wait for it.
 void Replica::announce(std::unique_lock<std::mutex>& lock, std::size_t queued) {
   lock.unlock();
-  if (queued == 1) arrived_.notify_one();
+  if (queued == 1) WriteBurst::wake(arrived_);
 }
 
 void Replica::enqueue(Member::Proposal proposal) {

@@ -1,0 +1,41 @@
+// Collects the writes of an I/O thread, so that they share one sync of the log (decision 0057).
+#pragma once
+
+#include <algorithm>
+#include <cstddef>
+#include <functional>
+#include <memory>
+
+#include "libs/http/server.h"
+
+namespace coxswain::registry {
+
+// With larger groups, the thread would run out of requests while all of its clients wait for the disk.
+inline constexpr std::size_t kCommitsOfGroup = 8;
+
+// Decides whether a thread collects its writes. With few clients, that would only leave the disk idle.
+class GroupingRule {
+ public:
+  static constexpr int kMisses = 6;     // after this many groups in a row that were not full,
+  static constexpr int kSingles = 128;  // this many writes go to the store one by one
+
+  bool groups_next_write() {
+    if (singles_ == 0) return true;
+    --singles_;
+    return false;
+  }
+  void group_closed(bool is_full) {
+    misses_ = is_full ? 0 : std::min(misses_ + 1, kMisses);
+    if (misses_ == kMisses) singles_ = kSingles;
+  }
+
+ private:
+  int misses_ = 0;
+  int singles_ = kSingles;
+};
+
+// Runs `commit` at once, or after this thread has served other requests that have already arrived.
+// `commit` must not throw.
+void commit_in_group(const std::shared_ptr<http::Exchange>& exchange, std::function<void()> commit);
+
+}  // namespace coxswain::registry

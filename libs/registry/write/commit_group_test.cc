@@ -1,0 +1,78 @@
+#include "libs/registry/write/commit_group.h"
+
+#include <thread>
+#include <catch2/catch.hpp>
+
+#include "libs/registry/request/local_exchange.h"
+#include "libs/store/write_burst.h"
+
+namespace coxswain::registry {
+namespace {
+
+TEST_CASE("a thread collects its writes only while the groups become full") {
+  GroupingRule rule;
+  const auto singles = [&] {
+    int count = 0;
+    while (!rule.groups_next_write()) ++count;
+    return count;
+  };
+  constexpr int kPause = GroupingRule::kSingles;
+  CHECK(singles() == kPause);
+  const auto after = [&](bool is_full) {
+    rule.group_closed(is_full);
+    return singles();
+  };
+  for (int i = 1; i < GroupingRule::kMisses; ++i) CHECK(after(false) == 0);
+  CHECK(after(false) == kPause);
+  CHECK(after(false) == kPause);
+  CHECK(after(true) == 0);
+  CHECK(after(false) == 0);
+}
+
+class ManualExchange : public LocalExchange {
+ public:
+  ManualExchange() : LocalExchange({}) {}
+  void post(std::int64_t, std::function<void()> task) override { tasks_.push_back(std::move(task)); }
+  void run_round() {
+    for (const auto& task : std::exchange(tasks_, {})) task();
+  }
+
+ private:
+  std::vector<std::function<void()>> tasks_;
+};
+
+TEST_CASE("a group is sent when it is full, when a round adds nothing, and after three rounds") {
+  // "w" is a write, and "-" a round of the event loop. The digits count the commits after each step.
+  const auto row = GENERATE(table<std::string, std::string>(
+      {{"w-", "01"}, {"ww--", "0002"}, {"wwwwwwwww-", "0000000889"}, {"ww-w-w-", "0000004"}}));
+  std::string counts;
+  std::thread([&] {  // a new thread has a new GroupingRule
+    const auto exchange = std::make_shared<ManualExchange>();
+    int commits = -GroupingRule::kSingles;
+    const auto write = [&] { commit_in_group(exchange, [&] { ++commits; }); };
+    for (int i = 0; i < GroupingRule::kSingles; ++i) write();
+    for (const char step : std::get<0>(row)) {
+      step == 'w' ? write() : exchange->run_round();
+      counts += std::to_string(commits);
+    }
+    exchange->run_round();
+  })
+      .join();
+  CHECK(counts == std::get<1>(row));
+}
+
+TEST_CASE("the end of a burst wakes the store") {
+  std::mutex mutex;
+  std::condition_variable sleeper;
+  std::jthread writer;
+  std::unique_lock lock(mutex);
+  writer = std::jthread([&] {
+    const std::lock_guard is_asleep(mutex);
+    const store::WriteBurst burst;
+    store::WriteBurst::wake(sleeper);
+  });
+  CHECK(sleeper.wait_for(lock, std::chrono::seconds(30)) == std::cv_status::no_timeout);
+}
+
+}  // namespace
+}  // namespace coxswain::registry
