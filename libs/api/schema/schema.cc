@@ -1,6 +1,7 @@
 #include "libs/api/schema/schema.h"
 
 #include <algorithm>
+#include <cstring>
 
 #include "libs/common/base/same_name.h"
 
@@ -10,7 +11,13 @@ const Field* Type::find(std::string_view json_name) const {
   if (json_name.empty()) return nullptr;
   // Every write looks up each of its members several times. All tags of a type fit into one cache line.
   const std::uint8_t tag = field_tag(json_name);
-  for (std::size_t i = 0; i < fields.size(); ++i) {
+  std::size_t i = 0;
+  if (!tags.empty()) {
+    const void* const first = std::memchr(tags.data(), tag, tags.size());
+    if (first == nullptr) return nullptr;
+    i = static_cast<const std::uint8_t*>(first) - tags.data();
+  }
+  for (; i < fields.size(); ++i) {
     if ((tags.empty() || tags[i] == tag) && same_name(fields[i].name, json_name)) return &fields[i];
   }
   return nullptr;

@@ -199,10 +199,9 @@ std::string format_rfc3339_micro(std::int64_t unix_ms) {
   unix_ms = std::clamp(unix_ms, kFirstTimeMs, kLastTimeMs);
   std::string text = format_rfc3339(unix_ms);
   text.pop_back();
-  char fraction[16];
-  std::snprintf(fraction, sizeof(fraction), ".%06dZ",
-                static_cast<int>((unix_ms % 1000 + 1000) % 1000) * 1000);
-  return text + fraction;
+  text += ".000000Z";
+  put_digits<10>(text, 20, 3, (unix_ms % 1000 + 1000) % 1000);
+  return text;
 }
 
 bool parse_rfc3339(const std::string& text, std::int64_t* unix_ms) {

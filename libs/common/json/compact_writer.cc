@@ -40,6 +40,7 @@ class CompactWriter {
   }
 
   void put_string(std::string_view text) {
+    if (text.size() >= 8 ? try_put_words<std::uint64_t>(text) : try_put_words<std::uint32_t>(text)) return;
     put('"');
     while (true) {
       const std::size_t plain = bytes_before_escape(text);
@@ -52,6 +53,29 @@ class CompactWriter {
   }
 
  private:
+  // Checks and copies a short string in one pass, without a call. The last word may overlap the previous one.
+  template <typename Word>
+  bool try_put_words(std::string_view text) {
+    constexpr std::size_t kShort = 64;
+    const std::size_t size = text.size();
+    if (size < sizeof(Word) || size > kShort || size + 2 > sizeof bytes_ - used_) return false;
+    char* const to = bytes_ + used_;
+    bool escapes = false;
+    const auto copy = [&](std::size_t at) {
+      Word word;
+      std::memcpy(&word, text.data() + at, sizeof word);
+      std::memcpy(to + 1 + at, &word, sizeof word);
+      escapes |= has_escape(sizeof word == 8 ? word : std::uint64_t{word} << 32 | word);
+    };
+    copy(0);
+    for (std::size_t at = sizeof(Word); at + sizeof(Word) < size; at += sizeof(Word)) copy(at);
+    copy(size - sizeof(Word));
+    if (escapes) return false;
+    to[0] = to[size + 1] = '"';
+    used_ += size + 2;
+    return true;
+  }
+
   void put(char c) {
     if (used_ == sizeof bytes_) flush();
     bytes_[used_++] = c;
@@ -106,7 +130,7 @@ class CompactWriter {
 
   std::string& out_;
   std::size_t used_ = 0;
-  char bytes_[1024];
+  char bytes_[4096];
 };
 
 void append_start(const Value& value, std::size_t max_bytes, std::string& out) {

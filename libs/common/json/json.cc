@@ -4,6 +4,7 @@
 #include <cmath>
 #include <cstring>
 #include <memory>
+#include <optional>
 
 #include "rapidjson/error/en.h"
 #include "rapidjson/memorystream.h"
@@ -449,7 +450,8 @@ class ContainerSizes {
   std::size_t next_ = 0;
 };
 
-// Builds a Value from RapidJSON's SAX events with an explicit stack, so depth costs no C++ stack.
+// Builds a Value from RapidJSON's SAX events. Each part is made in its final place. An open container does
+// not move, because its parent grows only after it is closed.
 class Builder {
  public:
   Builder(std::string_view text, const ParseOptions& options) : options_(options), sizes_(text) {
@@ -471,25 +473,34 @@ class Builder {
     return add(Value(d));
   }
   bool RawNumber(const char*, rapidjson::SizeType, bool) { return false; }
-  bool String(const char* text, rapidjson::SizeType size, bool) {
-    return add(Value(std::string_view(text, size)));
-  }
+  bool String(const char* text, rapidjson::SizeType size, bool) { return add(std::string_view(text, size)); }
   bool StartObject() {
     Object object;
     object.reserve(room());
-    return open(Value(std::move(object)));
+    return open(std::move(object));
   }
   bool StartArray() {
     Array array;
     array.reserve(room());
-    return open(Value(std::move(array)));
+    return open(std::move(array));
   }
   bool EndArray(rapidjson::SizeType) { return close(); }
   bool EndObject(rapidjson::SizeType) { return close(); }
 
   bool Key(const char* text, rapidjson::SizeType size, bool) {
     Frame& frame = stack_.back();
-    frame.key.assign(text, size);
+    Object& object = frame.container->as_object();
+    const std::string_view key(text, size);
+    frame.member = object.find(key);
+    if (frame.member == nullptr) {
+      frame.member = &object.append(std::string(key), Value());
+      frame.repeated_key.reset();
+      return true;
+    }
+    *frame.member = nullptr;
+    frame.repeated_key = key;
+    if (options_.duplicate_keys != nullptr && options_.duplicate_keys->size() < kMaxDuplicateKeys)
+      options_.duplicate_keys->push_back(path());
     return true;
   }
 
@@ -498,30 +509,37 @@ class Builder {
 
  private:
   struct Frame {
-    Value value;
-    std::string key;  // the member being read
+    Value* container = nullptr;
+    Value* member = nullptr;                  // the member being read
+    std::optional<std::string> repeated_key;  // its key, unless it is new and so the last one
   };
 
   // The capacity to reserve for the container that opens; never more than max_values still allows.
   std::size_t room() { return std::min(sizes_.next(), options_.max_values - values_); }
 
-  bool open(Value&& value) {
+  template <typename Container>
+  bool open(Container container) {
     if (stack_.size() >= static_cast<std::size_t>(options_.max_depth)) {
       failure_ = "exceeded max depth of " + std::to_string(options_.max_depth);
       return false;
     }
     if (!count()) return false;
-    stack_.emplace_back().value = std::move(value);
+    Value* const placed = place(std::move(container));
+    stack_.emplace_back().container = placed;
     return true;
   }
 
   bool close() {
-    Value done = std::move(stack_.back().value);
     stack_.pop_back();
-    return place(std::move(done));
+    return true;
   }
 
-  bool add(Value&& value) { return count() && place(std::move(value)); }
+  template <typename Scalar>
+  bool add(Scalar scalar) {
+    if (!count()) return false;
+    place(std::move(scalar));
+    return true;
+  }
 
   bool count() {
     if (++values_ <= options_.max_values) return true;
@@ -529,34 +547,21 @@ class Builder {
     return false;
   }
 
-  bool place(Value&& value) {
-    if (stack_.empty()) {
-      root_ = std::move(value);
-      return true;
-    }
-    Frame& frame = stack_.back();
-    if (frame.value.is_array()) {
-      frame.value.as_array().push_back(std::move(value));
-      return true;
-    }
-    Object& object = frame.value.as_object();
-    if (Value* before = object.find(frame.key)) {
-      if (options_.duplicate_keys != nullptr && options_.duplicate_keys->size() < kMaxDuplicateKeys)
-        options_.duplicate_keys->push_back(path());
-      *before = std::move(value);
-    } else {
-      object.append(std::move(frame.key), Value()) = std::move(value);
-    }
-    return true;
+  template <typename Part>
+  Value* place(Part part) {
+    if (!stack_.empty() && stack_.back().container->is_array())
+      return &stack_.back().container->as_array().emplace_back(std::move(part));
+    Value& target = stack_.empty() ? root_ : *stack_.back().member;
+    return &(target = Value(std::move(part)));
   }
 
   std::string path() const {
     PathText text;
     for (const Frame& frame : stack_) {
-      if (frame.value.is_array())
-        text.index(frame.value.as_array().size());
+      if (frame.container->is_array())
+        text.index(frame.container->as_array().size() - 1);
       else
-        text.name(frame.key);
+        text.name(frame.repeated_key ? *frame.repeated_key : (frame.container->as_object().end() - 1)->first);
     }
     return text.take();
   }

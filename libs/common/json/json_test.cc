@@ -89,6 +89,11 @@ TEST_CASE("duplicate keys are reported with their path; the last one wins") {
   CHECK(duplicates == std::vector<std::string>{"spec.list[0].a", "spec.n"});
   CHECK(parsed->find_path({"spec", "n"})->as_int() == 3);
 
+  duplicates.clear();
+  CHECK(json::write(*json::parse(R"({"a":{"x":1},"b":1,"a":[0,{"c":1,"c":2}]})", options)) ==
+        R"({"a":[0,{"c":2}],"b":1})");
+  CHECK(duplicates == std::vector<std::string>{"a", "a[1].c"});
+
   std::string large = "{";
   for (int i = 0; i < 100; ++i) large += "\"k" + std::to_string(i) + "\":1,";
   duplicates.clear();
@@ -258,4 +263,16 @@ TEST_CASE("reading a list of strings skips elements of other types") {
   CHECK(json::has_string(list, "b"));
   CHECK_FALSE(json::has_string(list, "1"));
   CHECK(json::list_of_strings({"a", "b"}) == Value::array({"a", "b"}));
+}
+TEST_CASE("an escape is written at each place of a string of each length") {
+  json::Value all = json::Value::array();  // long enough to fill the writer's buffer many times
+  for (std::size_t size = 1; size < 70; ++size) {
+    for (std::size_t at = 0; at < size; ++at) {
+      for (const char* odd : {"\"", "\\", "\x1f", "z"})
+        all.push_back(std::string(size, 'a').replace(at, 1, odd));
+    }
+  }
+  const auto read = json::parse(json::write(all));
+  REQUIRE(read.ok());
+  CHECK(*read == all);
 }

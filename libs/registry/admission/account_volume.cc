@@ -2,12 +2,11 @@
 // a new pod. Client libraries use these files to reach the API. `automountServiceAccountToken: false` in the
 // pod or its ServiceAccount turns this off.
 #include <algorithm>
-#include <cstdio>
 
 #include "libs/api/rules/mirror_pod.h"
 #include "libs/common/base/strings.h"
 #include "libs/registry/admission/plugin.h"
-#include "libs/registry/authentication/account_tokens.h"
+#include "libs/registry/authentication/token_volume.h"
 #include "libs/registry/validation/field_errors.h"
 
 namespace coxswain::registry {
@@ -26,35 +25,17 @@ bool wants_token(Surroundings& surroundings, const Operation& operation, const j
 
 // The suffix only has to make the name unique among the pod's volumes.
 std::string volume_name(std::int64_t now_unix_ms) {
-  char text[32];
-  std::snprintf(text, sizeof text, "kube-api-access-%05x",
-                static_cast<unsigned>(fnv1a_64(std::to_string(now_unix_ms)) & 0xfffff));
-  return text;
-}
-
-json::Value unnamed_volume() {
-  using json::Value;
-  const Value token = Value::object({{"expirationSeconds", kDefaultPodTokenSeconds}, {"path", "token"}});
-  const Value certificate =
-      Value::object({{"name", "kube-root-ca.crt"},
-                     {"items", Value::array({Value::object({{"key", "ca.crt"}, {"path", "ca.crt"}})})}});
-  const Value field = Value::object({{"apiVersion", "v1"}, {"fieldPath", "metadata.namespace"}});
-  const Value ns =
-      Value::object({{"items", Value::array({Value::object({{"path", "namespace"}, {"fieldRef", field}})})}});
-  return Value::object(
-      {{"name", ""},
-       {"projected", Value::object({{"sources", Value::array({
-                                                    Value::object({{"serviceAccountToken", token}}),
-                                                    Value::object({{"configMap", certificate}}),
-                                                    Value::object({{"downwardAPI", ns}}),
-                                                })},
-                                    {"defaultMode", 0644}})}});
+  std::string name = "kube-api-access-";
+  const std::uint64_t hash = fnv1a_64(std::to_string(now_unix_ms));
+  for (int shift = 16; shift >= 0; shift -= 4) name += "0123456789abcdef"[(hash >> shift) % 16];
+  return name;
 }
 
 json::Value volume_named(const std::string& name) {
-  static const json::Value unnamed = unnamed_volume();  // copying is much cheaper than rebuilding
-  json::Value volume = unnamed;
-  volume.set("name", name);
+  json::Object volume;
+  volume.reserve(2);
+  volume.append("name", name);
+  volume.append("projected", token_volume_source());
   return volume;
 }
 

@@ -1,26 +1,37 @@
 // By default, a pod tolerates a node that is not ready or unreachable for five minutes.
+#include <algorithm>
+
 #include "libs/registry/admission/plugin.h"
 
 namespace coxswain::registry {
 namespace {
 
-void add_toleration(json::Value& spec, const char* key) {
-  json::Value& tolerations = spec["tolerations"];
-  if (!tolerations.is_array()) tolerations = json::Value::array();
-  for (const json::Value& toleration : tolerations.as_array()) {
-    const std::string own = toleration.get_string("key");
+json::Value toleration_of(const char* key) {
+  return json::Value::object(
+      {{"key", key}, {"operator", "Exists"}, {"effect", "NoExecute"}, {"tolerationSeconds", 300}});
+}
+
+bool tolerates(const json::Array& tolerations, const json::Value& wanted) {
+  return std::any_of(tolerations.begin(), tolerations.end(), [&](const json::Value& toleration) {
+    const std::string key = toleration.get_string("key");
     const std::string effect = toleration.get_string("effect");
-    if ((own == key || own.empty()) && (effect == "NoExecute" || effect.empty())) return;
-  }
-  tolerations.push_back(json::Value::object(
-      {{"key", key}, {"operator", "Exists"}, {"effect", "NoExecute"}, {"tolerationSeconds", 300}}));
+    return (key.empty() || key == wanted.find("key")->as_string()) &&
+           (effect == "NoExecute" || effect.empty());
+  });
 }
 
 std::string add_tolerations(Surroundings&, Operation& operation) {
   if (!operation.writes("", "pods")) return {};
-  json::Value& spec = operation.object["spec"];
-  add_toleration(spec, "node.kubernetes.io/not-ready");
-  add_toleration(spec, "node.kubernetes.io/unreachable");
+  static const json::Array defaults = {toleration_of("node.kubernetes.io/not-ready"),
+                                       toleration_of("node.kubernetes.io/unreachable")};
+  json::Value& tolerations = operation.object["spec"]["tolerations"];
+  if (!tolerations.is_array()) {
+    tolerations = defaults;
+    return {};
+  }
+  for (const json::Value& wanted : defaults) {
+    if (!tolerates(tolerations.as_array(), wanted)) tolerations.push_back(wanted);
+  }
   return {};
 }
 

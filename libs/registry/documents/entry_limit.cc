@@ -27,10 +27,22 @@ std::size_t entries_in(const api::schema::Type& type, const json::Value& object,
   return count;
 }
 
+// Counts the members and elements at all levels. It needs no schema, so it is much faster than entries_in().
+std::size_t values_in(const json::Value& value) {
+  std::size_t count = 0;
+  if (value.is_object()) {
+    for (const json::Member& member : value.as_object()) count += 1 + values_in(member.second);
+  } else if (value.is_array()) {
+    for (const json::Value& element : value.as_array()) count += 1 + values_in(element);
+  }
+  return count;
+}
+
 }  // namespace
 
 void check_entry_limit(const api::schema::Type& type, const json::Value* old, const json::Value& object,
                        api::StatusCauses& out) {
+  if (values_in(object) <= kMostEntries) return;
   const std::size_t count = entries_in(type, object, true);
   if (count <= kMostEntries || (old != nullptr && count <= entries_in(type, *old, true))) return;
   out.push_back({"FieldValueTooMany",

@@ -77,16 +77,22 @@ bool attaches_fields(const api::schema::Resource& resource) {
   return !resource.field_selectors.empty() && custom_kind(resource) == nullptr;
 }
 
-// Faster than std::count when the character is rare.
-int count_of(char c, std::string_view text) {
+// The compiler turns the inner loop into a few vector instructions.
+int count_opening_brackets(std::string_view text) {
+  constexpr std::size_t kBlock = 64;
+  const auto opens = [](char c) { return c == '{' || c == '['; };
   int count = 0;
-  for (std::size_t at = text.find(c); at != std::string_view::npos; at = text.find(c, at + 1)) ++count;
-  return count;
+  for (; text.size() >= kBlock; text.remove_prefix(kBlock)) {
+    std::uint8_t in_block = 0;
+    for (std::size_t i = 0; i < kBlock; ++i) in_block += opens(text[i]);
+    count += in_block;
+  }
+  return count + static_cast<int>(std::count_if(text.begin(), text.end(), opens));
 }
 
 // Is compact JSON nested more than `levels` deep? Most objects do not even have that many brackets.
 bool deeper_than(std::string_view bytes, int levels) {
-  if (count_of('{', bytes) + count_of('[', bytes) <= levels) return false;
+  if (count_opening_brackets(bytes) <= levels) return false;
   int depth = 0;
   bool text = false;
   for (std::size_t i = 0; i < bytes.size(); ++i) {
@@ -136,7 +142,7 @@ std::string api_version(const api::schema::Resource& resource) {
 
 Encoded encode(const json::Value& object) {
   Encoded out;
-  out.bytes.reserve(3072);  // enough for most pods, including their managedFields
+  out.bytes.reserve(4096);  // enough for most pods, including their managedFields
   out.bytes += "{\"kind\":";
   json::write_string(object.get_string("kind"), out.bytes);
   out.bytes += ",\"apiVersion\":";

@@ -1,4 +1,5 @@
 // spec.volumes: names, and exactly one source each. The sources are in volume_sources.cc.
+#include "libs/registry/authentication/token_volume.h"
 #include "libs/registry/validation/pod_parts.h"
 
 namespace coxswain::registry {
@@ -40,7 +41,15 @@ constexpr Source kSources[] = {{"emptyDir", "emptyDir"},
                                {"ephemeral", "ephemeral"},
                                {"image", "image"}};
 
+// The server's own volume is valid. Recognising it costs a fraction of checking it for each write of a pod.
+bool is_token_volume(const json::Value& volume) {
+  const json::Value* source = volume.find("projected");
+  return source != nullptr && volume.as_object().size() == 2 && volume.find("name") != nullptr &&
+         *source == token_volume_source();
+}
+
 void validate_sources(const json::Value& volume, const std::string& path, FieldErrors& errors) {
+  if (is_token_volume(volume)) return;
   int sources = 0;
   for (const Source& source : kSources) {
     const json::Value* value = object_at(volume, source.name);

@@ -85,13 +85,20 @@ void run_rules_of_kind(const Attempt& attempt, Causes& causes) {
   }
 }
 
+// Whether the object is a request body whose types were checked when it was decoded, and that only the
+// server's own code has changed since.
+bool has_checked_types(const Attempt& attempt) {
+  const RequestInfo& info = attempt.call.info;
+  return info.verb == "create" && info.subresource.empty() && !attempt.is_shown && !attempt.resource().custom;
+}
+
 api::ApiResult<void> check_object(Attempt& attempt) {
   if (only_frees(attempt)) return {};
   Causes& causes = attempt.causes;
   const json::Value& object = attempt.operation.object;
   check_metadata(attempt.resource(), attempt.strategy(), object, causes);
   check_entry_limit(*attempt.resource().type, attempt.operation.old, object, causes);
-  check_schema(*attempt.resource().type, object, causes);
+  if (!has_checked_types(attempt)) check_schema(*attempt.resource().type, object, causes);
   if (attempt.operation.old != nullptr) check_finalizers(attempt.old, object, causes);
   if (causes.empty() && attempt.rules == Rules::kObject) COX_RETURN_IF_ERROR(allocate(attempt));
   run_rules_of_kind(attempt, causes);
