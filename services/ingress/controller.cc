@@ -113,6 +113,7 @@ class Ingresses {
     retry_ = false;
     requests_ = 0;
     keep_class();
+    warn_of_missing_classes();
     look_at_nodes();
     const auto recorded = owners_.get(kOwnersNamespace, kOwnersName);
     Plan plan = make_plan(objects(recorded.get()), guard());
@@ -146,7 +147,7 @@ class Ingresses {
     }
     if (requests_ == kMostWrites) return Requeue::after(0);
     if (retry_) return Requeue::after(kRetryMs);
-    return plan.reports.empty() ? Requeue::none() : Requeue::after(kRemindMs);
+    return plan.reports.empty() && without_class_.empty() ? Requeue::none() : Requeue::after(kRemindMs);
   }
 
   controllers::RoundWrites writes;
@@ -180,6 +181,25 @@ class Ingresses {
     if (std::ranges::none_of(classes, [](const auto& one) { return is_default(*one); }))
       own.metadata.annotations[kIsDefault] = "true";
     succeeded(context_.client.create(own), "the IngressClass");
+  }
+
+  // Copied manifests often name the class of a controller that this cluster does not have.
+  void warn_of_missing_classes() {
+    const auto before = std::exchange(without_class_, {});
+    const std::int64_t now_ms = context_.clock.now_ms();
+    for (const IngressPtr& ingress : ingresses_.list()) {
+      const std::string name = ingress->spec.ingressClassName.value_or(kClass);
+      if (name == kClass || classes_.get(name) != nullptr) continue;
+      const std::string key = ingress->metadata.uid + "/" + name;
+      const auto warned = before.find(key);
+      const bool is_due = warned == before.end() || now_ms - warned->second >= kRemindMs;
+      without_class_[key] = is_due ? now_ms : warned->second;
+      if (!is_due) continue;
+      context_.events.warning(*ingress, "NotRouted",
+                              "the IngressClass " + name +
+                                  " does not exist: install its controller, or set ingressClassName to " +
+                                  kClass);
+    }
   }
 
   void look_at_nodes() {
@@ -312,7 +332,8 @@ class Ingresses {
   const client::Lister<ConfigMap>& owners_;
   const client::Lister<NodeAddress>& nodes_;
   Doors doors_;
-  std::map<std::string, Told> told_;  // by the key of each Ingress of this controller
+  std::map<std::string, std::int64_t> without_class_;  // the time of the last warning, by UID/CLASS
+  std::map<std::string, Told> told_;                   // by the key of each Ingress of this controller
   LogThrottle throttle_{60'000};
   // The state of the current round.
   std::string own_address_;

@@ -118,7 +118,8 @@ void Session::backend_ended(bool in_order) {
 void Session::backend_unreachable() {
   if (phase_ != Phase::kAnswerHead) return drop_link();
   if (++now_.attempts < std::min(kMostAttempts, now_.backend->size())) return open_link(++now_.index);
-  refuse({kBadGateway, "no endpoint of the Service accepts the connection"});
+  refuse({kBadGateway,
+          "no endpoint of the Service accepts the connection: check its targetPort, and NetworkPolicies"});
 }
 
 bool Session::pass_request_body() {

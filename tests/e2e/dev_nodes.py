@@ -3,6 +3,7 @@
 
 usage: dev_nodes.py BUILD_DIR      exits 77 (skipped) without root, dockerd or systemd's tools, and says so
 """
+import json
 import os
 import pathlib
 import re
@@ -60,6 +61,27 @@ def test_network_policies_hold_between_nodes(dev):
     kubectl = kubectl_of(dev)
     first, = set(kubectl("get", "pods", "-l", "app=peer", "-o", "jsonpath={.items[*].metadata.name}").split()) - {"on-node-2", "on-node-3"}
     check_policies(kubectl, dev.home.parent, "on-node-2", "on-node-3", first)
+
+
+def test_a_policy_can_allow_the_ingress(dev):
+    """Uses the address that docs/operations.md names."""
+    kubectl = kubectl_of(dev)
+
+    def allow(cidr):
+        spec = {"podSelector": {"matchLabels": {"name": "on-node-2"}}, "ingress": [{"from": [{"ipBlock": {"cidr": cidr}}]}]}
+        file = dev.home.parent / "policy.json"
+        file.write_text(json.dumps({"apiVersion": "networking.k8s.io/v1", "kind": "NetworkPolicy", "metadata": {"name": "web"}, "spec": spec}))
+        kubectl("apply", "-f", file)
+
+    def answer():
+        return run("curl", "-sm", "30", "--noproxy", "*", "-H", "Host: peer.test", "http://192.0.2.10/")
+
+    allow("198.51.100.1/32")
+    kubectl("create", "ingress", "web", "--rule=peer.test/=on-node-2:80")
+    wait_until("the Ingress is blocked, and gives a hint", 60, lambda: "NetworkPolicies" in answer())
+    allow("10.243.0.1/32")
+    wait_until("it is let in", 60, lambda: "on-node-2" in answer())
+    kubectl("delete", "ingress/web", "networkpolicy/web")
 
 
 def test_status_logs_load_and_a_second_up(dev):

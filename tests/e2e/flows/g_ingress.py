@@ -105,6 +105,12 @@ def test_source_ranges_and_the_local_policy(c):
     wait_until("and so does the port", 20, lambda: fails(url) == 7)
 
 
+def test_a_missing_class_is_explained(c):
+    ingress(c, NS, "copied", [("copied.test", "Prefix", "/", "web")], ingressClassName="nginx")
+    wait_for_event(c, NS, "copied", "the IngressClass nginx does not exist")
+    c.kubectl("delete", "ingress/copied", "-n", NS)
+
+
 def test_an_ingress_waits_for_its_port(c):
     wait_until("the default class", 20, lambda: c.get("ingressclass/coxswain")["metadata"]["annotations"])
     with socket.create_server(("", 80)):  # without an Ingress, the port is free
