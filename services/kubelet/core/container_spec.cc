@@ -294,6 +294,8 @@ SandboxSpec sandbox_spec(const v1::Pod& pod, int attempt, const NodeCapacity& no
   SandboxSpec out;
   set_identity(pod, attempt, out);
   out.own_rules = may_have_packet_rules(pod);
+  out.has_privileged = std::ranges::any_of(pod.spec.containers, privileged) ||
+                       std::ranges::any_of(pod.spec.initContainers, privileged);
   out.namespaces = namespaces_of(pod);
   if (!pod.spec.hostNetwork) out.hostname = pod_hostname(pod);
   out.ports = host_ports(pod);

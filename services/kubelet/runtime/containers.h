@@ -88,6 +88,7 @@ struct SandboxSpec : ContainerRecord {
   std::vector<PortBinding> ports;
   std::map<std::string, std::string> sysctls;
   int oom_score_adj = 0;
+  bool has_privileged = false;  // CRI runtimes may refuse privileged containers in other sandboxes
 };
 
 struct Mount {

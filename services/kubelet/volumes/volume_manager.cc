@@ -124,6 +124,8 @@ Result<std::string> sub_path_of(const v1::VolumeMount& mount, const Environment&
   COX_ASSIGN_OR_RETURN(std::string path, expand(mount.subPathExpr, environment, /*needs_values=*/true));
   if (("/" + path + "/").find("/../") != std::string::npos || path.find('\0') != std::string::npos)
     return make_error(ErrorCode::kInvalidArgument, "the expanded subPathExpr must not contain '..' or NUL");
+  if (path.starts_with('/'))
+    return make_error(ErrorCode::kInvalidArgument, "the expanded subPathExpr must be a relative path");
   return path;
 }
 

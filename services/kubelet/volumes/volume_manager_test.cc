@@ -607,6 +607,10 @@ TEST_CASE("volumes: a subPathExpr needs values that stay in its folder") {
   for (const auto& [name, value, works] :
        {std::tuple{"X", "b", true}, {"Y", "b", false}, {"X", "", false}, {"X", "..", false}})
     CHECK(volumes.mounts(pod_with(host_path(disk.host())), app, {{name, value}}).ok() == works);
+  app.volumeMounts[0].subPathExpr = "$(X)";
+  const auto absolute = volumes.mounts(pod_with(host_path(disk.host())), app, {{"X", "/tmp"}});
+  REQUIRE_FALSE(absolute.ok());
+  CHECK_THAT(absolute.error().message, Catch::Contains("must be a relative path"));
 }
 
 TEST_CASE("volumes: a local PersistentVolume gets the fsGroup, and one with a hostPath is created") {

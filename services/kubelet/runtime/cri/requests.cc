@@ -235,6 +235,7 @@ Result<Writer> run_sandbox_request(const SandboxSpec& spec, const Placement& pla
   const Writer security = Writer()
                               .child(1, namespaces_message(spec.namespaces))
                               .child(3, Writer().number(1, kSandboxUser))
+                              .number(6, spec.has_privileged)
                               .child(8, Writer().number(1, kSandboxUser))
                               .child(9, Writer().number(1, kRuntimeDefault));
   Writer config = sandbox_config(spec, spec.hostname, placement, Writer().child(2, security).map(3, sysctls));

@@ -125,3 +125,10 @@ TEST_CASE("an image is refused if it has containerd's control labels, or unreada
   CHECK_FALSE(passes(labelled("io.cri-containerd.kind")));
   CHECK_FALSE(passes("json: error calling MarshalJSON"));
 }
+
+TEST_CASE("a sandbox is privileged only if one of its containers is") {
+  SandboxSpec spec;
+  spec.has_privileged = GENERATE(false, true);
+  const std::string request = run_sandbox_request(spec, {})->bytes();
+  CHECK((Reader(request).child(1).child(8).child(2).number(6) == 1) == spec.has_privileged);
+}
