@@ -118,6 +118,17 @@ def test_the_shop_keeps_its_orders(dev):
     kubectl("delete", "namespace", "shop")
 
 
+def test_secrets_are_encrypted_by_default(dev):
+    def is_stored(text):
+        return subprocess.run(["grep", "-rqF", text, dev.home / "store"]).returncode == 0
+    dev.run("kubectl", "create", "secret", "generic", "canary", "--from-literal=word=hidden-canary")
+    dev.run("kubectl", "create", "configmap", "canary", "--from-literal=word=visible-canary")
+    encoded = dev.run("kubectl", "get", "secret/canary", "-o", "jsonpath={.data.word}").stdout
+    check(is_stored("visible-canary") and not is_stored("hidden-canary") and not is_stored(encoded), "only the ConfigMap is readable on disk")
+    subprocess.run([f"{dev.build_dir}/bin/coxctl", "--kubeconfig", dev.home / "kubeconfig/admin.conf", "store", "keys", "rotate"], check=True)
+    check(dev.run("kubectl", "get", "secret/canary", "-o", "jsonpath={.data.word}").stdout == encoded, "the Secret outlives its key")
+
+
 def settled(dev):
     """Whether each pod has its two containers, its own and its sandbox, and no other one runs."""
     before = sorted(dev.containers())

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """End-to-end tests: the real daemons, the real kubectl, a real dockerd or containerd.
 
-usage: run.py BUILD_DIR [--control-plane alone|three|etcd] [--runtime docker|containerd] [FLOW...]
+usage: run.py BUILD_DIR [--control-plane alone|three|etcd] [--runtime docker|containerd] [--all-except] [FLOW...]
                                        run all flows, or those named (file names in flows/, without .py)
        run.py --list
 
@@ -43,8 +43,8 @@ LANES = 3
 def missing(control_plane, runtime):
     if os.geteuid() != 0:
         return "root is needed for containers and nftables"
-    tools = [os.environ.get("COXSWAIN_KUBECTL", "kubectl"), "nft", "curl", "ip", "unshare"]
-    packages = {"kubectl": "kubernetes-client", "etcd": "etcd-server"}
+    tools = [os.environ.get("COXSWAIN_KUBECTL", "kubectl"), "nft", "curl", "ip", "unshare", "node"]
+    packages = {"kubectl": "kubernetes-client", "etcd": "etcd-server", "node": "nodejs"}
     for tool in [*tools, *(["etcd", "openssl"] if control_plane == "etcd" else [])]:
         if shutil.which(tool) is None:
             return f"{tool} is not installed" + (f": apt-get install {packages[tool]}" if tool in packages else "")
@@ -103,6 +103,7 @@ def parse():
     parser.add_argument("flows", nargs="*")
     parser.add_argument("--control-plane", default="alone", choices=list(KINDS))
     parser.add_argument("--runtime", default="docker", choices=list(RUNTIMES))
+    parser.add_argument("--all-except", action="store_true")
     parser.add_argument("--list", action="store_true")
     options = parser.parse_intermixed_args()
     unknown = sorted(set(options.flows) - set(flow_names()))
@@ -110,6 +111,8 @@ def parse():
         raise SystemExit(f"there is no flow {', '.join(unknown)}; run.py --list shows all")
     if not options.list and not options.build_dir:
         raise SystemExit(__doc__)
+    if options.all_except:
+        options.flows = [name for name in flow_names() if name not in options.flows]
     return options
 
 

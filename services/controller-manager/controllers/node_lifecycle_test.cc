@@ -1,3 +1,6 @@
+#include <chrono>
+#include <thread>
+
 #include "services/controller-manager/test_cluster.h"
 
 namespace coxswain::controllers {
@@ -71,6 +74,35 @@ TEST_CASE("a taint evicts pods even if the Node cannot be written") {
     return cluster.api.json("GET", pods + "/p", 200).find_path({"metadata", "deletionTimestamp"}) != nullptr;
   }));
   CHECK_THAT(cluster.api.send("GET", "/api/v1/nodes/n")->body(), !Catch::Contains("timeAdded"));
+}
+
+TEST_CASE("removing a taint cancels a pending eviction") {
+  const std::string pods = "/api/v1/namespaces/default/pods";
+  TestCluster cluster;
+  cluster.api.json("POST", "/api/v1/nodes", 201,
+                   R"({"metadata":{"name":"n"},"spec":{"taints":[{"key":"t","effect":"NoExecute"}]}})");
+  for (const std::string seconds : {"0", "6"}) {
+    cluster.api.json("POST", pods, 201,
+                     R"({"metadata":{"name":"after-)" + seconds + R"("},"spec":{"nodeName":"n",
+      "containers":[{"name":"c","image":"i"}],
+      "tolerations":[{"key":"t","effect":"NoExecute","tolerationSeconds":)" +
+                         seconds + "}]}}");
+  }
+  const auto is_evicted = [&](const std::string& name) {
+    return cluster.api.json("GET", pods + "/" + name, 200).find_path({"metadata", "deletionTimestamp"}) !=
+           nullptr;
+  };
+  const auto began = std::chrono::steady_clock::now();
+  cluster.run("node_lifecycle");
+  REQUIRE(eventually([&] { return is_evicted("after-0"); }));
+  cluster.api.json("PATCH", "/api/v1/nodes/n", 200, R"({"spec":{"taints":null}})",
+                   "application/merge-patch+json");
+  if (std::chrono::steady_clock::now() - began > std::chrono::seconds(3)) {
+    WARN("the machine was too slow to remove the taint in time");
+    return;
+  }
+  std::this_thread::sleep_for(std::chrono::seconds(7));
+  CHECK_FALSE(is_evicted("after-6"));
 }
 
 }  // namespace

@@ -1,4 +1,5 @@
-"""Flow 11: startup, liveness and readiness probes by exec, HTTP and TCP; lifecycle hooks."""
+"""Flow 11: startup, liveness and readiness probes by exec, HTTP, TCP and gRPC; lifecycle hooks."""
+import subprocess
 import time
 
 from cluster import check, is_ready, wait_until
@@ -42,6 +43,31 @@ def test_exec_liveness_restarts(c):
     check(any("Liveness probe failed" in m for m in events(c, "live", "Unhealthy")), "an Unhealthy event")
     check(any("failed liveness probe, will be restarted" in m for m in events(c, "live", "Killing")), "a Killing event")
     wait_until("it is ready again", 10, lambda: is_ready(get(c, "live")))
+
+
+GRPC_HEALTH = """require("http2").createServer((request, answer) => {
+  const status = request.url == "/grpc.health.v1.Health/Check" && require("fs").existsSync(process.argv[1]) ? 1 : 2;  // SERVING, NOT_SERVING
+  request.resume().on("end", () => {
+    answer.writeHead(200, {"content-type": "application/grpc"}).addTrailers({"grpc-status": 0});
+    answer.end(Buffer.from([0, 0, 0, 0, 2, 8, status]));
+  });
+}).listen(17001)"""
+
+
+def test_readiness_by_grpc(c):
+    """The image has no HTTP/2 server, so the pod shares the network of one that runs on the node."""
+    serving = c.home / "grpc-is-serving"
+    serving.touch()
+    with subprocess.Popen(["node", "-e", GRPC_HEALTH, serving]) as server:
+        try:
+            c.apply(container("grpc", "    readinessProbe: {grpc: {port: 17001}, periodSeconds: 1, timeoutSeconds: 5}\n  hostNetwork: true"))
+            c.wait_ready(NS, "app=grpc", 1)
+            serving.unlink()
+            wait_until("it is not ready", 30, lambda: not is_ready(get(c, "grpc")))
+            wait_until("an event says why", 30, lambda: any("NOT_SERVING" in message for message in events(c, "grpc", "Unhealthy")))
+        finally:
+            server.kill()
+    c.kubectl("delete", "pod", "grpc", "-n", NS, "--wait=false")
 
 
 def test_readiness_by_tcp_and_http(c):

@@ -106,7 +106,8 @@ def test_names_and_addresses(c):
   dnsPolicy: None
   dnsConfig: {nameservers: [192.0.2.53], searches: [example.org], options: [{name: ndots, value: "2"}]}""")
             + "---" + one("hostnet", "    ports: [{containerPort: 18080}]", "  hostNetwork: true")
-            + "---" + one("hostport", "    ports: [{containerPort: 8080, hostPort: 18081}]", "", "[/app/web]"))
+            + "---" + one("hostport", "    ports: [{containerPort: 8080, hostPort: 18081}, {containerPort: 9001, hostPort: 18081, protocol: UDP}]",
+                          "", "[/app/web]"))
     c.wait_ready(NS, "app=named", 1)
     check(sh(c, "named", "hostname; hostname -f") == f"alpha\nalpha.team.{NS}.svc.cluster.local", "host name")
     check(sh(c, "named", "cat /etc/hostname") == "alpha", "/etc/hostname")
@@ -121,6 +122,7 @@ def test_names_and_addresses(c):
     check(sh(c, "hostnet", "cat /etc/hosts").startswith("# Kubernetes-managed hosts file (host network).\n"), "its hosts")
     c.wait_ready(NS, "app=hostport", 1)
     wait_until("the host port answers", 10, lambda: "name=" in c.curl(f"http://{NODE_IP}:18081/cgi-bin/who"))
+    wait_until("the same port answers datagrams", 10, lambda: sh(c, "named", f"/app/udp {NODE_IP} 18081 && echo answered").endswith("answered"))
 
 
 def test_sidecars_and_deadline(c):

@@ -139,3 +139,26 @@ def test_a_deleted_claim_takes_its_data_along(c):
     wait_until("claim, volume and folder are gone", 30, lambda: not folder.exists()
                and c.kubectl("get", "pv", volume, ok=False).returncode != 0 and c.kubectl("get", "pvc", "data", *N, ok=False).returncode != 0)
     c.kubectl("delete", "namespace", NS)
+
+
+def test_each_pod_of_a_statefulset_keeps_its_data(c):
+    ns = ["-n", "claims-of-sets"]
+    c.apply(namespace(ns[1]) + f"""---
+apiVersion: apps/v1
+kind: StatefulSet
+metadata: {{name: db, namespace: {ns[1]}}}
+spec:
+  replicas: 2
+  selector: {{matchLabels: {{app: db}}}}
+  volumeClaimTemplates: [{{metadata: {{name: data}}, spec: {{accessModes: [ReadWriteOnce], resources: {{requests: {{storage: 1Mi}}}}}}}}]
+  template:
+    metadata: {{labels: {{app: db}}}}
+    spec:
+      terminationGracePeriodSeconds: 1
+      containers:
+      - {{name: c, image: "coxswain/e2e:1", command: [sh, -c, "hostname >> /data/starts; sleep 1000"], volumeMounts: [{{name: data, mountPath: /data}}]}}
+""")
+    for starts in (1, 2):
+        wait_until(f"the volume of db-1 shows {starts} starts", 90, lambda: c.kubectl("exec", "db-1", *ns, "--", "cat", "/data/starts") == "db-1\n" * starts, 1)
+        c.kubectl("delete", "pod", "db-1", *ns, "--wait=false")
+    c.kubectl("delete", "namespace", ns[1], "--wait=false")
