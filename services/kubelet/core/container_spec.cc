@@ -317,7 +317,7 @@ Result<ContainerSpec> container_spec(const ContainerRequest& in) {
   out.spec_hash = container_hash(c);
   out.image_digest = in.image_digest;
   out.termination_message_path = in.termination_message_path;
-  out.image = c.image;
+  out.image = out.image_name = c.image;
   ProgramSize size = in.other_programs;
   for (const auto& [name, value] : in.environment) size.bytes += listed_bytes(name) + listed_bytes(value);
   COX_RETURN_IF_ERROR(check_size(size));

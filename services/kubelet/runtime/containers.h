@@ -109,6 +109,7 @@ struct ContainerSize {
 
 struct ContainerSpec : ContainerRecord, ContainerSize {
   std::string image;
+  std::string image_name;  // as the pod spells it, even if `image` is an id; CRI-O checks signatures by name
   std::vector<std::string> command;  // the entry point; empty: the image's ENTRYPOINT
   std::vector<std::string> args;     // if both are empty, the image's CMD is used
   std::vector<std::string> env;      // "A=b"

@@ -144,7 +144,7 @@ Described read_container_status(const Reader& answer) {
   out.oom_killed = reason == "OOMKilled";
   if (reason == "StartError") out.error = status.has(11) ? status.text(11) : reason;
   const json::Value info = verbose_part(answer, "info");
-  if (out.state == RunState::kRunning) out.process = info.get_int("pid");
+  if (out.state != RunState::kExited) out.process = info.get_int("pid");
   const json::Value* mounts = info.find_path({"runtimeSpec", "mounts"});
   if (!mounts || !mounts->is_array()) return out;
   for (const json::Value& mount : mounts->as_array()) {

@@ -167,6 +167,12 @@ Result<void> Images::provide_sandbox_image(const Settings& settings) {
   if (present) return {};
   const std::string tar = folder_ + "/pause.tar";
   COX_RETURN_IF_ERROR(write_file_atomic(tar, pause_image_tar(kOwnSandboxImage), 0600, Durability::kRemade));
+  if (settings.snapshotter.empty()) {  // the runtime is not containerd
+    return make_error(
+        ErrorCode::kIo,
+        "the container runtime has no pause image: for CRI-O, run `skopeo copy docker-archive:" + tar +
+            " containers-storage:" + kOwnSandboxImage + "`");
+  }
   const int exit_code = run_program({"ctr", "--address", client_.socket().c_str(), "--namespace",
                                      kContainerdNamespace, "--timeout", "60s", "images", "import",
                                      "--snapshotter", settings.snapshotter.c_str(), tar.c_str()});

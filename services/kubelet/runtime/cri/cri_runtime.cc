@@ -78,8 +78,12 @@ class CriRuntime : public Runtime {
 
   Result<std::vector<ObservedContainer>> list() override {
     COX_ASSIGN_OR_RETURN(const std::string runtime, name());
-    std::set<std::string> unused_logs =
-        log_folder_names();  // read first, because a log folder is made after its container
+    // In this order, the container of each folder is either still being created or in the list.
+    std::set<std::string> unused_logs = log_folder_names();
+    {
+      const std::lock_guard lock(mutex_);
+      for (const std::string& folder : creating_) unused_logs.erase(folder);
+    }
     COX_ASSIGN_OR_RETURN(std::vector<Described> all, sandboxes(""));
     std::erase_if(all, [this](const Described& sandbox) { return is_retired(sandbox.id); });
     COX_ASSIGN_OR_RETURN(const std::vector<Described> others, containers(""));
@@ -142,7 +146,7 @@ class CriRuntime : public Runtime {
       return make_error(
           ErrorCode::kUnimplemented,
           "the kubelet does not see the process of the sandbox, so it cannot limit the pod: run "
-          "it beside the container runtime, with a handler like runc");
+          "it beside the container runtime, with a handler like runc. CRI-O needs drop_infra_ctr = false");
     }
     running_.started(made);
     return made.id;
@@ -179,17 +183,21 @@ class CriRuntime : public Runtime {
     // The runtime reads the profile only while it creates the container.
     if (has_seccomp_profile(spec))
       COX_RETURN_IF_ERROR(write_file_atomic(placement.seccomp_file, spec.seccomp, 0600, Durability::kRemade));
-    const auto answer = client_.runtime("CreateContainer", request);
+    const auto answer = create_with_log_folder(spec, request);
     if (has_seccomp_profile(spec)) ::unlink(placement.seccomp_file.c_str());
     if (!answer.ok()) return answer.error();
     return with_files_of(spec.image, Reader(*answer).text(1));
   }
 
   Result<void> start(const std::string& id) override {
-    COX_ASSIGN_OR_RETURN(const Described made, status(id, /*verbose=*/false));
+    COX_ASSIGN_OR_RETURN(const Described made, status(id, /*verbose=*/true));
     if (made.state != RunState::kRunning) {
       ::mkdir(logs_of(made).c_str(), 0700);  // the runtime reports it if the folder is missing
-      COX_RETURN_IF_ERROR(prepare_process_limit(made.id, made.pids_limit));
+      // CRI-O has already made the process, which waits for the start.
+      const auto waiting = static_cast<pid_t>(made.process);
+      COX_RETURN_IF_ERROR(in_container(waiting, id)
+                              ? ensure_limits(waiting, id, made.pids_limit, made.user_limit)
+                              : prepare_process_limit(id, made.pids_limit));
       const auto answer = client_.runtime("StartContainer", about(id));
       // Without the kill, the runtime would keep waiting for the start.
       if (failed_with(answer, ErrorCode::kDeadlineExceeded)) end_container(id);
@@ -263,7 +271,8 @@ class CriRuntime : public Runtime {
   }
 
   Result<void> limit_shared_files(const ObservedContainer& sandbox) override {
-    return kubelet::limit_shared_files("/" + sandbox.id + "/shm");
+    COX_ASSIGN_OR_RETURN(const std::string runtime, name());
+    return kubelet::limit_shared_files("/" + sandbox.id + (runtime == "cri-o" ? "/userdata/shm" : "/shm"));
   }
 
   // The runtime counts whole seconds, but it also kills the command when the call ends.
@@ -388,7 +397,7 @@ class CriRuntime : public Runtime {
       COX_RETURN_IF_ERROR(kill(id));
       COX_ASSIGN_OR_RETURN(seen, status(id, /*verbose=*/true));
     }
-    if (seen.state == RunState::kRunning && !running_.follow(seen, seen.sandbox ? "" : logs_of(seen)))
+    if (seen.state != RunState::kRunning || !running_.follow(seen, seen.sandbox ? "" : logs_of(seen)))
       seen.process = 0;
     return seen;
   }
@@ -415,6 +424,18 @@ class CriRuntime : public Runtime {
     if (!answer.ok() && answer.error().code != ErrorCode::kUnimplemented) return answer.error();
     out.systemd = answer.ok() && Reader(*answer).has(1) && Reader(*answer).child(1).number(1) == 0;
     return out;
+  }
+
+  // CRI-O opens the log when it creates a container, and containerd when it starts it.
+  Result<std::string> create_with_log_folder(const ContainerSpec& spec, const Writer& request) {
+    std::unique_lock lock(mutex_);
+    creating_.insert(log_folder_name(spec));
+    lock.unlock();
+    ::mkdir(logs_of(spec).c_str(), 0700);
+    Result<std::string> answer = client_.runtime("CreateContainer", request);
+    lock.lock();
+    creating_.erase(log_folder_name(spec));
+    return answer;
   }
 
   // Returns `id` if the container has the files of `image`. Otherwise removes the container and fails.
@@ -501,8 +522,9 @@ class CriRuntime : public Runtime {
   Running running_;
   UserFiles user_files_;
   std::mutex mutex_;
-  std::string name_;               // RuntimeInfo::name; guarded by mutex_
-  std::set<std::string> retired_;  // see remove_sandbox(); guarded by mutex_
+  std::string name_;                // RuntimeInfo::name; guarded by mutex_
+  std::set<std::string> retired_;   // see remove_sandbox(); guarded by mutex_
+  std::set<std::string> creating_;  // log folders that have no container yet; guarded by mutex_
   // These have threads, which use the members above.
   std::map<std::string, Stopping> stopping_;  // by the id of the container; guarded by mutex_
   std::jthread rotation_;

@@ -261,7 +261,7 @@ Result<Writer> create_container_request(const ContainerSpec& spec, const Placeme
     resources.map(9, {{"pids.max", std::to_string(spec.pids_limit)}});
   Writer config;
   config.child(1, Writer().text(1, spec.name).number(2, spec.attempt))
-      .child(2, Writer().text(1, spec.image))
+      .child(2, Writer().text(1, spec.image).text(18, spec.image_name))
       .text(11, log_folder_name(spec) + "/" + kCurrentLog)
       .child(15, Writer().child(1, resources).child(2, security));
   COX_RETURN_IF_ERROR(write_program(spec, config));

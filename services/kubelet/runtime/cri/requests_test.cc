@@ -132,3 +132,12 @@ TEST_CASE("a sandbox is privileged only if one of its containers is") {
   const std::string request = run_sandbox_request(spec, {})->bytes();
   CHECK((Reader(request).child(1).child(8).child(2).number(6) == 1) == spec.has_privileged);
 }
+
+TEST_CASE("the runtime gets both the id of an image and its name in the pod") {
+  ContainerSpec spec;
+  spec.image = "sha256:1";
+  spec.image_name = "example.com/app:1";
+  const std::string request = create_container_request(spec, {})->bytes();
+  const Reader image = Reader(request).child(2).child(2);
+  CHECK(image.text(1) + " " + image.text(18) == "sha256:1 example.com/app:1");
+}
