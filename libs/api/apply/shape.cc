@@ -248,9 +248,6 @@ void Parts::add_implied(const Shape& shape, const json::Value& value) {
 
 void Parts::sort() {
   std::sort(parts_.begin(), parts_.end(), [](const Part& a, const Part& b) {
-    // The first letter decides most comparisons, which saves a call.
-    if (!a.name.empty() && !b.name.empty() && a.name[0] != b.name[0])
-      return std::char_traits<char>::lt(a.name[0], b.name[0]);
     const int order = a.name.compare(b.name);
     return order != 0 ? order < 0 : std::less<>()(a.value, b.value);
   });

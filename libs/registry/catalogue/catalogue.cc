@@ -13,13 +13,7 @@ using Key = std::tuple<std::string_view, std::string_view, std::string_view>;
 Key key_of(const CatalogueEntry& entry) {
   return {entry.resource->plural, entry.resource->group, entry.resource->version};
 }
-bool comes_before(const CatalogueEntry& entry, const Key& key) {
-  // The first letter decides most steps of a search, and each write makes about ten searches.
-  const std::string_view own = entry.resource->plural, other = std::get<0>(key);
-  if (!own.empty() && !other.empty() && own[0] != other[0])
-    return std::char_traits<char>::lt(own[0], other[0]);
-  return key_of(entry) < key;
-}
+bool comes_before(const CatalogueEntry& entry, const Key& key) { return key_of(entry) < key; }
 
 }  // namespace
 

@@ -7,7 +7,6 @@
 #include "libs/common/base/clock.h"
 #include "libs/common/base/strings.h"
 #include "libs/registry/documents/document_path.h"
-#include "libs/registry/documents/field_finder.h"
 #include "libs/registry/kinds/kinds.h"
 
 namespace coxswain::registry {
@@ -139,12 +138,11 @@ void canonicalize_all(const schema::Field& field, json::Value& value) {
 
 void defaults_at(const schema::Type& type, json::Value& object) {
   if (!object.is_object()) return;
-  const FieldFinder finder(type, object.as_object());
   for (const schema::Field& field : type.fields) {
     const bool may_change =
         !field.default_json.empty() || field.kind == schema::Kind::kStruct || has_spellings(field.kind);
     if (!may_change) continue;
-    json::Value* value = finder.find(field);
+    json::Value* value = object.find(field.name);
     if ((value == nullptr || value->is_null()) && !field.default_json.empty()) {
       Result<json::Value> parsed = json::parse(field.default_json);
       if (parsed.ok()) object.set(field.name, std::move(*parsed));

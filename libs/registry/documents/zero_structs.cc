@@ -1,7 +1,5 @@
 #include "libs/registry/documents/zero_structs.h"
 
-#include "libs/registry/documents/field_finder.h"
-
 namespace coxswain::registry {
 namespace {
 
@@ -95,11 +93,10 @@ bool omit_empty_fields(const schema::Type& type, json::Value& object) {
 
 void add_zero_structs(const schema::Type& type, json::Value& object) {
   if (!object.is_object()) return;
-  const FieldFinder finder(type, object.as_object());
   for (const schema::Field& field : type.fields) {
-    if (field.keeps_zero && finder.find(field) == nullptr) add_zero_scalar(field, object);
+    if (field.keeps_zero && object.find(field.name) == nullptr) add_zero_scalar(field, object);
     if (field.kind != schema::Kind::kStruct || field.type == nullptr) continue;
-    if (json::Value* value = finder.find(field); value != nullptr && !value->is_null()) {
+    if (json::Value* value = object.find(field.name); value != nullptr && !value->is_null()) {
       visit_structs(field, *value, add_zero_structs);
     } else if (by_value_struct(field)) {
       object.set(field.name, zero_struct(*field.type));
