@@ -183,7 +183,6 @@ class ClientImpl final : public AsyncClient {
 
   void configure(CURL* handle) const {
     server_.configure(handle);
-    curl_easy_setopt(handle, CURLOPT_HTTP_VERSION, CURL_HTTP_VERSION_1_1);
     // Each watch keeps both buffers. With TLS, a buffer larger than one record gains little.
     const long buffer_bytes = server_.options.base_url.starts_with("https:") ? 16384 : 65536;
     curl_easy_setopt(handle, CURLOPT_BUFFERSIZE, buffer_bytes);

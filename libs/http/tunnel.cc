@@ -33,6 +33,8 @@ class CurlTunnel final : public Tunnel {
     end_when_stopped(handle_, stop);
     curl_easy_setopt(handle_, CURLOPT_URL, server_.options.base_url.c_str());
     curl_easy_setopt(handle_, CURLOPT_CONNECT_ONLY, 1L);
+    // Older OpenSSL may let a server choose HTTP/2 even if only HTTP/1.1 was offered.
+    curl_easy_setopt(handle_, CURLOPT_SSL_ENABLE_ALPN, 0L);
     curl_easy_setopt(handle_, CURLOPT_ERRORBUFFER, message);
     const CURLcode code = curl_easy_perform(handle_);
     curl_easy_setopt(handle_, CURLOPT_ERRORBUFFER, nullptr);

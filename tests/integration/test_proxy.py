@@ -135,6 +135,27 @@ def test_only_the_kubelet_of_the_node_is_called_with_credentials(s):
 
 
 @starts_itself
+def test_an_upgrade_reaches_a_pod_that_prefers_http2(s):
+    """libcurl crashes if the server of a tunnel chooses HTTP/2, and sends its settings."""
+    class WithHttp2(Backend):
+        def finish_request(self, request, address):
+            self.context.set_alpn_protocols(["h2", "http/1.1"])
+            with self.context.wrap_socket(request, server_side=True) as connection:
+                if connection.selected_alpn_protocol() != "h2":
+                    return Request(connection, address, self)
+                connection.recv(1000)
+                connection.sendall(bytes.fromhex("000006 04 00 00000000 0003 000000fa"))
+                time.sleep(2)
+
+    start_in_own_network(s)
+    port = WithHttp2(serve, POD_IP, issue(s, "/CN=pod")).port
+    add_pod(s, "p", POD_IP, port)
+    answer = s.exchange(f"GET {DEFAULT}/pods/https:p:{port}/proxy/echo HTTP/1.1\r\nHost: a\r\n"
+                        "Connection: Upgrade\r\nUpgrade: echo\r\n\r\nhello\n".encode())
+    check(answer.endswith(b"HELLO\n"), f"the upgrade: {answer}")
+
+
+@starts_itself
 def test_pods_and_services(s):
     start_in_own_network(s)
     plain = Backend(serve, POD_IP)
