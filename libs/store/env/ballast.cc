@@ -25,6 +25,9 @@ class BallastFile : public File {
   Result<std::string> read_at(std::uint64_t offset, std::size_t size) override {
     return file_->read_at(offset, size);
   }
+  void prepare_small_writes(std::uint64_t offset, std::uint64_t end) override {
+    file_->prepare_small_writes(offset, end);
+  }
   Result<void> sync() override { return file_->sync(); }
   bool on_disk(std::string_view bytes) override { return file_->on_disk(bytes); }
   Result<void> truncate(std::uint64_t size) override { return file_->truncate(size); }

@@ -34,6 +34,9 @@ class File {
   // Grows the file to `size` and reserves the disk space. The new bytes read as zeros. After an error, the
   // file is unchanged or longer.
   virtual Result<void> allocate(std::uint64_t size) = 0;
+  // A hint that small synced writes will fill the allocated bytes from `offset` to `end`, which must be
+  // zeros. The content of the file does not change.
+  virtual void prepare_small_writes(std::uint64_t /*offset*/, std::uint64_t /*end*/) {}
   virtual Result<void> truncate(std::uint64_t size) = 0;
   virtual Result<std::uint64_t> size() = 0;
   // The disk space that the file uses. It is less than the size if the file system cannot reserve space.

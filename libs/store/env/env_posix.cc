@@ -1,10 +1,12 @@
 #include <dirent.h>
 #include <fcntl.h>
+#include <linux/magic.h>
 #include <sys/file.h>
 #include <sys/resource.h>
 #include <sys/stat.h>
 #include <sys/statvfs.h>
 #include <sys/sysinfo.h>
+#include <sys/vfs.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -102,6 +104,20 @@ class PosixFile : public File {
       return posix_error("allocate space for", path_, errno);
     }
     return {};
+  }
+
+  // ext4 and XFS mark allocated blocks as unwritten, so each sync of a new block has to write metadata, too.
+  // Writing zeros removes the marks of many blocks at once. A copy-on-write file system would gain nothing,
+  // and would lose the reservation.
+  void prepare_small_writes(std::uint64_t offset, std::uint64_t end) override {
+    static char zeros[64 << 10];  // not const, so that it takes no room in the program
+    struct statfs disk {};
+    if (::fstatfs(fd_.get(), &disk) != 0 ||
+        (disk.f_type != EXT4_SUPER_MAGIC && disk.f_type != XFS_SUPER_MAGIC))
+      return;
+    for (; offset < end; offset += sizeof zeros) {
+      if (!write_at(offset, std::string_view(zeros, sizeof zeros).substr(0, end - offset)).ok()) return;
+    }
   }
 
   Result<void> truncate(std::uint64_t size) override {

@@ -54,6 +54,15 @@ std::string closing_record(std::uint64_t next) {
   return record;
 }
 
+// When a small append enters a new MiB of its segment, prepares the rest of that MiB. For large appends,
+// writing each block twice would cost more than it saves.
+void prepare_next_appends(File& file, std::uint64_t begin, std::uint64_t end, std::uint64_t capacity) {
+  constexpr std::uint64_t kStep = 1 << 20, kSmallAppend = 48 << 10;
+  const bool enters_step = begin == kSegmentHeaderBytes || begin / kStep != end / kStep;
+  if (enters_step && end - begin <= kSmallAppend)
+    file.prepare_small_writes(end, std::min(capacity, (end / kStep + 1) * kStep));
+}
+
 }  // namespace
 
 Error Wal::damaged(const std::string& where, const std::string& what) const {
@@ -359,6 +368,7 @@ Result<void> Wal::append(const std::vector<Piece>& pieces) {
   last_ = number;
   offset_ += need;
   appended_bytes_ += need;
+  prepare_next_appends(*file_, offset_ - need, offset_, capacity_);
   return {};
 }
 

@@ -1,5 +1,7 @@
+#include <filesystem>
 #include <catch2/catch.hpp>
 
+#include "libs/store/conformance/stores.h"
 #include "libs/store/env/fault_env.h"
 #include "libs/store/log/record.h"
 #include "libs/store/log/wal.h"
@@ -382,6 +384,28 @@ TEST_CASE("synced entries survive a crash at any step, with any sectors lost") {
     }
   }
   CHECK(torn > 0);  // the test does produce torn writes
+}
+
+TEST_CASE("on a real disk, preparing blocks for small appends damages no entry, and grows no segment") {
+  const testing::TempDir home;
+  constexpr std::size_t kSegment = (2 << 20) + 5000;
+  std::vector<std::string> written;
+  for (int start = 0; start < 4; ++start) {
+    std::vector<std::string> found;
+    auto log = Wal::open(posix_env(), {home.path(), kSegment, true},
+                         [&](std::uint64_t, std::string_view payload) -> Result<void> {
+                           found.emplace_back(payload);
+                           return {};
+                         });
+    REQUIRE(log.ok());
+    REQUIRE((found == written));
+    for (int i = 0; i < 40; ++i) {
+      REQUIRE(append(**log, {written.emplace_back(30'001, 'a' + i)}).ok());
+      REQUIRE((*log)->sync().ok());
+    }
+  }
+  for (const auto& file : std::filesystem::directory_iterator(home.path()))
+    CHECK(file.file_size() == kSegment);
 }
 
 }  // namespace
