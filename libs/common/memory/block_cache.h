@@ -11,7 +11,7 @@ namespace coxswain::memory {
 class BlockCache {
  public:
   static constexpr std::size_t kLargestBlock = 520;
-  static constexpr std::size_t kBlocksOfOneSize = 64;
+  static constexpr std::size_t kBlocksOfOneSize = 255;
 
   BlockCache() {}  // NOLINT: "= default" would let new clear the shelves, and so make their pages resident
   BlockCache(const BlockCache&) = delete;
@@ -48,6 +48,7 @@ class BlockCache {
     return size <= kSmallestBlock ? 0 : (size - kSmallestBlock + kStep - 1) / kStep;
   }
 
+  static_assert(kBlocksOfOneSize <= UINT8_MAX);
   std::uint8_t counts_[kShelves] = {};
   void* shelves_[kShelves][kBlocksOfOneSize];
 };

@@ -25,11 +25,11 @@ std::int64_t clock_us(clockid_t clock) {
   return time.tv_sec * 1'000'000 + time.tv_nsec / 1000;
 }
 
-// Returns the CPU time of `work`, or 0 if it is very short. Reading the CPU clock needs a system call, which
-// would cost small requests 2 %. So that clock is read once a millisecond, and after work that has taken long
-// by the monotonic clock.
+// Returns the CPU time of `work`, or 0 if it is below `least_us`. Reading the CPU clock needs a system call,
+// which would cost small requests 2 %. So that clock is read once a millisecond, and after work that has
+// taken long by the monotonic clock.
 template <typename Work>
-std::int64_t processor_us(const Work& work) {
+std::int64_t processor_us(std::int64_t least_us, const Work& work) {
   constexpr std::int64_t kOldUs = 1'000;
   thread_local std::int64_t read_us = -kOldUs;
   thread_local std::int64_t spent_us = 0;
@@ -40,13 +40,13 @@ std::int64_t processor_us(const Work& work) {
   }
   work();
   const std::int64_t ended_us = clock_us(CLOCK_MONOTONIC);
-  if (ended_us - began_us < SlowUsers::kLittleUs) return 0;
+  if (ended_us - began_us < least_us) return 0;
   const std::int64_t now_spent_us = clock_us(CLOCK_THREAD_CPUTIME_ID);
   // Subtracts the time between the last reading and this request, which other requests may have used.
   const std::int64_t used_us = now_spent_us - spent_us - (began_us - read_us);
   read_us = ended_us;
   spent_us = now_spent_us;
-  return used_us < SlowUsers::kLittleUs ? 0 : used_us;
+  return used_us < least_us ? 0 : used_us;
 }
 
 std::size_t stored_bytes(const Call& call, const std::string& key) {
@@ -152,7 +152,7 @@ void take_turn(const CallPtr& call, void (*handle)(const CallPtr&)) {
   if (bytes == 0 && call->info.verb != "list") return handle(call);
   // Uses the current time, not the start of the request, because a client can delay its body.
   if (bytes <= kInlineBytes && !core.slow_users.contains(call->payer, core.clock.now_ms())) {
-    const std::int64_t took_us = processor_us([&] { handle(call); });
+    const std::int64_t took_us = processor_us(SlowUsers::kLittleUs, [&] { handle(call); });
     if (took_us > 0) core.slow_users.add(call->payer, took_us, core.clock.now_ms());
     return;
   }
@@ -161,6 +161,15 @@ void take_turn(const CallPtr& call, void (*handle)(const CallPtr&)) {
     call->on_worker = false;
     respond_status(call, too_many_waiting());
   }
+}
+
+bool try_on_io_thread(const Call& call, const std::function<void()>& step) {
+  constexpr std::int64_t kLargeSteps = 3;  // about three steps take most of a write's time
+  Core& core = call.core;
+  if (core.slow_users.contains(call.payer, core.clock.now_ms())) return false;
+  const std::int64_t took_us = processor_us(SlowUsers::kLittleUs / kLargeSteps, step);
+  if (took_us > 0) core.slow_users.add(call.payer, took_us, core.clock.now_ms());
+  return true;
 }
 
 void go_on_in_turn(const CallPtr& call, std::function<void()> task) {

@@ -21,6 +21,10 @@ api::ApiResult<void> check_room(Call& call, const http::Request& head);
 // many waiting requests.
 void take_turn(const CallPtr& call, void (*handle)(const CallPtr&));
 
+// Runs a later step of a request that take_turn() has left on this thread, and charges its user for the time.
+// Returns false instead if that user's requests now belong on workers.
+bool try_on_io_thread(const Call& call, const std::function<void()>& step);
+
 // Continues a request after a callback of the store: runs `task` on the connection's thread, or on a worker
 // if the request was handled there. The task waits while the workers' queue is full, and is dropped if the
 // client disconnects meanwhile.

@@ -1,4 +1,5 @@
-// Collects the writes of an I/O thread, so that they share one sync of the log (decision 0057).
+// Collects the writes of an I/O thread, so that they pass each step together, and share one sync of the log
+// (decision 0057).
 #pragma once
 
 #include <algorithm>
@@ -34,8 +35,11 @@ class GroupingRule {
   int singles_ = kSingles;
 };
 
-// Runs `commit` at once, or after this thread has served other requests that have already arrived.
-// `commit` must not throw.
-void commit_in_group(const std::shared_ptr<http::Exchange>& exchange, std::function<void()> commit);
+// Whether this thread should put its next write into a group.
+bool groups_next_write();
+
+// Calls `next_step` until it returns false, alternating with the other writes of the group. That begins after
+// this thread has read the other requests that have already arrived. `next_step` must not throw.
+void run_in_group(const std::shared_ptr<http::Exchange>& exchange, std::function<bool()> next_step);
 
 }  // namespace coxswain::registry

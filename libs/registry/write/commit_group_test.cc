@@ -41,16 +41,21 @@ class ManualExchange : public LocalExchange {
   std::vector<std::function<void()>> tasks_;
 };
 
-TEST_CASE("a group is sent when it is full, when a round adds nothing, and after three rounds") {
+TEST_CASE(
+    "a group runs after a round when it is full, when that round adds nothing, and after three rounds") {
   // "w" is a write, and "-" a round of the event loop. The digits count the commits after each step.
   const auto row = GENERATE(table<std::string, std::string>(
-      {{"w-", "01"}, {"ww--", "0002"}, {"wwwwwwwww-", "0000000889"}, {"ww-w-w-", "0000004"}}));
+      {{"w-", "01"}, {"ww--", "0002"}, {"wwwwwwww-", "000000008"}, {"ww-w-w-", "0000004"}}));
   std::string counts;
   std::thread([&] {  // a new thread has a new GroupingRule
     const auto exchange = std::make_shared<ManualExchange>();
-    int commits = -GroupingRule::kSingles;
-    const auto write = [&] { commit_in_group(exchange, [&] { ++commits; }); };
-    for (int i = 0; i < GroupingRule::kSingles; ++i) write();
+    int commits = 0;
+    const auto write = [&] {
+      run_in_group(exchange, [&] {
+        ++commits;
+        return false;
+      });
+    };
     for (const char step : std::get<0>(row)) {
       step == 'w' ? write() : exchange->run_round();
       counts += std::to_string(commits);
@@ -59,6 +64,33 @@ TEST_CASE("a group is sent when it is full, when a round adds nothing, and after
   })
       .join();
   CHECK(counts == std::get<1>(row));
+}
+
+TEST_CASE("the writes of a group alternate, and each of them ends on its own") {
+  const auto exchange = std::make_shared<ManualExchange>();
+  std::string steps;
+  for (const int count : {3, 1, 2}) {
+    run_in_group(exchange, [&steps, count, left = count]() mutable {
+      steps += std::to_string(count);
+      return --left > 0;
+    });
+  }
+  exchange->run_round();
+  exchange->run_round();
+  CHECK(steps == "312323");
+}
+
+TEST_CASE("the ninth write opens a new group") {
+  const auto exchange = std::make_shared<ManualExchange>();
+  std::string steps;
+  for (const char name : std::string("abcdefghi")) {
+    run_in_group(exchange, [&steps, name, left = 2]() mutable {
+      steps += name;
+      return --left > 0;
+    });
+  }
+  exchange->run_round();
+  CHECK(steps == "abcdefghabcdefghii");
 }
 
 TEST_CASE("the end of a burst wakes the store") {

@@ -48,14 +48,49 @@ struct RunningWrite : std::enable_shared_from_this<RunningWrite> {
   Remembered remembered;
   int attempts_left = kAttempts;
   int rounds_left = kQuestionRounds;
-  store::Revision asked_about = 0;  // the object's revision when the last questions were sent
-  WriteTurns::Turn turn;            // null until the write is known to change a shared object
+  store::Revision asked_about = 0;   // the object's revision when the last questions were sent
+  WriteTurns::Turn turn;             // null until the write is known to change a shared object
+  std::shared_ptr<Attempt> passing;  // the attempt that is passing its steps, or null
+  std::size_t next_step = 0;         // an index into kSteps
 
   void run() {
-    ++remembered.attempt;
-    call->warnings.resize(warnings);
-    const auto attempt = std::make_shared<Attempt>(*call, remembered);
-    const api::ApiResult<void> passed = pass_steps(*attempt);
+    while (advance()) {
+    }
+  }
+
+  // Runs one step. Returns false when the attempt is over, and another thread may have taken over this write.
+  bool advance() {
+    api::ApiResult<void> passed;
+    if (passing == nullptr) {
+      passed = begin_attempt();
+      if (passed.ok()) return true;
+    } else if (next_step < std::size(kSteps)) {
+      passed = kSteps[next_step++](*passing);
+      if (passed.ok() && passing->questions.empty()) return true;
+    }
+    end_attempt(std::exchange(passing, nullptr), passed);
+    return false;
+  }
+
+  // Like advance(), but an exception or an expensive step does not harm the other writes of the group.
+  bool advance_in_group() noexcept {
+    bool has_more = false;
+    const auto step = [&] {
+      if (try_on_io_thread(*call, [&] { has_more = advance(); })) return;
+      call->on_worker = true;
+      if (call->core.workers.submit(lane_of(*call), call->payer,
+                                    [self = shared_from_this()] { self->run(); }))
+        return;
+      call->on_worker = false;
+      write.done(too_many_waiting());
+    };
+    if (contain("write", step)) return has_more;
+    contain("answer to a write",
+            [&] { write.done(api::service_unavailable("the write failed; try again", 1)); });
+    return false;
+  }
+
+  void end_attempt(const std::shared_ptr<Attempt>& attempt, const api::ApiResult<void>& passed) {
     if (has_open_review(*call)) {
       turn.reset();  // the answer may take long
       return send_open_review(call, [self = shared_from_this()] { self->run(); });
@@ -71,14 +106,7 @@ struct RunningWrite : std::enable_shared_from_this<RunningWrite> {
     if (!planned.ok()) return write.done(planned.error());
     if (*planned) return write.done(std::move(**planned));
     if (attempt->changes_others && turn == nullptr && !take_turn(write.ns)) return;
-    // A delay would cause more conflicts for updates, and for writes that change other keys, too.
-    const bool only_creates = write.action == Action::kCreate && attempt->txn.ops.size() == 1;
-    if (!only_creates || turn != nullptr || call->on_worker) return commit(attempt);
-    commit_in_group(call->exchange, [self = shared_from_this(), attempt] {
-      if (contain("write", [&] { self->commit(attempt); })) return;
-      contain("answer to a write",
-              [&] { self->write.done(api::internal_error("the write failed; try again")); });
-    });
+    commit(attempt);
   }
 
   // Returns false if this write must wait for other writes. They change the objects that it has read, so its
@@ -93,7 +121,12 @@ struct RunningWrite : std::enable_shared_from_this<RunningWrite> {
     return true;
   }
 
-  api::ApiResult<void> pass_steps(Attempt& attempt) const {
+  api::ApiResult<void> begin_attempt() {
+    ++remembered.attempt;
+    next_step = 0;
+    call->warnings.resize(warnings);
+    passing = std::make_shared<Attempt>(*call, remembered);
+    Attempt& attempt = *passing;
     attempt.rules = write.rules;
     Operation& operation = attempt.operation;
     operation.action = write.action;
@@ -104,12 +137,7 @@ struct RunningWrite : std::enable_shared_from_this<RunningWrite> {
     operation.name = write.name;
     operation.user = &call->user;
     operation.dry_run = write.dry_run;
-    COX_RETURN_IF_ERROR(write.decode(attempt));
-    for (const Step step : kSteps) {
-      COX_RETURN_IF_ERROR(step(attempt));
-      if (!attempt.questions.empty()) return {};
-    }
-    return {};
+    return write.decode(attempt);
   }
 
   // The last answer starts the next attempt. When another writer has changed the object meanwhile, the
@@ -184,7 +212,13 @@ Write write_of(const CallPtr& call, Action action) {
 }
 
 void run_write(const CallPtr& call, Write write) {
-  std::make_shared<RunningWrite>(call, std::move(write))->run();
+  const auto running = std::make_shared<RunningWrite>(call, std::move(write));
+  // In a group, more time passes between reading and committing, so updates would conflict more often. A
+  // request without a connection has no event loop that could bring other writes.
+  const bool may_wait =
+      running->write.action == Action::kCreate && !call->on_worker && !call->request().remote_address.empty();
+  if (!may_wait || !groups_next_write()) return running->run();
+  run_in_group(call->exchange, [running] { return running->advance_in_group(); });
 }
 
 void respond_written(const CallPtr& call, const api::ApiResult<Written>& result, int code_unless_created) {

@@ -1,10 +1,14 @@
 // Tests the write path with asynchronous plugins and concurrent writers.
 #include "libs/registry/write/path.h"
 
+#include <atomic>
+#include <ctime>
+#include <stdexcept>
 #include <thread>
 #include <catch2/catch.hpp>
 
 #include "libs/registry/test_cluster.h"
+#include "libs/registry/write/commit_group.h"
 
 using namespace coxswain;
 using namespace coxswain::registry;
@@ -304,4 +308,33 @@ TEST_CASE("the final update of a terminating Service releases its old ports and 
   cluster.json("GET", services + "/a", 404);
   cluster.json("POST", services, 201, service("b", 30001));
   cluster.json("POST", services, 201, service("c", 30002));
+}
+
+TEST_CASE("in a group, an exception fails one write, and a slow step moves its user to a worker") {
+  static std::atomic<bool> slow_on_worker;
+  slow_on_worker = false;
+  const auto misbehave = [](Surroundings&, Operation& operation) -> std::string {
+    if (operation.name == "throws") throw std::length_error("planted");
+    for (const auto began = std::clock();
+         operation.name == "slow" && std::clock() - began < CLOCKS_PER_SEC / 20;) {
+    }
+    return {};
+  };
+  const auto look = [](Surroundings& surroundings, const Operation& operation) -> std::string {
+    if (operation.name == "slow") slow_on_worker = surroundings.is_on_worker();
+    return {};
+  };
+  Asking cluster({{.name = "misbehaves", .mutate = misbehave, .validate = look}});
+  while (!groups_next_write()) {
+  }
+  std::vector<std::shared_ptr<LocalExchange>> group;
+  for (const std::string name : {"throws", "twin", "twin", "slow", "Invalid"}) {
+    http::Request request = make_request("POST", kMaps, R"({"metadata":{"name":")" + name + "\"}}");
+    request.remote_address = "127.0.0.1:1";
+    cluster.registry->handle(group.emplace_back(std::make_shared<LocalExchange>(std::move(request))));
+  }
+  std::vector<int> codes;
+  for (const auto& exchange : group) codes.push_back(exchange->wait_done() ? exchange->status() : 0);
+  CHECK_THAT(codes, Catch::UnorderedEquals(std::vector{503, 201, 409, 201, 422}));
+  CHECK(slow_on_worker);
 }
