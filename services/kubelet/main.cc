@@ -38,6 +38,7 @@ struct Flags {
               cluster_domain = "cluster.local";
   std::vector<std::string> cluster_dns;
   std::string runtime_endpoint, cni_conf_dir = "/etc/cni/net.d";
+  bool allow_hidden_sandboxes = false;
   std::string cert, key, client_ca, address = "0.0.0.0";
   std::string eviction_hard = kDefaultEvictionHard, resolv_conf = "/etc/resolv.conf";
   std::vector<std::uint16_t> reserved_ports{api::kDaemonPorts.begin(), api::kDaemonPorts.end()};
@@ -111,7 +112,9 @@ std::string owner_of(const Flags& flags, const std::string& root) { return flags
 
 Result<std::unique_ptr<Runtime>> chosen_runtime(const Flags& flags, const std::string& root) {
   if (flags.runtime_endpoint.empty()) return make_docker_runtime(flags.docker_socket, owner_of(flags, root));
-  return make_cri_runtime(flags.runtime_endpoint, owner_of(flags, root), root + "/" + kRuntimeFiles);
+  return make_cri_runtime(
+      flags.runtime_endpoint, owner_of(flags, root), root + "/" + kRuntimeFiles,
+      flags.allow_hidden_sandboxes ? HiddenSandboxes::kAllowed : HiddenSandboxes::kRefused);
 }
 
 Result<std::unique_ptr<Bridge>> chosen_bridge(const Flags& flags, const std::string& root) {
@@ -195,6 +198,9 @@ void add_runtime_flags(CommandLine& line, Flags& flags) {
   line.add_option("--container-runtime-endpoint", flags.runtime_endpoint,
                   "Socket of a CRI runtime, which is then used instead of Docker: "
                   "unix:///run/containerd/containerd.sock");
+  line.add_flag("--allow-hidden-sandboxes", flags.allow_hidden_sandboxes,
+                "Run pods even if the CRI runtime shows no process of their sandbox. Such pods can forge "
+                "addresses, and lack some limits (docs/operations.md)");
   line.add_option("--cni-conf-dir", flags.cni_conf_dir,
                   "Folder from which the CRI runtime reads its CNI configuration, which the kubelet writes")
       .capture_default_str();

@@ -10,9 +10,11 @@ add_test(NAME e2e_etcd COMMAND ${run} --control-plane etcd ${chosen})
 set(of_runtime f1_services f4_pods f9_dockerd f11_probes f13_runtime f14_pulls f18_isolation g_exec g_metrics g_policies g_resize)
 add_test(NAME e2e_containerd COMMAND ${run} --runtime containerd ${of_runtime})
 add_test(NAME e2e_containerd_rest COMMAND ${run} --runtime containerd --all-except ${of_runtime})
+add_test(NAME e2e_containerd_hidden COMMAND ${run} --runtime hidden g_any_runtime g_exec g_metrics)
 add_test(NAME e2e_new_kubectl COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/with-new-kubectl ${PROJECT_BINARY_DIR}/new-kubectl
                                       ${run} g_exec g_metrics g_kubectl)
-set_tests_properties(e2e_containerd e2e_containerd_rest e2e_new_kubectl PROPERTIES LABELS e2e SKIP_RETURN_CODE 77 RUN_SERIAL TRUE TIMEOUT 900)
+set_tests_properties(e2e_containerd e2e_containerd_rest e2e_containerd_hidden e2e_new_kubectl
+                     PROPERTIES LABELS e2e SKIP_RETURN_CODE 77 RUN_SERIAL TRUE TIMEOUT 900)
 add_test(NAME dev_up COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/dev_up.py ${PROJECT_BINARY_DIR})
 add_test(NAME dev_nodes COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/dev_nodes.py ${PROJECT_BINARY_DIR})
 set_tests_properties(e2e e2e_three e2e_etcd dev_up dev_nodes PROPERTIES LABELS e2e SKIP_RETURN_CODE 77 RUN_SERIAL TRUE)

@@ -10,14 +10,14 @@ import tempfile
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1]))
 from checks import Failure, check, wait_until  # noqa: E402,F401  (the flows take them from here)
-from containerd import Containerd  # noqa: E402
+from containerd import Containerd, HiddenContainerd  # noqa: E402
 from control_plane import KINDS, NODE_IP, PORT, kind_of, number  # noqa: E402
 from docker_engine import Docker  # noqa: E402
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 NODE = "e2e-node"
 IMAGE = "coxswain/e2e:1"
-RUNTIMES = {"docker": Docker, "containerd": Containerd}
+RUNTIMES = {"docker": Docker, "containerd": Containerd, "hidden": HiddenContainerd}
 HEALTH_PORTS = {"controller-manager": 10257, "scheduler": 10259}
 # Kubernetes' default eviction thresholds are percentages, so no pod would start on a fairly full disk.
 EVICTION_HARD = "memory.available<100Mi,nodefs.available<1Gi,imagefs.available<1Gi"

@@ -30,6 +30,7 @@ path = "{home}/containerd/opt"
 [plugins."io.containerd.grpc.v1.cri"]
 sandbox_image = "coxswain.invalid/pause:1"
 restrict_oom_score_adj = {restricted}
+enable_tls_streaming = {tls}
 cni = {{bin_dir = "{plugins}", conf_dir = "{home}/cni"}}
 [plugins."io.containerd.grpc.v1.cri".containerd.runtimes.runc]
 runtime_type = "io.containerd.runc.v2"
@@ -49,6 +50,7 @@ def may_lower_oom_score():
 
 class Containerd:
     name = "containerd"
+    hides_processes = streams_with_tls = False
 
     def __init__(self, home):
         self.home, self.socket = home, home / "containerd.sock"
@@ -67,7 +69,7 @@ class Containerd:
             os.makedirs("/var/lib/cni", exist_ok=True)
             subprocess.run(["mount", "-t", "tmpfs", "tmpfs", "/var/lib/cni"], check=True)
         config = self.home / "containerd.toml"
-        config.write_text(CONFIG.format(home=self.home, plugins=CNI_PLUGINS, runc=shutil.which("runc"),
+        config.write_text(CONFIG.format(home=self.home, plugins=CNI_PLUGINS, runc=shutil.which("runc"), tls=json.dumps(self.streams_with_tls),
                                         restricted=json.dumps(not may_lower_oom_score())))
         return ["containerd", "--config", config]
 
@@ -137,6 +139,19 @@ class Containerd:
         return {"CpuShares": cpu.get("shares", 0), "CpuQuota": cpu.get("quota", 0), "Memory": memory.get("limit", 0),
                 "OomScoreAdj": spec["process"]["oomScoreAdj"], "Runtime": "other" if options.get("value") else "runc",
                 "Privileged": "CAP_SYS_ADMIN" in spec["process"]["capabilities"]["bounding"] and not spec["linux"].get("maskedPaths")}
+
+
+class HiddenContainerd(Containerd):
+    """Stands in for other CRI runtimes: the PIDs that it reports mean nothing to the kubelet, and its streams use TLS."""
+    hides_processes = streams_with_tls = True
+
+    def __init__(self, home):
+        super().__init__(home)
+        self.kubelet_flags.append("--allow-hidden-sandboxes")
+
+    def command(self):
+        output_of("mount", "--make-rshared", "/")
+        return ["unshare", "--pid", "--fork", "--kill-child", "--mount-proc", "--propagation", "slave", *super().command()]
 
 
 def main():

@@ -6,6 +6,7 @@ import subprocess
 
 class Docker:
     name = "dockerd"
+    hides_processes = False
 
     def __init__(self, home):
         self.home, self.socket = home, home / "docker.sock"

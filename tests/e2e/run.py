@@ -1,12 +1,14 @@
 #!/usr/bin/env python3
 """End-to-end tests: the real daemons, the real kubectl, a real dockerd or containerd.
 
-usage: run.py BUILD_DIR [--control-plane alone|three|etcd] [--runtime docker|containerd] [--all-except] [FLOW...]
+usage: run.py BUILD_DIR [--control-plane alone|three|etcd] [--runtime docker|containerd|hidden] [--all-except] [FLOW...]
                                        run all flows, or those named (file names in flows/, without .py)
        run.py --list
 
 The control plane: alone is one api-server with a store of its own; three are a group of three behind one port, with
 two schedulers and two controller-managers; etcd are two api-servers on three members of Debian's etcd.
+
+The runtime hidden is a containerd whose processes the kubelet cannot find. Only flows that do not look into the runtime pass with it.
 
 COXSWAIN_KUBECTL names another kubectl than the one in PATH; from 1.20 (Debian 12's kubernetes-client) on every flow
 runs. Runs inside `in-own-machine`, so it needs root and disturbs nothing. Exits 77 (skipped) without root,

@@ -20,6 +20,8 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   read_container_status(answer);
   read_image_status(answer);
   read_settings(answer);
+  read_snapshotter(answer);
+  (void)read_stream_url(std::string(bytes));
   read_layers(answer);
   read_upper_layer(answer);
   read_command_status(bytes);

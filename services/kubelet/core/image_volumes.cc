@@ -37,4 +37,22 @@ std::optional<v1::Container> image_volume_as_container(const v1::Pod& pod, const
   return std::nullopt;
 }
 
+Result<void> leave_images_to_runtime(const v1::Container& container,
+                                     const std::map<std::string, std::string>& images,
+                                     std::vector<Mount>& mounts) {
+  for (std::size_t i = 0; i < container.volumeMounts.size(); ++i) {
+    const v1::VolumeMount& wanted = container.volumeMounts[i];
+    const auto image = images.find(wanted.name);
+    if (image == images.end()) continue;
+    // Older runtimes would ignore the subPath, and mount the whole image.
+    if (!wanted.subPath.empty() || !wanted.subPathExpr.empty())
+      return make_error(ErrorCode::kUnimplemented, "with this container runtime, the image volume \"" +
+                                                       wanted.name +
+                                                       "\" cannot have a subPath: mount the whole image");
+    mounts[i].source.clear();
+    mounts[i].image = image->second;
+  }
+  return {};
+}
+
 }  // namespace coxswain::kubelet

@@ -74,4 +74,20 @@ Result<Descriptor> connect_inside(pid_t process, std::uint16_t port) {
   return out;
 }
 
+Result<Descriptor> connect_from_node(const std::string& pod_ip, std::uint16_t port) {
+  sockaddr_in pod{};
+  pod.sin_family = AF_INET;
+  pod.sin_port = htons(port);
+  if (::inet_pton(AF_INET, pod_ip.c_str(), &pod.sin_addr) != 1)
+    return make_error(ErrorCode::kNotFound,
+                      "the pod has neither a visible process nor an address of its own");
+  Descriptor out;
+  const int failed = connect_to(pod, out);
+  if (failed == 0) return out;
+  return make_error(ErrorCode::kUnavailable,
+                    "failed to connect to " + pod_ip + ":" + std::to_string(port) +
+                        " (with this container runtime, the program must listen on the pod's address): " +
+                        std::strerror(failed));
+}
+
 }  // namespace coxswain::kubelet

@@ -1,10 +1,11 @@
-// Runs code in the network namespace of a pod.
+// Runs code in the network namespace of a pod, and connects to its ports.
 #pragma once
 
 #include <sys/types.h>
 
 #include <cstdint>
 #include <functional>
+#include <string>
 
 #include "libs/common/base/result.h"
 #include "libs/common/files/descriptor.h"
@@ -17,5 +18,9 @@ Result<void> run_inside(pid_t process, const std::function<Result<void>()>& task
 // Connects to `port` in that namespace, even if the server listens only on loopback. The socket does not
 // block.
 Result<Descriptor> connect_inside(pid_t process, std::uint16_t port);
+
+// The same for a pod whose processes are not visible, as in a virtual machine. It reaches only servers that
+// listen on the pod's address.
+Result<Descriptor> connect_from_node(const std::string& pod_ip, std::uint16_t port);
 
 }  // namespace coxswain::kubelet

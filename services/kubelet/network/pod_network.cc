@@ -118,6 +118,11 @@ Result<void> PodNetwork::connect(const ObservedContainer& sandbox) {
   filter_bridge(kBridge);
   publish(sandbox);
   if (!ports_) return {};
+  if (sandbox.process == 0) {  // see --allow-hidden-sandboxes
+    log_warning("this pod can take the addresses of other pods, because its sandbox has no visible process",
+                {{"pod", sandbox.pod_uid}});
+    return {};
+  }
   auto bound = ports_->bind(static_cast<pid_t>(sandbox.process), sandbox.hardware_address,
                             sandbox.ip + "/" + std::to_string(sandbox.ip_prefix), sandbox.own_rules);
   if (bound.ok()) sees_sandboxes_ = true;
@@ -135,15 +140,18 @@ void PodNetwork::publish(const ObservedContainer& sandbox) {
   HostPorts ports = host_ports_of(sandbox);
   if (ports.empty()) return;
   Descriptor process(static_cast<int>(::syscall(SYS_pidfd_open, static_cast<pid_t>(sandbox.process), 0)));
-  if (!process) return;  // the sandbox has ended, or runs on another machine
+  if (!process && sandbox.process != 0) return;  // the sandbox has ended, or runs on another machine
   const std::lock_guard lock(mutex_);
-  published_[sandbox.id] = {std::move(process), std::move(ports)};
+  published_[sandbox.id] = {std::move(process), sandbox.ip, std::move(ports)};
   if (const auto updated = update_host_ports(); !updated.ok()) warn(updated.error());
 }
 
 // Needs mutex_.
 Result<void> PodNetwork::update_host_ports() {
-  std::erase_if(published_, [](const auto& sandbox) { return has_ended(sandbox.second.process); });
+  std::erase_if(published_, [this](const auto& entry) {
+    const auto& [id, sandbox] = entry;
+    return sandbox.process ? has_ended(sandbox.process) : !bridge_.has_address(id, sandbox.ip);
+  });
   if (!forwarding_) return {};
   HostPorts all;
   for (const auto& [id, published] : published_) all.insert(published.ports.begin(), published.ports.end());

@@ -39,6 +39,10 @@ class Bridge {
   virtual void accept_traffic(const std::string& name, const std::string& cluster_cidr) = 0;
   // Whether the runtime has a socket for each host port, as Docker has.
   virtual bool holds_host_ports() const { return true; }
+  // Whether a sandbox still has this address. It is asked only if the sandbox's process is not visible.
+  virtual bool has_address(const std::string& /*sandbox_id*/, const std::string& /*ip*/) const {
+    return false;
+  }
 };
 
 struct PodNetworkOptions {
@@ -67,7 +71,8 @@ class PodNetwork {
 
  private:
   struct Published {
-    Descriptor process;  // the sandbox's process
+    Descriptor process;  // the sandbox's process, if it is visible
+    std::string ip;
     HostPorts ports;
   };
   void keep_bridge();

@@ -3,9 +3,25 @@
 #include "libs/common/base/strings.h"
 #include "libs/common/files/control_groups.h"
 #include "libs/common/files/whole_file.h"
+#include "services/kubelet/runtime/containers.h"
 #include "services/kubelet/runtime/host/container_group.h"
 
 namespace coxswain::kubelet {
+namespace {
+
+// For a sandbox without a visible process. The folder depends on the version of control groups, and on
+// systemd.
+std::string find_pods_group() {
+  for (const char* root : {"/sys/fs/cgroup/pids/", "/sys/fs/cgroup/"}) {
+    for (const char* suffix : {".slice", ""}) {
+      std::string group = root + std::string(kPodsGroup) + suffix;
+      if (read_file(group + "/pids.max").ok()) return group;
+    }
+  }
+  return "";
+}
+
+}  // namespace
 
 std::string pods_group(const std::string& groups) {
   const GroupFolder found = find_control_group(groups, "pids");
@@ -26,7 +42,7 @@ Result<void> end_together(pid_t process) {
 }
 
 Result<void> limit_processes(pid_t process, std::int64_t most) {
-  const std::string group = pods_group(read_control_groups(process));
+  const std::string group = process != 0 ? pods_group(read_control_groups(process)) : find_pods_group();
   return group.empty() ? Result<void>() : write_setting(group + "/pids.max", std::to_string(most));
 }
 

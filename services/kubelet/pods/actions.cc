@@ -261,19 +261,25 @@ bool PodActions::ensure_image(PodEntry& entry, const Action& action) {
   return true;
 }
 
-// A volume keeps its files for the life of the pod, even if the tag moves to another image.
-Result<void> PodActions::mount_images(PodEntry& entry, const std::string& container) {
+// A mounted volume keeps its files for the life of the pod, even if the tag moves to another image.
+Result<std::map<std::string, std::string>> PodActions::mount_images(PodEntry& entry,
+                                                                    const std::string& container) {
+  std::map<std::string, std::string> left;
   for (const v1::Volume* volume : image_volumes(*entry.pod, container)) {
     const std::string folder = volumes_.volume_dir(entry.pod->metadata.uid, volume->name);
     if (is_mount_point(folder)) continue;
     const auto mounted = runtime_.mount_image(entry.image_ids[image_note_name(*volume)], folder);
     if (mounted.ok()) continue;
+    if (mounted.error().code == ErrorCode::kUnimplemented && runtime_.has_own_image_volumes()) {
+      left[volume->name] = entry.image_ids[image_note_name(*volume)];
+      continue;
+    }
     // The image was removed after its pull.
     if (mounted.error().code == ErrorCode::kNotFound) entry.memory.notes.erase(image_note_name(*volume));
     return make_error(mounted.error().code,
                       "cannot mount the image volume \"" + volume->name + "\": " + mounted.error().message);
   }
-  return {};
+  return left;
 }
 
 // Reads a Localhost seccomp profile, which the node's administrator provides.
@@ -311,8 +317,9 @@ Result<ContainerSpec> PodActions::make_spec(PodEntry& entry, const v1::Container
     return volumes_.read_env_file(*entry.pod, file);
   };
   COX_ASSIGN_OR_RETURN(request.environment, make_environment(*entry.pod, c, facts(entry), objects));
-  COX_RETURN_IF_ERROR(mount_images(entry, c.name));
+  COX_ASSIGN_OR_RETURN(const auto unmounted_images, mount_images(entry, c.name));
   COX_ASSIGN_OR_RETURN(request.mounts, volumes_.mounts(*entry.pod, c, request.environment));
+  COX_RETURN_IF_ERROR(leave_images_to_runtime(c, unmounted_images, request.mounts));
   COX_ASSIGN_OR_RETURN(request.termination_message_path,
                        volumes_.termination_file(entry.pod->metadata.uid, c.name, action.attempt));
   if (const auto file = seccomp_file(*entry.pod, c)) {

@@ -59,7 +59,8 @@ class PodActions {
   bool ensure_image(PodEntry& entry, const Action& action);
   bool start_container(PodEntry& entry, const Action& action);
   bool resize_container(PodEntry& entry, const Action& action);
-  Result<void> mount_images(PodEntry& entry, const std::string& container);
+  // Returns the images that the runtime has to mount itself, by the name of their volume.
+  Result<std::map<std::string, std::string>> mount_images(PodEntry& entry, const std::string& container);
   Result<std::string> seccomp_profile(const std::string& file) const;
   Result<ContainerSpec> make_spec(PodEntry& entry, const v1::Container& container, const Action& action);
   void post_start(PodEntry& entry, const v1::Container& container, const std::string& id);

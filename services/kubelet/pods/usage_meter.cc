@@ -49,6 +49,15 @@ std::string container_folder(const std::string& groups, const std::string& id, c
   return "";
 }
 
+// The api-server waits 3 s for a summary, which can need two samples and a second between them.
+std::optional<GroupUsage> ask_for_usage(Runtime& runtime, const std::string& id, std::int64_t began_ms) {
+  constexpr std::int64_t kMostMs = 500;
+  if (system_clock().now_ms() - began_ms > kMostMs) return std::nullopt;
+  const Result<RuntimeUsage> usage = runtime.usage(id);
+  if (!usage.ok()) return std::nullopt;
+  return GroupUsage{usage->cpu_ns, usage->working_set_bytes, system_clock().now_ms()};
+}
+
 }  // namespace
 
 std::optional<GroupUsage> read_container_usage(const std::string& groups, const std::string& id,
@@ -74,7 +83,7 @@ std::optional<GroupUsage> read_node_usage(const std::string& mount, const std::s
   return GroupUsage{*cpu, *memory, system_clock().now_ms()};
 }
 
-UsageSample sample_usage(const PodManager& pods) {
+UsageSample sample_usage(const PodManager& pods, Runtime& runtime) {
   UsageSample sample{system_clock().now_ms(),
                      system_clock().unix_ms(),
                      read_node_usage(kGroupsMount, read_file("/proc/meminfo").value_or("")),
@@ -85,7 +94,8 @@ UsageSample sample_usage(const PodManager& pods) {
     PodUsage used{pod->metadata.namespace_, pod->metadata.name, {}};
     for (const Footprint::Container& c : footprint->containers) {
       if (!c.running) continue;
-      if (const auto usage = read_container_usage(groups_of(c), c.id, kGroupsMount))
+      if (const auto usage = c.process != 0 ? read_container_usage(groups_of(c), c.id, kGroupsMount)
+                                            : ask_for_usage(runtime, c.id, sample.now_ms))
         used.containers[c.name] = {*usage, c.id, c.started_ms};
     }
     if (!used.containers.empty()) sample.pods[pod->metadata.uid] = std::move(used);
@@ -93,14 +103,14 @@ UsageSample sample_usage(const PodManager& pods) {
   return sample;
 }
 
-json::Value UsageMeter::summary(const std::string& node_name, const PodManager& pods,
+json::Value UsageMeter::summary(const std::string& node_name, const PodManager& pods, Runtime& runtime,
                                 const std::stop_token& stop) {
   const std::lock_guard lock(mutex_);
-  UsageSample now = sample_usage(pods);
+  UsageSample now = sample_usage(pods, runtime);
   remember_sample(history_, now);
   if (const std::int64_t window_ms = now.now_ms - history_.front().now_ms; window_ms < kShortestWindowMs) {
     sleep_for_ms(kShortestWindowMs - window_ms, stop);
-    now = sample_usage(pods);
+    now = sample_usage(pods, runtime);
     remember_sample(history_, now);
   }
   return usage_summary(node_name, history_.front(), now);

@@ -1,5 +1,5 @@
-// Reads the usage of the node and its containers from their control groups (v1 or v2). It never asks the
-// container runtime, and reads nothing while no client asks.
+// Reads the usage of the node and its containers from their control groups (v1 or v2). It asks the container
+// runtime only about containers without a visible process, and reads nothing while no client asks.
 #pragma once
 
 #include <deque>
@@ -13,6 +13,7 @@
 namespace coxswain::kubelet {
 
 class PodManager;
+class Runtime;
 
 // `groups` is the text of /proc/PID/cgroup, and `mount` is the folder where control groups are mounted.
 // Runtimes name the group of a container after its `id`. nullopt: the process is in no such group.
@@ -22,13 +23,14 @@ std::optional<GroupUsage> read_container_usage(const std::string& groups, const 
 std::optional<GroupUsage> read_node_usage(const std::string& mount, const std::string& meminfo);
 
 // Reads four small files for each container.
-UsageSample sample_usage(const PodManager& pods);
+UsageSample sample_usage(const PodManager& pods, Runtime& runtime);
 
 // Thread-safe.
 class UsageMeter {
  public:
   // See usage_summary(). It waits for a second when no client has asked in the last minute.
-  json::Value summary(const std::string& node_name, const PodManager& pods, const std::stop_token& stop);
+  json::Value summary(const std::string& node_name, const PodManager& pods, Runtime& runtime,
+                      const std::stop_token& stop);
 
  private:
   std::mutex mutex_;

@@ -61,7 +61,7 @@ struct ObservedContainer : ContainerRecord {
   int ip_prefix = 0;               // sandboxes: the prefix length of `ip`
   std::string hardware_address;    // sandboxes; "02:42:0a:f4:00:05"
   std::vector<PortBinding> ports;  // sandboxes; only inspect() sets it
-  std::int64_t process = 0;        // the PID of the first process, as the node sees it; 0: not running
+  std::int64_t process = 0;        // the node's PID of the first process; 0: not running, or not visible
   // The host folders with the container's logs and written files. Only inspect() sets them.
   std::vector<std::string> folders;
   // The size of the list entry or of the create request, whichever is larger; only list() sets it.
@@ -96,6 +96,7 @@ struct Mount {
   std::string target;
   bool read_only = false;
   std::string propagation;  // "" private, "rslave", "rshared"
+  std::string image = {};   // instead of `source`: the id of an image; see Runtime::has_own_image_volumes()
 };
 
 // The resources that can be changed while a container is running.

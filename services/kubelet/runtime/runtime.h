@@ -1,6 +1,6 @@
 // The container runtime as the kubelet needs it: small idempotent verbs, which fit Kubernetes' Container
 // Runtime Interface. Each runtime has a folder of its own, and the rest of the kubelet knows none of them.
-// docker/ talks to a Docker Engine, and cri/ to containerd; fake_runtime.h keeps everything in memory, for
+// docker/ talks to a Docker Engine, and cri/ to the others; fake_runtime.h keeps everything in memory, for
 // tests. runtime_contract.h is the test that every runtime has to pass.
 //
 // Thread-safe. Every call is bounded in time. Errors: kUnavailable when the runtime cannot be reached,
@@ -36,6 +36,11 @@ struct RuntimeEvent {
 struct ExecResult {
   int exit_code = 0;
   std::string output;  // stdout and stderr, cut at 10 KiB
+};
+
+struct RuntimeUsage {
+  std::int64_t cpu_ns = 0;  // since the start of the container
+  std::int64_t working_set_bytes = 0;
 };
 
 struct LogOptions {
@@ -98,6 +103,10 @@ class Runtime {
   // Resizes a running container. A limit cannot be removed. It fails, and changes nothing, when the container
   // uses more memory than it would be allowed.
   virtual Result<void> resize(const std::string& id, const ContainerSize& size) = 0;
+  // Needed only for containers whose process is not visible. kNotFound: the runtime has no numbers.
+  virtual Result<RuntimeUsage> usage(const std::string& id) {
+    return make_error(ErrorCode::kNotFound, "the usage of container " + id + " is not known");
+  }
 
   // --- Memory -------------------------------------------------------------------------------------------
   // Programs can fill in-memory file systems with empty files, which the kernel charges to no pod. Both
@@ -131,6 +140,8 @@ class Runtime {
   virtual Result<std::vector<ImageInfo>> images() = 0;
   // Mounts the files of a local image read-only at the empty `folder`. The caller unmounts it.
   virtual Result<void> mount_image(const std::string& reference, const std::string& folder) = 0;
+  // Whether a Mount may name an image, for when mount_image() fails with kUnimplemented.
+  virtual bool has_own_image_volumes() const { return false; }
   // A folder on the disk where images are; "" when the runtime does not know yet.
   virtual Result<std::string> image_folder() = 0;
 };

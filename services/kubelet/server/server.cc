@@ -155,9 +155,9 @@ class ServerImpl : public KubeletServer {
       return answer(*exchange, 429, "too many requests for metrics; try again\n");
     usage_readers_.run([this, exchange] {
       if (exchange->request().path == "/metrics/resource")
-        return answer(*exchange, 200, resource_metrics_text(sample_usage(pods_)),
+        return answer(*exchange, 200, resource_metrics_text(sample_usage(pods_, runtime_)),
                       std::string(metrics::kContentType));
-      answer(*exchange, 200, json::write(meter_.summary(node_name_, pods_, stop_.get_token())),
+      answer(*exchange, 200, json::write(meter_.summary(node_name_, pods_, runtime_, stop_.get_token())),
              "application/json");
     });
   }
@@ -207,7 +207,9 @@ class ServerImpl : public KubeletServer {
       // for a process in the host network.
       const auto connect = [this, ns, pod](std::uint16_t port) -> Result<Descriptor> {
         COX_ASSIGN_OR_RETURN(const ObservedContainer now, find_any_running(ns, pod));
-        return connect_inside(static_cast<pid_t>(now.process), port);
+        if (now.process != 0) return connect_inside(static_cast<pid_t>(now.process), port);
+        COX_ASSIGN_OR_RETURN(const ObservedContainer sandbox, runtime_.inspect(now.sandbox_id));
+        return connect_from_node(sandbox.ip, port);
       };
       session.run(connect, forwarded_connections_);
     });

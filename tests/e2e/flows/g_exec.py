@@ -94,7 +94,8 @@ def test_ports(c):
     finally:
         forward.kill()
         text = forward.communicate()[0]
-    check("failed to connect to localhost:9 inside the pod" in text, f"kubectl says why: {text}")
+    where = r"10\.244\S+:9 " if c.engine.hides_processes else "localhost:9 inside the pod"
+    check(re.search("failed to connect to " + where, text), f"kubectl says why: {text}")
 
 
 def test_a_program_uses_the_api(c):

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "libs/common/base/ipv4.h"
 #include "libs/common/base/strings.h"
 #include "libs/common/json/json.h"
 #include "services/kubelet/runtime/cri/requests.h"
@@ -125,6 +126,7 @@ Described read_sandbox_status(const Reader& answer) {
   out.ip = status.child(5).text(1);
   const json::Value info = verbose_part(answer, "info");
   out.process = info.get_int("pid");
+  out.image = info.get_string("image");
   out.hardware_address = info.get_string_path({"cniResult", "Interfaces", "eth0", "Mac"});
   return out;
 }
@@ -192,6 +194,13 @@ Settings read_settings(const Reader& answer) {
   return out;
 }
 
+std::string read_snapshotter(const Reader& answer) {
+  constexpr std::string_view kPlugin = "/io.containerd.snapshotter.v1.";
+  const std::string folder = answer.child(1).child(2).text(1);
+  const std::size_t at = folder.rfind(kPlugin);
+  return at == std::string::npos ? "" : folder.substr(at + kPlugin.size());
+}
+
 // An image of one layer needs no overlay.
 std::vector<std::string> read_layers(const Reader& answer) {
   if (answer.child(1).text(1) == "bind") return {answer.child(1).text(2)};
@@ -200,6 +209,21 @@ std::vector<std::string> read_layers(const Reader& answer) {
 }
 
 std::string read_upper_layer(const Reader& answer) { return mount_option(answer, "upperdir="); }
+
+Result<StreamAddress> read_stream_url(std::string url) {
+  if (url.starts_with("//")) url.insert(0, "http:");  // cri-dockerd leaves out the scheme
+  const std::size_t begin = url.find("//") + 2, path = url.find('/', begin);
+  if ((!url.starts_with("http://") && !url.starts_with("https://")) || path == std::string::npos)
+    return make_error(ErrorCode::kIo,
+                      "the container runtime gave no HTTP address for the streams of this command: check the "
+                      "settings of its streaming server");
+  const std::string authority = url.substr(begin, path - begin),
+                    host = authority.substr(0, authority.rfind(':'));
+  const bool is_local =
+      host == "localhost" || host == "[::1]" || (parse_ipv4(host) && host.starts_with("127."));
+  return StreamAddress{url.substr(0, path), url.substr(path),
+                       is_local && authority.find('@') == std::string::npos};
+}
 
 std::optional<Result<int>> read_command_status(std::string_view text) {
   const auto status = json::parse(text);

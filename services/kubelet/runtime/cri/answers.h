@@ -53,11 +53,20 @@ struct Settings {
   bool ignores_selinux = false;
 };
 Settings read_settings(const Reader& answer);
+// containerd's snapshotter, in the answer to ImageFsInfo. "": the runtime is another one.
+std::string read_snapshotter(const Reader& answer);
 
 // The folders of the layers in containerd's answer to Snapshots.View, the top one first.
 std::vector<std::string> read_layers(const Reader& answer);
 // The folder that a container writes into, in the answer to Snapshots.Mounts. "": it is not an overlay.
 std::string read_upper_layer(const Reader& answer);
+
+// The parts of the URL in the answer to Exec or Attach.
+struct StreamAddress {
+  std::string server, target;  // "https://127.0.0.1:4000" and "/exec/abc"
+  bool is_loopback = false;
+};
+Result<StreamAddress> read_stream_url(std::string url);
 
 // The exit code in the Status that ends the streams of a command. Returns nullopt if the text is incomplete.
 std::optional<Result<int>> read_command_status(std::string_view text);

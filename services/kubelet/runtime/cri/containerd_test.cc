@@ -93,7 +93,7 @@ TEST_CASE("containerd keeps the contract") {
   check_runtime_contract(*node.runtime, kBusybox);
   CHECK(std::filesystem::is_empty(node.home + "/kubelet/logs"));
   const std::string none = "test -z \"$(ctr -a " + node.socket + " -n k8s.io containers list -q)\"";
-  CHECK(run_program({"sh", "-c", none.c_str()}) == 0);  // hidden sandboxes are gone, too
+  CHECK(run_program({"sh", "-c", none.c_str()}) == 0);  // retired sandboxes are gone, too
 }
 
 TEST_CASE("an image is refused if its /etc/passwd or /etc/group would harm containerd") {

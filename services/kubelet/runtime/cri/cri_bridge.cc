@@ -6,6 +6,7 @@
 #include <net/if_arp.h>
 #include <sys/ioctl.h>
 #include <sys/socket.h>
+#include <unistd.h>
 
 #include <bit>
 #include <cerrno>
@@ -26,6 +27,8 @@ namespace coxswain::kubelet {
 namespace {
 
 constexpr const char* kCniFile = "10-coxswain.conflist";
+constexpr const char* kNetworkName = "coxswain";
+constexpr const char* kAddressFolder = "/run/coxswain-cni";
 constexpr int kNetworkLooks = 20, kNetworkPauseMs = 50;
 
 // A network interface of the calling thread, as netdevice(7) describes it.
@@ -97,7 +100,7 @@ std::string cni_configuration(const BridgeSpec& spec) {
                                          {"subnet", spec.subnet},
                                          {"gateway", spec.gateway},
                                          {"routes", Value::array({Value::object({{"dst", "0.0.0.0/0"}})})},
-                                         {"dataDir", "/run/coxswain-cni"}});
+                                         {"dataDir", kAddressFolder}});
   const Value bridge = Value::object({{"type", "bridge"},
                                       {"bridge", spec.name},
                                       {"isGateway", true},
@@ -106,7 +109,7 @@ std::string cni_configuration(const BridgeSpec& spec) {
   const Value ports =
       Value::object({{"type", "portmap"}, {"capabilities", Value::object({{"portMappings", true}})}});
   return json::write(Value::object(
-             {{"cniVersion", "0.4.0"}, {"name", "coxswain"}, {"plugins", Value::array({bridge, ports})}})) +
+             {{"cniVersion", "0.4.0"}, {"name", kNetworkName}, {"plugins", Value::array({bridge, ports})}})) +
          "\n";
 }
 
@@ -133,6 +136,13 @@ class CriBridge : public Bridge {
   }
 
   bool holds_host_ports() const override { return false; }
+
+  // The plugin host-local has a file for each address that it has given out.
+  bool has_address(const std::string& sandbox_id, const std::string& ip) const override {
+    const std::string file = join({kAddressFolder, kNetworkName, url_encode(ip)}, "/");
+    const Result<std::string> holder = read_file(file);
+    return holder.ok() ? holder->starts_with(sandbox_id) : ::access(file.c_str(), F_OK) == 0;
+  }
 
   // Docker on the same machine drops all forwarded packets that no rule accepts. These rules follow Docker's
   // rules, so pods reach only the published ports of Docker's containers.
@@ -187,12 +197,10 @@ Result<std::unique_ptr<Bridge>> make_cri_bridge(const std::string& endpoint, con
 
 // A pod with NET_ADMIN can change or remove its interface, so the prefix is read from the bridge.
 Result<void> cri::read_network_card(ObservedContainer& sandbox) {
-  if (sandbox.process == 0)
-    return make_error(ErrorCode::kIo, "the kubelet does not see the process of the sandbox " + sandbox.id);
   sandbox.ip_prefix = std::popcount(Card(kBridge).get(SIOCGIFNETMASK));
   if (sandbox.ip_prefix == 0)
     return make_error(ErrorCode::kIo, std::string("the bridge ") + kBridge + " has no address yet");
-  if (!sandbox.hardware_address.empty()) return {};
+  if (!sandbox.hardware_address.empty() || sandbox.process == 0) return {};
   // If the hardware address cannot be read, connecting this pod fails later, and other pods are not affected.
   (void)run_inside(static_cast<pid_t>(sandbox.process), [&]() -> Result<void> {
     Card card("eth0");

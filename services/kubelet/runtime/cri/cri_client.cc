@@ -55,7 +55,12 @@ Result<std::string> Client::image_names(const char* method, const Writer& reques
 
 Result<Settings> Client::settings() const {
   COX_ASSIGN_OR_RETURN(const std::string answer, runtime("Status", Writer().number(1, true), {kQuestionMs}));
-  return read_settings(Reader(answer));
+  Settings out = read_settings(Reader(answer));
+  if (!out.snapshotter.empty() || out.default_handler.empty()) return out;
+  // The status of containerd 2 names neither the snapshotter nor the sandbox image.
+  COX_ASSIGN_OR_RETURN(const std::string disks, images("ImageFsInfo", {}, {kQuestionMs}));
+  out.snapshotter = read_snapshotter(Reader(disks));
+  return out;
 }
 
 Result<std::string> Client::call(const std::string& path, const Writer& request,

@@ -159,9 +159,15 @@ Result<std::string> Images::folder() const {
   return Reader(answer).child(1).child(2).text(1);
 }
 
-// The Container Runtime Interface can only pull images. ctr comes with containerd.
 Result<void> Images::provide_sandbox_image(const Settings& settings) {
-  if (settings.sandbox_image != kOwnSandboxImage) return {};
+  if (settings.sandbox_image == kOwnSandboxImage) return import_sandbox_image(settings);
+  // containerd 2 does not say which image it uses. If it needs this one, it reports that it is missing.
+  if (settings.sandbox_image.empty() && !settings.snapshotter.empty()) (void)import_sandbox_image(settings);
+  return {};
+}
+
+// The Container Runtime Interface can only pull images. ctr comes with containerd.
+Result<void> Images::import_sandbox_image(const Settings& settings) {
   const std::lock_guard lock(importing_);
   COX_ASSIGN_OR_RETURN(const auto present, find(kOwnSandboxImage));
   if (present) return {};

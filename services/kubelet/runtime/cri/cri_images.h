@@ -29,11 +29,13 @@ class Images {
   // Fails unless the container or sandbox `id` has the files of the image `reference`.
   Result<void> check_files_of(const std::string& id, const std::string& reference) const;
   Result<std::string> folder() const;
-  // Imports the kubelet's pause image into containerd, if containerd's configuration names it. containerd
+  // Imports the kubelet's pause image into containerd, if containerd's configuration may name it. containerd
   // pulls any other sandbox image itself.
   Result<void> provide_sandbox_image(const Settings& settings);
 
  private:
+  Result<void> import_sandbox_image(const Settings& settings);
+
   const Client& client_;
   const std::string folder_;
   std::mutex importing_;

@@ -32,7 +32,7 @@ namespace coxswain::kubelet {
 namespace cri {
 namespace {
 
-constexpr std::int64_t kKillMs = 15'000;
+constexpr std::int64_t kKillMs = 15'000, kUsageMs = 300;
 constexpr std::int64_t kEndlessGraceS = 365 * 24 * 3600;  // the kubelet says when the grace period is over
 constexpr std::int64_t kRotateMs = 1'000;
 constexpr std::size_t kKeptOutputBytes = 10 * 1024;
@@ -46,12 +46,19 @@ Result<void> ok_when_absent(const Result<std::string>& answer) {
   return answer.error();
 }
 
+bool is_surely_hidden(const Described& sandbox) {
+  const std::string file = "/proc/" + std::to_string(sandbox.process) + "/cgroup";
+  const Result<std::string> groups = read_file(file);
+  return groups.ok() ? groups->find(sandbox.id) == std::string::npos : ::access(file.c_str(), F_OK) != 0;
+}
+
 class CriRuntime : public Runtime {
  public:
-  CriRuntime(Client client, std::string owner, const std::string& folder)
+  CriRuntime(Client client, std::string owner, const std::string& folder, HiddenSandboxes hidden)
       : client_(std::move(client)),
         owner_(std::move(owner)),
         folder_(folder),
+        hidden_(hidden),
         images_(client_, folder),
         rotation_([this](std::stop_token stop) { rotate_logs(stop); }) {}
 
@@ -101,7 +108,10 @@ class CriRuntime : public Runtime {
     COX_ASSIGN_OR_RETURN(Described seen, look_at(id));
     if (is_retired(seen.id)) return make_error(ErrorCode::kNotFound, "the sandbox " + id + " was removed");
     COX_ASSIGN_OR_RETURN(seen.runtime, name());
-    if (!seen.ip.empty()) COX_RETURN_IF_ERROR(read_network_card(seen));
+    if (!seen.ip.empty()) {
+      COX_RETURN_IF_ERROR(check_visible(seen));
+      COX_RETURN_IF_ERROR(read_network_card(seen));
+    }
     if (seen.sandbox) return ObservedContainer(std::move(seen));
     seen.folders.push_back(logs_of(seen));
     // The CRI does not report where the files are that a container writes, but containerd does.
@@ -130,23 +140,18 @@ class CriRuntime : public Runtime {
     for (const Described& one : earlier) {
       placement.sandbox_number = std::max(placement.sandbox_number, one.sandbox_number + 1);
       if (one.attempt != spec.attempt) continue;
-      if (one.state == RunState::kRunning && images_.check_files_of(one.id, settings.sandbox_image).ok())
-        return one.id;
+      if (one.state == RunState::kRunning) {
+        COX_ASSIGN_OR_RETURN(const Described seen, look_at(one.id));
+        if (check_sandbox(seen, settings).ok()) return one.id;
+      }
       COX_RETURN_IF_ERROR(remove_sandbox(one.id));
     }
     COX_ASSIGN_OR_RETURN(const Writer request, run_sandbox_request(spec, placement));
     COX_ASSIGN_OR_RETURN(const std::string answer, client_.runtime("RunPodSandbox", request));
     COX_ASSIGN_OR_RETURN(const Described made, look_at(Reader(answer).text(1)));
-    if (const auto checked = images_.check_files_of(made.id, settings.sandbox_image); !checked.ok()) {
+    if (const auto checked = check_sandbox(made, settings); !checked.ok()) {
       (void)remove_sandbox(made.id);
       return checked.error();
-    }
-    if (made.state == RunState::kRunning && made.process == 0) {
-      (void)remove_sandbox(made.id);
-      return make_error(
-          ErrorCode::kUnimplemented,
-          "the kubelet does not see the process of the sandbox, so it cannot limit the pod: run "
-          "it beside the container runtime, with a handler like runc. CRI-O needs drop_infra_ctr = false");
     }
     running_.started(made);
     return made.id;
@@ -157,7 +162,7 @@ class CriRuntime : public Runtime {
   }
 
   // The runtime would remove the containers with their sandbox, but the kubelet needs them to know which ones
-  // have run, and users read their logs. So such a sandbox is only hidden, until its last container is
+  // have run, and users read their logs. So such a sandbox is only retired, until its last container is
   // removed.
   Result<void> remove_sandbox(const std::string& id) override {
     const auto sandbox = status(id, /*verbose=*/false);
@@ -185,6 +190,12 @@ class CriRuntime : public Runtime {
       COX_RETURN_IF_ERROR(write_file_atomic(placement.seccomp_file, spec.seccomp, 0600, Durability::kRemade));
     const auto answer = create_with_log_folder(spec, request);
     if (has_seccomp_profile(spec)) ::unlink(placement.seccomp_file.c_str());
+    if (!answer.ok() &&
+        std::ranges::any_of(spec.mounts, [](const Mount& one) { return !one.image.empty(); })) {
+      return make_error(answer.error().code, answer.error().message +
+                                                 " (image volumes need containerd with the snapshotter "
+                                                 "overlayfs, containerd 2.1 or CRI-O 1.31)");
+    }
     if (!answer.ok()) return answer.error();
     return with_files_of(spec.image, Reader(*answer).text(1));
   }
@@ -213,14 +224,15 @@ class CriRuntime : public Runtime {
     return limited;
   }
 
-  // containerd 1.6 supports only the image's stop signal.
+  // containerd 1.6 supports only the image's stop signal, so the kubelet sends other signals itself, if it
+  // sees the process.
   Result<void> stop(const std::string& id) override {
     const auto seen = look_at(id);
     if (failed_with(seen, ErrorCode::kNotFound)) return {};
     if (!seen.ok()) return seen.error();
     if (seen->state != RunState::kRunning) return {};
     const std::optional<int> signal = signal_number(seen->stop_signal);
-    if (!signal) return stop_aside(id);
+    if (!signal || seen->process == 0) return stop_aside(id);
     if (running_.send_signal(id, *signal) || !running_.has_process(id)) return {};
     return make_error(ErrorCode::kIo,
                       "the kubelet may not send " + seen->stop_signal + " to container " + id);
@@ -245,7 +257,7 @@ class CriRuntime : public Runtime {
     (void)remove_tree(logs_of(*seen));  // list() retries after a failure
     if (!is_retired(seen->sandbox_id) || remove_sandbox(seen->sandbox_id).ok()) return {};
     const std::lock_guard lock(mutex_);
-    retired_.erase(seen->sandbox_id);  // unhides the sandbox, so that the kubelet retries its removal
+    retired_.erase(seen->sandbox_id);  // lists the sandbox again, so that the kubelet retries its removal
     return {};
   }
 
@@ -264,6 +276,16 @@ class CriRuntime : public Runtime {
     COX_RETURN_IF_ERROR(
         client_.runtime("UpdateContainerResources", about(id).child(2, resources), {kKillMs}));
     return {};
+  }
+
+  Result<RuntimeUsage> usage(const std::string& id) override {
+    COX_ASSIGN_OR_RETURN(const std::string answer, client_.runtime("ContainerStats", about(id), {kUsageMs}));
+    const Reader stats = Reader(answer).child(1);
+    if (!stats.has(2) || !stats.has(3)) return Runtime::usage(id);
+    // A virtual machine reports these numbers itself, so its pod may have chosen them.
+    return RuntimeUsage{
+        std::clamp<std::int64_t>(stats.child(2).child(2).number(1), 0, std::int64_t{1} << 62),
+        std::clamp<std::int64_t>(stats.child(3).child(2).number(1), 0, std::int64_t{1} << 50)};
   }
 
   Result<void> limit_own_files(const ObservedContainer& running) override {
@@ -328,6 +350,7 @@ class CriRuntime : public Runtime {
   Result<void> mount_image(const std::string& reference, const std::string& folder) override {
     return images_.mount(reference, folder);
   }
+  bool has_own_image_volumes() const override { return true; }
   Result<std::string> image_folder() override { return images_.folder(); }
 
  private:
@@ -397,9 +420,29 @@ class CriRuntime : public Runtime {
       COX_RETURN_IF_ERROR(kill(id));
       COX_ASSIGN_OR_RETURN(seen, status(id, /*verbose=*/true));
     }
-    if (seen.state != RunState::kRunning || !running_.follow(seen, seen.sandbox ? "" : logs_of(seen)))
-      seen.process = 0;
+    if (seen.state == RunState::kRunning) {
+      if (running_.follow(seen, seen.sandbox ? "" : logs_of(seen))) return seen;
+      // A lack of descriptors must not cost a pod its protections.
+      if (seen.sandbox && hidden_ == HiddenSandboxes::kAllowed && !is_surely_hidden(seen))
+        return make_error(ErrorCode::kIo, "cannot open the process of the sandbox " + id);
+    }
+    seen.process = 0;
     return seen;
+  }
+
+  Result<void> check_visible(const Described& sandbox) const {
+    if (sandbox.state != RunState::kRunning || sandbox.process != 0 || hidden_ == HiddenSandboxes::kAllowed)
+      return {};
+    return make_error(
+        ErrorCode::kIo,
+        "the kubelet does not see the process of the sandbox, so it cannot limit the pod: run it beside "
+        "the container runtime (CRI-O needs drop_infra_ctr = false), or give it --allow-hidden-sandboxes");
+  }
+
+  Result<void> check_sandbox(const Described& sandbox, const Settings& settings) const {
+    const std::string& image = settings.sandbox_image.empty() ? sandbox.image : settings.sandbox_image;
+    if (!image.empty()) COX_RETURN_IF_ERROR(images_.check_files_of(sandbox.id, image));
+    return check_visible(sandbox);
   }
 
   Result<bool> has_ended(const std::string& id) const {
@@ -451,7 +494,9 @@ class CriRuntime : public Runtime {
     COX_ASSIGN_OR_RETURN(const Settings settings, client_.settings());
     COX_ASSIGN_OR_RETURN(Placement out, place(spec, settings));
     COX_ASSIGN_OR_RETURN(const Described sandbox, look_at(spec.sandbox_id));
-    if (sandbox.process == 0) return make_error(ErrorCode::kConflict, "the pod's sandbox is not running");
+    if (sandbox.state != RunState::kRunning)
+      return make_error(ErrorCode::kConflict, "the pod's sandbox is not running");
+    COX_RETURN_IF_ERROR(check_visible(sandbox));
     if (spec.runtime_handler != sandbox.runtime_handler)
       return make_error(ErrorCode::kInvalidArgument, "a container must have the handler of its sandbox");
     if (!spec.selinux.empty() && settings.ignores_selinux && ::access("/sys/fs/selinux/enforce", F_OK) == 0)
@@ -518,6 +563,7 @@ class CriRuntime : public Runtime {
 
   const Client client_;
   const std::string owner_, folder_;
+  const HiddenSandboxes hidden_;
   Images images_;
   Running running_;
   UserFiles user_files_;
@@ -534,13 +580,14 @@ class CriRuntime : public Runtime {
 }  // namespace cri
 
 Result<std::unique_ptr<Runtime>> make_cri_runtime(const std::string& endpoint, const std::string& owner,
-                                                  const std::string& folder) {
+                                                  const std::string& folder, HiddenSandboxes hidden) {
   COX_ASSIGN_OR_RETURN(cri::Client client, cri::Client::make(endpoint));
   std::error_code error;
   std::filesystem::create_directories(folder + "/logs", error);
   if (!error) std::filesystem::permissions(folder, std::filesystem::perms::owner_all, error);
   if (error) return make_error(ErrorCode::kIo, "cannot make " + folder + ": " + error.message());
-  return std::unique_ptr<Runtime>(std::make_unique<cri::CriRuntime>(std::move(client), owner, folder));
+  return std::unique_ptr<Runtime>(
+      std::make_unique<cri::CriRuntime>(std::move(client), owner, folder, hidden));
 }
 
 }  // namespace coxswain::kubelet

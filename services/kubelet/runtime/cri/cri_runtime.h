@@ -1,5 +1,5 @@
-// Runtime over Kubernetes' Container Runtime Interface v1, as containerd 1.6 and newer serve it. The kubelet
-// has to see the processes and the mounts of the runtime. Decision 0035 says why.
+// Runtime over Kubernetes' Container Runtime Interface v1. Some protections need the kubelet to see the
+// processes and the mounts of the runtime (decision 0035).
 #pragma once
 
 #include <memory>
@@ -9,9 +9,13 @@
 
 namespace coxswain::kubelet {
 
+// What happens to a pod if the kubelet cannot see the process of its sandbox.
+enum class HiddenSandboxes { kRefused, kAllowed };
+
 // `owner` is written on every sandbox and container as a label; only those with it are seen. `folder` is
 // made, and gets the logs of containers. Does not connect yet.
 Result<std::unique_ptr<Runtime>> make_cri_runtime(const std::string& endpoint, const std::string& owner,
-                                                  const std::string& folder);
+                                                  const std::string& folder,
+                                                  HiddenSandboxes hidden = HiddenSandboxes::kRefused);
 
 }  // namespace coxswain::kubelet

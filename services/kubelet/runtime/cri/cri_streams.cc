@@ -27,18 +27,13 @@ constexpr std::size_t kMostStatusBytes = 64 << 10;
 constexpr int kGoneCheckMs = 1'000;  // how often a blocked stream checks for a disconnect
 
 Result<std::unique_ptr<http::Tunnel>> connect_to_streams(const std::string& url) {
-  constexpr std::string_view kScheme = "http://";
-  const std::size_t path = url.find('/', kScheme.size());
-  if (!url.starts_with(kScheme) || path == std::string::npos) {
-    return make_error(ErrorCode::kUnimplemented,
-                      "the container runtime does not offer the streams of commands by plain HTTP: let it "
-                      "serve them at 127.0.0.1 without TLS");
-  }
+  COX_ASSIGN_OR_RETURN(const StreamAddress address, read_stream_url(url));
   http::ClientOptions server;
-  server.base_url = url.substr(0, path);
+  server.base_url = address.server;
+  server.insecure_skip_verify = address.is_loopback;  // a runtime signs its certificate itself by default
   http::ClientRequest request;
   request.method = "POST";
-  request.target = url.substr(path);
+  request.target = address.target;
   request.headers = {{"Connection", "Upgrade"},
                      {"Upgrade", std::string(spdy::kProtocol)},
                      {"X-Stream-Protocol-Version", "v4.channel.k8s.io"}};

@@ -13,6 +13,7 @@
 #include "libs/common/files/control_groups.h"
 #include "libs/common/files/whole_file.h"
 #include "services/kubelet/runtime/containers.h"
+#include "services/kubelet/runtime/cri/requests.h"
 #include "services/kubelet/runtime/host/container_group.h"
 
 namespace coxswain::kubelet::cri {
@@ -53,6 +54,13 @@ Result<void> lower_user_limits(pid_t process, std::int64_t most) {
                                             std::strerror(errno));
   }
   return {};
+}
+
+// Whether the process of a sandbox is that of gVisor or of a virtual machine. In doubt, it is not.
+bool runs_whole_pod(pid_t sandbox) {
+  const std::string status = proc_file(sandbox, "status");
+  return !status.starts_with("Name:\tpause\n") && number_behind(status, "\nThreads:", 0) > 1 &&
+         number_behind(status, "\nUid:", 0) != kSandboxUser;
 }
 
 std::string prepared_group(const std::string& id) {
@@ -98,6 +106,7 @@ Result<void> ensure_limits(pid_t process, const std::string& id, std::int64_t pi
 
 // Sets the same limits that a Docker sandbox has.
 Result<void> limit_sandbox(pid_t process, const std::string& id) {
+  if (process == 0 || runs_whole_pod(process)) return {};
   const std::string groups = read_control_groups(process), bytes = std::to_string(32 << 20);
   const auto set = [&](const char* controller, const char* name, const std::string& value) {
     return set_in_group(group_folder(groups, id, controller), name, value);

@@ -16,7 +16,6 @@ enum NamespaceMode { kOfPod = 0, kOfContainer = 1, kOfNode = 2, kOfTarget = 3 };
 enum ProfileType { kRuntimeDefault = 0, kUnconfined = 1, kLocalhost = 2 };
 
 constexpr std::int64_t kLeastMemoryLimit = 6 << 20;  // runc needs this much to start a program
-constexpr std::int64_t kSandboxUser = 65535;
 
 // The capabilities, in numeric order. Runtimes ignore unknown names, so a container would keep a capability
 // whose name is misspelled in `drop`.
@@ -214,11 +213,13 @@ Result<void> write_program(const ContainerSpec& spec, Writer& config) {
     const int propagation = mount.propagation == "rslave" ? 1 : mount.propagation == "rshared" ? 2 : 0;
     if (propagation == 0 && !mount.propagation.empty())
       return cannot_apply("the container runtime has no mount propagation \"" + mount.propagation + "\"");
-    config.child(7, Writer()
-                        .text(1, mount.target)
-                        .text(2, mount.source)
-                        .number(3, mount.read_only)
-                        .number(5, propagation));
+    Writer message = Writer()
+                         .text(1, mount.target)
+                         .text(2, mount.source)
+                         .number(3, mount.read_only)
+                         .number(5, propagation);
+    if (!mount.image.empty()) message.child(9, Writer().text(1, mount.image));
+    config.child(7, message);
   }
   config.number(12, spec.stdin_open).number(13, spec.stdin_once).number(14, spec.tty);
   return {};

@@ -14,6 +14,7 @@ namespace coxswain::kubelet::cri {
 
 inline constexpr const char* kOwnerLabel = "io.coxswain.owner";
 inline constexpr const char* kPodUidLabel = "io.kubernetes.pod.uid";
+inline constexpr std::int64_t kSandboxUser = 65535;
 // The prefix of the annotations in which the runtime keeps a ContainerRecord and similar data.
 inline constexpr const char* kNotePrefix = "io.coxswain.";
 

@@ -141,3 +141,36 @@ TEST_CASE("the runtime gets both the id of an image and its name in the pod") {
   const Reader image = Reader(request).child(2).child(2);
   CHECK(image.text(1) + " " + image.text(18) == "sha256:1 example.com/app:1");
 }
+
+TEST_CASE("only a streaming server on loopback needs no trusted certificate") {
+  const std::pair<const char*, const char*> rows[] = {
+      {"https://127.0.0.1:9/x", "https://127.0.0.1:9 /x loopback"},
+      {"//[::1]:9/x", "http://[::1]:9 /x loopback"},
+      {"https://127.example:9/x", "https://127.example:9 /x"},
+      {"https://localhost:9@example/x", "https://localhost:9@example /x"},
+      {"file:///x", ""},
+      {"http://a", ""},
+      {"", ""}};
+  for (const auto& [url, wanted] : rows) {
+    const auto read = read_stream_url(url);
+    CHECK((read.ok() ? read->server + " " + read->target + (read->is_loopback ? " loopback" : "") : "") ==
+          wanted);
+  }
+}
+
+TEST_CASE("the folder of containerd's images names its snapshotter") {
+  const auto of_folder = [](const char* folder) {
+    return read_snapshotter(Reader(Writer().child(1, Writer().child(2, Writer().text(1, folder))).bytes()));
+  };
+  CHECK(of_folder("/var/lib/containerd/io.containerd.snapshotter.v1.overlayfs") == "overlayfs");
+  CHECK(of_folder("/var/lib/containers/storage/overlay-images").empty());
+}
+
+TEST_CASE("a mount of an image names no folder of the node") {
+  ContainerSpec spec;
+  spec.mounts = {{.target = "/files", .read_only = true, .image = "sha256:1"}};
+  const Writer request = create_container_request(spec, {}).value();
+  const Reader mount = Reader(request.bytes()).child(2).child(7);
+  CHECK(mount.child(9).text(1) == "sha256:1");
+  CHECK_FALSE(mount.has(2));
+}

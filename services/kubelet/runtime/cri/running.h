@@ -1,6 +1,7 @@
 // The sandboxes and containers that run, and the events about them. containerd 1.6 has no stream of events,
 // and Kubernetes asks it for all containers every second. Here the kernel reports when the first process of a
-// container has ended, so nothing is asked while nothing happens.
+// container has ended, so nothing is asked while nothing happens. Only containers without a visible process
+// are polled.
 #pragma once
 
 #include <cstdint>
@@ -40,7 +41,7 @@ class Running {
  private:
   struct Followed {
     std::string pod_uid, log_folder;
-    std::shared_ptr<const Descriptor> process;  // null: the process has exited
+    std::shared_ptr<const Descriptor> process;  // null: the process has exited, or is not visible
     std::int64_t ask_at_ms = 0, pause_ms = 0;   // the polling schedule until the runtime reports the exit
   };
   void tell(RuntimeEvent event);
