@@ -2,6 +2,7 @@
 
 #include <yaml-cpp/yaml.h>
 
+#include <algorithm>
 #include <cstdlib>
 #include <filesystem>
 #include <vector>
@@ -118,6 +119,20 @@ Result<Config> resolve(const std::vector<File>& files, std::string context_name)
   return config;
 }
 
+// Escapes a value, so that it cannot add keys to the file.
+std::string in_quotes(const std::string& value) {
+  YAML::Emitter out;
+  out << YAML::DoubleQuoted << value;
+  return out.c_str();
+}
+
+// Ordinary addresses stay without quotes, because scripts read and replace them.
+std::string server_text(const std::string& url) {
+  const bool is_plain = url.starts_with("http") && !url.ends_with(':') &&
+                        std::ranges::all_of(url, [](char c) { return c > ' ' && c <= '~'; });
+  return is_plain ? url : in_quotes(url);
+}
+
 }  // namespace
 
 Result<Config> load(const std::string& path, const std::string& context) {
@@ -147,18 +162,18 @@ Result<Config> load(const std::string& path, const std::string& context) {
 std::string format(const Config& config, const std::string& cluster_name) {
   const std::string context = config.user + "@" + cluster_name;
   std::string text = "apiVersion: v1\nkind: Config\nclusters:\n- name: " + cluster_name +
-                     "\n  cluster:\n    server: " + config.server + "\n";
+                     "\n  cluster:\n    server: " + server_text(config.server) + "\n";
   if (!config.ca_pem.empty())
     text += "    certificate-authority-data: " + base64_encode(config.ca_pem) + "\n";
-  text += "users:\n- name: \"" + config.user + "\"\n  user:\n";
+  text += "users:\n- name: " + in_quotes(config.user) + "\n  user:\n";
   if (!config.certificate_pem.empty())
     text += "    client-certificate-data: " + base64_encode(config.certificate_pem) + "\n";
   if (!config.key_pem.empty()) text += "    client-key-data: " + base64_encode(config.key_pem) + "\n";
-  if (!config.token.empty()) text += "    token: \"" + config.token + "\"\n";
-  text += "contexts:\n- name: \"" + context + "\"\n  context:\n    cluster: " + cluster_name +
-          "\n    user: \"" + config.user + "\"\n";
-  if (!config.ns.empty()) text += "    namespace: \"" + config.ns + "\"\n";
-  return text + "current-context: \"" + context + "\"\n";
+  if (!config.token.empty()) text += "    token: " + in_quotes(config.token) + "\n";
+  text += "contexts:\n- name: " + in_quotes(context) + "\n  context:\n    cluster: " + cluster_name +
+          "\n    user: " + in_quotes(config.user) + "\n";
+  if (!config.ns.empty()) text += "    namespace: " + in_quotes(config.ns) + "\n";
+  return text + "current-context: " + in_quotes(context) + "\n";
 }
 
 Result<void> save(const std::string& path, const Config& config, const std::string& cluster_name) {
