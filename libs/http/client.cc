@@ -31,7 +31,8 @@ struct Call {
   bool headers_told = false;
   bool ended_by_reader = false;
   bool too_large = false;
-  bool threw = false;  // a callback threw, or memory ran out
+  bool is_packed = false;  // the answer has another Transfer-Encoding than chunked
+  bool threw = false;      // a callback threw, or memory ran out
   std::stop_token stop;
   curl_slist* request_headers = nullptr;
   char message[CURL_ERROR_SIZE] = {};
@@ -51,6 +52,7 @@ bool take_header(Call& call, std::string_view raw_line) {
     call.too_large = true;
     return false;
   }
+  if (call.headers_told) return true;  // a trailer
   const std::string_view line = trim(raw_line);
   if (line.starts_with("HTTP/")) {  // a new response starts, for example after 100 Continue
     call.response.headers.clear();
@@ -60,8 +62,10 @@ bool take_header(Call& call, std::string_view raw_line) {
       call.response.status = static_cast<int>(parse_int64(line.substr(space + 1, 3)).value_or(0));
     }
   } else if (const std::size_t colon = line.find(':'); colon != std::string_view::npos) {
-    call.response.headers.emplace_back(std::string(line.substr(0, colon)),
-                                       std::string(trim(line.substr(colon + 1))));
+    const std::string_view name = line.substr(0, colon), value = trim(line.substr(colon + 1));
+    call.is_packed = iequals(name, "Transfer-Encoding") && !iequals(value, "chunked");
+    if (call.is_packed) return false;
+    call.response.headers.emplace_back(std::string(name), std::string(value));
   } else if (line.empty() && call.response.status >= 200) {
     call.tell_headers();
   }
@@ -111,7 +115,7 @@ class ClientImpl final : public AsyncClient {
  public:
   explicit ClientImpl(const ClientOptions& options) : server_(options) {}
   ~ClientImpl() override {
-    for (CURL* handle : idle_) curl_easy_cleanup(handle);
+    for (CURLM* multi : idle_) curl_multi_cleanup(multi);
   }
 
   Result<ClientResponse> send(const ClientRequest& request, std::stop_token stop) override {
@@ -146,7 +150,7 @@ class ClientImpl final : public AsyncClient {
       Result<ClientResponse> outcome = conclude(handle, static_cast<CURLcode>(code), begun->call);
       begun->on_done(std::move(outcome));
     });
-    // By the time the task runs, this call may have ended, and another call may be using the handle.
+    // By the time the task runs, this call may have ended, and another handle may have the same address.
     begun->on_stop.emplace(begun->call.stop, [&loop, handle = *handle, weak = std::weak_ptr(begun)] {
       loop.post([&loop, handle, weak] {
         if (!weak.expired()) loop.abort(handle);
@@ -155,30 +159,21 @@ class ClientImpl final : public AsyncClient {
   }
 
  private:
-  // A handle keeps its connection alive; each is used by one call at a time.
-  CURL* take() {
-    {
-      std::lock_guard lock(mutex_);
-      if (!idle_.empty()) {
-        CURL* handle = idle_.back();
-        idle_.pop_back();
-        return handle;
-      }
-    }
-    CURL* handle = curl_easy_init();
-    if (handle != nullptr) configure(handle);
-    return handle;
+  // A multi handle keeps its connection alive; each is used by one call at a time.
+  CURLM* take() {
+    const std::lock_guard lock(mutex_);
+    if (idle_.empty()) return curl_multi_init();
+    CURLM* multi = idle_.back();
+    idle_.pop_back();
+    return multi;
   }
 
-  void give_back(CURL* handle, bool healthy) {
+  void give_back(CURLM* multi, bool healthy) {
     if (healthy) {
-      std::lock_guard lock(mutex_);
-      if (idle_.size() < kMaxIdleHandles) {
-        idle_.push_back(handle);
-        return;
-      }
+      const std::lock_guard lock(mutex_);
+      if (idle_.size() < kMaxIdleHandles) return idle_.push_back(multi);
     }
-    curl_easy_cleanup(handle);
+    curl_multi_cleanup(multi);
   }
 
   void configure(CURL* handle) const {
@@ -193,8 +188,6 @@ class ClientImpl final : public AsyncClient {
   }
 
   void set_body(CURL* handle, const ClientRequest& request) const {
-    curl_easy_setopt(handle, CURLOPT_NOBODY, 0L);
-    curl_easy_setopt(handle, CURLOPT_HTTPGET, 1L);
     if (request.method == "HEAD") {
       curl_easy_setopt(handle, CURLOPT_NOBODY, 1L);
     } else if (!request.body.empty() || request.method == "POST" || request.method == "PUT" ||
@@ -216,8 +209,11 @@ class ClientImpl final : public AsyncClient {
   Result<CURL*> prepare(const ClientRequest& request, Call& call, std::stop_token stop) {
     if (stop.stop_requested()) return make_error(ErrorCode::kCancelled, "cancelled");
     COX_RETURN_IF_ERROR(check_text(request, server_.options.bearer_token));
-    CURL* handle = take();
+    // No handle is reused: libcurl 7.88 frees a header of the previous answer twice if the next one begins
+    // with a folded line.
+    CURL* handle = curl_easy_init();
     if (handle == nullptr) return make_error(ErrorCode::kResourceExhausted, "out of memory for a connection");
+    configure(handle);
     call.max_body_bytes = request.max_body_bytes;
     call.stop = std::move(stop);
     curl_easy_setopt(handle, CURLOPT_PATH_AS_IS,
@@ -245,9 +241,8 @@ class ClientImpl final : public AsyncClient {
 
   // The outcome of a call that has ended with `code`.
   Result<ClientResponse> conclude(CURL* handle, CURLcode code, Call& call) {
-    curl_easy_setopt(handle, CURLOPT_ERRORBUFFER, nullptr);
+    curl_easy_cleanup(handle);
     curl_slist_free_all(call.request_headers);
-    give_back(handle, code == CURLE_OK);
     if (code == CURLE_OK || call.ended_by_reader) {
       if (code == CURLE_OK) call.tell_headers();
       return std::move(call.response);
@@ -255,14 +250,24 @@ class ClientImpl final : public AsyncClient {
     return error_of(code, call);
   }
 
+  CURLcode run(CURL* handle, const std::stop_token& stop) {
+    // The thread's multi handle is busy if this call is made inside a callback of another call.
+    if (stop.stop_possible() && !multi_for_thread().busy) {
+      ThreadMulti& mine = multi_for_thread();
+      mine.busy = true;
+      const CURLcode result = run_in(mine.multi, handle, stop);
+      mine.busy = false;
+      return result;
+    }
+    CURLM* const multi = take();
+    if (multi == nullptr) return CURLE_OUT_OF_MEMORY;
+    const CURLcode result = run_in(multi, handle, stop);
+    give_back(multi, result == CURLE_OK);
+    return result;
+  }
+
   // Uses curl's multi interface, because only that can be woken up, so a cancelled call returns at once.
-  CURLcode run(CURL* handle, const std::stop_token& stop) const {
-    if (!stop.stop_possible()) return curl_easy_perform(handle);
-    ThreadMulti& mine = multi_for_thread();
-    // This call is made inside a callback of another call, and curl's multi handle is not reentrant.
-    if (mine.busy) return curl_easy_perform(handle);
-    mine.busy = true;
-    CURLM* multi = mine.multi;
+  static CURLcode run_in(CURLM* multi, CURL* handle, const std::stop_token& stop) {
     curl_multi_add_handle(multi, handle);
     CURLcode result = CURLE_ABORTED_BY_CALLBACK;
     {
@@ -278,7 +283,6 @@ class ClientImpl final : public AsyncClient {
       }
     }
     curl_multi_remove_handle(multi, handle);
-    mine.busy = false;
     return result;
   }
 
@@ -298,6 +302,8 @@ class ClientImpl final : public AsyncClient {
     if (call.stop.stop_requested()) return make_error(ErrorCode::kCancelled, "cancelled");
     if (call.threw)
       return make_error(ErrorCode::kResourceExhausted, "the answer of " + where + " could not be handled");
+    if (call.is_packed)
+      return make_error(ErrorCode::kIo, "the answer of " + where + " has an unsupported Transfer-Encoding");
     if (call.too_large)
       return make_error(ErrorCode::kResourceExhausted, "the answer of " + where + " is too large");
     return server_.error_of(code, call.message);
@@ -305,7 +311,7 @@ class ClientImpl final : public AsyncClient {
 
   const CurlServer server_;
   std::mutex mutex_;
-  std::vector<CURL*> idle_;  // guarded by mutex_
+  std::vector<CURLM*> idle_;  // guarded by mutex_
 };
 
 }  // namespace

@@ -127,6 +127,9 @@ void CurlServer::configure(CURL* handle) const {
   curl_easy_setopt(handle, CURLOPT_PROXY, "");
   // HTTP/2 has no upgrades, and libcurl 7.88 crashes if the server of a tunnel chooses it.
   curl_easy_setopt(handle, CURLOPT_HTTP_VERSION, CURL_HTTP_VERSION_1_1);
+  // libcurl would unpack nested Transfer-Encodings that were not asked for, without a limit of time or
+  // memory.
+  curl_easy_setopt(handle, CURLOPT_HTTP_CONTENT_DECODING, 0L);
   // Redirects are not followed, so that this client's credentials are never used with another server.
   curl_easy_setopt(handle, CURLOPT_FOLLOWLOCATION, 0L);
   curl_easy_setopt(handle, CURLOPT_PROTOCOLS_STR, "http,https");

@@ -9,6 +9,7 @@
 
 #include "libs/common/base/clock.h"
 #include "libs/common/base/strings.h"
+#include "libs/http/answer_body.h"
 #include "libs/http/curl_server.h"
 
 namespace coxswain::http {
@@ -16,7 +17,8 @@ namespace {
 
 constexpr std::size_t kReadBytes = 64 * 1024;
 constexpr std::size_t kWriteBytes = 64 * 1024;
-constexpr std::size_t kMostAnswerBytes = 64 * 1024;  // the limit for the response head and for an error body
+constexpr std::size_t kMostHeadBytes = 64 * 1024;    // including interim answers such as 103
+constexpr std::size_t kMostBodyBytes = 1024 * 1024;  // for a server that declines the upgrade
 constexpr std::size_t kMostHeaderBytes = 16 * 1024;  // the limit for one header value
 constexpr int kStopCheckMs = 200;
 
@@ -129,18 +131,54 @@ ClientResponse parse_head(std::string_view head) {
   return out;
 }
 
-// Reads until `is_whole`, or the end of the connection.
-template <typename IsWhole>
-Result<void> read_until(Tunnel& tunnel, const Deadline& deadline, std::string& bytes,
-                        const IsWhole& is_whole) {
-  while (!is_whole()) {
-    if (bytes.size() > kMostAnswerBytes)
-      return make_error(ErrorCode::kResourceExhausted, "the answer of the server is too large");
+// Appends the next bytes. Returns false at the end of the connection.
+Result<bool> read_more(Tunnel& tunnel, const Deadline& deadline, std::string& bytes) {
+  while (true) {
     const Tunnel::Outcome outcome = tunnel.read(bytes);
-    if (outcome == Tunnel::Outcome::kEnd) return {};
-    if (outcome == Tunnel::Outcome::kNothingYet) COX_RETURN_IF_ERROR(deadline.wait_for(tunnel.fd(), POLLIN));
+    if (outcome != Tunnel::Outcome::kNothingYet) return outcome == Tunnel::Outcome::kSome;
+    COX_RETURN_IF_ERROR(deadline.wait_for(tunnel.fd(), POLLIN));
   }
-  return {};
+}
+
+Error large_answer() {
+  return make_error(ErrorCode::kResourceExhausted, "the answer of the server is too large");
+}
+
+// Skips interim answers. Leaves the bytes that follow the head in `bytes`.
+Result<ClientResponse> read_head(Tunnel& tunnel, const Deadline& deadline, std::string& bytes) {
+  const Error none = make_error(ErrorCode::kIo, "the server ended the connection without an answer");
+  for (std::size_t begin = 0;;) {
+    const std::size_t end = bytes.find("\r\n\r\n", begin);
+    if (end == std::string::npos) {
+      if (bytes.size() > kMostHeadBytes) return large_answer();
+      COX_ASSIGN_OR_RETURN(const bool has_more, read_more(tunnel, deadline, bytes));
+      if (!has_more) return none;
+      continue;
+    }
+    ClientResponse head = parse_head(std::string_view(bytes).substr(begin, end - begin));
+    begin = end + 4;
+    if (head.status == 0) return none;
+    if (head.status / 100 == 1 && head.status != 101) continue;
+    bytes.erase(0, begin);
+    return head;
+  }
+}
+
+// `bytes` have already arrived.
+Result<void> read_body(Tunnel& tunnel, const Deadline& deadline, std::string bytes,
+                       ClientResponse& response) {
+  const Error broken = make_error(ErrorCode::kIo, "the answer of the server is incomplete or malformed");
+  AnswerBody body(response.headers);
+  const auto length =
+      body.is_chunked() ? std::nullopt : parse_uint64(find_header(response.headers, "Content-Length"));
+  std::erase_if(response.headers, [](const Header& one) { return iequals(one.first, "Transfer-Encoding"); });
+  while (true) {
+    if (!body.take(std::exchange(bytes, {}), response.body)) return broken;
+    if (body.has_last_chunk() || (length && response.body.size() >= *length)) return {};
+    if (response.body.size() > kMostBodyBytes) return large_answer();
+    COX_ASSIGN_OR_RETURN(const bool has_more, read_more(tunnel, deadline, bytes));
+    if (!has_more) return body.is_chunked() || length ? broken : Result<void>();
+  }
 }
 
 }  // namespace
@@ -159,32 +197,20 @@ Result<TunnelAnswer> open_tunnel(const ClientOptions& server, const ClientReques
     COX_RETURN_IF_ERROR(deadline.wait_for(tunnel->fd(), POLLOUT));
   }
   std::string bytes;
-  std::size_t end = std::string::npos;
-  COX_RETURN_IF_ERROR(read_until(*tunnel, deadline, bytes, [&] {
-    end = bytes.find("\r\n\r\n");
-    return end != std::string::npos;
-  }));
   TunnelAnswer out;
-  if (end != std::string::npos) out.response = parse_head(std::string_view(bytes).substr(0, end));
-  if (out.response.status == 0)
-    return make_error(ErrorCode::kIo, "the server ended the connection without an answer");
+  COX_ASSIGN_OR_RETURN(out.response, read_head(*tunnel, deadline, bytes));
   // Callers pass these headers on to their own clients.
   for (const auto& [name, value] : out.response.headers) {
     if (has_control_character(name) || has_control_character(value) || value.size() > kMostHeaderBytes)
       return make_error(ErrorCode::kIo, "a header of the answer is too long, or has a control character");
   }
-  std::string rest = bytes.substr(end + 4);
   if (out.response.status == 101) {
-    tunnel->put_back(std::move(rest));
+    tunnel->put_back(std::move(bytes));
     out.tunnel = std::move(tunnel);
     return out;
   }
-  // A chunked error body is not read, because its end is not marked by the end of the connection.
-  if (!find_header(out.response.headers, "Transfer-Encoding").empty()) return out;
-  const auto length = parse_int64(find_header(out.response.headers, "Content-Length"));
-  const std::size_t wanted = length && *length >= 0 ? static_cast<std::size_t>(*length) : kMostAnswerBytes;
-  COX_RETURN_IF_ERROR(read_until(*tunnel, deadline, rest, [&] { return rest.size() >= wanted; }));
-  out.response.body = std::move(rest);
+  const bool has_body = request.method != "HEAD" && out.response.status != 204 && out.response.status != 304;
+  if (has_body) COX_RETURN_IF_ERROR(read_body(*tunnel, deadline, std::move(bytes), out.response));
   return out;
 }
 

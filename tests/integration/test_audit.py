@@ -142,6 +142,8 @@ def test_a_webhook_gets_the_events_after_it_has_failed(s):
 
     def handle(request):
         calls.append((request.path, json.loads(request.body)["items"][0]["objectRef"]["name"]))
+        if len(calls) == 2:  # on a reused handle, libcurl would free a header of the first answer twice
+            return request.wfile.write(b"HTTP/1.1 503 X\r\n a: " + b"b" * 200 + b"\r\nContent-Length: 0\r\n\r\n")
         request.reply({}, 503 if len(calls) == 1 else 200)
 
     (s.home / "webhook").write_text(json.dumps({
@@ -150,7 +152,7 @@ def test_a_webhook_gets_the_events_after_it_has_failed(s):
     s.flags += ["--audit-webhook-config-file", s.home / "webhook"]
     s.start()
     s.put_map("m", {})
-    wait_until("the batch is sent again", 30, lambda: calls == [("/events", "m")] * 2, 0.05)
+    wait_until("the batch is sent again", 30, lambda: calls == [("/events", "m")] * 3, 0.05)
 
 
 def test_wrong_flags_are_named(s):

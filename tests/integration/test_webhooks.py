@@ -126,6 +126,20 @@ def test_a_write_asks_again_when_the_object_has_changed(s):
     refused(patch(s, f"{MAPS}/m", {"data": {"slow": "1"}}), 400, "not both")
 
 
+def test_a_webhook_may_answer_in_chunks(s):
+    def answer(call):
+        review = json.loads(call.body)
+        review["response"] = {"uid": review.pop("request")["uid"], **denies("in pieces")}
+        chunks = b"".join(b"1\r\n%c\r\n" % byte for byte in json.dumps(review).encode())
+        call.wfile.write(b"HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n" + chunks + b"0\r\n\r\n")
+
+    hooks = Webhooks(s)
+    hooks.handle = answer
+    hooks.add("validating", "chunks", None, rule("configmaps"))
+    for _ in range(2):  # the second call reuses the connection
+        refused(s.put_map("m", {}), 400, "in pieces")
+
+
 def test_failures_follow_the_failure_policy(s):
     hooks, end = Webhooks(s), threading.Event()
     wrong_name = Webhooks(s, names="DNS:other")

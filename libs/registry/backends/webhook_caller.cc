@@ -11,6 +11,7 @@
 #include "libs/common/log/contain.h"
 #include "libs/common/log/log.h"
 #include "libs/common/log/throttle.h"
+#include "libs/http/answer_body.h"
 #include "libs/http/async_client.h"
 #include "libs/registry/backends/service_address.h"
 #include "libs/registry/documents/incoming_object.h"
@@ -43,12 +44,15 @@ Result<json::Value> read_answer(const std::string& url, const Result<http::Clien
     if (error.code == ErrorCode::kCancelled) return stopped();
     return failed(error.code == ErrorCode::kDeadlineExceeded ? "context deadline exceeded" : error.message);
   }
+  std::string body;
+  if (!http::AnswerBody(response->headers).take(response->body, body))
+    return failed("the chunks of the answer are malformed");
   if (response->status < 200 || response->status > 299) {
-    const std::string_view shown = trim(utf8_start(response->body, kShownBytes));
+    const std::string_view shown = trim(utf8_start(body, kShownBytes));
     return failed("the answer has the status " + std::to_string(response->status) +
                   (!shown.empty() && json::is_utf8(shown) ? ": " + std::string(shown) : ""));
   }
-  Result<json::Value> answer = parse_json(response->body);
+  Result<json::Value> answer = parse_json(body);
   if (!answer.ok()) return failed("the answer is not valid JSON: " + answer.error().message);
   return answer;
 }
@@ -121,6 +125,7 @@ class WebhookCaller::Impl {
     request.body = std::move(call.body);
     request.timeout_ms = open.server.connect_timeout_ms;
     request.max_body_bytes = call.max_answer_bytes;
+    request.keeps_chunk_framing = true;  // read_answer() removes it
     open.url = open.server.base_url + request.target;
     // Connections belong to the event loop, so the next call reuses them although it has a new client.
     COX_ASSIGN_OR_RETURN(open.client, http::make_async_client(open.server));

@@ -71,6 +71,19 @@ std::string target_of(std::string_view path) {
   return out;
 }
 
+// Resolves "." and ".." in the path of a target that begins with a slash (RFC 3986, section 5.2.4).
+std::string without_dots(const std::string& target) {
+  const std::size_t query = std::min(target.find('?'), target.size());
+  const std::vector<std::string> parts = split(target.substr(1, query - 1), '/');
+  std::vector<std::string> kept;
+  for (const std::string& part : parts) {
+    if (part == ".." && !kept.empty()) kept.pop_back();
+    const bool is_dots = part == "." || part == "..";
+    if (!is_dots || &part == &parts.back()) kept.push_back(is_dots ? "" : part);
+  }
+  return "/" + join(kept, "/") + target.substr(query);
+}
+
 }  // namespace
 
 std::string HttpProbe::server() const {
@@ -137,11 +150,11 @@ std::optional<HttpProbe> redirected(const HttpProbe& from, std::string_view loca
     if (out.port <= 0 || out.port > 65535) return std::nullopt;
   } else if (!location.empty() && location[0] != '/') {  // a relative reference
     const std::string path = from.target.substr(0, from.target.find('?'));
-    out.target =
-        target_of((location[0] == '?' ? path : path.substr(0, path.rfind('/') + 1)) + std::string(location));
+    out.target = without_dots(
+        target_of((location[0] == '?' ? path : path.substr(0, path.rfind('/') + 1)) + std::string(location)));
     return out;
   }
-  out.target = target_of(location);
+  out.target = without_dots(target_of(location));
   return out;
 }
 
