@@ -110,12 +110,15 @@ class Caller {
     const auto session = open_grpc_session(options);
     if (!session->call(request_.path, request_.message, false).ok()) return false;
     char buffer[16 * 1024];
-    while (!over()) {
+    // A pod could answer its probe with endless frames that have no effect.
+    constexpr std::size_t kFramingBytes = 256 << 10;
+    for (std::size_t received = 0; !over() && received / 2 <= request_.max_message_bytes + kFramingBytes;) {
       if (!send_all(*session)) return false;
       if (!wait(fd_, POLLIN, request_.timeout_ms)) return false;
       const ssize_t n = ::recv(fd_, buffer, sizeof buffer, 0);
       if (n < 0 && (errno == EAGAIN || errno == EINTR)) continue;
       if (n <= 0) return false;
+      received += static_cast<std::size_t>(n);
       const auto events = session->receive({buffer, static_cast<std::size_t>(n)});
       if (!events.ok()) {
         out->end.message = events.error().message;

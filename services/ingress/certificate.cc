@@ -75,7 +75,8 @@ Result<CertificatePtr> read_certificate(const std::string& chain_pem, const std:
     if (block.name != "CERTIFICATE") continue;
     if (out->chain.size() == tls::kMostCertificates)
       return unusable("has too many certificates: leave out those that clients do not need");
-    if (!tls::has_cheap_key(block.der)) return unusable("has a certificate that cannot be used" + kinds);
+    if (!tls::is_cheap_certificate(block.der))
+      return unusable("has a certificate that cannot be used" + kinds + ", and without relative CRL names");
     const auto* bytes = reinterpret_cast<const unsigned char*>(block.der.data());
     out->chain.emplace_back(d2i_X509(nullptr, &bytes, static_cast<long>(block.der.size())));
     if (!out->chain.back()) return unusable("has a damaged certificate: write tls.crt again");

@@ -16,7 +16,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   may_read_certificates(text, true);
   may_read_certificates(text, false);
   is_cheap_private_key(text);
-  if (!has_cheap_key(text)) return 0;
+  if (!is_cheap_certificate(text)) return 0;
   const unsigned char* at = data;
   X509* const certificate = d2i_X509(nullptr, &at, static_cast<long>(size));
   if (certificate == nullptr) return 0;

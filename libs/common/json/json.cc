@@ -1,7 +1,9 @@
 #include "libs/common/json/json.h"
 
 #include <bit>
+#include <charconv>
 #include <cmath>
+#include <cstdlib>
 #include <cstring>
 #include <memory>
 #include <optional>
@@ -465,14 +467,24 @@ class Builder {
   bool Int64(std::int64_t n) { return add(Value(static_cast<long>(n))); }
   bool Uint64(std::uint64_t n) { return add(Value(static_cast<unsigned long>(n))); }
   bool Double(double d) {
-    // Just above the largest double RapidJSON rounds to infinity, which JSON cannot write.
     if (!std::isfinite(d)) {
       failure_ = "number too big to be stored in double";
       return false;
     }
     return add(Value(d));
   }
-  bool RawNumber(const char*, rapidjson::SizeType, bool) { return false; }
+  // RapidJSON 1.1.0 must not convert numbers: for a tiny one, it reads outside of its tables. `text` ends
+  // with NUL.
+  bool RawNumber(const char* text, rapidjson::SizeType size, bool) {
+    const auto fits = [&](auto& number) {
+      const std::from_chars_result read = std::from_chars(text, text + size, number);
+      return read.ec == std::errc() && read.ptr == text + size;
+    };
+    if (std::int64_t number = 0; fits(number)) return Int64(number);
+    if (std::uint64_t number = 0; fits(number)) return Uint64(number);
+    double number = 0;
+    return Double(fits(number) ? number : std::strtod(text, nullptr));  // strtod tells zero from infinity
+  }
   bool String(const char* text, rapidjson::SizeType size, bool) { return add(std::string_view(text, size)); }
   bool StartObject() {
     Object object;
@@ -679,7 +691,7 @@ bool is_utf8(std::string_view text) {
 }
 
 Result<Value> parse(std::string_view text, const ParseOptions& options) {
-  constexpr unsigned kFlags = rapidjson::kParseIterativeFlag | rapidjson::kParseFullPrecisionFlag;
+  constexpr unsigned kFlags = rapidjson::kParseIterativeFlag | rapidjson::kParseNumbersAsStringsFlag;
   if (text.starts_with("\xef\xbb\xbf")) text.remove_prefix(3);  // byte order mark
   rapidjson::MemoryStream stream(text.data(), text.size());
   rapidjson::Reader reader;

@@ -26,6 +26,24 @@ TEST_CASE("parse and write keep order, integers and text") {
   }
 }
 
+TEST_CASE("a tiny number becomes zero, and a huge one is refused") {
+  const std::pair<std::string, const char*> rows[] = {{"1.00000000000000000000000000000001e-350", "0.0"},
+                                                      {"0." + std::string(400, '0') + "1", "0.0"},
+                                                      {"0.1e-99999999999999999999", "0.0"},
+                                                      {"5e-324", "5e-324"},
+                                                      {"1." + std::string(100'000, '0') + "1", "1.0"},
+                                                      {std::string(300, '1') + "e308", "refused"},
+                                                      {"-2e308", "refused"},
+                                                      {"-0", "0"},
+                                                      {"-1E+2", "-100.0"},
+                                                      {"-9223372036854775808", "-9223372036854775808"},
+                                                      {"20000000000000000000", "20000000000000000000.0"}};
+  for (const auto& [text, wanted] : rows) {
+    const auto parsed = json::parse(text);
+    CHECK((parsed.ok() ? json::write(*parsed) : "refused") == wanted);
+  }
+}
+
 TEST_CASE("every byte of a string is written and read correctly, at any position") {
   const std::size_t size = GENERATE(3, 4, 7, 8, 9, 16, 19);  // strings are scanned in overlapping words
   for (int byte = 0; byte < 256; ++byte) {

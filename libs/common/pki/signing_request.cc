@@ -58,6 +58,8 @@ Result<void> check_signing_request(const std::string& pem) {
   const Bio bio = open(pem);
   const Block block = next_block(bio.get());
   if (block.name != "CERTIFICATE REQUEST") return bad("PEM block type must be CERTIFICATE REQUEST");
+  // The signer would decrypt such a block, and so use other bytes than those that are checked here.
+  if (!block.headers.empty()) return bad("no PEM block headers are permitted");
   if (!tls::asks_with_cheap_key(block.bytes))
     return bad(std::string("the certificate request cannot be read: ") + kReadable);
   const auto* at = reinterpret_cast<const unsigned char*>(block.bytes.data());
@@ -79,7 +81,7 @@ Result<void> check_certificates(const std::string& pem) {
     if (!block.headers.empty()) return bad("no PEM block headers are permitted");
     if (++blocks > kMostCertificates)
       return bad("there may be at most " + std::to_string(kMostCertificates) + " certificates");
-    if (!tls::has_cheap_key(block.bytes))
+    if (!tls::is_cheap_certificate(block.bytes))
       return bad(std::string("a certificate cannot be read: ") + kReadable);
     const auto* at = reinterpret_cast<const unsigned char*>(block.bytes.data());
     const std::unique_ptr<X509, decltype(&X509_free)> certificate(

@@ -26,6 +26,20 @@ std::size_t unicode_classes_in(std::string_view pattern) {
   return count;
 }
 
+// RE2 also writes out `a{0,1000}` before it checks the limit. Nested repetitions share their parts, so the
+// counts add up. More repetitions than this would not fit into kMaxBytes.
+constexpr std::size_t kMaxRepetitions = 100'000, kLargestCount = 1'000;
+
+std::size_t repetitions_in(std::string_view pattern) {
+  std::size_t sum = 0, count = 0;
+  for (std::size_t i = 0; i < pattern.size(); ++i) {
+    const char c = pattern[i];
+    if (c == '}' || pattern.substr(i, 2) == ",}") sum += count;
+    count = c >= '0' && c <= '9' ? std::min<std::size_t>(count * 10 + (c - '0'), kLargestCount) : 0;
+  }
+  return sum;
+}
+
 re2::RE2::Options options(int bytes) {
   re2::RE2::Options made;
   made.set_log_errors(false);
@@ -86,7 +100,8 @@ struct Regex::Compiled {
 
 Result<Regex> Regex::compile(std::string_view pattern) {
   const std::size_t classes = unicode_classes_in(pattern);
-  if (pattern.size() > kMaxTextBytes || classes > kMaxUnicodeClasses)
+  if (pattern.size() > kMaxTextBytes || classes > kMaxUnicodeClasses ||
+      repetitions_in(pattern) > kMaxRepetitions)
     return refusal(re2::RE2::ErrorPatternTooLarge, pattern);
   for (int bytes = kLeastBytes;; bytes *= kStep) {
     Regex made;

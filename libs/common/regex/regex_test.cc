@@ -16,6 +16,13 @@ TEST_CASE("a regular expression finds its matches") {
   CHECK(Regex::compile("x*")->find({}).data() != nullptr);
 }
 
+TEST_CASE("too many repetitions are refused before RE2 reads the pattern") {
+  std::string pattern;
+  for (int i = 0; i < 40; ++i) pattern += "a{0,1000}b{1000}c{1000,}";
+  CHECK_THAT(Regex::compile(pattern + "(").error().message, Catch::Contains("expression too large"));
+  CHECK(Regex::compile(pattern.substr(0, 24)).ok());
+}
+
 TEST_CASE("a regular expression does not backtrack") {
   CHECK_FALSE(Regex::compile("^(a+)+$")->search(std::string(10'000, 'a') + "b"));
 }

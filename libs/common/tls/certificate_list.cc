@@ -88,15 +88,48 @@ bool is_cheap_elliptic_key(std::string_view key) {
   return fields.ok() && fields.at_end();
 }
 
+// OpenSSL copies the name of the issuer for each CRL distribution point whose name is relative to it. RFC
+// 5280 advises against such names.
+bool has_only_full_names(std::string_view extension) {
+  constexpr char kName = '\xa0', kFullName = '\xa0', kReasons = '\x81', kIssuer = '\xa2';
+  Reader value(extension);
+  Reader points(value.element(kSequence));
+  while (!points.at_end()) {
+    Reader point(points.element(kSequence));
+    if (point.next_is(kReasons) || point.next_is(kIssuer)) continue;  // it has no name
+    if (!Reader(point.element(kName)).next_is(kFullName)) return false;
+  }
+  return value.ok();
+}
+
+// `fields` are those that follow the key.
+bool has_cheap_extensions(Reader fields) {
+  constexpr char kBoolean = 0x01, kIdentifier = 0x06, kExtensions = '\xa3';
+  constexpr std::string_view kDistributionPoints = "\x55\x1d\x1f";
+  for (const char unique_id : {'\x81', '\x82'})
+    if (fields.next_is(unique_id)) fields.element(unique_id);
+  if (fields.at_end()) return fields.ok();
+  Reader wrapper(fields.element(kExtensions));
+  Reader extensions(wrapper.element(kSequence));
+  while (!extensions.at_end()) {
+    Reader extension(extensions.element(kSequence));
+    const std::string_view identifier = extension.element(kIdentifier);
+    if (extension.next_is(kBoolean)) extension.element(kBoolean);
+    const std::string_view value = extension.element(kOctets);
+    if (!extension.ok() || (identifier == kDistributionPoints && !has_only_full_names(value))) return false;
+  }
+  return wrapper.ok();
+}
+
 }  // namespace
 
-bool has_cheap_key(std::string_view certificate) {
+bool is_cheap_certificate(std::string_view certificate) {
   Reader signed_part(Reader(certificate).element(kSequence));
   Reader fields(signed_part.element(kSequence));
   if (fields.next_is(kVersion)) fields.element(kVersion);
   fields.element(kInteger);                               // serial number
   for (int i = 0; i < 4; ++i) fields.element(kSequence);  // signature, issuer, validity, subject
-  return is_cheap(fields.element(kSequence));
+  return is_cheap(fields.element(kSequence)) && has_cheap_extensions(fields);
 }
 
 bool asks_with_cheap_key(std::string_view request) {
@@ -127,7 +160,7 @@ bool may_read_certificates(std::string_view message, bool tls_1_3) {
   Reader list(reader.sized(3));
   std::size_t count = 0;
   while (!list.at_end()) {
-    if (++count > kMostCertificates || !has_cheap_key(list.sized(3))) return false;
+    if (++count > kMostCertificates || !is_cheap_certificate(list.sized(3))) return false;
     if (tls_1_3) list.sized(2);  // extensions
   }
   return reader.ok() && list.ok();

@@ -15,11 +15,12 @@ inline constexpr std::size_t kMostCertificates = 8;
 bool may_read_certificates(std::string_view message, bool tls_1_3);
 
 // One certificate in DER. Only the strict form is accepted, in which there is one way to write a length.
-bool has_cheap_key(std::string_view certificate);
-// Like has_cheap_key(), for a certificate request (PKCS #10).
+// CRL distribution points with relative names are refused, because their cost is quadratic.
+bool is_cheap_certificate(std::string_view certificate);
+// Like is_cheap_certificate(), for a certificate request (PKCS #10).
 bool asks_with_cheap_key(std::string_view request);
-// Like has_cheap_key(), for a private key (PKCS #8, PKCS #1 or SEC 1). OpenSSL needs a second to decode a
-// large DSA key.
+// Like is_cheap_certificate(), for a private key (PKCS #8, PKCS #1 or SEC 1). OpenSSL needs a second to
+// decode a large DSA key.
 bool is_cheap_private_key(std::string_view key);
 
 }  // namespace coxswain::tls

@@ -168,19 +168,19 @@ TEST_CASE("certificates with keys that are cheap to decode") {
   for (const char* kind : {"RSA", "RSA-PSS", "P-256", "P-384", "P-521", "ED25519", "ED448"}) {
     INFO(kind);
     const std::string bytes = der(cluster.issue(kind).chain.front());
-    CHECK(has_cheap_key(bytes));
+    CHECK(is_cheap_certificate(bytes));
     for (std::size_t size = 0; size < bytes.size(); ++size)
-      REQUIRE_FALSE(has_cheap_key(bytes.substr(0, size)));
+      REQUIRE_FALSE(is_cheap_certificate(bytes.substr(0, size)));
   }
   for (const char* kind : {"P-224", "secp256k1", "brainpoolP512r1"}) {
     INFO(kind);
-    CHECK_FALSE(has_cheap_key(der(cluster.issue(kind).chain.front())));
+    CHECK_FALSE(is_cheap_certificate(der(cluster.issue(kind).chain.front())));
   }
   const std::string evil = der(own_curve());
-  CHECK_FALSE(has_cheap_key(evil));
+  CHECK_FALSE(is_cheap_certificate(evil));
   // The name of a good curve elsewhere in the certificate does not help.
   const Key key = make_key("secp256k1");
-  CHECK_FALSE(has_cheap_key(der(
+  CHECK_FALSE(is_cheap_certificate(der(
       make_certificate(key, "\x06\x07\x2a\x06\x08\x2a\x06\x03\x2b\x65\x70", cluster.ca_key, cluster.ca))));
 }
 
@@ -350,4 +350,21 @@ TEST_CASE("private keys that are cheap to decode") {
   CHECK_FALSE(is_cheap_inside(dsa, one));
   CHECK(is_cheap_inside(p256, tagged(0x30, one + tagged(4, "k"))));
   CHECK_FALSE(is_cheap_inside(p256, tagged(0x30, one + tagged(4, "k") + tagged('\xa0', tagged(0x30, one)))));
+}
+TEST_CASE("a certificate is refused if a CRL distribution point has a relative name") {
+  const auto element = [](char tag, const std::string& inside) {
+    return std::string{tag, static_cast<char>(inside.size())} + inside;
+  };
+  const auto sequence = [&](const std::string& inside) { return element(0x30, inside); };
+  const auto accepts = [&](const std::string& points) {
+    const std::string none = sequence(""), key = sequence(sequence("\x06\x03\x2b\x65\x70"));
+    const std::string extension = sequence("\x06\x03\x55\x1d\x1f" + element(0x04, points));
+    return is_cheap_certificate(sequence(sequence(element(0x02, "1") + none + none + none + none + key +
+                                                  element('\xa3', sequence(extension)))));
+  };
+  const std::string full = sequence(element('\xa0', element('\xa0', ""))),
+                    relative = sequence(element('\xa0', element('\xa1', "")));
+  CHECK(accepts(sequence(full + full)));
+  CHECK_FALSE(accepts(sequence(full + relative)));
+  CHECK_FALSE(accepts("\x30\x80" + relative + std::string(2, '\0')));  // OpenSSL reads indefinite lengths
 }
