@@ -5,6 +5,7 @@
 #include <functional>
 #include <mutex>
 #include <optional>
+#include <utility>
 #include <vector>
 
 #include "libs/common/base/strings.h"
@@ -28,6 +29,7 @@ struct Call {
   std::size_t header_bytes = 0;
   const Client::OnHeaders* on_headers = nullptr;
   const Client::OnData* on_data = nullptr;
+  bool expects_status = true;
   bool headers_told = false;
   bool ended_by_reader = false;
   bool too_large = false;
@@ -54,7 +56,11 @@ bool take_header(Call& call, std::string_view raw_line) {
   }
   if (call.headers_told) return true;  // a trailer
   const std::string_view line = trim(raw_line);
-  if (line.starts_with("HTTP/")) {  // a new response starts, for example after 100 Continue
+  if (raw_line.starts_with(' ') ||
+      raw_line.starts_with('\t')) {  // a folded line continues the previous header
+    if (!call.response.headers.empty() && !line.empty())
+      call.response.headers.back().second.append(" ").append(line);
+  } else if (std::exchange(call.expects_status, line.empty())) {  // the first line, also after 100 Continue
     call.response.headers.clear();
     call.response.status = 0;
     const std::size_t space = line.find(' ');

@@ -169,11 +169,13 @@ Result<void> read_body(Tunnel& tunnel, const Deadline& deadline, std::string byt
                        ClientResponse& response) {
   const Error broken = make_error(ErrorCode::kIo, "the answer of the server is incomplete or malformed");
   AnswerBody body(response.headers);
+  if (!body.is_chunked() && !find_header(response.headers, "Transfer-Encoding").empty()) return broken;
   const auto length =
       body.is_chunked() ? std::nullopt : parse_uint64(find_header(response.headers, "Content-Length"));
   std::erase_if(response.headers, [](const Header& one) { return iequals(one.first, "Transfer-Encoding"); });
   while (true) {
     if (!body.take(std::exchange(bytes, {}), response.body)) return broken;
+    if (length && response.body.size() > *length) response.body.resize(*length);
     if (body.has_last_chunk() || (length && response.body.size() >= *length)) return {};
     if (response.body.size() > kMostBodyBytes) return large_answer();
     COX_ASSIGN_OR_RETURN(const bool has_more, read_more(tunnel, deadline, bytes));

@@ -140,17 +140,18 @@ def test_unusual_answers_pass_and_hostile_ones_end_at_once(s):
     start_in_own_network(s)
     chunked = b"HTTP/1.1 %d X\r\nTransfer-Encoding: chunked\r\n\r\n"
     text, packed = b"1\r\nh\r\n1;a=b\r\ni\r\n0\r\nHTTP/1.1 500\r\n\r\n", zlib.compress(zlib.compress(b"hi"))
-    plain, both = [{}], [{}, {"Connection": "Upgrade", "Upgrade": "h2c"}]
-    rows = [(b"HTTP/1.1 200 OK\r\nTransfer-Encoding: deflate, deflate\r\nContent-Length: %d\r\n\r\n" % len(packed) + packed, plain, None),
-            (chunked % 200 + b"1;" + b"x" * 100_000, both, None),
-            (chunked % 200 + (b"1;" + b"x" * 1000 + b"\r\na\r\n") * 100, both, None),
-            (chunked % 200 + text, both, (200, b"hi")),
-            (b"HTTP/1.1 103 X\r\n\r\n" + chunked % 403 + text, both, (403, b"hi")),
-            (chunked % 200 + b"1\r\na\r\n" * 200_000 + b"0\r\n\r\n", both, (200, b"a" * 200_000)),
-            (b"HTTP/1.1 204 X\r\n\r\n", both, (204, b""))]
+    rows = [(b"HTTP/1.1 200 OK\r\nTransfer-Encoding: deflate, deflate\r\nContent-Length: %d\r\n\r\n" % len(packed) + packed, None),
+            (chunked % 200 + b"1;" + b"x" * 100_000, None),
+            (chunked % 200 + (b"1;" + b"x" * 1000 + b"\r\na\r\n") * 100, None),
+            (chunked % 200 + text, (200, b"hi")),
+            (b"HTTP/1.1 103 X\r\n\r\n" + chunked % 403 + text, (403, b"hi")),
+            (chunked % 200 + b"1\r\na\r\n" * 200_000 + b"0\r\n\r\n", (200, b"a" * 200_000)),
+            (b"HTTP/1.1 200 X\r\na: b\r\n \r\nTransfer-Encoding: chunked\r\n\r\n" + text, (200, b"hi")),
+            (b"HTTP/1.1 200 X\r\nHTTP/1.1 204 a: b\r\nContent-Length: 2\r\n\r\nhi and more", (200, b"hi")),
+            (b"HTTP/1.1 204 X\r\n\r\n", (204, b""))]
     add_pod(s, "p", POD_IP, Backend(lambda request: request.wfile.write(rows[int(request.path[1:])][0]), POD_IP).port)
-    for number, (_, requests, wanted) in enumerate(rows):
-        for headers in requests:
+    for number, (_, wanted) in enumerate(rows):
+        for headers in ({}, {"Connection": "Upgrade", "Upgrade": "h2c"}):
             try:
                 answer = s.call("GET", f"{DEFAULT}/pods/p/proxy/{number}", None, headers, connection=s.connect(timeout=20))
                 seen = None if answer.status == 503 else (answer.status, answer.body)
