@@ -452,11 +452,23 @@ class ContainerSizes {
   std::size_t next_ = 0;
 };
 
+// RapidJSON 1.1.0 turns a lone "\udc00" into three bytes that are not UTF-8. Go reads it as U+FFFD, which has
+// the same length.
+std::string without_low_surrogates(std::string_view text) {
+  std::string out(text);
+  for (std::size_t i = 0; i + 2 < out.size(); ++i) {
+    if (out[i] == '\xed' && (out[i + 1] & 0xf0) == 0xb0 && (out[i + 2] & 0xc0) == 0x80)
+      out.replace(i, 3, "\xef\xbf\xbd");
+  }
+  return out;
+}
+
 // Builds a Value from RapidJSON's SAX events. Each part is made in its final place. An open container does
 // not move, because its parent grows only after it is closed.
 class Builder {
  public:
-  Builder(std::string_view text, const ParseOptions& options) : options_(options), sizes_(text) {
+  Builder(std::string_view text, const ParseOptions& options)
+      : options_(options), sizes_(text), has_unicode_escapes_(text.find("\\u") != std::string_view::npos) {
     stack_.reserve(kUsualDepth);
   }
 
@@ -485,7 +497,7 @@ class Builder {
     double number = 0;
     return Double(fits(number) ? number : std::strtod(text, nullptr));  // strtod tells zero from infinity
   }
-  bool String(const char* text, rapidjson::SizeType size, bool) { return add(std::string_view(text, size)); }
+  bool String(const char* text, rapidjson::SizeType size, bool) { return add(valid_text({text, size})); }
   bool StartObject() {
     Object object;
     object.reserve(room());
@@ -502,7 +514,7 @@ class Builder {
   bool Key(const char* text, rapidjson::SizeType size, bool) {
     Frame& frame = stack_.back();
     Object& object = frame.container->as_object();
-    const std::string_view key(text, size);
+    const std::string_view key = valid_text({text, size});
     frame.member = object.find(key);
     if (frame.member == nullptr) {
       frame.member = &object.append(std::string(key), Value());
@@ -525,6 +537,12 @@ class Builder {
     Value* member = nullptr;                  // the member being read
     std::optional<std::string> repeated_key;  // its key, unless it is new and so the last one
   };
+
+  // The result is valid until the next call.
+  std::string_view valid_text(std::string_view text) {
+    if (!has_unicode_escapes_ || text.find('\xed') == std::string_view::npos) return text;
+    return repaired_ = without_low_surrogates(text);
+  }
 
   // The capacity to reserve for the container that opens; never more than max_values still allows.
   std::size_t room() { return std::min(sizes_.next(), options_.max_values - values_); }
@@ -580,6 +598,8 @@ class Builder {
 
   const ParseOptions& options_;
   ContainerSizes sizes_;
+  const bool has_unicode_escapes_;
+  std::string repaired_;
   std::vector<Frame> stack_;
   std::size_t values_ = 0;
   Value root_;
@@ -693,14 +713,18 @@ bool is_utf8(std::string_view text) {
 Result<Value> parse(std::string_view text, const ParseOptions& options) {
   constexpr unsigned kFlags = rapidjson::kParseIterativeFlag | rapidjson::kParseNumbersAsStringsFlag;
   if (text.starts_with("\xef\xbb\xbf")) text.remove_prefix(3);  // byte order mark
+  // Earlier releases stored low surrogates, and such objects must be readable.
+  const bool is_valid = is_utf8(text);
+  const std::string repaired = is_valid ? std::string() : without_low_surrogates(text);
+  if (!is_valid) text = repaired;
   rapidjson::MemoryStream stream(text.data(), text.size());
   rapidjson::Reader reader;
   Builder builder(text, options);
   // Checking the whole text is much faster than the parser's check of each character. The parser checks only
   // an invalid text, to report the position of the wrong byte.
   const rapidjson::ParseResult result =
-      is_utf8(text) ? reader.Parse<kFlags>(stream, builder)
-                    : reader.Parse<kFlags | rapidjson::kParseValidateEncodingFlag>(stream, builder);
+      is_valid ? reader.Parse<kFlags>(stream, builder)
+               : reader.Parse<kFlags | rapidjson::kParseValidateEncodingFlag>(stream, builder);
   if (result.IsError()) {
     std::string message = builder.failure();
     if (message.empty()) message = rapidjson::GetParseError_En(result.Code());

@@ -26,6 +26,12 @@ TEST_CASE("parse and write keep order, integers and text") {
   }
 }
 
+TEST_CASE("a lone low surrogate becomes the replacement character") {
+  for (const char* text : {R"({"\udc00":1,"\uDFFF":"a\udc00"})", "{\"\xed\xb0\x80\":\"a\xed\xbf\xbf\"}"})
+    CHECK(json::write(json::parse(text).value()) == "{\"\ufffd\":\"a\ufffd\"}");
+  CHECK(json::parse(R"("\ud7ff\ud83d\ude00")").value().as_string() == "\ud7ff\U0001f600");
+}
+
 TEST_CASE("a tiny number becomes zero, and a huge one is refused") {
   const std::pair<std::string, const char*> rows[] = {{"1.00000000000000000000000000000001e-350", "0.0"},
                                                       {"0." + std::string(400, '0') + "1", "0.0"},

@@ -113,6 +113,12 @@ Result<Regex> Regex::compile(std::string_view pattern) {
   }
 }
 
+Result<Regex> Regex::compile_small(std::string_view pattern) {
+  constexpr std::size_t kSmallBytes = 4 << 10, kFewRepetitions = 3'000;
+  if (pattern.size() <= kSmallBytes && repetitions_in(pattern) <= kFewRepetitions) return compile(pattern);
+  return refusal(re2::RE2::ErrorPatternTooLarge, pattern);
+}
+
 bool Regex::search(std::string_view text) const {
   return re2::RE2::PartialMatch(re2::StringPiece(text.data(), text.size()), compiled_->re);
 }

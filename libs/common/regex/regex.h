@@ -16,6 +16,9 @@ class Regex {
   // The error has the words of Go: "error parsing regexp: missing closing ): `(a`". A pattern that needs more
   // than 1 MiB is refused.
   static Result<Regex> compile(std::string_view pattern);
+  // For patterns from objects, which any user may write. Compiling can take quadratic time, so this refuses
+  // more than 4 KiB or 3,000 repetitions.
+  static Result<Regex> compile_small(std::string_view pattern);
 
   // Whether the pattern matches any part of the text.
   bool search(std::string_view text) const;

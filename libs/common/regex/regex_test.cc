@@ -20,7 +20,10 @@ TEST_CASE("too many repetitions are refused before RE2 reads the pattern") {
   std::string pattern;
   for (int i = 0; i < 40; ++i) pattern += "a{0,1000}b{1000}c{1000,}";
   CHECK_THAT(Regex::compile(pattern + "(").error().message, Catch::Contains("expression too large"));
-  CHECK(Regex::compile(pattern.substr(0, 24)).ok());
+  CHECK(Regex::compile(pattern.substr(0, 48)).ok());
+  CHECK(Regex::compile_small(pattern.substr(0, 24)).ok());
+  CHECK_FALSE(Regex::compile_small(pattern.substr(0, 48)).ok());
+  CHECK_FALSE(Regex::compile_small(std::string(5'000, 'a')).ok());
 }
 
 TEST_CASE("a regular expression does not backtrack") {

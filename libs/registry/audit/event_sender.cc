@@ -43,7 +43,7 @@ Result<void> AuditSender::send(const std::string& batch, std::int64_t timeout_ms
       .max_body_bytes = 1 << 20,
       .keeps_chunk_framing = true};
   COX_ASSIGN_OR_RETURN(const http::ClientResponse response, webhook_->send(request, std::move(stop)));
-  if (response.status < 300) return {};
+  if (response.status / 100 == 2) return {};
   const bool is_final = response.status == 400 || response.status == 413 || response.status == 422;
   return make_error(is_final ? ErrorCode::kInvalidArgument : ErrorCode::kUnavailable,
                     "the answer has status " + std::to_string(response.status));

@@ -17,7 +17,7 @@ template <Value (*kSearch)(Machine&, const Regex&, Arguments)>
 Value with_pattern(Machine& machine, Arguments a) {
   if (machine.literal_pattern != nullptr) return kSearch(machine, *machine.literal_pattern, a);
   if (!machine.work(200 + 64 * std::uint64_t{a[1].size})) return Machine::stop();
-  const Result<Regex> regex = Regex::compile(a[1].text());
+  const Result<Regex> regex = Regex::compile_small(a[1].text());
   // Refusing a pattern that is too large also takes a long time, so a failure is charged too.
   if (!machine.work(regex.ok() ? 16 * regex->size() : 1'000'000)) return Machine::stop();
   return regex.ok() ? kSearch(machine, *regex, a) : machine.error(regex.error().message);
