@@ -78,13 +78,18 @@ struct RunningWrite : std::enable_shared_from_this<RunningWrite> {
     const auto step = [&] {
       if (try_on_io_thread(*call, [&] { has_more = advance(); })) return;
       call->on_worker = true;
-      if (call->core.workers.submit(lane_of(*call), call->payer,
-                                    [self = shared_from_this()] { self->run(); }))
-        return;
+      const auto rest = [self = shared_from_this()] { self->run_or_refuse([&] { self->run(); }); };
+      if (call->core.workers.submit(lane_of(*call), call->payer, rest)) return;
       call->on_worker = false;
       write.done(too_many_waiting());
     };
-    if (contain("write", step)) return has_more;
+    return run_or_refuse(step) && has_more;
+  }
+
+  // If `steps` throws, answers with 503 and returns false.
+  template <typename Steps>
+  bool run_or_refuse(const Steps& steps) noexcept {
+    if (contain("write", steps)) return true;
     contain("answer to a write",
             [&] { write.done(api::service_unavailable("the write failed; try again", 1)); });
     return false;
