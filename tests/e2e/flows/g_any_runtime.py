@@ -30,7 +30,8 @@ def test_a_pod_has_an_image_volume_and_a_host_port(c):
 
 
 def test_a_container_that_ends_is_restarted(c):
-    c.kubectl("exec", "web", *N, "--", "killall", "httpd", ok=False)
+    # With Docker, an exec can hang if its container ends at the same moment (docs/status.md).
+    c.kubectl("exec", "web", *N, "--", "sh", "-c", "(sleep 3; killall httpd) >/dev/null 2>&1 &")
     wait_until("the restart", 60, lambda: c.wait_ready(NS, None, 1)[0]["status"]["containerStatuses"][0]["restartCount"] == 1)
     check("starting web" in c.kubectl("logs", "web", "--previous", *N), "the log of the first run")
 
