@@ -33,7 +33,7 @@ struct Call {
   bool headers_told = false;
   bool ended_by_reader = false;
   bool too_large = false;
-  bool is_packed = false;  // the answer has another Transfer-Encoding than chunked
+  bool is_packed = false;  // the answer has a Transfer-Encoding other than chunked
   bool threw = false;      // a callback threw, or memory ran out
   std::stop_token stop;
   curl_slist* request_headers = nullptr;

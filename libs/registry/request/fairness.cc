@@ -164,6 +164,7 @@ void take_turn(const CallPtr& call, void (*handle)(const CallPtr&)) {
 }
 
 bool try_on_io_thread(const Call& call, const std::function<void()>& step) {
+  // SlowUsers counts each step as a request of its own, so the threshold is lower.
   constexpr std::int64_t kLargeSteps = 3;  // about three steps take most of a write's time
   Core& core = call.core;
   if (core.slow_users.contains(call.payer, core.clock.now_ms())) return false;
