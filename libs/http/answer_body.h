@@ -19,6 +19,7 @@ class AnswerBody {
   // data.
   bool take(std::string_view bytes, std::string& out);
   bool is_chunked() const { return is_chunked_; }
+  bool is_malformed() const { return state_ == ChunkedBody::State::kMalformed; }
   bool has_last_chunk() const { return state_ == ChunkedBody::State::kDone; }
 
  private:

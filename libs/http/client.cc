@@ -2,6 +2,7 @@
 
 #include <curl/curl.h>
 
+#include <algorithm>
 #include <functional>
 #include <mutex>
 #include <optional>
@@ -10,6 +11,7 @@
 
 #include "libs/common/base/strings.h"
 #include "libs/common/log/contain.h"
+#include "libs/http/answer_body.h"
 #include "libs/http/async_client.h"
 #include "libs/http/curl_server.h"
 
@@ -25,6 +27,7 @@ constexpr std::size_t kBytesPerLine = 200;  // the memory that a header takes be
 // The state of one call: the results of curl's callbacks, and the data that curl uses until the call ends.
 struct Call {
   ClientResponse response;
+  AnswerBody framing{Headers()};
   std::size_t max_body_bytes = 0;
   std::size_t header_bytes = 0;
   const Client::OnHeaders* on_headers = nullptr;
@@ -43,6 +46,7 @@ struct Call {
   void tell_headers() {
     if (headers_told) return;
     headers_told = true;
+    framing = AnswerBody(response.headers);
     if (on_headers != nullptr && *on_headers) (*on_headers)(response.status, response.headers);
   }
 };
@@ -58,8 +62,10 @@ bool take_header(Call& call, std::string_view raw_line) {
   const std::string_view line = trim(raw_line);
   if (raw_line.starts_with(' ') ||
       raw_line.starts_with('\t')) {  // a folded line continues the previous header
-    if (!call.response.headers.empty() && !line.empty())
-      call.response.headers.back().second.append(" ").append(line);
+    if (call.response.headers.empty() || line.empty()) return true;
+    call.is_packed = iequals(call.response.headers.back().first, "Transfer-Encoding");
+    if (call.is_packed) return false;
+    call.response.headers.back().second.append(" ").append(line);
   } else if (std::exchange(call.expects_status, line.empty())) {  // the first line, also after 100 Continue
     call.response.headers.clear();
     call.response.status = 0;
@@ -78,19 +84,28 @@ bool take_header(Call& call, std::string_view raw_line) {
   return true;
 }
 
-bool take_body(Call& call, std::string_view bytes) {
+bool take_data(Call& call, std::string_view bytes) {
   if (call.streams()) {
     if ((*call.on_data)(bytes)) return true;
     call.ended_by_reader = true;
     return false;
   }
-  const std::size_t limit = call.on_data != nullptr ? kMaxErrorBody : call.max_body_bytes;
+  const std::size_t limit = std::min(call.max_body_bytes, call.on_data != nullptr ? kMaxErrorBody : SIZE_MAX);
   if (call.response.body.size() + bytes.size() > limit) {
     call.too_large = true;
     return false;
   }
   call.response.body.append(bytes);
   return true;
+}
+
+bool take_body(Call& call, std::string_view bytes) {
+  if (!call.framing.is_chunked()) return take_data(call, bytes);
+  std::string data;
+  data.reserve(bytes.size());
+  if (call.framing.take(bytes, data)) return data.empty() || take_data(call, data);
+  call.too_large = !call.framing.is_malformed();
+  return false;
 }
 
 // libcurl is written in C: an exception must not pass through it. It ends the call instead.
@@ -236,7 +251,7 @@ class ClientImpl final : public AsyncClient {
     if (!server_.options.bearer_token.empty()) add("Authorization: Bearer " + server_.options.bearer_token);
     call.request_headers = headers;
     curl_easy_setopt(handle, CURLOPT_HTTPHEADER, headers);
-    curl_easy_setopt(handle, CURLOPT_HTTP_TRANSFER_DECODING, request.keeps_chunk_framing ? 0L : 1L);
+    curl_easy_setopt(handle, CURLOPT_HTTP_TRANSFER_DECODING, 0L);  // AnswerBody does it
     curl_easy_setopt(handle, CURLOPT_HEADERDATA, &call);
     curl_easy_setopt(handle, CURLOPT_WRITEDATA, &call);
     end_when_stopped(handle, call.stop);
@@ -310,6 +325,8 @@ class ClientImpl final : public AsyncClient {
       return make_error(ErrorCode::kResourceExhausted, "the answer of " + where + " could not be handled");
     if (call.is_packed)
       return make_error(ErrorCode::kIo, "the answer of " + where + " has an unsupported Transfer-Encoding");
+    if (call.framing.is_malformed())
+      return make_error(ErrorCode::kIo, "the answer of " + where + " has malformed chunks");
     if (call.too_large)
       return make_error(ErrorCode::kResourceExhausted, "the answer of " + where + " is too large");
     return server_.error_of(code, call.message);

@@ -43,9 +43,6 @@ struct ClientRequest {
   std::string body;
   std::int64_t timeout_ms = 30'000;  // the timeout for the whole call; 0: none (streams)
   std::size_t max_body_bytes = 512 * 1024 * 1024;
-  // Keeps the chunk framing in the body, so that size limits also count chunk extensions, which are
-  // unbounded.
-  bool keeps_chunk_framing = false;
 };
 
 struct ClientResponse {
@@ -59,11 +56,12 @@ class Client {
   virtual ~Client() = default;
   // kUnavailable: there was no connection, and nothing was sent. kIo: the connection broke after that.
   // kDeadlineExceeded. kCancelled: `stop` was requested. kUnauthenticated: a certificate was refused, and
-  // nothing was sent. kResourceExhausted: the answer is too large, or there is no memory. kInvalidArgument: a
-  // header, the method or the target has characters that could inject another request.
+  // nothing was sent. kResourceExhausted: the answer or its chunk framing is too large, or there is no
+  // memory. kInvalidArgument: a header, the method or the target has characters that could inject another
+  // request.
   virtual Result<ClientResponse> send(const ClientRequest& request, std::stop_token stop = {}) = 0;
   // Hands the body over as it arrives; `on_data` returns false to end. The body of an answer with
-  // status >= 300 is collected into the result instead. Returns when the stream ends.
+  // status >= 300 is collected into the result instead, up to 1 MiB. Returns when the stream ends.
   using OnHeaders = std::function<void(int status, const Headers&)>;
   using OnData = std::function<bool(std::string_view)>;
   virtual Result<ClientResponse> stream(const ClientRequest& request, OnHeaders on_headers, OnData on_data,

@@ -38,6 +38,20 @@ def discovered(s):
     return [version for group in groups if group["metadata"]["name"] == "example.com" for version in group["versions"]]
 
 
+def test_endless_chunk_framing_ends_the_check_of_a_server(s):
+    def endless(request):
+        request.wfile.write(b"HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n1;")
+        while True:
+            request.wfile.write(b"x" * 4096)
+
+    server = Backend(endless, certificate=issue(s, "/CN=server", "DNS:server.default.svc"))
+    created(s, f"{DEFAULT}/services", {"metadata": {"name": "server"}, "spec": {"type": "ExternalName", "externalName": "localhost"}})
+    add_api(s, "example.com", service={"namespace": "default", "name": "server", "port": server.port}, caBundle=ca_bundle(s))
+    wait_for_reason(s, "example.com", "FailedDiscoveryCheck")
+    [condition] = s.call("GET", f"{API_SERVICES}/v1.example.com").json()["status"]["conditions"]
+    check("too large" in condition["message"], condition["message"])
+
+
 def test_a_server_serves_its_group(s):
     trust = s.call("GET", "/api/v1/namespaces/kube-system/configmaps/extension-apiserver-authentication").json()["data"]
     server = Backend(serve, certificate=issue(s, "/CN=server", "DNS:server.default.svc"),

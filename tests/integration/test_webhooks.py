@@ -140,6 +140,35 @@ def test_a_webhook_may_answer_in_chunks(s):
         refused(s.put_map("m", {}), 400, "in pieces")
 
 
+def test_unfinished_answers_have_a_budget(s):
+    end, statuses = threading.Event(), []
+
+    def answer(call):
+        review = json.loads(call.body)
+        request = review.pop("request")
+        text = json.dumps({**review, "response": {"uid": request["uid"], **denies("no")}}).encode()
+        padding = b" " * {"small": 0, "large": 5_000_000, "huge": 6_000_000}[request["name"]]
+        call.wfile.write(b"HTTP/1.1 200 OK\r\nContent-Length: %d\r\n\r\n" % len(padding + text) + padding)
+        if padding:
+            end.wait(60)
+        call.wfile.write(text)
+
+    def create(name):
+        return s.call("POST", MAPS, {"metadata": {"name": name}}, connection=s.connect(timeout=60)).status
+
+    hooks = Webhooks(s)
+    hooks.handle = answer
+    hooks.add("validating", "v", None, rule("configmaps"), failurePolicy="Ignore", timeoutSeconds=30)
+    for _ in range(10):
+        threading.Thread(target=lambda: statuses.append(create("large")), daemon=True).start()
+    wait_until("the answers beyond 32 MiB are dropped", 25, lambda: len(statuses) >= 4)
+    equal(set(statuses), {429}, "a full budget does not let a write pass the webhook")
+    equal(create("small"), 400, "a small answer meanwhile")
+    end.set()
+    wait_until("all calls have ended", 60, lambda: len(statuses) == 10)
+    equal((create("large"), create("huge")), (400, 201), "a large answer alone, and one that is too large")
+
+
 def test_failures_follow_the_failure_policy(s):
     hooks, end = Webhooks(s), threading.Event()
     wrong_name = Webhooks(s, names="DNS:other")

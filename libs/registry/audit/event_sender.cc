@@ -40,8 +40,7 @@ Result<void> AuditSender::send(const std::string& batch, std::int64_t timeout_ms
       .headers = {{"Content-Type", "application/json"}},
       .body = R"({"kind":"EventList","apiVersion":"audit.k8s.io/v1","metadata":{},"items":[)" + batch + "]}",
       .timeout_ms = timeout_ms,
-      .max_body_bytes = 1 << 20,
-      .keeps_chunk_framing = true};
+      .max_body_bytes = 1 << 20};
   COX_ASSIGN_OR_RETURN(const http::ClientResponse response, webhook_->send(request, std::move(stop)));
   if (response.status / 100 == 2) return {};
   const bool is_final = response.status == 400 || response.status == 413 || response.status == 422;

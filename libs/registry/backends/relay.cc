@@ -5,7 +5,6 @@
 #include <utility>
 
 #include "libs/common/base/strings.h"
-#include "libs/http/answer_body.h"
 #include "libs/http/pauses.h"
 #include "libs/http/websocket.h"
 #include "libs/registry/backends/backend_stream.h"
@@ -59,7 +58,6 @@ class RelayedAnswer {
 
   void take_head(int status, const http::Headers& headers) {
     status_ = status;
-    body_ = http::AnswerBody(headers);
     has_large_head_ = is_too_large(headers);
     if (has_large_head_) return;
     headers_ = headers_for_client(headers, false);
@@ -75,18 +73,16 @@ class RelayedAnswer {
 
   bool take_bytes(std::string_view bytes) {
     if (has_large_head_) return false;
-    is_malformed_ = !body_.take(bytes, held_);
-    if (is_malformed_) return false;
+    held_ += bytes;
     if (has_begun_) return held_.empty() || stream_.push(std::exchange(held_, {}));
     if (held_.size() <= kMostPageBytes) return true;
     begin();
     return stream_.push(std::exchange(held_, {}));
   }
 
-  void finish(Result<http::ClientResponse> response) {
+  void finish(const Result<http::ClientResponse>& response) {
     if (has_large_head_) return respond_status(call_, large_head());
-    if (is_malformed_ || (response.ok() && !body_.take(response->body, held_)))
-      response = make_error(ErrorCode::kIo, "the chunks of its answer are malformed");
+    if (response.ok()) held_ += response->body;
     if (has_begun_) {
       if (response.ok()) end_stream(call_);  // otherwise the client sees a truncated response
       return;
@@ -124,8 +120,6 @@ class RelayedAnswer {
   LinkPlaces places_;
   int status_ = 0;
   http::Headers headers_;
-  http::AnswerBody body_{http::Headers()};
-  bool is_malformed_ = false;
   bool has_large_head_ = false;
   bool is_page_ = false;
   bool has_begun_ = false;
@@ -162,7 +156,6 @@ void pass_request(BackendStream& stream, const Backend& backend) {
   request.body = std::move(call->exchange->mutable_request().body);
   request.timeout_ms = backend.timeout_ms;
   if (upgrades) return pass_upgrade(stream, backend, std::move(request));
-  request.keeps_chunk_framing = true;  // RelayedAnswer removes it
   const Result<std::unique_ptr<http::Client>> client = http::make_client(backend.server);
   if (!client.ok()) return respond_status(call, unreachable(client.error().message));
   RelayedAnswer answer(stream, backend);

@@ -2,6 +2,7 @@
 
 #include <condition_variable>
 #include <mutex>
+#include <optional>
 #include <stop_token>
 #include <utility>
 
@@ -11,8 +12,8 @@
 #include "libs/common/log/contain.h"
 #include "libs/common/log/log.h"
 #include "libs/common/log/throttle.h"
-#include "libs/http/answer_body.h"
 #include "libs/http/async_client.h"
+#include "libs/http/byte_budget.h"
 #include "libs/registry/backends/service_address.h"
 #include "libs/registry/documents/incoming_object.h"
 #include "libs/registry/request/user_places.h"
@@ -23,6 +24,9 @@ namespace {
 constexpr int kMostCalls = 1024, kMostCallsOfUser = 256;
 constexpr int kKeptConnections = 64;
 constexpr std::size_t kShownBytes = 512;  // how much of an error response is quoted
+constexpr std::size_t kAllAnswerBytes = 128 << 20, kAnswerBytesOfUser = 32 << 20;
+// Larger answers are parsed on a second thread, so that they do not delay the calls of other webhooks.
+constexpr std::size_t kSmallAnswerBytes = 64 << 10;
 
 struct OpenCall {
   http::ClientOptions server;
@@ -31,28 +35,33 @@ struct OpenCall {
   std::unique_ptr<http::AsyncClient> client;
   UserPlaces::Place place;
   WebhookCaller::Done done;
+  http::Payer payer;
+  std::size_t max_answer_bytes = 0;
+  std::string answer;  // the body of a 2xx response
+  http::HeldBytes held;
+  std::optional<Error> refusal;  // why the rest of the answer was not read
 };
 
 Error stopped() { return make_error(ErrorCode::kCancelled, "the server is shutting down"); }
 
-Result<json::Value> read_answer(const std::string& url, const Result<http::ClientResponse>& response) {
-  const auto failed = [&](const std::string& why) {
-    return make_error(ErrorCode::kUnavailable, "Post \"" + url + "\": " + why);
-  };
+Error failure_of(const OpenCall& open, const std::string& why) {
+  return make_error(ErrorCode::kUnavailable, "Post \"" + open.url + "\": " + why);
+}
+
+Result<json::Value> read_answer(const OpenCall& open, const Result<http::ClientResponse>& response) {
+  const auto failed = [&](const std::string& why) { return failure_of(open, why); };
+  if (open.refusal) return *open.refusal;
   if (!response.ok()) {
     const Error& error = response.error();
     if (error.code == ErrorCode::kCancelled) return stopped();
     return failed(error.code == ErrorCode::kDeadlineExceeded ? "context deadline exceeded" : error.message);
   }
-  std::string body;
-  if (!http::AnswerBody(response->headers).take(response->body, body))
-    return failed("the chunks of the answer are malformed");
   if (response->status < 200 || response->status > 299) {
-    const std::string_view shown = trim(utf8_start(body, kShownBytes));
+    const std::string_view shown = trim(utf8_start(response->body, kShownBytes));
     return failed("the answer has the status " + std::to_string(response->status) +
                   (!shown.empty() && json::is_utf8(shown) ? ": " + std::string(shown) : ""));
   }
-  Result<json::Value> answer = parse_json(body);
+  Result<json::Value> answer = parse_json(open.answer);
   if (!answer.ok()) return failed("the answer is not valid JSON: " + answer.error().message);
   return answer;
 }
@@ -74,6 +83,7 @@ class WebhookCaller::Impl {
       return done(prepared.error());
     }
     open->done = std::move(done);
+    open->payer.name = payer;
     std::unique_lock lock(mutex_);
     if (stop_.stop_requested()) {
       lock.unlock();
@@ -91,7 +101,7 @@ class WebhookCaller::Impl {
     std::unique_lock lock(mutex_);
     stop_.request_stop();
     ended_.wait(lock, [this] { return open_calls_ == 0; });
-    const std::unique_ptr<http::CallLoop> loop = std::move(loop_);
+    const std::unique_ptr<http::CallLoop> loop = std::move(loop_), parser = std::move(parser_);
     lock.unlock();
   }
 
@@ -124,8 +134,8 @@ class WebhookCaller::Impl {
     request.headers = {{"Content-Type", "application/json"}, {"Accept", "application/json"}};
     request.body = std::move(call.body);
     request.timeout_ms = open.server.connect_timeout_ms;
-    request.max_body_bytes = call.max_answer_bytes;
-    request.keeps_chunk_framing = true;  // read_answer() removes it
+    request.max_body_bytes = kSmallAnswerBytes;  // for error responses
+    open.max_answer_bytes = call.max_answer_bytes;
     open.url = open.server.base_url + request.target;
     // Connections belong to the event loop, so the next call reuses them although it has a new client.
     COX_ASSIGN_OR_RETURN(open.client, http::make_async_client(open.server));
@@ -138,24 +148,54 @@ class WebhookCaller::Impl {
       log_warning("a webhook call failed", {{"error", error.message}});
   }
 
-  void begin(http::CallLoop& loop, const std::shared_ptr<OpenCall>& open) {
-    const auto finish = [this, open](const Result<http::ClientResponse>& response) {
-      open->place = nullptr;
-      contain("answer of a webhook", [&] {
-        if (!response.ok()) log_failure(response.error());
-        if (response.ok() && response->status > 299)
-          log_failure(
-              make_error(ErrorCode::kIo, open->url + " has answered " + std::to_string(response->status)));
-        const Done done = std::exchange(open->done, nullptr);
-        done(read_answer(open->url, response));
-      });
+  // Returns false if the call must end.
+  bool take_answer(OpenCall& open, std::string_view bytes) {
+    const std::size_t size = open.answer.size() + bytes.size();
+    if (size > open.max_answer_bytes)
+      open.refusal = failure_of(open, "the answer is too large");
+    else if (!open.held.resize(answer_bytes_, open.payer, size))
+      open.refusal =
+          make_error(ErrorCode::kResourceExhausted, "the answers of webhooks take too much memory");
+    else
+      open.answer += bytes;
+    return !open.refusal;
+  }
+
+  void finish(OpenCall& open, const Result<http::ClientResponse>& response) {
+    open.place = nullptr;
+    contain("answer of a webhook", [&] {
+      if (!response.ok()) log_failure(response.error());
+      if (open.refusal) log_failure(*open.refusal);
+      if (response.ok() && response->status > 299)
+        log_failure(
+            make_error(ErrorCode::kIo, open.url + " has answered " + std::to_string(response->status)));
+      const Done done = std::exchange(open.done, nullptr);
+      done(read_answer(open, response));
+    });
+    open.held.release();
+    const std::lock_guard lock(mutex_);
+    if (--open_calls_ == 0) ended_.notify_all();
+  }
+
+  // Returns false if there is no memory or thread for it.
+  bool finish_on_parser(const std::shared_ptr<OpenCall>& open, int status) {
+    return contain("large answer of a webhook", [&] {
       const std::lock_guard lock(mutex_);
-      if (--open_calls_ == 0) ended_.notify_all();
+      if (parser_ == nullptr) parser_ = std::make_unique<http::CallLoop>();
+      parser_->post([this, open, status] { finish(*open, http::ClientResponse{.status = status}); });
+    });
+  }
+
+  void begin(http::CallLoop& loop, const std::shared_ptr<OpenCall>& open) {
+    const auto on_data = [this, open](std::string_view bytes) { return take_answer(*open, bytes); };
+    const auto on_done = [this, open](const Result<http::ClientResponse>& response) {
+      const bool is_large = response.ok() && !open->refusal && open->answer.size() > kSmallAnswerBytes;
+      if (!is_large || !finish_on_parser(open, response->status)) finish(*open, response);
     };
     const bool begun = contain("call of a webhook", [&] {
-      open->client->begin(loop, std::move(open->request), nullptr, finish, stop_.get_token());
+      open->client->begin(loop, std::move(open->request), on_data, on_done, stop_.get_token());
     });
-    if (!begun) finish(make_error(ErrorCode::kCancelled, "out of memory"));
+    if (!begun) finish(*open, make_error(ErrorCode::kCancelled, "out of memory"));
   }
 
   store::Store& store_;
@@ -164,13 +204,14 @@ class WebhookCaller::Impl {
   UserPlaces places_{kMostCalls, kMostCallsOfUser};
   UserPlaces review_places_{kMostCalls / 2,
                             kMostCallsOfUser / 8};  // users need no permission to cause these calls
+  http::ByteBudget answer_bytes_{kAllAnswerBytes, kAnswerBytesOfUser, 0};
   LogThrottle throttle_{10'000};
   std::stop_source stop_;
   std::mutex mutex_;
   // Guarded by mutex_.
   std::condition_variable ended_;
   int open_calls_ = 0;
-  std::unique_ptr<http::CallLoop> loop_;
+  std::unique_ptr<http::CallLoop> loop_, parser_;
 };
 
 WebhookCaller::WebhookCaller(store::Store& store, ParsedObjects& objects, Random& random)

@@ -1,5 +1,5 @@
 // Calls webhooks, for authorization, admission and the conversion of custom resources. One thread makes all
-// calls; it starts with the first call. Thread-safe.
+// calls, and another one parses large answers. Each starts when it is first needed. Thread-safe.
 #pragma once
 
 #include <cstddef>
@@ -41,8 +41,9 @@ class WebhookCaller {
   ~WebhookCaller();
 
   // Receives the JSON body of a 2xx response. Two errors are not the fault of the webhook, so no failure
-  // policy may ignore them: kResourceExhausted (too many calls are open, try again) and kCancelled (the
-  // server stops). The messages of all other errors are for users: `Post "URL": context deadline exceeded`.
+  // policy may ignore them: kResourceExhausted (too many calls or large answers are open, try again) and
+  // kCancelled (the server stops). The messages of all other errors are for users: `Post "URL": context
+  // deadline exceeded`.
   using Done = std::function<void(Result<json::Value>)>;
   // Does not block. The call counts against the share of `payer` (Call::payer). `done` runs exactly once,
   // perhaps before this function returns. It must not take long, because all calls share its thread.

@@ -58,7 +58,6 @@ HttpOutcome get_once(const HttpProbe& probe, const std::string& user_agent, std:
   request.headers = probe.headers;
   request.headers.emplace_back("Connection", "close");
   request.timeout_ms = timeout_ms;
-  request.keeps_chunk_framing = true;
   std::size_t bytes = 0;
   int status = 0;
   const auto on_headers = [&](int code, const http::Headers& headers) {
