@@ -67,7 +67,9 @@ bool is_quick_to_use(const EVP_PKEY* key) {
 }  // namespace
 
 Result<CertificatePtr> read_certificate(const std::string& chain_pem, const std::string& key_pem) {
-  constexpr std::size_t kLongestKey = 2'500;  // DER bytes; a 4096-bit RSA key takes 2,400
+  constexpr std::size_t kLongestKey = 2'500;    // DER bytes; a 4096-bit RSA key takes 2,400
+  constexpr std::size_t kMostElements = 2'000;  // a usual certificate has 100 to 200, and one for each host
+  std::size_t elements = 0;
   const std::string kinds =
       ": use RSA with 2048 to 4096 bits, P-256, P-384, P-521 or Ed25519, without a password";
   auto out = std::make_shared<Certificate>();
@@ -77,6 +79,8 @@ Result<CertificatePtr> read_certificate(const std::string& chain_pem, const std:
       return unusable("has too many certificates: leave out those that clients do not need");
     if (!tls::is_cheap_certificate(block.der))
       return unusable("has a certificate that cannot be used" + kinds + ", and without relative CRL names");
+    if ((elements += tls::elements_of_certificate(block.der)) > kMostElements)
+      return unusable("has too many names or extensions: use a certificate with at most 1,000 hosts");
     const auto* bytes = reinterpret_cast<const unsigned char*>(block.der.data());
     out->chain.emplace_back(d2i_X509(nullptr, &bytes, static_cast<long>(block.der.size())));
     if (!out->chain.back()) return unusable("has a damaged certificate: write tls.crt again");

@@ -32,6 +32,7 @@ class Reader {
   // Reads length-prefixed bytes. The prefix has `size_of_size` bytes.
   std::string_view sized(std::size_t size_of_size) { return take(number(size_of_size)); }
 
+  std::string_view left() const { return left_; }
   bool next_is(char tag) const { return !left_.empty() && left_.front() == tag; }
   // The contents of the next element of DER.
   std::string_view element(char tag) {
@@ -121,7 +122,33 @@ bool has_cheap_extensions(Reader fields) {
   return wrapper.ok();
 }
 
+// OpenSSL also reads a list whose tag says that it is primitive.
+bool may_hold_elements(char tag, int depth) {
+  constexpr int kDepthOfExtensionValue = 5, kDepthOfAlternativeName = 7;
+  constexpr char kDnsName = '\x82', kPrimitiveSequence = 0x10, kPrimitiveSet = 0x11;
+  if (tag == kOctets) return depth == kDepthOfExtensionValue;
+  if (tag == kDnsName) return depth != kDepthOfAlternativeName;
+  const bool is_universal_and_primitive = (tag & 0xe0) == 0;
+  return !is_universal_and_primitive || tag == kPrimitiveSequence || tag == kPrimitiveSet;
+}
+
+// Bytes that are not strict DER, or are nested deeply, count as elements of the smallest size.
+std::size_t count_elements(std::string_view bytes, int depth) {
+  constexpr int kMostDepth = 16, kLongTag = 0x1f;
+  std::size_t count = 0;
+  for (Reader reader(bytes); !reader.at_end(); ++count) {
+    const std::string_view rest = reader.left();
+    const char tag = rest.front();
+    const std::string_view inside = reader.element(tag);
+    if (!reader.ok() || (tag & kLongTag) == kLongTag || depth == kMostDepth) return count + rest.size() / 2;
+    if (may_hold_elements(tag, depth)) count += count_elements(inside, depth + 1);
+  }
+  return count;
+}
+
 }  // namespace
+
+std::size_t elements_of_certificate(std::string_view certificate) { return count_elements(certificate, 0); }
 
 bool is_cheap_certificate(std::string_view certificate) {
   Reader signed_part(Reader(certificate).element(kSequence));

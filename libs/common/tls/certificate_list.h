@@ -23,4 +23,8 @@ bool asks_with_cheap_key(std::string_view request);
 // decode a large DSA key.
 bool is_cheap_private_key(std::string_view key);
 
+// An upper bound for the ASN.1 elements in a certificate. OpenSSL keeps about 100 bytes for each, even for an
+// empty one.
+std::size_t elements_of_certificate(std::string_view certificate);
+
 }  // namespace coxswain::tls

@@ -368,3 +368,21 @@ TEST_CASE("a certificate is refused if a CRL distribution point has a relative n
   CHECK_FALSE(accepts(sequence(full + relative)));
   CHECK_FALSE(accepts("\x30\x80" + relative + std::string(2, '\0')));  // OpenSSL reads indefinite lengths
 }
+
+TEST_CASE("the elements of a certificate are counted however they are written") {
+  const auto element = [](char tag, const std::string& inside) {
+    return std::string{tag, static_cast<char>(inside.size())} + inside;
+  };
+  const auto in_extension = [&](std::string value) {
+    const std::string wrappers = "\x04\x30\x30\xa3\x30\x30";
+    for (const char tag : wrappers) value = element(tag, value);
+    return elements_of_certificate(value) - wrappers.size();
+  };
+  std::string names;
+  for (int i = 0; i < 40; ++i) names += element('\x82', "");
+  CHECK(in_extension(element(0x30, element('\x82', std::string(80, 'a')))) == 2);
+  CHECK(in_extension(element(0x30, names)) == 41);
+  CHECK(in_extension(element(0x10, names)) == 41);
+  CHECK(in_extension(element(0x30, element('\x81', names))) == 42);
+  CHECK(in_extension("\x30\x80" + names + std::string(2, '\0')) == 42);
+}
