@@ -5,6 +5,7 @@
 
 #include "libs/client/without_managers.h"
 #include "libs/common/base/strings.h"
+#include "libs/common/base/utf8.h"
 #include "libs/http/async_client.h"
 
 namespace coxswain::client {
@@ -221,6 +222,9 @@ ApiResult<json::Value> ApiClient::raw(std::string_view method, std::string targe
   request.target = std::move(target);
   if (!body.empty()) request.headers.emplace_back("Content-Type", std::string(content_type));
   request.headers.emplace_back("Accept", accept.empty() ? "application/json" : std::string(accept));
+  // Messages quote users and runtimes, and may be cut inside a character. The api-server would refuse the
+  // whole write.
+  if (content_type.ends_with("json") && !json::is_utf8(body)) body = utf8_repaired(body);
   request.body = std::move(body);
   request.timeout_ms = options_.timeout_ms;
   return parse_answer(transport_->send(request), true);

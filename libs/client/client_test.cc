@@ -35,6 +35,16 @@ TEST_CASE("a very long name in a URL does not make a server count as failed") {
   CHECK(judge(request, outcome).server == Judgement::Server::kGood);
 }
 
+TEST_CASE("a message that is cut inside a character is sent as valid JSON") {
+  const auto echo = std::make_shared<FakeTransport>(
+      [](const http::ClientRequest& request) { return answer_of(200, request.body); });
+  ApiClient client(echo, {});
+  const auto sent = client.patch_json(resource_of<Pod>(), "a", "b", PatchType::kMerge,
+                                      json::Value::object({{"message", "é\xc3"}}), "status");
+  REQUIRE(sent.ok());
+  CHECK(sent->get_string("message") == "é\uFFFD");
+}
+
 TEST_CASE("errors are told apart") {
   struct Row {
     Result<http::ClientResponse> answer;

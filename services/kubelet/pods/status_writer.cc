@@ -45,7 +45,8 @@ api::ApiResult<void> write_what_fits(PodApi& pod_api, const v1::Pod& pod, const 
 api::ApiResult<void> write_what_is_accepted(PodApi& pod_api, const v1::Pod& pod, const v1::PodStatus& status,
                                             std::size_t bytes) {
   const auto written = write_what_fits(pod_api, pod, status, bytes);
-  if (written.ok() || written.error().code != 422 || client::is_of_another_object(written.error()))
+  if (written.ok() || (written.error().code != 400 && written.error().code != 422) ||
+      client::is_of_another_object(written.error()))
     return written;
   v1::PodStatus reduced = status;
   reduced.initContainerStatuses = pod.status.initContainerStatuses;

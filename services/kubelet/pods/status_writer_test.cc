@@ -71,10 +71,12 @@ TEST_CASE("status writer: a failed status write is retried") {
 TEST_CASE("status writer: the phase and the address arrive even if the status of a container is refused") {
   struct Strict : FakePodApi {
     api::ApiResult<void> write_status(const v1::Pod& pod, const v1::PodStatus& status) override {
-      if (!status.containerStatuses.empty()) return api::Status(422, "Invalid", "wrong container");
+      if (!status.containerStatuses.empty()) return api::Status(code, "", "wrong container");
       return FakePodApi::write_status(pod, status);
     }
+    int code = 0;
   } cluster;
+  cluster.code = GENERATE(400, 422);
   v1::PodStatus status;
   status.phase = "Running";
   status.podIP = "10.0.0.2";

@@ -140,6 +140,13 @@ def test_sidecars_and_deadline(c):
     check(get(c, "deadline")["status"]["reason"] == "DeadlineExceeded", "with the reason")
 
 
+def test_a_message_that_is_cut_inside_a_character_reaches_the_status(c):
+    c.apply(pod("cut", NS, f"""  containers:
+  - {{name: main, image: "coxswain/e2e:1", args: ["{'a' * 63}\\u00e9{'b' * 140_000}"]}}
+"""))
+    wait_until("the status quotes the argument", 30, lambda: "a" * 63 in str(get(c, "cut")["status"]))
+
+
 def test_runtime_classes(c):
     runtime_class = "apiVersion: node.k8s.io/v1\nkind: RuntimeClass\nmetadata: {name: %s}\nhandler: %s\n"
     c.apply(runtime_class % ("e2e-other", "other") + "---\n" + runtime_class % ("e2e-missing", "missing"))
