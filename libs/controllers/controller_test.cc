@@ -20,6 +20,16 @@ TEST_CASE("work queue: a key that is due in a thousand years causes no busy wait
   CHECK(clock.asked < 10);
 }
 
+TEST_CASE("work queue: a key that is due in years does not stay that long") {
+  ManualClock clock;
+  WorkQueue queue({}, clock);
+  queue.add_after("deleted", 50LL * 365 * 86'400'000);
+  clock.advance_ms(WorkQueue::kLongestDelayMs);
+  queue.add("other");
+  REQUIRE(queue.get() == "other");
+  CHECK(queue.size() == 1);
+}
+
 TEST_CASE("work queue: one worker per key, dirty keys return, delays, back-off") {
   ManualClock clock;
   WorkQueue queue({.backoff_min_ms = 10, .backoff_max_ms = 35, .capacity = 3}, clock);

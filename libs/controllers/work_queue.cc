@@ -111,7 +111,7 @@ void WorkQueue::Impl::add_after(const std::string& key, std::int64_t delay_ms) {
     if (add_locked(key)) return;
     delay_ms = kFullRetryMs;  // the queue is full, but the key must not be lost
   }
-  const std::int64_t due_ms = clock_.now_ms() + delay_ms;
+  const std::int64_t due_ms = clock_.now_ms() + std::min(delay_ms, kLongestDelayMs);
   const auto [at, added] = delayed_due_.emplace(key, due_ms);
   if (!added) {
     if (at->second <= due_ms) return;

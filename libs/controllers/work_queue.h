@@ -28,7 +28,10 @@ class WorkQueue {
   ~WorkQueue();
 
   bool add(const std::string& key);  // returns false if the queue is full or shut down
-  void add_after(const std::string& key, std::int64_t delay_ms);  // a key's earliest due time wins
+  // A key's earliest due time wins. A longer delay than kLongestDelayMs ends early, so that the key of a
+  // deleted object does not stay for years. The worker must then delay the key again.
+  static constexpr std::int64_t kLongestDelayMs = 1'000'000;
+  void add_after(const std::string& key, std::int64_t delay_ms);
   void add_backoff(const std::string& key);  // adds the key after its next back-off delay
   void forget(const std::string& key);       // resets the back-off; call it after a success
   int failures(const std::string& key) const;

@@ -67,11 +67,16 @@ void Prober::add(const std::string& pod_uid, const std::string& container_id,
   }
   const std::int64_t age_ms = std::max<std::int64_t>(0, system_clock().unix_ms() - started_unix_ms);
   for (std::size_t i = 0; i < target->tracks.size(); ++i) {
-    const auto& t = target->tracks[i];
+    Track& t = target->tracks[i];
     if (t.kind == ProbeKind::kStartup && target->started) continue;
-    queue_.add_after(key_of(container_id, i),
-                     std::max<std::int64_t>(0, to_ms(t.probe.initialDelaySeconds) - age_ms));
+    schedule(key_of(container_id, i), t,
+             std::max<std::int64_t>(0, to_ms(t.probe.initialDelaySeconds) - age_ms));
   }
+}
+
+void Prober::schedule(const std::string& key, Track& track, std::int64_t delay_ms) {
+  track.due_ms = system_clock().now_ms() + delay_ms;
+  queue_.add_after(key, delay_ms);
 }
 
 void Prober::remove(const std::string& container_id) {
@@ -129,6 +134,8 @@ void Prober::dispatch(const std::string& key) {
 void Prober::run(const std::string& key, Target& target) {
   const auto index = static_cast<std::size_t>(std::atoi(key.c_str() + key.rfind('/') + 1));
   Track& track = target.tracks[index];  // the vector never changes; only one thread has this key
+  if (const std::int64_t left_ms = track.due_ms - system_clock().now_ms(); left_ms > 0)
+    return queue_.add_after(key, left_ms);  // the queue ends long delays early
   const std::int64_t period_ms = to_ms(track.probe.periodSeconds > 0 ? track.probe.periodSeconds : 10);
   {
     const std::lock_guard lock(target.mutex);
@@ -157,7 +164,7 @@ void Prober::run(const std::string& key, Target& target) {
   const bool eager =
       track.kind == ProbeKind::kReadiness && !target.ready && !target.has_been_ready && !outcome.success;
   if (track.kind != ProbeKind::kStartup || !target.started) {
-    queue_.add_after(key, eager ? std::min(period_ms, kEagerPeriodMs) : period_ms);
+    schedule(key, track, eager ? std::min(period_ms, kEagerPeriodMs) : period_ms);
   }
 }
 

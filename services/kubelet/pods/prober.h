@@ -70,6 +70,7 @@ class Prober {
     v1::Probe probe;
     ProbeCounter counter;
     std::int64_t reported_ms = 0;
+    std::int64_t due_ms = 0;
   };
   struct Target {
     std::string pod_uid, id, container, ip;
@@ -84,6 +85,7 @@ class Prober {
     bool wants(ProbeKind kind) const { return kind == ProbeKind::kReadiness || !stopping; }
   };
   void dispatch(const std::string& key);
+  void schedule(const std::string& key, Track& track, std::int64_t delay_ms);
   void run(const std::string& key, Target& target);
   void report(Target& target);
 
