@@ -181,6 +181,13 @@ api::ApiResult<void> check_event_share(const Attempt& attempt, const Op& own) {
                             " MiB of events since the last clean-up: try again in a minute");
 }
 
+// The parsers refuse invalid UTF-8, but text also comes from certificates and from the server's own code. One
+// unreadable object would stop the informers of its kind.
+api::ApiResult<void> check_utf8(const Attempt& attempt, const Op& own) {
+  if (attempt.operation.action == Action::kDelete || json::is_utf8(own.value)) return {};
+  return api::bad_request("the object has text that is not valid UTF-8");
+}
+
 // The store's thread must serve all other writes. So the data for selectors is computed before the commit,
 // and documents that the response does not need are freed.
 void relieve_store_thread(Attempt& attempt) {
@@ -206,6 +213,7 @@ Outcome plan_commit(Attempt& attempt) {
   // valid, because they count from the end of the text.
   Op& own = attempt.txn.ops.front();
   insert_managed_fields(managed_fields(attempt), own.splice_at, own.value);
+  COX_RETURN_IF_ERROR(check_utf8(attempt, own));
   COX_RETURN_IF_ERROR(check_event_share(attempt, own));
   return outcome;
 }
