@@ -19,8 +19,19 @@ constexpr bool has_escape(std::uint64_t word) {
           any_below(word ^ (kEachByte * '\\'), 1)) != 0;
 }
 
+// The same for 16 bytes. The compiler uses the vector instructions of the processor.
+inline bool has_escape_in_16(const char* text) {
+  using Bytes [[gnu::vector_size(16)]] = unsigned char;
+  Bytes bytes;
+  std::memcpy(&bytes, text, sizeof bytes);
+  const auto found = (bytes < 0x20) | (bytes == '"') | (bytes == '\\');
+  std::uint64_t halves[2];
+  std::memcpy(halves, &found, sizeof halves);
+  return (halves[0] | halves[1]) != 0;
+}
+
 // How many bytes at the start of `text` need no escape. Most of a document is such text, so this looks at
-// eight bytes at a time. The last word may overlap the previous word.
+// many bytes at a time. The last word may overlap the previous word.
 inline std::size_t bytes_before_escape(std::string_view text) {
   const auto load = [&]<typename Word>(Word word, std::size_t from) {
     std::memcpy(&word, text.data() + from, sizeof word);
@@ -29,6 +40,7 @@ inline std::size_t bytes_before_escape(std::string_view text) {
   const std::size_t size = text.size();
   std::size_t at = 0;
   if (size >= 8) {
+    while (size - at > 16 && !has_escape_in_16(text.data() + at)) at += 16;
     while (size - at > 8 && !has_escape(load(std::uint64_t{}, at))) at += 8;
     if (size - at <= 8 && !has_escape(load(std::uint64_t{}, size - 8))) return size;
   } else if (size >= 4 && !has_escape(load(std::uint32_t{}, 0) << 32 | load(std::uint32_t{}, size - 4))) {

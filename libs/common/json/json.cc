@@ -682,14 +682,16 @@ void PathText::key(std::string_view key) {
 }
 
 bool is_utf8(std::string_view text) {
+  const auto word = [text](std::size_t at) {
+    std::uint64_t bytes = 0;
+    std::memcpy(&bytes, text.data() + at, sizeof bytes);
+    return bytes;
+  };
   for (std::size_t i = 0; i < text.size();) {
-    if (std::uint64_t word = 0; text.size() - i >= sizeof word) {  // most text is ASCII
-      std::memcpy(&word, text.data() + i, sizeof word);
-      if ((word & 0x8080808080808080u) == 0) {
-        i += sizeof word;
-        continue;
-      }
-    }
+    constexpr std::uint64_t kHighBits = 0x8080808080808080u;
+    while (text.size() - i > 32 && ((word(i) | word(i + 8) | word(i + 16) | word(i + 24)) & kHighBits) == 0)
+      i += 32;
+    while (text.size() - i > 8 && (word(i) & kHighBits) == 0) i += 8;  // most text is ASCII
     const auto lead = static_cast<unsigned char>(text[i]);
     if (lead < 0x80) {
       ++i;

@@ -300,3 +300,18 @@ TEST_CASE("an escape is written at each place of a string of each length") {
   REQUIRE(read.ok());
   CHECK(*read == all);
 }
+
+TEST_CASE("escapes and invalid UTF-8 are found at every position of long texts") {
+  for (std::size_t size = 1; size < 80; ++size) {
+    for (std::size_t at = 0; at < size; ++at) {
+      const auto with = [&](const char* part) { return std::string(size, ' ').replace(at, 1, part); };
+      for (const auto& [plain, escaped] :
+           {std::pair{"\"", "\\\""}, {"\\", "\\\\"}, {"\x19", "\\u0019"}, {"é", "é"}}) {
+        const std::string text = '"' + with(escaped) + '"';
+        REQUIRE(json::write(Value(with(plain))) == text);
+        REQUIRE(json::parse(text).value().as_string() == with(plain));
+      }
+      REQUIRE_FALSE(json::is_utf8(with("\x80")));
+    }
+  }
+}

@@ -34,10 +34,15 @@ std::size_t managed_fields_bytes(std::string_view list) {
 
 void insert_managed_fields(std::string_view list, std::size_t splice_at, std::string& bytes) {
   if (list.empty()) return;
-  const std::string_view whole = bytes;
   const std::size_t at = splice_at + 1;  // behind the quote that ends the resourceVersion
-  std::string out;
-  out.reserve(bytes.size() + managed_fields_bytes(list));
+  const std::size_t added = managed_fields_bytes(list);
+  if (bytes.size() + added <= bytes.capacity()) {
+    bytes.insert(at, list).insert(at, kMember);
+    return;
+  }
+  const std::string_view whole = bytes;
+  std::string out;  // insert() would double the capacity of a large object
+  out.reserve(bytes.size() + added);
   out.append(whole.substr(0, at)).append(kMember).append(list).append(whole.substr(at));
   bytes = std::move(out);
 }

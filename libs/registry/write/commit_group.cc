@@ -42,9 +42,9 @@ class CommitGroup {
 thread_local std::weak_ptr<CommitGroup> open_group;
 thread_local GroupingRule grouping;
 
-void close_group(bool is_full) {
+void close_group(std::size_t writes) {
   open_group.reset();
-  grouping.group_closed(is_full);
+  grouping.group_closed(writes);
 }
 
 // A round of the event loop serves all ready connections. The group stays open while each round adds to it.
@@ -55,7 +55,7 @@ void run_after_round(const std::shared_ptr<http::Exchange>& exchange,
     if (open_group.lock() == group) {
       if (const std::size_t now = group->size(); now > size && rounds > 1)
         return run_after_round(exchange, group, now, rounds - 1);
-      close_group(false);
+      close_group(group->size());
     }
     group->run();
   });
@@ -69,7 +69,7 @@ void run_in_group(const std::shared_ptr<http::Exchange>& exchange, std::function
   constexpr int kMostRounds = 3;
   std::shared_ptr<CommitGroup> group = open_group.lock();
   if (group == nullptr) open_group = group = std::make_shared<CommitGroup>();
-  if (group->add(std::move(next_step)) == kCommitsOfGroup) close_group(true);
+  if (group->add(std::move(next_step)) == kCommitsOfGroup) close_group(kCommitsOfGroup);
   run_after_round(exchange, group, 1, kMostRounds);
 }
 

@@ -17,7 +17,7 @@ inline constexpr std::size_t kCommitsOfGroup = 8;
 // Decides whether a thread collects its writes. With few clients, that would only leave the disk idle.
 class GroupingRule {
  public:
-  static constexpr int kMisses = 6;     // after this many groups in a row that were not full,
+  static constexpr int kMisses = 6;     // after this many groups in a row that were less than half full,
   static constexpr int kSingles = 128;  // this many writes go to the store one by one
 
   bool groups_next_write() {
@@ -25,8 +25,8 @@ class GroupingRule {
     --singles_;
     return false;
   }
-  void group_closed(bool is_full) {
-    misses_ = is_full ? 0 : std::min(misses_ + 1, kMisses);
+  void group_closed(std::size_t writes) {
+    misses_ = writes >= kCommitsOfGroup / 2 ? 0 : std::min(misses_ + 1, kMisses);
     if (misses_ == kMisses) singles_ = kSingles;
   }
 

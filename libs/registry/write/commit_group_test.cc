@@ -9,7 +9,7 @@
 namespace coxswain::registry {
 namespace {
 
-TEST_CASE("a thread collects its writes only while the groups become full") {
+TEST_CASE("a thread collects its writes only while the groups become at least half full") {
   GroupingRule rule;
   const auto singles = [&] {
     int count = 0;
@@ -18,15 +18,15 @@ TEST_CASE("a thread collects its writes only while the groups become full") {
   };
   constexpr int kPause = GroupingRule::kSingles;
   CHECK(singles() == kPause);
-  const auto after = [&](bool is_full) {
-    rule.group_closed(is_full);
+  const auto after = [&](std::size_t writes) {
+    rule.group_closed(writes);
     return singles();
   };
-  for (int i = 1; i < GroupingRule::kMisses; ++i) CHECK(after(false) == 0);
-  CHECK(after(false) == kPause);
-  CHECK(after(false) == kPause);
-  CHECK(after(true) == 0);
-  CHECK(after(false) == 0);
+  for (int i = 1; i < GroupingRule::kMisses; ++i) CHECK(after(3) == 0);
+  CHECK(after(3) == kPause);
+  CHECK(after(3) == kPause);
+  CHECK(after(4) == 0);
+  CHECK(after(3) == 0);
 }
 
 class ManualExchange : public LocalExchange {

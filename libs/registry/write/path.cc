@@ -39,6 +39,11 @@ using Step = api::ApiResult<void> (*)(Attempt&);
 constexpr Step kSteps[] = {hold_definition, set_defaults,  enter_namespace, mutate,      validate,
                            complete,        put_successor, charge_quotas,   take_claims, convert_to_storage};
 
+// The writes of a group take turns only after these steps, because a turn costs more than most other steps.
+bool is_large_step(Step step) {
+  return step == Step{set_defaults} || step == Step{mutate} || step == Step{validate};
+}
+
 struct RunningWrite : std::enable_shared_from_this<RunningWrite> {
   RunningWrite(CallPtr c, Write w)
       : call(std::move(c)), write(std::move(w)), warnings(call->warnings.size()) {}
@@ -58,15 +63,19 @@ struct RunningWrite : std::enable_shared_from_this<RunningWrite> {
     }
   }
 
-  // Runs one step. Returns false when the attempt is over, and another thread may have taken over this write.
+  // Runs up to the end of the next large step. Returns false when the attempt is over, and another thread may
+  // have taken over this write.
   bool advance() {
     api::ApiResult<void> passed;
     if (passing == nullptr) {
       passed = begin_attempt();
       if (passed.ok()) return true;
-    } else if (next_step < std::size(kSteps)) {
-      passed = kSteps[next_step++](*passing);
-      if (passed.ok() && passing->questions.empty()) return true;
+    }
+    while (passed.ok() && next_step < std::size(kSteps)) {
+      const Step step = kSteps[next_step++];
+      passed = step(*passing);
+      if (!passing->questions.empty()) break;
+      if (passed.ok() && is_large_step(step)) return true;
     }
     end_attempt(std::exchange(passing, nullptr), passed);
     return false;
