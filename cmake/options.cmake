@@ -37,6 +37,12 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
   if(mib_per_job GREATER 2048)
     add_compile_options(--param=ggc-min-heapsize=1048576)
   endif()
+  # These passes take a quarter of the compile time, and gain little in code that mostly branches and calls (decision 0059).
+  # A target with tight loops keeps them through the property COXSWAIN_ALL_PASSES.
+  foreach(pass IN ITEMS code-hoisting cse-follow-jumps devirtualize-speculatively expensive-optimizations gcse ipa-cp ipa-icf ipa-modref
+      ipa-sra partial-inlining rerun-cse-after-loop schedule-insns2 thread-jumps tree-pre tree-pta tree-tail-merge tree-vectorize tree-vrp)
+    add_compile_options($<$<AND:$<CONFIG:Release>,$<NOT:$<BOOL:$<TARGET_PROPERTY:COXSWAIN_ALL_PASSES>>>>:-fno-${pass}>)
+  endforeach()
   if(COXSWAIN_UNITS)
     add_compile_options(-Wno-subobject-linkage)  # GCC takes the source files of a unit for headers
   endif()

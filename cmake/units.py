@@ -15,7 +15,7 @@ import pathlib
 import re
 import sys
 
-MOST_BYTES = 64_000  # of the files in a unit, which then takes about ten seconds
+MOST_BYTES = 128_000  # of the files in a unit, which then takes about fifteen seconds
 
 NOT_CODE = re.compile(r'//(?! namespace$).*|R"(\w*)\((?s:.*?)\)\1"|\'(?:\\.|[^\'\\\n])\'|"(?:\\.|[^"\\\n])*"', re.M)
 NAME_IN_USE = re.compile(r"(?<![.\w])(?<!->)[A-Za-z_]\w*")

@@ -8,6 +8,7 @@ coxswain_library(log SRCS log/log.cc log/contain.cc DEPS cox_base PRIVATE_DEPS f
 coxswain_library(threads SRCS threads/byte_queue.cc threads/stream_threads.cc DEPS cox_files PRIVATE_DEPS cox_log)
 
 coxswain_library(memory SRCS memory/block_cache.cc memory/fast_allocation.cc)
+set_target_properties(cox_base cox_json cox_memory PROPERTIES COXSWAIN_ALL_PASSES ON)
 coxswain_test(memory_test SRCS memory/memory_test.cc DEPS cox_memory)
 
 coxswain_library(files SRCS files/control_groups.cc files/descriptor.cc files/disk_use.cc files/mounts.cc files/owner.cc files/remove_tree.cc files/whole_file.cc DEPS cox_base)

@@ -32,4 +32,17 @@ add_dependencies(cox_api_schema apigen_run)
 coxswain_library(api_types SRCS ../types/codec_runtime.cc ${APIGEN_SOURCES} DEPS cox_json cox_base)
 add_dependencies(cox_api_types apigen_run)
 
+# A program links a unit as a whole, so only groups that are used together, or hardly at all, share one.
+function(coxswain_types_unit first)
+  foreach(group IN LISTS ARGV)
+    set_source_files_properties(${APIGEN_OUTPUT}/api/types/${group}.cc PROPERTIES UNITY_GROUP ${first})
+  endforeach()
+endfunction()
+coxswain_types_unit(core_v1 core_v1_1 core_v1_2 core_v1_3 core_v1_4)
+coxswain_types_unit(core_v1_5 core_v1_6 core_v1_7 core_v1_8)
+coxswain_types_unit(admission_v1 admissionregistration_v1 apidiscovery_v2 apiextensions_v1 apiregistration_v1 authentication_v1
+  authorization_v1 flowcontrol_v1 rbac_v1)
+coxswain_types_unit(autoscaling_v1 events_v1 metrics_v1beta1 resource_v1 resource_v1_1 scheduling_v1 storage_v1)
+set_target_properties(cox_api_types PROPERTIES UNITY_BUILD ${COXSWAIN_UNITS} UNITY_BUILD_MODE GROUP)
+
 coxswain_test(schema_test SRCS schema_test.cc DEPS cox_api_schema)
