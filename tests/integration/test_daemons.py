@@ -54,6 +54,45 @@ def test_election_timings(s):
             equal(process.wait(20), 0, f"{daemon} stops when asked to")
 
 
+def test_no_service_keeps_the_address_of_a_deleted_pod(s):
+    """A pod of another namespace may get that address."""
+    core, slices = "/api/v1/namespaces/default", "/apis/discovery.k8s.io/v1/namespaces/default/endpointslices"
+    names = {"no-selector", "many-labels", "terminating", "no-quota"}
+
+    def write(method, path, body=None):
+        answer = s.call(method, path, body, {"Content-Type": "application/merge-patch+json"} if method == "PATCH" else {})
+        check(answer.status < 300, f"{method} {path}: {answer.body[:300]}")
+
+    def leading_to(ip):
+        return {item["metadata"]["labels"]["kubernetes.io/service-name"]: item["metadata"] for item in s.call("GET", slices).json()["items"]
+                if any(ip in endpoint["addresses"] for endpoint in item.get("endpoints") or [])}
+
+    for number in (5, 6):
+        write("POST", f"{core}/pods", {"metadata": {"name": f"p{number}", "labels": {"app": "a"}},
+                                       "spec": {"containers": [{"name": "c", "image": "i"}]}})
+        write("PATCH", f"{core}/pods/p{number}/status", {"status": {"phase": "Running", "podIP": f"10.244.0.{number}"}})
+    for name in names:
+        write("POST", f"{core}/services", {"metadata": {"name": name}, "spec": {"selector": {"app": "a"}, "ports": [{"port": 80}]}})
+    process = subprocess.Popen(arguments(s, "controller-manager"), stderr=subprocess.DEVNULL)
+    try:
+        wait_until("all Services have slices", 30, lambda: set(leading_to("10.244.0.5")) == names)
+        write("PATCH", f"{core}/services/no-selector", {"spec": {"selector": None}})
+        wait_until("its Endpoints are mirrored", 30, lambda: "mirroring" in str(leading_to("10.244.0.5").get("no-selector")))
+        write("PATCH", f"{core}/services/many-labels", {"metadata": {"labels": {f"a{i}": "" for i in range(1999)}}})
+        held = f"{slices}/{leading_to('10.244.0.5')['terminating']['name']}"
+        write("PATCH", held, {"metadata": {"finalizers": ["example.com/hold"]}})
+        write("DELETE", held)
+        write("POST", f"{core}/resourcequotas", {"metadata": {"name": "q"}, "spec": {"hard": {"count/endpointslices.discovery.k8s.io": "0"}}})
+        wait_until("the quota is counted", 30, lambda: s.call("GET", f"{core}/resourcequotas/q").json()["status"].get("used"))
+        write("PATCH", f"{core}/services/no-quota", {"spec": {"ports": [{"port": 81}]}})
+        write("DELETE", f"{core}/pods/p5")
+        wait_until("no slice has the address", 30, lambda: not leading_to("10.244.0.5"))
+        check({"no-selector", "many-labels"} <= set(leading_to("10.244.0.6")), "the other pod stays an endpoint")
+    finally:
+        process.terminate()
+        process.wait(20)
+
+
 def test_the_way_to_the_api_is_left_to_the_api_servers(s):
     """A selector on the Service `kubernetes` must have no effect, because all pods send their API requests to its endpoints."""
     services, slices = "/api/v1/namespaces/default/services", "/apis/discovery.k8s.io/v1/namespaces/default/endpointslices"

@@ -21,6 +21,7 @@ using api::core::v1::Node;
 
 constexpr const char* kApiService = "default/kubernetes";
 constexpr const char* kManagedByLabel = "endpointslice.kubernetes.io/managed-by";
+constexpr const char* kLegacyManagerLabel = "endpoints.kubernetes.io/managed-by";
 
 // Manages the EndpointSlices that have a given managed-by label. Construct this object before the controller
 // watches slices: it must learn of a new slice before that slice triggers a reconciliation.
@@ -54,7 +55,7 @@ class Slices {
  private:
   bool manages(const EndpointSlice& slice) const;
   std::vector<EndpointSlice> of(const std::string& service) const;
-  ReconcileResult write(const std::string& service, const SlicePlan& plan);
+  ReconcileResult write(const std::string& service, SlicePlan plan);
 
   client::ApiClient& client_;
   Clock& clock_;
@@ -81,6 +82,7 @@ class ServiceEndpoints {
   std::vector<PodPointer> matching_pods(const Service& service) const;
   std::map<std::string, std::string> zones(const std::vector<PodPointer>& pods) const;
   ReconcileResult publish(const Service& service);
+  ReconcileResult withdraw(const std::string& key);
   ReconcileResult write_legacy(const Service& service, std::vector<api::core::v1::EndpointSubset> subsets);
 
   Context& context_;
@@ -139,6 +141,16 @@ std::vector<EndpointSlice> Slices::of(const std::string& service) const {
   return out;
 }
 
+// A user can keep a slice terminating forever, with a dependent that blocks a foreground deletion. Its
+// addresses must not stay, because pods of other namespaces will get them.
+void empty_terminating(std::vector<EndpointSlice> slices, SlicePlan& plan) {
+  for (EndpointSlice& slice : slices) {
+    if (!slice.metadata.deletionTimestamp || slice.endpoints.empty()) continue;
+    slice.endpoints.clear();
+    plan.update.push_back(std::move(slice));
+  }
+}
+
 ReconcileResult Slices::update(const std::string& service,
                                const std::function<SlicePlan(const std::vector<EndpointSlice>&)>& plan) {
   // Wait until the informer shows new slices: their names are generated, so the server would accept a
@@ -146,22 +158,29 @@ ReconcileResult Slices::update(const std::string& service,
   constexpr std::int64_t kLookAgainMs = 10'000;
   if (!expectations_.satisfied(service, clock_.now_ms())) return Requeue::after(kLookAgainMs);
   expectations_.forget(service);
-  return write(service, plan(of(service)));
+  std::vector<EndpointSlice> existing = of(service);
+  SlicePlan planned = plan(existing);
+  empty_terminating(std::move(existing), planned);
+  return write(service, std::move(planned));
 }
 
 // Called when the Service is gone, or when this controller no longer publishes its endpoints.
 ReconcileResult Slices::remove_all(const std::string& service) {
   expectations_.forget(service);
-  const Turn turn(clock_);
-  for (const auto& slice : of(service)) {
-    if (turn.over()) return Requeue::after(0);
-    auto removed = client_.remove<EndpointSlice>(slice.metadata.namespace_, slice.metadata.name);
-    if (!removed.ok() && !client::is_not_found(removed.error())) return std::move(removed).error();
+  std::vector<EndpointSlice> existing = of(service);
+  SlicePlan plan;
+  for (const EndpointSlice& slice : existing) {
+    if (!slice.metadata.deletionTimestamp) plan.remove.push_back(slice.metadata.name);
   }
-  return Requeue::none();
+  empty_terminating(std::move(existing), plan);
+  return write(service, std::move(plan));
 }
 
-ReconcileResult Slices::write(const std::string& service, const SlicePlan& plan) {
+// The owner of a Service can cause refusals, for example by using up a quota. They must not keep old
+// addresses alive.
+ReconcileResult Slices::write(const std::string& service, SlicePlan plan) {
+  const auto is_invalid = [](const api::Status& status) { return status.code == 413 || status.code == 422; };
+  ReconcileResult result = Requeue::none();
   const Turn turn(clock_);
   // Updates come first, because they free the addresses that new slices may carry. While pods keep changing,
   // a turn may be too short for all slices, so each turn begins at a different slice.
@@ -174,7 +193,10 @@ ReconcileResult Slices::write(const std::string& service, const SlicePlan& plan)
     const EndpointSlice& slice = plan.update[(first + i) % count];
     auto done = client_.update(slice);
     wrote(service, slice.endpoints.size());
-    if (!done.ok()) return std::move(done).error();
+    if (done.ok()) continue;
+    if (!is_invalid(done.error())) return std::move(done).error();
+    plan.remove.push_back(slice.metadata.name);
+    result = std::move(done).error();
   }
   for (const auto& slice : plan.create) {
     expectations_.expect_creations(service, 1, clock_.now_ms());
@@ -182,7 +204,9 @@ ReconcileResult Slices::write(const std::string& service, const SlicePlan& plan)
     wrote(service, slice.endpoints.size());
     if (done.ok()) continue;
     expectations_.creation_observed(service);
-    return std::move(done).error();
+    result = std::move(done).error();
+    if (!is_invalid(result.error()) && result.error().code != 403) return result;
+    break;
   }
   for (const auto& name : plan.remove) {
     if (turn.over()) return Requeue::after(0);
@@ -190,7 +214,22 @@ ReconcileResult Slices::write(const std::string& service, const SlicePlan& plan)
     wrote(service, 0);
     if (!done.ok() && !client::is_not_found(done.error())) return std::move(done).error();
   }
-  return Requeue::none();
+  return result;
+}
+
+// Kubernetes keeps the endpoints of a Service whose selector is removed, even when their addresses go to pods
+// of other namespaces. Here the Endpoints object keeps each address only while its pod has it, and Mirror
+// publishes that object.
+ReconcileResult ServiceEndpoints::withdraw(const std::string& key) {
+  constexpr std::int64_t kCheckPodsMs = 1'000;  // without a selector, no change of a pod wakes this Service
+  const ReconcileResult removed = slices_.remove_all(key);
+  const auto legacy = endpoints_.get(key);
+  if (!legacy || !legacy->metadata.labels.count(kLegacyManagerLabel)) return removed;
+  Endpoints left = *legacy;
+  const PodAddressCounts counts = drop_lost_addresses(
+      left, [&](const std::string& name) { return pods_.get(legacy->metadata.namespace_, name); });
+  if (counts.dropped > 0) COX_RETURN_IF_ERROR(context_.client.update(left));
+  return counts.kept > 0 ? Requeue::after(kCheckPodsMs) : removed;
 }
 
 ReconcileResult ServiceEndpoints::write_legacy(const Service& service,
@@ -200,8 +239,8 @@ ReconcileResult ServiceEndpoints::write_legacy(const Service& service,
   if (existing) wanted.metadata = existing->metadata;
   wanted.metadata.name = service.metadata.name;
   wanted.metadata.namespace_ = service.metadata.namespace_;
-  wanted.metadata.labels = service.metadata.labels;
-  wanted.metadata.labels["endpoints.kubernetes.io/managed-by"] = "endpoint-controller";
+  wanted.metadata.labels = copied_labels(service.metadata.labels);
+  wanted.metadata.labels[kLegacyManagerLabel] = "endpoint-controller";
   if (service.spec.clusterIP == "None") wanted.metadata.labels["service.kubernetes.io/headless"] = "";
   wanted.subsets = std::move(subsets);
   std::size_t endpoints = 0;
@@ -257,14 +296,13 @@ ReconcileResult ServiceEndpoints::reconcile(const std::string& key) {
     // The Endpoints object has the Service's name. Endpoints that a user wrote for a Service without a
     // selector are kept.
     const auto legacy = endpoints_.get(key);
-    if (legacy && legacy->metadata.labels.count("endpoints.kubernetes.io/managed-by")) {
+    if (legacy && legacy->metadata.labels.count(kLegacyManagerLabel)) {
       auto removed = context_.client.remove<Endpoints>(legacy->metadata.namespace_, legacy->metadata.name);
       if (!removed.ok() && !client::is_not_found(removed.error())) return std::move(removed).error();
     }
     return slices_.remove_all(key);
   }
-  if (service->spec.type == "ExternalName") return slices_.remove_all(key);
-  if (service->spec.selector.empty()) return Requeue::none();
+  if (service->spec.type == "ExternalName" || service->spec.selector.empty()) return retry_of(withdraw(key));
   if (const std::int64_t wait_ms = slices_.wait_ms(key); wait_ms > 0) return Requeue::after(wait_ms);
   return retry_of(publish(*service));
 }

@@ -138,10 +138,7 @@ Endpoint endpoint_of(const Service& service, const PodView& pod,
 }
 
 api::Labels slice_labels(const Service& service) {
-  std::size_t bytes = 0;
-  for (const auto& [key, value] : service.metadata.labels) bytes += key.size() + value.size();
-  api::Labels labels;
-  if (bytes <= kMaxCopiedLabels) labels = service.metadata.labels;
+  api::Labels labels = copied_labels(service.metadata.labels);
   labels[api::kServiceNameLabel] = service.metadata.name;
   labels["endpointslice.kubernetes.io/managed-by"] = kManagedBy;
   labels.erase("service.kubernetes.io/headless");
@@ -216,6 +213,35 @@ void place(const Service& service, const EndpointGroup& group, std::vector<Draft
 }
 
 }  // namespace
+
+api::Labels copied_labels(const api::Labels& labels) {
+  constexpr std::size_t kMostCopied = 256;  // the api-server refuses an object with more than 2,000
+  std::size_t bytes = 0;
+  for (const auto& [key, value] : labels) bytes += key.size() + value.size();
+  return bytes <= kMaxCopiedLabels && labels.size() <= kMostCopied ? labels : api::Labels();
+}
+
+PodAddressCounts drop_lost_addresses(Endpoints& endpoints,
+                                     const std::function<PodPointer(const std::string&)>& find_pod) {
+  PodAddressCounts counts;
+  const auto is_lost = [&](const api::core::v1::EndpointAddress& address) {
+    if (!address.targetRef || address.targetRef->kind != "Pod" ||
+        address.targetRef->namespace_ != endpoints.metadata.namespace_)
+      return false;
+    const PodPointer pod = find_pod(address.targetRef->name);
+    const bool lost = !pod || pod->finished() || address_of(*pod) != address.ip;
+    ++(lost ? counts.dropped : counts.kept);
+    return lost;
+  };
+  for (auto& subset : endpoints.subsets) {
+    std::erase_if(subset.addresses, is_lost);
+    std::erase_if(subset.notReadyAddresses, is_lost);
+  }
+  std::erase_if(endpoints.subsets, [](const auto& subset) {
+    return subset.addresses.empty() && subset.notReadyAddresses.empty();
+  });
+  return counts;
+}
 
 std::vector<EndpointGroup> group_endpoints(const Service& service, const std::vector<PodPointer>& pods,
                                            const std::map<std::string, std::string>& zones,

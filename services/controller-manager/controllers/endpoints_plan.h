@@ -1,10 +1,12 @@
 // Computes the endpoints of a Service, and distributes them over EndpointSlices; pure.
 #pragma once
 
+#include <functional>
 #include <string>
 #include <vector>
 
 #include "api/types/discovery_v1.h"
+#include "libs/api/rules/selector.h"
 #include "libs/controllers/pod_view.h"
 
 namespace coxswain::controllers {
@@ -42,5 +44,16 @@ SlicePlan plan_slices(const Service& service, const std::vector<EndpointGroup>& 
 // Returns the subsets of the legacy Endpoints object: ready and unready addresses, without terminating pods.
 std::vector<api::core::v1::EndpointSubset> plan_subsets(const Service& service,
                                                         const std::vector<EndpointGroup>& groups);
+
+// The labels that slices and Endpoints inherit: all of them, or none if they are too many or too long.
+api::Labels copied_labels(const api::Labels& labels);
+
+// Removes the addresses that name a pod which no longer has them. `find_pod` gets a name, and may return
+// null.
+struct PodAddressCounts {
+  std::size_t kept = 0, dropped = 0;
+};
+PodAddressCounts drop_lost_addresses(Endpoints& endpoints,
+                                     const std::function<PodPointer(const std::string&)>& find_pod);
 
 }  // namespace coxswain::controllers
