@@ -374,7 +374,8 @@ api::ApiResult<bool> Collector::owner_present(const OwnerLink& owner, const Grap
   const bool present = known.uid == owner.uid;
   std::lock_guard lock(mutex_);
   if (known_.size() >= kMostKnown) known_.clear();
-  known_[path] = std::move(known);
+  constexpr std::size_t kLongestKnownPath = 1024;  // the name in an owner reference has no limit
+  if (path.size() <= kLongestKnownPath) known_[path] = std::move(known);
   return present;
 }
 
