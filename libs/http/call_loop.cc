@@ -10,6 +10,7 @@
 #include <deque>
 #include <map>
 #include <mutex>
+#include <new>
 #include <optional>
 #include <thread>
 #include <unordered_map>
@@ -30,13 +31,20 @@ class CallLoop::Impl {
       : multi_(make_multi()),
         epoll_(::epoll_create1(EPOLL_CLOEXEC)),
         wake_(::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)) {
-    COX_CHECK(multi_ != nullptr && epoll_ >= 0 && wake_ >= 0);
+    if (multi_ == nullptr || epoll_ < 0 || wake_ < 0 || !watch(wake_, EPOLLIN)) {
+      release();
+      throw std::bad_alloc();  // callers treat a lack of descriptors like a lack of memory
+    }
     curl_multi_setopt(multi_, CURLMOPT_SOCKETFUNCTION, on_socket);
     curl_multi_setopt(multi_, CURLMOPT_SOCKETDATA, this);
     curl_multi_setopt(multi_, CURLMOPT_TIMERFUNCTION, on_timer);
     curl_multi_setopt(multi_, CURLMOPT_TIMERDATA, this);
-    COX_CHECK(watch(wake_, EPOLLIN));
-    thread_ = std::thread([this] { run(); });
+    try {
+      thread_ = std::thread([this] { run(); });
+    } catch (...) {
+      release();
+      throw;
+    }
   }
 
   ~Impl() {
@@ -44,6 +52,10 @@ class CallLoop::Impl {
     wake();
     thread_.join();
     COX_CHECK(calls_.empty());
+    release();
+  }
+
+  void release() {
     curl_multi_cleanup(multi_);
     ::close(wake_);
     ::close(epoll_);

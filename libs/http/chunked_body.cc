@@ -29,7 +29,7 @@ bool ChunkedBody::end_of_size(char c) {
 }
 
 // Handles one byte that is not data. Returns false if the body is malformed.
-bool ChunkedBody::step(char c) {
+bool ChunkedBody::step(char c, bool allows_padding) {
   const int digit = hex_digit(c);
   switch (at_) {
     case At::kSize:
@@ -42,9 +42,9 @@ bool ChunkedBody::step(char c) {
     case At::kMoreSize:
       if (digit < 0) return end_of_size(c);
       chunk_ = chunk_ << 4 | static_cast<std::uint64_t>(digit);
-      return ++digits_ <= kMaxDigits;
+      return ++digits_ <= kMaxDigits + (allows_padding ? 1 : 0);
     case At::kSpace:
-      return c != '\r' && end_of_size(c);
+      return (c != '\r' || allows_padding) && end_of_size(c);
     case At::kExtension:
       return c == '\r' ? end_of_size(c) : is_text(c);
     case At::kSizeEnd:
@@ -86,7 +86,7 @@ ChunkedBody::State ChunkedBody::take(std::string_view& bytes, const Limits& limi
       continue;
     }
     const bool last = at_ == At::kEnd;
-    if (!step(bytes.front())) return State::kMalformed;
+    if (!step(bytes.front(), limits.allows_padding)) return State::kMalformed;
     bytes.remove_prefix(1);
     if (last) return State::kDone;
     if (++line_ > limits.line_bytes) return State::kLineTooLarge;

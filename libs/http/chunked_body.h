@@ -21,6 +21,8 @@ class ChunkedBody {
   struct Limits {
     std::size_t body_bytes;
     std::size_t line_bytes;
+    bool allows_padding =
+        false;  // sizes with 16 digits or trailing blanks, which some servers send and Go accepts
   };
 
   // Takes bytes from the front of `bytes` and appends the decoded data to `body`. What is left of `bytes`
@@ -42,7 +44,7 @@ class ChunkedBody {
     kTrailerLf,
     kEnd,  // the last LF
   };
-  bool step(char c);
+  bool step(char c, bool allows_padding);
   bool end_of_size(char c);
 
   At at_ = At::kSize;

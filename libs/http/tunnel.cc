@@ -124,6 +124,9 @@ ClientResponse parse_head(std::string_view head) {
       if (space == std::string_view::npos) return out;
       out.status = static_cast<int>(parse_int64(text.substr(space + 1, 3)).value_or(0));
       if (out.status == 0) return out;
+    } else if (line.starts_with(' ') ||
+               line.starts_with('\t')) {  // a folded line continues the previous header
+      if (!out.headers.empty() && !text.empty()) out.headers.back().second.append(" ").append(text);
     } else if (const std::size_t colon = text.find(':'); colon != std::string_view::npos) {
       out.headers.emplace_back(std::string(text.substr(0, colon)), std::string(trim(text.substr(colon + 1))));
     }

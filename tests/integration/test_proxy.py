@@ -144,6 +144,7 @@ def test_unusual_answers_pass_and_hostile_ones_end_at_once(s):
             (chunked % 200 + b"1;" + b"x" * 100_000, None),
             (chunked % 200 + (b"1;" + b"x" * 1000 + b"\r\na\r\n") * 100, None),
             (b"HTTP/1.1 200 X\r\nTransfer-Encoding: chunked\r\n , gzip\r\n\r\n" + text, None),
+            (chunked % 200 + b"1  \r\nh\r\n0000000000000001\r\ni\r\n0\r\n\r\n", (200, b"hi")),
             (chunked % 200 + text, (200, b"hi")),
             (b"HTTP/1.1 103 X\r\n\r\n" + chunked % 403 + text, (403, b"hi")),
             (chunked % 200 + b"1\r\na\r\n" * 200_000 + b"0\r\n\r\n", (200, b"a" * 200_000)),

@@ -1,4 +1,6 @@
 """Admission webhooks: the requests that they receive, and the effects of their responses."""
+import resource
+
 from backends import *
 
 CONFIGURATIONS = "/apis/admissionregistration.k8s.io/v1/%swebhookconfigurations"
@@ -167,6 +169,33 @@ def test_unfinished_answers_have_a_budget(s):
     end.set()
     wait_until("all calls have ended", 60, lambda: len(statuses) == 10)
     equal((create("large"), create("huge")), (400, 201), "a large answer alone, and one that is too large")
+
+
+def test_an_answer_counts_while_its_write_waits_for_another_webhook(s):
+    hooks, end, waiting, statuses = Webhooks(s), threading.Event(), [], []
+    hooks.add("mutating", "large", lambda r: {"padding": "x" * 5_000_000}, rule("configmaps"))
+    hooks.add("validating", "slow", lambda r: waiting.append(r) or end.wait(60) and None, rule("configmaps"), timeoutSeconds=30)
+
+    def create():
+        statuses.append(s.call("POST", MAPS, {"metadata": {"generateName": "m"}}, connection=s.connect(timeout=60)).status)
+
+    for count in range(1, 8):
+        threading.Thread(target=create, daemon=True).start()
+        wait_until("the write waits or is refused", 20, lambda: len(waiting) + len(statuses) == count, 0.01)
+    equal(statuses, [429], "the seventh answer exceeds 32 MiB")
+    end.set()
+    wait_until("the other writes succeed", 30, lambda: statuses.count(201) == 6)
+
+
+def test_a_large_answer_needs_no_free_descriptor(s):
+    hooks = Webhooks(s)
+    hooks.add("validating", "v", lambda r: {"padding": "x" * int(r["name"])}, rule("configmaps"))
+    connection = s.connect()
+    equal(s.put_map("1", {}, connection=connection).status, 201, "a small answer opens the connections")
+    limits = resource.prlimit(s.process.pid, resource.RLIMIT_NOFILE)
+    resource.prlimit(s.process.pid, resource.RLIMIT_NOFILE, (3, limits[1]))
+    equal(s.put_map("100000", {}, connection=connection).status, 201, "a large answer")
+    resource.prlimit(s.process.pid, resource.RLIMIT_NOFILE, limits)
 
 
 def test_failures_follow_the_failure_policy(s):

@@ -28,6 +28,12 @@ constexpr std::size_t kAllAnswerBytes = 128 << 20, kAnswerBytesOfUser = 32 << 20
 // Larger answers are parsed on a second thread, so that they do not delay the calls of other webhooks.
 constexpr std::size_t kSmallAnswerBytes = 64 << 10;
 
+// It shares the budget, because a write may outlive the WebhookCaller during a shutdown.
+struct AnswerHold {
+  std::shared_ptr<http::ByteBudget> budget;
+  http::HeldBytes bytes;
+};
+
 struct OpenCall {
   http::ClientOptions server;
   http::ClientRequest request;
@@ -38,7 +44,7 @@ struct OpenCall {
   http::Payer payer;
   std::size_t max_answer_bytes = 0;
   std::string answer;  // the body of a 2xx response
-  http::HeldBytes held;
+  std::shared_ptr<AnswerHold> hold;
   std::optional<Error> refusal;  // why the rest of the answer was not read
 };
 
@@ -73,25 +79,33 @@ class WebhookCaller::Impl {
   Impl(store::Store& store, ParsedObjects& objects, Random& random)
       : store_(store), objects_(objects), random_(random) {}
 
-  void call(const std::string& payer, WebhookCall call, Done done) {
+  void call(const http::Payer& payer, WebhookCall call, Done done) {
     const auto open = std::make_shared<OpenCall>();
-    open->place = (call.server == nullptr ? places_ : review_places_).take(payer);
+    open->place = (call.server == nullptr ? places_ : review_places_).take(payer.name);
     if (open->place == nullptr)
       return done(make_error(ErrorCode::kResourceExhausted, "too many requests are waiting for webhooks"));
+    open->hold = std::make_shared<AnswerHold>();
+    open->hold->budget = answer_bytes_;
+    if (call.hold != nullptr) *call.hold = open->hold;
     if (const Result<void> prepared = prepare(std::move(call), *open); !prepared.ok()) {
       log_failure(prepared.error());
       return done(prepared.error());
     }
     open->done = std::move(done);
-    open->payer.name = payer;
+    open->payer = payer;
     std::unique_lock lock(mutex_);
     if (stop_.stop_requested()) {
       lock.unlock();
       return open->done(stopped());
     }
-    if (loop_ == nullptr) {
+    const auto start_loop = [this] {
       loop_ = std::make_unique<http::CallLoop>();
       loop_->keep_connections(kKeptConnections);
+    };
+    if (loop_ == nullptr && !contain("thread for webhooks", start_loop)) {
+      lock.unlock();
+      return open->done(
+          make_error(ErrorCode::kResourceExhausted, "the server has no resources to call webhooks"));
     }
     loop_->post([this, loop = loop_.get(), open] { begin(*loop, open); });
     ++open_calls_;
@@ -153,7 +167,7 @@ class WebhookCaller::Impl {
     const std::size_t size = open.answer.size() + bytes.size();
     if (size > open.max_answer_bytes)
       open.refusal = failure_of(open, "the answer is too large");
-    else if (!open.held.resize(answer_bytes_, open.payer, size))
+    else if (!open.hold->bytes.resize(*answer_bytes_, open.payer, size))
       open.refusal =
           make_error(ErrorCode::kResourceExhausted, "the answers of webhooks take too much memory");
     else
@@ -163,6 +177,7 @@ class WebhookCaller::Impl {
 
   void finish(OpenCall& open, const Result<http::ClientResponse>& response) {
     open.place = nullptr;
+    if (!response.ok() || open.refusal) open.hold->bytes.release();
     contain("answer of a webhook", [&] {
       if (!response.ok()) log_failure(response.error());
       if (open.refusal) log_failure(*open.refusal);
@@ -172,12 +187,12 @@ class WebhookCaller::Impl {
       const Done done = std::exchange(open.done, nullptr);
       done(read_answer(open, response));
     });
-    open.held.release();
+    open.hold = nullptr;
     const std::lock_guard lock(mutex_);
     if (--open_calls_ == 0) ended_.notify_all();
   }
 
-  // Returns false if there is no memory or thread for it.
+  // Returns false if there is no memory, descriptor or thread for it.
   bool finish_on_parser(const std::shared_ptr<OpenCall>& open, int status) {
     return contain("large answer of a webhook", [&] {
       const std::lock_guard lock(mutex_);
@@ -204,7 +219,8 @@ class WebhookCaller::Impl {
   UserPlaces places_{kMostCalls, kMostCallsOfUser};
   UserPlaces review_places_{kMostCalls / 2,
                             kMostCallsOfUser / 8};  // users need no permission to cause these calls
-  http::ByteBudget answer_bytes_{kAllAnswerBytes, kAnswerBytesOfUser, 0};
+  const std::shared_ptr<http::ByteBudget> answer_bytes_ =
+      std::make_shared<http::ByteBudget>(kAllAnswerBytes, kAnswerBytesOfUser, 0);
   LogThrottle throttle_{10'000};
   std::stop_source stop_;
   std::mutex mutex_;
@@ -219,7 +235,7 @@ WebhookCaller::WebhookCaller(store::Store& store, ParsedObjects& objects, Random
 
 WebhookCaller::~WebhookCaller() { stop(); }
 
-void WebhookCaller::call(const std::string& payer, WebhookCall call, Done done) {
+void WebhookCaller::call(const http::Payer& payer, WebhookCall call, Done done) {
   impl_->call(payer, std::move(call), std::move(done));
 }
 

@@ -14,7 +14,8 @@ namespace coxswain {
 class Random;
 namespace http {
 struct ClientOptions;
-}
+struct Payer;
+}  // namespace http
 namespace store {
 class Store;
 }
@@ -32,6 +33,8 @@ struct WebhookCall {
   std::size_t max_answer_bytes = 5 * 1024 * 1024;
   // Replaces `client_config` for a server from a kubeconfig, which may get credentials.
   const http::ClientOptions* server = nullptr;
+  // For a caller that keeps the answer: the answer counts against the budget until this pointer is reset.
+  std::shared_ptr<void>* hold = nullptr;
 };
 
 class WebhookCaller {
@@ -45,9 +48,9 @@ class WebhookCaller {
   // kCancelled (the server stops). The messages of all other errors are for users: `Post "URL": context
   // deadline exceeded`.
   using Done = std::function<void(Result<json::Value>)>;
-  // Does not block. The call counts against the share of `payer` (Call::payer). `done` runs exactly once,
-  // perhaps before this function returns. It must not take long, because all calls share its thread.
-  void call(const std::string& payer, WebhookCall call, Done done);
+  // Does not block. The call counts against the share of `payer`. `done` runs exactly once,
+  // perhaps before this function returns. It must not take long, because other calls share its thread.
+  void call(const http::Payer& payer, WebhookCall call, Done done);
 
   // Cancels the open calls and all later ones, and returns when each `done` has run.
   void stop();

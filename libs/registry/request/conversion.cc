@@ -9,6 +9,7 @@
 #include "libs/registry/read/list_writer.h"
 #include "libs/registry/request/deadline.h"
 #include "libs/registry/request/fairness.h"
+#include "libs/registry/request/payer.h"
 
 namespace coxswain::registry {
 namespace {
@@ -93,7 +94,7 @@ void send_conversion_review(const Call& call, std::string review,
   // Rounded up, so that the deadline has passed when the call times out.
   const std::int64_t seconds =
       std::clamp<std::int64_t>(time_left_ms(call).value_or(30'000) / 1000 + 1, 1, 30);
-  call.core.webhooks.call(call.payer,
+  call.core.webhooks.call(payer_of_call(call),
                           {.client_config = config == nullptr ? json::Value() : *config,
                            .body = std::move(review),
                            .timeout_seconds = static_cast<int>(seconds)},

@@ -28,4 +28,6 @@ http::NamedPayer payer_of_request(const http::Request& head) {
   return {call == nullptr ? head.peer.common_name : call->payer, rank_of(head.peer)};
 }
 
+http::Payer payer_of_call(const Call& call) { return {call.payer, rank_of(call.request().peer)}; }
+
 }  // namespace coxswain::registry

@@ -10,4 +10,8 @@ namespace coxswain::registry {
 // change the rank.
 http::NamedPayer payer_of_request(const http::Request& head);
 
+struct Call;
+// The same for a call that has its exchange.
+http::Payer payer_of_call(const Call& call);
+
 }  // namespace coxswain::registry

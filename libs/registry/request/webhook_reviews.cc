@@ -2,6 +2,7 @@
 
 #include "libs/registry/audit/record.h"
 #include "libs/registry/request/fairness.h"
+#include "libs/registry/request/payer.h"
 #include "libs/registry/request/respond.h"
 
 namespace coxswain::registry {
@@ -52,7 +53,7 @@ void send_open_review(const CallPtr& call, std::function<void()> again) {
                       .timeout_seconds = 10,
                       .max_answer_bytes = kMostBytes,
                       .server = &webhook.settings.server};
-  call->core.webhooks.call(call->payer, std::move(request),
+  call->core.webhooks.call(payer_of_call(*call), std::move(request),
                            [&reviews, &webhook, call, review, again](const Result<json::Value>& answer) {
                              if (!answer.ok() && answer.error().code == ErrorCode::kResourceExhausted)
                                return refuse_review(call, too_many_waiting());

@@ -11,6 +11,7 @@
 #include "libs/registry/documents/stored_object.h"
 #include "libs/registry/request/admit_request.h"
 #include "libs/registry/request/authorization.h"
+#include "libs/registry/request/payer.h"
 #include "libs/registry/request/respond.h"
 #include "libs/registry/request/webhook_reviews.h"
 #include "libs/registry/write/shown_write.h"
@@ -130,10 +131,12 @@ class View : public Surroundings {
     }
     Call& call = attempt_.call;
     call.on_worker = true;  // the answer may be large, however small the request is
-    ask({key, [&call, made = std::make_shared<WebhookCall>(make())](Question::Answer answer) {
-           call.core.webhooks.call(call.payer, std::move(*made), [answer](Result<json::Value> result) {
-             answer(answer_of(std::move(result)));
-           });
+    const auto made = std::make_shared<WebhookCall>(make());
+    made->hold = &attempt_.remembered.holds[key];
+    ask({key, [&call, made](Question::Answer answer) {
+           call.core.webhooks.call(
+               payer_of_call(call), std::move(*made),
+               [answer](Result<json::Value> result) { answer(answer_of(std::move(result))); });
          }});
     return {};
   }

@@ -183,8 +183,9 @@ api::ApiResult<void> check_event_share(const Attempt& attempt, const Op& own) {
 
 // The parsers refuse invalid UTF-8, but text also comes from certificates and from the server's own code. One
 // unreadable object would stop the informers of its kind.
-api::ApiResult<void> check_utf8(const Attempt& attempt, const Op& own) {
-  if (attempt.operation.action == Action::kDelete || json::is_utf8(own.value)) return {};
+api::ApiResult<void> check_utf8(const Attempt& attempt) {
+  const auto is_text = [](const Op& op) { return json::is_utf8(op.value); };
+  if (attempt.operation.action == Action::kDelete || std::ranges::all_of(attempt.txn.ops, is_text)) return {};
   return api::bad_request("the object has text that is not valid UTF-8");
 }
 
@@ -213,7 +214,7 @@ Outcome plan_commit(Attempt& attempt) {
   // valid, because they count from the end of the text.
   Op& own = attempt.txn.ops.front();
   insert_managed_fields(managed_fields(attempt), own.splice_at, own.value);
-  COX_RETURN_IF_ERROR(check_utf8(attempt, own));
+  COX_RETURN_IF_ERROR(check_utf8(attempt));
   COX_RETURN_IF_ERROR(check_event_share(attempt, own));
   return outcome;
 }

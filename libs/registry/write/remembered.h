@@ -30,8 +30,9 @@ struct Remembered {
     int attempt = 0;  // the last attempt that read the list
     std::vector<std::shared_ptr<const json::Value>> objects;
   };
-  std::map<std::string, List> lists;           // by key prefix
-  std::map<std::string, json::Value> answers;  // the answers to the plugins' questions, by key
+  std::map<std::string, List> lists;                   // by key prefix
+  std::map<std::string, json::Value> answers;          // the answers to the plugins' questions, by key
+  std::map<std::string, std::shared_ptr<void>> holds;  // WebhookCall::hold for these answers
 };
 
 }  // namespace coxswain::registry
