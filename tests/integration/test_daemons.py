@@ -77,7 +77,7 @@ def test_no_service_keeps_the_address_of_a_deleted_pod(s):
     try:
         wait_until("all Services have slices", 30, lambda: set(leading_to("10.244.0.5")) == names)
         write("PATCH", f"{core}/services/no-selector", {"spec": {"selector": None}})
-        wait_until("its Endpoints are mirrored", 30, lambda: "mirroring" in str(leading_to("10.244.0.5").get("no-selector")))
+        wait_until("its Endpoints are mirrored", 30, lambda: b"mirroring" in s.call("GET", slices).body)
         write("PATCH", f"{core}/services/many-labels", {"metadata": {"labels": {f"a{i}": "" for i in range(1999)}}})
         held = f"{slices}/{leading_to('10.244.0.5')['terminating']['name']}"
         write("PATCH", held, {"metadata": {"finalizers": ["example.com/hold"]}})
@@ -87,7 +87,7 @@ def test_no_service_keeps_the_address_of_a_deleted_pod(s):
         write("PATCH", f"{core}/services/no-quota", {"spec": {"ports": [{"port": 81}]}})
         write("DELETE", f"{core}/pods/p5")
         wait_until("no slice has the address", 30, lambda: not leading_to("10.244.0.5"))
-        check({"no-selector", "many-labels"} <= set(leading_to("10.244.0.6")), "the other pod stays an endpoint")
+        equal(set(leading_to("10.244.0.6")), names, "the other pod stays an endpoint")
     finally:
         process.terminate()
         process.wait(20)

@@ -1,5 +1,6 @@
 // Publishes the addresses behind every Service that has a selector: EndpointSlices for kube-proxy and
 // DNS, and the legacy Endpoints object with the same content.
+#include <algorithm>
 #include <functional>
 #include <mutex>
 
@@ -21,7 +22,6 @@ using api::core::v1::Node;
 
 constexpr const char* kApiService = "default/kubernetes";
 constexpr const char* kManagedByLabel = "endpointslice.kubernetes.io/managed-by";
-constexpr const char* kLegacyManagerLabel = "endpoints.kubernetes.io/managed-by";
 
 // Manages the EndpointSlices that have a given managed-by label. Construct this object before the controller
 // watches slices: it must learn of a new slice before that slice triggers a reconciliation.
@@ -41,6 +41,9 @@ class Slices {
   ReconcileResult update(const std::string& service,
                          const std::function<SlicePlan(const std::vector<EndpointSlice>&)>& plan);
   ReconcileResult remove_all(const std::string& service);
+  enum class Which { kAll, kTerminating };
+  ReconcileResult drop_lost_addresses(const std::string& service, const client::Lister<PodView>& pods,
+                                      Which which);
 
   // Returns how long the next write of the Service's endpoints must wait, or 0.
   std::int64_t wait_ms(const std::string& service) {
@@ -55,7 +58,7 @@ class Slices {
  private:
   bool manages(const EndpointSlice& slice) const;
   std::vector<EndpointSlice> of(const std::string& service) const;
-  ReconcileResult write(const std::string& service, SlicePlan plan);
+  ReconcileResult write(const std::string& service, const SlicePlan& plan);
 
   client::ApiClient& client_;
   Clock& clock_;
@@ -82,7 +85,6 @@ class ServiceEndpoints {
   std::vector<PodPointer> matching_pods(const Service& service) const;
   std::map<std::string, std::string> zones(const std::vector<PodPointer>& pods) const;
   ReconcileResult publish(const Service& service);
-  ReconcileResult withdraw(const std::string& key);
   ReconcileResult write_legacy(const Service& service, std::vector<api::core::v1::EndpointSubset> subsets);
 
   Context& context_;
@@ -141,16 +143,6 @@ std::vector<EndpointSlice> Slices::of(const std::string& service) const {
   return out;
 }
 
-// A user can keep a slice terminating forever, with a dependent that blocks a foreground deletion. Its
-// addresses must not stay, because pods of other namespaces will get them.
-void empty_terminating(std::vector<EndpointSlice> slices, SlicePlan& plan) {
-  for (EndpointSlice& slice : slices) {
-    if (!slice.metadata.deletionTimestamp || slice.endpoints.empty()) continue;
-    slice.endpoints.clear();
-    plan.update.push_back(std::move(slice));
-  }
-}
-
 ReconcileResult Slices::update(const std::string& service,
                                const std::function<SlicePlan(const std::vector<EndpointSlice>&)>& plan) {
   // Wait until the informer shows new slices: their names are generated, so the server would accept a
@@ -158,29 +150,46 @@ ReconcileResult Slices::update(const std::string& service,
   constexpr std::int64_t kLookAgainMs = 10'000;
   if (!expectations_.satisfied(service, clock_.now_ms())) return Requeue::after(kLookAgainMs);
   expectations_.forget(service);
-  std::vector<EndpointSlice> existing = of(service);
-  SlicePlan planned = plan(existing);
-  empty_terminating(std::move(existing), planned);
-  return write(service, std::move(planned));
+  return write(service, plan(of(service)));
 }
 
 // Called when the Service is gone, or when this controller no longer publishes its endpoints.
 ReconcileResult Slices::remove_all(const std::string& service) {
   expectations_.forget(service);
-  std::vector<EndpointSlice> existing = of(service);
-  SlicePlan plan;
-  for (const EndpointSlice& slice : existing) {
-    if (!slice.metadata.deletionTimestamp) plan.remove.push_back(slice.metadata.name);
+  const Turn turn(clock_);
+  for (const auto& slice : of(service)) {
+    if (turn.over()) return Requeue::after(0);
+    auto removed = client_.remove<EndpointSlice>(slice.metadata.namespace_, slice.metadata.name);
+    if (!removed.ok() && !client::is_not_found(removed.error())) return std::move(removed).error();
   }
-  empty_terminating(std::move(existing), plan);
-  return write(service, std::move(plan));
+  return Requeue::none();
 }
 
-// The owner of a Service can cause refusals, for example by using up a quota. They must not keep old
-// addresses alive.
-ReconcileResult Slices::write(const std::string& service, SlicePlan plan) {
-  const auto is_invalid = [](const api::Status& status) { return status.code == 413 || status.code == 422; };
+// The address of a deleted pod will go to a pod of another namespace. The owner of a Service could keep it in
+// a slice by preventing the usual writes: with a used-up quota, endless changes, a blocked deletion, or by
+// removing the selector. These writes only make slices smaller, so they need no quota and exceed no limit.
+ReconcileResult Slices::drop_lost_addresses(const std::string& service, const client::Lister<PodView>& pods,
+                                            Which which) {
   ReconcileResult result = Requeue::none();
+  for (const auto& slice : slices_.by_index(service_of, service)) {
+    if (!manages(*slice) || (which == Which::kTerminating && !slice->metadata.deletionTimestamp)) continue;
+    const auto is_lost = [&](const api::discovery::v1::Endpoint& endpoint) {
+      return endpoint.targetRef &&
+             !has_address(pods.get(slice->metadata.namespace_, endpoint.targetRef->name).get(), endpoint);
+    };
+    if (std::ranges::none_of(slice->endpoints, is_lost)) continue;
+    EndpointSlice smaller = *slice;
+    std::erase_if(smaller.endpoints, is_lost);
+    auto done = client_.update(smaller);
+    wrote(service, smaller.endpoints.size());
+    if (done.ok()) continue;
+    result = std::move(done).error();
+    if (client::is_connection_error(result.error())) break;
+  }
+  return result;
+}
+
+ReconcileResult Slices::write(const std::string& service, const SlicePlan& plan) {
   const Turn turn(clock_);
   // Updates come first, because they free the addresses that new slices may carry. While pods keep changing,
   // a turn may be too short for all slices, so each turn begins at a different slice.
@@ -193,10 +202,7 @@ ReconcileResult Slices::write(const std::string& service, SlicePlan plan) {
     const EndpointSlice& slice = plan.update[(first + i) % count];
     auto done = client_.update(slice);
     wrote(service, slice.endpoints.size());
-    if (done.ok()) continue;
-    if (!is_invalid(done.error())) return std::move(done).error();
-    plan.remove.push_back(slice.metadata.name);
-    result = std::move(done).error();
+    if (!done.ok()) return std::move(done).error();
   }
   for (const auto& slice : plan.create) {
     expectations_.expect_creations(service, 1, clock_.now_ms());
@@ -204,9 +210,7 @@ ReconcileResult Slices::write(const std::string& service, SlicePlan plan) {
     wrote(service, slice.endpoints.size());
     if (done.ok()) continue;
     expectations_.creation_observed(service);
-    result = std::move(done).error();
-    if (!is_invalid(result.error()) && result.error().code != 403) return result;
-    break;
+    return std::move(done).error();
   }
   for (const auto& name : plan.remove) {
     if (turn.over()) return Requeue::after(0);
@@ -214,22 +218,7 @@ ReconcileResult Slices::write(const std::string& service, SlicePlan plan) {
     wrote(service, 0);
     if (!done.ok() && !client::is_not_found(done.error())) return std::move(done).error();
   }
-  return result;
-}
-
-// Kubernetes keeps the endpoints of a Service whose selector is removed, even when their addresses go to pods
-// of other namespaces. Here the Endpoints object keeps each address only while its pod has it, and Mirror
-// publishes that object.
-ReconcileResult ServiceEndpoints::withdraw(const std::string& key) {
-  constexpr std::int64_t kCheckPodsMs = 1'000;  // without a selector, no change of a pod wakes this Service
-  const ReconcileResult removed = slices_.remove_all(key);
-  const auto legacy = endpoints_.get(key);
-  if (!legacy || !legacy->metadata.labels.count(kLegacyManagerLabel)) return removed;
-  Endpoints left = *legacy;
-  const PodAddressCounts counts = drop_lost_addresses(
-      left, [&](const std::string& name) { return pods_.get(legacy->metadata.namespace_, name); });
-  if (counts.dropped > 0) COX_RETURN_IF_ERROR(context_.client.update(left));
-  return counts.kept > 0 ? Requeue::after(kCheckPodsMs) : removed;
+  return Requeue::none();
 }
 
 ReconcileResult ServiceEndpoints::write_legacy(const Service& service,
@@ -272,7 +261,11 @@ ReconcileResult ServiceEndpoints::publish(const Service& service) {
       plan.create.clear();  // the garbage collector may be deleting the slices
     return plan;
   });
+  const bool is_complete = written.ok() && written->after_ms < 0;
+  const ReconcileResult dropped = slices_.drop_lost_addresses(
+      key, pods_, is_complete ? Slices::Which::kTerminating : Slices::Which::kAll);
   if (!written.ok()) return written;
+  if (is_complete) written = dropped;
   const ReconcileResult legacy = write_legacy(service, plan_subsets(service, groups));
   return legacy.ok() ? written : legacy;
 }
@@ -302,8 +295,10 @@ ReconcileResult ServiceEndpoints::reconcile(const std::string& key) {
     }
     return slices_.remove_all(key);
   }
-  if (service->spec.type == "ExternalName" || service->spec.selector.empty()) return retry_of(withdraw(key));
+  if (service->spec.type == "ExternalName") return slices_.remove_all(key);
   if (const std::int64_t wait_ms = slices_.wait_ms(key); wait_ms > 0) return Requeue::after(wait_ms);
+  if (service->spec.selector.empty())
+    return retry_of(slices_.drop_lost_addresses(key, pods_, Slices::Which::kAll));
   return retry_of(publish(*service));
 }
 

@@ -26,8 +26,8 @@ void ChangedPods::remember(const client::Change<PodView>& change) {
 void ChangedPods::enqueue_services(const std::string& ns, const PodView* pod) {
   for (const auto& service : services_.list(ns)) {
     const auto& selector = service->spec.selector;
-    if (selector.empty()) continue;
-    if (pod == nullptr || api::labels_contain(pod->metadata.labels, selector))
+    // A Service whose selector was removed may still have the pod in its slices.
+    if (pod == nullptr || selector.empty() || api::labels_contain(pod->metadata.labels, selector))
       controller_.enqueue(client::key_of(*service));
   }
 }

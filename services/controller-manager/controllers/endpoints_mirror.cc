@@ -23,7 +23,9 @@ constexpr const char* kManagedByLabel = "endpointslice.kubernetes.io/managed-by"
 // numbered, so that subsets which repeat each other cost little.
 class Subsets {
  public:
-  explicit Subsets(const Endpoints& endpoints) : members_(endpoints.subsets.size()) {
+  explicit Subsets(const Endpoints& endpoints)
+      : skips_pods_(endpoints.metadata.labels.contains(kLegacyManagerLabel)),
+        members_(endpoints.subsets.size()) {
     for (std::size_t i = 0; i < endpoints.subsets.size(); ++i) {
       const auto& subset = endpoints.subsets[i];
       for (const EndpointAddress& address : subset.addresses) add(i, address, true);
@@ -62,6 +64,7 @@ class Subsets {
 
   void add(std::size_t subset, const EndpointAddress& address, bool ready) {
     if (!api::is_ipv4(address.ip)) return;
+    if (skips_pods_ && address.targetRef && address.targetRef->kind == "Pod") return;
     ++written_;
     const std::string uid = address.targetRef ? address.targetRef->uid : "";
     const auto [known, is_new] = numbers_.try_emplace(address.ip + "|" + uid, addresses_.size());
@@ -114,6 +117,9 @@ class Subsets {
     return endpoint;
   }
 
+  // After the selector of a Service is removed, its Endpoints keep addresses that will go to other pods. Its
+  // own slices serve the pods that remain.
+  const bool skips_pods_;
   std::size_t written_ = 0;                        // addresses in all subsets, with repetitions
   std::vector<const EndpointAddress*> addresses_;  // the distinct addresses
   TextMap<std::size_t> numbers_;

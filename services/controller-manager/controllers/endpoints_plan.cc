@@ -218,29 +218,18 @@ api::Labels copied_labels(const api::Labels& labels) {
   constexpr std::size_t kMostCopied = 256;  // the api-server refuses an object with more than 2,000
   std::size_t bytes = 0;
   for (const auto& [key, value] : labels) bytes += key.size() + value.size();
-  return bytes <= kMaxCopiedLabels && labels.size() <= kMostCopied ? labels : api::Labels();
+  if (bytes <= kMaxCopiedLabels && labels.size() <= kMostCopied) return labels;
+  api::Labels routing;
+  for (const char* key :
+       {"service.kubernetes.io/service-proxy-name", "endpointslice.kubernetes.io/skip-mirror"}) {
+    if (const auto label = labels.find(key); label != labels.end()) routing[key] = label->second;
+  }
+  return routing;
 }
 
-PodAddressCounts drop_lost_addresses(Endpoints& endpoints,
-                                     const std::function<PodPointer(const std::string&)>& find_pod) {
-  PodAddressCounts counts;
-  const auto is_lost = [&](const api::core::v1::EndpointAddress& address) {
-    if (!address.targetRef || address.targetRef->kind != "Pod" ||
-        address.targetRef->namespace_ != endpoints.metadata.namespace_)
-      return false;
-    const PodPointer pod = find_pod(address.targetRef->name);
-    const bool lost = !pod || pod->finished() || address_of(*pod) != address.ip;
-    ++(lost ? counts.dropped : counts.kept);
-    return lost;
-  };
-  for (auto& subset : endpoints.subsets) {
-    std::erase_if(subset.addresses, is_lost);
-    std::erase_if(subset.notReadyAddresses, is_lost);
-  }
-  std::erase_if(endpoints.subsets, [](const auto& subset) {
-    return subset.addresses.empty() && subset.notReadyAddresses.empty();
-  });
-  return counts;
+bool has_address(const PodView* pod, const Endpoint& endpoint) {
+  return pod != nullptr && !pod->finished() && endpoint.addresses.size() == 1 &&
+         endpoint.addresses.front() == address_of(*pod);
 }
 
 std::vector<EndpointGroup> group_endpoints(const Service& service, const std::vector<PodPointer>& pods,

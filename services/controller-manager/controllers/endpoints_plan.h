@@ -1,7 +1,6 @@
 // Computes the endpoints of a Service, and distributes them over EndpointSlices; pure.
 #pragma once
 
-#include <functional>
 #include <string>
 #include <vector>
 
@@ -17,6 +16,8 @@ using api::discovery::v1::EndpointSlice;
 
 inline constexpr std::size_t kMaxEndpointsPerSlice = 100;
 inline constexpr std::string_view kManagedBy = "endpointslice-controller.k8s.io";
+// The label of the Endpoints objects that the controller has written.
+inline constexpr const char* kLegacyManagerLabel = "endpoints.kubernetes.io/managed-by";
 
 // The endpoints that share one list of ports: pods may name their ports differently.
 struct EndpointGroup {
@@ -45,15 +46,11 @@ SlicePlan plan_slices(const Service& service, const std::vector<EndpointGroup>& 
 std::vector<api::core::v1::EndpointSubset> plan_subsets(const Service& service,
                                                         const std::vector<EndpointGroup>& groups);
 
-// The labels that slices and Endpoints inherit: all of them, or none if they are too many or too long.
+// The labels that slices and Endpoints inherit: all of them, or only those for routing if they are too many
+// or too long.
 api::Labels copied_labels(const api::Labels& labels);
 
-// Removes the addresses that name a pod which no longer has them. `find_pod` gets a name, and may return
-// null.
-struct PodAddressCounts {
-  std::size_t kept = 0, dropped = 0;
-};
-PodAddressCounts drop_lost_addresses(Endpoints& endpoints,
-                                     const std::function<PodPointer(const std::string&)>& find_pod);
+// Whether `pod`, which may be null, still has the address of its endpoint.
+bool has_address(const PodView* pod, const api::discovery::v1::Endpoint& endpoint);
 
 }  // namespace coxswain::controllers
