@@ -29,20 +29,28 @@ set_source_files_properties(${APIGEN_OUTPUT}/schema_table.cc ${APIGEN_SOURCES} P
 coxswain_library(api_schema SRCS schema.cc ${APIGEN_OUTPUT}/schema_table.cc)
 add_dependencies(cox_api_schema apigen_run)
 
-coxswain_library(api_types SRCS ../types/codec_runtime.cc ${APIGEN_SOURCES} DEPS cox_json cox_base)
+# The first build of a user compiles only the groups that a program includes. CMake looks for them whenever it runs, for example
+# after a new source file. If the linker misses the functions of a group, run `cmake build`.
+execute_process(COMMAND grep -rhoE --include=*.h --include=*.cc --exclude=types_test.cc "api/types/\\w+" libs services cli
+  WORKING_DIRECTORY ${PROJECT_SOURCE_DIR} OUTPUT_VARIABLE included COMMAND_ERROR_IS_FATAL ANY)
+string(REPLACE admission_v1 "admission_v1\napi/types/authentication_v1" included "${included}")  # its header includes that group
+foreach(group IN LISTS APIGEN_GROUPS)
+  set(source ${APIGEN_OUTPUT}/api/types/${group}.cc)
+  string(REGEX REPLACE "_[0-9]$" "" header ${group})
+  if(included MATCHES "api/types/${header}\n")
+    list(APPEND used_types ${source})
+  else()
+    list(APPEND other_types ${source})
+  endif()
+  # A program links a unit as a whole, so only the parts of one group share one.
+  set_source_files_properties(${source} PROPERTIES UNITY_GROUP ${header})
+endforeach()
+coxswain_library(api_types SRCS ../types/codec_runtime.cc ${used_types} DEPS cox_json cox_base)
 add_dependencies(cox_api_types apigen_run)
-
-# A program links a unit as a whole, so only groups that are used together, or hardly at all, share one.
-function(coxswain_types_unit first)
-  foreach(group IN LISTS ARGV)
-    set_source_files_properties(${APIGEN_OUTPUT}/api/types/${group}.cc PROPERTIES UNITY_GROUP ${first})
-  endforeach()
-endfunction()
-coxswain_types_unit(core_v1 core_v1_1 core_v1_2 core_v1_3 core_v1_4)
-coxswain_types_unit(core_v1_5 core_v1_6 core_v1_7 core_v1_8)
-coxswain_types_unit(admission_v1 admissionregistration_v1 apidiscovery_v2 apiextensions_v1 apiregistration_v1 authentication_v1
-  authorization_v1 flowcontrol_v1 rbac_v1)
-coxswain_types_unit(autoscaling_v1 events_v1 metrics_v1beta1 resource_v1 resource_v1_1 scheduling_v1 storage_v1)
 set_target_properties(cox_api_types PROPERTIES UNITY_BUILD ${COXSWAIN_UNITS} UNITY_BUILD_MODE GROUP)
+if(COXSWAIN_TESTS)
+  coxswain_test_library(api_other_types SRCS ${other_types} DEPS cox_api_types)
+  set_target_properties(cox_api_other_types PROPERTIES UNITY_BUILD ${COXSWAIN_UNITS})
+endif()
 
 coxswain_test(schema_test SRCS schema_test.cc DEPS cox_api_schema)
