@@ -159,7 +159,9 @@ ReconcileResult Slices::remove_all(const std::string& service) {
   const Turn turn(clock_);
   for (const auto& slice : of(service)) {
     if (turn.over()) return Requeue::after(0);
-    auto removed = client_.remove<EndpointSlice>(slice.metadata.namespace_, slice.metadata.name);
+    // This policy ends a foreground deletion, which a user could block with a dependent.
+    auto removed = client_.remove<EndpointSlice>(slice.metadata.namespace_, slice.metadata.name,
+                                                 {.propagation_policy = "Background"});
     if (!removed.ok() && !client::is_not_found(removed.error())) return std::move(removed).error();
   }
   return Requeue::none();
@@ -170,6 +172,7 @@ ReconcileResult Slices::remove_all(const std::string& service) {
 // removing the selector. These writes only make slices smaller, so they need no quota and exceed no limit.
 ReconcileResult Slices::drop_lost_addresses(const std::string& service, const client::Lister<PodView>& pods,
                                             Which which) {
+  const Turn turn(clock_);
   ReconcileResult result = Requeue::none();
   for (const auto& slice : slices_.by_index(service_of, service)) {
     if (!manages(*slice) || (which == Which::kTerminating && !slice->metadata.deletionTimestamp)) continue;
@@ -182,9 +185,8 @@ ReconcileResult Slices::drop_lost_addresses(const std::string& service, const cl
     std::erase_if(smaller.endpoints, is_lost);
     auto done = client_.update(smaller);
     wrote(service, smaller.endpoints.size());
-    if (done.ok()) continue;
-    result = std::move(done).error();
-    if (client::is_connection_error(result.error())) break;
+    if (!done.ok()) result = std::move(done).error();
+    if (turn.over()) return result.ok() ? Requeue::after(50) : result;
   }
   return result;
 }
@@ -264,10 +266,9 @@ ReconcileResult ServiceEndpoints::publish(const Service& service) {
   const bool is_complete = written.ok() && written->after_ms < 0;
   const ReconcileResult dropped = slices_.drop_lost_addresses(
       key, pods_, is_complete ? Slices::Which::kTerminating : Slices::Which::kAll);
-  if (!written.ok()) return written;
   if (is_complete) written = dropped;
   const ReconcileResult legacy = write_legacy(service, plan_subsets(service, groups));
-  return legacy.ok() ? written : legacy;
+  return legacy.ok() || !written.ok() ? written : legacy;
 }
 
 // Decides whether a write that failed is tried again soon, later, or not at all.
