@@ -30,7 +30,8 @@ coxswain_library(api_schema SRCS schema.cc ${APIGEN_OUTPUT}/schema_table.cc)
 add_dependencies(cox_api_schema apigen_run)
 
 # The first build of a user compiles only the groups that a program includes. CMake looks for them whenever it runs, for example
-# after a new source file. If the linker misses the functions of a group, run `cmake build`.
+# after a new source file. If the linker misses the functions of a group, run `cmake build`. Code in tests/ and tools/ gets the
+# other groups from cox_api_other_types.
 execute_process(COMMAND grep -rhoE --include=*.h --include=*.cc --exclude=types_test.cc "api/types/\\w+" libs services cli
   WORKING_DIRECTORY ${PROJECT_SOURCE_DIR} OUTPUT_VARIABLE included COMMAND_ERROR_IS_FATAL ANY)
 string(REPLACE admission_v1 "admission_v1\napi/types/authentication_v1" included "${included}")  # its header includes that group
