@@ -19,10 +19,7 @@ option(COXSWAIN_WERROR "Treat warnings as errors" ON)
 
 find_program(COXSWAIN_CCACHE ccache)
 if(COXSWAIN_CCACHE)
-  # Without the first setting, ccache keeps nothing that was compiled with a precompiled header. With the next two, a second
-  # checkout uses what the first one has compiled. The depend mode saves a run of the preprocessor for each file that is not cached.
-  set(CMAKE_CXX_COMPILER_LAUNCHER env CCACHE_SLOPPINESS=pch_defines,time_macros CCACHE_BASEDIR=${PROJECT_SOURCE_DIR}
-    CCACHE_NOHASHDIR=1 CCACHE_DEPEND=1 ${COXSWAIN_CCACHE})
+  set(CMAKE_CXX_COMPILER_LAUNCHER sh ${PROJECT_SOURCE_DIR}/cmake/cached-compiler ${PROJECT_SOURCE_DIR} ${COXSWAIN_CCACHE})
   set(CMAKE_C_COMPILER_LAUNCHER ${COXSWAIN_CCACHE})
 endif()
 
