@@ -130,6 +130,7 @@ bool PodActions::execute(PodEntry& entry, const Action& action) {
       // The pod has finished and its room on the node is already released, so its hooks and pulls must stop.
       hooks_.end(entry.pod->metadata.uid);
       end_pulls(entry);
+      pod_api_.unwatch_references(entry.pod->metadata.uid);
       auto gone = volumes_.remove_volumes(*entry.pod);
       if (!gone.ok()) log_warning(gone.error().message);
       entry.memory.empty_dirs_removed = true;  // any remains are removed with the pod
@@ -415,7 +416,7 @@ bool PodActions::resize_container(PodEntry& entry, const Action& action) {
 void PodActions::post_start(PodEntry& entry, const v1::Container& c, const std::string& id) {
   entry.memory.post_start[id] = PostStart::kRunning;
   const std::string uid = entry.pod->metadata.uid;
-  hooks_.run(uid, [this, uid, id, container = c, ip = facts(entry).pod_ip](const std::stop_token& stop) {
+  hooks_.run(uid, id, [this, uid, id, container = c, ip = facts(entry).pod_ip](const std::stop_token& stop) {
     const v1::LifecycleHandler& hook = *container.lifecycle->postStart;
     const ProbeOutcome outcome = run_hook(runtime_, id, container, hook, ip, kHookTimeoutMs, stop);
     if (stop.stop_requested()) return;
@@ -451,19 +452,21 @@ bool PodActions::begin_kill(PodEntry& entry, const Action& action) {
   if (!c || !c->lifecycle || !c->lifecycle->preStop || action.grace_ms == 0)
     return send_term(entry, action.id);
   const std::string uid = entry.pod->metadata.uid;
-  hooks_.run(uid, [this, uid, id = action.id, container = *c, ip = facts(entry).pod_ip,
-                   grace_ms = action.grace_ms](const std::stop_token& stop) {
-    const v1::LifecycleHandler& hook = *container.lifecycle->preStop;
-    const auto outcome = run_hook(runtime_, id, container, hook, ip, grace_ms, stop);
-    if (stop.stop_requested()) return;
-    if (const auto pod = entries_.pod(uid); pod && !outcome.success) {
-      pod_api_.event(*pod, container.name, true, "FailedPreStopHook",
-                     "PreStopHook failed: " + outcome.message);
-    }
-    entries_.post(uid, "preStop " + id, [id](PodEntry& e) {
-      if (const auto it = e.memory.kills.find(id); it != e.memory.kills.end()) it->second.hook_done = true;
-    });
-  });
+  hooks_.run(uid, action.id,
+             [this, uid, id = action.id, container = *c, ip = facts(entry).pod_ip,
+              grace_ms = action.grace_ms](const std::stop_token& stop) {
+               const v1::LifecycleHandler& hook = *container.lifecycle->preStop;
+               const auto outcome = run_hook(runtime_, id, container, hook, ip, grace_ms, stop);
+               if (stop.stop_requested()) return;
+               if (const auto pod = entries_.pod(uid); pod && !outcome.success) {
+                 pod_api_.event(*pod, container.name, true, "FailedPreStopHook",
+                                "PreStopHook failed: " + outcome.message);
+               }
+               entries_.post(uid, "preStop " + id, [id](PodEntry& e) {
+                 if (const auto it = e.memory.kills.find(id); it != e.memory.kills.end())
+                   it->second.hook_done = true;
+               });
+             });
   return true;
 }
 
@@ -602,6 +605,8 @@ void PodActions::observe(PodEntry& entry, ObservedContainer container) {
 // Reads the termination message while its file is still there.
 void PodActions::container_ended(PodEntry& entry, ObservedContainer& c) {
   prober_.remove(c.id);
+  if (entry.pod)
+    hooks_.drop_queued(entry.pod->metadata.uid, c.id);  // restarts can come faster than hooks end
   entry.memory.kills.erase(c.id);
   entry.memory.post_start.erase(c.id);
   entry.memory.old_sizes.erase(c.id);  // the next container is created with the new size

@@ -13,13 +13,13 @@ constexpr auto kIdleTime = std::chrono::seconds(10);  // an idle thread ends aft
 
 }  // namespace
 
-void Lanes::run(const std::string& name, Task task) {
+void Lanes::run(const std::string& name, const std::string& owner, Task task) {
   std::unique_lock lock(mutex_);
   if (stopping_) return;
   std::shared_ptr<Lane>& lane = lanes_[name];
   if (!lane) lane = std::make_shared<Lane>();
   if (lane->running >= width_) {
-    lane->waiting.push_back(std::move(task));
+    lane->waiting.push_back({owner, std::move(task)});
     return;
   }
   ++lane->running;
@@ -56,7 +56,7 @@ void Lanes::work(std::list<std::thread>::iterator self) {
     lock.lock();
     Lane& lane = *next.lane;
     if (!lane.waiting.empty()) {
-      next.task = std::move(lane.waiting.front());
+      next.task = std::move(lane.waiting.front().task);
       lane.waiting.pop_front();
       next.stop = lane.stop.get_token();
       ready_.push_back(std::move(next));
@@ -78,7 +78,7 @@ void Lanes::join_ended(std::unique_lock<std::mutex>& lock) {
 
 void Lanes::end(const std::string& name) {
   std::stop_source running;
-  std::deque<Task> dropped;
+  std::list<Queued> dropped;
   {
     const std::lock_guard lock(mutex_);
     const auto known = lanes_.find(name);
@@ -87,6 +87,17 @@ void Lanes::end(const std::string& name) {
     dropped.swap(known->second->waiting);
   }
   running.request_stop();
+}
+
+void Lanes::drop_queued(const std::string& name, const std::string& owner) {
+  std::list<Queued> dropped;  // destroyed outside of the lock
+  const std::lock_guard lock(mutex_);
+  const auto known = lanes_.find(name);
+  if (known == lanes_.end()) return;
+  std::list<Queued>& waiting = known->second->waiting;
+  for (auto next = waiting.begin(); next != waiting.end();) {
+    if (const auto at = next++; at->owner == owner) dropped.splice(dropped.end(), waiting, at);
+  }
 }
 
 bool Lanes::busy(const std::string& name) {

@@ -28,16 +28,22 @@ class Lanes {
   Lanes(const Lanes&) = delete;
   Lanes& operator=(const Lanes&) = delete;
 
-  void run(const std::string& lane, Task task);
+  void run(const std::string& lane, Task task) { run(lane, "", std::move(task)); }
+  void run(const std::string& lane, const std::string& owner, Task task);
+  void drop_queued(const std::string& lane, const std::string& owner);
   // Drops the lane's queued tasks. A running task is asked to stop, and keeps its slot until it has returned.
   void end(const std::string& lane);
   bool busy(const std::string& lane);  // whether a task is running, even if it was asked to stop
   void stop();                         // ends all lanes and waits for their tasks; nothing runs afterwards
 
  private:
+  struct Queued {
+    std::string owner;
+    Task task;
+  };
   struct Lane {
     std::size_t running = 0;  // includes tasks that are about to start
-    std::deque<Task> waiting;
+    std::list<Queued> waiting;
     std::stop_source stop;  // stops the tasks that were added since the last end()
   };
   struct Ready {

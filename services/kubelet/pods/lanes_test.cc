@@ -92,3 +92,16 @@ TEST_CASE("lanes: a task that was asked to stop keeps its place until it has ret
   lanes.stop();
   CHECK(ran == 2);
 }
+
+TEST_CASE("lanes: the queued tasks of one owner can be dropped") {
+  Gate gate;
+  std::string ran;
+  Lanes lanes(1);
+  lanes.run("pod", [&](const std::stop_token& stop) { gate.wait(stop); });
+  for (const char* owner : {"a", "b", "a", "c"})
+    lanes.run("pod", owner, [&, owner](const std::stop_token&) { ran += owner; });
+  lanes.drop_queued("pod", "a");
+  gate.let_go();
+  REQUIRE(eventually([&] { return !lanes.busy("pod"); }));
+  CHECK(ran == "bc");
+}

@@ -308,7 +308,8 @@ void PodManager::sync(const std::string& uid) {
       return entries_.queue().add_after(uid, kUnreadMs);
     if (!room_.admit(*entry)) return;
     room_.resize(*entry);
-    if (!entry->watching && entry->memory.admitted) {  // a rejected pod's objects are not watched
+    // The objects of a rejected or finished pod are not watched.
+    if (!entry->watching && entry->memory.admitted && !entry->memory.empty_dirs_removed) {
       entry->watching = true;
       pod_api_.watch_references(*entry->pod);
     }

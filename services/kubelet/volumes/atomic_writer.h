@@ -16,8 +16,7 @@ struct VolumeFile {
   VolumeFile(std::shared_ptr<const std::string> text, int bits) : content(std::move(text)), mode(bits) {}
   VolumeFile(std::string text, int bits)
       : VolumeFile(std::make_shared<const std::string>(std::move(text)), bits) {}
-  std::shared_ptr<const std::string>
-      content;  // never null; mostly a part of a ConfigMap or Secret, not a copy
+  std::shared_ptr<const std::string> content;  // never null
   int mode;
   std::int64_t user = -1;  // the owner; -1: the kubelet
 };

@@ -37,13 +37,13 @@ class Collector {
                           bool optional) {
     const auto map = objects_.config_map(pod_.metadata.namespace_, name);
     if (!map) return do_without("configmap", name, optional);
-    return take(map, {&map->binaryData, &map->data}, items, mode, optional, "configmap");
+    return take({&map->binaryData, &map->data}, items, mode, optional, "configmap");
   }
   Result<void> secret(const std::string& name, const std::vector<v1::KeyToPath>& items, int mode,
                       bool optional) {
     const auto secret = objects_.secret(pod_.metadata.namespace_, name);
     if (!secret) return do_without("secret", name, optional);
-    return take(secret, {&secret->data}, items, mode, optional, "secret");
+    return take({&secret->data}, items, mode, optional, "secret");
   }
   Result<void> downward(const std::vector<v1::DownwardAPIVolumeFile>& items, int mode) {
     for (const auto& item : items) {
@@ -94,20 +94,21 @@ class Collector {
     files.insert_or_assign(join(parts, "/"), std::move(file));
     return {};
   }
-  // Adds a file for each listed key, or for all keys if none are listed. `data` is in `object`, which the
-  // files keep alive.
-  Result<void> take(const std::shared_ptr<const void>& object, const std::vector<const Data*>& data,
-                    const std::vector<v1::KeyToPath>& items, int mode, bool optional,
-                    const std::string& what) {
+  // Adds a file for each listed key, or for all keys if none are listed. The values are copied: otherwise
+  // each tiny file could keep its own copy of a large object alive.
+  Result<void> take(const std::vector<const Data*>& data, const std::vector<v1::KeyToPath>& items, int mode,
+                    bool optional, const std::string& what) {
     if (items.empty()) {
       for (const Data* part : data)
-        for (const auto& [key, value] : *part) COX_RETURN_IF_ERROR(put(key, Text(object, &value), mode));
+        for (const auto& [key, value] : *part)
+          COX_RETURN_IF_ERROR(put(key, std::make_shared<const std::string>(value), mode));
       return {};
     }
     for (const auto& item : items) {
       Text value;
       for (const Data* part : data)
-        if (const auto it = part->find(item.key); it != part->end()) value = Text(object, &it->second);
+        if (const auto it = part->find(item.key); it != part->end())
+          value = std::make_shared<const std::string>(it->second);
       if (!value && optional) continue;
       if (!value) return missing(what + " references non-existent key: " + item.key);
       COX_RETURN_IF_ERROR(put(item.path, std::move(value), item.mode.value_or(mode)));

@@ -528,15 +528,14 @@ std::vector<std::shared_ptr<const Descriptor>> VolumeManager::sub_path_files(con
 
 Result<void> VolumeManager::remove_volumes(const v1::Pod& pod) {
   COX_RETURN_IF_ERROR(check_name(pod.metadata.uid));
-  // A mounted subPath would keep a volume in memory.
-  const auto unmounted = unmount_below(pod_dir(pod.metadata.uid) + "/subpaths");
+  // The node's limit on mounts does not count finished pods, and a mounted subPath would keep a volume in
+  // memory.
+  const auto unmounted = unmount_below(pod_dir(pod.metadata.uid));
   if (!unmounted.ok() && unmounted.error().code != ErrorCode::kNotFound) return unmounted;
   for (const auto& volume : pod.spec.volumes) {
     if (!volume.emptyDir && !volume.image && !has_files(volume)) continue;
     COX_RETURN_IF_ERROR(check_name(volume.name));
-    const std::string dir = volume_dir(pod.metadata.uid, volume.name);
-    if (is_mount_point(dir) && !unmount(dir)) return io_error("cannot unmount " + dir);
-    COX_RETURN_IF_ERROR(remove_tree(dir));
+    COX_RETURN_IF_ERROR(remove_tree(volume_dir(pod.metadata.uid, volume.name)));
   }
   forget_pod(pod.metadata.uid);
   return {};

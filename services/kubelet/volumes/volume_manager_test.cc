@@ -511,6 +511,23 @@ TEST_CASE("volumes: an unsupported kind is refused, and not replaced by an empty
   CHECK(prepare(plain).ok());  // no source at all is an emptyDir
 }
 
+TEST_CASE("volumes: a file does not keep its whole ConfigMap in memory") {
+  const auto map = std::make_shared<v1::ConfigMap>();
+  map->data["key"] = "x";
+  ObjectSource objects;
+  objects.config_map = [&](const auto&...) { return map; };
+  v1::Volume volume;
+  volume.configMap.emplace().name = "large";
+  if (GENERATE(false, true)) {
+    v1::KeyToPath& item = volume.configMap->items.emplace_back();
+    item.key = item.path = "key";
+  }
+  std::size_t left = kMostFileBytes;
+  const VolumeFiles files = volume_files(pod_with(volume), volume, {}, objects, left).value();
+  CHECK(files.size() == 1);
+  CHECK(map.use_count() == 1);
+}
+
 TEST_CASE("volumes: the files of a claim outlive its pods") {
   NEEDS_MOUNTS();
   const Disk disk;
@@ -527,6 +544,7 @@ TEST_CASE("volumes: the files of a claim outlive its pods") {
     CHECK(fs::exists(file) == again);
     std::ofstream(file) << "kept";
     CHECK(volumes.remove_volumes(pod_with(claim)).ok());
+    CHECK(mounts_below(volumes.pod_dir("uid-1")).value().empty());
     CHECK(volumes.tear_down("uid-1").ok());
     CHECK(volumes.local_volumes() == std::vector<std::string>{"pvc-1"});
     CHECK(mode_of(disk.root() + "/local-volumes") == 0750);  // closed to other users of the machine
