@@ -121,6 +121,9 @@ std::string refuse_for_pod(Surroundings& surroundings, const Operation& operatio
     return self + "can only write pods with spec.nodeName set to itself";
   if (is_new && !is_controlled_by_node(surroundings, pod, node))
     return self + "can only create pods with a controller owner reference set to itself";
+  // A finalizer would keep the pod, and so its deleted namespace, even after the node is gone.
+  if ((is_new || operation.subresource == "status") && changes_list(operation, {"metadata", "finalizers"}))
+    return self + "is not allowed to modify finalizers";
   if (is_new) return refuse_references(pod, self);
   return operation.subresource == "status" && operation.old != nullptr ? refuse_for_status(operation, self)
                                                                        : "";
@@ -154,6 +157,9 @@ std::string refuse_for_node(const Operation& operation, const std::string& node,
     return self + "is not allowed to modify podCIDRs";
   if (changes_list(operation, {"metadata", "ownerReferences"}))
     return self + "is not allowed to modify ownerReferences";
+  // With a finalizer, the node could survive its deletion, and later register again without its taints.
+  if (changes_list(operation, {"metadata", "finalizers"}))
+    return self + "is not allowed to modify finalizers";
   // The node must leave room for the labels and annotations of administrators (documents/entry_limit.h).
   const std::size_t had = operation.old == nullptr ? 0 : count_entries(*operation.old);
   if (count_entries(operation.object) > std::max(had, kMostEntries / 2))

@@ -307,6 +307,9 @@ TEST_CASE("kubelets write the objects of their own node") {
   std::string labelled = R"({"metadata":{"name":"n1","labels":{"k":"")";
   for (int i = 0; i < 1000; ++i) labelled += ",\"k" + std::to_string(i) + "\":\"\"";
   CHECK(as_node("POST", "/api/v1/nodes", labelled + "}}}") == "403");
+  CHECK(as_node("POST", "/api/v1/nodes", R"({"metadata":{"name":"n1","finalizers":["a/b"]}})") == "403");
+  CHECK(as_node("PUT", kPods + "/mine/status", R"({"metadata":{"name":"mine","finalizers":["a/b"]}})") ==
+        "403");
   CHECK(as_node("POST", "/api/v1/nodes", R"({"metadata":{"name":"n1"}})") == "201");
   CHECK(as_node("POST", "/api/v1/nodes", R"({"metadata":{"name":"n3"}})") == "403");
   json::Value node = cluster.json("GET", "/api/v1/nodes/n1", 200);
