@@ -104,7 +104,7 @@ void NodeLifecycle::limit_eviction(const Node& node, NodePlan& plan) {
   if (all) {
     plan.taints = without_eviction(node.spec.taints, plan.taints);
   } else if (plan.taints && wants_eviction_turn(node.spec.taints, *plan.taints)) {
-    const std::int64_t wait_ms = zones_.take_turn_ms(zone, now_ms);
+    const std::int64_t wait_ms = zones_.take_turn_ms(zone, now_ms, node.metadata.name);
     if (wait_ms == 0) return;
     plan.taints = without_eviction(node.spec.taints, plan.taints);
     plan.recheck_ms = std::min(plan.recheck_ms, wait_ms);

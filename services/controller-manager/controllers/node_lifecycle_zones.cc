@@ -48,7 +48,7 @@ bool NodeZones::all_disrupted() const {
          std::none_of(zones_.begin(), zones_.end(), [](const auto& entry) { return entry.second.ready > 0; });
 }
 
-std::int64_t NodeZones::take_turn_ms(const std::string& key, std::int64_t now_ms) {
+std::int64_t NodeZones::take_turn_ms(const std::string& key, std::int64_t now_ms, const std::string& node) {
   // A node can name a new zone with each write.
   std::erase_if(zones_, [&](const auto& entry) {
     const Zone& old = entry.second;
@@ -61,8 +61,17 @@ std::int64_t NodeZones::take_turn_ms(const std::string& key, std::int64_t now_ms
     if (zone.ready + zone.not_ready <= kLargeZone) return kAskAgainMs;
     pause_ms = kSlowTurnMs;
   }
+  // Without an order, a node that fails again and again could take every turn. A node that stops asking loses
+  // its place.
+  std::erase_if(zone.waiting,
+                [&](const auto& other) { return now_ms > other.second.last_ms + 2 * kAskAgainMs; });
+  Waiting& own = zone.waiting.try_emplace(node, Waiting{now_ms}).first->second;
+  own.last_ms = now_ms;
   if (zone.last_turn_ms && now_ms < *zone.last_turn_ms + pause_ms)
     return std::min(kAskAgainMs, *zone.last_turn_ms + pause_ms - now_ms);
+  const auto is_earlier = [&](const auto& other) { return other.second.first_ms < own.first_ms; };
+  if (std::ranges::any_of(zone.waiting, is_earlier)) return kAskAgainMs;
+  zone.waiting.erase(node);
   zone.last_turn_ms = now_ms;
   return 0;
 }

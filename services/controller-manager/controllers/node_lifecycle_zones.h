@@ -29,18 +29,23 @@ class NodeZones {
   // True when there are nodes and none of them is ready.
   bool all_disrupted() const;
   // Asks for permission to evict the pods of one more node in the zone. Returns 0 if it is granted (and
-  // counted), otherwise the milliseconds to wait before asking again.
-  std::int64_t take_turn_ms(const std::string& zone, std::int64_t now_ms);
+  // counted), otherwise the milliseconds to wait before asking again. Nodes get their turns in the order in
+  // which they first asked.
+  std::int64_t take_turn_ms(const std::string& zone, std::int64_t now_ms, const std::string& node = "");
 
  private:
   struct Member {
     std::string zone;
     bool ready = false;
   };
+  struct Waiting {
+    std::int64_t first_ms = 0, last_ms = 0;  // when the node has asked
+  };
   struct Zone {
     int ready = 0;
     int not_ready = 0;
     std::optional<std::int64_t> last_turn_ms;
+    std::map<std::string, Waiting> waiting;  // by node
   };
   std::map<std::string, Member> nodes_;
   std::map<std::string, Zone> zones_;

@@ -99,5 +99,15 @@ TEST_CASE("the zones that a node has left are forgotten") {
   CHECK(zones.zone_count() < 110);
 }
 
+TEST_CASE("turns: a node that asks sooner does not pass one that has waited longer") {
+  NodeZones zones;
+  zones.set("healthy", "a", true);
+  CHECK(zones.take_turn_ms("a", 0, "hostile") == 0);
+  CHECK(zones.take_turn_ms("a", 5'000, "lost") > 0);
+  CHECK(zones.take_turn_ms("a", 10'000, "hostile") > 0);
+  CHECK(zones.take_turn_ms("a", 10'020, "lost") == 0);
+  CHECK(zones.take_turn_ms("a", 20'020, "next") == 0);  // the hostile node has stopped asking
+}
+
 }  // namespace
 }  // namespace coxswain::controllers
