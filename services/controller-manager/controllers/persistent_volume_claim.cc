@@ -1,6 +1,7 @@
 // Binds each PersistentVolumeClaim to an existing volume, or to a new volume on a node's disk. Other kinds of
 // volumes are created by the provisioner that the StorageClass names.
 
+#include <algorithm>
 #include "api/types/core_v1.h"
 #include "libs/api/rules/local_volume.h"
 #include "libs/client/event_recorder.h"
@@ -80,13 +81,9 @@ class Claims {
       case ClaimStep::Kind::kVolumeIsLost:
         return patch<ClaimView>(*claim, "status", json::Value::object({{"phase", "Lost"}}));
       case ClaimStep::Kind::kCannotMake:
-        context_.events.record_as("persistentvolume-controller",
-                                  {{"v1", "PersistentVolumeClaim", claim->metadata.namespace_,
-                                    claim->metadata.name, claim->metadata.uid},
-                                   client::EventType::kWarning,
-                                   "ProvisioningFailed",
-                                   "This StorageClass creates only empty folders. Create the claim without a "
-                                   "dataSource, and with volumeMode Filesystem"});
+        warn(*claim,
+             "This StorageClass creates only empty folders. Create the claim without a dataSource, and with "
+             "volumeMode Filesystem");
         return Requeue::none();
       case ClaimStep::Kind::kAskProvisioner: {
         json::Value metadata;
@@ -96,6 +93,12 @@ class Claims {
       }
       case ClaimStep::Kind::kMakeVolume:
         break;
+    }
+    if (has_many_deleted_volumes(claim->metadata.namespace_)) {
+      warn(*claim,
+           "Too many deleted volumes of this namespace wait for their nodes. Start these nodes, or remove "
+           "the finalizers of the Terminating PersistentVolumes");
+      return Requeue::after(kLookAgainMs);
     }
     // Users can write any node name into the annotation, but only an existing node can delete its volume
     // later.
@@ -128,6 +131,24 @@ class Claims {
   }
 
  private:
+  void warn(const ClaimView& claim, const std::string& message) {
+    context_.events.record_as(
+        "persistentvolume-controller",
+        {{"v1", "PersistentVolumeClaim", claim.metadata.namespace_, claim.metadata.name, claim.metadata.uid},
+         client::EventType::kWarning,
+         "ProvisioningFailed",
+         message});
+  }
+
+  // A deleted volume stays until its node has removed the files, and no quota counts it meanwhile.
+  bool has_many_deleted_volumes(const std::string& ns) const {
+    constexpr std::ptrdiff_t kMostDeleted = 100;
+    const std::string prefix = ns + "/";
+    return std::ranges::count_if(volumes_.list(), [&](const auto& volume) {
+             return volume->metadata.deleting && volume->claim.starts_with(prefix);
+           }) >= kMostDeleted;
+  }
+
   // Returns the candidate volumes. Most claims are bound and name their volume, which is then the only
   // candidate.
   std::vector<std::shared_ptr<const VolumeView>> volumes_for(const ClaimView& claim) const {

@@ -76,5 +76,38 @@ TEST_CASE("a reserved volume is free again when its claim takes another one") {
   }
 }
 
+TEST_CASE("a namespace gets no new volume while a hundred deleted ones wait for their nodes") {
+  TestCluster cluster;
+  const std::string volumes = "/api/v1/persistentvolumes";
+  for (int i = 0; i < 100; ++i) {
+    const std::string name = "v" + std::to_string(i);
+    cluster.api.json(
+        "POST", volumes, 201,
+        R"({"metadata":{"name":")" + name +
+            R"(","finalizers":["coxswain.io/local-volume"]},"spec":{)"
+            R"("capacity":{"storage":"1"},"accessModes":["ReadWriteOnce"],"hostPath":{"path":"/v"},)"
+            R"("claimRef":{"namespace":"default","name":"old","uid":"gone"}}})");
+    cluster.api.json("DELETE", volumes + "/" + name, 200);
+  }
+  cluster.api.json("POST", "/api/v1/nodes", 201, R"({"metadata":{"name":"n"}})");
+  cluster.api.json("POST", "/apis/storage.k8s.io/v1/storageclasses", 201,
+                   R"({"metadata":{"name":"own"},"volumeBindingMode":"WaitForFirstConsumer",)"
+                   R"("provisioner":"coxswain.io/local"})");
+  const auto claims = [](const std::string& ns) {
+    return "/api/v1/namespaces/" + ns + "/persistentvolumeclaims";
+  };
+  for (const char* ns : {"default", "kube-system"})
+    cluster.api.json(
+        "POST", claims(ns), 201,
+        R"({"metadata":{"name":"c","annotations":{"volume.kubernetes.io/selected-node":"n"}},"spec":{)"
+        R"("storageClassName":"own","accessModes":["ReadWriteOnce"],"resources":{"requests":{"storage":"1"}}}})");
+  cluster.run("persistent_volume_claim");
+  CHECK(eventually([&] {
+    return cluster.api.json("GET", claims("kube-system") + "/c", 200).get_string_path({"status", "phase"}) ==
+           "Bound";
+  }));
+  CHECK(cluster.api.json("GET", volumes, 200).find("items")->as_array().size() == 101);
+}
+
 }  // namespace
 }  // namespace coxswain::controllers
