@@ -34,8 +34,10 @@ class Scales {
         stateful_sets_(context.informers.get<StatefulSet>().lister()),
         deployments_(context.informers.get<Deployment>().lister()) {}
 
-  // The error says why the number is unknown. It is "" if there is no such owner.
-  Result<Scale, std::string> of(const std::string& ns, const OwnerReference& owner) {
+  // The error says why the number is unknown. It is "" if there is no such owner. `served` keeps the result
+  // of a discovery for further calls.
+  Result<Scale, std::string> of(const std::string& ns, const OwnerReference& owner,
+                                std::optional<client::ServedKinds>& served) {
     if (owner.kind == "ReplicaSet" && owner.apiVersion.starts_with("apps/")) {
       const auto set = sets_.get(ns, owner.name);
       if (set && set->metadata.uid == owner.uid) return of_set(ns, *set);
@@ -44,7 +46,7 @@ class Scales {
       const auto set = stateful_sets_.get(ns, owner.name);
       if (set && set->metadata.uid == owner.uid) return Scale{owner.uid, set->spec.replicas.value_or(1)};
     }
-    return ask(ns, owner);
+    return ask(ns, owner, served);
   }
 
  private:
@@ -60,9 +62,13 @@ class Scales {
   }
 
   // Reads the `scale` subresource of an owner of any other kind, such as ReplicationController.
-  Result<Scale, std::string> ask(const std::string& ns, const OwnerReference& owner) {
-    const auto served = client::discover(client_);
-    if (!served.ok()) return served.error().message;
+  Result<Scale, std::string> ask(const std::string& ns, const OwnerReference& owner,
+                                 std::optional<client::ServedKinds>& served) {
+    if (!served) {
+      auto found = client::discover(client_);
+      if (!found.ok()) return found.error().message;
+      served = *std::move(found);
+    }
     for (const client::ServedKind& kind : served->kinds) {
       const client::ResourceInfo info = kind.info();
       // The author of the pod may have no right to read a cluster-scoped object.
@@ -123,12 +129,13 @@ class Budgets {
                                                   const std::vector<PodPointer>& pods) {
     std::map<std::string, std::string> owners;     // uid of the owner -> uid of its Scale
     std::map<std::string, std::int64_t> replicas;  // by the uid of the Scale
+    std::optional<client::ServedKinds> served;
     bool unmanaged = false;
     for (const PodPointer& pod : pods) {
       const OwnerReference* owner = controller_of(pod->metadata.ownerReferences);
       unmanaged = unmanaged || owner == nullptr;
       if (owner == nullptr || owners.count(owner->uid) != 0) continue;
-      const auto scale = scales_.of(budget.metadata.namespace_, *owner);
+      const auto scale = scales_.of(budget.metadata.namespace_, *owner, served);
       if (!scale.ok() && scale.error().empty())
         return "found no controllers for pod \"" + pod->metadata.name + "\"";
       if (!scale.ok()) return scale.error();
