@@ -174,7 +174,10 @@ ReconcileResult Slices::drop_lost_addresses(const std::string& service, const cl
                                             Which which) {
   const Turn turn(clock_);
   ReconcileResult result = Requeue::none();
-  for (const auto& slice : slices_.by_index(service_of, service)) {
+  const auto slices = slices_.by_index(service_of, service);
+  const auto first = static_cast<std::size_t>(clock_.now_ms());  // each turn begins at a different slice
+  for (std::size_t i = 0; i < slices.size(); ++i) {
+    const auto& slice = slices[(first + i) % slices.size()];
     if (!manages(*slice) || (which == Which::kTerminating && !slice->metadata.deletionTimestamp)) continue;
     const auto is_lost = [&](const api::discovery::v1::Endpoint& endpoint) {
       return endpoint.targetRef &&
@@ -266,7 +269,7 @@ ReconcileResult ServiceEndpoints::publish(const Service& service) {
   const bool is_complete = written.ok() && written->after_ms < 0;
   const ReconcileResult dropped = slices_.drop_lost_addresses(
       key, pods_, is_complete ? Slices::Which::kTerminating : Slices::Which::kAll);
-  if (is_complete) written = dropped;
+  if (written.ok() && (!dropped.ok() || dropped->after_ms >= 0)) written = dropped;
   const ReconcileResult legacy = write_legacy(service, plan_subsets(service, groups));
   return legacy.ok() || !written.ok() ? written : legacy;
 }

@@ -63,10 +63,10 @@ std::int64_t NodeZones::take_turn_ms(const std::string& key, std::int64_t now_ms
   }
   // Without an order, a node that fails again and again could take every turn. A node that stops asking loses
   // its place.
-  std::erase_if(zone.waiting,
-                [&](const auto& other) { return now_ms > other.second.last_ms + 2 * kAskAgainMs; });
   Waiting& own = zone.waiting.try_emplace(node, Waiting{now_ms}).first->second;
   own.last_ms = now_ms;
+  std::erase_if(zone.waiting,
+                [&](const auto& other) { return now_ms > other.second.last_ms + 2 * kAskAgainMs; });
   if (zone.last_turn_ms && now_ms < *zone.last_turn_ms + pause_ms)
     return std::min(kAskAgainMs, *zone.last_turn_ms + pause_ms - now_ms);
   const auto is_earlier = [&](const auto& other) { return other.second.first_ms < own.first_ms; };

@@ -31,7 +31,7 @@ class NodeZones {
   // Asks for permission to evict the pods of one more node in the zone. Returns 0 if it is granted (and
   // counted), otherwise the milliseconds to wait before asking again. Nodes get their turns in the order in
   // which they first asked.
-  std::int64_t take_turn_ms(const std::string& zone, std::int64_t now_ms, const std::string& node = "");
+  std::int64_t take_turn_ms(const std::string& zone, std::int64_t now_ms, const std::string& node);
 
  private:
   struct Member {

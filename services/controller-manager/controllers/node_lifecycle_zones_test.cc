@@ -11,11 +11,11 @@ TEST_CASE("a node that changes its zone again and again leaves no zones behind")
   NodeZones zones;
   zones.set("healthy", "a", true);
   zones.set("lost", "b", false);
-  CHECK(zones.take_turn_ms("b", 0) == 0);
+  CHECK(zones.take_turn_ms("b", 0, "lost") == 0);
   for (int i = 0; i < 100; ++i) zones.set("lost", std::to_string(i), false);
   zones.set("lost", "b", false);
   CHECK(zones.zone_count() == 2);
-  CHECK(zones.take_turn_ms("b", 1) > 0);
+  CHECK(zones.take_turn_ms("b", 1, "lost") > 0);
 }
 
 TEST_CASE("the state of a zone") {
@@ -42,16 +42,16 @@ TEST_CASE("turns: each zone evicts one node per 10 s, and no node when all zones
   CHECK_FALSE(zones.all_disrupted());
   zones.set("a1", "a", false);
   CHECK(zones.all_disrupted());
-  CHECK(zones.take_turn_ms("a", 0) > 0);
+  CHECK(zones.take_turn_ms("a", 0, "lost") > 0);
   zones.set("b1", "b", true);
   CHECK_FALSE(zones.all_disrupted());
   zones.set("a2", "a", false);
-  CHECK(zones.take_turn_ms("a", 1'000) == 0);  // a zone that is fully down evicts at the normal rate
-  CHECK(zones.take_turn_ms("a", 1'001) == 5'000);
-  CHECK(zones.take_turn_ms("a", 10'500) == 500);
-  CHECK(zones.take_turn_ms("a", 11'000) == 0);
+  CHECK(zones.take_turn_ms("a", 1'000, "lost") == 0);  // a zone that is fully down evicts at the normal rate
+  CHECK(zones.take_turn_ms("a", 1'001, "lost") == 5'000);
+  CHECK(zones.take_turn_ms("a", 10'500, "lost") == 500);
+  CHECK(zones.take_turn_ms("a", 11'000, "lost") == 0);
   zones.set("b2", "b", false);
-  CHECK(zones.take_turn_ms("b", 11'000) == 0);  // zones do not wait for each other
+  CHECK(zones.take_turn_ms("b", 11'000, "lost") == 0);  // zones do not wait for each other
   zones.set("b1", "b", false);
   CHECK(zones.all_disrupted());
   zones.remove("a1");
@@ -66,10 +66,10 @@ TEST_CASE("turns: a zone that is mostly down evicts slowly when large, not at al
   };
   fill("small", 10, 40);
   fill("large", 11, 40);
-  CHECK(zones.take_turn_ms("small", 0) > 0);
-  CHECK(zones.take_turn_ms("large", 0) == 0);
-  CHECK(zones.take_turn_ms("large", 99'999) == 1);
-  CHECK(zones.take_turn_ms("large", 100'000) == 0);
+  CHECK(zones.take_turn_ms("small", 0, "lost") > 0);
+  CHECK(zones.take_turn_ms("large", 0, "lost") == 0);
+  CHECK(zones.take_turn_ms("large", 99'999, "lost") == 1);
+  CHECK(zones.take_turn_ms("large", 100'000, "lost") == 0);
 }
 
 TEST_CASE("a lost node gets its NoExecute taint in its turn, and loses the taint when all nodes are lost") {
@@ -94,7 +94,7 @@ TEST_CASE("the zones that a node has left are forgotten") {
   zones.set("healthy", "home", true);
   for (int second = 0; second < 1'000; ++second) {
     zones.set("moving", std::to_string(second), false);
-    zones.take_turn_ms(std::to_string(second), second * 1'000);
+    zones.take_turn_ms(std::to_string(second), second * 1'000, "lost");
   }
   CHECK(zones.zone_count() < 110);
 }

@@ -13,7 +13,8 @@
 namespace coxswain::controllers {
 namespace {
 
-constexpr std::int64_t kLookAgainMs = 5'000;  // how often to check whether a selected node exists
+constexpr std::int64_t kLookAgainMs = 5'000;        // how often to check whether a selected node exists
+constexpr std::int64_t kDeletedVolumesMs = 30'000;  // how often a blocked claim counts the deleted volumes
 
 json::Value reference_to(const ClaimView& claim) {
   return json::Value::object({{"kind", "PersistentVolumeClaim"},
@@ -96,9 +97,10 @@ class Claims {
     }
     if (has_many_deleted_volumes(claim->metadata.namespace_)) {
       warn(*claim,
-           "Too many deleted volumes of this namespace wait for their nodes. Start these nodes, or remove "
-           "the finalizers of the Terminating PersistentVolumes");
-      return Requeue::after(kLookAgainMs);
+           "Too many deleted volumes of this namespace wait for their nodes. Start these nodes. If a node is "
+           "gone for good, remove the finalizer coxswain.io/local-volume from its Terminating "
+           "PersistentVolumes");
+      return Requeue::after(kDeletedVolumesMs);
     }
     // Users can write any node name into the annotation, but only an existing node can delete its volume
     // later.
@@ -145,7 +147,8 @@ class Claims {
     constexpr std::ptrdiff_t kMostDeleted = 100;
     const std::string prefix = ns + "/";
     return std::ranges::count_if(volumes_.list(), [&](const auto& volume) {
-             return volume->metadata.deleting && volume->claim.starts_with(prefix);
+             return volume->metadata.deleting && volume->driver == api::kLocalDriver &&
+                    !volume->is_protected && volume->claim.starts_with(prefix);
            }) >= kMostDeleted;
   }
 

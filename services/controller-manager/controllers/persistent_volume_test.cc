@@ -81,13 +81,16 @@ TEST_CASE("a namespace gets no new volume while a hundred deleted ones wait for 
   const std::string volumes = "/api/v1/persistentvolumes";
   for (int i = 0; i < 100; ++i) {
     const std::string name = "v" + std::to_string(i);
-    cluster.api.json(
-        "POST", volumes, 201,
-        R"({"metadata":{"name":")" + name +
-            R"(","finalizers":["coxswain.io/local-volume"]},"spec":{)"
-            R"("capacity":{"storage":"1"},"accessModes":["ReadWriteOnce"],"hostPath":{"path":"/v"},)"
-            R"("claimRef":{"namespace":"default","name":"old","uid":"gone"}}})");
+    cluster.api.json("POST", volumes, 201,
+                     R"({"metadata":{"name":")" + name +
+                         R"(","finalizers":["coxswain.io/local-volume"]},"spec":{)"
+                         R"("capacity":{"storage":"1"},"accessModes":["ReadWriteOnce"],)"
+                         R"("csi":{"driver":"local.coxswain.io","volumeHandle":"v"},)"
+                         R"("claimRef":{"namespace":"default","name":"old","uid":"gone"}}})");
     cluster.api.json("DELETE", volumes + "/" + name, 200);
+    cluster.api.json("PATCH", volumes + "/" + name, 200,
+                     R"({"metadata":{"finalizers":["coxswain.io/local-volume"]}})",
+                     "application/merge-patch+json");
   }
   cluster.api.json("POST", "/api/v1/nodes", 201, R"({"metadata":{"name":"n"}})");
   cluster.api.json("POST", "/apis/storage.k8s.io/v1/storageclasses", 201,

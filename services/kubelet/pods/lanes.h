@@ -29,6 +29,7 @@ class Lanes {
   Lanes& operator=(const Lanes&) = delete;
 
   void run(const std::string& lane, Task task) { run(lane, "", std::move(task)); }
+  // While such a task is queued, drop_queued() can remove it by its owner, for example a container.
   void run(const std::string& lane, const std::string& owner, Task task);
   void drop_queued(const std::string& lane, const std::string& owner);
   // Drops the lane's queued tasks. A running task is asked to stop, and keeps its slot until it has returned.

@@ -531,12 +531,13 @@ Result<void> VolumeManager::remove_volumes(const v1::Pod& pod) {
   // The node's limit on mounts does not count finished pods, and a mounted subPath would keep a volume in
   // memory.
   const auto unmounted = unmount_below(pod_dir(pod.metadata.uid));
-  if (!unmounted.ok() && unmounted.error().code != ErrorCode::kNotFound) return unmounted;
   for (const auto& volume : pod.spec.volumes) {
     if (!volume.emptyDir && !volume.image && !has_files(volume)) continue;
     COX_RETURN_IF_ERROR(check_name(volume.name));
-    COX_RETURN_IF_ERROR(remove_tree(volume_dir(pod.metadata.uid, volume.name)));
+    const std::string dir = volume_dir(pod.metadata.uid, volume.name);
+    if (!is_mount_point(dir)) COX_RETURN_IF_ERROR(remove_tree(dir));
   }
+  if (!unmounted.ok() && unmounted.error().code != ErrorCode::kNotFound) return unmounted;
   forget_pod(pod.metadata.uid);
   return {};
 }
