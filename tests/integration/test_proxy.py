@@ -1,5 +1,7 @@
 """pods/proxy, services/proxy and nodes/proxy."""
 import contextlib
+import select
+import struct
 import zlib
 
 from backends import *
@@ -181,6 +183,31 @@ def test_an_upgrade_reaches_a_pod_that_prefers_http2(s):
     answer = s.exchange(f"GET {DEFAULT}/pods/https:p:{port}/proxy/echo HTTP/1.1\r\nHost: a\r\n"
                         "Connection: Upgrade\r\nUpgrade: echo\r\n\r\nhello\n".encode())
     check(answer.endswith(b"HELLO\n"), f"the upgrade: {answer}")
+
+
+@starts_itself
+def test_a_backend_that_does_not_read_learns_that_its_client_has_gone(s):
+    gone = threading.Event()
+
+    def never_read(request):
+        request.wfile.write(b"HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: echo\r\n\r\n")
+        request.close_connection, end = True, select.poll()
+        end.register(request.connection, select.POLLRDHUP)
+        end.poll()
+        gone.set()
+
+    start_in_own_network(s)
+    port = Backend(never_read, POD_IP, issue(s, "/CN=pod")).port
+    add_pod(s, "p", POD_IP, port)
+    with s.raw(s.tls()) as client:
+        client.sendall(f"GET {DEFAULT}/pods/https:p:{port}/proxy/ HTTP/1.1\r\nHost: a\r\nConnection: Upgrade\r\nUpgrade: echo\r\n\r\n".encode())
+        check(b" 101 " in client.recv(1000), "the upgrade")
+        client.settimeout(1)
+        with contextlib.suppress(TimeoutError):
+            while True:
+                client.sendall(b"x" * 65536)
+        client.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, struct.pack("ii", 1, 0))
+    check(gone.wait(30), "the backend still has its connection")
 
 
 @starts_itself

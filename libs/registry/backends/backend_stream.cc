@@ -1,10 +1,14 @@
 #include "libs/registry/backends/backend_stream.h"
 
+#include <linux/sockios.h>
 #include <poll.h>
+#include <sys/ioctl.h>
+#include <sys/socket.h>
 
 #include <string>
 #include <string_view>
 
+#include "libs/common/base/sleep.h"
 #include "libs/http/pauses.h"
 #include "libs/registry/request/respond.h"
 
@@ -37,6 +41,19 @@ void pass_bytes(http::Tunnel& backend, BackendStream& client) {
   }
 }
 
+// The end of a connection waits behind its unsent bytes. A backend that does not read would keep its session,
+// which then counts for no user. So that backend gets a reset when the socket is closed.
+void hang_up(int socket) {
+  constexpr int kPatienceMs = 5'000, kPauseMs = 20;
+  if (::shutdown(socket, SHUT_WR) != 0) return;
+  for (int waited_ms = 0; waited_ms < kPatienceMs; waited_ms += kPauseMs) {
+    if (int unsent = 0; ::ioctl(socket, SIOCOUTQNSD, &unsent) != 0 || unsent == 0) return;
+    sleep_for_ms(kPauseMs, {});
+  }
+  const linger at_once{1, 0};
+  ::setsockopt(socket, SOL_SOCKET, SO_LINGER, &at_once, sizeof at_once);
+}
+
 }  // namespace
 
 void BackendStream::join(http::Tunnel& backend, http::Headers headers) {
@@ -46,6 +63,7 @@ void BackendStream::join(http::Tunnel& backend, http::Headers headers) {
   if (!upgraded) return respond_status(call, api::bad_request("this connection cannot be upgraded"));
   pass_bytes(backend, *this);
   end_stream(call);
+  hang_up(backend.fd());
 }
 
 void run_backend_stream(const CallPtr& call, UserPlaces::Place place,

@@ -245,7 +245,9 @@ class ServerImpl : public KubeletServer {
   // come.
   Result<void> read_logs(const std::string& pod, const std::string& id, const LogOptions& options,
                          const std::function<bool(std::string_view)>& sink, const std::stop_token& stop) {
-    if (options.since_unix_s <= 0) return runtime_.logs(id, options, sink, stop);
+    constexpr std::int64_t kShortTail = 1'000;  // the runtime searches for the start of a tail, too
+    if (options.since_unix_s <= 0 && options.tail <= kShortTail)
+      return runtime_.logs(id, options, sink, stop);
     if (!searches_.enter(pod, stop)) return {};
     std::once_flag once;
     const auto found = [&] { std::call_once(once, [this] { searches_.leave(); }); };
