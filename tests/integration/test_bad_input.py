@@ -132,5 +132,50 @@ def test_queries(s):
     refused(s.call("DELETE", MAPS + "/none"), 404, "NotFound", "deleting what is not there")
 
 
+def forge_owners(s, path, *entries):
+    """Clients may write any managedFields. A later apply then removes the fields that its manager seems to have given up."""
+    version = s.call("GET", path).json()["apiVersion"]
+    entries = [{"operation": "Apply", "apiVersion": version, "fieldsType": "FieldsV1", **entry} for entry in entries]
+    answer = s.call("PATCH", path, {"metadata": {"managedFields": entries}}, {"Content-Type": "application/merge-patch+json"})
+    equal(answer.status, 200, answer.body)
+
+
+def apply_as(s, manager, path, configuration):
+    answer = s.call("PATCH", f"{path}?fieldManager={manager}&force=true", configuration, {"Content-Type": "application/apply-patch+yaml"})
+    equal(answer.status, 200, answer.body)
+
+
+def test_an_apply_cannot_remove_the_kind_or_the_name(s):
+    """One object without a kind ends the watches of all clients that are written in Go."""
+    s.put_map("c", {})
+    before = s.call("GET", MAPS + "/c").json()
+    forge_owners(s, MAPS + "/c", {"manager": "m", "fieldsV1": {"f:kind": {}, "f:apiVersion": {}, "f:metadata": {"f:name": {}, "f:uid": {}}}})
+    apply_as(s, "m", MAPS + "/c", {"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": "c"}})
+    after = s.call("GET", MAPS + "/c").json()
+    equal((after["kind"], after["apiVersion"], after["metadata"]["uid"]), ("ConfigMap", "v1", before["metadata"]["uid"]), "the identity")
+
+
+def test_an_apply_of_a_scale_changes_only_the_replicas(s):
+    """Admission policies for Deployments do not see such a request."""
+    path, scale = DEPLOYMENTS + "/web", {"apiVersion": "autoscaling/v1", "kind": "Scale", "metadata": {"name": "web"}}
+    equal(s.call("POST", DEPLOYMENTS, {**DEPLOYMENT, "spec": {**DEPLOYMENT["spec"], "minReadySeconds": 5}}).status, 201, "a Deployment")
+    forge_owners(s, path, {"manager": "m", "subresource": "scale", "fieldsV1": {"f:spec": {"f:minReadySeconds": {}}}},
+                 {"manager": "other", "fieldsV1": {"f:spec": {"f:selector": {}}}})
+    for spec, replicas in (({"replicas": 3}, 3), ({}, 1)):
+        apply_as(s, "m", path + "/scale", {**scale, "spec": spec})
+        found = s.call("GET", path).json()["spec"]
+        equal((found["replicas"], found.get("minReadySeconds")), (replicas, 5), f"after an apply of {spec}")
+
+
+def test_the_annotations_of_an_autoscaler_never_become_fields_without_validation(s):
+    path = "/apis/autoscaling/{}/namespaces/default/horizontalpodautoscalers"
+    annotations = {f"autoscaling.alpha.kubernetes.io/{name}": '[{"type":"Bogus"}]' for name in ("metrics", "current-metrics", "conditions")}
+    before = s.call("POST", path.format("v2"), {"metadata": {"name": "h", "finalizers": ["a.b/c"], "annotations": annotations}, "spec": {
+        "maxReplicas": 2, "scaleTargetRef": {"apiVersion": "apps/v1", "kind": "Deployment", "name": "web"}}}).json()
+    equal(s.call("DELETE", path.format("v1") + "/h").status, 200, "a deletion through version 1")
+    after = s.call("GET", path.format("v2") + "/h").json()
+    equal((after["spec"], after["status"]), (before["spec"], before["status"]), "the spec and the status")
+
+
 if __name__ == "__main__":
     main(globals())

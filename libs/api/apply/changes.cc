@@ -132,13 +132,15 @@ void erase_marked(const std::vector<bool>& marked, json::Value& value) {
   }
 }
 
-void prune_parts(const Shape& shape, const FieldSet& given_up, const FieldSet* owned, json::Value& value) {
+void prune_parts(const Shape& shape, const FieldSet& given_up, const FieldSet* owned, bool in_metadata,
+                 json::Value& value) {
   const Parts parts(shape, &value);
   std::vector<bool> goes(parts.size());
   for (std::size_t i = 0; i < parts.size(); ++i) {
     const Part& part = parts[i];
     const FieldSet* last = given_up.find(parts.kind(), part.name);
-    if (last == nullptr) continue;
+    // Clients may write managedFields, so a set can name parts that have no owner.
+    if (last == nullptr || has_no_owner(part, in_metadata)) continue;
     const FieldSet* kept = owned == nullptr ? nullptr : owned->find(parts.kind(), part.name);
     // Owning any child of a struct field counts as holding the field itself.
     const auto holds = [&](const FieldSet* set) {
@@ -147,7 +149,7 @@ void prune_parts(const Shape& shape, const FieldSet& given_up, const FieldSet* o
     goes[i] = holds(last) && !holds(kept) && !is_metadata(part);
     if (goes[i] || last->is_leaf()) continue;
     json::Value& inner = value.is_array() ? value.as_array()[i] : (value.as_object().begin() + i)->second;
-    prune_parts(part.shape, *last, kept, inner);
+    prune_parts(part.shape, *last, kept, is_metadata(part), inner);
     // Go does not write a list or a map that has become empty.
     goes[i] = part.shape.as_in_go(&inner) == nullptr;
   }
@@ -170,7 +172,7 @@ std::string fields_of(const KindSchema& kind, const json::Value& configuration) 
 }
 
 void prune(const KindSchema& kind, const FieldSet& given_up, const FieldSet& owned, json::Value& object) {
-  prune_parts(Shape(kind), given_up, &owned, object);
+  prune_parts(Shape(kind), given_up, &owned, false, object);
 }
 
 }  // namespace coxswain::api::apply

@@ -35,15 +35,22 @@ void add_custom_numbers(const ScalePaths& paths, const json::Value& object, json
   if (selector != nullptr && selector->is_string()) scale["status"].set("selector", *selector);
 }
 
-void set_replicas(const api::schema::Resource& resource, std::int64_t count, json::Value& object) {
+std::string replicas_path(const api::schema::Resource& resource) {
   const CustomKind* kind = custom_kind(resource);
+  return kind == nullptr ? ".spec.replicas" : kind->scale->spec_replicas;
+}
+
+// Without a count, the field is removed.
+void set_replicas(const api::schema::Resource& resource, std::optional<std::int64_t> count,
+                  json::Value& object) {
+  const std::vector<std::string> names = split(replicas_path(resource).substr(1), '.');
   json::Value* at = &object;
-  for (const std::string& name :
-       split(kind == nullptr ? "spec.replicas" : kind->scale->spec_replicas.substr(1), '.')) {
+  for (const std::string& name : names) {
     if (!at->is_object()) *at = json::Value::object();
+    if (!count && &name == &names.back()) return static_cast<void>(at->erase(name));
     at = &(*at)[name];
   }
-  *at = count;
+  *at = *count;
 }
 
 json::Value complete_scale(const api::schema::Resource& resource, const json::Value& object) {
@@ -102,6 +109,20 @@ api::ApiResult<json::Value> wanted_scale(Call& call, std::optional<PatchType> ty
   return apply_patch(*call.resource->type, *type, *patch, current);
 }
 
+// An apply removes what its manager has given up, and clients can write managedFields that name any field.
+// Admission sees only a Scale, so only the number of replicas is taken from the result.
+api::ApiResult<void> apply_replicas(Attempt& attempt, std::optional<std::int64_t> count) {
+  json::Value configuration = json::Value::object();
+  if (count) set_replicas(attempt.resource(), count, configuration);
+  COX_RETURN_IF_ERROR(apply_as_manager(attempt, configuration));
+  const std::string path = replicas_path(attempt.resource());
+  const bool given_up = find_scale_value(attempt.operation.object, path) == nullptr &&
+                        find_scale_value(attempt.old, path) != nullptr;
+  attempt.operation.object = attempt.old;
+  if (count || given_up) set_replicas(attempt.resource(), count, attempt.operation.object);
+  return {};
+}
+
 api::ApiResult<void> decode(Attempt& attempt) {
   std::optional<PatchType> type;
   if (attempt.call.info.verb == "patch") {
@@ -121,11 +142,8 @@ api::ApiResult<void> decode(Attempt& attempt) {
     return invalid_scale(attempt,
                          "Invalid value: " + std::to_string(count) + ": must be greater than or equal to 0");
   }
-  if (type == PatchType::kApply) {
-    json::Value configuration = json::Value::object();
-    if (replicas != nullptr) set_replicas(attempt.resource(), count, configuration);
-    return apply_as_manager(attempt, configuration);
-  }
+  if (type == PatchType::kApply)
+    return apply_replicas(attempt, replicas == nullptr ? std::nullopt : std::optional(count));
   attempt.operation.object = attempt.old;
   set_replicas(attempt.resource(), count, attempt.operation.object);
   return {};
