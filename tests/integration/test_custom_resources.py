@@ -36,6 +36,20 @@ def coxctl(s, *arguments, stdin=None):
     return done.stdout
 
 
+def test_no_object_is_stored_that_go_cannot_decode(s):
+    """One such object would end the lists and watches of an operator for all namespaces."""
+    root = {"type": "object", "x-kubernetes-preserve-unknown-fields": True, "properties": {"count": {"type": "integer"}}}
+    define(s, {"name": "v1", "served": True, "storage": True, "schema": {"openAPIV3Schema": root}})
+
+    def create(name, members):
+        return s.call("POST", V1, '{"apiVersion":"example.com/v1","kind":"Server","metadata":{"name":"%s"},%s}' % (name, members), JSON)
+    equal(create("a", '"count":1.0,"more":[1e6,-0.0,1.5,{"n":2.0}]').status, 201, "whole numbers with a fraction")
+    check(b'"count":1,"more":[1000000,0,1.5,{"n":2}]' in s.call("GET", V1).body, f"they are served as integers: {s.call('GET', V1).body}")
+    for name in ("Kind", "APIVersion", "\\u212aind", "apiVer\\u017fion"):  # Go ignores the case when it looks for the kind
+        equal(create("b", f'"{name}":5').status, 422, f"the member {name}")
+    equal(create("b", '"kinds":5,"spec":{"Kind":5}').status, 201, "other members")
+
+
 def test_coxctl_and_restart(s):
     define(s, version("v1", "address"))
     for address in ("a:1", "b:2"):

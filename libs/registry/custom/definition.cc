@@ -53,6 +53,30 @@ json::Value without_schema(const json::Value& settings) {
   return out;
 }
 
+// Go writes 1.0 as 1, and cannot read 1.0 into an integer, although the schema allows it there.
+void drop_zero_fractions(json::Value& value) {
+  if (value.is_array()) {
+    for (json::Value& item : value.as_array()) drop_zero_fractions(item);
+  } else if (value.is_object()) {
+    for (json::Member& member : value.as_object()) drop_zero_fractions(member.second);
+  } else if (value.type() == json::Type::kDouble) {
+    const double number = value.as_double();
+    if (std::fabs(number) < 0x1p63 && std::trunc(number) == number) value = static_cast<std::int64_t>(number);
+  }
+}
+
+// Clients in Go ignore the case of names when they look for the kind of an object, and would take these
+// members for it. In Unicode, the Kelvin sign is a K, and the long s is an s.
+void refuse_other_spellings(const json::Value& object, FieldErrors& errors) {
+  for (const json::Member& member : object.as_object()) {
+    if (member.first == "kind" || member.first == "apiVersion") continue;
+    for (const char* name : {"kind", "\u212aind", "apiversion", "apiver\u017fion"}) {
+      if (iequals(member.first, name))
+        errors.forbidden(member.first, "clients would take this field for kind or apiVersion: rename it");
+    }
+  }
+}
+
 // "com.example.stable.v1.Shirt"
 std::string type_name_of(const Definition& definition, std::string_view version) {
   std::vector<std::string> parts = split(definition.group, '.');
@@ -208,6 +232,7 @@ json::Value CustomKind::stored_form(json::Value object) const {
   if (definition.webhook.is_null()) object.set("apiVersion", storage.api_version);
   bring_into_shape(text_at(object, "apiVersion") == storage.api_version ? storage.schema() : schema(),
                    object);
+  drop_zero_fractions(object);
   return object;
 }
 
@@ -221,8 +246,9 @@ void CustomKind::check(const json::Value* old, const json::Value& object, bool o
     custom::check_value(*node, *object.find("status"), old->find("status"), root.member("status"), out);
   }
   rules_->check(object, old, out, warnings);
-  if (!scale) return;
   FieldErrors errors(out);
+  if (!only_status) refuse_other_spellings(object, errors);
+  if (!scale) return;
   if (!only_status) check_replicas(object, scale->spec_replicas, errors);
   check_replicas(object, scale->status_replicas, errors);
   if (const json::Value* selector = find_scale_value(object, scale->selector);

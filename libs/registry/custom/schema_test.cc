@@ -129,6 +129,8 @@ TEST_CASE("values are checked against their schema, but not where they are uncha
       {"{'type':'integer'}", "'2'",
        "a: Invalid value: 'string': a in body must be of type integer: 'string'"},
       {"{'type':'integer','format':'int32'}", "2147483648", "must be of type integer with format int32 in a"},
+      {"{'type':'number','format':'float'}", "-1e39", "must be of type number with format float in a"},
+      {"{'type':'number','format':'float'}", "3.4028235e38", ""},
       {"{'type':'integer','minimum':1}", "0",
        "a: Invalid value: 0: a in body should be greater than or equal to 1"},
       {"{'type':'number','maximum':1.5,'exclusiveMaximum':true}", "1.5", "should be less than 1.5"},

@@ -232,6 +232,11 @@ class Checker {
       FieldErrors(*out_).invalid(
           kNoField, "", "Checked value must be of type integer with format int32 in " + place.text());
     }
+    constexpr long double kBeyondFloat = 0x1.ffffffp127L;  // smaller numbers are rounded to a finite float
+    if (details.format == "float" && std::fabs(number) >= kBeyondFloat && fail()) {
+      FieldErrors(*out_).invalid(kNoField, "",
+                                 "Checked value must be of type number with format float in " + place.text());
+    }
     if (details.multiple_of) {
       const long double times = *details.multiple_of > 0 ? number / *details.multiple_of : 0.5L;
       if (std::fabs(times - std::round(times)) > 1e-9L)
