@@ -49,6 +49,7 @@ std::int64_t next_day(const TimeZone& zone, std::int64_t now, const Local& local
 std::optional<std::int64_t> next_cron_time(const CronSchedule& schedule, const TimeZone& zone,
                                            std::int64_t after) {
   if (schedule.every_seconds > 0) return after + schedule.every_seconds;
+  if (schedule.minutes == 0 || schedule.hours == 0) return std::nullopt;  // the field "," is valid and empty
   std::int64_t time = after + 1;
   while (time <= after + kLongest) {
     const Local local = local_time(zone, time);

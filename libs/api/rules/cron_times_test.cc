@@ -2,6 +2,7 @@
 
 #include <catch2/catch.hpp>
 
+#include <ctime>
 #include <string>
 
 #include "libs/common/base/clock.h"
@@ -57,6 +58,16 @@ TEST_CASE("the next time of a schedule") {
     CHECK(text(api::next_cron_time(*api::parse_cron_schedule(c.schedule), *zone, seconds(c.after))) ==
           c.next);
   }
+}
+
+TEST_CASE("a schedule without minutes or hours is not searched for years") {
+  const std::clock_t began = std::clock();
+  for (const char* text : {", * * * *", "* , * * *"}) {
+    const api::CronSchedule schedule = *api::parse_cron_schedule(text);
+    for (int i = 0; i < 50; ++i)
+      REQUIRE(!api::next_cron_time(schedule, *api::TimeZone::from_rule(kBerlin), 0));
+  }
+  CHECK(std::clock() - began < CLOCKS_PER_SEC);  // each search took a tenth of a second
 }
 
 TEST_CASE("the last time of a schedule, also after a long pause") {
