@@ -11,3 +11,17 @@ TEST_CASE("managedFields are removed from all objects of an answer, and strings 
   CHECK(coxswain::client::without_managers(answer, buffer) == R"([{"a":1)" + text + R"(},{"b":2}])");
   CHECK(coxswain::client::without_managers(text, buffer) == text);
 }
+
+// A user chooses the order of members in a template. If it decided what is removed, a controller would not
+// recognise the copy of the template that it has written in another order.
+TEST_CASE("managedFields are removed in every position and with every first member") {
+  const std::pair<std::string, std::string> rows[] = {
+      {R"({"managedFields":[{"manager":"m"}],"a":1})", R"({"a":1})"},
+      {R"({"a":1,"managedFields":[{"operation":"Update"}],"b":2})", R"({"a":1,"b":2})"},
+      {R"([{"managedFields":[{}]},{"managedFields":[{}]}])", "[{},{}]"},
+      {R"({"a\"managedFields":[{}],"managedFields":"text"})",
+       R"({"a\"managedFields":[{}],"managedFields":"text"})"}};
+  std::string buffer;
+  for (const auto& [text, expected] : rows)
+    CHECK(coxswain::client::without_managers(text, buffer) == expected);
+}
