@@ -1,6 +1,7 @@
 #include "libs/controllers/controller.h"
 
 #include "libs/client/api_client.h"
+#include "libs/common/log/contain.h"
 #include "libs/common/log/log.h"
 
 namespace coxswain {
@@ -36,7 +37,10 @@ void Controller::stop() {
 bool Controller::process_one(std::stop_token stop) {
   const std::optional<std::string> key = queue_.get(stop);
   if (!key) return false;
-  const ReconcileResult result = reconcile_(*key);
+  // An object that makes a library throw would do so again after each restart, and stop all controllers.
+  ReconcileResult result = Requeue::none();
+  if (!contain(options_.name, [&] { result = reconcile_(*key); }))
+    result = api::Status(500, "InternalError", "a library has thrown an exception");
   if (result.ok()) {
     queue_.forget(*key);
     if (result->after_ms >= 0) queue_.add_after(*key, result->after_ms);

@@ -142,6 +142,19 @@ TEST_CASE("work queue: slow keys wait behind fast keys, but do not starve") {
   CHECK(slow == 10);
 }
 
+TEST_CASE("controller retries a key after an exception") {
+  std::atomic<int> calls{0};
+  Controller controller({.name = "t", .queue = {.backoff_min_ms = 1}},
+                        [&](const std::string& key) -> ReconcileResult {
+                          if (++calls == 1) static_cast<void>(key.at(key.size()));
+                          return Requeue::none();
+                        });
+  controller.start();
+  controller.enqueue("k");
+  for (int i = 0; i < 10'000 && calls < 2; ++i) sleep_for_ms(2, {});
+  CHECK(calls == 2);
+}
+
 TEST_CASE("controller retries failures and never runs a key twice at once") {
   std::atomic<int> running{0}, calls{0};
   std::atomic<bool> overlapped{false};
