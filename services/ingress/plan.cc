@@ -22,6 +22,13 @@ constexpr std::size_t kMostBackendsOfNamespace = 1'000;
 constexpr std::size_t kMostEndpointsOfNamespace = 100'000;
 constexpr std::size_t kMostOwnerBytes = 900'000;  // a ConfigMap holds 1 MiB
 constexpr std::uint16_t kSshPort = 22;
+// With these annotations, ingress-nginx lets only some clients in. Manifests that have them expect that.
+constexpr const char* kAccessAnnotations[] = {"nginx.ingress.kubernetes.io/auth-type",
+                                              "nginx.ingress.kubernetes.io/auth-url",
+                                              "nginx.ingress.kubernetes.io/auth-tls-secret",
+                                              "nginx.ingress.kubernetes.io/allowlist-source-range",
+                                              "nginx.ingress.kubernetes.io/whitelist-source-range",
+                                              "nginx.ingress.kubernetes.io/denylist-source-range"};
 
 std::string owner_key(const std::string& host) {
   if (host.empty()) return "_";
@@ -173,6 +180,13 @@ class TableMaker {
 
   // All rules that lead to the same port of a Service share its endpoints.
   Backend backend(const IngressBackend& wanted, Report& report) {
+    for (const std::string name : kAccessAnnotations) {
+      if (!report.ingress->metadata.annotations.contains(name)) continue;
+      // The path stays in the table. Otherwise, a rule for a shorter path could serve it.
+      complain(report, "the paths are closed, because this controller cannot limit access as " + name +
+                           " demands: install ingress-nginx and name its class, or remove the annotation");
+      return {closed_, &closed_->endpoints};
+    }
     const IngressServiceBackend service = wanted.service.value_or({});
     const std::string& ns = report.ingress->metadata.namespace_;
     const std::string key = ns + "/" + service.name;
@@ -248,6 +262,7 @@ class TableMaker {
       Resolved{{},
                "the Ingresses of a namespace can lead to " + std::to_string(kMostBackendsOfNamespace) +
                    " ports of Services: remove some rules"});
+  const std::shared_ptr<const Resolved> closed_ = std::make_shared<const Resolved>();
   std::size_t owner_bytes_ = 0;
   std::map<std::tuple<std::string, std::string, int>, std::shared_ptr<const Resolved>> backends_;
 };

@@ -95,6 +95,23 @@ TEST_CASE("hosts and paths match as Kubernetes documents it") {
   }
 }
 
+TEST_CASE("paths that another controller would protect are closed instead of open to all") {
+  const std::vector<std::pair<std::string, unsigned>> rows{
+      {"nginx.ingress.kubernetes.io/auth-url", 503},
+      {"nginx.ingress.kubernetes.io/whitelist-source-range", 503},
+      {"nginx.ingress.kubernetes.io/proxy-body-size", 2}};
+  for (const auto& [annotation, expected] : rows) {
+    INFO(annotation);
+    World world;
+    world.add("a", {rule("a.test", "Prefix", "/", "2")}).add("a", {rule("a.test", "Prefix", "/admin", "2")});
+    std::const_pointer_cast<Ingress>(world.ingresses.back())->metadata.annotations[annotation] = "x";
+    CHECK(world.route("a.test", "/") == 2);
+    CHECK(world.route("a.test", "/admin/users") == expected);
+    CHECK((join(world.plan().reports.back().problems, "").find(annotation) != std::string::npos) ==
+          (expected == 503));
+  }
+}
+
 TEST_CASE("a default backend gets unmatched requests, except for the hosts of other namespaces") {
   World world;
   world.add("a", {rule("a.test", "Exact", "/", "1")}, R"("defaultBackend":)" + to_service("2") + ",");
