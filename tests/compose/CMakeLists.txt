@@ -2,4 +2,9 @@
 find_package(Python3 REQUIRED COMPONENTS Interpreter)
 add_test(NAME compose_ha COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/compose_ha.py ${PROJECT_BINARY_DIR})
 add_test(NAME compose_cluster COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/compose_cluster.py ${PROJECT_BINARY_DIR})
-set_tests_properties(compose_ha compose_cluster PROPERTIES LABELS e2e TIMEOUT 900 SKIP_RETURN_CODE 77 RUN_SERIAL TRUE)
+# Debian 12 has no compose plugin. Version 5 would need buildx, too.
+add_test(NAME compose_plugin COMMAND ${PROJECT_SOURCE_DIR}/tests/with-newer COXSWAIN_COMPOSE docker-compose docker-compose=2
+  ${PROJECT_BINARY_DIR}/new-compose ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/compose_cluster.py ${PROJECT_BINARY_DIR})
+add_test(NAME compose_sources COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/compose_sources.py)
+set_tests_properties(compose_sources PROPERTIES LABELS integration TIMEOUT 300)
+set_tests_properties(compose_ha compose_cluster compose_plugin PROPERTIES LABELS e2e TIMEOUT 900 SKIP_RETURN_CODE 77 RUN_SERIAL TRUE)

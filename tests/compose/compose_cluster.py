@@ -4,6 +4,7 @@
 usage: compose_cluster.py BUILD_DIR       exits 77 (skipped) where something that it needs is not there, and says what
 
 As compose_ha.py, it runs on a machine of its own, once with docker-compose 1.29 and once with the compose plugin, if there are both.
+COXSWAIN_COMPOSE can name the only program to use instead.
 """
 import json
 import os
@@ -90,11 +91,22 @@ def test_the_kubelet_finds_the_control_groups_of_its_pods(c):
     wait_until("pods have metrics", 60, lambda: "on-node-1" in c.kubectl("get", "--raw", "/apis/metrics.k8s.io/v1beta1/pods"), 1)
 
 
-def test_the_shop_of_the_readme_opens(c):
+def shop(*options):
+    return run("curl", "-fsS", "--noproxy", "*", "--max-time", "15", *options, "http://shop.localhost/cgi-bin/guestbook")
+
+
+def test_the_shop_of_the_readme_keeps_its_orders(c):
+    def node_of_database():
+        return c.kubectl("get", "pod", "db-0", "-n", "shop", "-o", "jsonpath={.spec.nodeName}")
     c.kubectl("apply", "-f", ROOT / "examples/shop/shop.yaml")
-    wait_until("the site answers", 120,
-               lambda: run("curl", "-fsS", "--noproxy", "*", "--max-time", "5", "http://shop.localhost/cgi-bin/guestbook"), 1)
-    c.kubectl("delete", "namespace", "shop", "--wait=false")
+    wait_until("the site takes an order", 120, lambda: "<li>boat</li>" in shop("-L", "-d", "entry=boat"), 1)
+    node = node_of_database()
+    c.kubectl("cordon", node)
+    c.kubectl("delete", "pod", "db-0", "-n", "shop")
+    wait_until("the new db-0 does not go to a node without its data", 60, lambda: "Unschedulable" in c.kubectl(
+        "get", "pod", "db-0", "-n", "shop", "-o", "jsonpath={.status.conditions[*].reason}"), 1)
+    c.kubectl("uncordon", node)
+    wait_until("it has the order", 120, lambda: node_of_database() == node and "<li>boat</li>" in shop(), 1)
 
 
 def test_a_daemon_that_crashes_comes_back(c):
@@ -113,6 +125,7 @@ def test_down_keeps_the_cluster_and_down_v_does_not(c):
     c.compose("up", "-d")
     c.wait_for_nodes()
     check_pods_reach_each_other(c.kubectl, 3)
+    wait_until("the shop has its order", 120, lambda: "<li>boat</li>" in shop(), 1)
     c.compose("down", "-v", "-t", "1")
     for what in (["ps", "-aq"], ["volume", "ls", "-q"]):
         check(not run("docker", *what).strip(), f"nothing is left: {what}")
@@ -136,9 +149,10 @@ def main():
         run(ROOT / "docker/make-base", "--include", ROOT / "tools/dev/packages-runtime.txt", "--include", ROOT / "tools/dev/packages-node.txt",
             "--save", home / "base.tar", timeout=600)
         for command in compose_commands():
-            (home / command[-1]).mkdir()
+            folder = home / os.path.basename(command[-1])
+            folder.mkdir()
             if code := subprocess.run([ROOT / "tests/e2e/with-dockerd", sys.executable, __file__, "--inside",
-                                       pathlib.Path(sys.argv[1]).resolve(), home / command[-1], *command]).returncode:
+                                       pathlib.Path(sys.argv[1]).resolve(), folder, *command]).returncode:
                 return code
         return 0
     except Failure as failure:

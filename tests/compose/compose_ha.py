@@ -43,6 +43,8 @@ def missing():
 
 
 def compose_commands():
+    if program := os.environ.get("COXSWAIN_COMPOSE"):
+        return [[program]]
     return [command for command in (["docker-compose"], ["docker", "compose"])
             if shutil.which(command[0]) and subprocess.run([*command, "version"], capture_output=True).returncode == 0]
 
@@ -298,7 +300,7 @@ def main():
         run(ROOT / "docker/make-base", "--include", ROOT / "tools/dev/packages-runtime.txt", "--save", home / "base.tar", timeout=400)
         print(f"  ok    the base is made ({time.monotonic() - started:.1f} s)", flush=True)
         for command in compose_commands():
-            if code := on_its_own_machine(sys.argv[1], home / command[-1], command):
+            if code := on_its_own_machine(sys.argv[1], home / os.path.basename(command[-1]), command):
                 return code
         return 0
     except Failure as failure:

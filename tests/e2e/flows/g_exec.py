@@ -98,6 +98,25 @@ def test_ports(c):
     check(re.search("failed to connect to " + where, text), f"kubectl says why: {text}")
 
 
+def test_a_current_kubectl_uses_websockets(c):
+    """kubectl falls back to SPDY without a message, so only its log shows which protocol it has used."""
+    if c.kubectl_minor < 31:
+        return
+    done = c.kubectl("exec", "web", "-c", "web", *N, "-v=8", "--", "echo", "here", ok=False)
+    check(done.stdout == "here\n" and "The subprotocol is v5.channel.k8s.io" in done.stderr, f"exec: {done}")
+    log = c.home / "port-forward.txt"
+    with open(log, "w") as output:
+        forward = subprocess.Popen([c.kubectl_binary, "port-forward", "pod/web", ":8080", *N, "-v=8"], stdout=output, stderr=output,
+                                   env=c.environment())
+    try:
+        port = wait_until("port-forward listens", 30, lambda: re.findall(r"127\.0\.0\.1:(\d+) -> 8080", log.read_text())[0])
+        check("name=web" in c.curl(f"http://127.0.0.1:{port}/cgi-bin/who"), "the web server answers")
+    finally:
+        forward.kill()
+        forward.wait()
+    check("negotiated protocol: SPDY/3.1+portforward.k8s.io" in log.read_text(), f"port-forward: {log.read_text()[-3000:]}")
+
+
 def test_a_program_uses_the_api(c):
     """The program uses the token, the CA certificate and the namespace that are mounted in its pod."""
     folder = "/var/run/secrets/kubernetes.io/serviceaccount"
