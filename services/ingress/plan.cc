@@ -22,13 +22,32 @@ constexpr std::size_t kMostBackendsOfNamespace = 1'000;
 constexpr std::size_t kMostEndpointsOfNamespace = 100'000;
 constexpr std::size_t kMostOwnerBytes = 900'000;  // a ConfigMap holds 1 MiB
 constexpr std::uint16_t kSshPort = 22;
-// With these annotations, ingress-nginx lets only some clients in. Manifests that have them expect that.
-constexpr const char* kAccessAnnotations[] = {"nginx.ingress.kubernetes.io/auth-type",
-                                              "nginx.ingress.kubernetes.io/auth-url",
-                                              "nginx.ingress.kubernetes.io/auth-tls-secret",
-                                              "nginx.ingress.kubernetes.io/allowlist-source-range",
-                                              "nginx.ingress.kubernetes.io/whitelist-source-range",
-                                              "nginx.ingress.kubernetes.io/denylist-source-range"};
+constexpr char kNginx[] = "nginx.ingress.kubernetes.io/";
+
+std::string nginx_setting(const Ingress& ingress, const char* name) {
+  const auto found = ingress.metadata.annotations.find(std::string(kNginx) + name);
+  return found == ingress.metadata.annotations.end() ? "" : found->second;
+}
+
+// The annotation with which ingress-nginx would let only some clients in, or null. The author of the Ingress
+// relies on it, so its paths must not be open to all.
+const char* access_limit(const Ingress& ingress) {
+  for (const char* name : {"auth-tls-secret", "auth-type", "auth-url", "denylist-source-range"}) {
+    if (!nginx_setting(ingress, name).empty()) return name;
+  }
+  for (const char* name : {"allowlist-source-range", "whitelist-source-range"}) {
+    const std::string ranges = nginx_setting(ingress, name);
+    if (!ranges.empty() && ranges.find("0.0.0.0/0") == std::string::npos) return name;
+  }
+  return nullptr;
+}
+
+// A client certificate is demanded for a whole host. The table cannot tell which paths a pattern covers.
+bool limits_whole_hosts(const Ingress& ingress) {
+  return access_limit(ingress) != nullptr &&
+         (!nginx_setting(ingress, "auth-tls-secret").empty() ||
+          nginx_setting(ingress, "use-regex") == "true" || !nginx_setting(ingress, "rewrite-target").empty());
+}
 
 std::string owner_key(const std::string& host) {
   if (host.empty()) return "_";
@@ -70,6 +89,7 @@ class TableMaker {
       add_rules(report);
       add_certificates(report);
     }
+    for (Report& report : out_.reports) close_if_limited(report);
     // The default backend of an Ingress with rules also serves unknown hosts, unless a site for all hosts
     // exists already.
     for (Report& report : out_.reports) {
@@ -159,6 +179,22 @@ class TableMaker {
     }
   }
 
+  void close_if_limited(Report& report) {
+    const char* limit = access_limit(*report.ingress);
+    if (limit == nullptr) return;
+    const bool whole_hosts = limits_whole_hosts(*report.ingress);
+    complain(report, std::string(whole_hosts ? "its hosts" : "its paths") +
+                         " are closed, because this controller cannot limit access as " + kNginx + limit +
+                         " demands: install ingress-nginx and name its class, or remove the annotation");
+    if (!whole_hosts) return;
+    for (const std::string& host : hosts_with_rules(*report.ingress)) {
+      Site* site = own_site(host, report);
+      if (site == nullptr) continue;
+      site->exact.clear();
+      site->prefix = {{"", Backend(closed_, &closed_->endpoints)}};
+    }
+  }
+
   void add_certificates(Report& report) {
     const Ingress& ingress = *report.ingress;
     bool all_hosts_done = false;
@@ -180,13 +216,8 @@ class TableMaker {
 
   // All rules that lead to the same port of a Service share its endpoints.
   Backend backend(const IngressBackend& wanted, Report& report) {
-    for (const std::string name : kAccessAnnotations) {
-      if (!report.ingress->metadata.annotations.contains(name)) continue;
-      // The path stays in the table. Otherwise, a rule for a shorter path could serve it.
-      complain(report, "the paths are closed, because this controller cannot limit access as " + name +
-                           " demands: install ingress-nginx and name its class, or remove the annotation");
-      return {closed_, &closed_->endpoints};
-    }
+    // A closed path stays in the table. Otherwise, a rule for a shorter path could serve it.
+    if (access_limit(*report.ingress) != nullptr) return {closed_, &closed_->endpoints};
     const IngressServiceBackend service = wanted.service.value_or({});
     const std::string& ns = report.ingress->metadata.namespace_;
     const std::string key = ns + "/" + service.name;

@@ -96,19 +96,26 @@ TEST_CASE("hosts and paths match as Kubernetes documents it") {
 }
 
 TEST_CASE("paths that another controller would protect are closed instead of open to all") {
-  const std::vector<std::pair<std::string, unsigned>> rows{
-      {"nginx.ingress.kubernetes.io/auth-url", 503},
-      {"nginx.ingress.kubernetes.io/whitelist-source-range", 503},
-      {"nginx.ingress.kubernetes.io/proxy-body-size", 2}};
-  for (const auto& [annotation, expected] : rows) {
-    INFO(annotation);
+  struct Row {
+    std::map<std::string, std::string> annotations;  // of the Ingress for /admin
+    unsigned root, admin;
+  };
+  const Row rows[] = {
+      {{{"auth-url", "http://login"}}, 2, 503},
+      {{{"whitelist-source-range", "10.0.0.0/8"}}, 2, 503},
+      {{{"auth-tls-secret", "a/ca"}}, 503, 503},
+      {{{"auth-type", "basic"}, {"use-regex", "true"}}, 503, 503},
+      {{{"auth-url", ""}, {"allowlist-source-range", "0.0.0.0/0"}, {"use-regex", "true"}}, 2, 2}};
+  for (const Row& row : rows) {
+    INFO(row.annotations.begin()->first);
     World world;
     world.add("a", {rule("a.test", "Prefix", "/", "2")}).add("a", {rule("a.test", "Prefix", "/admin", "2")});
-    std::const_pointer_cast<Ingress>(world.ingresses.back())->metadata.annotations[annotation] = "x";
-    CHECK(world.route("a.test", "/") == 2);
-    CHECK(world.route("a.test", "/admin/users") == expected);
-    CHECK((join(world.plan().reports.back().problems, "").find(annotation) != std::string::npos) ==
-          (expected == 503));
+    auto& annotations = std::const_pointer_cast<Ingress>(world.ingresses.back())->metadata.annotations;
+    for (const auto& [name, value] : row.annotations)
+      annotations["nginx.ingress.kubernetes.io/" + name] = value;
+    CHECK(world.route("a.test", "/") == row.root);
+    CHECK(world.route("a.test", "/admin/users") == row.admin);
+    CHECK(world.plan().reports.back().problems.size() == (row.admin == 503 ? 1 : 0));
   }
 }
 
