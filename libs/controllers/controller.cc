@@ -40,7 +40,7 @@ bool Controller::process_one(std::stop_token stop) {
   // An object that makes a library throw would do so again after each restart, and stop all controllers.
   ReconcileResult result = Requeue::none();
   if (!contain(options_.name, [&] { result = reconcile_(*key); }))
-    result = api::Status(500, "InternalError", "a library has thrown an exception");
+    result = api::Status(500, "InternalError", "the reconciliation threw an exception; the log has its text");
   if (result.ok()) {
     queue_.forget(*key);
     if (result->after_ms >= 0) queue_.add_after(*key, result->after_ms);

@@ -36,8 +36,8 @@ def coxctl(s, *arguments, stdin=None):
     return done.stdout
 
 
-def test_no_object_is_stored_that_go_cannot_decode(s):
-    """One such object would end the lists and watches of an operator for all namespaces."""
+def test_whole_numbers_and_the_kind_stay_readable_for_go(s):
+    """One unreadable object would end the lists and watches of an operator for all namespaces."""
     root = {"type": "object", "x-kubernetes-preserve-unknown-fields": True, "properties": {"count": {"type": "integer"}}}
     define(s, {"name": "v1", "served": True, "storage": True, "schema": {"openAPIV3Schema": root}})
 

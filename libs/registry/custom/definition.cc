@@ -67,9 +67,10 @@ void drop_zero_fractions(json::Value& value) {
 
 // Clients in Go ignore the case of names when they look for the kind of an object, and would take these
 // members for it. In Unicode, the Kelvin sign is a K, and the long s is an s.
-void refuse_other_spellings(const json::Value& object, FieldErrors& errors) {
+void refuse_other_spellings(const json::Value* old, const json::Value& object, FieldErrors& errors) {
   for (const json::Member& member : object.as_object()) {
     if (member.first == "kind" || member.first == "apiVersion") continue;
+    if (old != nullptr && old->find(member.first) != nullptr) continue;  // an earlier release has stored it
     for (const char* name : {"kind", "\u212aind", "apiversion", "apiver\u017fion"}) {
       if (iequals(member.first, name))
         errors.forbidden(member.first, "clients would take this field for kind or apiVersion: rename it");
@@ -247,7 +248,7 @@ void CustomKind::check(const json::Value* old, const json::Value& object, bool o
   }
   rules_->check(object, old, out, warnings);
   FieldErrors errors(out);
-  if (!only_status) refuse_other_spellings(object, errors);
+  if (!only_status) refuse_other_spellings(old, object, errors);
   if (!scale) return;
   if (!only_status) check_replicas(object, scale->spec_replicas, errors);
   check_replicas(object, scale->status_replicas, errors);

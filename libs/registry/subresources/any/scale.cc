@@ -40,17 +40,20 @@ std::string replicas_path(const api::schema::Resource& resource) {
   return kind == nullptr ? ".spec.replicas" : kind->scale->spec_replicas;
 }
 
-// Without a count, the field is removed.
-void set_replicas(const api::schema::Resource& resource, std::optional<std::int64_t> count,
-                  json::Value& object) {
-  const std::vector<std::string> names = split(replicas_path(resource).substr(1), '.');
+void set_replicas(const api::schema::Resource& resource, std::int64_t count, json::Value& object) {
   json::Value* at = &object;
-  for (const std::string& name : names) {
+  for (const std::string& name : split(replicas_path(resource).substr(1), '.')) {
     if (!at->is_object()) *at = json::Value::object();
-    if (!count && &name == &names.back()) return static_cast<void>(at->erase(name));
     at = &(*at)[name];
   }
-  *at = *count;
+  *at = count;
+}
+
+void remove_replicas(const api::schema::Resource& resource, json::Value& object) {
+  const std::vector<std::string> names = split(replicas_path(resource).substr(1), '.');
+  json::Value* parent = &object;
+  for (std::size_t i = 0; parent != nullptr && i + 1 < names.size(); ++i) parent = parent->find(names[i]);
+  if (parent != nullptr) parent->erase(names.back());
 }
 
 json::Value complete_scale(const api::schema::Resource& resource, const json::Value& object) {
@@ -113,13 +116,15 @@ api::ApiResult<json::Value> wanted_scale(Call& call, std::optional<PatchType> ty
 // Admission sees only a Scale, so only the number of replicas is taken from the result.
 api::ApiResult<void> apply_replicas(Attempt& attempt, std::optional<std::int64_t> count) {
   json::Value configuration = json::Value::object();
-  if (count) set_replicas(attempt.resource(), count, configuration);
+  if (count) set_replicas(attempt.resource(), *count, configuration);
   COX_RETURN_IF_ERROR(apply_as_manager(attempt, configuration));
-  const std::string path = replicas_path(attempt.resource());
-  const bool given_up = find_scale_value(attempt.operation.object, path) == nullptr &&
-                        find_scale_value(attempt.old, path) != nullptr;
+  const bool given_up =
+      find_scale_value(attempt.operation.object, replicas_path(attempt.resource())) == nullptr;
   attempt.operation.object = attempt.old;
-  if (count || given_up) set_replicas(attempt.resource(), count, attempt.operation.object);
+  if (count)
+    set_replicas(attempt.resource(), *count, attempt.operation.object);
+  else if (given_up)
+    remove_replicas(attempt.resource(), attempt.operation.object);
   return {};
 }
 
