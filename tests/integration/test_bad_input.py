@@ -132,6 +132,13 @@ def test_queries(s):
     refused(s.call("DELETE", MAPS + "/none"), 404, "NotFound", "deleting what is not there")
 
 
+def test_one_object_cannot_widen_a_table_without_limit(s):
+    """kubectl pads the rows of all namespaces to the longest cell."""
+    equal(s.call("POST", "/api/v1/namespaces/default/secrets", {"metadata": {"name": "a"}, "type": "é" * 50_000}).status, 201, "a long type")
+    table = s.call("GET", "/api/v1/namespaces/default/secrets", None, {"Accept": "application/json;as=Table;v=v1;g=meta.k8s.io"}).json()
+    equal(table["rows"][0]["cells"][:2], ["a", "é" * 1024 + "..."], "the cells")
+
+
 def forge_owners(s, path, *entries):
     """Clients may write any managedFields. A later apply then removes the fields that its manager seems to have given up."""
     version = s.call("GET", path).json()["apiVersion"]

@@ -104,7 +104,9 @@ bool none_refuses(std::span<const api::Requirement> requirements, std::string_vi
 
 std::uint32_t sieve_term(std::string_view key) { return fnv1a_32(key); }
 std::uint32_t sieve_term(std::string_view key, std::string_view value) {
-  return 31 * fnv1a_32(key) + fnv1a_32(value);
+  constexpr std::size_t kMostHashed =
+      256;  // a field can have a megabyte, and the sieve may let too much pass
+  return 31 * fnv1a_32(key) + fnv1a_32(value.substr(0, kMostHashed));
 }
 
 auto place_of(const api::FieldTerm& term) {
@@ -187,11 +189,13 @@ bool Selection::matches(const store::Entry& entry, const Selectable& selectable)
     if (field_value(entry, selectable, at->field) != at->value) return false;
   }
   while (at != fields_.end()) {
-    const api::FieldTerm refused{at->field, std::string(field_value(entry, selectable, at->field)), false};
-    const auto by_place = [](const auto& a, const auto& b) { return place_of(a) < place_of(b); };
-    if (std::binary_search(at, fields_.end(), refused, by_place)) return false;
-    at = std::partition_point(at, fields_.end(),
-                              [&](const auto& term) { return term.field == refused.field; });
+    const std::string_view field = at->field, value = field_value(entry, selectable, field);
+    const auto end =
+        std::partition_point(at, fields_.end(), [&](const auto& term) { return term.field == field; });
+    // The value is not copied, because it can have a megabyte.
+    const auto same = std::partition_point(at, end, [&](const auto& term) { return term.value < value; });
+    if (same != end && same->value == value) return false;
+    at = end;
   }
   return true;
 }

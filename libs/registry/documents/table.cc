@@ -3,6 +3,7 @@
 #include "libs/api/meta/human_duration.h"
 #include "libs/common/base/clock.h"
 #include "libs/common/base/strings.h"
+#include "libs/common/base/utf8.h"
 #include "libs/registry/custom/definition.h"
 #include "libs/registry/documents/selectable.h"
 
@@ -140,6 +141,12 @@ json::Value table_row(const api::schema::Resource& resource, const Strategy& str
   const CustomKind* kind = custom_kind(resource);
   json::Array cells = kind != nullptr ? kind->table_cells(object, now_unix_ms)
                                       : cells_of(resource, strategy, object, now_unix_ms);
+  // kubectl pads the rows of all namespaces to the longest cell.
+  constexpr std::size_t kLongestCell = 2048;
+  for (json::Value& cell : cells) {
+    if (cell.is_string() && cell.as_string().size() > kLongestCell)
+      cell = std::string(utf8_start(cell.as_string(), kLongestCell)) + "...";
+  }
   json::Value row = json::Value::object();
   row.set("cells", std::move(cells));
   if (include_object == "Object") {
