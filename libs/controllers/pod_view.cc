@@ -95,8 +95,10 @@ void from_json(const json::Value& value, PodView& pod) {
   for (const auto& condition : list_at(*status, "conditions")) {
     if (condition.get_string("type") == "PodScheduled" && condition.get_string("status") == "True")
       pod.bound_ms = std::max(pod.bound_ms, time_at(condition, "lastTransitionTime"));
-    if (condition.get_string("type") == "DisruptionTarget")
+    if (condition.get_string("type") == "DisruptionTarget") {
       pod.disrupted = condition.get_string("status") == "True";
+      pod.drained = condition.get_string("reason") == "EvictionByEvictionAPI";
+    }
     if (condition.get_string("type") != "Ready") continue;
     pod.ready = condition.get_string("status") == "True";
     pod.ready_since_ms = time_at(condition, "lastTransitionTime");

@@ -54,6 +54,7 @@ struct PodView : client::PodKind {
   std::int32_t restarts = 0;        // the highest restart count of any container
   std::int64_t deletion_cost = 0;   // controller.kubernetes.io/pod-deletion-cost
   bool disrupted = false;           // evicted by the cluster: condition DisruptionTarget
+  bool drained = false;             // that condition comes from a request to the Eviction API
   std::int64_t overdue_ms = 0;      // when quotas stop counting the pod (api/rules/quota_usage.h)
   bool mirror = false;              // a mirror pod, whose labels the node has chosen
   bool has_finalizers = false;

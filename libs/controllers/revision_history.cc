@@ -225,6 +225,15 @@ api::ApiResult<RevisionPointer> RevisionHistory::create(const RevisionOwner& own
     if (!existing.ok()) return existing.error();
     RevisionPointer revision = read_revision(*existing);
     if (revision->digest == digest) return revision;
+    const auto* controller = controller_of(revision->metadata.ownerReferences);
+    if (controller != nullptr && controller->uid == claimant.uid &&
+        collision_wait_ms(collisions.value_or(0), revision->metadata.created_ms, tools_.clock.unix_ms()) >
+            0) {
+      return api::Status(
+          500, "InternalError",
+          "the ControllerRevision " + name +
+              " has another template than it was created with: check whether admission changes it");
+    }
     collisions = collisions.value_or(0) + 1;
   }
 }

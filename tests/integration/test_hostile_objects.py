@@ -204,5 +204,64 @@ def test_the_daemons_survive_and_come_to_rest(s):
         shutil.rmtree(s.data)
 
 
+def workload(metadata={}, spec={}, **more):
+    return {**WORKLOAD, "template": {"metadata": {"labels": LABELS, **metadata}, "spec": {**POD, **spec}}, **more}
+
+
+def check_few_writes(s, workloads):
+    """Creates each workload in a namespace of its own. A controller in a loop writes more than 100 times a second."""
+    def revision():
+        return int(s.call("GET", MAPS).json()["metadata"]["resourceVersion"])
+    busy = {}
+    for name, (resource, spec) in workloads.items():
+        s.call("POST", "/api/v1/namespaces", {"metadata": {"name": name}})
+        made = s.call("POST", collection(f"apps/v1/{resource}", name), {"metadata": {"name": "a"}, "spec": spec})
+        equal(made.status, 201, made.body)
+        path = f"{collection(f'apps/v1/{resource}', name)}/a"
+        wait_until(f"the controller has seen {name}", 60, lambda: s.call("GET", path).json()["status"] != made.json()["status"])
+        before, began = revision(), time.monotonic()
+        time.sleep(2)
+        if (rate := (revision() - before) / (time.monotonic() - began)) > 30:
+            busy[name] = int(rate)
+        s.call("DELETE", path)
+    equal(busy, {}, "writes a second")
+
+
+def test_a_template_that_is_stored_differently_causes_no_loop(s):
+    """The controller must not take its own ReplicaSet or revision for a collision of hashes again and again."""
+    admission, epoch = "/apis/admissionregistration.k8s.io/v1", {"deletionTimestamp": "1970-01-01T00:00:00Z"}
+    rule = {"apiGroups": ["apps"], "apiVersions": ["v1"], "operations": ["CREATE"], "resources": ["replicasets", "controllerrevisions"]}
+    change = "[JSONPatch{op: 'add', path: (has(object.spec) ? '' : '/data') + '/spec/template/spec/hostname', value: 'changed'}]"
+    for resource, spec in {"policies": {"matchConstraints": {"resourceRules": [rule]}, "reinvocationPolicy": "Never",
+                                        "matchConditions": [{"name": "a", "expression": "request.namespace.startsWith('changed')"}],
+                                        "mutations": [{"patchType": "JSONPatch", "jsonPatch": {"expression": change}}]},
+                           "policybindings": {"policyName": "p"}}.items():
+        equal(s.call("POST", f"{admission}/mutatingadmission{resource}", {"metadata": {"name": "p"}, "spec": spec}).status, 201, resource)
+    with daemons(s):
+        check_few_writes(s, {f"{why}-{resource}": (resource, workload(metadata, replicas=0)) for resource in ("deployments", "statefulsets")
+                             for why, metadata in (("epoch", epoch), ("changed", {}))})
+
+
+def test_a_stateful_set_makes_no_pods_that_it_would_release(s):
+    """A ReplicaSet without replicas would adopt and delete each of them."""
+    s.call("POST", "/api/v1/namespaces", {"metadata": {"name": "a"}})
+    equal(s.call("POST", collection("apps/v1/replicasets", "a"), {"metadata": {"name": "b"}, "spec": workload(replicas=0)}).status, 201, "made")
+    selector = {"matchLabels": LABELS, "matchExpressions": [{"key": "apps.kubernetes.io/pod-index", "operator": "DoesNotExist"}]}
+    with daemons(s):
+        check_few_writes(s, {"a": ("statefulsets", workload({}, {"terminationGracePeriodSeconds": 0}, selector=selector))})
+
+
+def test_pods_that_are_evicted_at_once_are_replaced_slowly(s):
+    s.call("POST", collection("v1/nodes"), {**first_object("v1/nodes", "n"), "spec": {"taints": [{"key": "k", "effect": "NoExecute"}]}})
+    gone = {"nodeName": "n", "terminationGracePeriodSeconds": 0}
+    briefly = {**gone, "tolerations": [{"operator": "Exists", "effect": "NoExecute", "tolerationSeconds": 0},
+                                       {"operator": "Exists", "effect": "NoSchedule"}]}
+    surge = {"rollingUpdate": {"maxSurge": 1, "maxUnavailable": 0}}
+    with daemons(s):
+        check_few_writes(s, {"replicas": ("replicasets", workload({}, gone)), "stateful": ("statefulsets", workload({}, gone)),
+                             "daemon": ("daemonsets", workload({}, briefly)),
+                             "surge": ("daemonsets", workload({"finalizers": ["a.b/c"]}, briefly, updateStrategy=surge))})
+
+
 if __name__ == "__main__":
     main(globals())

@@ -138,6 +138,9 @@ bool is_zero(const std::optional<T>& value) {
   return !value.has_value();
 }
 
+// A zero time would be written as null, which the api-server drops. The object must be the same afterwards.
+static bool is_zero(const std::optional<Time>& value) { return !value || value->is_zero(); }
+
 static void read(const json::Value& value, Texts& out) {
   if (!value.is_array()) return;
   out.reserve(value.as_array().size());

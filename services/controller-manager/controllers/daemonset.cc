@@ -28,7 +28,9 @@ class DaemonSets {
         nodes_(context.informers.get<Node>().lister()),
         pods_(context.informers.get<PodView>().lister()),
         control_(context, kDaemonSets, kComponent),
-        history_(context, kDaemonSets, std::string(kRevisionLabel)) {}
+        history_(context, kDaemonSets, std::string(kRevisionLabel)) {
+    failures_.watch(context.informers.get<PodView>(), kDaemonSets);
+  }
   ReconcileResult reconcile(const std::string& key);
 
  private:
@@ -43,7 +45,7 @@ class DaemonSets {
   const client::Lister<PodView>& pods_;
   PodControl control_;
   RevisionHistory history_;
-  FailureMemory failures_;
+  FailureMemory failures_{[](const PodView& pod) { return target_node(pod); }};
 };
 
 // Pods have the hash of their revision as a label.
@@ -119,8 +121,7 @@ ReconcileResult DaemonSets::sync(const std::string& key, const DaemonSet& set, c
   const std::vector<PodPointer>& pods = **claimed;
   const DaemonPlacement placement(set);
   const DaemonRevision revision = current_revision(set, revisions);
-  const FailedPlaces failed =
-      failures_.remember(key, pods, [](const PodView& pod) { return target_node(pod); });
+  const FailedPlaces failed = failures_.remember(key, pods);
   DaemonSetPlan plan =
       plan_daemonset(set, nodes(placement), pods, revision, failed, context_.clock.unix_ms());
   ReconcileResult result =

@@ -43,6 +43,8 @@ class Round {
   std::int64_t scaled(const std::optional<api::IntOrString>& value) const;
   bool available(const PodView& pod);
   void look_again(std::int64_t wait_ms);
+  bool waits_after_failures(const std::string& node);
+  void create_on(const std::string& node);
   Pair pair_of(const NodePods& on_node) const;
 
   void manage(const NodePods& on_node);
@@ -97,6 +99,17 @@ void Round::look_again(std::int64_t wait_ms) {
     plan_.recheck_ms = std::max<std::int64_t>(wait_ms, 1);
 }
 
+bool Round::waits_after_failures(const std::string& node) {
+  const auto rounds = failed_.find(node);
+  const std::int64_t wait_ms = rounds == failed_.end() ? 0 : no_pods_before(rounds->second) - now_;
+  if (wait_ms > 0) look_again(wait_ms);
+  return wait_ms > 0;
+}
+
+void Round::create_on(const std::string& node) {
+  if (!waits_after_failures(node)) plan_.create.push_back(node);
+}
+
 bool Round::available(const PodView& pod) {
   if (!pod.ready) return false;
   if (pod.available(set_.spec.minReadySeconds, now_)) return true;
@@ -124,15 +137,9 @@ std::vector<PodPointer> Round::running(const NodePods& on_node) {
       out.push_back(pod);
       continue;
     }
-    const auto rounds = failed_.find(on_node.node.name);
-    const std::int64_t wait_ms =
-        pod->phase == "Failed" && rounds != failed_.end() ? no_pods_before(rounds->second) - now_ : 0;
-    if (wait_ms > 0) {
-      look_again(wait_ms);
-    } else {
-      plan_.remove.push_back(pod);
-      plan_.finished.push_back(pod);
-    }
+    if (pod->phase == "Failed" && waits_after_failures(on_node.node.name)) continue;
+    plan_.remove.push_back(pod);
+    plan_.finished.push_back(pod);
   }
   return out;
 }
@@ -158,14 +165,14 @@ void Round::manage(const NodePods& on_node) {
     for (const auto& pod : on_node.pods)
       if (pod->node.empty() && !pod->metadata.deleting) plan_.remove.push_back(pod);
   } else if (on_node.node.fits && on_node.pods.empty()) {
-    plan_.create.push_back(on_node.node.name);
+    create_on(on_node.node.name);
   } else if (on_node.node.keeps) {
     std::vector<PodPointer> pods = running(on_node);
     if (surges_ && pods.empty() && on_node.node.fits) {
       const bool waits = std::any_of(on_node.pods.begin(), on_node.pods.end(), [&](const PodPointer& pod) {
         return !pod->metadata.deleting;  // a failed pod must be deleted first
       });
-      if (!waits) plan_.create.push_back(on_node.node.name);
+      if (!waits) create_on(on_node.node.name);
     } else if (surges_ && pods.size() > 1) {
       keep_pair(std::move(pods));
     } else {
@@ -228,13 +235,13 @@ void Round::surge(std::int64_t max_surge) {
     } else if (is_available) {
       candidates.push_back(on_node.node.name);
     } else {
-      plan_.create.push_back(on_node.node.name);
+      create_on(on_node.node.name);
     }
   }
   for (std::size_t i = 0; i < leaving.size() && available_nodes > wanted_; ++i, --available_nodes)
     plan_.remove.push_back(leaving[i]);
   for (std::size_t i = 0; i < candidates.size() && surging < max_surge; ++i, ++surging)
-    plan_.create.push_back(candidates[i]);
+    create_on(candidates[i]);
 }
 
 void Round::roll() {

@@ -156,14 +156,35 @@ TEST_CASE("failed pods of a DaemonSet are replaced more and more slowly") {
   const std::vector<DaemonNode> nodes = {{"n1", true, true}};
   auto failed = std::make_shared<PodView>(*pod("n1:new:failed"));
   failed->metadata.created_ms = kNow - 1000;
-  FailureMemory memory;
-  const auto rounds = memory.remember("set", {failed}, [](const PodView& p) { return target_node(p); });
+  FailureMemory memory([](const PodView& p) { return target_node(p); });
+  const auto rounds = memory.remember("set", {failed});
   const auto plan = plan_daemonset(daemon_set(1, 0), nodes, {failed}, kRevision, rounds, kNow);
   CHECK(plan.remove.empty());
   CHECK(plan.create.empty());
   CHECK(plan.recheck_ms == kFirstFailureWaitMs - 1000);
   CHECK(plan_daemonset(daemon_set(1, 0), nodes, {failed}, kRevision, rounds, kNow + 1000).finished.size() ==
         1);
+  CHECK(plan_daemonset(daemon_set(1, 0), nodes, {}, kRevision, rounds, kNow).create.empty());
+  CHECK(plan_daemonset(daemon_set(1, 0), nodes, {}, kRevision, rounds, kNow + 1000).create.size() == 1);
+  failed->metadata.deleting = true;  // for example by a rollout
+  CHECK(memory.remember("other", {failed}).empty());
+  failed->disrupted = failed->drained = true;
+  CHECK(memory.remember("other", {failed}).empty());
+}
+
+TEST_CASE("only the latest places of failed pods are remembered") {
+  FailureMemory memory([](const PodView& p) { return p.node; });
+  std::vector<PodPointer> pods;
+  for (std::size_t i = 0; i <= kMostPlaces; ++i) {
+    auto failed = std::make_shared<PodView>();
+    failed->phase = "Failed";
+    failed->node = std::to_string(i);
+    failed->metadata.created_ms = static_cast<std::int64_t>(i);
+    pods.push_back(failed);
+  }
+  const FailedPlaces places = memory.remember("set", pods);
+  CHECK(places.size() == kMostPlaces / 2);
+  CHECK(places.contains(pods.back()->node));
 }
 
 TEST_CASE("which nodes fit a DaemonSet") {

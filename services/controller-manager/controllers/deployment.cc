@@ -1,6 +1,7 @@
 // Rolls pod templates out through ReplicaSets.
 #include "libs/client/event_recorder.h"
 #include "libs/controllers/builder.h"
+#include "libs/controllers/name_hash.h"
 #include "libs/controllers/pod_view.h"
 #include "libs/controllers/turn.h"
 #include "services/controller-manager/context.h"
@@ -91,6 +92,10 @@ ReconcileResult Deployments::create_set(const Deployment& d, const ReplicaSet& s
   if (ours && comparable_template(existing->spec.template_) == comparable_template(d.spec.template_)) {
     return Requeue::after(50);
   }
+  const std::int64_t wait_ms =
+      collision_wait_ms(d.status.collisionCount.value_or(0), existing->metadata.creationTimestamp.unix_ms,
+                        context_.clock.unix_ms());
+  if (ours && wait_ms > 0) return Requeue::after(wait_ms);
   return count_collision(d);
 }
 

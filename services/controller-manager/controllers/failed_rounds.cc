@@ -3,12 +3,27 @@
 #include <algorithm>
 #include <functional>
 
+#include "libs/controllers/ownership.h"
+
 namespace coxswain::controllers {
 namespace {
 
 constexpr std::size_t kMaxRounds = 10;  // the back-off has reached its maximum by this round
 
-bool failed(const PodView& pod) { return pod.phase == "Failed" || (pod.metadata.deleting && pod.disrupted); }
+// A pod that a rollout or a user deletes may end with the phase Failed, too. That is no reason to wait, and
+// neither is a drain: each of these deletions takes a request, so they cause no loop.
+bool failed(const PodView& pod) {
+  return pod.metadata.deleting ? pod.disrupted && !pod.drained : pod.phase == "Failed";
+}
+
+// Users choose the names of pods and of their nodes, so an owner could collect any number of places.
+void forget_older_half(FailedPlaces& places) {
+  std::vector<FailedPlaces::iterator> all;
+  for (auto at = places.begin(); at != places.end(); ++at) all.push_back(at);
+  std::sort(all.begin(), all.end(), [](auto a, auto b) { return a->second.front() < b->second.front(); });
+  all.resize(all.size() - kMostPlaces / 2);
+  for (const auto at : all) places.erase(at);
+}
 
 }  // namespace
 
@@ -34,18 +49,37 @@ std::int64_t no_pods_before(const FailedRounds& rounds) {
   return rounds[0] + wait;
 }
 
-FailedPlaces FailureMemory::remember(const std::string& owner, const std::vector<PodPointer>& pods,
-                                     std::string (*place)(const PodView& pod)) {
+void FailureMemory::add(const std::string& owner, const std::vector<PodPointer>& pods) {
   std::map<std::string, std::vector<PodPointer>> now;
   for (const auto& pod : pods) {
-    if (failed(*pod)) now[place(*pod)].push_back(pod);
+    if (failed(*pod)) now[place_(*pod)].push_back(pod);
   }
+  for (const auto& [name, failures] : now) {
+    FailedRounds& rounds = owners_[owner][name];
+    rounds = remember_failures(rounds, failures);
+  }
+  if (!now.empty() && owners_[owner].size() > kMostPlaces) forget_older_half(owners_[owner]);
+}
+
+// The controller reconciles the owner after each such change, and calls forget() if the owner does not exist.
+void FailureMemory::watch(client::Informer<PodView>& pods, const client::ResourceInfo& kind) {
+  pods.add_handler([this, kind](const client::Change<PodView>& change) {
+    const PodView& pod = *change.object;
+    if (change.type != client::ChangeType::kDeleted || !pod.disrupted) return;
+    const std::string owner = controller_key(kind, pod.metadata.namespace_, pod.metadata.ownerReferences);
+    if (owner.empty()) return;
+    const auto gone = std::make_shared<PodView>(pod);
+    gone->metadata.deleting = true;  // without a grace period, the pod never had a deletionTimestamp
+    const std::lock_guard lock(mutex_);
+    add(owner, {gone});
+  });
+}
+
+FailedPlaces FailureMemory::remember(const std::string& owner, const std::vector<PodPointer>& pods) {
   const std::lock_guard lock(mutex_);
+  add(owner, pods);
   const auto known = owners_.find(owner);
-  if (now.empty()) return known == owners_.end() ? FailedPlaces() : known->second;
-  FailedPlaces& places = owners_[owner];
-  for (const auto& [name, failures] : now) places[name] = remember_failures(places[name], failures);
-  return places;
+  return known == owners_.end() ? FailedPlaces() : known->second;
 }
 
 void FailureMemory::forget(const std::string& owner) {

@@ -12,6 +12,7 @@
 #include <string>
 #include <vector>
 
+#include "libs/client/informer.h"
 #include "libs/common/base/text_map.h"
 #include "libs/controllers/pod_view.h"
 
@@ -32,16 +33,25 @@ std::int64_t no_pods_before(const FailedRounds& rounds);
 // The failed rounds of one owner, by node (DaemonSet) or by pod name (StatefulSet). Each node or name has its
 // own back-off, because the owner's other pods may be healthy.
 using FailedPlaces = std::map<std::string, FailedRounds>;
+inline constexpr std::size_t kMostPlaces = 10'000;  // of one owner; twice the nodes of a large cluster
 
 // Remembers the rounds of all owners. Thread-safe.
 class FailureMemory {
  public:
-  // `place` returns a pod's key in FailedPlaces. The result contains only keys with failed pods.
-  FailedPlaces remember(const std::string& owner, const std::vector<PodPointer>& pods,
-                        std::string (*place)(const PodView& pod));
+  // `place` returns a pod's key in FailedPlaces.
+  explicit FailureMemory(std::string (*place)(const PodView& pod)) : place_(place) {}
+
+  // Also remembers the evicted pods of this kind's owners that are gone before their owner is reconciled.
+  // Call it before the controller watches the pods, so that the reconciliation knows of them.
+  void watch(client::Informer<PodView>& pods, const client::ResourceInfo& kind);
+  // The result contains only keys with failed pods.
+  FailedPlaces remember(const std::string& owner, const std::vector<PodPointer>& pods);
   void forget(const std::string& owner);  // call it when the owner is deleted
 
  private:
+  void add(const std::string& owner, const std::vector<PodPointer>& pods);  // with mutex_
+
+  std::string (*const place_)(const PodView& pod);
   std::mutex mutex_;
   TextMap<FailedPlaces> owners_;  // by key; guarded by mutex_
 };

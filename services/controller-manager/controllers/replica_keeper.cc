@@ -11,7 +11,10 @@ ReplicaKeeper::ReplicaKeeper(Context& context, const Sets& sets, std::string com
     : context_(context),
       sets_(sets),
       pods_(context.informers.get<PodView>().lister()),
-      control_(context, sets.kind, std::move(component)) {}
+      control_(context, sets.kind, std::move(component)),
+      failures_([](const PodView&) { return std::string(); }) {
+  failures_.watch(context.informers.get<PodView>(), sets.kind);
+}
 
 std::map<std::string, int> ReplicaKeeper::related_per_node(const ReplicaSet& set) const {
   std::map<std::string, int> out;
@@ -69,7 +72,7 @@ ReconcileResult ReplicaKeeper::reconcile(const std::string& key, const ReplicaSe
   // The pods per node matter only for a scale-down, and counting them means reading the sibling sets.
   const bool shrinks = static_cast<int>(owned.size()) > set->spec.replicas.value_or(1);
   const auto related = shrinks ? related_per_node(*set) : std::map<std::string, int>{};
-  FailedPlaces failed = failures_.remember(key, owned, [](const PodView&) { return std::string(); });
+  FailedPlaces failed = failures_.remember(key, owned);
   const ReplicaSetPlan plan = plan_replicaset(*set, owned, related, context_.clock.unix_ms(), failed[""]);
   ReconcileResult managed = Requeue::none();
   const auto& meta = set->metadata;

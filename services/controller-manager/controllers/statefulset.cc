@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <set>
 
+#include "libs/api/rules/selector.h"
 #include "libs/client/event_recorder.h"
 #include "libs/controllers/builder.h"
 #include "libs/controllers/pod_control.h"
@@ -28,7 +29,9 @@ class StatefulSets {
         pods_(context.informers.get<PodView>().lister()),
         control_(context, kStatefulSets, kComponent),
         history_(context, kStatefulSets, "controller.kubernetes.io/hash"),
-        claims_(context) {}
+        claims_(context) {
+    failures_.watch(context.informers.get<PodView>(), kStatefulSets);
+  }
   ReconcileResult reconcile(const std::string& key);
 
  private:
@@ -50,7 +53,7 @@ class StatefulSets {
   PodControl control_;
   RevisionHistory history_;
   StatefulClaims claims_;
-  FailureMemory failures_;
+  FailureMemory failures_{[](const PodView& pod) { return pod.metadata.name; }};
 };
 
 ReconcileResult StatefulSets::label(const StatefulSet& set, const PodView& pod) {
@@ -63,8 +66,29 @@ ReconcileResult StatefulSets::label(const StatefulSet& set, const PodView& pod) 
   return Requeue::none();
 }
 
+// Removes the pods that the set would not select, and returns whether there were any. Such a pod would be
+// released, and replaced without end if another controller adopts and deletes it.
+bool drop_unselected(const StatefulSet& set, std::vector<StatefulSetPlan::NewPod>& pods,
+                     const Revisions& revisions, const RevisionView& current) {
+  if (!set.spec.selector) return false;
+  const api::PreparedSelector selector(*set.spec.selector);
+  std::map<std::string, std::string> labels = set.spec.template_.metadata.labels;
+  return 0 < std::erase_if(pods, [&](const StatefulSetPlan::NewPod& pod) {
+           const json::Value identity = identity_labels(set, pod.ordinal);
+           for (const json::Member& label : identity.as_object())
+             labels[label.first] = label.second.as_string();
+           labels[std::string(kRevisionLabel)] = (pod.updated ? *revisions.current : current).metadata.name;
+           return !selector.matches(labels);
+         });
+}
+
 ReconcileResult StatefulSets::create(const StatefulSet& set, std::vector<StatefulSetPlan::NewPod> pods,
                                      const Revisions& revisions, const RevisionView& current) {
+  if (drop_unselected(set, pods, revisions, current)) {
+    context_.events.record_as(kComponent, {client::ref_to(set), client::EventType::kWarning, "FailedCreate",
+                                           "The selector excludes a label that the controller adds to each "
+                                           "pod: create the StatefulSet with another selector"});
+  }
   Requeue requeue = Requeue::none();
   const Turn turn(context_.clock);
   std::size_t ready = 0;  // the number of pods whose claims exist
@@ -161,8 +185,7 @@ ReconcileResult StatefulSets::sync(const std::string& key, const StatefulSet& se
   });
   const RevisionView& current = saved == revisions.others.end() ? *revisions.current : **saved;
   const StatefulRevisions names{current.metadata.name, revisions.current->metadata.name};
-  const FailedPlaces failed =
-      failures_.remember(key, pods, [](const PodView& pod) { return pod.metadata.name; });
+  const FailedPlaces failed = failures_.remember(key, pods);
   StatefulSetPlan plan = plan_statefulset(set, pods, names, failed, context_.clock.unix_ms());
   ReconcileResult result =
       settled ? apply(set, plan, revisions, current) : Requeue::after(PodControl::kUnsettledMs);
