@@ -6,6 +6,8 @@ namespace coxswain::http {
 
 const char* reason_phrase(int status) {
   switch (status) {
+    case 101:
+      return "Switching Protocols";
     case 200:
       return "OK";
     case 201:

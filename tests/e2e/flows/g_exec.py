@@ -102,8 +102,11 @@ def test_a_current_kubectl_uses_websockets(c):
     """kubectl falls back to SPDY without a message, so only its log shows which protocol it has used."""
     if c.kubectl_minor < 31:
         return
+
+    def agreed(log, protocol):  # the request offers the protocol, and the answer names it
+        return log.count(f"Sec-Websocket-Protocol: {protocol}") == 2
     done = c.kubectl("exec", "web", "-c", "web", *N, "-v=8", "--", "echo", "here", ok=False)
-    check(done.stdout == "here\n" and "The subprotocol is v5.channel.k8s.io" in done.stderr, f"exec: {done}")
+    check(done.stdout == "here\n" and agreed(done.stderr, "v5.channel.k8s.io"), f"exec: {done.stdout} {done.stderr[-3000:]}")
     log = c.home / "port-forward.txt"
     with open(log, "w") as output:
         forward = subprocess.Popen([c.kubectl_binary, "port-forward", "pod/web", ":8080", *N, "-v=8"], stdout=output, stderr=output,
@@ -114,7 +117,7 @@ def test_a_current_kubectl_uses_websockets(c):
     finally:
         forward.kill()
         forward.wait()
-    check("negotiated protocol: SPDY/3.1+portforward.k8s.io" in log.read_text(), f"port-forward: {log.read_text()[-3000:]}")
+    check(agreed(log.read_text(), "SPDY/3.1+portforward.k8s.io"), f"port-forward: {log.read_text()[-3000:]}")
 
 
 def test_a_program_uses_the_api(c):
