@@ -74,18 +74,27 @@ show_waiting() {
   printf '. '
 }
 
-# show_progress VERB PATTERN: shows the latest line of standard input that matches PATTERN. On a terminal it rewrites one line;
-# elsewhere, for example in a log file, it prints a new line every 10 s.
+# show_progress VERB PATTERN: shows the time so far, and the latest line of standard input that matches PATTERN. On a terminal it rewrites
+# one line; elsewhere, for example in a log file, it prints a new line every 10 s.
 show_progress() {
-  local verb=$1 pattern=$2 line last=$SECONDS
-  while IFS= read -r line; do
-    [[ $line =~ $pattern ]] || continue
-    line=${line#@}
+  local verb=$1 pattern=$2 part line='' latest='' began=$SECONDS last=$SECONDS status text
+  while true; do
+    # One step can take a minute. After a time-out, `read` returns the part of the line that has arrived.
+    status=0 part=''
+    IFS= read -r -t 1 part || status=$?
+    [ "$status" = 0 ] || [ "$status" -gt 128 ] || break
+    line+=$part
+    if [ "$status" = 0 ]; then
+      [[ ! $line =~ $pattern ]] || latest=${line#@}
+      line=''
+    fi
+    [ -n "$latest" ] || continue
+    printf -v text '  %d:%02d %s%s' $(((SECONDS - began) / 60)) $(((SECONDS - began) % 60)) "$verb" "${latest:0:95}"
     if [ -t 1 ]; then
-      printf '\r\033[K  %s%s' "$verb" "${line:0:100}"
+      printf '\r\033[K%s' "$text"
     elif [ $((SECONDS - last)) -ge 10 ]; then
       last=$SECONDS
-      printf '  %s%s\n' "$verb" "${line:0:100}"
+      say "$text"
     fi
   done
   [ ! -t 1 ] || printf '\r\033[K'
