@@ -86,6 +86,7 @@ class TableMaker {
     for (const Report& report : out_.reports) keep_hosts(*report.ingress);
     for (Report& report : out_.reports) claim_hosts(report);
     for (Report& report : out_.reports) {
+      if (access_limit(*report.ingress) != nullptr) limited_.insert(report.ingress.get());
       add_rules(report);
       add_certificates(report);
     }
@@ -217,7 +218,7 @@ class TableMaker {
   // All rules that lead to the same port of a Service share its endpoints.
   Backend backend(const IngressBackend& wanted, Report& report) {
     // A closed path stays in the table. Otherwise, a rule for a shorter path could serve it.
-    if (access_limit(*report.ingress) != nullptr) return {closed_, &closed_->endpoints};
+    if (limited_.contains(report.ingress.get())) return {closed_, &closed_->endpoints};
     const IngressServiceBackend service = wanted.service.value_or({});
     const std::string& ns = report.ingress->metadata.namespace_;
     const std::string key = ns + "/" + service.name;
@@ -294,6 +295,7 @@ class TableMaker {
                "the Ingresses of a namespace can lead to " + std::to_string(kMostBackendsOfNamespace) +
                    " ports of Services: remove some rules"});
   const std::shared_ptr<const Resolved> closed_ = std::make_shared<const Resolved>();
+  std::set<const Ingress*> limited_;  // those with an access_limit(), which is too slow for each path
   std::size_t owner_bytes_ = 0;
   std::map<std::tuple<std::string, std::string, int>, std::shared_ptr<const Resolved>> backends_;
 };

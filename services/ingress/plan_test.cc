@@ -1,5 +1,6 @@
 #include "services/ingress/plan.h"
 
+#include <ctime>
 #include <catch2/catch.hpp>
 
 #include "libs/common/base/strings.h"
@@ -117,6 +118,16 @@ TEST_CASE("paths that another controller would protect are closed instead of ope
     CHECK(world.route("a.test", "/admin/users") == row.admin);
     CHECK(world.plan().reports.back().problems.size() == (row.admin == 503 ? 1 : 0));
   }
+}
+
+TEST_CASE("a large annotation is not read again for each path") {
+  World world;
+  world.add("a", std::vector(20'000, rule("a.test", "Prefix", "/", "2")));
+  auto& annotations = std::const_pointer_cast<Ingress>(world.ingresses.back())->metadata.annotations;
+  annotations["nginx.ingress.kubernetes.io/allowlist-source-range"] = std::string(250'000, '0');
+  const std::clock_t began = std::clock();
+  CHECK(world.route("a.test", "/") == 503);
+  CHECK(std::clock() - began < 3 * CLOCKS_PER_SEC);
 }
 
 TEST_CASE("a default backend gets unmatched requests, except for the hosts of other namespaces") {
