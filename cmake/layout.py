@@ -37,7 +37,8 @@ def movable_part(profile, movable):
 def lay_out(bolt, program, training):
     with tempfile.TemporaryDirectory(dir=program.parent.parent, prefix="layout-") as folder:
         counting, profile, result = (pathlib.Path(folder, name) for name in ("counting", "profile", "result"))
-        run(bolt, program, "-o", counting, "-instrument", f"-instrumentation-file={profile}")
+        # Counting only in the functions that may move takes a third of the time.
+        run(bolt, program, "-o", counting, "-instrument", f"-instrumentation-file={profile}", rf"-skip-funcs={UNTOUCHED.pattern}.*,.*\.cold.*")
         run(sys.executable, training, counting)
         profile.write_text(movable_part(profile.read_text(), movable_functions(run("nm", program))))
         run(bolt, program, "-o", result, f"-data={profile}", "-lite", "-reorder-blocks=ext-tsp", "-reorder-functions=cdsort",
