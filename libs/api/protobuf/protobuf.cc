@@ -11,6 +11,7 @@
 #include "libs/api/schema/schema.h"
 #include "libs/common/base/clock.h"
 #include "libs/common/base/strings.h"
+#include "libs/common/base/utf8.h"
 
 namespace coxswain::api::protobuf {
 namespace {
@@ -67,6 +68,7 @@ class Decoder {
   std::string failure_;
   const std::size_t budget_;
   std::size_t spent_ = 0;
+  std::size_t free_values_ = json::max_values_of(0);  // all embedded JSON texts share this allowance
 };
 
 bool is_varint_kind(Kind kind) { return kind == Kind::kBool || kind == Kind::kInt32 || kind == Kind::kInt64; }
@@ -284,7 +286,11 @@ bool Decoder::embedded(const WireReader& reader, std::string_view raw, json::Val
   }
   json::ParseOptions options;
   options.max_depth = kMaxDepth - depth;
-  options.max_values = json::max_values_of(raw.size());
+  constexpr std::size_t kFewValues = 8;
+  const std::size_t paid_values = kFewValues + json::max_values_of(raw.size()) - json::max_values_of(0);
+  options.max_values = paid_values + free_values_;
+  const std::size_t most_values = raw.size() / 2 + 1;
+  if (most_values > paid_values) free_values_ -= std::min(free_values_, most_values - paid_values);
   auto parsed = json::parse(raw, options);
   if (!parsed.ok()) return fail(reader.offset_of(raw), "embedded JSON: " + parsed.error().message);
   out = std::move(*parsed);
@@ -486,8 +492,9 @@ bool Decoder::object(std::string_view bytes, std::size_t origin, DecodedObject& 
     return fail(origin, "apiVersion or kind is not UTF-8");
   const Type* type = type_of(envelope.api_version, envelope.kind);
   if (type == nullptr) {
-    return fail(origin, "no kind \"" + std::string(envelope.kind) + "\" is registered for version \"" +
-                            std::string(envelope.api_version) + "\"");
+    return fail(origin, "no kind \"" + std::string(utf8_start(envelope.kind, 256)) +
+                            "\" is registered for version \"" +
+                            std::string(utf8_start(envelope.api_version, 256)) + "\"");
   }
   json::Object object;
   object.append("apiVersion", json::Value(envelope.api_version));

@@ -162,6 +162,23 @@ TEST_CASE("a small body cannot allocate a huge number of values") {
         std::string::npos);
 }
 
+TEST_CASE("embedded JSON texts share one allowance of values") {
+  std::string dense = "[0";
+  for (int i = 0; i < 15'000; ++i) dense += ",0";
+  const auto decodes = [&](int entries) {
+    std::string metadata;
+    for (int i = 0; i < entries; ++i)
+      metadata += bytes_field(17, bytes_field(7, bytes_field(1, dense + "]")));
+    return api::protobuf::decode(envelope("v1", "ConfigMap", bytes_field(1, metadata))).ok();
+  };
+  CHECK(decodes(1));
+  CHECK(!decodes(20));
+}
+
+TEST_CASE("the error for an unknown kind is short") {
+  CHECK(api::protobuf::decode(envelope("v1", std::string(100'000, 'x'), "")).error().message.size() < 1'000);
+}
+
 TEST_CASE("the last value of a field wins, even if it is empty") {
   const auto decoded =
       api::protobuf::decode(envelope("v1", "Secret", bytes_field(3, "a") + bytes_field(3, "")));
