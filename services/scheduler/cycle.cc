@@ -93,8 +93,14 @@ bool fits_beside_nominated(const PodInfo& pod, Search& search, const Cluster& cl
                            Refusal& refusal) {
   Trial trial(cluster);
   std::int64_t added = 0;
+  // Preemption asks this once for each pod of the node. So pods with very many host ports keep no room.
+  constexpr std::size_t kFewPorts = 16;
+  std::size_t ports_left = 1024;
   for (const PodPointer& other : cluster.nominated_to(node.name)) {
     if (other->priority < pod.priority || other->key() == pod.key()) continue;
+    const std::size_t ports = other->host_ports.size() <= kFewPorts ? 0 : other->host_ports.size();
+    if (ports > ports_left) continue;
+    ports_left -= ports;
     trial.add(*other, node);
     if (++added > node.allocatable.pods) break;  // there is no room for more in any case
   }

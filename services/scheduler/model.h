@@ -30,6 +30,7 @@ class HostPorts {
   explicit HostPorts(const std::vector<HostPort>& ports) : ports_(ports.begin(), ports.end()) {}
 
   bool empty() const { return ports_.empty(); }
+  std::size_t size() const { return ports_.size(); }
   void add(const HostPorts& others) { ports_.insert(others.ports_.begin(), others.ports_.end()); }
   void remove(const HostPorts& others);
   // Whether two pods with these ports cannot be on the same node.

@@ -154,7 +154,7 @@ class Search {
   const PodInfo& pod_;
   const Cluster& cluster_;
   const Refusals& refusals_;
-  const Budgets budgets_;
+  Budgets budgets_;
   std::size_t steps_ = 0;
   bool is_incomplete_ = false;
   std::map<std::string, int> why_not_;  // reason -> number of nodes

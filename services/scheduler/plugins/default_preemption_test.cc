@@ -241,6 +241,19 @@ TEST_CASE("incremental filter updates give the same result as a full scan of the
   CHECK(differences > 100);
 }
 
+TEST_CASE("DefaultPreemption: a nominated pod with thousands of host ports keeps no room") {
+  for (const int count : {100, 2'000}) {
+    Cluster cluster;
+    cluster.set_node(node("a"));
+    std::vector<HostPort> ports(static_cast<std::size_t>(count));
+    for (int i = 0; i < count; ++i) ports[static_cast<std::size_t>(i)].port = i + 1;
+    PodInfo nominated = made({"nominated", 4, 10});
+    nominated.host_ports = HostPorts(ports);
+    cluster.nominate(share(std::move(nominated)), "a");
+    CHECK(decide(made({"p", 1, 1}), cluster, 0, 0).node == (count == 100 ? "" : "a"));
+  }
+}
+
 TEST_CASE("DefaultPreemption: budgets are violated only where nothing else makes room") {
   struct Row {
     const char* why;
@@ -277,6 +290,29 @@ TEST_CASE("DefaultPreemption: budgets are violated only where nothing else makes
     CHECK(answer(made({"new", 2, 10}), cluster) == row.answer);
   }
 }
+
+TEST_CASE("DefaultPreemption: expensive budgets are not compared with all pods of their namespace") {
+  Cluster cluster;
+  std::vector<PodInfo> pods(101, made({"p", 1, 1}));
+  pods.back().ns = "other";
+  std::vector<const PodInfo*> all;
+  for (PodInfo& one : pods) {
+    for (int i = 0; i < 500; ++i) one.labels["label" + std::to_string(i)] = "";
+    all.push_back(&one);
+  }
+  for (int i = 0; i <= 20; ++i) {
+    auto budget = std::make_shared<Budget>();
+    budget->ns = i == 0 ? "other" : "ns";
+    budget->labels.matchLabels = pods[0].labels;
+    budget->selector.emplace(budget->labels);
+    cluster.set_object(typeid(Budget), budget->ns + "/" + std::to_string(i), budget);
+  }
+  const std::set<const PodInfo*> violating = Budgets(cluster).violated_by(all);
+  CHECK(violating.count(&pods.front()) == 1);
+  CHECK(violating.count(&pods.back()) == 1);
+  CHECK(violating.size() < 20);
+}
+
 TEST_CASE("DefaultPreemption: the search goes on while all candidates violate a budget") {
   Cluster cluster;
   for (int i = 100; i <= 250; ++i) {

@@ -1,10 +1,17 @@
 #include "services/scheduler/plugins/preemption_budgets.h"
 
+#include <algorithm>
+#include <bit>
 #include <map>
 
 #include "libs/common/json/members.h"
 
 namespace coxswain::scheduler {
+namespace {
+
+constexpr std::size_t kOrdinaryComparisons = 32;  // for one pod and one budget
+
+}  // namespace
 
 void from_json(const json::Value& value, Budget& budget) {
   budget.ns = value.get_string_path({"metadata", "namespace"});
@@ -24,17 +31,26 @@ void from_json(const json::Value& value, Budget& budget) {
 Budgets::Budgets(const Cluster& cluster) {
   for (const auto& [key, object] : cluster.objects<Budget>()) {
     const auto* budget = static_cast<const Budget*>(object.get());
-    if (budget->selector) by_namespace_[budget->ns].push_back(budget);
+    if (budget->selector) by_namespace_[budget->ns].budgets.push_back(budget);
   }
 }
 
-std::set<const PodInfo*> Budgets::violated_by(const std::vector<const PodInfo*>& pods) const {
+std::set<const PodInfo*> Budgets::violated_by(const std::vector<const PodInfo*>& pods) {
   std::set<const PodInfo*> out;
   std::map<const Budget*, std::int64_t> taken;
   for (const PodInfo* pod : pods) {
-    const auto budgets = by_namespace_.find(pod->ns);
-    if (budgets == by_namespace_.end()) continue;
-    for (const Budget* budget : budgets->second) {
+    const auto found = by_namespace_.find(pod->ns);
+    if (found == by_namespace_.end()) continue;
+    auto& [budgets, comparisons] = found->second;
+    for (const Budget* budget : budgets) {
+      const std::size_t keys = budget->labels.matchLabels.size() + budget->labels.matchExpressions.size();
+      const std::size_t lookups = std::min(keys, pod->labels.size());
+      // Each look-up is a binary search.
+      const std::size_t cost =
+          lookups * static_cast<std::size_t>(std::bit_width(std::max(keys, pod->labels.size())));
+      // The search limits the number of ordinary pairs itself, between two nodes.
+      if (cost > kOrdinaryComparisons) comparisons += cost;
+      if (comparisons > kMostComparisons) break;
       if (budget->evicted.count(pod->name) != 0 || !budget->selector->matches(pod->labels)) continue;
       if (++taken[budget] > budget->allowed) out.insert(pod);
     }
@@ -44,7 +60,7 @@ std::set<const PodInfo*> Budgets::violated_by(const std::vector<const PodInfo*>&
 
 std::size_t Budgets::in_namespace(const std::string& ns) const {
   const auto budgets = by_namespace_.find(ns);
-  return budgets == by_namespace_.end() ? 0 : budgets->second.size();
+  return budgets == by_namespace_.end() ? 0 : budgets->second.budgets.size();
 }
 
 }  // namespace coxswain::scheduler

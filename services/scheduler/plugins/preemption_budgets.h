@@ -35,14 +35,23 @@ void from_json(const json::Value& value, Budget& budget);
 
 class Budgets {
  public:
+  static constexpr std::size_t kMostComparisons = 1'000'000;
+
   explicit Budgets(const Cluster& cluster);
   // Returns the pods that would violate a budget if all `pods` left. Earlier pods use the budget first.
-  std::set<const PodInfo*> violated_by(const std::vector<const PodInfo*>& pods) const;
+  // For large selectors, all calls together compare at most kMostComparisons keys for a namespace. After
+  // that, its budgets protect no more pods, so expensive budgets neither stall the scheduler nor gain
+  // anything for their author.
+  std::set<const PodInfo*> violated_by(const std::vector<const PodInfo*>& pods);
   // How many budgets violated_by() compares with a pod of this namespace.
   std::size_t in_namespace(const std::string& ns) const;
 
  private:
-  TextViewMap<std::vector<const Budget*>> by_namespace_;
+  struct OfNamespace {
+    std::vector<const Budget*> budgets;
+    std::size_t comparisons = 0;
+  };
+  TextViewMap<OfNamespace> by_namespace_;
 };
 
 }  // namespace coxswain::scheduler
