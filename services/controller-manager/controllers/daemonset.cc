@@ -208,6 +208,9 @@ class ChangedNodes {
 
   bool affected(const DaemonSet& set, const std::set<std::string>& names,
                 const std::vector<std::shared_ptr<const Node>>& nodes) const {
+    // A large DaemonSet is examined in the queue of DaemonSets, where the namespaces take turns.
+    constexpr std::size_t kManyTolerations = 100;
+    if (set.spec.template_.spec.tolerations.size() > kManyTolerations) return true;
     std::set<std::string> used;
     for (const auto& pod : controlled_by(pods_, set.metadata.namespace_, set.metadata.uid))
       used.insert(target_node(*pod));

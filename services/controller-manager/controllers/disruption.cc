@@ -9,6 +9,7 @@
 #include "libs/controllers/builder.h"
 #include "services/controller-manager/context.h"
 #include "services/controller-manager/controllers/disruption_plan.h"
+#include "services/controller-manager/controllers/replication_controller_view.h"
 
 namespace coxswain::controllers {
 namespace {
@@ -32,7 +33,8 @@ class Scales {
       : client_(context.client),
         sets_(context.informers.get<ReplicaSet>().lister()),
         stateful_sets_(context.informers.get<StatefulSet>().lister()),
-        deployments_(context.informers.get<Deployment>().lister()) {}
+        deployments_(context.informers.get<Deployment>().lister()),
+        controllers_(context.informers.get<ReplicationController>().lister()) {}
 
   // The error says why the number is unknown. It is "" if there is no such owner. `served` keeps the result
   // of a discovery for further calls.
@@ -42,14 +44,21 @@ class Scales {
       const auto set = sets_.get(ns, owner.name);
       if (set && set->metadata.uid == owner.uid) return of_set(ns, *set);
     }
-    if (owner.kind == "StatefulSet" && owner.apiVersion.starts_with("apps/")) {
-      const auto set = stateful_sets_.get(ns, owner.name);
-      if (set && set->metadata.uid == owner.uid) return Scale{owner.uid, set->spec.replicas.value_or(1)};
-    }
+    if (const auto scale = cached(stateful_sets_, ns, owner)) return *scale;
+    if (const auto scale = cached(deployments_, ns, owner)) return *scale;
+    if (const auto scale = cached(controllers_, ns, owner)) return *scale;
     return ask(ns, owner, served);
   }
 
  private:
+  template <typename T>
+  static std::optional<Scale> cached(const client::Lister<T>& objects, const std::string& ns,
+                                     const OwnerReference& owner) {
+    const auto object = owner.kind == T::kKind ? objects.get(ns, owner.name) : nullptr;
+    if (!object || object->metadata.uid != owner.uid) return std::nullopt;
+    return Scale{owner.uid, object->spec.replicas.value_or(1)};
+  }
+
   // The pods of a Deployment belong to several ReplicaSets while it is rolled out.
   Scale of_set(const std::string& ns, const ReplicaSet& set) const {
     const OwnerReference* owner = controller_of(set.metadata.ownerReferences);
@@ -61,7 +70,7 @@ class Scales {
     return {set.metadata.uid, set.spec.replicas.value_or(1)};
   }
 
-  // Reads the `scale` subresource of an owner of any other kind, such as ReplicationController.
+  // Reads the `scale` subresource of an owner of any other kind, such as a custom one.
   Result<Scale, std::string> ask(const std::string& ns, const OwnerReference& owner,
                                  std::optional<client::ServedKinds>& served) {
     if (!served) {
@@ -90,6 +99,7 @@ class Scales {
   const client::Lister<ReplicaSet>& sets_;
   const client::Lister<StatefulSet>& stateful_sets_;
   const client::Lister<Deployment>& deployments_;
+  const client::Lister<ReplicationController>& controllers_;
 };
 
 class Budgets {

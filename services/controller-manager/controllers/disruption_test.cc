@@ -53,6 +53,21 @@ TEST_CASE("evictions wait until the budget allows them") {
   CHECK(evict(cluster, "p2") == 201);
 }
 
+TEST_CASE("a budget reads the size of a ReplicationController from the cache") {
+  TestCluster cluster;
+  const json::Value owner = cluster.api.json("POST", "/api/v1/namespaces/default/replicationcontrollers", 201,
+                                             R"({"metadata":{"name":"r"},"spec":{"replicas":1,"template":{
+          "metadata":{"labels":{"a":"b"}},"spec":{"containers":[{"name":"c","image":"i"}]}}}})");
+  run_pod(cluster, "p",
+          R"([{"apiVersion":"v1","kind":"ReplicationController","name":"r","controller":true,"uid":")" +
+              owner.get_string_path({"metadata", "uid"}) + "\"}]");
+  const Budget budget{cluster, "b"};
+  budget.make(R"("maxUnavailable":1)");
+  cluster.run("disruption");
+  CHECK(eventually([&] { return budget.allows(1); }));
+  CHECK(cluster.requests("/scale") == 0);
+}
+
 TEST_CASE("a budget in percent depends on the owners of the pods") {
   TestCluster cluster;
   cluster.run("disruption");

@@ -1,6 +1,7 @@
 // Watches the nodes' heartbeats, taints those that are lost or under pressure, and evicts pods that do not
 // tolerate it.
 #include <algorithm>
+#include <map>
 
 #include "api/types/coordination_v1.h"
 #include "libs/client/core_kinds.h"
@@ -172,10 +173,23 @@ ReconcileResult NodeLifecycle::mark_not_ready(std::vector<PodPointer> pods) {
   return result;
 }
 
-// Running pods are evicted first, because finished pods need no replacement on another node.
+// Running pods are evicted first, because finished pods need no replacement on another node. The namespaces
+// take turns, so that the new pods of one do not delay the others.
+void sort_for_eviction(std::vector<PodPointer>& pods) {
+  std::erase_if(pods, [](const PodPointer& pod) { return pod->metadata.deleting; });
+  std::map<std::pair<bool, std::string_view>, std::size_t> counts;
+  std::multimap<std::pair<bool, std::size_t>, PodPointer> sorted;
+  for (const PodPointer& pod : pods) {
+    const std::size_t rank = counts[{pod->finished(), pod->metadata.namespace_}]++;
+    sorted.emplace(std::pair(pod->finished(), rank), pod);
+  }
+  pods.clear();
+  for (const auto& [order, pod] : sorted) pods.push_back(pod);
+}
+
 ReconcileResult NodeLifecycle::evict(const std::vector<Taint>& taints, std::vector<PodPointer> pods,
                                      std::int64_t* next_ms) {
-  std::stable_partition(pods.begin(), pods.end(), [](const PodPointer& pod) { return !pod->finished(); });
+  sort_for_eviction(pods);
   const std::int64_t now = context_.clock.unix_ms();
   const Turn turn(context_.clock);
   ReconcileResult result = Requeue::none();
@@ -184,7 +198,6 @@ ReconcileResult NodeLifecycle::evict(const std::vector<Taint>& taints, std::vect
       *next_ms = 0;
       break;
     }
-    if (pod->metadata.deleting) continue;
     // A node can report a time in the future.
     const std::int64_t bound_ms = pod->bound_ms > now ? pod->metadata.created_ms : pod->bound_ms;
     const auto due = eviction_unix_ms(taints, pod->tolerations, bound_ms, now);

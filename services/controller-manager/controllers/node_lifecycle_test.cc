@@ -34,6 +34,33 @@ TEST_CASE("the running pods of a tainted node are evicted before the finished on
   for (const char* finished : {"a", "b", "y", "z"}) CHECK(running < deleted_at(finished));
 }
 
+TEST_CASE("the namespaces take turns when the pods of a tainted node are evicted") {
+  TestCluster cluster;
+  cluster.api.json(
+      "POST", "/api/v1/nodes", 201,
+      R"({"metadata":{"name":"n"},"spec":{"taints":[{"key":"example.com/lost","effect":"NoExecute"}]}})");
+  const auto pods_of = [](const std::string& ns) { return "/api/v1/namespaces/" + ns + "/pods"; };
+  for (int i = 0; i < 63; ++i) {
+    cluster.api.json("POST", pods_of(i % 21 == 10 ? "kube-public" : "default"), 201,
+                     R"({"metadata":{"generateName":"p","finalizers":["example.com/keep"]},
+                         "spec":{"nodeName":"n","containers":[{"name":"c","image":"i"}]}})");
+  }
+  // The finalizer keeps each pod, so that its resourceVersion tells when it was deleted.
+  const auto deletions = [&](const std::string& ns) {
+    std::vector<long long> out;
+    const json::Value list = cluster.api.json("GET", pods_of(ns), 200);
+    for (const json::Value& pod : list.find("items")->as_array()) {
+      if (pod.find_path({"metadata", "deletionTimestamp"}) != nullptr)
+        out.push_back(std::stoll(pod.get_string_path({"metadata", "resourceVersion"})));
+    }
+    std::sort(out.begin(), out.end());
+    return out;
+  };
+  cluster.run("node_lifecycle");
+  REQUIRE(eventually([&] { return deletions("default").size() + deletions("kube-public").size() == 63; }));
+  CHECK(deletions("kube-public").back() < deletions("default")[15]);
+}
+
 TEST_CASE("a taint survives if it is added while the controller marks a silent node") {
   const std::string node = "/api/v1/nodes/n";
   TestCluster cluster;

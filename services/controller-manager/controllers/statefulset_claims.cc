@@ -1,6 +1,8 @@
 #include "services/controller-manager/controllers/statefulset_claims.h"
 
 #include <algorithm>
+#include <set>
+#include <vector>
 
 #include "libs/client/event_recorder.h"
 #include "libs/client/pods.h"
@@ -35,6 +37,16 @@ bool deletes_claims_when_scaled(const StatefulSet& set) {
   return policy && policy->whenScaled == "Delete";
 }
 
+// Templates with the same name lead to one claim, so only the first of them counts.
+std::vector<const api::core::v1::PersistentVolumeClaim*> distinct_templates(const StatefulSet& set) {
+  std::set<std::string_view> seen;
+  std::vector<const api::core::v1::PersistentVolumeClaim*> out;
+  for (const auto& claim : set.spec.volumeClaimTemplates) {
+    if (seen.insert(claim.metadata.name).second) out.push_back(&claim);
+  }
+  return out;
+}
+
 }  // namespace
 
 std::string claim_name(const std::string& claim_template, const StatefulSet& set, std::int64_t ordinal) {
@@ -43,11 +55,8 @@ std::string claim_name(const std::string& claim_template, const StatefulSet& set
 
 json::Array claim_volumes(const StatefulSet& set, std::int64_t ordinal) {
   json::Array out;
-  for (const auto& claim : set.spec.volumeClaimTemplates) {
-    const std::string& name = claim.metadata.name;
-    const bool known = std::any_of(
-        out.begin(), out.end(), [&](const json::Value& volume) { return volume.get_string("name") == name; });
-    if (known) continue;
+  for (const auto* claim : distinct_templates(set)) {
+    const std::string& name = claim->metadata.name;
     const json::Value source = json::Value::object({{"claimName", claim_name(name, set, ordinal)}});
     out.push_back(json::Value::object({{"name", name}, {"persistentVolumeClaim", source}}));
   }
@@ -101,15 +110,15 @@ api::ApiResult<bool> StatefulClaims::prepare(const StatefulSet& set, std::int64_
   const client::ObjectRef new_pod =
       client::ref_to_pod(set.metadata.namespace_, pod_name(set, ordinal), std::string());
   const Turn turn(tools_.clock);
-  for (const auto& claim_template : set.spec.volumeClaimTemplates) {
-    const std::string name = claim_name(claim_template.metadata.name, set, ordinal);
+  for (const auto* claim_template : distinct_templates(set)) {
+    const std::string name = claim_name(claim_template->metadata.name, set, ordinal);
     if (const auto claim = claims_.get(set.metadata.namespace_, name)) {
       if (claim->metadata.deleting) return false;
       if (deleted_with_pod && is_stale(claim->metadata.ownerReferences, new_pod)) return false;
       continue;
     }
     if (turn.over()) return false;
-    auto created = create(set, claim_template, name);
+    auto created = create(set, *claim_template, name);
     if (!created.ok()) return std::move(created).error();
   }
   return true;
@@ -121,6 +130,7 @@ api::ApiResult<bool> StatefulClaims::keep(const StatefulSet& set, const Stateful
   // progress.
   constexpr int kMostMisses = 16;
   int misses = 0;
+  const auto templates = distinct_templates(set);
   const Turn turn(tools_.clock);
   for (const auto* pods : {&plan.members, &plan.leaving}) {
     const bool leaving = pods == &plan.leaving;
@@ -132,8 +142,8 @@ api::ApiResult<bool> StatefulClaims::keep(const StatefulSet& set, const Stateful
       // The cache may not show a new claim yet, and its owner cannot be set once the pod is gone. So in this
       // case, a missing claim is read from the server.
       const bool last_chance = leaving && !pod->metadata.deleting && deletes_claims_when_scaled(set);
-      for (const auto& claim_template : set.spec.volumeClaimTemplates) {
-        const std::string name = claim_name(claim_template.metadata.name, set, ordinal);
+      for (const auto* claim_template : templates) {
+        const std::string name = claim_name(claim_template->metadata.name, set, ordinal);
         std::shared_ptr<const ClaimView> claim = claims_.get(set.metadata.namespace_, name);
         if (!claim && last_chance && misses < kMostMisses) {
           auto live = tools_.client.get<ClaimView>(set.metadata.namespace_, name);

@@ -142,6 +142,28 @@ TEST_CASE("a StatefulSet limits its requests for missing claims") {
   CHECK(cluster.requests("persistentvolumeclaims/t") < 200);
 }
 
+TEST_CASE("a StatefulSet has at most 500 claim templates, and visits each name once") {
+  TestCluster cluster;
+  const auto create = [&](int count, int status) {
+    std::string templates;
+    for (int i = 0; i < count; ++i) {
+      templates += std::string(i == 0 ? "" : ",") + R"({"metadata":{"name":"same"},
+          "spec":{"accessModes":["ReadWriteOnce"],"resources":{"requests":{"storage":"1Gi"}}}})";
+    }
+    cluster.api.json("POST", kSets, status,
+                     body(R"("replicas":0,"persistentVolumeClaimRetentionPolicy":{"whenScaled":"Delete"},
+                             "volumeClaimTemplates":[)" +
+                          templates + "],"));
+  };
+  create(501, 422);
+  create(500, 201);
+  cluster.api.json("POST", kPods, 201, R"({"metadata":{"name":"web-0","labels":{"a":"b"}},
+      "spec":{"containers":[{"name":"c","image":"i"}]}})");
+  cluster.run("statefulset");
+  REQUIRE(eventually([&] { return names(cluster, kPods).empty(); }));
+  CHECK(cluster.requests("persistentvolumeclaims/same") < 16);
+}
+
 TEST_CASE("a malformed ControllerRevision does not end the controller") {
   const std::string saved = GENERATE("5", R"({"spec":5})", R"({"metadata":{"labels":[1]}})");
   TestCluster cluster;

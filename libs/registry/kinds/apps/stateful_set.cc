@@ -119,7 +119,12 @@ json::Value with_claims(const json::Value& spec) {
 void validate_spec(const json::Value& spec, bool is_new, FieldErrors& errors) {
   validate_policies(spec, errors);
   std::size_t index = 0;
-  for (const json::Value& claim : list_at(spec, "volumeClaimTemplates")) {
+  // The controller visits each template for each pod, and the scheduler refuses a pod with more claims.
+  constexpr std::size_t kMostTemplates = 500;
+  const json::Array& claims = list_at(spec, "volumeClaimTemplates");
+  if (is_new && claims.size() > kMostTemplates)
+    return errors.too_many("spec.volumeClaimTemplates", claims.size(), kMostTemplates);
+  for (const json::Value& claim : claims) {
     if (!is_new) break;  // the templates are immutable
     validate_claim_spec(spec_of(claim), indexed("spec.volumeClaimTemplates", index++) + ".spec", errors);
   }
