@@ -56,11 +56,11 @@ std::string add_missing(const json::Object& defaults, std::string_view list, jso
   return out;
 }
 
-std::string set_defaults(const json::Value& limit_range, json::Value& pod) {
+// `left` is the number of defaults that the pod may still get from all LimitRanges together.
+std::string set_defaults(const json::Value& limit_range, json::Value& pod, std::size_t& left) {
   const Defaults defaults = defaults_of(limit_range);
   const std::size_t each = defaults.requests.size() + defaults.limits.size();
   if (each == 0) return {};
-  std::size_t left = kMostDefaults;
   std::string done;
   const auto note = [&](const std::string& names, const char* what, const std::string& container) {
     if (!names.empty()) done += (done.empty() ? "" : "; ") + names + what + container;
@@ -203,8 +203,9 @@ class Check {
 
 std::string mutate(Surroundings& surroundings, Operation& operation) {
   if (!operation.writes("", "pods") || operation.old != nullptr) return {};
+  std::size_t left = kMostDefaults;
   for (const auto& limit_range : surroundings.list("", "limitranges", operation.ns)) {
-    if (std::string why = set_defaults(*limit_range, operation.object); !why.empty()) return why;
+    if (std::string why = set_defaults(*limit_range, operation.object, left); !why.empty()) return why;
   }
   return {};
 }

@@ -109,7 +109,14 @@ TEST_CASE("LimitRanger limits how much its defaults can enlarge a pod") {
         ->push_back(json::Value::object({{"name", "c" + std::to_string(i)}}));
   json::Value item = parsed(R"({"type":"Container"})");
   for (int i = 0; i < 1'000; ++i) item["default"].set("example.com/r" + std::to_string(i), "1");
-  CHECK(admit(range(json::write(item)), {"", "pods"}, pod).find("too many defaults") != std::string::npos);
+  json::Value copy = pod;
+  CHECK(admit(range(json::write(item)), {"", "pods"}, copy).find("too many defaults") != std::string::npos);
+  std::string ranges;
+  for (int i = 0; i < 1'000; ++i) {
+    ranges += (i == 0 ? "" : ",") +
+              range(R"({"type":"Container","default":{"example.com/r)" + std::to_string(i) + R"(":"1"}})");
+  }
+  CHECK(admit(ranges, {"", "pods"}, pod).find("too many defaults") != std::string::npos);
 }
 
 TEST_CASE("a list of a LimitRange has at most 10,000 resources") {
