@@ -159,6 +159,10 @@ bool ExchangeImpl::hold_answer(std::size_t bytes) {
   return true;
 }
 
+bool ExchangeImpl::hold_unpacked_body() {
+  return held_unpacked_.resize(requests_, *payer_, request_.body.capacity());
+}
+
 // Compresses in the answering thread, so that a large answer does not hold up the I/O thread's other
 // connections. The compressed bytes count against the budget; without room, the answer goes out uncompressed.
 void ExchangeImpl::pack_if_wanted(Response& response) {

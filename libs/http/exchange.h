@@ -80,6 +80,7 @@ class ExchangeImpl final : public Exchange,
       : responder_(std::move(responder)),
         io_(loop.io),
         streams_(loop.streams),
+        requests_(loop.shared.requests),
         answers_(loop.shared.answers),
         payer_(std::move(payer)),
         request_(std::move(request)),
@@ -89,6 +90,7 @@ class ExchangeImpl final : public Exchange,
   Request& mutable_request() override { return request_; }
   void respond(Response response) override;
   bool hold_answer(std::size_t bytes) override;
+  bool hold_unpacked_body() override;
   void begin(int status, Headers headers) override;
   bool write(std::vector<Chunk> chunks) override;
   void end() override;
@@ -137,11 +139,13 @@ class ExchangeImpl final : public Exchange,
   std::weak_ptr<Responder> responder_;
   boost::asio::io_context& io_;
   StreamTurns& streams_;
+  ByteBudget& requests_;
   ByteBudget& answers_;
   const std::shared_ptr<const Payer> payer_;
   Request request_;
   HeldBytes held_request_;  // charged while the request body is in memory
-  HeldBytes held_answer_;   // charged by the producing thread until the connection takes the answer
+  HeldBytes held_unpacked_;
+  HeldBytes held_answer_;  // charged by the producing thread until the connection takes the answer
   std::atomic<std::size_t> queued_{0};
   std::atomic<bool> closed_{false};
   std::atomic<bool> answered_{false};

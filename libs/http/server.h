@@ -86,6 +86,8 @@ class Exchange {
   // For a handler that builds a large answer piece by piece: charges its current size, `bytes`, like unread
   // bytes. Returns false if there is no room; the handler must then stop and answer 429.
   virtual bool hold_answer(std::size_t bytes) = 0;
+  // Charges the sender for the body after unpack_body(). Returns false if there is no room.
+  virtual bool hold_unpacked_body() { return true; }
 
   // A streamed answer (chunked): begin once, then write; end or drop.
   virtual void begin(int status, Headers headers) = 0;

@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 """Custom resources at a real api-server: after a restart, with coxctl, and with a conversion webhook."""
 import base64
+import concurrent.futures
 import http.server
 import threading
 
@@ -67,9 +68,15 @@ class Converter(http.server.BaseHTTPRequestHandler):
     """v1 has `address`, and v2 has `host` and `port`."""
     protocol_version = "HTTP/1.1"
     renames = False
+    received_bytes = 0
+    may_answer = threading.Event()
+    may_answer.set()
 
     def do_POST(self):
-        review = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
+        text = self.rfile.read(int(self.headers["Content-Length"]))
+        Converter.received_bytes += len(text)
+        Converter.may_answer.wait(60)
+        review = json.loads(text)
         request = review.pop("request")
         for one in request["objects"]:
             one["apiVersion"] = request["desiredAPIVersion"]
@@ -79,7 +86,7 @@ class Converter(http.server.BaseHTTPRequestHandler):
                 one["address"] = one.pop("host") + ":" + one.pop("port")
             one["metadata"].update({"name": "other"} if Converter.renames else {"generation": 99})
         review["response"] = {"uid": request["uid"], "result": {"status": "Success"}, "convertedObjects": request["objects"]}
-        body = json.dumps(review).encode()
+        body = json.dumps(review, separators=(",", ":")).replace("<", "\\u003c").encode()  # as Go writes it
         self.send_response(200)
         self.send_header("Content-Type", "application/json")
         self.send_header("Content-Length", str(len(body)))
@@ -122,10 +129,59 @@ def test_conversion_webhook(s):
 
     Converter.renames = True
     refused = s.call("PATCH", V2 + "/a", {"host": "w"}, MERGE)
+    Converter.renames = False
     check(refused.status == 500 and "must have the same name" in refused.json()["message"], refused.json())
     equal(s.call("GET", V1 + "/a").json()["address"], "z:1", "nothing has changed")
     metadata = {"Accept": "application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1"}
-    equal(s.call("GET", V2, headers=metadata).status, 200, "metadata needs no webhook")
+    before = Converter.received_bytes
+    equal((s.call("GET", V2, headers=metadata).status, Converter.received_bytes), (200, before), "metadata needs no webhook")
+
+
+def define_free_form(s):
+    """Returns a function that creates an object with this JSON text in a free-form field."""
+    schema = {"openAPIV3Schema": {"type": "object", "x-kubernetes-preserve-unknown-fields": True}}
+    define(s, *({**version(name, "address"), "schema": schema, "selectableFields": []} for name in ("v1", "v2")),
+           conversion=start_converter(s))
+
+    def create(name, text):
+        body = '{"apiVersion":"example.com/v1","kind":"Server","metadata":{"name":"%s"},"address":"x:1","free":%s}' % (name, text)
+        equal(s.call("POST", V1, body, JSON).status, 201, f"the object {name}")
+    return create
+
+
+def test_each_stored_object_can_be_converted(s):
+    """One that could not would end the lists and watches of the other version for all namespaces."""
+    create = define_free_form(s)
+    for name, text in (("escaped", '"' + "<" * 900_000 + '"'), ("dense", "[" + ",".join("1" * 100_000) + "]" + " " * 60_000)):
+        create(name, text)
+        equal(s.call("GET", V2).status, 200, f"the list with the object {name}")
+        equal(s.call("DELETE", f"{V2}/{name}").status, 200, f"the deletion of {name}")
+
+
+def test_a_user_pays_for_objects_that_wait_for_conversion(s):
+    define_free_form(s)("a", "[" + ",".join(['[[[[[[[["abcdefghijklmnopqrstuvwxyz"]]]]]]]]'] * 30_000) + "]")
+    Converter.may_answer.clear()
+    with concurrent.futures.ThreadPoolExecutor(8) as pool:
+        calls = [pool.submit(s.call, "GET", V2 + "/a") for _ in range(8)]
+        first, _ = concurrent.futures.wait(calls, 15, concurrent.futures.FIRST_COMPLETED)
+        Converter.may_answer.set()
+    equal({call.result().status for call in first}, {429}, "the answers while the webhook is silent")
+    check(any(call.result().status == 200 for call in calls), "the first requests are answered")
+    equal(s.call("GET", V2 + "/a").status, 200, "a later request")
+
+
+def test_a_watch_converts_existing_objects_once(s):
+    create = define_free_form(s)
+    for number in range(16):
+        create(f"a{number:02}", '"' + "x" * 300_000 + '"')
+    before = Converter.received_bytes
+    connection = s.connect()
+    connection.request("GET", V2 + "?watch=true", headers={"Accept": "application/json;as=Table;g=meta.k8s.io;v=v1"})
+    answer = connection.getresponse()
+    names = [json.loads(answer.readline())["object"]["rows"][0]["cells"][0] for _ in range(16)]
+    connection.close()
+    equal(names, [f"a{number:02}" for number in range(16)], "the rows")
+    check(Converter.received_bytes - before < 17 * 300_000, f"the webhook got {Converter.received_bytes - before} bytes")
 
 
 def test_limits_hold_for_all_versions_together(s):

@@ -1,5 +1,8 @@
 """Admission webhooks: the requests that they receive, and the effects of their responses."""
+import concurrent.futures
+import gzip
 import resource
+import threading
 
 from backends import *
 
@@ -72,6 +75,28 @@ def test_a_webhook_sees_each_write_and_can_deny_it(s):
     equal((delete["object"], delete["oldObject"]["data"], delete["options"]["propagationPolicy"]),
           (None, {"a": "1"}, "Background"), "the deletion")
     equal(hooks.connections, 1, "connections")
+
+
+def check_waiting_requests_are_charged(s, send):
+    """Each request takes about 3 MB while it waits for a webhook, and a user has 64 MiB."""
+    may_answer = threading.Event()
+    Webhooks(s).add("validating", "v", lambda r: may_answer.wait(60) and None, rule("pods"), timeoutSeconds=30)
+    with concurrent.futures.ThreadPoolExecutor(32) as pool:
+        calls = [pool.submit(send) for _ in range(32)]
+        first, _ = concurrent.futures.wait(calls, 15, concurrent.futures.FIRST_COMPLETED)
+        may_answer.set()
+    equal({call.result().status for call in first}, {429}, "the answers while the webhook is silent")
+    check(send().status < 300, "a later request is accepted")
+
+
+def test_a_user_pays_for_unpacked_bodies(s):
+    body = gzip.compress(json.dumps(POD).encode() + b" " * 3_000_000)
+    check_waiting_requests_are_charged(s, lambda: s.call("POST", f"{PODS}?dryRun=All", body, {**JSON, "Content-Encoding": "gzip"}))
+
+
+def test_a_user_pays_for_the_objects_that_webhooks_get(s):
+    created(s, PODS, {**POD, "spec": {"containers": [{"name": "c", "image": "i", "args": ["x" * 1_400_000]}]}})
+    check_waiting_requests_are_charged(s, lambda: patch(s, f"{PODS}/p?dryRun=All", {}))
 
 
 def test_an_added_container_is_treated_like_the_others(s):

@@ -75,7 +75,8 @@ class RelayedAnswer {
     if (has_large_head_) return false;
     held_ += bytes;
     if (has_begun_) return held_.empty() || stream_.push(std::exchange(held_, {}));
-    if (held_.size() <= kMostPageBytes) return true;
+    if (held_.size() <= kMostPageBytes && call_->exchange->hold_answer(held_.capacity())) return true;
+    call_->exchange->hold_answer(0);  // the stream is charged from here on
     begin();
     return stream_.push(std::exchange(held_, {}));
   }

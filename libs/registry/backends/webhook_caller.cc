@@ -15,7 +15,6 @@
 #include "libs/http/async_client.h"
 #include "libs/http/byte_budget.h"
 #include "libs/registry/backends/service_address.h"
-#include "libs/registry/documents/incoming_object.h"
 #include "libs/registry/request/user_places.h"
 
 namespace coxswain::registry {
@@ -25,13 +24,14 @@ constexpr int kMostCalls = 1024, kMostCallsOfUser = 256;
 constexpr int kKeptConnections = 64;
 constexpr std::size_t kShownBytes = 512;  // how much of an error response is quoted
 constexpr std::size_t kAllAnswerBytes = 128 << 20, kAnswerBytesOfUser = 32 << 20;
+constexpr std::size_t kAllBodyBytes = 256 << 20, kBodyBytesOfUser = 64 << 20;
 // Larger answers are parsed on a second thread, so that they do not delay the calls of other webhooks.
 constexpr std::size_t kSmallAnswerBytes = 64 << 10;
 
-// It shares the budget, because a write may outlive the WebhookCaller during a shutdown.
+// It shares the budgets, because a write may outlive the WebhookCaller during a shutdown.
 struct AnswerHold {
-  std::shared_ptr<http::ByteBudget> budget;
-  http::HeldBytes bytes;
+  std::shared_ptr<http::ByteBudget> budget, body_budget;
+  http::HeldBytes bytes, parsed;
 };
 
 struct OpenCall {
@@ -43,8 +43,10 @@ struct OpenCall {
   WebhookCaller::Done done;
   http::Payer payer;
   std::size_t max_answer_bytes = 0;
+  std::size_t more_values = 0;
   std::string answer;  // the body of a 2xx response
   std::shared_ptr<AnswerHold> hold;
+  http::HeldBytes held_body;
   std::optional<Error> refusal;  // why the rest of the answer was not read
 };
 
@@ -67,7 +69,8 @@ Result<json::Value> read_answer(const OpenCall& open, const Result<http::ClientR
     return failed("the answer has the status " + std::to_string(response->status) +
                   (!shown.empty() && json::is_utf8(shown) ? ": " + std::string(shown) : ""));
   }
-  Result<json::Value> answer = parse_json(open.answer);
+  Result<json::Value> answer =
+      json::parse(open.answer, {.max_values = json::max_values_of(open.answer.size()) + open.more_values});
   if (!answer.ok()) return failed("the answer is not valid JSON: " + answer.error().message);
   return answer;
 }
@@ -86,6 +89,13 @@ class WebhookCaller::Impl {
       return done(make_error(ErrorCode::kResourceExhausted, "too many requests are waiting for webhooks"));
     open->hold = std::make_shared<AnswerHold>();
     open->hold->budget = answer_bytes_;
+    open->hold->body_budget = body_bytes_;
+    // A tiny patch or read of a large object causes a large call.
+    if (!open->held_body.resize(*body_bytes_, payer, call.body.capacity()) ||
+        !open->hold->parsed.resize(*body_bytes_, payer, call.parsed_bytes)) {
+      return done(
+          make_error(ErrorCode::kResourceExhausted, "too many large objects are waiting for webhooks"));
+    }
     if (call.hold != nullptr) *call.hold = open->hold;
     if (const Result<void> prepared = prepare(std::move(call), *open); !prepared.ok()) {
       log_failure(prepared.error());
@@ -150,6 +160,7 @@ class WebhookCaller::Impl {
     request.timeout_ms = open.server.connect_timeout_ms;
     request.max_body_bytes = kSmallAnswerBytes;  // for error responses
     open.max_answer_bytes = call.max_answer_bytes;
+    open.more_values = call.more_values;
     open.url = open.server.base_url + request.target;
     // Connections belong to the event loop, so the next call reuses them although it has a new client.
     COX_ASSIGN_OR_RETURN(open.client, http::make_async_client(open.server));
@@ -177,6 +188,7 @@ class WebhookCaller::Impl {
 
   void finish(OpenCall& open, const Result<http::ClientResponse>& response) {
     open.place = nullptr;
+    open.held_body.release();
     if (!response.ok() || open.refusal) open.hold->bytes.release();
     contain("answer of a webhook", [&] {
       if (!response.ok()) log_failure(response.error());
@@ -221,6 +233,8 @@ class WebhookCaller::Impl {
                             kMostCallsOfUser / 8};  // users need no permission to cause these calls
   const std::shared_ptr<http::ByteBudget> answer_bytes_ =
       std::make_shared<http::ByteBudget>(kAllAnswerBytes, kAnswerBytesOfUser, 0);
+  const std::shared_ptr<http::ByteBudget> body_bytes_ =
+      std::make_shared<http::ByteBudget>(kAllBodyBytes, kBodyBytesOfUser, 0);
   LogThrottle throttle_{10'000};
   std::stop_source stop_;
   std::mutex mutex_;

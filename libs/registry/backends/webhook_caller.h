@@ -31,10 +31,14 @@ struct WebhookCall {
   int timeout_seconds = 30;
   // Large enough for a base64 patch that replaces the largest body.
   std::size_t max_answer_bytes = 5 * 1024 * 1024;
+  // The answer may have this many values in addition to those that its size allows.
+  std::size_t more_values = 0;
   // Replaces `client_config` for a server from a kubeconfig, which may get credentials.
   const http::ClientOptions* server = nullptr;
   // For a caller that keeps the answer: the answer counts against the budget until this pointer is reset.
   std::shared_ptr<void>* hold = nullptr;
+  // The memory of the caller's parsed objects. The payer is charged for it as long as for the answer.
+  std::size_t parsed_bytes = 0;
 };
 
 class WebhookCaller {

@@ -292,7 +292,15 @@ struct Watch : std::enable_shared_from_this<Watch> {
     return true;
   }
 
-  bool convert_page(const store::RangeResult& page) {
+  // It first drops the objects that the next turn would not send, because they would be converted again.
+  bool convert_page(store::RangeResult& page) {
+    ParsedInTurn next;
+    while (parses && next.objects < page.entries.size() && !next.enough())
+      next.add(page.entries[next.objects]->value.size());
+    if (parses && next.objects < page.entries.size()) {
+      page.entries.resize(next.objects);
+      page.more = true;
+    }
     return convert(page.entries, [page](Watch& self, std::vector<store::EntryPtr>& entries) {
       self.converted_page = page;
       self.converted_page->entries = std::move(entries);

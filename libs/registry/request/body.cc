@@ -1,5 +1,7 @@
 #include "libs/registry/request/body.h"
 
+#include <algorithm>
+
 #include "libs/registry/subresources/subresource.h"
 
 namespace coxswain::registry {
@@ -15,8 +17,13 @@ std::size_t max_body_bytes(const Call& call) {
 api::ApiResult<void> unpack_body(Call& call) {
   constexpr std::size_t kMaxBytes = 3 * 1024 * 1024;  // Kubernetes' limit, applied after decompression
   if (call.subresource != nullptr && call.subresource->is_proxy) return {};
-  const Result<void> unpacked = http::unpack_body(call.exchange->mutable_request(), kMaxBytes);
-  if (unpacked.ok()) return {};
+  if (http::find_header(call.request().headers, "Content-Encoding").empty()) return {};
+  const Result<void> unpacked =
+      http::unpack_body(call.exchange->mutable_request(), std::min(kMaxBytes, max_body_bytes(call)));
+  if (unpacked.ok()) {
+    if (call.exchange->hold_unpacked_body()) return {};
+    return api::too_many_requests("too many large requests are being handled; try again later", 1);
+  }
   const Error& error = unpacked.error();
   switch (error.code) {
     case ErrorCode::kResourceExhausted:

@@ -10,7 +10,7 @@ namespace coxswain::registry {
 // Returns the size limit of the request's body. It depends only on the headers.
 std::size_t max_body_bytes(const Call& call);
 
-// Decompresses a gzipped body in place. Fails with 400, 413 or 415.
+// Decompresses a gzipped body in place. Fails with 400, 413, 415 or 429.
 api::ApiResult<void> unpack_body(Call& call);
 
 }  // namespace coxswain::registry

@@ -17,6 +17,23 @@ namespace {
 // A long list is split into several reviews, which are sent one after the other.
 constexpr std::size_t kReviewBytes = 512 * 1024;
 
+// Upper bounds for what a JSON text has when it is parsed.
+struct ParsedSize {
+  std::size_t values = 1, keys = 0;
+
+  explicit ParsedSize(std::string_view text) {
+    bool in_string = false;
+    for (std::size_t i = 0; i < text.size(); ++i) {
+      const char c = text[i];
+      if (c == '\\') ++i;
+      if (c == '"') in_string = !in_string;
+      if (in_string) continue;
+      if (c == ',' || c == '[' || c == '{') ++values;
+      if (c == ':') ++keys;
+    }
+  }
+};
+
 struct Conversion : std::enable_shared_from_this<Conversion> {
   CallPtr call;
   std::vector<store::EntryPtr> entries;
@@ -29,12 +46,14 @@ struct Conversion : std::enable_shared_from_this<Conversion> {
   std::vector<std::size_t> places;
   json::Array objects;
   Result<json::Value> answer = json::Value();
+  std::shared_ptr<void> hold;
 
   const CustomKind& kind() const { return *custom_kind(*call->resource); }
 
   void ask() {
     places.clear();
     objects.clear();
+    hold = nullptr;
     for (std::size_t bytes = 0; next < entries.size() && bytes < kReviewBytes; ++next) {
       if (entries[next] == nullptr || !needs_conversion(*call, *entries[next])) continue;
       api::ApiResult<json::Value> object = decode_stored(*entries[next]);
@@ -45,7 +64,7 @@ struct Conversion : std::enable_shared_from_this<Conversion> {
     }
     if (objects.empty()) return done(std::move(entries));
     uid = make_uuid(call->core.random);
-    send_conversion_review(*call, conversion_review(kind(), uid, objects),
+    send_conversion_review(*call, conversion_review(kind(), uid, objects), hold,
                            [self = shared_from_this()](Result<json::Value> result) {
                              self->answer = std::move(result);
                              go_on_in_turn(self->call, [self] { self->take_answer(); });
@@ -88,17 +107,31 @@ json::Value as_written(const CustomKind& kind, json::Value stored) {
   return written == nullptr ? std::move(stored) : written->served_form(std::move(stored));
 }
 
-void send_conversion_review(const Call& call, std::string review,
+void send_conversion_review(const Call& call, std::string review, std::shared_ptr<void>& hold,
                             std::function<void(Result<json::Value>)> done) {
+  // One object whose conversion is always refused would end the lists of all namespaces. So each correct
+  // answer fits the limits, although Go writes `<` with six bytes, and no object takes the whole share of its
+  // reader.
+  constexpr std::size_t kMostCharged = 24 << 20;
+  const ParsedSize size(review);
+  const std::size_t max_answer_bytes = WebhookCall().max_answer_bytes + 6 * review.size();
+  const std::size_t tree_bytes =
+      review.size() + size.values * sizeof(json::Value) + size.keys * sizeof(std::string);
   const json::Value* config = custom_kind(*call.resource)->definition.webhook.find("clientConfig");
   // Rounded up, so that the deadline has passed when the call times out.
   const std::int64_t seconds =
       std::clamp<std::int64_t>(time_left_ms(call).value_or(30'000) / 1000 + 1, 1, 30);
-  call.core.webhooks.call(payer_of_call(call),
-                          {.client_config = config == nullptr ? json::Value() : *config,
-                           .body = std::move(review),
-                           .timeout_seconds = static_cast<int>(seconds)},
-                          std::move(done));
+  call.core.webhooks.call(
+      payer_of_call(call),
+      {.client_config = config == nullptr ? json::Value() : *config,
+       .body = std::move(review),
+       .timeout_seconds = static_cast<int>(seconds),
+       .max_answer_bytes = max_answer_bytes,
+       .more_values = size.values,
+       .hold = &hold,
+       .parsed_bytes = std::min(2 * tree_bytes, kMostCharged)},  // as sent, and as answered
+
+      std::move(done));
 }
 
 }  // namespace coxswain::registry

@@ -12,11 +12,11 @@ bool FairQueue::has_room(const std::string& user) const {
   return own == users_.end() || own->second.waiting.size() < limits_.waiting_per_user;
 }
 
-bool FairQueue::push(const std::string& user, Task task) {
-  if (!has_room(user)) return false;
+bool FairQueue::push(const std::string& user, Task task, Order order) {
+  if (order == Order::kLast && !has_room(user)) return false;
   User& own = users_[user];
   if (own.waiting.empty()) turns_.push_back(user);
-  own.waiting.push_back(std::move(task));
+  own.waiting.insert(order == Order::kFirst ? own.waiting.begin() : own.waiting.end(), std::move(task));
   ++waiting_;
   return true;
 }

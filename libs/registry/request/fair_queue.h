@@ -26,9 +26,13 @@ class FairQueue {
     Task task;
   };
 
+  // kFirst is for a task that others wait for. It goes before the other tasks of its user, and always has
+  // room.
+  enum class Order { kLast, kFirst };
+
   explicit FairQueue(Limits limits) : limits_(limits) {}
   bool has_room(const std::string& user) const;
-  bool push(const std::string& user, Task task);  // false: there is no room
+  bool push(const std::string& user, Task task, Order order = Order::kLast);  // false: there is no room
   // Returns the next task of the user whose turn it is, or nothing if no user may run another task. Call
   // done() after the task.
   std::optional<Turn> pop();

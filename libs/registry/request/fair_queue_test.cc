@@ -33,6 +33,16 @@ bool eventually(Condition condition) {
 
 }  // namespace
 
+TEST_CASE("a task that others wait for goes before those of its user, even if they fill the queue") {
+  FairQueue queue({.waiting_per_user = 1});
+  bool has_run = false;
+  CHECK(queue.push("a", nothing));
+  CHECK(queue.push(
+      "a", [&] { has_run = true; }, FairQueue::Order::kFirst));
+  queue.pop()->task();
+  CHECK(has_run);
+}
+
 TEST_CASE("users take turns, however many tasks one user queues") {
   FairQueue queue({.running_per_user = 100});
   for (int i = 0; i < 4; ++i) CHECK(queue.push("a", nothing));

@@ -173,9 +173,9 @@ bool try_on_io_thread(const Call& call, const std::function<void()>& step) {
   return true;
 }
 
-void go_on_in_turn(const CallPtr& call, std::function<void()> task) {
+void go_on_in_turn(const CallPtr& call, std::function<void()> task, FairQueue::Order order) {
   if (!call->on_worker) return call->exchange->post(0, std::move(task));
-  if (call->core.workers.submit(lane_of(*call), call->payer, task)) return;
+  if (call->core.workers.submit(lane_of(*call), call->payer, task, order)) return;
   call->exchange->post(kFullMs, [call, task = std::move(task)] { go_on_in_turn(call, task); });
 }
 

@@ -7,6 +7,7 @@
 #include <functional>
 
 #include "libs/registry/request/call.h"
+#include "libs/registry/request/fair_queue.h"
 
 namespace coxswain::registry {
 
@@ -28,7 +29,8 @@ bool try_on_io_thread(const Call& call, const std::function<void()>& step);
 // Continues a request after a callback of the store: runs `task` on the connection's thread, or on a worker
 // if the request was handled there. The task waits while the workers' queue is full, and is dropped if the
 // client disconnects meanwhile.
-void go_on_in_turn(const CallPtr& call, std::function<void()> task);
+void go_on_in_turn(const CallPtr& call, std::function<void()> task,
+                   FairQueue::Order order = FairQueue::Order::kLast);
 
 // Returns an upper bound of the bytes that must be parsed for the response. Returns the largest std::size_t
 // if the bound is unknown, or if the response is a very long list.

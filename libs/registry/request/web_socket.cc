@@ -28,6 +28,7 @@ class WebSocketExchange final : public http::Exchange, public http::Pausable {
   http::Request& mutable_request() override { return inner_->mutable_request(); }
   void respond(http::Response response) override { inner_->respond(std::move(response)); }
   bool hold_answer(std::size_t bytes) override { return inner_->hold_answer(bytes); }
+  bool hold_unpacked_body() override { return inner_->hold_unpacked_body(); }
   std::size_t queued_bytes() const override { return inner_->queued_bytes(); }
   void on_drained(std::function<void()> writable) override { inner_->on_drained(std::move(writable)); }
   void on_closed(std::function<void()> closed) override { inner_->on_closed(std::move(closed)); }

@@ -44,10 +44,11 @@ bool WorkerPool::has_room(Lane lane, const std::string& user) {
   return !stopping_ && (lane == Lane::kSystem ? system_ : ordinary_).has_room(user);
 }
 
-bool WorkerPool::submit(Lane lane, const std::string& user, std::function<void()> task) {
+bool WorkerPool::submit(Lane lane, const std::string& user, std::function<void()> task,
+                        FairQueue::Order order) {
   std::unique_lock lock(mutex_);
   if (stopping_) return false;
-  if (!(lane == Lane::kSystem ? system_ : ordinary_).push(user, std::move(task))) return false;
+  if (!(lane == Lane::kSystem ? system_ : ordinary_).push(user, std::move(task), order)) return false;
   while (static_cast<int>(threads_.size()) <= threads_wanted_)
     threads_.emplace_back([this, system_only = threads_.empty()] { run(system_only); });
   std::condition_variable& wake = lane == Lane::kSystem && system_thread_idle_ ? wake_system_ : wake_;

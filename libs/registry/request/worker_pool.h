@@ -23,7 +23,8 @@ class WorkerPool {
   // Whether submit() would take a task of this user now.
   bool has_room(Lane lane, const std::string& user);
   // Returns false if this user's queue is full; respond with 429 then. Threads start with the first task.
-  bool submit(Lane lane, const std::string& user, std::function<void()> task);
+  bool submit(Lane lane, const std::string& user, std::function<void()> task,
+              FairQueue::Order order = FairQueue::Order::kLast);
   // Drops queued tasks and waits for running ones. After that, submit() returns false. Call it only once, or
   // always from the same thread.
   void stop();

@@ -15,9 +15,11 @@ namespace {
 constexpr char kChanged[] = "DefinitionChanged";
 constexpr char kWaiting[] = "WaitingForConversion";
 
-Question question_for(const Call& call, std::string key, std::string uid, std::string review) {
-  return {std::move(key), [&call, uid = std::move(uid), review = std::move(review)](Question::Answer answer) {
-            send_conversion_review(call, review, [uid, answer](Result<json::Value> result) {
+Question question_for(Attempt& attempt, std::string key, std::string uid, std::string review) {
+  std::shared_ptr<void>& hold = attempt.remembered.holds[key];
+  return {std::move(key), [&call = attempt.call, &hold, uid = std::move(uid),
+                           review = std::move(review)](Question::Answer answer) {
+            send_conversion_review(call, review, hold, [uid, answer](Result<json::Value> result) {
               json::Value out = json::Value::object({{"uid", uid}});
               if (result.ok()) {
                 out.set("review", std::move(*result));
@@ -38,7 +40,7 @@ api::ApiResult<json::Value> convert(Attempt& attempt, const CustomKind& to, json
   if (known == attempt.remembered.answers.end()) {
     const std::string uid = make_uuid(attempt.call.core.random);
     attempt.questions.push_back(
-        question_for(attempt.call, std::move(key), uid, conversion_review(to, uid, objects)));
+        question_for(attempt, std::move(key), uid, conversion_review(to, uid, objects)));
     return api::Status(503, kWaiting, "the conversion webhook has not answered yet");
   }
   const json::Value& answer = known->second;

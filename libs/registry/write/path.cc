@@ -126,10 +126,11 @@ struct RunningWrite : std::enable_shared_from_this<RunningWrite> {
   // Returns false if this write must wait for other writes. They change the objects that it has read, so its
   // steps run again afterwards.
   bool take_turn(const std::string& ns) {
-    WriteTurns::Turn free = call->core.turns.take(ns, [self = shared_from_this()](WriteTurns::Turn next) {
-      self->turn = std::move(next);
-      self->run_in_turn();
-    });
+    WriteTurns::Turn free =
+        call->core.turns.take(ns, call->payer, [self = shared_from_this()](WriteTurns::Turn next) {
+          self->turn = std::move(next);
+          self->run_in_turn();
+        });
     if (free == nullptr) return false;  // another thread may have continued already
     turn = std::move(free);
     return true;
@@ -195,9 +196,12 @@ struct RunningWrite : std::enable_shared_from_this<RunningWrite> {
     run_in_turn();
   }
 
-  // The steps are too expensive to run on the store's thread.
+  // The steps are too expensive to run on the store's thread. While this write has the turn, those of other
+  // users wait for it.
   void run_in_turn() {
-    go_on_in_turn(call, [self = shared_from_this()] { self->run(); });
+    go_on_in_turn(
+        call, [self = shared_from_this()] { self->run(); },
+        turn == nullptr ? FairQueue::Order::kLast : FairQueue::Order::kFirst);
   }
 
   // The store's thread has all other writes to serve, so the answer is made where the request was handled. An

@@ -4,12 +4,14 @@
 
 namespace coxswain::registry {
 
-WriteTurns::Turn WriteTurns::take(const std::string& key, Go go) {
+WriteTurns::Turn WriteTurns::take(const std::string& key, const std::string& user, Go go) {
   {
     const std::lock_guard lock(mutex_);
     const auto [line, free] = lines_.try_emplace(key);
     if (!free) {
-      line->second.waiting.push_back(std::move(go));
+      std::deque<Go>& own = line->second.waiting[user];
+      if (own.empty()) line->second.users.push_back(user);
+      own.push_back(std::move(go));
       return nullptr;
     }
   }
@@ -29,12 +31,18 @@ void WriteTurns::end(const std::string& key) {
   line.ended = true;
   if (line.handing_over) return;
   while (line.ended) {
-    if (line.waiting.empty()) {
+    if (line.users.empty()) {
       lines_.erase(found);
       return;
     }
-    Go go = std::move(line.waiting.front());
-    line.waiting.pop_front();
+    const auto own = line.waiting.find(line.users.front());
+    Go go = std::move(own->second.front());
+    own->second.pop_front();
+    if (own->second.empty())
+      line.waiting.erase(own);
+    else
+      line.users.push_back(own->first);
+    line.users.pop_front();
     line.handing_over = true;
     line.ended = false;
     lock.unlock();

@@ -1,6 +1,6 @@
 // Serializes writes that also change a shared object, such as a ResourceQuota. Only one such write can commit
 // at a time. Without turns, the other writes of this api-server would conflict each time, and repeat all of
-// their steps. Thread-safe.
+// their steps. Waiting users get the turn one after the other, however many writes each has. Thread-safe.
 #pragma once
 
 #include <deque>
@@ -19,11 +19,12 @@ class WriteTurns {
 
   // Returns the turn for `key` if it is free. Otherwise returns null, and `go` gets the turn later. `go` runs
   // on the thread that ends the previous turn, and must not take long.
-  Turn take(const std::string& key, Go go);
+  Turn take(const std::string& key, const std::string& user, Go go);
 
  private:
   struct Line {
-    std::deque<Go> waiting;
+    std::map<std::string, std::deque<Go>> waiting;  // by user
+    std::deque<std::string> users;  // those in `waiting`, in the order in which they get the turn
     bool handing_over = false;
     bool ended = false;  // the turn has ended during the handover
   };

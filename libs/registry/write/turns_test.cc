@@ -13,7 +13,7 @@ TEST_CASE("turns for a key are granted one at a time, in the order of the reques
   std::vector<int> order;
   WriteTurns::Turn held;
   const auto wait = [&](int number) {
-    return turns.take("a", [&, number](WriteTurns::Turn turn) {
+    return turns.take("a", "user", [&, number](WriteTurns::Turn turn) {
       order.push_back(number);
       held = std::move(turn);
     });
@@ -22,7 +22,7 @@ TEST_CASE("turns for a key are granted one at a time, in the order of the reques
   REQUIRE(first != nullptr);
   CHECK(wait(1) == nullptr);
   CHECK(wait(2) == nullptr);
-  CHECK(turns.take("b", [](const WriteTurns::Turn&) {}) != nullptr);
+  CHECK(turns.take("b", "user", [](const WriteTurns::Turn&) {}) != nullptr);
   CHECK(order.empty());
   first.reset();
   CHECK(order == std::vector<int>{1});
@@ -32,16 +32,26 @@ TEST_CASE("turns for a key are granted one at a time, in the order of the reques
   CHECK(wait(3) != nullptr);
 }
 
+TEST_CASE("a user with many waiting writes does not delay the turn of another user") {
+  WriteTurns turns;
+  WriteTurns::Turn first = turns.take("a", "x", [](const WriteTurns::Turn&) {});
+  std::string order;
+  for (const char* user : {"x", "x", "x", "y", "z", "y"})
+    turns.take("a", user, [&, user](const WriteTurns::Turn&) { order += user; });
+  first.reset();
+  CHECK(order == "xyzxyx");
+}
+
 TEST_CASE("very many writes that give up their turns need no deep stack") {
   WriteTurns turns;
-  WriteTurns::Turn first = turns.take("a", [](const WriteTurns::Turn&) {});
+  WriteTurns::Turn first = turns.take("a", "user", [](const WriteTurns::Turn&) {});
   int given_up = 0;
   for (int i = 0; i < 200'000; ++i) {
-    if (turns.take("a", [&](const WriteTurns::Turn&) { ++given_up; })) FAIL("it was taken");
+    if (turns.take("a", "user", [&](const WriteTurns::Turn&) { ++given_up; })) FAIL("it was taken");
   }
   first.reset();
   CHECK(given_up == 200'000);
-  CHECK(turns.take("a", [](const WriteTurns::Turn&) {}) != nullptr);
+  CHECK(turns.take("a", "user", [](const WriteTurns::Turn&) {}) != nullptr);
 }
 
 TEST_CASE("turns of several threads never overlap") {
@@ -58,7 +68,7 @@ TEST_CASE("turns of several threads never overlap") {
     for (int t = 0; t < 4; ++t) {
       threads.emplace_back([&] {
         for (int i = 0; i < 2'000; ++i) {
-          if (const WriteTurns::Turn turn = turns.take("a", work)) work(turn);
+          if (const WriteTurns::Turn turn = turns.take("a", "user", work)) work(turn);
         }
       });
     }
