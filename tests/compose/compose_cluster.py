@@ -100,6 +100,7 @@ def test_the_shop_of_the_readme_keeps_its_orders(c):
         return c.kubectl("get", "pod", "db-0", "-n", "shop", "-o", "jsonpath={.spec.nodeName}")
     c.kubectl("apply", "-f", ROOT / "examples/shop/shop.yaml")
     wait_until("the site takes an order", 120, lambda: "<li>boat</li>" in shop("-L", "-d", "entry=boat"), 1)
+    wait_until("the scheduled job reports it", 180, lambda: "boat" in c.kubectl("logs", "-n", "shop", "-l", "app=report"), 2)
     node = node_of_database()
     c.kubectl("cordon", node)
     c.kubectl("delete", "pod", "db-0", "-n", "shop")
