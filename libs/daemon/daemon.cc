@@ -1,8 +1,10 @@
 #include "libs/daemon/daemon.h"
 
 #include <malloc.h>
+#include <sys/prctl.h>
 #include <unistd.h>
 
+#include <cerrno>
 #include <condition_variable>
 #include <csignal>
 #include <cstdio>
@@ -89,6 +91,7 @@ std::string Daemon::metrics() const {
 }
 
 int run_daemon(const DaemonOptions& options, const std::function<Result<void>(Daemon&)>& body) {
+  prctl(PR_SET_NAME, program_invocation_short_name);  // after restart_process(), `ps` would show "exe"
   install_crash_report(options.name);
   const sigset_t signals = block_stop_signals();
   raise_descriptor_limit();

@@ -26,6 +26,9 @@ ConditionPathExists=${RUN//%/%%}/wanted/api-server
 [Service]
 Type=oneshot
 RemainAfterExit=yes
+# A machine that is busy with its start can miss a time limit.
+Restart=on-failure
+RestartSec=30
 $(boot_home_line)
 Environment=$(unit_word "COXSWAIN_BUILD_DIR=$BUILD_DIR")
 ExecStart=$(unit_word "$COXSWAIN_ROOT/dev") boot start
