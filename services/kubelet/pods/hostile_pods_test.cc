@@ -437,3 +437,20 @@ TEST_CASE("hostile pods: a status is shortened if it would make the Pod object t
   CHECK(cluster.largest < 3u << 20);
   CHECK(cluster.all_events().find("StatusShortened") != std::string::npos);
 }
+
+TEST_CASE("a pod starts although its pull and its start have thrown exceptions") {
+  std::atomic<int> pulls{0}, starts{0};
+  Node node;
+  node.runtime.add_image("remote:1", /*in_registry=*/true);
+  node.runtime.before_pull = [&](const std::stop_token&) {
+    if (++pulls == 1) throw std::bad_alloc();
+  };
+  node.runtime.before_start = [&](const std::string& name) {
+    if (name == "c" && ++starts == 1) throw std::bad_alloc();
+  };
+  node.run(pod_from(R"({"containers":[{"name":"c","image":"remote:1","command":["sleep","1000"]}]})"));
+  CHECK(node.eventually([&] { return node.ready(); }, 10));
+  CHECK(pulls >= 2);
+  CHECK(starts == 2);
+  CHECK(node.running("c") == 1);
+}

@@ -1,15 +1,27 @@
 #include "services/kubelet/pods/lanes.h"
 
+#include <algorithm>
 #include <chrono>
 #include <iterator>
 #include <system_error>
 #include <utility>
 #include <vector>
 
+#include "libs/common/base/sleep.h"
+#include "libs/common/log/contain.h"
+
 namespace coxswain::kubelet {
 namespace {
 
 constexpr auto kIdleTime = std::chrono::seconds(10);  // an idle thread ends after this time
+
+// An exception must not end the kubelet. Its task runs again, because the pod waits for the outcome.
+void run_to_end(const Lanes::Task& task, const std::stop_token& stop) {
+  constexpr std::int64_t kLongestPauseMs = 60'000;
+  std::int64_t pause_ms = 250;
+  while (!contain("task of a pod", [&] { task(stop); }) && sleep_for_ms(pause_ms, stop))
+    pause_ms = std::min(2 * pause_ms, kLongestPauseMs);
+}
 
 }  // namespace
 
@@ -51,7 +63,7 @@ void Lanes::work(std::list<std::thread>::iterator self) {
     Ready next = std::move(ready_.front());
     ready_.pop_front();
     lock.unlock();
-    next.task(next.stop);
+    run_to_end(next.task, next.stop);
     next.task = nullptr;  // destroys the task's captures outside of the lock
     lock.lock();
     Lane& lane = *next.lane;

@@ -9,6 +9,7 @@
 
 #include "libs/api/rules/mirror_pod.h"
 #include "libs/common/base/sleep.h"
+#include "libs/common/log/contain.h"
 #include "libs/common/log/log.h"
 #include "services/kubelet/core/admission.h"
 #include "services/kubelet/core/plan.h"
@@ -24,6 +25,7 @@ namespace {
 constexpr int kMaxTurns = 64;  // plan-and-act rounds per turn; needing more is a bug
 constexpr std::int64_t kWatchRetryMs = 1000;
 constexpr int kProbesAtOnce = 8;  // the limit per pod
+constexpr std::int64_t kExceptionRetryMs = 1000;
 constexpr std::int64_t kBusyMs = 500;
 constexpr std::int64_t kUnreadMs = 250;  // the retry delay for a container that could not be read
 constexpr std::int64_t kMostListRestMs = 300'000;
@@ -290,7 +292,8 @@ void PodManager::replace_stuck_workers(std::stop_token stop) {
 void PodManager::work(Worker& worker, std::stop_token stop) {
   while (auto uid = entries_.queue().get(stop)) {
     worker.since_ms = std::max<std::int64_t>(1, system_clock().now_ms());
-    sync(*uid);
+    // A pod that makes a library throw would end the kubelet again after each restart.
+    if (!contain("pod", [&] { sync(*uid); })) entries_.queue().add_after(*uid, kExceptionRetryMs);
     worker.since_ms = 0;
     entries_.queue().done(*uid);
   }
