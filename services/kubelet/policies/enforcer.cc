@@ -122,7 +122,7 @@ class NodeEnforcer final : public Enforcer {
       if (begun_) COX_RETURN_IF_ERROR(update(sandbox.pod_namespace));
       if (rules_.has(sandbox.pod_namespace)) COX_RETURN_IF_ERROR(check_bridge());
       sandboxes_[address].admitted = true;
-      if (may_have_programs || rules_.empty()) return {};
+      if (!std::exchange(sandboxes_[address].has_old_flows, false) || rules_.empty()) return {};
     }
     // Otherwise the connections of the previous pod with this address would still count as established.
     const auto forgotten = netfilter::forget_flows(
@@ -138,6 +138,7 @@ class NodeEnforcer final : public Enforcer {
     std::int64_t started_ms = 0;
     bool admitted = false;
     EndpointPointer endpoint{};
+    bool has_old_flows = false;  // the kernel may know connections of the previous pod with this address
   };
   struct NamespaceState {
     std::int64_t rests_until_ms = 0;
@@ -245,6 +246,7 @@ class NodeEnforcer final : public Enforcer {
       controller_.enqueue(old->second.ns);
     std::erase_if(sandboxes_, [&](const auto& entry) { return entry.second.uid == seen.pod_uid; });
     record(seen);
+    sandboxes_[address].has_old_flows = true;
     if (!begun_) return {};
     return range_ == rules_.pods() ? commit(rules_.withdraw(address)) : replace_all();
   }
