@@ -1,6 +1,7 @@
 #include "services/controller-manager/controllers/job_plan.h"
 
 #include <algorithm>
+#include <cstdlib>
 #include <map>
 #include <set>
 
@@ -17,8 +18,9 @@ using api::batch::v1::Job;
 using api::batch::v1::JobCondition;
 using api::batch::v1::JobStatus;
 
-constexpr std::size_t kMostUncounted = 500;  // a longer list would make the status large
-constexpr std::int32_t kMostChanged = 500;   // pods that are created or deleted in a round
+constexpr std::size_t kMostUncounted = 500;         // a longer list would make the status large
+constexpr std::int32_t kMostChanged = 500;          // pods that are created or deleted in a round
+constexpr std::int64_t kFailuresWithoutPause = 20;  // in a row, for a Job with backoffLimitPerIndex
 constexpr std::int64_t kFirstWaitMs = 10'000;
 constexpr std::int64_t kLongestWaitMs = 600'000;
 constexpr std::int64_t kShortestRecheckMs = 1'000;
@@ -382,6 +384,10 @@ void Planner::create(std::int32_t missing) {
   if (!per_index_) {
     const std::int64_t wait = wait_after(plan_.failures.count, plan_.failures.last_unix_ms, now);
     if (wait > 0) return look_again(std::max(wait, kShortestRecheckMs));
+  } else if (plan_.failures.count >= kFailuresWithoutPause &&
+             std::abs(now - plan_.failures.last_unix_ms) < kShortestRecheckMs) {
+    // Each index has its own back-off, so pods that fail at once would be replaced as fast as the API allows.
+    return look_again(kShortestRecheckMs);
   }
   if (!indexed_) {
     plan_.create.resize(static_cast<std::size_t>(missing));

@@ -353,6 +353,16 @@ TEST_CASE("Jobs: indexes") {
   });
 }
 
+TEST_CASE("Jobs: after many failures in a row, the next index waits for a second") {
+  const Job j = job(R"("completionMode":"Indexed","completions":1000,"backoffLimitPerIndex":0)", "");
+  const auto plan_after = [&](JobFailures failures) {
+    return text_of(plan_job({j, {}, true, {}, failures, kNow}));
+  };
+  CHECK(plan_after({.count = 19, .last_unix_ms = kNow}) == "create=0");
+  CHECK(plan_after({.count = 20, .last_unix_ms = kNow}) == "wait=1");
+  CHECK(plan_after({.count = 20, .last_unix_ms = kNow - 1000}) == "create=0");
+}
+
 TEST_CASE("Jobs: the terminal condition is added only after all pods have ended") {
   struct Case {
     const char* what;
