@@ -158,8 +158,24 @@ def test_each_stored_object_can_be_converted(s):
         equal(s.call("DELETE", f"{V2}/{name}").status, 200, f"the deletion of {name}")
 
 
+EXPENSIVE = "[" + ",".join(['[[[[[[[["abcdefghijklmnopqrstuvwxyz"]]]]]]]]'] * 30_000) + "]"  # a user's share has room for two conversions
+
+
+def test_a_converted_write_survives_a_conflict(s):
+    define_free_form(s)("a", EXPENSIVE)
+    before = Converter.received_bytes
+    Converter.may_answer.clear()
+    with concurrent.futures.ThreadPoolExecutor(1) as pool:
+        slow = pool.submit(s.call, "PATCH", V2 + "/a", {"host": "y"}, MERGE)
+        wait_until("the webhook is asked", 30, lambda: Converter.received_bytes > before, 0.01)
+        other = s.call("PATCH", V1 + "/a", {"address": "x:2"}, MERGE)
+        Converter.may_answer.set()
+    equal((other.status, slow.result().status), (200, 200), "both patches")
+    equal(s.call("GET", V1 + "/a").json()["address"], "y:2", "the result")
+
+
 def test_a_user_pays_for_objects_that_wait_for_conversion(s):
-    define_free_form(s)("a", "[" + ",".join(['[[[[[[[["abcdefghijklmnopqrstuvwxyz"]]]]]]]]'] * 30_000) + "]")
+    define_free_form(s)("a", EXPENSIVE)
     Converter.may_answer.clear()
     with concurrent.futures.ThreadPoolExecutor(8) as pool:
         calls = [pool.submit(s.call, "GET", V2 + "/a") for _ in range(8)]

@@ -99,6 +99,14 @@ def test_a_user_pays_for_the_objects_that_webhooks_get(s):
     check_waiting_requests_are_charged(s, lambda: patch(s, f"{PODS}/p?dryRun=All", {}))
 
 
+def test_many_webhooks_can_review_a_large_object(s):
+    created(s, PODS, {**POD, "spec": {"containers": [{"name": "c", "image": "i", "args": ["x" * 1_400_000]}]}})
+    hooks, all_asked = Webhooks(s), threading.Barrier(14)
+    for number in range(all_asked.parties):
+        hooks.add("validating", f"v{number}", lambda r: all_asked.wait(25) and None, rule("pods"), timeoutSeconds=30)
+    equal(patch(s, f"{PODS}/p", {"metadata": {"labels": {"a": "b"}}}).status, 200, "the patch")
+
+
 def test_an_added_container_is_treated_like_the_others(s):
     hooks = Webhooks(s)
     sidecar = {"name": "sidecar", "image": "i", "unknown": 1, "resources": {"requests": {"cpu": "1"}}}

@@ -90,6 +90,7 @@ class WebhookCaller::Impl {
     open->hold = std::make_shared<AnswerHold>();
     open->hold->budget = answer_bytes_;
     open->hold->body_budget = body_bytes_;
+    call.body.shrink_to_fit();
     // A tiny patch or read of a large object causes a large call.
     if (!open->held_body.resize(*body_bytes_, payer, call.body.capacity()) ||
         !open->hold->parsed.resize(*body_bytes_, payer, call.parsed_bytes)) {

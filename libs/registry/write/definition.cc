@@ -33,11 +33,16 @@ Question question_for(Attempt& attempt, std::string key, std::string uid, std::s
 }
 
 api::ApiResult<json::Value> convert(Attempt& attempt, const CustomKind& to, json::Value object) {
-  std::string key = "conversion " + to.api_version + " " + std::to_string(hash_text(json::write(object)));
+  const std::string prefix = "conversion " + to.api_version + " ";
+  std::string key = prefix + std::to_string(hash_text(json::write(object)));
   json::Array objects;
   objects.push_back(std::move(object));
   const auto known = attempt.remembered.answers.find(key);
   if (known == attempt.remembered.answers.end()) {
+    // After a conflict, the user must not pay for the conversions of the earlier object, too.
+    const auto is_outdated = [&](const auto& entry) { return entry.first.starts_with(prefix); };
+    std::erase_if(attempt.remembered.answers, is_outdated);
+    std::erase_if(attempt.remembered.holds, is_outdated);
     const std::string uid = make_uuid(attempt.call.core.random);
     attempt.questions.push_back(
         question_for(attempt, std::move(key), uid, conversion_review(to, uid, objects)));

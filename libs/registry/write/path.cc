@@ -212,8 +212,12 @@ struct RunningWrite : std::enable_shared_from_this<RunningWrite> {
         written.entry != nullptr || attempt->current == nullptr || attempt->current->value.size() < kLarge;
     if (call->on_worker && answers_stored_bytes(*call) && is_text) return write.done(std::move(written));
     const auto shared = std::make_shared<Written>(std::move(written));
-    go_on_in_turn(call,
-                  [self = shared_from_this(), attempt, shared] { self->write.done(std::move(*shared)); });
+    go_on_in_turn(call, [self = shared_from_this(), attempt, shared] {
+      // The conversion of the answer may need the user's share of memory.
+      self->remembered.answers.clear();
+      self->remembered.holds.clear();
+      self->write.done(std::move(*shared));
+    });
   }
 };
 
