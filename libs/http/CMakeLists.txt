@@ -5,8 +5,9 @@ coxswain_library(http_server
   DEPS cox_http_message cox_base cox_log PRIVATE_DEPS cox_tls PkgConfig::NGHTTP2 ZLIB::ZLIB Boost::headers OpenSSL::SSL OpenSSL::Crypto)
 # A failed Boost assertion throws (boost_assert.cc), so it ends one connection and not the process.
 target_compile_definitions(cox_http_server PRIVATE BOOST_ENABLE_ASSERT_HANDLER)
-coxswain_library(http_client SRCS call_loop.cc client.cc connect.cc curl_server.cc tunnel.cc DEPS cox_http_message cox_base cox_log
-  PRIVATE_DEPS cox_tls CURL::libcurl OpenSSL::SSL OpenSSL::Crypto)
+coxswain_library(http_client SRCS call_loop.cc client.cc connect.cc curl_server.cc http2_calls.cc multiplexing_client.cc tunnel.cc
+  DEPS cox_http_message cox_base cox_log
+  PRIVATE_DEPS cox_threads cox_tls PkgConfig::NGHTTP2 CURL::libcurl OpenSSL::SSL OpenSSL::Crypto)
 coxswain_test(http_test
-  SRCS address_turns_test.cc byte_budget_test.cc connection_table_test.cc connection_test.cc connection_turns_test.cc gate_test.cc http2_test.cc payer_test.cc server_test.cc request_reader_test.cc spdy_test.cc upgrade_test.cc malformed_peers_test.cc exceptions_test.cc stream_turns_test.cc tls_test.cc websocket_test.cc
+  SRCS address_turns_test.cc byte_budget_test.cc connection_table_test.cc connection_test.cc connection_turns_test.cc gate_test.cc http2_test.cc multiplexing_client_test.cc payer_test.cc server_test.cc request_reader_test.cc spdy_test.cc upgrade_test.cc malformed_peers_test.cc exceptions_test.cc stream_turns_test.cc tls_test.cc websocket_test.cc
   DEPS cox_http_server cox_http_client cox_pki cox_files OpenSSL::SSL PkgConfig::NGHTTP2)

@@ -95,6 +95,16 @@ class CallLoop::Impl {
     done(code);
   }
 
+  bool watch_socket(int socket, bool for_writing, Task ready) {
+    own_sockets_[socket] = std::move(ready);
+    return watch(socket, EPOLLIN | (for_writing ? EPOLLOUT : 0U));
+  }
+
+  void forget_socket(int socket) {
+    own_sockets_.erase(socket);
+    ::epoll_ctl(epoll_, EPOLL_CTL_DEL, socket, nullptr);
+  }
+
  private:
   struct Call {
     Impl& loop;
@@ -187,6 +197,11 @@ class CallLoop::Impl {
           [[maybe_unused]] const ssize_t got = ::read(wake_, &count, sizeof count);
           continue;
         }
+        if (const auto own = own_sockets_.find(event.data.fd); own != own_sockets_.end()) {
+          const Task task = own->second;  // a copy, because the task may forget its socket
+          task();
+          continue;
+        }
         const int what = ((event.events & EPOLLIN) != 0 ? CURL_CSELECT_IN : 0) |
                          ((event.events & EPOLLOUT) != 0 ? CURL_CSELECT_OUT : 0) |
                          ((event.events & (EPOLLERR | EPOLLHUP)) != 0 ? CURL_CSELECT_ERR : 0);
@@ -230,6 +245,7 @@ class CallLoop::Impl {
   std::multimap<std::int64_t, Task> tasks_;  // guarded by mutex_; by the time when they are due
   // Used only by the loop's thread:
   std::unordered_map<CURL*, Call> calls_;
+  std::unordered_map<int, Task> own_sockets_;
   std::deque<CURL*> waiting_;  // calls not yet passed to libcurl
   std::size_t connecting_ = 0;
   std::size_t most_connecting_ = SIZE_MAX;
@@ -251,5 +267,9 @@ void CallLoop::add(void* easy_handle, std::function<void(int code)> done) {
   impl_->add(easy_handle, std::move(done));
 }
 void CallLoop::abort(void* easy_handle) { impl_->finish(easy_handle, CURLE_ABORTED_BY_CALLBACK); }
+bool CallLoop::watch_socket(int socket, bool for_writing, Task ready) {
+  return impl_->watch_socket(socket, for_writing, std::move(ready));
+}
+void CallLoop::forget_socket(int socket) { impl_->forget_socket(socket); }
 
 }  // namespace coxswain::http

@@ -19,7 +19,6 @@ namespace coxswain::http {
 namespace {
 
 constexpr std::size_t kMaxIdleHandles = 16;
-constexpr std::size_t kMaxErrorBody = 1024 * 1024;
 // The limit for all response headers together. The server may be an untrusted pod.
 constexpr std::size_t kMaxHeaderBytes = 256 * 1024;
 constexpr std::size_t kBytesPerLine = 200;  // the memory that a header takes besides its text
@@ -32,6 +31,7 @@ struct Call {
   std::size_t header_bytes = 0;
   const Client::OnHeaders* on_headers = nullptr;
   const Client::OnData* on_data = nullptr;
+  bool streams_errors = false;
   bool expects_status = true;
   bool headers_told = false;
   bool ended_by_reader = false;
@@ -42,7 +42,9 @@ struct Call {
   curl_slist* request_headers = nullptr;
   char message[CURL_ERROR_SIZE] = {};
 
-  bool streams() const { return on_data != nullptr && response.status >= 200 && response.status < 300; }
+  bool streams() const {
+    return on_data != nullptr && response.status >= 200 && (response.status < 300 || streams_errors);
+  }
   void tell_headers() {
     if (headers_told) return;
     headers_told = true;
@@ -236,6 +238,7 @@ class ClientImpl final : public AsyncClient {
     if (handle == nullptr) return make_error(ErrorCode::kResourceExhausted, "out of memory for a connection");
     configure(handle);
     call.max_body_bytes = request.max_body_bytes;
+    call.streams_errors = request.streams_errors;
     call.stop = std::move(stop);
     curl_easy_setopt(handle, CURLOPT_PATH_AS_IS,
                      1L);  // otherwise curl resolves "/pods/." and "/pods/.."

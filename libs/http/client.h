@@ -43,6 +43,7 @@ struct ClientRequest {
   std::string body;
   std::int64_t timeout_ms = 30'000;  // the timeout for the whole call; 0: none (streams)
   std::size_t max_body_bytes = 512 * 1024 * 1024;
+  bool streams_errors = false;  // for proxies: stream() hands over the body whatever the status is
 };
 
 struct ClientResponse {

@@ -72,6 +72,13 @@ CURLcode on_tls_context(CURL*, void* context, void* user) {
   return CURLE_OK;
 }
 
+CURLcode on_http2_context(CURL* handle, void* context, void* user) {
+  constexpr unsigned char kProtocols[] = "\x02h2\x08http/1.1";
+  if (SSL_CTX_set_alpn_protos(static_cast<SSL_CTX*>(context), kProtocols, sizeof kProtocols - 1) != 0)
+    return CURLE_OUT_OF_MEMORY;
+  return on_tls_context(handle, context, user);
+}
+
 int on_progress(void* user, curl_off_t, curl_off_t, curl_off_t, curl_off_t) {
   return static_cast<std::stop_token*>(user)->stop_requested() ? 1 : 0;
 }
@@ -114,6 +121,8 @@ CurlServer::CurlServer(ClientOptions server_options) : options(std::move(server_
 }
 
 CurlServer::~CurlServer() { curl_slist_free_all(connect_to_); }
+
+void offer_http2(CURL* handle) { curl_easy_setopt(handle, CURLOPT_SSL_CTX_FUNCTION, on_http2_context); }
 
 void end_when_stopped(CURL* handle, std::stop_token& stop) {
   curl_easy_setopt(handle, CURLOPT_XFERINFOFUNCTION, on_progress);

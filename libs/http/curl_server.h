@@ -32,6 +32,12 @@ class CurlServer {
   curl_slist* connect_to_ = nullptr;
 };
 
+constexpr std::size_t kMaxErrorBody = 1024 * 1024;  // see Client::stream()
+
+// Offers HTTP/2 in the TLS handshake without telling libcurl, for a caller that speaks it itself. Call it
+// after configure().
+void offer_http2(CURL* handle);
+
 // Makes the handle abort its transfer soon after `stop` is requested. `stop` must outlive the transfer.
 void end_when_stopped(CURL* handle, std::stop_token& stop);
 

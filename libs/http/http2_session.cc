@@ -7,7 +7,7 @@
 #include <cstdlib>
 #include <iterator>
 
-#include "libs/common/log/contain.h"
+#include "libs/http/http2_library.h"
 #include "libs/http/request_reader.h"
 
 namespace coxswain::http {
@@ -18,27 +18,10 @@ constexpr std::size_t kMostPayloadBytes = 16 * 1024;  // the default of SETTINGS
 // A large window costs nothing, because bodies are read at once and charged to their senders.
 constexpr std::int32_t kWindowBytes = 1 << 20;
 
-std::string_view text_of(const std::uint8_t* bytes, std::size_t size) {
-  return {reinterpret_cast<const char*>(bytes), size};
-}
-
-// nghttp2 copies both texts, and converts the name to lower case.
-nghttp2_nv field_of(std::string_view name, std::string_view value) {
-  const auto bytes = [](std::string_view text) {
-    return reinterpret_cast<std::uint8_t*>(const_cast<char*>(text.data()));
-  };
-  return {bytes(name), bytes(value), name.size(), value.size(), NGHTTP2_NV_FLAG_NONE};
-}
-
 std::size_t payload_bytes(std::string_view frame) {
   std::size_t size = 0;
   for (const char byte : frame.substr(0, 3)) size = size << 8 | static_cast<std::uint8_t>(byte);
   return size;
-}
-
-bool ends_stream(const nghttp2_frame& frame) {
-  return (frame.hd.type == NGHTTP2_HEADERS || frame.hd.type == NGHTTP2_DATA) &&
-         (frame.hd.flags & NGHTTP2_FLAG_END_STREAM) != 0;
 }
 
 // An allocator for nghttp2 that keeps its total in `bytes`.
@@ -64,19 +47,12 @@ nghttp2_mem counting_allocator(std::size_t& bytes) {
 
 }  // namespace
 
-struct Http2Session::Callbacks {
-  // An exception must not pass through the C code of nghttp2.
-  template <typename Task>
-  static int run(void* session, const Task& task) {
-    const bool done = contain("HTTP/2 frame", [&] { task(*static_cast<Http2Session*>(session)); });
-    return done ? 0 : NGHTTP2_ERR_CALLBACK_FAILURE;
-  }
-
+struct Http2Session::Callbacks : http2::CallbacksOf<Http2Session> {
   static int on_field(nghttp2_session*, const nghttp2_frame*, const std::uint8_t* name, std::size_t name_size,
                       const std::uint8_t* value, std::size_t value_size, std::uint8_t, void* session) {
     bool fits = true;
     const int result = run(session, [&](Http2Session& self) {
-      fits = self.add_field(text_of(name, name_size), text_of(value, value_size));
+      fits = self.add_field(http2::text_of(name, name_size), http2::text_of(value, value_size));
     });
     // One byte can repeat a field of 4 KiB, so the rest of a block that is too large is not decoded.
     return fits ? result : NGHTTP2_ERR_PAUSE;
@@ -86,7 +62,7 @@ struct Http2Session::Callbacks {
                      std::size_t size, void* session) {
     return run(session, [&](Http2Session& self) {
       self.events_.push_back(
-          {.type = Event::Type::kData, .stream = stream, .data = std::string(text_of(data, size))});
+          {.type = Event::Type::kData, .stream = stream, .data = std::string(http2::text_of(data, size))});
     });
   }
 
@@ -95,7 +71,7 @@ struct Http2Session::Callbacks {
       // Trailers are dropped, because the gate has not seen them.
       if (frame->hd.type == NGHTTP2_HEADERS && frame->headers.cat == NGHTTP2_HCAT_REQUEST)
         self.end_head(frame->hd.stream_id);
-      if (ends_stream(*frame)) self.events_.push_back({Event::Type::kEnd, frame->hd.stream_id});
+      if (http2::ends_stream(*frame)) self.events_.push_back({Event::Type::kEnd, frame->hd.stream_id});
     });
   }
 
@@ -244,7 +220,7 @@ void Http2Session::end_head(StreamId stream) {
 }
 
 void Http2Session::send_continue(StreamId stream) {
-  const nghttp2_nv status = field_of(":status", "100");
+  const nghttp2_nv status = http2::field_of(":status", "100");
   if (!is_broken_)
     check(nghttp2_submit_headers(session_, NGHTTP2_FLAG_NONE, stream, nullptr, &status, 1, nullptr));
 }
@@ -254,8 +230,8 @@ void Http2Session::answer(StreamId stream, int status, const Headers& headers, B
   const std::string code = std::to_string(status);
   std::vector<nghttp2_nv> fields;
   fields.reserve(headers.size() + 1);
-  fields.push_back(field_of(":status", code));
-  for (const auto& [name, value] : headers) fields.push_back(field_of(name, value));
+  fields.push_back(http2::field_of(":status", code));
+  for (const auto& [name, value] : headers) fields.push_back(http2::field_of(name, value));
   // By default, a long list would be sent completely before the answers of later streams.
   const nghttp2_extpri in_turns{NGHTTP2_EXTPRI_DEFAULT_URGENCY, 1};
   check(nghttp2_session_change_extpri_stream_priority(session_, stream, &in_turns, 1));
@@ -297,7 +273,7 @@ std::string Http2Session::take_output(std::size_t bytes) {
     const ssize_t size = nghttp2_session_mem_send(session_, &frame);
     check(size);
     if (size <= 0) break;
-    out.append(text_of(frame, static_cast<std::size_t>(size)));
+    out.append(http2::text_of(frame, static_cast<std::size_t>(size)));
   }
   return out;
 }

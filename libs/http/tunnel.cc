@@ -27,7 +27,7 @@ class CurlTunnel final : public Tunnel {
   explicit CurlTunnel(const ClientOptions& server) : server_(server), handle_(curl_easy_init()) {}
   ~CurlTunnel() override { curl_easy_cleanup(handle_); }
 
-  Result<void> connect(std::stop_token stop) {
+  Result<void> connect(std::stop_token stop, bool offers_http2 = false) {
     if (handle_ == nullptr)
       return make_error(ErrorCode::kResourceExhausted, "out of memory for a connection");
     char message[CURL_ERROR_SIZE] = {};
@@ -37,6 +37,7 @@ class CurlTunnel final : public Tunnel {
     curl_easy_setopt(handle_, CURLOPT_CONNECT_ONLY, 1L);
     // Older OpenSSL may let a server choose HTTP/2 even if only HTTP/1.1 was offered.
     curl_easy_setopt(handle_, CURLOPT_SSL_ENABLE_ALPN, 0L);
+    if (offers_http2) offer_http2(handle_);
     curl_easy_setopt(handle_, CURLOPT_ERRORBUFFER, message);
     const CURLcode code = curl_easy_perform(handle_);
     curl_easy_setopt(handle_, CURLOPT_ERRORBUFFER, nullptr);
@@ -217,6 +218,12 @@ Result<TunnelAnswer> open_tunnel(const ClientOptions& server, const ClientReques
   const bool has_body = request.method != "HEAD" && out.response.status != 204 && out.response.status != 304;
   if (has_body) COX_RETURN_IF_ERROR(read_body(*tunnel, deadline, std::move(bytes), out.response));
   return out;
+}
+
+Result<std::unique_ptr<Tunnel>> connect_for_http2(const ClientOptions& server, std::stop_token stop) {
+  auto tunnel = std::make_unique<CurlTunnel>(server);
+  COX_RETURN_IF_ERROR(tunnel->connect(std::move(stop), /*offers_http2=*/true));
+  return std::unique_ptr<Tunnel>(std::move(tunnel));
 }
 
 }  // namespace coxswain::http

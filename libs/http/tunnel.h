@@ -37,4 +37,7 @@ struct TunnelAnswer {
 Result<TunnelAnswer> open_tunnel(const ClientOptions& server, const ClientRequest& request,
                                  std::stop_token stop = {});
 
+// Opens a TLS connection that offers HTTP/2, and sends nothing. The server may have chosen HTTP/1.1.
+Result<std::unique_ptr<Tunnel>> connect_for_http2(const ClientOptions& server, std::stop_token stop);
+
 }  // namespace coxswain::http

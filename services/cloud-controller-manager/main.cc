@@ -3,6 +3,7 @@
 #include <string>
 #include <vector>
 
+#include "libs/client/connect.h"
 #include "libs/client/daemon_flags.h"
 #include "libs/client/elected.h"
 #include "libs/client/event_recorder.h"
@@ -47,9 +48,8 @@ Result<std::unique_ptr<cloud::Provider>> make_provider(const Options& options) {
 
 Result<void> run(const Options& options, Daemon& daemon) {
   COX_ASSIGN_OR_RETURN(const auto provider, make_provider(options));
-  COX_ASSIGN_OR_RETURN(const auto api,
-                       client::ApiClient::from_kubeconfig(options.server.kubeconfig, kName,
-                                                          {.servers = options.server.api_servers}));
+  COX_ASSIGN_OR_RETURN(const auto api, client::connect_multiplexed(options.server.kubeconfig, kName,
+                                                                   {.servers = options.server.api_servers}));
   return client::run_elected(daemon, *api, kName, options.election, [&](const std::stop_token& stop) {
     client::EventRecorder events(*api, "service-controller");
     client::InformerSet informers(*api);

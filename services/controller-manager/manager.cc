@@ -1,5 +1,6 @@
 #include "services/controller-manager/manager.h"
 
+#include "libs/client/connect.h"
 #include "libs/client/event_recorder.h"
 #include "libs/common/kubeconfig/kubeconfig.h"
 #include "libs/common/log/log.h"
@@ -36,9 +37,9 @@ Result<void> run_manager(Daemon& daemon, ManagerOptions options) {
   if (!signer.key_path.empty()) COX_RETURN_IF_ERROR(pki::check_signer(signer));
   COX_ASSIGN_OR_RETURN(const auto config, kubeconfig::load(options.server.kubeconfig));
   options.settings.root_ca_pem = config.ca_pem;
-  COX_ASSIGN_OR_RETURN(const auto client, client::ApiClient::from_kubeconfig(
-                                              options.server.kubeconfig, "coxswain-controller-manager",
-                                              {.servers = options.server.api_servers}));
+  COX_ASSIGN_OR_RETURN(const auto client,
+                       client::connect_multiplexed(options.server.kubeconfig, "coxswain-controller-manager",
+                                                   {.servers = options.server.api_servers}));
   client::InformerSet informers(*client);
   client::EventRecorder events(*client, "controller-manager");
   Context context{{*client, informers, events, system_clock()}, options.settings};

@@ -1,4 +1,5 @@
 // kube-scheduler: finds a node for every pod. Flags are parsed here and nowhere else.
+#include "libs/client/connect.h"
 #include "libs/client/daemon_flags.h"
 #include "libs/client/elected.h"
 #include "libs/common/flags/command_line.h"
@@ -16,9 +17,8 @@ struct Options {
 };
 
 Result<void> run(const Options& options, Daemon& daemon) {
-  COX_ASSIGN_OR_RETURN(auto api,
-                       client::ApiClient::from_kubeconfig(options.server.kubeconfig, "kube-scheduler",
-                                                          {.servers = options.server.api_servers}));
+  COX_ASSIGN_OR_RETURN(auto api, client::connect_multiplexed(options.server.kubeconfig, "kube-scheduler",
+                                                             {.servers = options.server.api_servers}));
   scheduler::Scheduler scheduler(*api, options.scheduler);
   const auto metrics = daemon.add_metrics([&](std::string& out) { scheduler.write_metrics(out); });
   return client::run_elected(daemon, *api, "kube-scheduler", options.election,

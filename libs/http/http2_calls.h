@@ -1,0 +1,68 @@
+// The client side of one HTTP/2 connection (RFC 9113), without a socket or a clock. It turns requests without
+// a body into bytes, and bytes into events. nghttp2 validates frames and headers, and does the flow control.
+// Not thread-safe.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "libs/http/server.h"  // Headers
+
+struct nghttp2_session;
+
+namespace coxswain::http {
+
+class Http2Calls {
+ public:
+  using StreamId = std::int32_t;
+
+  struct Event {
+    enum class Type { kHead, kData, kEnd, kClosed };  // kClosed without kEnd: the answer is incomplete
+    Type type = Type::kClosed;
+    StreamId stream = 0;
+    int status = 0;      // kHead
+    Headers headers{};   // kHead
+    std::string data{};  // kData
+  };
+  // The headers of all events that wait for take_events() may have this size. Compression would let a few
+  // bytes stand for much more.
+  static constexpr std::size_t kMostHeaderBytes = 1 << 20;
+
+  Http2Calls();
+  ~Http2Calls();
+  Http2Calls(const Http2Calls&) = delete;
+  Http2Calls& operator=(const Http2Calls&) = delete;
+
+  // `fields` begin with the pseudo-headers. Returns nothing if the server accepts no further stream.
+  std::optional<StreamId> open(const Headers& fields);
+  void cancel(StreamId stream);
+  void ping();
+
+  void feed(std::string_view bytes);
+  std::string take_output();
+  // feed() and take_output() add events.
+  std::vector<Event> take_events();
+
+  bool has_settings() const { return has_settings_; }  // the server has shown that it speaks HTTP/2
+  bool is_going_away() const;                          // no stream will be accepted any more
+  bool is_over() const;                                // nothing more will be read
+
+ private:
+  struct Callbacks;
+  void check(long result);
+
+  nghttp2_session* const session_;
+  bool is_broken_;  // nghttp2 has reported a fatal error, and may not be called again
+  bool has_settings_ = false;
+  std::size_t streams_ = 0;
+  std::size_t header_bytes_ = 0;
+  Event head_;  // the header block that is being received
+  std::vector<Event> events_;
+};
+
+}  // namespace coxswain::http
