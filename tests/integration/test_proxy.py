@@ -152,6 +152,8 @@ def test_unusual_answers_pass_and_hostile_ones_end_at_once(s):
             (chunked % 200 + b"1\r\na\r\n" * 200_000 + b"0\r\n\r\n", (200, b"a" * 200_000)),
             (b"HTTP/1.1 200 X\r\na: b\r\n \r\nTransfer-Encoding: chunked\r\n\r\n" + text, (200, b"hi")),
             (b"HTTP/1.1 200 X\r\nHTTP/1.1 204 a: b\r\nContent-Length: 2\r\n\r\nhi and more", (200, b"hi")),
+            (b"HTTP/1.1 999 X\r\nContent-Length: 1048577\r\n\r\n" + b"a" * 1048577, None),
+            (b"HTTP/1.1 404 X\r\nContent-Length: 1048577\r\n\r\n" + b"a" * 1048577, (404, b"a" * 1048577)),
             (b"HTTP/1.1 204 X\r\n\r\n", (204, b""))]
     add_pod(s, "p", POD_IP, Backend(lambda request: request.wfile.write(rows[int(request.path[1:])][0]), POD_IP).port)
     for number, (_, wanted) in enumerate(rows):

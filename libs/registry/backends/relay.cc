@@ -42,6 +42,15 @@ api::Status large_head() {
                      "the answer of the backend has more than 100 headers, or more than 32 KiB of them");
 }
 
+// Returns why an answer with this head may not reach the client.
+std::optional<api::Status> refusal_of(int status, const http::Headers& headers, bool may_redirect) {
+  if (is_too_large(headers)) return large_head();
+  if (status < 200 || status > 599) return unreachable("its answer has no valid status");
+  if (!may_redirect && status / 100 == 3 && !http::find_header(headers, "Location").empty())
+    return api::Status(502, "", "the backend attempted to redirect this request, which is not permitted");
+  return std::nullopt;
+}
+
 // The answer of the backend on its way to the client.
 class RelayedAnswer {
  public:
@@ -58,8 +67,8 @@ class RelayedAnswer {
 
   void take_head(int status, const http::Headers& headers) {
     status_ = status;
-    has_large_head_ = is_too_large(headers);
-    if (has_large_head_) return;
+    refusal_ = refusal_of(status, headers, may_redirect_);
+    if (refusal_) return;
     headers_ = headers_for_client(headers, false);
     for (auto& [name, value] : headers_) {
       if (iequals(name, "Location")) value = rewrite_link(value, places_);
@@ -68,11 +77,13 @@ class RelayedAnswer {
     is_page_ = iequals(trim(type.substr(0, type.find(';'))), "text/html") &&
                http::find_header(headers, "Content-Encoding").empty();
     // Sends the headers at once, so that the client of a quiet stream knows that it has begun.
-    if (status >= 200 && status < 300 && status != 204 && !is_page_) begin();
+    if (status < 300 && status != 204 && !is_page_) begin();
   }
 
+  bool is_refused() const { return refusal_.has_value(); }
+
   bool take_bytes(std::string_view bytes) {
-    if (has_large_head_) return false;
+    if (refusal_) return false;
     held_ += bytes;
     if (has_begun_) return held_.empty() || stream_.push(std::exchange(held_, {}));
     if (held_.size() <= kMostPageBytes && call_->exchange->hold_answer(held_.capacity())) return true;
@@ -82,8 +93,7 @@ class RelayedAnswer {
   }
 
   void finish(const Result<http::ClientResponse>& response) {
-    if (has_large_head_) return respond_status(call_, large_head());
-    if (response.ok()) held_ += response->body;
+    if (refusal_) return respond_status(call_, *refusal_);
     if (has_begun_) {
       if (response.ok()) end_stream(call_);  // otherwise the client sees a truncated response
       return;
@@ -91,13 +101,6 @@ class RelayedAnswer {
     if (!response.ok() && has_deadline_ && response.error().code == ErrorCode::kDeadlineExceeded)
       return respond_status(call_, deadline_exceeded());
     if (!response.ok()) return respond_status(call_, unreachable(response.error().message));
-    if (status_ < 200 || status_ > 599)
-      return respond_status(call_, unreachable("its answer has no valid status"));
-    if (!may_redirect_ && status_ / 100 == 3 && !http::find_header(headers_, "Location").empty()) {
-      return respond_status(
-          call_,
-          api::Status(502, "", "the backend attempted to redirect this request, which is not permitted"));
-    }
     if (call_->request().method == "HEAD" && status_ != 204 && status_ != 304) {
       begin();  // a non-streamed response would have the length 0
       return end_stream(call_);
@@ -121,7 +124,7 @@ class RelayedAnswer {
   LinkPlaces places_;
   int status_ = 0;
   http::Headers headers_;
-  bool has_large_head_ = false;
+  std::optional<api::Status> refusal_;
   bool is_page_ = false;
   bool has_begun_ = false;
   std::string held_;
@@ -137,7 +140,7 @@ void pass_upgrade(BackendStream& stream, const Backend& backend, http::ClientReq
     return stream.join(*opened->tunnel, headers_for_client(opened->response.headers, true));
   RelayedAnswer answer(stream, backend);
   answer.take_head(opened->response.status, opened->response.headers);
-  if (answer.take_bytes(opened->response.body)) answer.finish(http::ClientResponse());
+  if (answer.is_refused() || answer.take_bytes(opened->response.body)) answer.finish(http::ClientResponse());
 }
 
 void pass_request(BackendStream& stream, const Backend& backend) {
@@ -156,6 +159,7 @@ void pass_request(BackendStream& stream, const Backend& backend) {
   request.headers.insert(request.headers.end(), backend.headers.begin(), backend.headers.end());
   request.body = std::move(call->exchange->mutable_request().body);
   request.timeout_ms = backend.timeout_ms;
+  request.streams_errors = true;  // so that the user is charged for an error page, too
   if (upgrades) return pass_upgrade(stream, backend, std::move(request));
   const Result<std::unique_ptr<http::Client>> client = http::make_client(backend.server);
   if (!client.ok()) return respond_status(call, unreachable(client.error().message));
