@@ -11,7 +11,7 @@
 #include "libs/common/log/contain.h"
 #include "libs/common/threads/stream_threads.h"
 #include "libs/http/curl_server.h"
-#include "libs/http/http2_calls.h"
+#include "libs/http/http2_client_session.h"
 #include "libs/http/tunnel.h"
 
 namespace coxswain::http {
@@ -34,7 +34,7 @@ struct SharedCall {
   AsyncClient::OnDone on_done;
   std::stop_token stop;
   std::int64_t began_ms = system_clock().now_ms();
-  Http2Calls::StreamId stream = 0;  // 0: the request has not been sent
+  Http2ClientSession::StreamId stream = 0;  // 0: the request has not been sent
   ClientResponse response{};
   std::unique_ptr<std::stop_callback<CallLoop::Task>> on_stop{};
 };
@@ -72,7 +72,7 @@ class SharedConnection : public std::enable_shared_from_this<SharedConnection> {
         call.stop, [&loop = loop_, cancel] { loop.post(cancel); });
     calls_.emplace(id, std::move(call));
     unsent_calls_.push_back(id);
-    loop_.post(step([] {}));  // no callback may run before begin() has returned
+    loop_.post(step([] {}));  // sends later, because no callback may run inside begin()
   }
 
   // Blocks, so it needs a thread of its own.
@@ -91,7 +91,7 @@ class SharedConnection : public std::enable_shared_from_this<SharedConnection> {
  private:
   using CallId = std::uint64_t;
 
-  // Returns a task that makes a change, and then does all that has become possible.
+  // Returns a task that makes a change, sends pending frames, and closes the connection if it has no calls.
   CallLoop::Task step(CallLoop::Task change) {
     return [this, weak = weak_from_this(), change = std::move(change)] {
       const auto alive = weak.lock();
@@ -108,11 +108,16 @@ class SharedConnection : public std::enable_shared_from_this<SharedConnection> {
       const Tunnel::Outcome outcome = tunnel_->read(input_);
       if (outcome == Tunnel::Outcome::kNothingYet) return;
       if (outcome == Tunnel::Outcome::kEnd) return lose("the server closed it");
-      silent_periods_ = -1;  // the present period does not count
+      has_received_ = true;
       session_.feed(input_);
       handle_events();
     }
-    loop_.post(step([this] { receive(); }));  // TLS may hold bytes that the socket does not report
+    // TLS may hold bytes that the socket does not report.
+    if (std::exchange(will_receive_, true)) return;
+    loop_.post(step([this] {
+      will_receive_ = false;
+      receive();
+    }));
   }
 
   void send() {
@@ -148,8 +153,8 @@ class SharedConnection : public std::enable_shared_from_this<SharedConnection> {
   }
 
   void handle_events() {
-    using Type = Http2Calls::Event::Type;
-    for (Http2Calls::Event& event : session_.take_events()) {
+    using Type = Http2ClientSession::Event::Type;
+    for (Http2ClientSession::Event& event : session_.take_events()) {
       const auto stream = streams_.find(event.stream);
       if (stream == streams_.end()) continue;  // the call has ended
       const CallId id = stream->second;
@@ -189,8 +194,9 @@ class SharedConnection : public std::enable_shared_from_this<SharedConnection> {
   // Without pings, TCP would take a quarter of an hour to give up, and all new watches would wait with it.
   void check_silence_later() {
     const auto check = [this] {
-      if (++silent_periods_ > 1) return lose("the server does not answer pings");
-      if (silent_periods_ == 1) session_.ping();
+      if (has_pinged_ && !has_received_) return lose("the server does not answer pings");
+      has_pinged_ = !std::exchange(has_received_, false);
+      if (has_pinged_) session_.ping();
       check_silence_later();
     };
     loop_.post_after(to_->ping_after_ms, step(check));
@@ -255,14 +261,16 @@ class SharedConnection : public std::enable_shared_from_this<SharedConnection> {
   std::mutex closing_;                      // keeps close() waiting while connect() uses the loop
   std::stop_source closed_;
   std::unique_ptr<Tunnel> tunnel_;
-  Http2Calls session_;
+  Http2ClientSession session_;
   std::string input_, output_;
   std::optional<bool> waits_to_write_;  // empty: the loop does not watch the socket yet
-  int silent_periods_ = 0;
+  bool will_receive_ = false;           // a task that calls receive() is pending
+  bool has_received_ = false;           // bytes have arrived since the last check for silence
+  bool has_pinged_ = false;             // that check has sent a ping
   CallId last_call_ = 0;
   std::map<CallId, SharedCall> calls_;
   std::vector<CallId> unsent_calls_;
-  std::map<Http2Calls::StreamId, CallId> streams_;
+  std::map<Http2ClientSession::StreamId, CallId> streams_;
 };
 
 class MultiplexingClient final : public AsyncClient {

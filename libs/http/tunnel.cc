@@ -37,7 +37,10 @@ class CurlTunnel final : public Tunnel {
     curl_easy_setopt(handle_, CURLOPT_CONNECT_ONLY, 1L);
     // Older OpenSSL may let a server choose HTTP/2 even if only HTTP/1.1 was offered.
     curl_easy_setopt(handle_, CURLOPT_SSL_ENABLE_ALPN, 0L);
-    if (offers_http2) offer_http2(handle_);
+    if (offers_http2) {
+      offer_http2(handle_);
+      curl_easy_setopt(handle_, CURLOPT_QUICK_EXIT, 1L);  // a cancelled connection does not wait for DNS
+    }
     curl_easy_setopt(handle_, CURLOPT_ERRORBUFFER, message);
     const CURLcode code = curl_easy_perform(handle_);
     curl_easy_setopt(handle_, CURLOPT_ERRORBUFFER, nullptr);

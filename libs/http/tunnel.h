@@ -1,5 +1,5 @@
-// The client's side of a connection that leaves HTTP after the answer 101: bytes in both directions.
-// upgrade.h has the server's side.
+// The client's side of a connection with plain bytes in both directions: after the answer 101, or for HTTP/2.
+// upgrade.h has the server's side of an upgrade.
 #pragma once
 
 #include <cstddef>

@@ -109,7 +109,7 @@ def test_the_shop_keeps_its_orders(dev):
     kubectl("apply", "-f", str(ROOT / "examples/shop/shop.yaml"))
     for name in ("statefulset/db", "deployment/web"):
         kubectl("rollout", "status", name, "--timeout=60s")
-    check(kubectl("exec", "db-0", "--", "sh", "-c", "echo ADD boat | nc -w 3 db 6380 | head -n 1") == "OK\n", "the order is confirmed")
+    check(kubectl("exec", "db-0", "--", "sh", "-c", "echo ADD boat | nc -w 3 db-0.db 6380 | head -n 1") == "OK\n", "the order is confirmed")
     kubectl("delete", "pod", "db-0")
     wait_until("the new db-0 has the order", 60, lambda:
                "<li>boat</li>" in kubectl("exec", "db-0", "--", "wget", "-qO-", "http://web/cgi-bin/guestbook"))

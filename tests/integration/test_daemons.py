@@ -54,6 +54,19 @@ def test_election_timings(s):
             equal(process.wait(20), 0, f"{daemon} stops when asked to")
 
 
+def test_the_watches_of_controllers_share_connections(s):
+    def watches():
+        return sum(map(float, re.findall(r"^apiserver_longrunning_requests\S* (\S+)", s.call("GET", "/metrics").body.decode(), re.M)))
+    process = subprocess.Popen(arguments(s, "controller-manager"), stderr=subprocess.DEVNULL)
+    try:
+        wait_until("the controllers watch all kinds", 60, lambda: watches() >= 70)
+        connections = subprocess.check_output(["ss", "-Htn", "state", "established", f"dport = :{s.port}"]).count(b"\n")
+        check(0 < connections < 40, f"the api-server has {connections} connections")
+    finally:
+        process.terminate()
+        equal(process.wait(20), 0, "the exit code")
+
+
 def test_no_service_keeps_the_address_of_a_deleted_pod(s):
     """A pod of another namespace may get that address."""
     core, slices = "/api/v1/namespaces/default", "/apis/discovery.k8s.io/v1/namespaces/default/endpointslices"

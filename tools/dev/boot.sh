@@ -26,7 +26,7 @@ ConditionPathExists=${RUN//%/%%}/wanted/api-server
 [Service]
 Type=oneshot
 RemainAfterExit=yes
-# A machine that is busy with its start can miss a time limit.
+# During a busy boot, the start of a daemon can time out.
 Restart=on-failure
 RestartSec=30
 $(boot_home_line)

@@ -386,7 +386,7 @@ void Planner::create(std::int32_t missing) {
     if (wait > 0) return look_again(std::max(wait, kShortestRecheckMs));
   } else if (plan_.failures.count >= kFailuresWithoutPause &&
              std::abs(now - plan_.failures.last_unix_ms) < kShortestRecheckMs) {
-    // Each index has its own back-off, so pods that fail at once would be replaced as fast as the API allows.
+    // Each index has its own back-off, so pods that fail immediately would be replaced without any pause.
     return look_again(kShortestRecheckMs);
   }
   if (!indexed_) {

@@ -21,6 +21,7 @@ namespace coxswain::kubelet {
 class Lanes {
  public:
   // A stop is requested when the outcome of the task is not needed any more: it should then return soon.
+  // A task that throws runs again from its start, so it must be safe to repeat.
   using Task = std::function<void(std::stop_token)>;
 
   explicit Lanes(std::size_t width) : width_(width) {}

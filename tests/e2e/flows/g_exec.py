@@ -107,6 +107,9 @@ def test_a_current_kubectl_uses_websockets(c):
         return log.count(f"Sec-Websocket-Protocol: {protocol}") == 2
     done = c.kubectl("exec", "web", "-c", "web", *N, "-v=8", "--", "echo", "here", ok=False)
     check(done.stdout == "here\n" and agreed(done.stderr, "v5.channel.k8s.io"), f"exec: {done.stdout} {done.stderr[-3000:]}")
+    done = c.kubectl("run", "attached", "--rm", "-i", "--restart=Never", "--image=coxswain/e2e:1", *N, "-v=8", "--command", "--",
+                     "sh", "-c", "read line; sleep 1; echo \"got $line\"", stdin="input\n", ok=False)
+    check("got input" in done.stdout and agreed(done.stderr, "v5.channel.k8s.io"), f"attach: {done.stdout} {done.stderr[-3000:]}")
     log = c.home / "port-forward.txt"
     with open(log, "w") as output:
         forward = subprocess.Popen([c.kubectl_binary, "port-forward", "pod/web", ":8080", *N, "-v=8"], stdout=output, stderr=output,

@@ -6,21 +6,21 @@
 #include <string_view>
 
 #include "libs/common/base/check.h"
-#include "libs/http/http2_calls.h"
+#include "libs/http/http2_client_session.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
-  using coxswain::http::Http2Calls;
-  using Type = Http2Calls::Event::Type;
+  using coxswain::http::Http2ClientSession;
+  using Type = Http2ClientSession::Event::Type;
   if (size == 0) return 0;
   const std::string_view bytes(reinterpret_cast<const char*>(data + 1), size - 1);
-  Http2Calls calls;
+  Http2ClientSession session;
   for (int i = 0; i < 2; ++i)
-    calls.open({{":method", "GET"}, {":scheme", "https"}, {":authority", "h"}, {":path", "/"}});
-  std::set<Http2Calls::StreamId> answered;
+    session.open({{":method", "GET"}, {":scheme", "https"}, {":authority", "h"}, {":path", "/"}});
+  std::set<Http2ClientSession::StreamId> answered;
   for (std::size_t at = 0, piece = 1u + data[0]; at < bytes.size(); at += piece) {
-    calls.take_output();
-    calls.feed(bytes.substr(at, piece));
-    for (const Http2Calls::Event& event : calls.take_events()) {
+    session.take_output();
+    session.feed(bytes.substr(at, piece));
+    for (const Http2ClientSession::Event& event : session.take_events()) {
       if (event.type == Type::kHead) COX_CHECK(answered.insert(event.stream).second);
       if (event.type != Type::kClosed) COX_CHECK(answered.contains(event.stream));
     }

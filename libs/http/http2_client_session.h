@@ -17,7 +17,7 @@ struct nghttp2_session;
 
 namespace coxswain::http {
 
-class Http2Calls {
+class Http2ClientSession {
  public:
   using StreamId = std::int32_t;
 
@@ -33,10 +33,10 @@ class Http2Calls {
   // bytes stand for much more.
   static constexpr std::size_t kMostHeaderBytes = 1 << 20;
 
-  Http2Calls();
-  ~Http2Calls();
-  Http2Calls(const Http2Calls&) = delete;
-  Http2Calls& operator=(const Http2Calls&) = delete;
+  Http2ClientSession();
+  ~Http2ClientSession();
+  Http2ClientSession(const Http2ClientSession&) = delete;
+  Http2ClientSession& operator=(const Http2ClientSession&) = delete;
 
   // `fields` begin with the pseudo-headers. Returns nothing if the server accepts no further stream.
   std::optional<StreamId> open(const Headers& fields);

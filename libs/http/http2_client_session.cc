@@ -1,4 +1,4 @@
-#include "libs/http/http2_calls.h"
+#include "libs/http/http2_client_session.h"
 
 #include <iterator>
 
@@ -7,18 +7,20 @@
 
 namespace coxswain::http {
 
-struct Http2Calls::Callbacks : http2::CallbacksOf<Http2Calls> {
-  static int on_block(nghttp2_session*, const nghttp2_frame* frame, void* calls) {
-    return run(calls, [&](Http2Calls& self) { self.head_ = {Event::Type::kHead, frame->hd.stream_id}; });
+struct Http2ClientSession::Callbacks : http2::CallbacksOf<Http2ClientSession> {
+  static int on_block(nghttp2_session*, const nghttp2_frame* frame, void* owner) {
+    return run(owner, [&](Http2ClientSession& self) {
+      self.head_ = {Event::Type::kHead, frame->hd.stream_id};
+    });
   }
 
   static int on_field(nghttp2_session*, const nghttp2_frame*, const std::uint8_t* name, std::size_t name_size,
-                      const std::uint8_t* value, std::size_t value_size, std::uint8_t, void* calls) {
-    std::size_t& bytes = static_cast<Http2Calls*>(calls)->header_bytes_;
+                      const std::uint8_t* value, std::size_t value_size, std::uint8_t, void* owner) {
+    std::size_t& bytes = static_cast<Http2ClientSession*>(owner)->header_bytes_;
     bytes += sizeof(Header) + name_size + value_size;
     if (bytes > kMostHeaderBytes) return NGHTTP2_ERR_CALLBACK_FAILURE;
     const std::string_view key = http2::text_of(name, name_size), text = http2::text_of(value, value_size);
-    return run(calls, [&](Http2Calls& self) {
+    return run(owner, [&](Http2ClientSession& self) {
       if (key == ":status")
         self.head_.status = static_cast<int>(parse_int64(text).value_or(0));
       else
@@ -27,15 +29,15 @@ struct Http2Calls::Callbacks : http2::CallbacksOf<Http2Calls> {
   }
 
   static int on_data(nghttp2_session*, std::uint8_t, StreamId stream, const std::uint8_t* data,
-                     std::size_t size, void* calls) {
-    return run(calls, [&](Http2Calls& self) {
+                     std::size_t size, void* owner) {
+    return run(owner, [&](Http2ClientSession& self) {
       self.events_.push_back(
           {.type = Event::Type::kData, .stream = stream, .data = std::string(http2::text_of(data, size))});
     });
   }
 
-  static int on_frame(nghttp2_session*, const nghttp2_frame* frame, void* calls) {
-    return run(calls, [&](Http2Calls& self) {
+  static int on_frame(nghttp2_session*, const nghttp2_frame* frame, void* owner) {
+    return run(owner, [&](Http2ClientSession& self) {
       if (frame->hd.type == NGHTTP2_SETTINGS) self.has_settings_ = true;
       if (frame->hd.type == NGHTTP2_HEADERS) {
         // Interim answers and trailers are dropped.
@@ -46,8 +48,8 @@ struct Http2Calls::Callbacks : http2::CallbacksOf<Http2Calls> {
     });
   }
 
-  static int on_closed(nghttp2_session*, StreamId stream, std::uint32_t, void* calls) {
-    return run(calls, [&](Http2Calls& self) {
+  static int on_closed(nghttp2_session*, StreamId stream, std::uint32_t, void* owner) {
+    return run(owner, [&](Http2ClientSession& self) {
       if (stream % 2 == 0) return;  // a push, which the server may send until it has read our settings
       --self.streams_;
       self.events_.push_back({Event::Type::kClosed, stream});
@@ -55,7 +57,7 @@ struct Http2Calls::Callbacks : http2::CallbacksOf<Http2Calls> {
   }
 
   // Returns null if there is no memory.
-  static nghttp2_session* open(Http2Calls* owner) {
+  static nghttp2_session* open(Http2ClientSession* owner) {
     nghttp2_session_callbacks* all = nullptr;
     if (nghttp2_session_callbacks_new(&all) != 0) return nullptr;
     nghttp2_session_callbacks_set_on_begin_headers_callback(all, on_block);
@@ -70,7 +72,7 @@ struct Http2Calls::Callbacks : http2::CallbacksOf<Http2Calls> {
   }
 };
 
-Http2Calls::Http2Calls() : session_(Callbacks::open(this)), is_broken_(session_ == nullptr) {
+Http2ClientSession::Http2ClientSession() : session_(Callbacks::open(this)), is_broken_(session_ == nullptr) {
   if (is_broken_) return;
   // An event of a quiet watch waits behind at most this much of each busy stream.
   constexpr std::int32_t kStreamWindow = 1 << 20;
@@ -81,14 +83,14 @@ Http2Calls::Http2Calls() : session_(Callbacks::open(this)), is_broken_(session_ 
     check(nghttp2_session_set_local_window_size(session_, NGHTTP2_FLAG_NONE, 0, 4 * kStreamWindow));
 }
 
-Http2Calls::~Http2Calls() { nghttp2_session_del(session_); }
+Http2ClientSession::~Http2ClientSession() { nghttp2_session_del(session_); }
 
 // Errors that are not fatal concern only one stream.
-void Http2Calls::check(long result) {
+void Http2ClientSession::check(long result) {
   if (result < 0 && nghttp2_is_fatal(static_cast<int>(result)) != 0) is_broken_ = true;
 }
 
-std::optional<Http2Calls::StreamId> Http2Calls::open(const Headers& fields) {
+std::optional<Http2ClientSession::StreamId> Http2ClientSession::open(const Headers& fields) {
   // nghttp2 would queue the request until another stream ends, and a watch lasts for minutes.
   if (is_going_away() ||
       streams_ >= nghttp2_session_get_remote_settings(session_, NGHTTP2_SETTINGS_MAX_CONCURRENT_STREAMS))
@@ -103,21 +105,21 @@ std::optional<Http2Calls::StreamId> Http2Calls::open(const Headers& fields) {
   return stream;
 }
 
-void Http2Calls::cancel(StreamId stream) {
+void Http2ClientSession::cancel(StreamId stream) {
   if (!is_broken_) check(nghttp2_submit_rst_stream(session_, NGHTTP2_FLAG_NONE, stream, NGHTTP2_CANCEL));
 }
 
-void Http2Calls::ping() {
+void Http2ClientSession::ping() {
   if (!is_broken_) check(nghttp2_submit_ping(session_, NGHTTP2_FLAG_NONE, nullptr));
 }
 
-void Http2Calls::feed(std::string_view bytes) {
+void Http2ClientSession::feed(std::string_view bytes) {
   if (is_broken_) return;
   check(
       nghttp2_session_mem_recv(session_, reinterpret_cast<const std::uint8_t*>(bytes.data()), bytes.size()));
 }
 
-std::string Http2Calls::take_output() {
+std::string Http2ClientSession::take_output() {
   std::string out;
   while (!is_broken_) {
     const std::uint8_t* frame = nullptr;
@@ -129,15 +131,15 @@ std::string Http2Calls::take_output() {
   return out;
 }
 
-std::vector<Http2Calls::Event> Http2Calls::take_events() {
+std::vector<Http2ClientSession::Event> Http2ClientSession::take_events() {
   if (head_.headers.empty()) header_bytes_ = 0;
   return std::exchange(events_, {});
 }
 
-bool Http2Calls::is_going_away() const {
+bool Http2ClientSession::is_going_away() const {
   return is_broken_ || nghttp2_session_check_request_allowed(session_) == 0;
 }
 
-bool Http2Calls::is_over() const { return is_broken_ || nghttp2_session_want_read(session_) == 0; }
+bool Http2ClientSession::is_over() const { return is_broken_ || nghttp2_session_want_read(session_) == 0; }
 
 }  // namespace coxswain::http
