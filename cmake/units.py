@@ -31,6 +31,7 @@ OUTER_LINE = re.compile(r"^\S.*", re.M)
 TYPE = re.compile(r"(?:struct|class|union|enum class)\s+(\w+)(?!\w|::)")
 FUNCTION_OR_VALUE = re.compile(r"[^(={\[;]*?(?<![:\w~])(\w+)\s*[(={\[;]")
 NO_DECLARATION = ("TEST_CASE", "TEMPLATE_TEST_CASE", "template", "namespace", "static_assert", "using namespace")
+STATEMENTS = {"if", "for", "while", "switch", "catch", "return", "break", "continue", "do", "else", "try"}  # in code that is not formatted yet
 FOUND_BY_ARGUMENT = {"operator", "swap", "begin", "end", "to_string"}  # templates of other files call these by their names
 CODECS = {"to_json", "from_json"}  # these too, but a private one is an overload for a private type, which other files cannot use
 ALWAYS_PRIVATE = ("static ", "constexpr ", "inline ", "struct ", "class ", "union ", "enum ", "using ")
@@ -71,7 +72,7 @@ class Text:
             unnamed = line == "namespace {" or (unnamed and line != "}  // namespace")
             if line.startswith("using namespace"):
                 self.namespaces.add(line)
-            names = declared_names(line) - CODECS
+            names = declared_names(line) - CODECS - STATEMENTS
             self.declared |= names
             if unnamed or line.startswith(ALWAYS_PRIVATE) or re.match(r"const [^(]*[={]", line):
                 self.private.update(dict.fromkeys(names, line if line.startswith("using ") else None))

@@ -67,6 +67,9 @@ class UnitsTest(unittest.TestCase):
         text = '#include <one>\nint one(int ones) { return {.one = one, a->one, b::one, "one", R"(\none)", \'"\', one}; }  // one\n'
         self.assertEqual(units.with_suffix(text, ["one"], "_1"), text.replace("int one(", "int one_1(").replace("= one", "= one_1").replace(" one}", " one_1}"))
 
+    def test_a_statement_without_indentation_declares_nothing(self):
+        self.assertEqual(units.Text("namespace {\nvoid one() {\nif (a) b();\nreturn;\n}\n}  // namespace\n").unnamed, {"one"})
+
     def test_a_unit_has_a_size(self):
         files = {f"{name}.cc": "\n" * (units.MOST_BYTES // 2) for name in "abcd"}
         self.assertEqual(members(units_of(files)), [["a.cc", "b.cc"], ["c.cc", "d.cc"]])
