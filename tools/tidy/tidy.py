@@ -37,7 +37,8 @@ PRIVATE = {
 HEAVY = {
     r"boost/(asio|beast)": r"(libs/http/.*\.(cc|h)|tests/bench/.*)",
     r"rocksdb/": r"libs/store/.*\.cc",
-    r"nghttp2/": r"libs/grpc/(session|test_server)\.cc|libs/http/http2_(session|test)\.cc",
+    r"nghttp2/": r"libs/grpc/(session|test_server)\.cc|libs/http/http2_(library\.h|session\.cc|test\.cc)",
+    r"libs/http/http2_library": r"libs/http/http2_(client_)?session\.cc",
     r"rapidjson/": r"libs/common/json/json\.cc",
     r"re2/": r"libs/common/regex/regex\.cc",
     r"yaml\.h$": r"libs/api/yaml/yaml_parse\.cc",
