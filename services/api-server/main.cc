@@ -47,7 +47,8 @@ void add_group_options(coxswain::CommandLine& line, coxswain::apiserver::ServerO
   line.add_option(
           "--initial-cluster-timeout-seconds", options.initial_cluster_timeout_seconds,
           "Seconds to wait for all members. After that, a majority of empty members creates a new cluster, "
-          "even if a missing member has data. Use it for the first start only (default: wait for all)")
+          "even if a missing member has data. Secrets are not encrypted until all members have run. Use it "
+          "for the first start only (default: wait for all)")
       .range(0, 86'400);
   line.add_option("--cluster-id", options.cluster_id,
                   "Id of the group; required with --initial-cluster-state existing");

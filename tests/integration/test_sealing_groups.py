@@ -51,6 +51,23 @@ def all_have_key(s, number):
 
 
 @with_group
+def test_a_reset_waits_for_a_stopped_member(s, group):
+    """Only the stopped member still has the master key."""
+    keeper, *others = group.members.values()
+    equal(put_secret(keeper, "a").status, 201, "a Secret")
+    keeper.stop()
+    for member in others:
+        member.stop()
+        (member.data / "pki/secrets.key").write_text(encoded("x" * 32))
+    for member in others:
+        member.launch()
+    wait_until("the reset is refused", 60,
+               lambda: b"only 2 of the 3 members" in others[0].call("POST", "/store/v1/keys/reset", {"delete": True}).body)
+    start_again(keeper)
+    equal(secrets(keeper), {"a": CANARY}, "nothing was deleted")
+
+
+@with_group
 def test_rotation_under_writes_with_a_kill(s, group):
     rewriter, *others = sorted(group.members.values(), key=lambda m: str(m.port))  # the server with the lowest address re-encrypts
     large = CANARY + "x" * 20_000  # large values make the re-encryption take many transactions

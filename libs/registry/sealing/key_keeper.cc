@@ -105,6 +105,15 @@ Result<KeyRing> read_ring_copy(const store::Store& store) {
   return row.ok() ? parse_key_ring((*row)->value).value_or(KeyRing()) : KeyRing();
 }
 
+// A member that is down has no report, and may be the only one that has the master key.
+Result<void> check_all_members_run(const store::GroupStatus& group, std::ptrdiff_t running) {
+  const auto members = std::ranges::count_if(group.members, &store::MemberStatus::in_group);
+  if (running >= members) return {};
+  return not_now("only " + std::to_string(running) + " of the " + std::to_string(members) +
+                 " members of the store run, and the others may have the master key: start or remove them. "
+                 "`coxctl store status` names them");
+}
+
 }  // namespace
 
 KeyKeeper::KeyKeeper(store::Store& store, KeyWrapper& wrapper, CurrentKeys& keys, SealingOptions options,
@@ -159,18 +168,42 @@ std::string KeyKeeper::problem_of(const DataKeys& keys,
     const Result<void> ready = check_readers(masters->front());
     return ready.ok() ? "" : "Secrets are not encrypted yet: " + ready.error().message;
   }
-  if (has_master(*masters, keys.ring.master)) return {};
-  return "the master key " + keys.ring.master + " is no longer in " +
-         (is_kms_master(keys.ring.master) ? "the KMS" : wrapper_.place()) +
-         ", so this api-server could not read Secrets after a restart. Put it back. If it is lost, run "
-         "`coxctl store keys reset --yes` before you restart this api-server. No Secret is lost then";
+  const std::string remedy =
+      ", and run `coxctl store keys reset --yes` before you restart this api-server. No Secret is lost then";
+  if (!has_master(*masters, keys.ring.master)) {
+    const bool in_kms = is_kms_master(keys.ring.master);
+    return "the master key " + keys.ring.master + " is no longer in " +
+           (in_kms ? "the KMS" : wrapper_.place()) +
+           ", so this api-server could not read Secrets after a restart. Put it back. If it is lost, " +
+           (in_kms ? "give the plugin a new key"
+                   : "put one new key (`openssl rand -base64 32`) into that file of each api-server") +
+           remedy;
+  }
+  if (const Result<void> checked = wrapper_.last_check(); !checked.ok())
+    return checked.error().message +
+           ". So this api-server could not read Secrets after a restart. Repair its plugin. If the key in "
+           "the KMS was replaced, make sure that all plugins have the new one" +
+           remedy;
+  return {};
+}
+
+Result<bool> KeyKeeper::restore_ring(const DataKeys& keys, const KeyRing& copy, const std::stop_token& stop) {
+  if (copy.keys.empty() || copy == keys.ring || copy.keys.back().number < keys.newest()) return false;
+  const auto unwraps = [&](const WrappedKey& key) { return wrapper_.unwrap(copy.master, key.wrapped).ok(); };
+  const bool copy_is_better =
+      copy.keys.back().number > keys.newest() || (keys.problem && std::ranges::all_of(copy.keys, unwraps));
+  if (!copy_is_better) return false;
+  COX_ASSIGN_OR_RETURN(const bool restored, commit_txn(store_, put_ring_and_copy(keys, copy), stop));
+  if (restored) log_warning("the store had lost data keys of Secrets; they were restored from their copy");
+  return true;
 }
 
 Result<bool> KeyKeeper::add_key(const DataKeys& keys, const std::string& master,
                                 const std::stop_token& stop) {
   COX_RETURN_IF_ERROR(wrapper_.keep(master));
   KeyRing ring{master, {}};
-  if (!keys.problem) ring.keys = keys_to_keep(keys.ring, store_.stats().compacted);
+  COX_ASSIGN_OR_RETURN(const ValueCounts values, count_values());
+  if (!keys.problem) ring.keys = keys_to_keep(keys.ring, store_.stats().compacted, values.sealed);
   for (WrappedKey& key : ring.keys) {
     COX_ASSIGN_OR_RETURN(key.wrapped, wrapper_.wrap(master, keys.keys.at(key.number)));
   }
@@ -205,6 +238,16 @@ Result<std::vector<store::EntryPtr>> KeyKeeper::read_some(Cursor& cursor) const 
   return std::vector<store::EntryPtr>();
 }
 
+Result<ValueCounts> KeyKeeper::count_values() const {
+  ValueCounts counts;
+  for (Cursor cursor;;) {
+    COX_ASSIGN_OR_RETURN(const std::vector<store::EntryPtr> entries, read_some(cursor));
+    if (entries.empty()) return counts;
+    for (const store::EntryPtr& entry : entries)
+      ++(is_sealed(entry->value) ? counts.sealed[key_number_of(entry->value).value_or(0)] : counts.plain);
+  }
+}
+
 // ---- the thread ----
 
 Result<PrefixFollower::Next> KeyKeeper::look(const std::stop_token& stop) {
@@ -229,12 +272,8 @@ Result<std::int64_t> KeyKeeper::care(const std::stop_token& stop) {
   COX_ASSIGN_OR_RETURN(const DataKeysPtr keys, keys_.get());
   const Result<void> reported = report(masters.value_or({}), *keys, stop);
   COX_ASSIGN_OR_RETURN(const KeyRing copy, read_ring_copy(store_));
-  const KeyNumber newest_in_copy = copy.keys.empty() ? 0 : copy.keys.back().number;
-  if (newest_in_copy > keys->newest()) {
-    COX_ASSIGN_OR_RETURN(const bool restored, commit_txn(store_, put_ring_and_copy(*keys, copy), stop));
-    if (restored) log_warning("the store had lost data keys of Secrets; they were restored from their copy");
-    return kLookSoonMs;
-  }
+  COX_ASSIGN_OR_RETURN(const bool ring_has_changed, restore_ring(*keys, copy, stop));
+  if (ring_has_changed) return kLookSoonMs;
   if (keys->row == nullptr) return begin(masters, stop);
   // This decision applies only to writes that find no ring.
   decided_(make_error(ErrorCode::kUnavailable, "the store has lost its key ring: try again"));
@@ -245,8 +284,8 @@ Result<std::int64_t> KeyKeeper::care(const std::stop_token& stop) {
   COX_RETURN_IF_ERROR(rewrite(keys, stop));
   if (rewriting_.to != 0 && !rewriting_.done) return std::int64_t{0};
   if (!reported.ok()) return reported.error();
-  // Earlier releases keep no copy.
-  if (newest_in_copy < keys->newest() || copy_rewrite_is_due(store_, *keys)) {
+  // The copy may be damaged, and earlier releases keep none.
+  if (copy != keys->ring || copy_rewrite_is_due(store_, *keys)) {
     const store::Op put{store::Op::Type::kPut, std::string(kKeyRingCopyKey), encode_key_ring(keys->ring)};
     COX_RETURN_IF_ERROR(commit_txn(store_, {{keys->unchanged()}, {put}}, stop));
   }
@@ -407,12 +446,8 @@ Result<KeyStatus> KeyKeeper::status() {
                        "old directory again with --backup; restoring that discards all later writes. "
                        "Otherwise restore a snapshot, or delete these Secrets with `coxctl store keys reset`";
   }
-  for (Cursor cursor;;) {
-    COX_ASSIGN_OR_RETURN(const std::vector<store::EntryPtr> entries, read_some(cursor));
-    if (entries.empty()) return status;
-    for (const store::EntryPtr& entry : entries)
-      ++(is_sealed(entry->value) ? status.sealed[key_number_of(entry->value).value_or(0)] : status.plain);
-  }
+  COX_ASSIGN_OR_RETURN(status.values, count_values());
+  return status;
 }
 
 Result<void> KeyKeeper::rotate(const std::stop_token& stop) {
@@ -470,6 +505,10 @@ Result<std::int64_t> KeyKeeper::reset(bool dry_run, const std::stop_token& stop)
   if (!masters.ok()) return not_now(masters.error().message);
   COX_RETURN_IF_ERROR(catch_up_with(store_, stop));
   COX_ASSIGN_OR_RETURN(const DataKeysPtr keys, keys_.get());
+  COX_ASSIGN_OR_RETURN(const KeyRing copy, read_ring_copy(store_));
+  COX_ASSIGN_OR_RETURN(const bool ring_has_changed, restore_ring(*keys, copy, stop));
+  if (ring_has_changed)
+    return not_now("the keys have just changed, so nothing was deleted: see `coxctl store keys status`");
   if (keys->problem && keys->problem->code == ErrorCode::kUnavailable) return *keys->problem;
   if (keys->problem && is_kms_master(keys->ring.master) && !options_.kms_key_is_lost)
     return not_now(keys->problem->message +
@@ -493,6 +532,8 @@ Result<std::int64_t> KeyKeeper::reset(bool dry_run, const std::stop_token& stop)
   }
   if (const Result<void> ready = check_readers(masters->front()); !ready.ok())
     return not_now(ready.error().message);
+  if (keys->problem && options_.admin != nullptr)
+    COX_RETURN_IF_ERROR(check_all_members_run(options_.admin->status(), std::ssize(servers) + 1));
   COX_ASSIGN_OR_RETURN(const std::int64_t count, delete_unreadable(*keys, dry_run, stop));
   if (dry_run) return count;
   COX_ASSIGN_OR_RETURN(const bool added, add_key(*keys, masters->front(), stop));

@@ -33,10 +33,14 @@ struct SealingOptions {
   bool kms_key_is_lost = false;  // allows reset() to delete the values whose master key is in a KMS
 };
 
-struct KeyStatus {
-  KeyRing ring;
+struct ValueCounts {
   std::map<KeyNumber, std::int64_t> sealed;  // how many values each data key has; 0: unknown formats
   std::int64_t plain = 0;
+};
+
+struct KeyStatus {
+  KeyRing ring;
+  ValueCounts values;
   std::string place;                 // where this api-server keeps its master keys
   std::vector<std::string> masters;  // the master keys that are in `place`
   std::vector<LiveServer> others;
@@ -96,9 +100,13 @@ class KeyKeeper {
   Result<std::vector<LiveServer>> others() const;
   Result<void> check_readers(const std::string& master) const;
   std::string problem_of(const DataKeys& keys, const Result<std::vector<std::string>>& masters) const;
+  // Replaces a lost, outdated or damaged ring with its copy. Returns true if the caller must read the ring
+  // again.
+  Result<bool> restore_ring(const DataKeys& keys, const KeyRing& copy, const std::stop_token& stop);
   // Returns false if another api-server has changed the ring meanwhile.
   Result<bool> add_key(const DataKeys& keys, const std::string& master, const std::stop_token& stop);
   Result<std::int64_t> delete_unreadable(const DataKeys& keys, bool dry_run, const std::stop_token& stop);
+  Result<ValueCounts> count_values() const;
   // Returns the next few entries, and advances the cursor. The result is empty at the end.
   Result<std::vector<store::EntryPtr>> read_some(Cursor& cursor) const;
 

@@ -41,8 +41,11 @@ Result<KeyRing> parse_key_ring(std::string_view text) {
   return ring;
 }
 
-std::vector<WrappedKey> keys_to_keep(const KeyRing& ring, store::Revision compacted) {
+std::vector<WrappedKey> keys_to_keep(const KeyRing& ring, store::Revision compacted,
+                                     const std::map<KeyNumber, std::int64_t>& uses) {
   std::vector<WrappedKey> keys = ring.keys;
+  for (WrappedKey& key : keys)
+    if (uses.contains(key.number)) key.unused_since = 0;
   std::erase_if(
       keys, [&](const WrappedKey& key) { return key.unused_since != 0 && key.unused_since <= compacted; });
   return keys;

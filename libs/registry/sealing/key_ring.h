@@ -6,6 +6,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -37,8 +38,10 @@ struct KeyRing {
 std::string encode_key_ring(const KeyRing& ring);
 Result<KeyRing> parse_key_ring(std::string_view text);  // fails with kCorruption
 
-// The keys that objects, or their versions after the revision `compacted`, may still need.
-std::vector<WrappedKey> keys_to_keep(const KeyRing& ring, store::Revision compacted);
+// The keys that objects, or their versions after the revision `compacted`, may still need. `uses` counts the
+// current objects of each key, because an operator may have put back an object with a key that was unused.
+std::vector<WrappedKey> keys_to_keep(const KeyRing& ring, store::Revision compacted,
+                                     const std::map<KeyNumber, std::int64_t>& uses);
 // Returns the updated ring, given that all objects use its newest key at `revision`.
 KeyRing after_rewriting(KeyRing ring, store::Revision revision);
 

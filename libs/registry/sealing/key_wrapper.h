@@ -24,6 +24,9 @@ class KeyWrapper {
   virtual Result<std::vector<std::string>> refresh() = 0;
   // Makes the next refresh() ask its source, if it caches the answers.
   virtual void expire() {}
+  // Fails if the last refresh() has listed the ring's master key, but could not decrypt the ring with it.
+  // This happens when a key in a KMS is replaced under the same id.
+  virtual Result<void> last_check() const { return {}; }
   // Makes this master key durable, because the cluster depends on it or is about to.
   virtual Result<void> keep(const std::string& id) = 0;
 

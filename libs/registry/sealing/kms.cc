@@ -65,6 +65,11 @@ class Kms : public KeyWrapper {
 
   void expire() override { ids_until_ms_ = 0; }
 
+  Result<void> last_check() const override {
+    const std::lock_guard lock(mutex_);
+    return last_check_;
+  }
+
   Result<void> keep(const std::string& id) override {
     return is_kms_master(id) ? Result<void>() : file_->keep(id);
   }
@@ -141,12 +146,22 @@ class Kms : public KeyWrapper {
     return ids;
   }
 
+  // proven_ids() lists the plugin's current key even if this fails, because a reset can save the Secrets with
+  // it.
+  void check_current_key(const KeyRing& ring) {
+    const bool is_current = !options_.decrypt_only && ids_.ok() && ids_->front() == ring.master;
+    Result<void> checked = is_current ? decrypt(ring.keys.back().wrapped) : Result<void>();
+    const std::lock_guard lock(mutex_);
+    last_check_ = std::move(checked);
+  }
+
   // Some services charge for each call.
   Result<std::vector<std::string>> cached_ids(const KeyRing& ring) {
     const std::lock_guard lock(asking_);
     if (system_clock().now_ms() >= ids_until_ms_ || ring.master != asked_for_) {
       ids_ = proven_ids(ring);
       asked_for_ = ring.master;
+      check_current_key(ring);
       ids_until_ms_ = system_clock().now_ms() + (ids_.ok() ? 10'000 : 1'000);
     }
     return ids_;
@@ -180,6 +195,7 @@ class Kms : public KeyWrapper {
   std::string asked_for_, tried_id_;                                      // guarded by asking_
   mutable std::mutex mutex_;                                              // never held during a call
   mutable std::map<std::string, pki::CipherKey, std::less<>> decrypted_;  // guarded by mutex_
+  Result<void> last_check_;                                               // guarded by mutex_
   std::string failure_;  // why the ring is not decrypted; guarded by mutex_
 };
 

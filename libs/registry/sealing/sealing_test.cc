@@ -237,7 +237,7 @@ TEST_CASE_METHOD(Sealing, "plain values of an earlier release are rewritten when
   CHECK(sealed->keeper().status().value().problem.find("does not have the master key") != std::string::npos);
 
   add_server("10.0.0.2:6443", {{id_of('b'), id_of('a')}});
-  REQUIRE(soon([&] { return sealed->keeper().status().value().sealed[1] == 251; }));
+  REQUIRE(soon([&] { return sealed->keeper().status().value().values.sealed[1] == 251; }));
   CHECK(reads("ns/7", "old"));
   CHECK(reads("ns/new", "new"));
 }
@@ -425,10 +425,43 @@ TEST_CASE_METHOD(Sealing, "a rescued store that has lost its key ring or the cop
   const std::string first_ring = encode_key_ring(ring());
   rotate();
   sealed.reset();
-  const std::string lost(GENERATE(kKeyRingKey, kKeyRingCopyKey));
+  const std::string lost = GENERATE(as<std::string>(), kKeyRingKey, kKeyRingCopyKey);
   REQUIRE(raw->txn_wait({{}, {{GENERATE(Op::Type::kDelete, Op::Type::kPut), lost, first_ring}}}).ok());
   start();
   CHECK(soon([&] { return raw->get(lost).ok() && raw->get(lost).value()->value != first_ring; }));
+  CHECK(reads("a", "text"));
+}
+
+TEST_CASE_METHOD(Sealing, "the key ring and its copy repair each other") {
+  start();
+  put("a", "text");
+  KeyRing damaged = ring();
+  const std::string good = encode_key_ring(damaged);
+  damaged.keys.back().wrapped.back() ^= 1;
+  sealed.reset();
+  const std::string row = GENERATE(as<std::string>(), kKeyRingKey, kKeyRingCopyKey);
+  put_raw(row, encode_key_ring(damaged));
+  start();
+  SECTION("by themselves") {
+    CHECK(soon([&] { return raw->get(row).value()->value == good; }));
+  }
+  SECTION("before a reset deletes anything") {
+    sealed->keeper().stop();
+    put_raw(row, encode_key_ring(damaged));
+    CHECK(sealed->keeper().reset(false, {}).value_or(0) == 0);
+  }
+  CHECK(reads("a", "text"));
+}
+
+TEST_CASE_METHOD(Sealing, "a rotation keeps the data key of a value that was put back from a backup") {
+  start();
+  put("a", "text");
+  const std::string backup = stored("a");
+  rotate();
+  put_raw(kSecrets + "a", backup);
+  REQUIRE(sealed->compact(sealed->revision()).ok());
+  rotate();
+  CHECK(key_number_of(stored("a")) == 3);
   CHECK(reads("a", "text"));
 }
 
@@ -455,11 +488,12 @@ struct KmsPlugin {
     std::map<std::uint64_t, std::string> in;
     for (grpc::FieldReader reader(message); reader.next();) in[reader.field()] = reader.bytes();
     const std::string reversed(in[1].rbegin(), in[1].rend()), id = std::to_string(version);
+    const std::string annotation = "annotation " + std::to_string(material) + " ";
     std::vector<std::string> fields = {"v2", "ok", id};
-    if (path == "/v2.KeyManagementService/Encrypt") fields = {reversed, id, "annotation " + id};
+    if (path == "/v2.KeyManagementService/Encrypt") fields = {reversed, id, annotation + id};
     if (path == "/v2.KeyManagementService/Decrypt")
-      fields = {in[4] == "annotation " + in[3] && !has_wrong_key && std::stoi(in[3]) >= oldest ? reversed
-                                                                                               : in[1]};
+      fields = {in[4] == annotation + in[3] && !has_wrong_key && std::stoi(in[3]) >= oldest ? reversed
+                                                                                            : in[1]};
     std::string out;
     for (std::uint32_t i = 0; i < fields.size(); ++i) grpc::put_field(&out, i + 1, fields[i]);
     return {0, out};
@@ -476,7 +510,7 @@ struct KmsPlugin {
   }
 
   std::atomic<bool> is_down{false}, has_wrong_key{false};
-  std::atomic<int> version{1}, oldest{1};
+  std::atomic<int> version{1}, oldest{1}, material{1};
   grpc::TestServer server{
       [this](const std::string& path, const std::string& message) { return answer(path, message); }};
 };
@@ -540,4 +574,18 @@ TEST_CASE("a running server notices that its key in the KMS is gone, and can sav
   plugin.restart(s);
   CHECK(s.sealed->keeper().status()->masters.at(0) == "kms:3");
   CHECK_FALSE(s.sealed->keeper().reset(false, {}).ok());
+}
+
+TEST_CASE("a running server notices that its key in the KMS was replaced under the same id") {
+  KmsPlugin plugin;
+  Sealing s;
+  plugin.restart(s);
+  s.put("a/b", "canary");
+  ++plugin.material;
+  CHECK_THAT(s.sealed->keeper().status()->problem, Catch::Contains("could not read Secrets after a restart"));
+  CHECK_FALSE(s.sealed->keeper().rotate({}).ok());
+  CHECK(s.sealed->keeper().reset(false, {}).value() == 0);
+  CHECK(s.sealed->keeper().status()->problem.empty());
+  plugin.restart(s);
+  CHECK(s.reads("a/b", "canary"));
 }

@@ -14,18 +14,18 @@ Result<json::Value> keys_json(sealing::KeyKeeper& keeper) {
   for (const sealing::WrappedKey& key : status.ring.keys) {
     keys.push_back(json::Value::object({{"number", key.number},
                                         {"created", format_rfc3339(key.created_unix_ms)},
-                                        {"secrets", status.sealed[key.number]}}));
-    status.sealed.erase(key.number);
+                                        {"secrets", status.values.sealed[key.number]}}));
+    status.values.sealed.erase(key.number);
   }
   std::int64_t without_key = 0;
-  for (const auto& [number, count] : status.sealed) without_key += count;
+  for (const auto& [number, count] : status.values.sealed) without_key += count;
   for (const sealing::LiveServer& server : status.others) {
     json::Value& shown = servers.push_back(json::Value::object({{"address", server.address}}));
     if (server.masters) shown.set("masterKeys", json::list_of_strings(*server.masters));
   }
   return json::Value::object({{"masterKey", status.ring.master},
                               {"dataKeys", std::move(keys)},
-                              {"plainSecrets", status.plain},
+                              {"plainSecrets", status.values.plain},
                               {"secretsWithoutKey", without_key},
                               {"keyFile", status.place},
                               {"masterKeys", json::list_of_strings(status.masters)},
