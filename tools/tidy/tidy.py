@@ -51,6 +51,7 @@ HEAVY = {
 BANNED = [
     (r"\bk[A-Z][A-Za-z0-9]*_", "constants are named like kRetryMs, also with a unit"),
     (r"\b(TODO|FIXME|XXX)\b", "finish it, or write it down in docs/"),
+    (r"\bGENERATE(_COPY|_REF)?\(k[A-Z]\w*[,)]", "Catch2 returns a dangling reference if the first value is a constant: begin with as<TYPE>()"),
     (r"\busing namespace std\b", "name what you use"),
     (r"\bstd::(thread\([^)]*\)\.)?detach\(\)|\.detach\(\)", "join threads"),
     (r"\bsystem\s*\(", "no shell from the daemons"),

@@ -19,6 +19,8 @@ CASES = [
     ("libs/http/client.cc", "#include <curl/curl.h>\n", None),
     ("libs/http/a.h", "int x;\n", "pragma once"),
     ("libs/http/a.cc", "// TODO later\n", "banned"),
+    ("libs/http/a_test.cc", "int n = GENERATE(kNone, 9);\n", "dangling"),
+    ("libs/http/a_test.cc", "int n = GENERATE(as<int>(), kNone, 9);\n", None),
     ("libs/http/a.cc", "std::unordered_map<std::string, int> users;\n", "TextMap"),
     ("libs/http/a.cc", "std::unordered_set<std::string_view> seen;\n", "TextSet"),
     ("libs/http/a.cc", "std::unordered_map<ConnectionId, std::string> names;\n", None),

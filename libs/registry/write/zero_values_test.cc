@@ -21,7 +21,7 @@ const std::string kSetWithoutZeros =
 TEST_CASE("zero values: a write that only adds or removes them changes nothing") {
   Cluster cluster;
   const json::Value made =
-      cluster.json("POST", kStatefulSets, 201, GENERATE(kSetWithZeros, kSetWithoutZeros));
+      cluster.json("POST", kStatefulSets, 201, GENERATE(as<std::string>(), kSetWithZeros, kSetWithoutZeros));
   CHECK(made.find_path({"spec", "minReadySeconds"}) == nullptr);
   CHECK(made.find("spec")->get_int("replicas", -1) == 0);             // its absence would mean 1
   CHECK(made.find("status")->get_int("availableReplicas", -1) == 0);  // Kubernetes always shows it

@@ -487,7 +487,7 @@ TEST_CASE("an old copy is refused as such, also when its clock is wrong") {
 }
 
 TEST_CASE("a wrong clock keeps out a new member, but not the messages that expose an old copy") {
-  const HistoryMark theirs = GENERATE(kNoHistory, HistoryMark{9});
+  const HistoryMark theirs = GENERATE(as<HistoryMark>(), kNoHistory, 9);
   const bool has_taken_part = GENERATE(false, true);
   CAPTURE(theirs, has_taken_part);
   Authority authority;
