@@ -58,6 +58,17 @@ std::string reasons_of(const ScalingPlan& plan) {
   return out;
 }
 
+TEST_CASE("a reading may include the start of a pod that became ready within a second") {
+  const auto [began_ms, replicas] = GENERATE(table<int, int>({{0, 2}, {1'000, 2}, {2'000, 4}}));
+  ScalerObservation seen = observe("500 1500");
+  ScaledPod& pod = seen.target.pods[1];
+  pod.started_ms = pod.ready_changed_ms = kScalerNowMs - 5'000;
+  seen.readings[0]->pods[pod.name].window_began_ms = pod.started_ms + began_ms;
+  CHECK(propose_replicas(scaler_with(kHalfCpu).spec.metrics[0], *seen.readings[0], seen.target, {},
+                         kScalerNowMs)
+            ->replicas == replicas);
+}
+
 TEST_CASE("a metric proposes replicas, and treats pods without a reliable reading conservatively") {
   const auto resource = [](const std::string& name, const std::string& target) {
     return "{'type':'Resource','resource':{'name':'" + name + "','target':{" + target + "}}}";

@@ -14,6 +14,8 @@ namespace {
 // Programs use much CPU while they start. These start-up periods are Kubernetes' defaults.
 constexpr std::int64_t kCpuStartMs = 300'000;
 constexpr std::int64_t kFirstReadinessMs = 30'000;
+// The API has whole seconds, so the window of a reading can seem to begin this much later than it did.
+constexpr std::int64_t kRoundingMs = 1'000;
 
 ScaledPod::Requests requests_in(const api::Amounts& amounts) {
   ScaledPod::Requests out;
@@ -41,7 +43,7 @@ bool is_tolerated(double ratio, const Tolerance& tolerance) {
 bool is_warming_up(const ScaledPod& pod, const MetricReading::OfPod& reading, std::int64_t now_ms) {
   if (pod.ready.empty() || pod.started_ms == 0) return true;
   if (now_ms < pod.started_ms + kCpuStartMs)
-    return pod.ready == "False" || reading.window_began_ms < pod.ready_changed_ms;
+    return pod.ready == "False" || reading.window_began_ms <= pod.ready_changed_ms + kRoundingMs;
   return pod.ready == "False" && pod.ready_changed_ms < pod.started_ms + kFirstReadinessMs;
 }
 
