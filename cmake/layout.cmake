@@ -19,7 +19,6 @@ function(coxswain_lay_out target training)
   if(NOT COXSWAIN_LAYOUT)
     return()
   endif()
-  find_package(Python3 REQUIRED COMPONENTS Interpreter)
   set(script ${PROJECT_SOURCE_DIR}/cmake/layout.py)
   # This is tested only with the GNU linker. BOLT 19 sometimes writes packed relocations wrongly.
   target_link_options(${target} PRIVATE -fuse-ld=bfd LINKER:--emit-relocs,-z,nopack-relative-relocs)

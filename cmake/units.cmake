@@ -28,7 +28,6 @@ endfunction()
 
 # Call it when all targets are there. It works on those of cmake/functions.cmake.
 function(coxswain_compile_in_units)
-  find_package(Python3 REQUIRED COMPONENTS Interpreter)
   set(folder ${PROJECT_BINARY_DIR}/units)
   get_property(targets GLOBAL PROPERTY COXSWAIN_TARGETS)
   set(lines "")

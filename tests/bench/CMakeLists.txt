@@ -8,7 +8,6 @@ foreach(name IN ITEMS delivery_bench watch_bench write_load)
 endforeach()
 
 # Quick runs of the benchmarks that need real processes. They test that the benchmarks work, not their speed.
-find_package(Python3 REQUIRED COMPONENTS Interpreter)
 foreach(name IN ITEMS failover stuck_watchers big_snapshot compare)
   add_test(NAME bench_${name}
     COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/${name}.py ${CMAKE_BINARY_DIR} --quick)

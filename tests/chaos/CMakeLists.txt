@@ -1,5 +1,4 @@
 # Three api-servers under faults. CI runs 48 short schedules, and 5 with a large state; `./dev chaos` runs as many as are asked for.
-find_package(Python3 REQUIRED COMPONENTS Interpreter)
 add_test(NAME chaos_checker COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/test_checker.py)
 set_tests_properties(chaos_checker PROPERTIES LABELS unit TIMEOUT 60)
 

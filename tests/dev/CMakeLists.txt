@@ -1,5 +1,4 @@
 # Tests of ./dev without a cluster. tests/e2e/dev_up.py tests it with one.
-find_package(Python3 REQUIRED COMPONENTS Interpreter)
 add_test(NAME dev_shell COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/shell_test.py)
 set_tests_properties(dev_shell PROPERTIES LABELS unit TIMEOUT 300)
 add_test(NAME dev_purge COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/purge_test.py)

@@ -42,6 +42,7 @@ class Machine:
         self.bin, self.home = self.dir / "bin", self.dir / "home"
         self.bin.mkdir()
         self.path = f"{self.bin}:/usr/sbin:/usr/bin:/sbin:/bin"
+        self.program("iptables", "")  # a real cluster may be running on this machine
 
     def program(self, name, text):
         file = self.bin / name
@@ -62,12 +63,13 @@ class Machine:
 
 
 # --- packages ------------------------------------------------------------------------------------------------
-INSTALLED = "printf 'install ok installed'"
+def install_all_but(m, removed):
+    m.program("dpkg-query", f"sed 's/[ |].*/ install ok installed/; /^{removed} /s/ .*/ deinstall ok config-files/' tools/dev/packages*.txt")
 
 
 def test_any_docker_is_used(m):
     """Installing Debian's docker.io would remove Docker's own packages and stop all containers."""
-    m.program("dpkg-query", f'case "${{@: -1}}" in docker*) exit 1 ;; esac; {INSTALLED}')
+    install_all_but(m, "docker.io")
     without_docker = ":".join(d for d in m.path.split(":") if not (pathlib.Path(d) / "dockerd").exists())
     if all(shutil.which(tool, path=without_docker) for tool in ("bash", "cat", "grep")):
         check(m.output("docker_socket() { return 1; }; packages_missing", PATH=without_docker) == "docker.io\n", "it is needed")
@@ -77,7 +79,7 @@ def test_any_docker_is_used(m):
 
 
 def test_no_package_is_removed(m):
-    m.program("dpkg-query", f'case "${{@: -1}}" in nftables) exit 1 ;; esac; {INSTALLED}')
+    install_all_but(m, "nftables")
     m.program("id", "echo 0")
     m.program("apt-get", f'echo "$@" >>"{m.dir}/calls"; [ "$1" = update ] || {{ echo "E: Packages need to be removed but remove is disabled."; exit 100; }}')
     done = m.run("packages_install")
@@ -98,7 +100,7 @@ def test_dockers_own_packages_stay(m):
 
 
 def test_a_broken_package_source_does_not_matter(m):
-    m.program("dpkg-query", f'case "${{@: -1}}" in nftables) exit 1 ;; esac; {INSTALLED}')
+    install_all_but(m, "nftables")
     m.program("id", "echo 0")
     m.program("apt-get", '[ "$1" != update ] || { echo "E: The repository of somebody has no Release file."; exit 100; }')
     done = m.run("packages_install")
@@ -106,7 +108,7 @@ def test_a_broken_package_source_does_not_matter(m):
 
 
 def test_without_a_network_one_line_says_so(m):
-    m.program("dpkg-query", f'case "${{@: -1}}" in nftables) exit 1 ;; esac; {INSTALLED}')
+    install_all_but(m, "nftables")
     m.program("id", "echo 0")
     m.program("apt-get", "echo \"Err:1 http://deb.debian.org bookworm\n  Temporary failure resolving 'deb.debian.org'\"; exit 100")
     done = m.run("packages_install")

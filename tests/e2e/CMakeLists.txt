@@ -1,6 +1,5 @@
 # Starting a cluster costs more than most flows, so there is one ctest entry per control plane. The first runs all flows, and the
 # others a subset. To choose flows, use `tests/e2e/run.py build [--control-plane NAME] [FLOW...]` or `./dev e2e`.
-find_package(Python3 REQUIRED COMPONENTS Interpreter)
 set(run ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/run.py ${PROJECT_BINARY_DIR})
 set(chosen f1_services f7_deletion f17_failover g_kubectl)
 add_test(NAME e2e COMMAND ${run})

@@ -18,6 +18,7 @@ build_configure() {  # build_configure DIR [cmake options...]
   local dir=$1
   shift
   if [ ! -f "$dir/build.ninja" ] || [ $# -gt 0 ]; then
+    say "  configuring" >&2
     as_builder cmake -S "$COXSWAIN_ROOT" -B "$dir" -G Ninja "$@" >"$dir.configure.log" 2>&1 || {
       tail -20 "$dir.configure.log" >&2
       fail "cmake could not configure $dir"

@@ -46,7 +46,8 @@ check_runc() {
   local version
   version=$(runc --version 2>/dev/null | sed -n 's/^runc version //p') || return 0
   [[ $version =~ ^(0\.|1\.[01]\.|1\.2\.[0-7]([^0-9]|$)|1\.3\.[0-2]([^0-9]|$)) ]] || return 0
-  warn "a hostile pod may escape from runc $version. Before you run pods that you do not trust, install runc 1.2.8, or 1.3.3 or later"
+  warn "a hostile pod may escape from runc $version. Before you run pods that you do not trust, install runc 1.2.8, or 1.3.3 or later," \
+    "from https://github.com/opencontainers/runc/releases"
 }
 
 # check_dns: warns when pods cannot use any DNS server of this machine.

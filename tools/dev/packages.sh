@@ -10,7 +10,8 @@ is_there() {
 }
 
 packages_missing() {
-  local name
+  local name installed
+  installed=" $(dpkg-query -W -f='${Package} ${Status}\n' 2>/dev/null | sed -n 's/ .* ok installed$//p' | paste -sd' ') " || true
   # shellcheck disable=SC2086
   while read -r name _; do
     case "$name" in
@@ -20,7 +21,7 @@ packages_missing() {
         name=${name%|*}
         ;;
     esac
-    dpkg-query -W -f='${Status}' "$name" 2>/dev/null | grep -q 'ok installed' || printf '%s\n' "$name"
+    [[ $installed == *" $name "* ]] || printf '%s\n' "$name"
   done < <(cat tools/dev/packages-build.txt tools/dev/packages.txt ${PACKAGE_LISTS:-})
 }
 
