@@ -11,6 +11,7 @@
 #include "libs/common/files/remove_tree.h"
 #include "libs/common/files/whole_file.h"
 #include "libs/common/json/members.h"
+#include "libs/netfilter/docker_user_chain.h"
 #include "libs/netfilter/nftables.h"
 
 namespace coxswain::cli {
@@ -95,6 +96,7 @@ Result<void> remove_packet_rules() {
     if (!table.remove().ok())
       complain(std::string("warning: the nftables table ") + name + " was not removed\n");
   }
+  netfilter::remove_docker_user_rules("cox0", "10.244.0.0/16");  // the defaults of the kubelet
   // The kubelet marks its routes to the pods of other nodes with this metric.
   if (run_program({"ip", "-4", "route", "flush", "metric", "10244"}) != 0)
     complain("warning: routes to the pods of other nodes stay until the next reboot\n");

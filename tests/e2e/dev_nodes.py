@@ -101,8 +101,8 @@ def test_a_machine_leaves_and_joins_again(dev):
     mine = run(*docker, "run", "-d", "--init", "--network", "none", IMAGE, "sleep", "1000")[:12]
     run(*coxctl, "leave", "--data-dir", folder)
     check(run(*docker, "ps", "-aq").split() == [mine] and not folder.exists(), "only the container of the user is left")
-    left = run(*there, "sh", "-c", "nft list tables; ip route; ps -eo comm")
-    check(not re.search(r"coxswain|10\.244\.|kube", left), f"no rule, route or daemon is left: {left}")
+    left = run(*there, "sh", "-c", "nft list tables; iptables -S DOCKER-USER; ip route; ps -eo comm")
+    check(not re.search(r"coxswain|cox0|10\.244\.|kube", left), f"no rule, route or daemon is left: {left}")
     kubectl("delete", "pod", "on-node-3", "--force", "--grace-period=0")
     kubectl("delete", "node", "node-3")
     line = run(f"{dev.build_dir}/bin/coxctl", "--kubeconfig", dev.home / "kubeconfig/admin.conf", "node", "token").strip()
@@ -139,7 +139,7 @@ def test_the_unit_starts_the_cluster_after_a_reboot(dev):
 def test_down_leaves_nothing(dev):
     check("stopped node-2" in dev.run("down", "--purge-docker").stdout, "it says what it has stopped")
     left = run("sh", "-c", "ip link; iptables-save; ps -eo args")
-    check(not re.search(r"coxnode|10\.243\.|run-node|dockerd -", left), f"no link, rule or process is left: {left}")
+    check(not re.search(r"coxnode|cox0|10\.24[34]\.|run-node|dockerd -", left), f"no link, rule or process is left: {left}")
     check(not dev.home.exists() and not list(UNITS.rglob("coxswain.service")), "nor the data, nor the unit")
 
 

@@ -68,12 +68,18 @@ fail_without_cluster() {
 # pods of other nodes, which the kubelet marks by their metric. STOPPED is "yes" when daemons of this cluster were stopped just now. When
 # it is "no", and this cluster has not run since the last reboot, all this belongs to another cluster and stays.
 machine_release() {
-  local table pods
+  local table rule pods
   [ "$1" = yes ] || [ "$(cat "$MACHINE/home" 2>/dev/null)" = "$COXSWAIN_HOME" ] || return 0
   # These tables belong to kube-proxy and the kubelet.
   for table in 'ip coxswain' 'ip coxswain-kubelet' 'bridge coxswain-kubelet' 'ip coxswain-policies'; do
     # shellcheck disable=SC2086
     nft delete table $table 2>/dev/null || true # `nft list tables` aborts on the sets of an earlier kubelet
+  done
+  # These are the rules of libs/netfilter/docker_user_chain.cc. The user's own rules stay.
+  for rule in '-i cox0 -m conntrack --ctstate DNAT -j DOCKER' '-m conntrack --ctstate DNAT --ctreplsrc 10.244.0.0/16 -j ACCEPT' \
+    '-o cox0 -j ACCEPT' '-i cox0 -m conntrack --ctstate RELATED,ESTABLISHED -j ACCEPT'; do
+    # shellcheck disable=SC2086
+    iptables -w 5 -D DOCKER-USER $rule 2>/dev/null || true
   done
   ip neigh flush dev cox0 nud permanent >/dev/null 2>&1 || true
   for pods in $(ip route show 2>/dev/null | sed -n 's/ .* metric 10244\>.*//p'); do ip route del "$pods" metric 10244 || true; done

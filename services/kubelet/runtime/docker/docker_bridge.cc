@@ -1,29 +1,15 @@
 #include "services/kubelet/runtime/docker/docker_bridge.h"
 
 #include <utility>
-#include <vector>
 
-#include "libs/common/base/run_program.h"
 #include "libs/common/base/strings.h"
 #include "libs/common/log/log.h"
+#include "libs/netfilter/docker_user_chain.h"
 #include "services/kubelet/runtime/docker/docker_client.h"
 #include "services/kubelet/runtime/docker/docker_json.h"
 
 namespace coxswain::kubelet {
 namespace {
-
-// Only the iptables program may edit the chain DOCKER-USER, whichever back end it uses on this machine.
-int iptables(std::vector<const char*> arguments) {
-  arguments.insert(arguments.begin(), {"iptables", "-w", "5"});
-  return run_program(std::move(arguments));
-}
-
-using IptablesRule = std::vector<const char*>;
-
-bool in_docker_user(const char* action, IptablesRule rule) {
-  rule.insert(rule.begin(), {action, "DOCKER-USER"});
-  return iptables(std::move(rule)) == 0;
-}
 
 class DockerBridge : public Bridge {
  public:
@@ -59,26 +45,9 @@ class DockerBridge : public Bridge {
     return {};
   }
 
-  // Docker's FORWARD policy is DROP, so NodePorts and remote pods need these rules to reach local pods.
-  // Traffic from pods is left to Docker, which lets it out, but not into other Docker networks. Only replies
-  // and traffic to published ports may go there. Docker accepts the latter in its chain DOCKER, but would
-  // drop it earlier because it comes from another Docker network.
-  //
-  // A node port may lead to a pod on another node. Such packets never pass the bridge.
   void accept_traffic(const std::string& name, const std::string& cluster_cidr) override {
-    const char* bridge = name.c_str();
-    in_docker_user(
-        "-D", {"-i", bridge, "-j", "ACCEPT"});  // earlier releases let pods into all of Docker's networks
-    for (const IptablesRule& rule :
-         {IptablesRule{"-i", bridge, "-m", "conntrack", "--ctstate", "DNAT", "-j", "DOCKER"},
-          IptablesRule{"-m", "conntrack", "--ctstate", "DNAT", "--ctreplsrc", cluster_cidr.c_str(), "-j",
-                       "ACCEPT"},
-          IptablesRule{"-o", bridge, "-j", "ACCEPT"},
-          IptablesRule{"-i", bridge, "-m", "conntrack", "--ctstate", "RELATED,ESTABLISHED", "-j",
-                       "ACCEPT"}}) {
-      if (in_docker_user("-C", rule) || in_docker_user("-I", rule)) continue;
+    if (!netfilter::add_docker_user_rules(name, cluster_cidr))
       log_debug("no DOCKER-USER chain: Docker does not filter here");
-    }
   }
 
  private:
