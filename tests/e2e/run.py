@@ -23,6 +23,7 @@ import shutil
 import sys
 import time
 import traceback
+import unittest
 
 HERE = pathlib.Path(__file__).resolve().parent
 sys.path.insert(0, str(HERE))
@@ -72,6 +73,8 @@ def run_flow(cluster, name):
             function(cluster)
             passed += 1
             print(f"  ok    {name}.{test} ({time.monotonic() - started:.1f} s)", flush=True)
+        except unittest.SkipTest as why:
+            print(f"  skip  {name}.{test}: {why}", flush=True)
         except Exception as error:  # a broken test must not hide the others
             failures.append(f"{name}.{test}: {error}")
             print(f"  FAIL  {name}.{test} ({time.monotonic() - started:.1f} s): {error}", flush=True)

@@ -4,6 +4,7 @@ import pty
 import re
 import subprocess
 import time
+import unittest
 
 from cluster import check, wait_until
 from flows.manifests import namespace, pod
@@ -101,7 +102,7 @@ def test_ports(c):
 def test_a_current_kubectl_uses_websockets(c):
     """kubectl falls back to SPDY without a message, so only its log shows which protocol it has used."""
     if c.kubectl_minor < 31:
-        return
+        raise unittest.SkipTest("it needs kubectl 1.31 or later, as in e2e_new_kubectl")
 
     def agreed(log, protocol):  # the request offers the protocol, and the answer names it
         return log.count(f"Sec-Websocket-Protocol: {protocol}") == 2
