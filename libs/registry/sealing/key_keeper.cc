@@ -188,12 +188,11 @@ std::string KeyKeeper::problem_of(const DataKeys& keys,
 }
 
 Result<bool> KeyKeeper::restore_ring(const DataKeys& keys, const KeyRing& copy, const std::stop_token& stop) {
-  if (copy.keys.empty() || copy == keys.ring || copy.keys.back().number < keys.newest()) return false;
+  if (copy.keys.empty() || copy == keys.ring) return false;
   const auto unwraps = [&](const WrappedKey& key) { return wrapper_.unwrap(copy.master, key.wrapped).ok(); };
-  const bool copy_is_better =
-      copy.keys.back().number > keys.newest() || (keys.problem && std::ranges::all_of(copy.keys, unwraps));
-  if (!copy_is_better) return false;
-  COX_ASSIGN_OR_RETURN(const bool restored, commit_txn(store_, put_ring_and_copy(keys, copy), stop));
+  const KeyRing ring = repaired_ring(keys.ring, !keys.problem, copy, std::ranges::all_of(copy.keys, unwraps));
+  if (ring == keys.ring) return false;
+  COX_ASSIGN_OR_RETURN(const bool restored, commit_txn(store_, put_ring_and_copy(keys, ring), stop));
   if (restored) log_warning("the store had lost data keys of Secrets; they were restored from their copy");
   return true;
 }
@@ -322,9 +321,9 @@ Result<void> KeyKeeper::report(const std::vector<std::string>& masters, const Da
   if (options_.server.empty()) return {};
   const Result<store::EntryPtr> lease = store_.get(std::string(kServerLeasePrefix) + options_.server);
   if (!lease.ok()) return {};  // the creation of the lease triggers the next check
-  const store::Op own{
-      store::Op::Type::kPut, std::string(kReportPrefix) + options_.server,
-      encode_report((*lease)->create_revision, masters, keys.problem ? "" : keys.ring.master)};
+  const store::Op own{store::Op::Type::kPut, std::string(kReportPrefix) + options_.server,
+                      encode_report((*lease)->create_revision, masters, keys.problem ? "" : keys.ring.master,
+                                    !wrapper_.last_check().ok())};
   COX_ASSIGN_OR_RETURN(const store::RangeResult reports,
                        store_.range({.prefix = std::string(kReportPrefix), .limit = kBatchValues}));
   store::Txn txn;
@@ -514,8 +513,9 @@ Result<std::int64_t> KeyKeeper::reset(bool dry_run, const std::stop_token& stop)
     return not_now(keys->problem->message +
                    ". If that key is destroyed, start this api-server with --kms-key-is-lost instead");
   COX_ASSIGN_OR_RETURN(const std::vector<LiveServer> servers, others());
+  const bool has_key = has_master(*masters, keys->ring.master) && wrapper_.last_check().ok();
   for (const LiveServer& server : servers) {
-    const bool only_other_has_key = !has_master(*masters, keys->ring.master) && server.has(keys->ring.master);
+    const bool only_other_has_key = !has_key && server.has(keys->ring.master) && !server.check_fails;
     if (only_other_has_key && is_kms_master(keys->ring.master))
       return not_now("the KMS plugin of the api-server " + server.address +
                      " had the master key a moment ago: check the plugins, and try again in 20 s");

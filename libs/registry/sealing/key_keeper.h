@@ -100,7 +100,7 @@ class KeyKeeper {
   Result<std::vector<LiveServer>> others() const;
   Result<void> check_readers(const std::string& master) const;
   std::string problem_of(const DataKeys& keys, const Result<std::vector<std::string>>& masters) const;
-  // Replaces a lost, outdated or damaged ring with its copy. Returns true if the caller must read the ring
+  // Repairs a lost, outdated or damaged ring from its copy. Returns true if the caller must read the ring
   // again.
   Result<bool> restore_ring(const DataKeys& keys, const KeyRing& copy, const std::stop_token& stop);
   // Returns false if another api-server has changed the ring meanwhile.

@@ -51,6 +51,20 @@ std::vector<WrappedKey> keys_to_keep(const KeyRing& ring, store::Revision compac
   return keys;
 }
 
+KeyRing repaired_ring(KeyRing ring, bool ring_unwraps, const KeyRing& copy, bool copy_unwraps) {
+  const KeyNumber newest = ring.keys.empty() ? 0 : ring.keys.back().number,
+                  newest_in_copy = copy.keys.back().number;
+  if (newest_in_copy >= newest && copy_unwraps && !ring_unwraps) return copy;
+  if (copy.master != ring.master) return newest_in_copy > newest ? copy : ring;
+  // The keys of both are kept, because a key number may be damaged, and clients may be writing with it.
+  for (const WrappedKey& key : copy.keys) {
+    const auto place = std::ranges::lower_bound(ring.keys, key.number, {}, &WrappedKey::number);
+    if (place == ring.keys.end() || (place->number != key.number && copy_unwraps))
+      ring.keys.insert(place, key);
+  }
+  return ring;
+}
+
 KeyRing after_rewriting(KeyRing ring, store::Revision revision) {
   for (std::size_t i = 0; i + 1 < ring.keys.size(); ++i)
     if (ring.keys[i].unused_since == 0) ring.keys[i].unused_since = revision;
@@ -58,9 +72,11 @@ KeyRing after_rewriting(KeyRing ring, store::Revision revision) {
 }
 
 std::string encode_report(store::Revision lease_created, const std::vector<std::string>& masters,
-                          const std::string& in_use) {
-  return json::write(json::Value::object(
-      {{"lease", lease_created}, {"masters", json::list_of_strings(masters)}, {"inUse", in_use}}));
+                          const std::string& in_use, bool check_fails) {
+  return json::write(json::Value::object({{"lease", lease_created},
+                                          {"masters", json::list_of_strings(masters)},
+                                          {"inUse", in_use},
+                                          {"checkFails", check_fails}}));
 }
 
 bool LiveServer::has(const std::string& master) const {
@@ -79,6 +95,7 @@ std::vector<LiveServer> live_servers(const std::vector<store::EntryPtr>& leases,
       if (!report.ok() || report->get_int("lease") != lease->create_revision) continue;
       server.masters = json::strings_in(json::list_at(*report, "masters"));
       server.in_use = report->get_string("inUse");
+      server.check_fails = report->get_bool("checkFails");
     }
   }
   return servers;

@@ -42,14 +42,16 @@ Result<KeyRing> parse_key_ring(std::string_view text);  // fails with kCorruptio
 // current objects of each key, because an operator may have put back an object with a key that was unused.
 std::vector<WrappedKey> keys_to_keep(const KeyRing& ring, store::Revision compacted,
                                      const std::map<KeyNumber, std::int64_t>& uses);
+// Returns the ring with the keys that it has lost, as far as its copy has them. `ring` may be empty.
+KeyRing repaired_ring(KeyRing ring, bool ring_unwraps, const KeyRing& copy, bool copy_unwraps);
 // Returns the updated ring, given that all objects use its newest key at `revision`.
 KeyRing after_rewriting(KeyRing ring, store::Revision revision);
 
 // A report belongs to one lease of its server (system/server_endpoints_plan.h). So it does not count for an
 // earlier release that is started at the same address later.
-// `in_use` is as in LiveServer.
+// `in_use` and `check_fails` are as in LiveServer.
 std::string encode_report(store::Revision lease_created, const std::vector<std::string>& masters,
-                          const std::string& in_use = "");
+                          const std::string& in_use = "", bool check_fails = false);
 
 struct LiveServer {
   std::string address;
@@ -57,6 +59,7 @@ struct LiveServer {
   std::optional<std::vector<std::string>> masters;
   // The ring's master key if the server has it in memory, even if the file has lost it. Otherwise empty.
   std::string in_use;
+  bool check_fails = false;  // its KeyWrapper::last_check() fails
   bool has(const std::string& master) const;
 };
 // Returns one server for each lease, in the order of the leases.

@@ -46,16 +46,14 @@ class Kms : public KeyWrapper {
 
   Result<std::vector<std::string>> refresh() override {
     Result<std::vector<std::string>> ids = file_->refresh();
-    const Result<store::EntryPtr> row = store_.get(kKeyRingKey);
-    const KeyRing ring = row.ok() ? parse_key_ring((*row)->value).value_or({}) : KeyRing();
+    const KeyRing ring = read_ring(kKeyRingKey), copy = read_ring(kKeyRingCopyKey);
     // After a failure, the current key is still reported. Otherwise this server would keep the others from
     // saving the Secrets with that key.
-    for (const WrappedKey& key : ring.keys) {
-      if (!is_kms_master(ring.master) || unwrap(ring.master, key.wrapped).ok()) continue;
-      const Result<void> decrypted = decrypt(key.wrapped);
+    const Result<void> decrypted = decrypt_all(ring);
+    if (copy != ring) static_cast<void>(decrypt_all(copy));  // it may replace a damaged ring
+    {
       const std::lock_guard lock(mutex_);
       failure_ = decrypted.ok() ? "" : decrypted.error().message;
-      if (!decrypted.ok()) break;
     }
     if (!ids.ok()) return ids;
     COX_ASSIGN_OR_RETURN(const std::vector<std::string> own, cached_ids(ring));
@@ -101,6 +99,19 @@ class Kms : public KeyWrapper {
   }
 
  private:
+  KeyRing read_ring(std::string_view key) const {
+    const Result<store::EntryPtr> row = store_.get(key);
+    return row.ok() ? parse_key_ring((*row)->value).value_or({}) : KeyRing();
+  }
+
+  // Asks the plugin for the keys that are not in memory yet.
+  Result<void> decrypt_all(const KeyRing& ring) const {
+    for (const WrappedKey& key : ring.keys)
+      if (is_kms_master(ring.master) && !unwrap(ring.master, key.wrapped).ok())
+        COX_RETURN_IF_ERROR(decrypt(key.wrapped));
+    return {};
+  }
+
   Error failed(std::string_view why) const {
     return make_error(ErrorCode::kUnavailable, "the KMS plugin at " + options_.plugin.unix_socket +
                                                    " failed: " + utf8_repaired(why.substr(0, 512)));
@@ -146,8 +157,8 @@ class Kms : public KeyWrapper {
     return ids;
   }
 
-  // proven_ids() lists the plugin's current key even if this fails, because a reset can save the Secrets with
-  // it.
+  // Checks that the plugin's current key still decrypts the ring. That key stays listed after a failure,
+  // because a reset can save the Secrets with it.
   void check_current_key(const KeyRing& ring) {
     const bool is_current = !options_.decrypt_only && ids_.ok() && ids_->front() == ring.master;
     Result<void> checked = is_current ? decrypt(ring.keys.back().wrapped) : Result<void>();

@@ -114,12 +114,13 @@ struct Sealing {
     REQUIRE(soon([this] { return ring().keys.rbegin()[1].unused_since != 0; }));
   }
   // Another api-server, which has these master keys.
-  void add_server(const std::string& address, const std::optional<std::vector<std::string>>& masters) const {
+  void add_server(const std::string& address, const std::optional<std::vector<std::string>>& masters,
+                  bool check_fails = false) const {
     const std::string lease = std::string(registry::kServerLeasePrefix) + address;
     put_raw(lease, "{}");
     if (masters)
       put_raw(std::string(kReportPrefix) + address,
-              encode_report(raw->get(lease).value()->create_revision, *masters));
+              encode_report(raw->get(lease).value()->create_revision, *masters, "", check_fails));
   }
 
   std::string dir = std::filesystem::temp_directory_path() / "coxswain-sealing-XXXXXX";
@@ -432,24 +433,31 @@ TEST_CASE_METHOD(Sealing, "a rescued store that has lost its key ring or the cop
   CHECK(reads("a", "text"));
 }
 
+TEST_CASE("a repair drops no key of a working ring, and does not go back to an earlier master key") {
+  const KeyRing ring{"new", {{3, "c"}}};
+  CHECK(repaired_ring(ring, true, {"new", {{1, "a"}}}, true) == KeyRing{"new", {{1, "a"}, {3, "c"}}});
+  CHECK(repaired_ring(ring, true, {"new", {{4, "d"}}}, false) == KeyRing{"new", {{3, "c"}, {4, "d"}}});
+  CHECK(repaired_ring(ring, true, {"new", {{1, "damaged"}}}, false) == ring);
+  CHECK(repaired_ring(ring, GENERATE(false, true), {"old", {{1, "a"}}}, true) == ring);
+}
+
 TEST_CASE_METHOD(Sealing, "the key ring and its copy repair each other") {
   start();
   put("a", "text");
   KeyRing damaged = ring();
-  const std::string good = encode_key_ring(damaged);
-  damaged.keys.back().wrapped.back() ^= 1;
+  const bool in_number = GENERATE(false, true);
+  if (in_number)
+    damaged.keys.back().number ^= 2;
+  else
+    damaged.keys.back().wrapped.back() ^= 1;
   sealed.reset();
   const std::string row = GENERATE(as<std::string>(), kKeyRingKey, kKeyRingCopyKey);
   put_raw(row, encode_key_ring(damaged));
   start();
   SECTION("by themselves") {
-    CHECK(soon([&] { return raw->get(row).value()->value == good; }));
+    CHECK(soon([&] { return raw->get(kKeyRingCopyKey).value()->value == encode_key_ring(ring()); }));
   }
-  SECTION("before a reset deletes anything") {
-    sealed->keeper().stop();
-    put_raw(row, encode_key_ring(damaged));
-    CHECK(sealed->keeper().reset(false, {}).value_or(0) == 0);
-  }
+  SECTION("before a reset deletes anything") { CHECK(sealed->keeper().reset(false, {}).value_or(0) == 0); }
   CHECK(reads("a", "text"));
 }
 
@@ -498,7 +506,7 @@ struct KmsPlugin {
     for (std::uint32_t i = 0; i < fields.size(); ++i) grpc::put_field(&out, i + 1, fields[i]);
     return {0, out};
   }
-  void restart(Sealing& s, bool decrypt_only = false) const {
+  void restart(Sealing& s, bool decrypt_only = false, const SealingOptions& sealing = {}) const {
     s.sealed.reset();
     // An entry keeps its decrypted copy, which a real restart loses.
     if (s.raw->get(kSecrets + "a/b").ok()) s.put_raw(kSecrets + "a/b", s.stored("a/b"));
@@ -506,7 +514,7 @@ struct KmsPlugin {
                              decrypt_only};
     s.sealed = std::make_unique<SealedStore>(
         std::make_unique<Borrowed>(*s.raw),
-        open_kms(options, open_key_file(s.dir + "/keys", s.dir + "/ca.key"), *s.raw), SealingOptions());
+        open_kms(options, open_key_file(s.dir + "/keys", s.dir + "/ca.key"), *s.raw), sealing);
   }
 
   std::atomic<bool> is_down{false}, has_wrong_key{false};
@@ -579,13 +587,29 @@ TEST_CASE("a running server notices that its key in the KMS is gone, and can sav
 TEST_CASE("a running server notices that its key in the KMS was replaced under the same id") {
   KmsPlugin plugin;
   Sealing s;
-  plugin.restart(s);
+  plugin.restart(s, false, {.server = "10.0.0.1:6443"});
   s.put("a/b", "canary");
   ++plugin.material;
   CHECK_THAT(s.sealed->keeper().status()->problem, Catch::Contains("could not read Secrets after a restart"));
   CHECK_FALSE(s.sealed->keeper().rotate({}).ok());
+  s.add_server("10.0.0.2:6443", {{"kms:1"}});
+  CHECK(fails_with(s.sealed->keeper().reset(false, {}), ErrorCode::kConflict, "check the plugins"));
+  s.add_server("10.0.0.2:6443", {{"kms:1"}}, /*check_fails=*/true);
   CHECK(s.sealed->keeper().reset(false, {}).value() == 0);
   CHECK(s.sealed->keeper().status()->problem.empty());
   plugin.restart(s);
   CHECK(s.reads("a/b", "canary"));
+}
+
+TEST_CASE("a restarted server repairs a damaged ring of a KMS from its copy") {
+  KmsPlugin plugin;
+  Sealing s;
+  plugin.restart(s);
+  s.put("a/b", "canary");
+  s.sealed.reset();
+  KeyRing damaged = s.ring();
+  damaged.keys.back().wrapped.back() ^= 1;
+  s.put_raw(std::string(kKeyRingKey), encode_key_ring(damaged));
+  plugin.restart(s);
+  CHECK(soon([&] { return s.reads("a/b", "canary"); }));
 }
