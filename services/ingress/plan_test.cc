@@ -4,6 +4,7 @@
 #include <catch2/catch.hpp>
 
 #include "libs/common/base/strings.h"
+#include "libs/common/base/test_time_limit.h"
 #include "libs/common/json/json.h"
 
 using namespace coxswain;
@@ -127,7 +128,7 @@ TEST_CASE("a large annotation is not read again for each path") {
   annotations["nginx.ingress.kubernetes.io/allowlist-source-range"] = std::string(250'000, '0');
   const std::clock_t began = std::clock();
   CHECK(world.route("a.test", "/") == 503);
-  CHECK(std::clock() - began < 3 * CLOCKS_PER_SEC);
+  CHECK(std::clock() - began < processor_time_limit(3));
 }
 
 TEST_CASE("a default backend gets unmatched requests, except for the hosts of other namespaces") {

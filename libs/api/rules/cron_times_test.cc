@@ -6,6 +6,7 @@
 #include <string>
 
 #include "libs/common/base/clock.h"
+#include "libs/common/base/test_time_limit.h"
 
 using namespace coxswain;  // NOLINT: a test
 
@@ -67,7 +68,7 @@ TEST_CASE("a schedule without minutes or hours is not searched for years") {
     for (int i = 0; i < 50; ++i)
       REQUIRE(!api::next_cron_time(schedule, *api::TimeZone::from_rule(kBerlin), 0));
   }
-  CHECK(std::clock() - began < CLOCKS_PER_SEC);  // each search took a tenth of a second
+  CHECK(std::clock() - began < processor_time_limit(1));  // each search took a tenth of a second
 }
 
 TEST_CASE("the last time of a schedule, also after a long pause") {

@@ -5,6 +5,8 @@
 #include <ctime>
 #include <random>
 
+#include "libs/common/base/test_time_limit.h"
+
 using namespace coxswain::api;
 using core::v1::Taint;
 using core::v1::Toleration;
@@ -93,5 +95,5 @@ TEST_CASE("a node with many taints and a pod with many tolerations are compared 
   }
   const std::clock_t began = std::clock();
   CHECK(untolerated_taint(taints, Tolerations(tolerations)) == nullptr);
-  CHECK(std::clock() - began < 15 * CLOCKS_PER_SEC);
+  CHECK(std::clock() - began < coxswain::processor_time_limit(15));
 }

@@ -3,6 +3,8 @@
 #include <ctime>
 #include <catch2/catch.hpp>
 
+#include "libs/common/base/test_time_limit.h"
+
 using namespace coxswain;
 using namespace coxswain::kubelet;
 
@@ -74,5 +76,5 @@ TEST_CASE("wildcards cannot make matching expensive") {
   for (const std::size_t length : {63U, 248U})
     CHECK(credentials_for(std::string(length, 'a') + ".a/x", std::vector<std::string_view>(8'000, hostile))
               .empty());
-  CHECK(std::clock() - before < 4 * CLOCKS_PER_SEC);
+  CHECK(std::clock() - before < processor_time_limit(4));
 }
