@@ -223,7 +223,8 @@ TEST_CASE("watches that parse only for their selector share the time limit for p
 }
 
 TEST_CASE("a watch that selects recent objects parses nothing, and needs no extra turns") {
-  Cluster cluster;
+  ManualClock clock;  // with the real clock, a slow machine would throttle the watch
+  Cluster cluster({.clock = &clock});
   const std::string before = std::to_string(cluster.store->revision());
   for (int i = 0; i < 90; ++i) {
     const std::string labels = i == 89 ? R"({"app":"b"})" : R"({"app":"a"})";
@@ -308,7 +309,8 @@ TEST_CASE("a slow client learns of all changes made while it reads the initial o
 }
 
 TEST_CASE("metadata-only requests parse no objects") {
-  Cluster cluster;
+  ManualClock clock;  // with the real clock, a slow machine would throttle the watch
+  Cluster cluster({.clock = &clock});
   for (int i = 0; i < 64; ++i) put_unparsed(cluster, numbered("m", i), 10);
   const auto wanted = [&](const std::string& name) {
     json::Value object = cluster.json("GET", kMaps + "/" + name, 200);
