@@ -331,15 +331,18 @@ def test_the_files_of_a_container_go_before_docker_removes_it(m):
 
 def test_a_network_with_containers_of_the_user_stays(m):
     answers = {"containers": [], "networks": [{"Id": "n1", "Name": "coxswain", "Labels": {"io.coxswain.owner": "n@/a"}}]}
-    for users, stays in (({"c1": {"Name": "my-own"}}, True), ({}, False)):
+    for users, refusal, reason in (({"c1": {"Name": "my-own"}}, "has active endpoints", "my-own"),
+                                   ({}, "has active endpoints", "a removed container"), ({}, "disk error", None)):
         code = (f"import importlib.machinery as i, sys; r = i.SourceFileLoader('r', 'tools/dev/remove-pods').load_module(); answers = {answers}\n"
                 "def call(path, method, target):\n"
-                "    if method != 'GET': raise r.Refused('has active endpoints')\n"
+                f"    if method != 'GET': raise r.Refused('{refusal}')\n"
                 f"    return {{'Containers': {users}}} if target.endswith('/n1') else answers[target.split('/')[1].split('?')[0]]\n"
                 "r.call = call; sys.argv = ['', 'socket', 'n@/a']; r.main()")
         said = subprocess.run([sys.executable, "-B", "-W", "ignore", "-c", code], cwd=ROOT, capture_output=True, text=True)
-        check(("my-own" in said.stdout and said.returncode == 0) == stays, said)
-        check(("has active endpoints" in said.stderr) != stays, f"another reason is an error: {said}")
+        if reason:
+            check(said.returncode == 0 and reason in said.stdout, said)
+        else:
+            check(said.returncode != 0 and refusal in said.stderr, f"another reason is an error: {said}")
 
 
 def test_no_second_dockerd_beside_one_that_does_not_answer(m):
