@@ -274,7 +274,7 @@ stop_unwanted() {
 build_cluster() {
   local since=$SECONDS
   [ -x "$BUILD_DIR/bin/api-server" ] ||
-    printf 'for the first time: 4 to 9 minutes on 2 cores, 850 MB in %s' "$BUILD_DIR"
+    printf 'for the first time: 4 to 10 minutes on 2 cores, 850 MB in %s' "$BUILD_DIR"
   say ""
   # shellcheck disable=SC2086
   build_all $PROGRAMS
