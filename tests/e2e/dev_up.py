@@ -80,8 +80,9 @@ def try_commands(out, how_many):
 
 
 def test_the_commands_of_the_readme_work(dev):
-    section = re.search(r"## How do I start\?\n(.*?)\n## ", (ROOT / "README.md").read_text(), re.S).group(1)
-    commands = [shlex.split(line, comments=True) for line in re.findall(r"^    kubectl (.*)$", section, re.M)]
+    """The shop and `kubectl top` need waiting, so they have tests of their own."""
+    section = re.search(r"## How do I start\?\n(.*?)\n## How do I run my own image", (ROOT / "README.md").read_text(), re.S).group(1)
+    commands = [shlex.split(line, comments=True) for line in re.findall(r"^    kubectl (?!top |.*shop)(.*)$", section, re.M)]
     check(len(commands) == 5, f"commands with kubectl: {commands}")
     for command in commands:
         dev.run("kubectl", *command)
