@@ -415,8 +415,8 @@ def test_up_after_down_and_purge(dev):
     check("configmap/kept" in dev.run("kubectl", "get", "configmaps", "-o", "name").stdout, "the old data is there")
     check("<li>hello</li>" in guestbook(dev), "the entries of the example, too")
     check(not dev.containers("-a", "--filter", "status=exited", "--filter", "label=io.coxswain.owner"), "no leftovers of the last start")
-    dev.run("down", "--purge")
-    check(not dev.home.exists(), "--purge removes the home")
+    said = dev.run("down", "--purge").stdout
+    check(not dev.home.exists(), f"--purge removes the home: {said}")
     wrong = subprocess.run([str(ROOT / "dev"), "down", "--purge"], capture_output=True, text=True,
                            env=dict(dev.environment, COXSWAIN_HOME=str(HERE)))
     check(wrong.returncode != 0 and (HERE / "run.py").exists(), "a folder that is no cluster's is not removed")
