@@ -197,7 +197,7 @@ Result<bool> KeyKeeper::restore_ring(const DataKeys& keys, const KeyRing& copy, 
   return true;
 }
 
-Result<bool> KeyKeeper::add_key(const DataKeys& keys, const std::string& master,
+Result<bool> KeyKeeper::add_key(const DataKeys& keys, KeyNumber after, const std::string& master,
                                 const std::stop_token& stop) {
   COX_RETURN_IF_ERROR(wrapper_.keep(master));
   KeyRing ring{master, {}};
@@ -208,7 +208,10 @@ Result<bool> KeyKeeper::add_key(const DataKeys& keys, const std::string& master,
   }
   COX_ASSIGN_OR_RETURN(const pki::CipherKey fresh, pki::random_cipher_key());
   COX_ASSIGN_OR_RETURN(std::string wrapped, wrapper_.wrap(master, fresh));
-  ring.keys.push_back({keys.newest() + 1, std::move(wrapped), system_clock().unix_ms(), 0});
+  // A lost key may still be put back, so its number is not used again. A damaged value can name any number.
+  for (const auto& [number, count] : values.sealed)
+    if (number <= INT32_MAX) after = std::max(after, number);
+  ring.keys.push_back({after + 1, std::move(wrapped), system_clock().unix_ms(), 0});
   store::Txn txn = put_ring_and_copy(keys, ring);
   // A store with one member does not record its level. This row makes earlier releases refuse the store.
   if (keys.row == nullptr && options_.server.empty() && options_.admin != nullptr)
@@ -216,8 +219,7 @@ Result<bool> KeyKeeper::add_key(const DataKeys& keys, const std::string& master,
                        std::to_string(options_.admin->status().level)});
   COX_ASSIGN_OR_RETURN(const bool added, commit_txn(store_, std::move(txn), stop));
   if (added)
-    log_info("Secrets have a new data key",
-             {{"number", std::to_string(keys.newest() + 1)}, {"master", master}});
+    log_info("Secrets have a new data key", {{"number", std::to_string(after + 1)}, {"master", master}});
   return added;
 }
 
@@ -350,7 +352,7 @@ Result<std::int64_t> KeyKeeper::begin(const Result<std::vector<std::string>>& ma
     COX_ASSIGN_OR_RETURN(const DataKeysPtr keys, keys_.get());
     if (keys->row != nullptr) return false;
     COX_RETURN_IF_ERROR(check_readers(masters->front()));
-    return add_key(*keys, masters->front(), stop);
+    return add_key(*keys, 0, masters->front(), stop);
   };
   const Result<bool> made = make();
   if (made.ok()) return *made ? 0 : kLookSoonMs;
@@ -459,10 +461,20 @@ Result<void> KeyKeeper::rotate(const std::stop_token& stop) {
       return not_now(std::move(problem));
     if (const Result<void> ready = check_readers(masters->front()); !ready.ok())
       return not_now(ready.error().message);
-    COX_ASSIGN_OR_RETURN(const bool added, add_key(*keys, masters->front(), stop));
+    COX_ASSIGN_OR_RETURN(const bool added, add_key(*keys, keys->newest(), masters->front(), stop));
     if (added) return {};
   }
   return ring_keeps_changing();
+}
+
+Result<DataKeys> KeyKeeper::salvage(const DataKeys& keys, const KeyRing& copy) const {
+  const std::vector<pki::CipherKey> candidates = unwrap_any(wrapper_, {keys.ring, copy});
+  DataKeys usable = keys.problem ? DataKeys{.row = keys.row} : keys;
+  for (Cursor cursor;;) {
+    COX_ASSIGN_OR_RETURN(const std::vector<store::EntryPtr> entries, read_some(cursor));
+    if (entries.empty()) return usable;
+    for (const store::EntryPtr& entry : entries) usable.adopt_key_of(*entry, candidates);
+  }
 }
 
 Result<std::int64_t> KeyKeeper::delete_unreadable(const DataKeys& keys, bool dry_run,
@@ -509,7 +521,8 @@ Result<std::int64_t> KeyKeeper::reset(bool dry_run, const std::stop_token& stop)
   if (ring_has_changed)
     return not_now("the keys have just changed, so nothing was deleted: see `coxctl store keys status`");
   if (keys->problem && keys->problem->code == ErrorCode::kUnavailable) return *keys->problem;
-  if (keys->problem && is_kms_master(keys->ring.master) && !options_.kms_key_is_lost)
+  const bool in_kms = is_kms_master(keys->ring.master) || is_kms_master(copy.master);
+  if (keys->problem && in_kms && !options_.kms_key_is_lost)
     return not_now(keys->problem->message +
                    ". If that key is destroyed, start this api-server with --kms-key-is-lost instead");
   COX_ASSIGN_OR_RETURN(const std::vector<LiveServer> servers, others());
@@ -534,9 +547,11 @@ Result<std::int64_t> KeyKeeper::reset(bool dry_run, const std::stop_token& stop)
     return not_now(ready.error().message);
   if (keys->problem && options_.admin != nullptr)
     COX_RETURN_IF_ERROR(check_all_members_run(options_.admin->status(), std::ssize(servers) + 1));
-  COX_ASSIGN_OR_RETURN(const std::int64_t count, delete_unreadable(*keys, dry_run, stop));
+  COX_ASSIGN_OR_RETURN(const DataKeys usable, salvage(*keys, copy));
+  COX_ASSIGN_OR_RETURN(const std::int64_t count, delete_unreadable(usable, dry_run, stop));
   if (dry_run) return count;
-  COX_ASSIGN_OR_RETURN(const bool added, add_key(*keys, masters->front(), stop));
+  COX_ASSIGN_OR_RETURN(const bool added,
+                       add_key(usable, std::max(keys->newest(), usable.newest()), masters->front(), stop));
   if (!added) return ring_keeps_changing();
   return count;
 }

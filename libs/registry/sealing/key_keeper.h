@@ -103,8 +103,12 @@ class KeyKeeper {
   // Repairs a lost, outdated or damaged ring from its copy. Returns true if the caller must read the ring
   // again.
   Result<bool> restore_ring(const DataKeys& keys, const KeyRing& copy, const std::stop_token& stop);
-  // Returns false if another api-server has changed the ring meanwhile.
-  Result<bool> add_key(const DataKeys& keys, const std::string& master, const std::stop_token& stop);
+  // Adds a data key whose number is greater than `after`. Returns false if another api-server has changed the
+  // ring meanwhile.
+  Result<bool> add_key(const DataKeys& keys, KeyNumber after, const std::string& master,
+                       const std::stop_token& stop);
+  // Returns the usable keys of `keys`, and each key of a damaged ring or of its copy that decrypts a Secret.
+  Result<DataKeys> salvage(const DataKeys& keys, const KeyRing& copy) const;
   Result<std::int64_t> delete_unreadable(const DataKeys& keys, bool dry_run, const std::stop_token& stop);
   Result<ValueCounts> count_values() const;
   // Returns the next few entries, and advances the cursor. The result is empty at the end.

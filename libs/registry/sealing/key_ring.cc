@@ -55,7 +55,11 @@ KeyRing repaired_ring(KeyRing ring, bool ring_unwraps, const KeyRing& copy, bool
   const KeyNumber newest = ring.keys.empty() ? 0 : ring.keys.back().number,
                   newest_in_copy = copy.keys.back().number;
   if (newest_in_copy >= newest && copy_unwraps && !ring_unwraps) return copy;
-  if (copy.master != ring.master) return newest_in_copy > newest ? copy : ring;
+  // A rotation to another master key wraps all keys again. So the same wrapped key means that an id is
+  // damaged.
+  const bool shares_key = std::ranges::find_first_of(ring.keys, copy.keys, {}, &WrappedKey::wrapped,
+                                                     &WrappedKey::wrapped) != ring.keys.end();
+  if (copy.master != ring.master) return newest_in_copy > newest && !shares_key ? copy : ring;
   // The keys of both are kept, because a key number may be damaged, and clients may be writing with it.
   for (const WrappedKey& key : copy.keys) {
     const auto place = std::ranges::lower_bound(ring.keys, key.number, {}, &WrappedKey::number);

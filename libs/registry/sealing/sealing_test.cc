@@ -461,6 +461,46 @@ TEST_CASE_METHOD(Sealing, "the key ring and its copy repair each other") {
   CHECK(reads("a", "text"));
 }
 
+TEST_CASE_METHOD(Sealing, "a reset keeps the Secrets whose key has survived damage in two places") {
+  start();
+  put("a", "text");
+  rotate();
+  KeyRing one = ring(), other = one;
+  REQUIRE(one.keys.size() == 2);
+  sealed.reset();
+  const bool is_ring = GENERATE(false, true);
+  SECTION("an unused key in both rows") { other.keys[0].wrapped[7] = one.keys[0].wrapped[7] ^= 1; }
+  SECTION("another key in each row") {
+    one.keys[0].wrapped[7] ^= 1;
+    other.keys[1].wrapped[7] ^= 1;
+  }
+  SECTION("a key and its number") { one.keys[1] = {6, "damaged"}; }
+  SECTION("a number and the id of the master key") {
+    one.keys[1].number = 6;
+    one.master[0] ^= 1;
+  }
+  put_raw(std::string(kKeyRingKey), encode_key_ring(is_ring ? one : other));
+  put_raw(std::string(kKeyRingCopyKey), encode_key_ring(is_ring ? other : one));
+  start();
+  CHECK(soon([&] { return sealed->keeper().reset(false, {}).ok(); }));
+  CHECK(reads("a", "text"));
+}
+
+TEST_CASE_METHOD(Sealing, "a lost key ring can be put back after the server has made a new one") {
+  start();
+  put("a", "text");
+  const std::string backup = encode_key_ring(ring());
+  sealed.reset();
+  for (const std::string_view row : {kKeyRingKey, kKeyRingCopyKey})
+    REQUIRE(raw->txn_wait({{}, {{Op::Type::kDelete, std::string(row), {}}}}).ok());
+  start();
+  put("b", "later");
+  sealed.reset();
+  put_raw(std::string(kKeyRingCopyKey), backup);
+  start();
+  CHECK(soon([&] { return reads("a", "text") && reads("b", "later"); }));
+}
+
 TEST_CASE_METHOD(Sealing, "a rotation keeps the data key of a value that was put back from a backup") {
   start();
   put("a", "text");
