@@ -64,6 +64,12 @@ struct CountingExchange : TimedExchange {
     ++turns;
     TimedExchange::take_turn(delay_ms, std::move(task));
   }
+  // On a slow machine, the requests of a busy sender go through a worker, so the watch begins later.
+  void run_until_begun() {
+    for (int waited_ms = 0; status() == 0 && waited_ms < 10'000; ++waited_ms) wait_done(1);
+    REQUIRE(status() == 200);
+    turns = 0;
+  }
   // Runs the tasks that are due. A notification from the store's thread may still be pending.
   void run_until(std::ptrdiff_t events) {
     wait_body(
@@ -93,6 +99,7 @@ struct BusyObject {
     for (int i = 0; i < 300; ++i) {
       watches.push_back(std::make_shared<CountingExchange>(make_request("GET", target)));
       cluster->registry->handle(watches.back());
+      watches.back()->run_until_begun();
     }
   }
   ~BusyObject() {
