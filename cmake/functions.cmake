@@ -5,8 +5,9 @@
 #   The same library of all sources in these folders, and in those below them (without FOLDER: in the present one), so that
 #   a new file needs no line here. TEST is made of their `_test.cc` files. `main.cc` belongs to a program.
 # coxswain_executable(NAME SRCS ... DEPS ...)
-# coxswain_test(NAME SRCS foo_test.cc ... DEPS ... [LABELS ...] [TIMEOUT s] [ARGS ...] [WRAPPER program])
+# coxswain_test(NAME SRCS foo_test.cc ... DEPS ... [LABELS ...] [TIMEOUT s] [ARGS ...] [WRAPPER program] [PARTS n])
 #   A Catch2 program registered with ctest. Unit tests live beside the code. WRAPPER starts it; 77 is a skip.
+#   PARTS divides a long program by its files into the tests NAME, NAME.2 and so on, which run in parallel, each with the TIMEOUT.
 # coxswain_test_library(NAME SRCS ... DEPS ...)
 #   A static library `cox_NAME` of code that several test programs share. It may use Catch2, and is compiled like a test.
 # coxswain_fuzz(NAME SRCS foo_fuzz.cc DEPS ...)
@@ -43,9 +44,10 @@ function(coxswain_precompile target)
   endif()
 endfunction()
 
-# For the folder of a program that mostly waits or runs briefly: its own code is optimised less, which saves a quarter of the compile time.
-macro(coxswain_optimise_less)
-  add_compile_options($<$<CONFIG:Release>:-O1>)
+# For the folder of a program that mostly waits or runs briefly: its own code is optimised less. The level -O1 saves about 7 % of the
+# compile time, and -Og 17 % (decision 0062).
+macro(coxswain_optimise_less level)
+  add_compile_options($<$<CONFIG:Release>:${level}>)
 endmacro()
 
 function(coxswain_library name)
@@ -112,17 +114,53 @@ function(coxswain_executable name)
     LINKER:--export-dynamic-symbol=_gnutls_global_init_skip)  # see libs/http/curl_server.cc
 endfunction()
 
+# For a folder whose tests use only one thread. ThreadSanitizer could find nothing in them, and would take many minutes.
+macro(coxswain_tests_have_one_thread)
+  if(COXSWAIN_SANITIZE STREQUAL thread)
+    set(COXSWAIN_TESTS OFF)
+  endif()
+endmacro()
+
+# Sets `result` to Catch2's tags for the files of one part. The parts take the files in turn.
+function(coxswain_tags_of_part result part parts)
+  list(TRANSFORM ARGN REPLACE "^(.*/)?(.*)\\.cc$" "[#\\2]" OUTPUT_VARIABLE all)
+  list(REMOVE_DUPLICATES all)
+  list(LENGTH all count)
+  set(tags "")
+  foreach(number RANGE ${part} ${count} ${parts})
+    math(EXPR index "${number} - 1")
+    list(GET all ${index} tag)
+    list(APPEND tags ${tag})
+  endforeach()
+  set(${result} ${tags} PARENT_SCOPE)
+endfunction()
+
 function(coxswain_test name)
   if(NOT COXSWAIN_TESTS)
     return()
   endif()
-  cmake_parse_arguments(ARG "" "TIMEOUT;WRAPPER" "SRCS;DEPS;LABELS;ARGS" ${ARGN})
+  cmake_parse_arguments(ARG "" "TIMEOUT;WRAPPER;PARTS" "SRCS;DEPS;LABELS;ARGS" ${ARGN})
   add_executable(${name} ${ARG_SRCS})
   target_include_directories(${name} PRIVATE ${PROJECT_SOURCE_DIR} ${PROJECT_BINARY_DIR}/generated)
   target_link_libraries(${name} PRIVATE ${ARG_DEPS} cox_test_main Threads::Threads)
   coxswain_precompile(${name} cox_test_main)
   set_target_properties(${name} PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/tests)
-  add_test(NAME ${name} COMMAND ${ARG_WRAPPER} $<TARGET_FILE:${name}> ${ARG_ARGS} WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
+  set(command ${ARG_WRAPPER} $<TARGET_FILE:${name}> ${ARG_ARGS})
+  set(tests ${name})
+  if(ARG_PARTS)
+    list(APPEND command --filenames-as-tags)
+    set(rest "~[.]")  # The first part runs all cases that no other part names, so no case can be forgotten.
+    foreach(part RANGE 2 ${ARG_PARTS})
+      coxswain_tags_of_part(tags ${part} ${ARG_PARTS} ${ARG_SRCS})
+      list(JOIN tags "~[.]," any)
+      list(JOIN tags "~" none)
+      add_test(NAME ${name}.${part} COMMAND ${command} "${any}~[.]" WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
+      list(APPEND tests ${name}.${part})
+      string(APPEND rest "~${none}")
+    endforeach()
+    list(APPEND command "${rest}")
+  endif()
+  add_test(NAME ${name} COMMAND ${command} WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
   if(NOT ARG_TIMEOUT)
     set(ARG_TIMEOUT 120)
   endif()
@@ -132,7 +170,7 @@ function(coxswain_test name)
   if(NOT ARG_LABELS)
     set(ARG_LABELS unit)
   endif()
-  set_tests_properties(${name} PROPERTIES TIMEOUT ${ARG_TIMEOUT} LABELS "${ARG_LABELS}" SKIP_RETURN_CODE 77)
+  set_tests_properties(${tests} PROPERTIES TIMEOUT ${ARG_TIMEOUT} LABELS "${ARG_LABELS}" SKIP_RETURN_CODE 77)
   if("unit" IN_LIST ARG_LABELS)
     add_dependencies(coxswain_unit_tests ${name})
   endif()

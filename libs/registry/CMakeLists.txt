@@ -14,7 +14,7 @@ coxswain_library(registry
 if(COXSWAIN_TESTS)
   coxswain_library(registry_testing SRCS test_cluster.cc DEPS cox_registry)
 endif()
-coxswain_test(registry_test SRCS ${tests} DEPS cox_registry_testing TIMEOUT 240)
+coxswain_test(registry_test SRCS ${tests} DEPS cox_registry_testing TIMEOUT 240 PARTS 4)
 file(GLOB_RECURSE tests_of_kinds CONFIGURE_DEPENDS kinds/*_test.cc)
 coxswain_test(kinds_test SRCS ${tests_of_kinds} DEPS cox_registry)
 file(GLOB custom_tests CONFIGURE_DEPENDS custom/*_test.cc)

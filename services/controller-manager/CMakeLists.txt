@@ -1,6 +1,6 @@
-coxswain_optimise_less()
+coxswain_optimise_less(-O1)
 coxswain_list(controllers controllers/*.cc)
 file(GLOB controllers_tests CONFIGURE_DEPENDS *_test.cc controllers/*_test.cc)
 coxswain_library(controller_manager SRCS controllers.cc ${controllers} DEPS cox_controllers cox_pki PRIVATE_DEPS cox_files)
 coxswain_executable(controller-manager SRCS main.cc manager.cc DEPS cox_controller_manager cox_kubeconfig)
-coxswain_test(controllers_test SRCS test_cluster.cc ${controllers_tests} DEPS cox_controller_manager cox_registry_testing TIMEOUT 120)
+coxswain_test(controllers_test SRCS test_cluster.cc ${controllers_tests} DEPS cox_controller_manager cox_registry_testing TIMEOUT 120 PARTS 4)

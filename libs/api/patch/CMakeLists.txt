@@ -1,1 +1,2 @@
+coxswain_tests_have_one_thread()
 coxswain_folder(api_patch TEST api_patch_test DEPS cox_base cox_json cox_api_meta cox_api_schema)

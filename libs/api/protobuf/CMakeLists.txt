@@ -1,3 +1,4 @@
+coxswain_tests_have_one_thread()
 coxswain_library(api_protobuf SRCS encode.cc protobuf.cc wire.cc DEPS cox_api_schema cox_json cox_base)
 coxswain_test(protobuf_test SRCS protobuf_test.cc DEPS cox_api_protobuf)
 coxswain_test(api_types_test SRCS ../types/types_test.cc DEPS cox_api_other_types)
