@@ -165,7 +165,7 @@ function(coxswain_test name)
     set(ARG_TIMEOUT 120)
   endif()
   if(COXSWAIN_SANITIZE)
-    math(EXPR ARG_TIMEOUT "${ARG_TIMEOUT} * 5")  # sanitizers cost time
+    math(EXPR ARG_TIMEOUT "${ARG_TIMEOUT} * 8")  # sanitizers cost time
   endif()
   if(NOT ARG_LABELS)
     set(ARG_LABELS unit)

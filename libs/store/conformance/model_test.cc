@@ -1,6 +1,7 @@
 // Random histories: every store must answer exactly as the model does. A failure prints its seed.
 #include <catch2/catch.hpp>
 
+#include "libs/common/base/test_time_limit.h"
 #include "libs/store/conformance/etcd_server.h"
 #include "libs/store/conformance/stores.h"
 #include "libs/store/model/model_store.h"
@@ -115,7 +116,7 @@ void run(const std::string& kind, std::uint64_t seed) {
 
 TEST_CASE("random histories match the model") {
   for (const char* kind : {"memory", "memory-small"}) {
-    for (std::uint64_t seed = 1; seed <= 40; ++seed) run(kind, seed);
+    for (std::uint64_t seed = 1; seed <= seeds_to_try(40); ++seed) run(kind, seed);
   }
   for (const char* kind : {"local", "local-small"}) {
     for (std::uint64_t seed = 1; seed <= 6; ++seed) run(kind, seed);

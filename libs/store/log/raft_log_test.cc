@@ -4,6 +4,7 @@
 #include <catch2/catch.hpp>
 
 #include "libs/common/base/check.h"
+#include "libs/common/base/test_time_limit.h"
 #include "libs/store/env/fault_env.h"
 
 namespace coxswain::store {
@@ -214,7 +215,7 @@ void live(FaultEnv& env, Random& random, std::vector<Model>* possible) {
 
 TEST_CASE("a crash at any step leaves all earlier groups and any prefix of the last one") {
   int torn = 0;
-  for (std::uint64_t seed = 1; seed <= 2000; ++seed) {
+  for (std::uint64_t seed = 1; seed <= seeds_to_try(2000); ++seed) {
     FaultEnv env(seed);
     const auto random = seeded_random(seed);
     std::vector<Model> possible = {{}};

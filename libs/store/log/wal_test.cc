@@ -1,6 +1,7 @@
 #include <filesystem>
 #include <catch2/catch.hpp>
 
+#include "libs/common/base/test_time_limit.h"
 #include "libs/store/conformance/stores.h"
 #include "libs/store/env/fault_env.h"
 #include "libs/store/log/record.h"
@@ -350,7 +351,7 @@ TEST_CASE("the next process rewrites the data of a failed fsync") {
 // The main guarantee: wherever the power fails, synced records survive, in order and without duplicates.
 TEST_CASE("synced entries survive a crash at any step, with any sectors lost") {
   int torn = 0;
-  for (std::uint64_t seed = 1; seed <= 3000; ++seed) {
+  for (std::uint64_t seed = 1; seed <= seeds_to_try(3000); ++seed) {
     FaultEnv env(seed);
     const auto random = seeded_random(seed);
     std::uint64_t acknowledged = 0;

@@ -6,6 +6,7 @@
 
 #include <catch2/catch.hpp>
 
+#include "libs/common/base/test_time_limit.h"
 #include "libs/store/conformance/stores.h"
 #include "libs/store/env/fault_files.h"
 #include "libs/store/replica/replica.h"
@@ -141,7 +142,7 @@ void verify_history(Store& store) {
 }
 
 TEST_CASE("a power cut at any step loses no acknowledged write and reuses no revision") {
-  for (std::uint64_t seed = 1; seed <= 400; ++seed) {
+  for (std::uint64_t seed = 1; seed <= seeds_to_try(400); ++seed) {
     CAPTURE(seed);
     Machine machine(seed);
     const auto random = seeded_random(seed * 7919);

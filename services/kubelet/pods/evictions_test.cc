@@ -28,7 +28,8 @@ std::string folder_with(const std::filesystem::path& folder, std::size_t bytes) 
   return folder.string();
 }
 
-// The container "writer" has written `folder`, and the start of the container "hangs" waits for `open`.
+// The start of the container "hangs" waits for `open`. Only then does the container "writer" fill `folder`,
+// because the pod could otherwise be evicted before its containers start.
 struct HoldingRuntime : FakeRuntime {
   using FakeRuntime::FakeRuntime;
   Result<ObservedContainer> inspect(const std::string& id) override {
@@ -37,7 +38,10 @@ struct HoldingRuntime : FakeRuntime {
     return seen;
   }
   Result<void> start(const std::string& id) override {
-    if (id == id_of("hangs")) open.wait(false);
+    if (id == id_of("hangs")) {
+      folder_with(folder, 2 << 20);
+      open.wait(false);
+    }
     return FakeRuntime::start(id);
   }
   void release() {
@@ -105,7 +109,8 @@ TEST_CASE("evictions: a pod is measured and stopped while its worker is blocked"
   Node node;
   HoldingRuntime runtime(node.clock);
   runtime.add_image("app:1");
-  runtime.folder = folder_with(node.root / "written", 2 << 20);
+  runtime.folder = folder_with(node.root / "written", 0);
+  const std::string limit = by_limit ? R"(,"resources":{"limits":{"ephemeral-storage":"1Mi"}})" : "";
   PodManagerOptions options;
   options.node_name = "test";
   options.relist_ms = options.eviction_ms = 20;
@@ -114,7 +119,7 @@ TEST_CASE("evictions: a pod is measured and stopped while its worker is blocked"
   PodManager manager(runtime, node.cluster, *node.volumes, options);
   manager.set_network_ready(true, "");
   REQUIRE(manager.start().ok());
-  manager.set_pod(pod_from(R"({"containers":[)" + container("writer", by_limit ? kLimited : kStubborn) + "," +
+  manager.set_pod(pod_from(R"({"containers":[)" + container("writer", kStubborn + limit) + "," +
                            container("hangs", kStubborn) + "]}"));
   const auto is_killed = [&] {
     const std::vector<std::string> calls = runtime.calls();

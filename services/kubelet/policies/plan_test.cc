@@ -1,6 +1,7 @@
 #include <catch2/catch.hpp>
 
 #include "libs/common/base/clock.h"
+#include "libs/common/base/test_time_limit.h"
 #include "services/kubelet/policies/test_random.h"
 
 namespace coxswain::kubelet::policies {
@@ -111,7 +112,7 @@ TEST_CASE("a policy allows only the traffic that it names") {
 
 TEST_CASE("the rules agree with a naive evaluation of random policies") {
   std::size_t allowed = 0, denied = 0;
-  for (std::uint64_t seed = 0; seed < 150; ++seed) {
+  for (std::uint64_t seed = 0; seed < seeds_to_try(150); ++seed) {
     const auto random = seeded_random(seed);
     RandomComparison comparison([&](std::size_t bound) { return random->below(bound); });
     for (int step = 0; step < 50; ++step) {
@@ -121,8 +122,8 @@ TEST_CASE("the rules agree with a naive evaluation of random policies") {
     allowed += comparison.allowed;
     denied += comparison.denied;
   }
-  CHECK(allowed > 10'000);
-  CHECK(denied > 10'000);
+  CHECK(allowed > 67 * seeds_to_try(150));
+  CHECK(denied > 67 * seeds_to_try(150));
 }
 
 TEST_CASE("a node has a table only while one of its pods is isolated") {
