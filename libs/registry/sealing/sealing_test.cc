@@ -482,7 +482,8 @@ TEST_CASE_METHOD(Sealing, "a reset keeps the Secrets whose key has survived dama
   put_raw(std::string(kKeyRingKey), encode_key_ring(is_ring ? one : other));
   put_raw(std::string(kKeyRingCopyKey), encode_key_ring(is_ring ? other : one));
   start();
-  CHECK(soon([&] { return sealed->keeper().reset(false, {}).ok(); }));
+  bool is_reset = false;
+  CHECK(soon([&] { return is_reset = is_reset || sealed->keeper().reset(false, {}).ok(); }));
   CHECK(reads("a", "text"));
 }
 
