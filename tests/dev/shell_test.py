@@ -88,6 +88,15 @@ def test_no_package_is_removed(m):
     check(done.returncode != 0 and "would remove packages that you have" in done.stderr, done.stderr)
 
 
+def test_the_build_begins_while_docker_is_installed(m):
+    m.program("id", "echo 0")
+    calls = m.dir / "calls"
+    m.program("apt-get", f'last=${{*: -1}}; while [ $last = docker.io ] && ! grep -q begun "{calls}"; do sleep 0.1; done; echo $last >>"{calls}"')
+    m.program("build", f'echo begun >>"{calls}"; until grep -q docker.io "{calls}"; do sleep 0.1; done; sleep 0.5; echo ended >>"{calls}"; exit 1')
+    m.output("packages_missing() { echo docker.io; echo cmake; }; packages_install build")
+    check(calls.read_text().split() == ["update", "cmake", "begun", "docker.io", "ended"], calls.read_text())
+
+
 def test_dockers_own_packages_stay(m):
     """As apt-get decides on a machine with docker-ce. Nothing is installed, because it only simulates."""
     (m.dir / "status").write_text("\n".join(

@@ -211,7 +211,8 @@ cluster_up() {
   surplus=" $(api_servers | sed "1,${wanted}d" | paste -sd' ') "
   STEPS=$((3 + nodes + $(daemons | wc -l)))
   stage "packages"
-  if [ -z "${AS_BUILT:-}" ] && [ -n "$(packages_missing)" ]; then packages_install; else stage_done; fi
+  # The build begins on one core, so it can overlap with the installation. build_cluster continues it, and reports its errors.
+  if [ -z "${AS_BUILT:-}" ] && [ -n "$(packages_missing)" ]; then packages_install build_all cox_json; else stage_done; fi
   stage "build"
   if [ -z "${AS_BUILT:-}" ]; then build_cluster; else stage_done "the last one"; fi
   stage "container runtime"
@@ -274,7 +275,7 @@ stop_unwanted() {
 build_cluster() {
   local since=$SECONDS
   [ -x "$BUILD_DIR/bin/api-server" ] ||
-    printf 'for the first time: 4 to 10 minutes on 2 cores, 850 MB in %s' "$BUILD_DIR"
+    printf 'for the first time: 4 to 10 minutes on 2 cores, 350 MB in %s' "$BUILD_DIR"
   say ""
   # shellcheck disable=SC2086
   build_all $PROGRAMS

@@ -34,8 +34,22 @@ apt_install() {
 # The messages of apt-get for unreachable servers.
 NO_NETWORK='Temporary failure resolving|Could not resolve|Could not connect|Cannot initiate the connection|Network is unreachable'
 
+install_or_fail() {  # install_or_fail LOG PACKAGE...
+  local log=$1
+  shift
+  apt_install "$@" | tee "$log" | show_progress '' '^(Get:|Unpacking |Setting up )' && return
+  ! grep -Eq "$NO_NETWORK" "$log" ||
+    fail "the packages could not be downloaded. Connect this machine to the internet, or to a mirror of Debian, and run this again"
+  tail -20 "$log" >&2
+  ! grep -q 'remove is disabled' "$log" ||
+    fail "these packages were not installed, because that would remove packages that you have. Install them by hand: $*"
+  fail "apt-get could not install the packages (see above; full log: $log)"
+}
+
+# packages_install [COMMAND...]: installs what is missing. Docker takes long to unpack, on one core. So it is installed last if there is a
+# COMMAND, which runs meanwhile. The output and the result of that command are ignored.
 packages_install() {
-  local missing log
+  local missing others log
   mapfile -t missing < <(packages_missing)
   [ ${#missing[@]} -gt 0 ] || return 0
   [ "$(id -u)" = 0 ] ||
@@ -44,14 +58,14 @@ packages_install() {
   printf 'installing %d Debian packages (this can take some minutes): %s\n' ${#missing[@]} "${missing[*]}"
   # A package source that fails may not be needed for these packages, so this is only a warning.
   apt-get update >"$log" 2>&1 </dev/null || warn "apt-get update failed: $(grep -m1 '^[EW]:' "$log")"
-  if ! apt_install "${missing[@]}" | tee "$log" | show_progress '' '^(Get:|Unpacking |Setting up )'; then
-    ! grep -Eq "$NO_NETWORK" "$log" ||
-      fail "the packages could not be downloaded. Connect this machine to the internet, or to a mirror of Debian, and run this again"
-    tail -20 "$log" >&2
-    if grep -q 'remove is disabled' "$log"; then
-      fail "nothing was installed, because that would remove packages that you have. Install these by hand: ${missing[*]}"
-    fi
-    fail "apt-get could not install the packages (see above; full log: $log)"
+  if [ $# -gt 0 ] && [ ${#missing[@]} -gt 1 ] && [[ " ${missing[*]} " == *" docker.io "* ]]; then
+    mapfile -t others < <(printf '%s\n' "${missing[@]}" | grep -vxF docker.io)
+    install_or_fail "$log" "${others[@]}"
+    "$@" &>/dev/null &
+    install_or_fail "$log" docker.io
+    wait $! || true
+  else
+    install_or_fail "$log" "${missing[@]}"
   fi
   rm -f "$log"
   say "  packages installed"
