@@ -49,7 +49,7 @@ install_or_fail() {  # install_or_fail LOG PACKAGE...
 # packages_install [COMMAND...]: installs what is missing. Docker takes long to unpack, on one core. So it is installed last if there is a
 # COMMAND, which runs meanwhile. The output and the result of that command are ignored.
 packages_install() {
-  local missing others log
+  local missing others log status=0
   mapfile -t missing < <(packages_missing)
   [ ${#missing[@]} -gt 0 ] || return 0
   [ "$(id -u)" = 0 ] ||
@@ -62,8 +62,9 @@ packages_install() {
     mapfile -t others < <(printf '%s\n' "${missing[@]}" | grep -vxF docker.io)
     install_or_fail "$log" "${others[@]}"
     "$@" &>/dev/null &
-    install_or_fail "$log" docker.io
-    wait $! || true
+    (install_or_fail "$log" docker.io) || status=$?
+    wait $! || true # also after a failure, so that the next attempt does not run beside the command
+    [ "$status" = 0 ] || exit "$status"
   else
     install_or_fail "$log" "${missing[@]}"
   fi

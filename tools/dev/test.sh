@@ -36,8 +36,7 @@ test_sanitized() {
   if [ "${1:-}" = --no-build ]; then
     shift
   else
-    [ -f "$dir/build.ninja" ] || build_configure "$dir" -DCMAKE_BUILD_TYPE=Debug -DCMAKE_CXX_FLAGS_DEBUG="-O1 -g1" \
-      -DCOXSWAIN_SANITIZE="$kind"
+    [ -f "$dir/build.ninja" ] || build_configure "$dir" -DCMAKE_BUILD_TYPE=Debug -DCOXSWAIN_SANITIZE="$kind"
     case "${1:-}" in
       --list) ninja -C "$dir" -t query coxswain_unit_tests | sed -n 's,^ *|* *tests/\([a-z0-9_]*\)$,\1,p' && return ;;
       --build) if [ $# -gt 1 ]; then build_run "$dir" "${@:2}"; else build_run "$dir" coxswain_unit_tests; fi && return ;;
