@@ -1,6 +1,7 @@
 // Writes schema_table.cc, the data behind libs/api/schema/schema.h.
 #include <algorithm>
 
+#include "libs/common/json/json.h"
 #include "tools/apigen/model.h"
 
 namespace coxswain::apigen {
@@ -171,6 +172,12 @@ class SchemaWriter {
 };
 
 }  // namespace
+
+std::string quote(const std::string& text) {
+  std::string out;
+  json::write_string(text, out);
+  return out;
+}
 
 void emit_schema(const Catalogue& catalogue, Files& files) {
   files["schema_table.cc"] = SchemaWriter(catalogue).write();

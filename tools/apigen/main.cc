@@ -5,18 +5,7 @@
 #include <fstream>
 #include <iterator>
 
-#include "libs/common/json/json.h"
 #include "tools/apigen/model.h"
-
-namespace coxswain::apigen {
-
-std::string quote(const std::string& text) {
-  std::string out;
-  json::write_string(text, out);
-  return out;
-}
-
-}  // namespace coxswain::apigen
 
 namespace {
 
