@@ -88,7 +88,7 @@ coxswain_test(store_local_test SRCS bench/machine.cc engine/adoption_test.cc eng
 
 coxswain_test(store_backup_test SRCS backup/snapshot_file_test.cc backup/restore_test.cc backup/rescue_test.cc
   backup/gap_replay_test.cc log/remains_test.cc membership/replace_test.cc
-  DEPS cox_files cox_store_restore cox_store_testing)
+  DEPS cox_files cox_store_restore cox_store_testing TIMEOUT 300)
 
 coxswain_executable(store_bench
   SRCS bench/clients.cc bench/endurance.cc bench/etcd_clients.cc bench/group.cc bench/local_reads.cc bench/machine.cc
