@@ -8,6 +8,10 @@ coxswain_library(log SRCS log/log.cc log/contain.cc DEPS cox_base PRIVATE_DEPS f
 coxswain_library(threads SRCS threads/byte_queue.cc threads/stream_threads.cc DEPS cox_files PRIVATE_DEPS cox_log)
 
 coxswain_library(memory SRCS memory/block_cache.cc memory/fast_allocation.cc)
+if(CMAKE_BUILD_TYPE STREQUAL Release AND NOT COXSWAIN_SANITIZE AND NOT COXSWAIN_FUZZ)
+  target_sources(cox_memory PRIVATE memory/short_texts.cc)
+  target_link_options(cox_memory INTERFACE LINKER:--wrap=memcpy,--wrap=memcmp,--undefined=__wrap_memcpy)
+endif()
 set_target_properties(cox_base cox_json cox_memory PROPERTIES COXSWAIN_ALL_PASSES ON)
 coxswain_test(memory_test SRCS memory/memory_test.cc DEPS cox_memory)
 

@@ -287,9 +287,11 @@ class TypesWriter {
         "  if (const json::Value* f = value.find(" + quote(field.name) + "); f != nullptr && ";
     switch (field.container) {
       case Container::kList:
-        return find + "f->is_array()) {\n    " + member +
-               ".reserve(f->as_array().size());\n    for (const json::Value& e : f->as_array()) " +
-               read_element(field, "e", member + ".emplace_back()") + "\n  }\n";
+        // A vector that never grows takes the compiler much less time.
+        return find + "f->is_array()) {\n    const json::Array& list = f->as_array();\n    " + member +
+               " = " + member_type(catalogue_, schema, field) +
+               "(list.size());\n    for (std::size_t i = 0; i < list.size(); ++i) " +
+               read_element(field, "list[i]", member + "[i]") + "\n  }\n";
       case Container::kMap:
         return find + "f->is_object()) {\n    for (const json::Member& e : f->as_object()) " +
                read_element(field, "e.second", member + "[e.first]") + "\n  }\n";

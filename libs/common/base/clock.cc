@@ -181,17 +181,18 @@ std::optional<std::int64_t> read_offset_seconds(TimeReader& reader) {
 
 std::string format_rfc3339(std::int64_t unix_ms) {
   unix_ms = std::clamp(unix_ms, kFirstTimeMs, kLastTimeMs);
-  const std::time_t seconds = static_cast<std::time_t>(unix_ms / 1000 - (unix_ms % 1000 < 0 ? 1 : 0));
-  std::tm tm{};
-  gmtime_r(&seconds, &tm);
-  // strftime is avoided, because its %Y has fewer than four digits before the year 1000.
+  // gmtime_r() would take a lock that all threads share.
+  const std::chrono::sys_time<std::chrono::milliseconds> time{std::chrono::milliseconds(unix_ms)};
+  const auto midnight = std::chrono::floor<std::chrono::days>(time);
+  const std::chrono::year_month_day date(midnight);
+  const auto seconds = (time - midnight).count() / 1000;
   std::string text = "0000-00-00T00:00:00Z";
-  put_digits<10>(text, 0, 4, tm.tm_year + 1900);
-  put_digits<10>(text, 5, 2, tm.tm_mon + 1);
-  put_digits<10>(text, 8, 2, tm.tm_mday);
-  put_digits<10>(text, 11, 2, tm.tm_hour);
-  put_digits<10>(text, 14, 2, tm.tm_min);
-  put_digits<10>(text, 17, 2, tm.tm_sec);
+  put_digits<10>(text, 0, 4, static_cast<int>(date.year()));
+  put_digits<10>(text, 5, 2, static_cast<unsigned>(date.month()));
+  put_digits<10>(text, 8, 2, static_cast<unsigned>(date.day()));
+  put_digits<10>(text, 11, 2, seconds / 3600);
+  put_digits<10>(text, 14, 2, seconds / 60 % 60);
+  put_digits<10>(text, 17, 2, seconds % 60);
   return text;
 }
 

@@ -72,11 +72,27 @@ struct Object::Index {
   std::size_t used = 0;  // occupied slots, including kErased slots
 };
 
+namespace {
+
+constexpr std::uintptr_t kAllKeyBits = ~std::uintptr_t{1};
+
+// The result is 0 for a few keys, which are then always searched.
+std::uintptr_t key_bit(std::string_view key) {
+  if (key.empty()) return 0;
+  const std::size_t hash = key.size() * 9 + static_cast<std::size_t>(key.front() * 5 + key.back());
+  return std::uintptr_t{2} << hash % (8 * sizeof(std::uintptr_t));
+}
+
+}  // namespace
+
 Object::Object() = default;
-Object::Object(const Object& other) : members_(other.members_) {}
+Object::Object(const Object& other) : members_(other.members_) {
+  const std::uintptr_t lookup = other.lookup_.load(std::memory_order_relaxed);
+  lookup_.store(index_in(lookup) == nullptr ? lookup : kAllKeyBits, std::memory_order_relaxed);
+}
 Object::Object(Object&& other) noexcept
-    : members_(std::move(other.members_)), index_(other.index_.load(std::memory_order_relaxed)) {
-  other.index_.store(nullptr, std::memory_order_relaxed);
+    : members_(std::move(other.members_)), lookup_(other.lookup_.load(std::memory_order_relaxed)) {
+  other.lookup_.store(0, std::memory_order_relaxed);
 }
 Object& Object::operator=(const Object& other) {
   if (this != &other) *this = Object(other);
@@ -84,28 +100,41 @@ Object& Object::operator=(const Object& other) {
 }
 Object& Object::operator=(Object&& other) noexcept {
   if (this == &other) return *this;
-  if (index_.load(std::memory_order_relaxed) != nullptr) drop_index();
-  index_.store(other.index_.load(std::memory_order_relaxed), std::memory_order_relaxed);
-  other.index_.store(nullptr, std::memory_order_relaxed);
+  drop_index();
+  lookup_.store(other.lookup_.load(std::memory_order_relaxed), std::memory_order_relaxed);
+  other.lookup_.store(0, std::memory_order_relaxed);
   members_ = std::move(other.members_);  // moved last, because the old members may own `other`
   return *this;
 }
-Object::~Object() {
-  if (index_.load(std::memory_order_relaxed) != nullptr) drop_index();
+Object::~Object() { delete index_in(lookup_.load(std::memory_order_relaxed)); }
+
+Object::Index* Object::index_in(std::uintptr_t lookup) {
+  return lookup % 2 == 0 ? nullptr : reinterpret_cast<Index*>(lookup - 1);
 }
 
 Object::Index* Object::index() const {
-  Index* made = index_.load(std::memory_order_acquire);
-  if (made != nullptr) return made;
+  std::uintptr_t lookup = lookup_.load(std::memory_order_acquire);
+  if (Index* made = index_in(lookup)) return made;
   auto fresh = std::make_unique<Index>(members_);
   // Another reader may have built an equivalent index first.
-  if (index_.compare_exchange_strong(made, fresh.get(), std::memory_order_acq_rel)) return fresh.release();
-  return made;
+  if (lookup_.compare_exchange_strong(lookup, reinterpret_cast<std::uintptr_t>(fresh.get()) + 1,
+                                      std::memory_order_acq_rel))
+    return fresh.release();
+  return index_in(lookup);
 }
 
-void Object::drop_index() { delete index_.exchange(nullptr, std::memory_order_relaxed); }
+void Object::drop_index() {
+  const std::unique_ptr<Index> index(index_in(lookup_.load(std::memory_order_relaxed)));
+  if (index != nullptr) lookup_.store(kAllKeyBits, std::memory_order_relaxed);
+}
 
 Value* Object::find(std::string_view key) {
+  const std::uintptr_t lookup = lookup_.load(std::memory_order_relaxed);
+  return lookup % 2 == 0 && (key_bit(key) & ~lookup) != 0 ? nullptr : search(key);
+}
+
+// Inlining would make find() save registers also when it returns early.
+[[gnu::noinline]] Value* Object::search(std::string_view key) {
   if (members_.size() > kSmall) {
     const std::uint32_t* slot = index()->find(members_, key);
     return slot == nullptr ? nullptr : &members_[*slot].second;
@@ -129,11 +158,14 @@ Value& Object::append(std::string key, Value value) {
   Member& member = members_.emplace_back();  // a temporary Member would move both parts twice
   member.first = std::move(key);
   if (!value.is_null()) member.second = std::move(value);
-  if (Index* index = index_.load(std::memory_order_relaxed)) {
+  const std::uintptr_t lookup = lookup_.load(std::memory_order_relaxed);
+  if (Index* index = index_in(lookup)) {
     if (index->full())
       drop_index();  // the next search builds a larger index
     else
       index->add(members_.back().first, members_.size() - 1);
+  } else {
+    lookup_.store(lookup | key_bit(member.first), std::memory_order_relaxed);
   }
   return members_.back().second;
 }
@@ -144,7 +176,7 @@ bool Object::erase(std::string_view key) {
                                     [key](const Member& member) { return member.first == key; });
     if (found == members_.end()) return false;
     members_.erase(found);
-    if (index_.load(std::memory_order_relaxed) != nullptr) drop_index();
+    drop_index();
     return true;
   }
   std::uint32_t* slot = index()->find(members_, key);

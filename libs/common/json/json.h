@@ -62,12 +62,16 @@ class Object {
 
  private:
   struct Index;
+  Value* search(std::string_view key);
   void drop_index();
-  Index* index() const;  // builds the index on first use
+  static Index* index_in(std::uintptr_t lookup);  // null if there is none
+  Index* index() const;                           // builds the index on first use
 
   std::vector<Member> members_;
-  // Null until a large object is searched. Atomic because concurrent const searches may build it.
-  mutable std::atomic<Index*> index_{nullptr};
+  // An odd value is the address of the index plus one. An even value has at least the key_bit() of each
+  // member, so most searches for a missing key read no member. It is atomic because concurrent const searches
+  // may build the index.
+  mutable std::atomic<std::uintptr_t> lookup_{0};
 };
 
 enum class Type { kNull, kBool, kInt, kUint, kDouble, kString, kArray, kObject };

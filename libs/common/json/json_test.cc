@@ -161,11 +161,12 @@ TEST_CASE("a large client document of mostly small numbers or empty lists is ref
 }
 
 TEST_CASE("a large object is searched, changed, copied and moved like a small one") {
+  const unsigned keys = GENERATE(20, 90, 600);  // with 90, the size often crosses kSmall
   json::Object object;
   std::vector<std::pair<std::string, int>> model;
   std::mt19937 random(7);
   for (int step = 0; step < 20'000; ++step) {
-    const std::string key = std::to_string(random() % 600);
+    const std::string key = std::to_string(random() % keys);
     const auto known =
         std::find_if(model.begin(), model.end(), [&](const auto& m) { return m.first == key; });
     const json::Value* found = std::as_const(object).find(key);
@@ -203,7 +204,7 @@ TEST_CASE("a large object is searched, changed, copied and moved like a small on
     object.erase_if([](const json::Member& member) { return member.second.as_int() % 2 == 0; });
     std::erase_if(model, [](const auto& m) { return m.second % 2 == 0; });
   }
-  CHECK(object.size() > json::Object::kSmall);
+  CHECK(object.size() > keys / 4);
 }
 
 TEST_CASE("a value of any type can be assigned to any other value, including its parent") {

@@ -12,6 +12,22 @@
 namespace coxswain::memory {
 namespace {
 
+TEST_CASE("memcpy and memcmp use exactly the given bytes") {
+  constexpr std::size_t kRoom = 72;
+  unsigned char from[kRoom];
+  for (std::size_t i = 0; i < kRoom; ++i) from[i] = static_cast<unsigned char>(128 + i);
+  std::size_t wrong = 0;
+  for (std::size_t size = 0; size < kRoom - 1; ++size) {
+    unsigned char to[kRoom] = {};
+    wrong += std::memcpy(to + 1, from + 1, size) != to + 1;
+    for (std::size_t i = 0; i < kRoom; ++i) wrong += to[i] != (i >= 1 && i <= size ? from[i] : 0);
+    wrong += std::memcmp(to + 1, from + 1, size) != 0;
+    wrong += std::memcmp(to + 1, from + 1, size + 1) >= 0;
+    wrong += std::memcmp(from, to, size + 1) <= 0;
+  }
+  CHECK(wrong == 0);
+}
+
 TEST_CASE("a cached block serves exactly the sizes of its size class") {
   constexpr std::size_t kLast = BlockCache::kLargestBlock;
   BlockCache cache;

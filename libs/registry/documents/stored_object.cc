@@ -1,6 +1,7 @@
 #include "libs/registry/documents/stored_object.h"
 
 #include <algorithm>
+#include <cstring>
 
 #include "libs/api/meta/group_version.h"
 #include "libs/registry/custom/definition.h"
@@ -77,15 +78,17 @@ bool attaches_fields(const api::schema::Resource& resource) {
   return !resource.field_selectors.empty() && custom_kind(resource) == nullptr;
 }
 
-// The compiler turns the inner loop into a few vector instructions.
+// Looks at 16 bytes at a time.
 int count_opening_brackets(std::string_view text) {
-  constexpr std::size_t kBlock = 64;
-  const auto opens = [](char c) { return c == '{' || c == '['; };
+  using Bytes [[gnu::vector_size(16)]] = signed char;
+  const auto opens = [](auto c) { return (c == '{') | (c == '['); };
   int count = 0;
-  for (; text.size() >= kBlock; text.remove_prefix(kBlock)) {
-    std::uint8_t in_block = 0;
-    for (std::size_t i = 0; i < kBlock; ++i) in_block += opens(text[i]);
-    count += in_block;
+  for (Bytes bytes; text.size() >= sizeof bytes; text.remove_prefix(sizeof bytes)) {
+    std::memcpy(&bytes, text.data(), sizeof bytes);
+    const auto ones = opens(bytes) & 1;
+    std::uint64_t halves[2];
+    std::memcpy(halves, &ones, sizeof halves);
+    count += static_cast<int>((halves[0] + halves[1]) * 0x0101010101010101 >> 56);  // adds up the bytes
   }
   return count + static_cast<int>(std::count_if(text.begin(), text.end(), opens));
 }

@@ -52,29 +52,30 @@ class View : public Surroundings {
 
   const json::Value* find(std::string_view group, std::string_view plural, std::string_view ns,
                           const std::string& name) override {
-    Call& call = attempt_.call;
-    const CatalogueEntry* kind = call.catalogue->find(group, plural);
+    auto& objects = attempt_.seen->objects;
+    const std::tuple key(plural, group, ns, std::string_view(name));
+    if (const auto seen = objects.find(key); seen != objects.end()) return seen->second.get();
+    const CatalogueEntry* kind = attempt_.call.catalogue->find(group, plural);
     // An invalid name could form the key of another object.
-    if (kind == nullptr || !api::check_path_segment(name).empty()) return nullptr;
-    const std::string key = object_key(*kind->resource, ns, name);
-    Remembered::Seen& seen = attempt_.remembered.objects[key];
-    if (seen.attempt != attempt_.remembered.attempt) read(key, seen);
-    return seen.object.get();
+    if (kind == nullptr || !failed_.ok() || !api::check_path_segment(name).empty()) return nullptr;
+    if (!kind->resource->namespaced && !ns.empty()) return find(group, plural, "", name);
+    ParsedObjects::Pointer object = read(object_key(*kind->resource, ns, name));
+    return failed_.ok() ? objects.emplace(key, std::move(object)).first->second.get() : nullptr;
   }
 
   const ObjectList& list(std::string_view group, std::string_view plural, std::string_view ns) override {
     static const ObjectList none;
+    auto& lists = attempt_.seen->lists;
+    const std::tuple key(plural, group, ns, std::string_view());
+    if (const auto seen = lists.find(key); seen != lists.end()) return seen->second;
     const CatalogueEntry* kind = attempt_.call.catalogue->find(group, plural);
-    if (kind == nullptr) return none;
-    if (!kind->resource->namespaced) ns = {};
-    const std::string prefix = key_prefix(*kind->resource, ns);
-    Remembered::List& list = attempt_.remembered.lists[prefix];
-    if (list.attempt != attempt_.remembered.attempt) {
-      list = {attempt_.remembered.attempt, {}};
-      read_list(prefix, std::string(plural) + (ns.empty() ? "" : " in the namespace " + std::string(ns)),
-                group == kAdmissionGroup ? kMostConfiguredMiB : kMostListedMiB, list.objects);
-    }
-    return list.objects;
+    if (kind == nullptr || !failed_.ok()) return none;
+    if (!kind->resource->namespaced && !ns.empty()) return list(group, plural, "");
+    ObjectList objects;
+    read_list(key_prefix(*kind->resource, ns),
+              std::string(plural) + (ns.empty() ? "" : " in the namespace " + std::string(ns)),
+              group == kAdmissionGroup ? kMostConfiguredMiB : kMostListedMiB, objects);
+    return failed_.ok() ? lists.emplace(key, std::move(objects)).first->second : none;
   }
 
   std::size_t visit(std::string_view group, std::string_view plural, std::string_view ns, Most most,
@@ -162,15 +163,11 @@ class View : public Surroundings {
   const api::ApiResult<void>& failed() const { return failed_; }
 
  private:
-  void read(const std::string& key, Remembered::Seen& seen) {
-    seen.attempt = attempt_.remembered.attempt;
-    seen.object = nullptr;
+  ParsedObjects::Pointer read(const std::string& key) {
     const Result<store::EntryPtr> entry = attempt_.call.core.store.get(key);
-    if (!entry.ok()) {
-      if (entry.error().code != ErrorCode::kNotFound) failed_ = status_of_store_error(entry.error());
-      return;
-    }
-    seen.object = parse(**entry);
+    if (entry.ok()) return parse(**entry);
+    if (entry.error().code != ErrorCode::kNotFound) failed_ = status_of_store_error(entry.error());
+    return nullptr;
   }
 
   void read_list(const std::string& prefix, const std::string& what, std::size_t most_mib,

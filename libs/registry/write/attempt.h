@@ -12,6 +12,7 @@
 #include "libs/registry/request/call.h"
 #include "libs/registry/write/operation.h"
 #include "libs/registry/write/remembered.h"
+#include "libs/registry/write/seen_objects.h"
 
 namespace coxswain::registry {
 
@@ -50,6 +51,9 @@ struct Attempt {
     bool changed = false;             // `list` differs from `stored` in more than its times
     bool applied = false;             // the write is a server-side apply
   } managers;
+  SeenObjects own_seen;
+  SeenObjects* seen =
+      &own_seen;  // while the attempt is in a group (commit_group.h), it uses those of the group
 
   const api::schema::Resource& resource() const { return *call.resource; }
   const Strategy& strategy() const { return *call.strategy; }

@@ -13,7 +13,7 @@ namespace {
 class CommitGroup {
  public:
   // Returns the new size.
-  std::size_t add(std::function<bool()> next_step) {
+  std::size_t add(GroupStep next_step) {
     const std::lock_guard lock(mutex_);
     writes_.reserve(kCommitsOfGroup);
     writes_.push_back(std::move(next_step));
@@ -31,12 +31,13 @@ class CommitGroup {
     auto writes = std::exchange(writes_, {});
     lock.unlock();
     const store::WriteBurst burst;
-    while (!writes.empty()) std::erase_if(writes, [](const auto& next_step) { return !next_step(); });
+    SeenObjects seen;
+    while (!writes.empty()) std::erase_if(writes, [&](const auto& next_step) { return !next_step(seen); });
   }
 
  private:
   std::mutex mutex_;  // a LocalExchange may run its tasks on another thread
-  std::vector<std::function<bool()>> writes_;
+  std::vector<GroupStep> writes_;
 };
 
 thread_local std::weak_ptr<CommitGroup> open_group;
@@ -65,7 +66,7 @@ void run_after_round(const std::shared_ptr<http::Exchange>& exchange,
 
 bool groups_next_write() { return grouping.groups_next_write(); }
 
-void run_in_group(const std::shared_ptr<http::Exchange>& exchange, std::function<bool()> next_step) {
+void run_in_group(const std::shared_ptr<http::Exchange>& exchange, GroupStep next_step) {
   constexpr int kMostRounds = 3;
   std::shared_ptr<CommitGroup> group = open_group.lock();
   if (group == nullptr) open_group = group = std::make_shared<CommitGroup>();

@@ -8,6 +8,7 @@
 #include <memory>
 
 #include "libs/http/server.h"
+#include "libs/registry/write/seen_objects.h"
 
 namespace coxswain::registry {
 
@@ -38,8 +39,12 @@ class GroupingRule {
 // Whether this thread should put its next write into a group.
 bool groups_next_write();
 
+// The writes of a group share what their plugins read. All of them have arrived before the first read, so
+// each one sees every change that was acknowledged before it was sent.
+using GroupStep = std::function<bool(SeenObjects&)>;
+
 // Calls `next_step` until it returns false, alternating with the other writes of the group. That begins after
 // this thread has read the other requests that have already arrived. `next_step` must not throw.
-void run_in_group(const std::shared_ptr<http::Exchange>& exchange, std::function<bool()> next_step);
+void run_in_group(const std::shared_ptr<http::Exchange>& exchange, GroupStep next_step);
 
 }  // namespace coxswain::registry

@@ -51,7 +51,7 @@ TEST_CASE(
     const auto exchange = std::make_shared<ManualExchange>();
     int commits = 0;
     const auto write = [&] {
-      run_in_group(exchange, [&] {
+      run_in_group(exchange, [&](SeenObjects&) {
         ++commits;
         return false;
       });
@@ -70,7 +70,7 @@ TEST_CASE("the writes of a group alternate, and each of them ends on its own") {
   const auto exchange = std::make_shared<ManualExchange>();
   std::string steps;
   for (const int count : {3, 1, 2}) {
-    run_in_group(exchange, [&steps, count, left = count]() mutable {
+    run_in_group(exchange, [&steps, count, left = count](SeenObjects&) mutable {
       steps += std::to_string(count);
       return --left > 0;
     });
@@ -84,7 +84,7 @@ TEST_CASE("the ninth write opens a new group") {
   const auto exchange = std::make_shared<ManualExchange>();
   std::string steps;
   for (const char name : std::string("abcdefghi")) {
-    run_in_group(exchange, [&steps, name, left = 2]() mutable {
+    run_in_group(exchange, [&steps, name, left = 2](SeenObjects&) mutable {
       steps += name;
       return --left > 0;
     });

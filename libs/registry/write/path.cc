@@ -82,10 +82,12 @@ struct RunningWrite : std::enable_shared_from_this<RunningWrite> {
   }
 
   // Like advance(), but an exception or an expensive step does not harm the other writes of the group.
-  bool advance_in_group() noexcept {
+  bool advance_in_group(SeenObjects& seen) noexcept {
+    if (passing != nullptr) passing->seen = &seen;
     bool has_more = false;
     const auto step = [&] {
       if (try_on_io_thread(*call, [&] { has_more = advance(); })) return;
+      passing.reset();  // the worker must not use the objects of the group, so it begins a new attempt
       call->on_worker = true;
       const auto rest = [self = shared_from_this()] { self->run_or_refuse([&] { self->run(); }); };
       if (call->core.workers.submit(lane_of(*call), call->payer, rest)) return;
@@ -240,7 +242,7 @@ void run_write(const CallPtr& call, Write write) {
   const bool may_wait =
       running->write.action == Action::kCreate && !call->on_worker && !call->request().remote_address.empty();
   if (!may_wait || !groups_next_write()) return running->run();
-  run_in_group(call->exchange, [running] { return running->advance_in_group(); });
+  run_in_group(call->exchange, [running](SeenObjects& seen) { return running->advance_in_group(seen); });
 }
 
 void respond_written(const CallPtr& call, const api::ApiResult<Written>& result, int code_unless_created) {

@@ -338,3 +338,38 @@ TEST_CASE("in a group, an exception fails one write, and a slow step moves its u
   CHECK_THAT(codes, Catch::UnorderedEquals(std::vector{503, 201, 409, 201, 422}));
   CHECK(slow_on_worker);
 }
+
+TEST_CASE(
+    "the writes of a group share what plugins read, but not a failed read, and not with the next group") {
+  const auto count_secrets = [](Surroundings& surroundings, const Operation& operation) -> std::string {
+    if (!operation.writes("", "configmaps")) return {};
+    return surroundings.list("", "secrets", operation.ns).size() == 1 ? "there is one Secret" : "";
+  };
+  Asking cluster({{.name = "counts", .validate = count_secrets}});
+  const auto write_group = [&] {
+    while (!groups_next_write()) {
+    }
+    std::vector<std::shared_ptr<LocalExchange>> group;
+    for (const std::string ns : {"default", "kube-public", "default", "kube-public"}) {
+      http::Request request = make_request("POST", "/api/v1/namespaces/" + ns + "/configmaps",
+                                           R"({"metadata":{"generateName":"m"}})");
+      request.remote_address = "127.0.0.1:1";
+      cluster.registry->handle(group.emplace_back(std::make_shared<LocalExchange>(std::move(request))));
+    }
+    std::vector<int> codes;
+    for (const auto& exchange : group) codes.push_back(exchange->wait_done() ? exchange->status() : 0);
+    return codes;
+  };
+  const auto add_secret = [&](std::size_t bytes) {
+    cluster.json(
+        "POST", "/api/v1/namespaces/default/secrets", 201,
+        R"({"metadata":{"generateName":"s"},"stringData":{"k":")" + std::string(bytes, 'x') + "\"}}");
+  };
+  CHECK(write_group() == std::vector{201, 201, 201, 201});
+  add_secret(1);
+  CHECK(write_group() == std::vector{403, 201, 403, 201});
+  add_secret(1);
+  CHECK(write_group() == std::vector{201, 201, 201, 201});
+  for (int i = 0; i < 100; ++i) add_secret(8'000);  // the list is now too large
+  CHECK(write_group() == std::vector{403, 201, 403, 201});
+}

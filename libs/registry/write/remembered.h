@@ -4,7 +4,6 @@
 #include <map>
 #include <memory>
 #include <string>
-#include <vector>
 
 #include "libs/common/json/json.h"
 
@@ -20,17 +19,6 @@ struct Remembered {
 
   std::string request_id;  // see AdmissionRequest::id
 
-  // Other objects that admission plugins have looked at, by key.
-  struct Seen {
-    int attempt = 0;  // the last attempt that read the object; each attempt reads it only once
-    std::shared_ptr<const json::Value> object;  // null if the object does not exist
-  };
-  std::map<std::string, Seen> objects;
-  struct List {
-    int attempt = 0;  // the last attempt that read the list
-    std::vector<std::shared_ptr<const json::Value>> objects;
-  };
-  std::map<std::string, List> lists;                   // by key prefix
   std::map<std::string, json::Value> answers;          // the answers to the plugins' questions, by key
   std::map<std::string, std::shared_ptr<void>> holds;  // WebhookCall::hold for these answers
 };
