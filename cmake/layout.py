@@ -13,6 +13,10 @@ import sys
 import tempfile
 
 UNTOUCHED = re.compile(r"_Z+NK?(7rocksdb|8coxswain5store)")  # the store keeps the code that its own tests have run
+# The training runs little of this code, so counting in it would only cost time.
+RARELY_RUN = re.compile(r"7rocksdb|4YAML|8coxswain(3api(3cel|4core|4meta|7openapi|8protobuf)|4yaml|4grpc|6client|8registry6custom)")
+# These passes only make the counting program smaller.
+QUICKLY = ("-use-compact-aligner=0", "-shorten-instructions=0", "-simplify-conditional-tail-calls=0")
 
 
 def run(*command):
@@ -36,11 +40,13 @@ def movable_part(profile, movable):
 
 def lay_out(bolt, program, training):
     with tempfile.TemporaryDirectory(dir=program.parent.parent, prefix="layout-") as folder:
-        counting, profile, result = (pathlib.Path(folder, name) for name in ("counting", "profile", "result"))
-        # Counting only in the functions that may move takes a third of the time.
-        run(bolt, program, "-o", counting, "-instrument", f"-instrumentation-file={profile}", rf"-skip-funcs={UNTOUCHED.pattern}.*,.*\.cold.*")
+        names, counting, profile, result = (pathlib.Path(folder, name) for name in ("names", "counting", "profile", "result"))
+        movable = movable_functions(run("nm", program))
+        # BOLT numbers the local functions that have the same name.
+        names.write_text("".join(f"{name}\n{name}/1\n{name}/2\n" for name in movable if not RARELY_RUN.search(name)))
+        run(bolt, program, "-o", counting, "-instrument", f"-instrumentation-file={profile}", f"-funcs-file-no-regex={names}", *QUICKLY)
         run(sys.executable, training, counting)
-        profile.write_text(movable_part(profile.read_text(), movable_functions(run("nm", program))))
+        profile.write_text(movable_part(profile.read_text(), movable))
         run(bolt, program, "-o", result, f"-data={profile}", "-lite", "-reorder-blocks=ext-tsp", "-reorder-functions=cdsort",
             "-split-functions", "-split-all-cold", "-no-huge-pages", "-update-debug-sections")
         run(sys.executable, training, result)
@@ -49,6 +55,7 @@ def lay_out(bolt, program, training):
 
 
 def main(bolt, program, training):
+    os.environ.setdefault("GLIBC_TUNABLES", "glibc.malloc.hugetlb=1")  # BOLT then spends less time in the kernel
     try:
         lay_out(os.path.realpath(bolt), pathlib.Path(program).resolve(), training)  # BOLT finds its library by its own path
     except (OSError, subprocess.SubprocessError) as error:

@@ -8,7 +8,7 @@ set(CMAKE_POSITION_INDEPENDENT_CODE OFF)
 if(NOT CMAKE_BUILD_TYPE)
   set(CMAKE_BUILD_TYPE Release CACHE STRING "Release, Debug" FORCE)
 endif()
-set(CMAKE_CXX_FLAGS_RELEASE -O2)  # -DCMAKE_CXX_FLAGS=-g1 adds line numbers (decision 0062)
+set(CMAKE_CXX_FLAGS_RELEASE -O2)  # for a profiler, add -DCMAKE_CXX_FLAGS='-g1 -fno-omit-frame-pointer'
 set(CMAKE_CXX_FLAGS_DEBUG "-O0 -g1")
 
 set(COXSWAIN_SANITIZE "" CACHE STRING "Sanitizers to build with: '', 'address' (ASan+UBSan) or 'thread'")
@@ -21,9 +21,12 @@ find_program(COXSWAIN_CCACHE ccache)
 if(COXSWAIN_CCACHE)
   set(CMAKE_CXX_COMPILER_LAUNCHER sh ${PROJECT_SOURCE_DIR}/cmake/cached-compiler ${PROJECT_SOURCE_DIR} ${COXSWAIN_CCACHE})
   set(CMAKE_C_COMPILER_LAUNCHER ${COXSWAIN_CCACHE})
+  if(NOT CMAKE_CROSSCOMPILING)  # the build also works if this fails
+    execute_process(COMMAND ${CMAKE_C_COMPILER} -shared -fPIC -o ${PROJECT_BINARY_DIR}/huge_pages.so ${PROJECT_SOURCE_DIR}/cmake/huge_pages.c)
+  endif()
 endif()
 
-add_compile_options(-Wall -Wextra -Wno-missing-field-initializers -fno-omit-frame-pointer -fno-plt)
+add_compile_options(-Wall -Wextra -Wno-missing-field-initializers -fno-plt)
 if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
   add_compile_options(-Wno-maybe-uninitialized)  # GCC 12 is wrong about std::optional at -O2
   add_compile_options($<$<COMPILE_LANGUAGE:CXX>:-ffold-simple-inlines>)  # also with -O0, std::move is not a function to compile

@@ -61,8 +61,8 @@ class Text:
         self.includes = re.findall(r'^#include "(.+)"', text, re.M)
         self.used = set(NAME_IN_USE.findall(code))
         self.code = code
-        # Macros and the values of plain enums are names, too, but they are too rare to be worth finding.
-        self.can_share = not re.search(r"^(#define|#pragma|enum (?!class))", code, re.M)
+        # Macros that stay defined and the values of plain enums are names, too, but they are too rare to be worth finding.
+        self.can_share = not re.search(r"^(#define (\w+)\b(?!(?s:.*)^#undef \2$)|#pragma|enum (?!class))", code, re.M)
         self.declared = set()
         self.private = {}  # for each name, the line if it is a `using`, which several files may have
         self.unnamed = set()  # the names that are defined in the unnamed namespace

@@ -41,6 +41,7 @@ PAIRS = [
     ("another using-declaration", False, source("using a::Id;"), source("using b::Id;")),
     ("another alias", "Id", source("using Id = int;"), source("using Id = long;")),
     ("different namespaces", False, source(top="using namespace a;"), source(top="using namespace b;")),
+    ("a macro that ends in its file", True, source(top="#define A 1\n#undef A"), source()),
     ("a macro", False, source(top="#define A 1"), source()),
     ("a plain enum", False, source("enum Side { kLeft };"), source()),
     ("a name from the other file's header", "join", source(top='#include "outer.h"'), source("int join() {}")),
