@@ -25,6 +25,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
 
   if (const Result<KeyRing> ring = parse_key_ring(input); ring.ok())
     COX_CHECK(parse_key_ring(encode_key_ring(*ring)).value() == *ring);
+  for (const WrappedKey& found : scan_key_ring(input).keys) COX_CHECK(!found.wrapped.empty());
   if (const auto masters = parse_key_file(input); masters.ok()) COX_CHECK(!masters->empty());
   return 0;
 }

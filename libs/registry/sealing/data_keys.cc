@@ -1,7 +1,5 @@
 #include "libs/registry/sealing/data_keys.h"
 
-#include <algorithm>
-
 namespace coxswain::registry::sealing {
 namespace {
 
@@ -41,30 +39,6 @@ Result<PlainValue> DataKeys::open(const store::Entry& entry) const {
   Result<PlainValue> plain = open_value(key->second, entry.key, entry.value);
   if (!plain.ok()) return unreadable(plain.error().code, plain.error().message);
   return plain;
-}
-
-void DataKeys::adopt_key_of(const store::Entry& entry, const std::vector<pki::CipherKey>& candidates) {
-  const std::optional<KeyNumber> number = key_number_of(entry.value);
-  if (!number || keys.contains(*number)) return;
-  for (const pki::CipherKey& key : candidates) {
-    if (!open_value(key, entry.key, entry.value).ok()) continue;
-    keys[*number] = key;
-    ring.keys.insert(std::ranges::lower_bound(ring.keys, *number, {}, &WrappedKey::number),
-                     WrappedKey{*number});
-    return;
-  }
-}
-
-std::vector<pki::CipherKey> unwrap_any(const KeyWrapper& wrapper, const std::vector<KeyRing>& rings) {
-  std::vector<pki::CipherKey> keys;
-  for (const KeyRing& ring : rings) {
-    for (const WrappedKey& key : ring.keys) {
-      for (const KeyRing& other : rings)
-        if (const Result<pki::CipherKey> plain = wrapper.unwrap(other.master, key.wrapped); plain.ok())
-          keys.push_back(*plain);
-    }
-  }
-  return keys;
 }
 
 Result<DataKeysPtr> CurrentKeys::get() const {

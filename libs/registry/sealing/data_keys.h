@@ -29,13 +29,8 @@ struct DataKeys {
   // Decrypts a sealed entry. Fails with kCompacted if the ring no longer has its key, and with kCorruption
   // for other errors.
   Result<PlainValue> open(const store::Entry& entry) const;
-  // If the key of `entry` is missing, adds the candidate that decrypts it. The added key is not wrapped yet.
-  void adopt_key_of(const store::Entry& entry, const std::vector<pki::CipherKey>& candidates);
 };
 using DataKeysPtr = std::shared_ptr<const DataKeys>;
-
-// Returns all keys of these damaged rings that the master key of any of them unwraps.
-std::vector<pki::CipherKey> unwrap_any(const KeyWrapper& wrapper, const std::vector<KeyRing>& rings);
 
 // Thread-safe. The store and the wrapper must outlive this object.
 class CurrentKeys {

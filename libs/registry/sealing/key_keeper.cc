@@ -5,6 +5,7 @@
 #include <mutex>
 
 #include "libs/common/log/log.h"
+#include "libs/registry/sealing/ring_repair.h"
 #include "libs/registry/system/server_endpoints_plan.h"
 #include "libs/store/membership/levels.h"
 
@@ -82,8 +83,8 @@ Error not_now(std::string why) { return make_error(ErrorCode::kConflict, std::mo
 
 Error ring_keeps_changing() { return not_now("the keys were changed by others at the same time: try again"); }
 
-store::Txn put_ring_and_copy(const DataKeys& before, const KeyRing& ring) {
-  store::Txn txn{{before.unchanged()}, {}};
+store::Txn put_ring_and_copy(const DataKeys& before, const KeyRing& ring, store::Txn txn = {}) {
+  txn.compares.push_back(before.unchanged());
   for (const std::string_view key : {kKeyRingKey, kKeyRingCopyKey})
     txn.ops.push_back({store::Op::Type::kPut, std::string(key), encode_key_ring(ring)});
   return txn;
@@ -98,11 +99,11 @@ bool copy_rewrite_is_due(const store::Store& store, const DataKeys& keys) {
          keys.ring.keys.back().created_unix_ms < system_clock().unix_ms() - kFlushedAfterMs;
 }
 
-// Returns the ring of a store's copy; it is empty if there is no readable copy.
-Result<KeyRing> read_ring_copy(const store::Store& store) {
+// Returns null if the store has no copy.
+Result<store::EntryPtr> read_ring_copy(const store::Store& store) {
   const Result<store::EntryPtr> row = store.get(kKeyRingCopyKey);
   if (!row.ok() && row.error().code != ErrorCode::kNotFound) return row.error();
-  return row.ok() ? parse_key_ring((*row)->value).value_or(KeyRing()) : KeyRing();
+  return row.value_or(nullptr);
 }
 
 // A member that is down has no report, and may be the only one that has the master key.
@@ -187,18 +188,51 @@ std::string KeyKeeper::problem_of(const DataKeys& keys,
   return {};
 }
 
-Result<bool> KeyKeeper::restore_ring(const DataKeys& keys, const KeyRing& copy, const std::stop_token& stop) {
-  if (copy.keys.empty() || copy == keys.ring) return false;
-  const auto unwraps = [&](const WrappedKey& key) { return wrapper_.unwrap(copy.master, key.wrapped).ok(); };
-  const KeyRing ring = repaired_ring(keys.ring, !keys.problem, copy, std::ranges::all_of(copy.keys, unwraps));
-  if (ring == keys.ring) return false;
-  COX_ASSIGN_OR_RETURN(const bool restored, commit_txn(store_, put_ring_and_copy(keys, ring), stop));
-  if (restored) log_warning("the store had lost data keys of Secrets; they were restored from their copy");
+Result<RingRepair> KeyKeeper::plan_repair(const DataKeys& keys, const store::EntryPtr& copy,
+                                          const std::vector<std::string>& masters) const {
+  RingRepair repair(keys.row, copy, wrapper_, masters);
+  for (Cursor cursor;;) {
+    COX_ASSIGN_OR_RETURN(const std::vector<store::EntryPtr> entries, read_some(cursor));
+    if (entries.empty()) return repair;
+    for (const store::EntryPtr& entry : entries) repair.add_secret(*entry);
+  }
+}
+
+Result<bool> KeyKeeper::repair_ring(const DataKeys& keys, const std::vector<std::string>& masters,
+                                    const std::stop_token& stop) {
+  COX_ASSIGN_OR_RETURN(const store::EntryPtr copy, read_ring_copy(store_));
+  if (keys.row == nullptr) {
+    if (copy == nullptr) return false;
+    // Even a damaged copy becomes the ring, so that no new ring overwrites it.
+    const store::Op put{store::Op::Type::kPut, std::string(kKeyRingKey), std::string(copy->value)};
+    COX_ASSIGN_OR_RETURN(const bool restored, commit_txn(store_, {{keys.unchanged()}, {put}}, stop));
+    if (restored) log_warning("the store had lost data keys of Secrets; they were restored from their copy");
+    return true;
+  }
+  if (!keys.problem && copy != nullptr && copy->value == keys.row->value) return false;
+  // A server that only lacks the master key need not read all Secrets every second.
+  if (keys.problem && !RingRepair(keys.row, copy, wrapper_, masters).missing_masters().empty())
+    return *keys.problem;
+  COX_ASSIGN_OR_RETURN(const RingRepair repair, plan_repair(keys, copy, masters));
+  if (!repair.is_complete())
+    return not_now(
+        "the key ring cannot be repaired without losing a data key: check the key file and the KMS plugin, "
+        "and then see what `coxctl store keys reset` says without --yes");
+  DataKeys repaired = repair.result(system_clock().unix_ms());
+  for (WrappedKey& key : repaired.ring.keys) {
+    if (!key.wrapped.empty()) continue;
+    COX_ASSIGN_OR_RETURN(key.wrapped, wrapper_.wrap(repaired.ring.master, repaired.keys.at(key.number)));
+  }
+  COX_ASSIGN_OR_RETURN(
+      const bool written,
+      commit_txn(store_, put_ring_and_copy(keys, repaired.ring, repair.keep_damaged_rows()), stop));
+  if (written && repaired.ring != keys.ring)
+    log_warning("the store had lost data keys of Secrets; they were restored from the key ring and its copy");
   return true;
 }
 
 Result<bool> KeyKeeper::add_key(const DataKeys& keys, KeyNumber after, const std::string& master,
-                                const std::stop_token& stop) {
+                                const std::stop_token& stop, store::Txn also) {
   COX_RETURN_IF_ERROR(wrapper_.keep(master));
   KeyRing ring{master, {}};
   COX_ASSIGN_OR_RETURN(const ValueCounts values, count_values());
@@ -212,7 +246,7 @@ Result<bool> KeyKeeper::add_key(const DataKeys& keys, KeyNumber after, const std
   for (const auto& [number, count] : values.sealed)
     if (number <= INT32_MAX) after = std::max(after, number);
   ring.keys.push_back({after + 1, std::move(wrapped), system_clock().unix_ms(), 0});
-  store::Txn txn = put_ring_and_copy(keys, ring);
+  store::Txn txn = put_ring_and_copy(keys, ring, std::move(also));
   // A store with one member does not record its level. This row makes earlier releases refuse the store.
   if (keys.row == nullptr && options_.server.empty() && options_.admin != nullptr)
     txn.ops.push_back({store::Op::Type::kPut, std::string(store::kLevelKey),
@@ -272,21 +306,23 @@ Result<std::int64_t> KeyKeeper::care(const std::stop_token& stop) {
   if (!serving_since_ms_) serving_since_ms_ = system_clock().now_ms();
   COX_ASSIGN_OR_RETURN(const DataKeysPtr keys, keys_.get());
   const Result<void> reported = report(masters.value_or({}), *keys, stop);
-  COX_ASSIGN_OR_RETURN(const KeyRing copy, read_ring_copy(store_));
-  COX_ASSIGN_OR_RETURN(const bool ring_has_changed, restore_ring(*keys, copy, stop));
-  if (ring_has_changed) return kLookSoonMs;
-  if (keys->row == nullptr) return begin(masters, stop);
+  const Result<bool> repaired = repair_ring(*keys, masters.value_or({}), stop);
+  if (repaired.value_or(false)) {
+    rewriting_ = {};  // more Secrets may be readable now
+    return kLookSoonMs;
+  }
+  if (keys->row == nullptr) return repaired.ok() ? begin(masters, stop) : repaired.error();
   // This decision applies only to writes that find no ring.
   decided_(make_error(ErrorCode::kUnavailable, "the store has lost its key ring: try again"));
   const std::string problem = problem_of(*keys, masters);
   if (!problem.empty() && throttle_.due(problem)) log_error(problem);
   if (keys->problem) return kLookAgainMs;
   if (problem.empty()) COX_RETURN_IF_ERROR(wrapper_.keep(keys->ring.master));
+  if (!repaired.ok()) return repaired.error();
   COX_RETURN_IF_ERROR(rewrite(keys, stop));
   if (rewriting_.to != 0 && !rewriting_.done) return std::int64_t{0};
   if (!reported.ok()) return reported.error();
-  // The copy may be damaged, and earlier releases keep none.
-  if (copy != keys->ring || copy_rewrite_is_due(store_, *keys)) {
+  if (copy_rewrite_is_due(store_, *keys)) {
     const store::Op put{store::Op::Type::kPut, std::string(kKeyRingCopyKey), encode_key_ring(keys->ring)};
     COX_RETURN_IF_ERROR(commit_txn(store_, {{keys->unchanged()}, {put}}, stop));
   }
@@ -461,20 +497,26 @@ Result<void> KeyKeeper::rotate(const std::stop_token& stop) {
       return not_now(std::move(problem));
     if (const Result<void> ready = check_readers(masters->front()); !ready.ok())
       return not_now(ready.error().message);
-    COX_ASSIGN_OR_RETURN(const bool added, add_key(*keys, keys->newest(), masters->front(), stop));
+    COX_ASSIGN_OR_RETURN(const bool repaired, repair_ring(*keys, *masters, stop));
+    if (repaired) continue;
+    COX_ASSIGN_OR_RETURN(store::Txn drop, drop_damaged_rows(*keys));
+    COX_ASSIGN_OR_RETURN(const bool added,
+                         add_key(*keys, keys->newest(), masters->front(), stop, std::move(drop)));
     if (added) return {};
   }
   return ring_keeps_changing();
 }
 
-Result<DataKeys> KeyKeeper::salvage(const DataKeys& keys, const KeyRing& copy) const {
-  const std::vector<pki::CipherKey> candidates = unwrap_any(wrapper_, {keys.ring, copy});
-  DataKeys usable = keys.problem ? DataKeys{.row = keys.row} : keys;
-  for (Cursor cursor;;) {
-    COX_ASSIGN_OR_RETURN(const std::vector<store::EntryPtr> entries, read_some(cursor));
-    if (entries.empty()) return usable;
-    for (const store::EntryPtr& entry : entries) usable.adopt_key_of(*entry, candidates);
-  }
+Result<store::Txn> KeyKeeper::drop_damaged_rows(const DataKeys& keys) {
+  COX_ASSIGN_OR_RETURN(const store::RangeResult rows,
+                       store_.range({.prefix = std::string(kDamagedRingPrefix), .limit = kBatchValues}));
+  store::Txn txn;
+  if (rows.entries.empty()) return txn;
+  COX_ASSIGN_OR_RETURN(const std::int64_t unreadable, delete_unreadable(keys, /*dry_run=*/true, {}));
+  if (unreadable > 0) return txn;
+  for (const store::EntryPtr& row : rows.entries)
+    txn.ops.push_back({store::Op::Type::kDelete, std::string(row->key), {}});
+  return txn;
 }
 
 Result<std::int64_t> KeyKeeper::delete_unreadable(const DataKeys& keys, bool dry_run,
@@ -509,6 +551,52 @@ Result<std::int64_t> KeyKeeper::delete_unreadable(const DataKeys& keys, bool dry
   }
 }
 
+Result<void> KeyKeeper::check_keys_are_lost(const DataKeys& keys, const RingRepair& repair,
+                                            const std::vector<std::string>& masters) const {
+  if (repair.has_clash())
+    return not_now(
+        "Secrets use two data keys with the same number: save and delete the Secrets that can be read, run "
+        "this command again, and then create them again. Or restore a snapshot");
+  const std::vector<std::string> missing = repair.missing_masters();
+  if (std::ranges::any_of(missing, is_kms_master)) {
+    if (keys.problem && keys.problem->code == ErrorCode::kUnavailable) return *keys.problem;
+    if (std::ranges::any_of(masters, is_kms_master))
+      return make_error(ErrorCode::kUnavailable,
+                        "the KMS plugin does not decrypt a data key that Secrets may need, so nothing was "
+                        "deleted: give the plugin its earlier keys and try again, or restore a snapshot");
+    if (!options_.kms_key_is_lost)
+      return not_now(
+          "Secrets may need a master key in a KMS: start this api-server with --kms-endpoint and a working "
+          "plugin. If that key is destroyed, start it with --kms-key-is-lost instead");
+  }
+  COX_ASSIGN_OR_RETURN(const std::vector<LiveServer> servers, others());
+  const bool has_key = has_master(masters, keys.ring.master) && wrapper_.last_check().ok();
+  for (const LiveServer& server : servers) {
+    const bool only_other_has_key = !has_key && server.has(keys.ring.master) && !server.check_fails;
+    if (only_other_has_key && is_kms_master(keys.ring.master))
+      return not_now("the KMS plugin of the api-server " + server.address +
+                     " had the master key a moment ago: check the plugins, and try again in 20 s");
+    const auto only_other_has = [&](const std::string& id) {
+      return server.has(id) && !has_master(masters, id);
+    };
+    if (only_other_has_key || std::ranges::any_of(missing, only_other_has))
+      return not_now("the master key is not lost: copy the key file of the api-server " + server.address +
+                     " to " + wrapper_.place());
+    // The other api-servers are checked too, because behind a load balancer the operator cannot choose which
+    // one gets the request.
+    if (keys.problem && !server.in_use.empty() && server.in_use == keys.ring.master)
+      return not_now(
+          "the api-server " + server.address +
+          " still has the master key in memory, so no Secret has to be deleted: do not restart it, "
+          "and run this command with its address in the kubeconfig");
+  }
+  if (const Result<void> ready = check_readers(masters.front()); !ready.ok())
+    return not_now(ready.error().message);
+  if ((keys.problem || !missing.empty()) && options_.admin != nullptr)
+    COX_RETURN_IF_ERROR(check_all_members_run(options_.admin->status(), std::ssize(servers) + 1));
+  return {};
+}
+
 // The ring changes last, so a reset that was interrupted can be repeated.
 Result<std::int64_t> KeyKeeper::reset(bool dry_run, const std::stop_token& stop) {
   wrapper_.expire();
@@ -516,42 +604,14 @@ Result<std::int64_t> KeyKeeper::reset(bool dry_run, const std::stop_token& stop)
   if (!masters.ok()) return not_now(masters.error().message);
   COX_RETURN_IF_ERROR(catch_up_with(store_, stop));
   COX_ASSIGN_OR_RETURN(const DataKeysPtr keys, keys_.get());
-  COX_ASSIGN_OR_RETURN(const KeyRing copy, read_ring_copy(store_));
-  COX_ASSIGN_OR_RETURN(const bool ring_has_changed, restore_ring(*keys, copy, stop));
-  if (ring_has_changed)
-    return not_now("the keys have just changed, so nothing was deleted: see `coxctl store keys status`");
-  if (keys->problem && keys->problem->code == ErrorCode::kUnavailable) return *keys->problem;
-  const bool in_kms = is_kms_master(keys->ring.master) || is_kms_master(copy.master);
-  if (keys->problem && in_kms && !options_.kms_key_is_lost)
-    return not_now(keys->problem->message +
-                   ". If that key is destroyed, start this api-server with --kms-key-is-lost instead");
-  COX_ASSIGN_OR_RETURN(const std::vector<LiveServer> servers, others());
-  const bool has_key = has_master(*masters, keys->ring.master) && wrapper_.last_check().ok();
-  for (const LiveServer& server : servers) {
-    const bool only_other_has_key = !has_key && server.has(keys->ring.master) && !server.check_fails;
-    if (only_other_has_key && is_kms_master(keys->ring.master))
-      return not_now("the KMS plugin of the api-server " + server.address +
-                     " had the master key a moment ago: check the plugins, and try again in 20 s");
-    if (only_other_has_key)
-      return not_now("the master key is not lost: copy the key file of the api-server " + server.address +
-                     " to " + wrapper_.place());
-    // The other api-servers are checked too, because behind a load balancer the operator cannot choose which
-    // one gets the request.
-    if (keys->problem && !server.in_use.empty() && server.in_use == keys->ring.master)
-      return not_now(
-          "the api-server " + server.address +
-          " still has the master key in memory, so no Secret has to be deleted: do not restart it, "
-          "and run this command with its address in the kubeconfig");
-  }
-  if (const Result<void> ready = check_readers(masters->front()); !ready.ok())
-    return not_now(ready.error().message);
-  if (keys->problem && options_.admin != nullptr)
-    COX_RETURN_IF_ERROR(check_all_members_run(options_.admin->status(), std::ssize(servers) + 1));
-  COX_ASSIGN_OR_RETURN(const DataKeys usable, salvage(*keys, copy));
+  COX_ASSIGN_OR_RETURN(const store::EntryPtr copy, read_ring_copy(store_));
+  COX_ASSIGN_OR_RETURN(const RingRepair repair, plan_repair(*keys, copy, *masters));
+  COX_RETURN_IF_ERROR(check_keys_are_lost(*keys, repair, *masters));
+  const DataKeys usable = repair.result(system_clock().unix_ms());
   COX_ASSIGN_OR_RETURN(const std::int64_t count, delete_unreadable(usable, dry_run, stop));
   if (dry_run) return count;
-  COX_ASSIGN_OR_RETURN(const bool added,
-                       add_key(usable, std::max(keys->newest(), usable.newest()), masters->front(), stop));
+  COX_ASSIGN_OR_RETURN(const bool added, add_key(usable, std::max(keys->newest(), usable.newest()),
+                                                 masters->front(), stop, repair.keep_damaged_rows()));
   if (!added) return ring_keeps_changing();
   return count;
 }

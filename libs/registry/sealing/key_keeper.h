@@ -47,6 +47,8 @@ struct KeyStatus {
   std::string problem;  // includes the remedy; empty: no problem
 };
 
+class RingRepair;
+
 class KeyKeeper {
  public:
   // Receives the decision for writes while the store has no ring. On success they are stored in plain text,
@@ -100,15 +102,22 @@ class KeyKeeper {
   Result<std::vector<LiveServer>> others() const;
   Result<void> check_readers(const std::string& master) const;
   std::string problem_of(const DataKeys& keys, const Result<std::vector<std::string>>& masters) const;
-  // Repairs a lost, outdated or damaged ring from its copy. Returns true if the caller must read the ring
-  // again.
-  Result<bool> restore_ring(const DataKeys& keys, const KeyRing& copy, const std::stop_token& stop);
-  // Adds a data key whose number is greater than `after`. Returns false if another api-server has changed the
-  // ring meanwhile.
+  Result<RingRepair> plan_repair(const DataKeys& keys, const store::EntryPtr& copy,
+                                 const std::vector<std::string>& masters) const;
+  // Repairs a lost, outdated or damaged ring or copy. Returns true if the caller must read the ring again.
+  // Fails if a repair could lose a key; the caller must not overwrite the rows then.
+  Result<bool> repair_ring(const DataKeys& keys, const std::vector<std::string>& masters,
+                           const std::stop_token& stop);
+  // Fails if the keys that a reset would give up may still be recovered.
+  Result<void> check_keys_are_lost(const DataKeys& keys, const RingRepair& repair,
+                                   const std::vector<std::string>& masters) const;
+  // Adds a data key whose number is greater than `after`, in one transaction with `also`. Returns false if
+  // another api-server has changed the ring meanwhile.
   Result<bool> add_key(const DataKeys& keys, KeyNumber after, const std::string& master,
-                       const std::stop_token& stop);
-  // Returns the usable keys of `keys`, and each key of a damaged ring or of its copy that decrypts a Secret.
-  Result<DataKeys> salvage(const DataKeys& keys, const KeyRing& copy) const;
+                       const std::stop_token& stop, store::Txn also = {});
+  // Returns a transaction that deletes the damaged rows that repairs have kept. It is empty while a Secret
+  // cannot be decrypted.
+  Result<store::Txn> drop_damaged_rows(const DataKeys& keys);
   Result<std::int64_t> delete_unreadable(const DataKeys& keys, bool dry_run, const std::stop_token& stop);
   Result<ValueCounts> count_values() const;
   // Returns the next few entries, and advances the cursor. The result is empty at the end.

@@ -1,6 +1,7 @@
 #include "libs/registry/sealing/key_ring.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "libs/common/base/strings.h"
 #include "libs/common/json/json.h"
@@ -10,6 +11,9 @@
 #include "libs/registry/system/server_endpoints_plan.h"
 
 namespace coxswain::registry::sealing {
+
+// The size of a data key that the key file has wrapped. With a KMS it is larger.
+constexpr std::size_t kFileWrappedBytes = sizeof(pki::CipherKey) + pki::kCipherOverhead;
 
 std::string encode_key_ring(const KeyRing& ring) {
   json::Value keys = json::Value::array();
@@ -41,6 +45,39 @@ Result<KeyRing> parse_key_ring(std::string_view text) {
   return ring;
 }
 
+KeyRing scan_key_ring(std::string_view text) {
+  constexpr std::string_view kBase64Letters =
+      "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/=";
+  constexpr std::string_view kStart = R"({"master":")";
+  const auto is_empty = [](const WrappedKey& key) { return key.wrapped.empty(); };
+  if (Result<KeyRing> parsed = parse_key_ring(text);
+      parsed.ok() && std::ranges::none_of(parsed->keys, is_empty))
+    return *std::move(parsed);
+  KeyRing ring;
+  if (text.starts_with(kStart))
+    ring.master = text.substr(kStart.size(), text.find('"', kStart.size()) - kStart.size());
+  KeyNumber number = 0;
+  bool needs_date = false;
+  for (std::string_view previous; !text.empty();) {
+    const std::string_view word = text.substr(0, text.find_first_not_of(kBase64Letters));
+    text.remove_prefix(std::max<std::size_t>(word.size(), 1));
+    if (word.empty()) continue;
+    const std::int64_t value = parse_int64(word).value_or(0);
+    if (previous == "number" && value <= INT32_MAX) number = static_cast<KeyNumber>(value);
+    if (previous == "created" && std::exchange(needs_date, false)) ring.keys.back().created_unix_ms = value;
+    if (std::string bytes = base64_decode(word).value_or(""); bytes.size() >= kFileWrappedBytes) {
+      ring.keys.push_back({std::exchange(number, 0), std::move(bytes)});
+      needs_date = true;
+    }
+    previous = word;
+  }
+  return ring;
+}
+
+bool needs_kms(const KeyRing& ring, const WrappedKey& key) {
+  return is_kms_master(ring.master) || key.wrapped.size() > kFileWrappedBytes;
+}
+
 std::vector<WrappedKey> keys_to_keep(const KeyRing& ring, store::Revision compacted,
                                      const std::map<KeyNumber, std::int64_t>& uses) {
   std::vector<WrappedKey> keys = ring.keys;
@@ -49,24 +86,6 @@ std::vector<WrappedKey> keys_to_keep(const KeyRing& ring, store::Revision compac
   std::erase_if(
       keys, [&](const WrappedKey& key) { return key.unused_since != 0 && key.unused_since <= compacted; });
   return keys;
-}
-
-KeyRing repaired_ring(KeyRing ring, bool ring_unwraps, const KeyRing& copy, bool copy_unwraps) {
-  const KeyNumber newest = ring.keys.empty() ? 0 : ring.keys.back().number,
-                  newest_in_copy = copy.keys.back().number;
-  if (newest_in_copy >= newest && copy_unwraps && !ring_unwraps) return copy;
-  // A rotation to another master key wraps all keys again. So the same wrapped key means that an id is
-  // damaged.
-  const bool shares_key = std::ranges::find_first_of(ring.keys, copy.keys, {}, &WrappedKey::wrapped,
-                                                     &WrappedKey::wrapped) != ring.keys.end();
-  if (copy.master != ring.master) return newest_in_copy > newest && !shares_key ? copy : ring;
-  // The keys of both are kept, because a key number may be damaged, and clients may be writing with it.
-  for (const WrappedKey& key : copy.keys) {
-    const auto place = std::ranges::lower_bound(ring.keys, key.number, {}, &WrappedKey::number);
-    if (place == ring.keys.end() || (place->number != key.number && copy_unwraps))
-      ring.keys.insert(place, key);
-  }
-  return ring;
 }
 
 KeyRing after_rewriting(KeyRing ring, store::Revision revision) {

@@ -2,6 +2,7 @@
 //
 //   /coxswain/sealing/keys             the key ring: the data keys, wrapped by one master key
 //   /coxswain/sealing/servers/IP:PORT  the master keys that this api-server has, when several share the store
+//   /coxswain/sealing/damaged/NAME     a damaged ring or copy that was replaced; a rotation deletes it
 //   /sealing-keys-copy                 a copy of the key ring; it sorts far away, to get into another block
 #pragma once
 
@@ -18,6 +19,7 @@ namespace coxswain::registry::sealing {
 
 inline constexpr std::string_view kKeyRingKey = "/coxswain/sealing/keys";
 inline constexpr std::string_view kKeyRingCopyKey = "/sealing-keys-copy";
+inline constexpr std::string_view kDamagedRingPrefix = "/coxswain/sealing/damaged/";
 inline constexpr std::string_view kReportPrefix = "/coxswain/sealing/servers/";
 
 struct WrappedKey {
@@ -37,13 +39,16 @@ struct KeyRing {
 };
 std::string encode_key_ring(const KeyRing& ring);
 Result<KeyRing> parse_key_ring(std::string_view text);  // fails with kCorruption
+// Returns all that looks like a key in a row that may be damaged. The keys may be unsorted, or absent. A
+// number or date that cannot be read is 0.
+KeyRing scan_key_ring(std::string_view text);
+// Returns true if a KMS has wrapped this key of `ring`, even if the id of the master key is damaged.
+bool needs_kms(const KeyRing& ring, const WrappedKey& key);
 
 // The keys that objects, or their versions after the revision `compacted`, may still need. `uses` counts the
 // current objects of each key, because an operator may have put back an object with a key that was unused.
 std::vector<WrappedKey> keys_to_keep(const KeyRing& ring, store::Revision compacted,
                                      const std::map<KeyNumber, std::int64_t>& uses);
-// Returns the ring with the keys that it has lost, as far as its copy has them. `ring` may be empty.
-KeyRing repaired_ring(KeyRing ring, bool ring_unwraps, const KeyRing& copy, bool copy_unwraps);
 // Returns the updated ring, given that all objects use its newest key at `revision`.
 KeyRing after_rewriting(KeyRing ring, store::Revision revision);
 

@@ -46,11 +46,12 @@ class Kms : public KeyWrapper {
 
   Result<std::vector<std::string>> refresh() override {
     Result<std::vector<std::string>> ids = file_->refresh();
-    const KeyRing ring = read_ring(kKeyRingKey), copy = read_ring(kKeyRingCopyKey);
+    const std::string row = read_row(kKeyRingKey), copy = read_row(kKeyRingCopyKey);
+    const KeyRing ring = parse_key_ring(row).value_or({});
     // After a failure, the current key is still reported. Otherwise this server would keep the others from
     // saving the Secrets with that key.
-    const Result<void> decrypted = decrypt_all(ring);
-    if (copy != ring) static_cast<void>(decrypt_all(copy));  // it may replace a damaged ring
+    const Result<void> decrypted = decrypt_all(row);
+    if (copy != row) static_cast<void>(decrypt_all(copy));  // it may replace a damaged ring
     {
       const std::lock_guard lock(mutex_);
       failure_ = decrypted.ok() ? "" : decrypted.error().message;
@@ -99,17 +100,24 @@ class Kms : public KeyWrapper {
   }
 
  private:
-  KeyRing read_ring(std::string_view key) const {
+  std::string read_row(std::string_view key) const {
     const Result<store::EntryPtr> row = store_.get(key);
-    return row.ok() ? parse_key_ring((*row)->value).value_or({}) : KeyRing();
+    return row.ok() ? std::string((*row)->value) : "";
   }
 
-  // Asks the plugin for the keys that are not in memory yet.
-  Result<void> decrypt_all(const KeyRing& ring) const {
-    for (const WrappedKey& key : ring.keys)
-      if (is_kms_master(ring.master) && !unwrap(ring.master, key.wrapped).ok())
-        COX_RETURN_IF_ERROR(decrypt(key.wrapped));
-    return {};
+  // Asks the plugin for the keys that are not in memory yet. One damaged key must not hide the others. It
+  // stops at the second failure, because each call may wait for its time-out.
+  Result<void> decrypt_all(std::string_view row) const {
+    const KeyRing ring = scan_key_ring(row);
+    Result<void> all;
+    for (const WrappedKey& key : ring.keys) {
+      if (!needs_kms(ring, key) || unwrap(std::string(kKmsMasterPrefix), key.wrapped).ok()) continue;
+      const Result<void> one = decrypt(key.wrapped);
+      if (one.ok()) continue;
+      if (!all.ok()) break;
+      all = one;
+    }
+    return all;
   }
 
   Error failed(std::string_view why) const {
