@@ -6,9 +6,13 @@
 namespace coxswain::memory {
 namespace {
 
-template <std::size_t kBytes>
-void copy_at(char* to, const char* from, std::size_t offset) {
-  __builtin_memcpy(to + offset, from + offset, kBytes);  // with a constant size, this is not a call
+// Copies `kBytes` at each offset. Like glibc, it reads all pieces before it writes one.
+template <std::size_t kBytes, typename... More>
+[[gnu::always_inline]] inline void copy_pieces(char* to, const char* from, std::size_t offset, More... more) {
+  char piece[kBytes];
+  __builtin_memcpy(piece, from + offset, kBytes);  // with a constant size, this is not a call
+  if constexpr (sizeof...(more) > 0) copy_pieces<kBytes>(to, from, more...);
+  __builtin_memcpy(to + offset, piece, kBytes);
 }
 
 }  // namespace
@@ -22,18 +26,12 @@ int __real_memcmp(const void* left, const void* right, std::size_t size);
 void* __wrap_memcpy(char* to, const char* from, std::size_t size) {
   if (size > 32) return __real_memcpy(to, from, size);
   if (size > 16) {
-    copy_at<16>(to, from, 0);
-    copy_at<16>(to, from, size - 16);
+    copy_pieces<16>(to, from, 0, size - 16);
   } else if (size >= 4) {
     const std::size_t last = size - 4, step = size / 8 * 4;
-    copy_at<4>(to, from, 0);
-    copy_at<4>(to, from, step);
-    copy_at<4>(to, from, last - step);
-    copy_at<4>(to, from, last);
+    copy_pieces<4>(to, from, 0, step, last - step, last);
   } else if (size > 0) {
-    copy_at<1>(to, from, 0);
-    copy_at<1>(to, from, size / 2);
-    copy_at<1>(to, from, size - 1);
+    copy_pieces<1>(to, from, 0, size / 2, size - 1);
   }
   return to;
 }

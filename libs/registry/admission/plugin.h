@@ -41,8 +41,9 @@ class Surroundings {
  public:
   explicit Surroundings(const Context& c) : context(c) {}
   virtual ~Surroundings() = default;
-  // Returns another object as it is stored now, or null if it does not exist. `resource` is the plural, and
-  // `ns` is "" for cluster scope. The result is valid until the plugin returns.
+  // Returns another object as it was stored at some time after the request arrived, or null if it does not
+  // exist. `resource` is the plural, and `ns` is "" for cluster scope. The result is valid until the plugin
+  // returns.
   virtual const json::Value* find(std::string_view group, std::string_view resource, std::string_view ns,
                                   const std::string& name) = 0;
   // All objects of a kind in a namespace, or of a cluster-wide kind. It is for kinds with few objects, such

@@ -40,8 +40,10 @@ constexpr Step kSteps[] = {hold_definition, set_defaults,  enter_namespace, muta
                            complete,        put_successor, charge_quotas,   take_claims, convert_to_storage};
 
 // The writes of a group take turns only after these steps, because a turn costs more than most other steps.
-bool is_large_step(Step step) {
-  return step == Step{set_defaults} || step == Step{mutate} || step == Step{validate};
+// All of them enter their namespaces before a plugin reads, so none sees an earlier namespace of the same
+// name.
+bool ends_turn(Step step) {
+  return step == Step{enter_namespace} || step == Step{mutate} || step == Step{validate};
 }
 
 struct RunningWrite : std::enable_shared_from_this<RunningWrite> {
@@ -63,7 +65,7 @@ struct RunningWrite : std::enable_shared_from_this<RunningWrite> {
     }
   }
 
-  // Runs up to the end of the next large step. Returns false when the attempt is over, and another thread may
+  // Runs up to the end of its turn. Returns false when the attempt is over, and another thread may
   // have taken over this write.
   bool advance() {
     api::ApiResult<void> passed;
@@ -75,8 +77,9 @@ struct RunningWrite : std::enable_shared_from_this<RunningWrite> {
       const Step step = kSteps[next_step++];
       passed = step(*passing);
       if (!passing->questions.empty()) break;
-      if (passed.ok() && is_large_step(step)) return true;
+      if (passed.ok() && ends_turn(step)) return true;
     }
+    passing->seen = &passing->own_seen;  // the attempt outlives its group
     end_attempt(std::exchange(passing, nullptr), passed);
     return false;
   }
