@@ -143,6 +143,7 @@ static bool is_zero(const std::optional<Time>& value) { return !value || value->
 
 static void read(const json::Value& value, Texts& out) {
   if (!value.is_array()) return;
+  out.clear();
   out.reserve(value.as_array().size());
   for (const json::Value& item : value.as_array()) read(item, out.emplace_back());
 }
