@@ -1,4 +1,4 @@
-"""DaemonSets and StatefulSets: their pods, a rolling update, and a rollback."""
+"""DaemonSets, StatefulSets and ReplicationControllers: their pods, a rolling update, and a rollback."""
 from cluster import check, wait_until
 from flows.manifests import namespace
 
@@ -55,7 +55,15 @@ def test_a_stateful_set_keeps_the_names_of_its_pods(c):
     wait_until("the last pod goes", 20, lambda: [p["metadata"]["name"] for p in c.pods(NS, "app=db")] == ["db-0"])
 
 
-def test_both_take_their_pods_along(c):
-    c.kubectl("delete", "daemonset/agent", "statefulset/db", "-n", NS)
-    wait_until("no pods", 30, lambda: not c.pods(NS, "app in (agent,db)"))
+def test_a_replication_controller_scales_and_replaces_its_pods(c):
+    c.apply(workload("ReplicationController", "old").replace("apps/v1", "v1").replace("{matchLabels: {app: old}}", "{app: old}"))
+    first = c.wait_ready(NS, "app=old", 1)[0]["metadata"]["name"]
+    c.kubectl("scale", "rc/old", "-n", NS, "--replicas=2")
+    c.kubectl("delete", "pod", first, "-n", NS)
+    c.wait_ready(NS, "app=old", 2)
+
+
+def test_all_take_their_pods_along(c):
+    c.kubectl("delete", "daemonset/agent", "statefulset/db", "rc/old", "-n", NS)
+    wait_until("no pods", 30, lambda: not c.pods(NS, "app in (agent,db,old)"))
     c.kubectl("delete", "namespace", NS, "--wait=false")
