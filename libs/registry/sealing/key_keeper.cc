@@ -106,6 +106,11 @@ Result<store::EntryPtr> read_ring_copy(const store::Store& store) {
   return row.value_or(nullptr);
 }
 
+bool ring_has_changed(const store::Store& store, const DataKeys& keys) {
+  const store::EntryPtr row = store.get(kKeyRingKey).value_or(nullptr);
+  return row != nullptr && row->mod_revision != keys.row->mod_revision;
+}
+
 // A member that is down has no report, and may be the only one that has the master key.
 Result<void> check_all_members_run(const store::GroupStatus& group, std::ptrdiff_t running) {
   const auto members = std::ranges::count_if(group.members, &store::MemberStatus::in_group);
@@ -210,10 +215,13 @@ Result<bool> KeyKeeper::repair_ring(const DataKeys& keys, const std::vector<std:
     return true;
   }
   if (!keys.problem && copy != nullptr && copy->value == keys.row->value) return false;
+  // After a rotation by another api-server, the copy and the Secrets are newer than `keys`.
+  if (ring_has_changed(store_, keys)) return true;
   // A server that only lacks the master key need not read all Secrets every second.
   if (keys.problem && !RingRepair(keys.row, copy, wrapper_, masters).missing_masters().empty())
     return *keys.problem;
   COX_ASSIGN_OR_RETURN(const RingRepair repair, plan_repair(keys, copy, masters));
+  if (ring_has_changed(store_, keys)) return true;
   if (!repair.is_complete())
     return not_now(
         "the key ring cannot be repaired without losing a data key: check the key file and the KMS plugin, "

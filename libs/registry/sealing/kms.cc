@@ -106,16 +106,18 @@ class Kms : public KeyWrapper {
   }
 
   // Asks the plugin for the keys that are not in memory yet. One damaged key must not hide the others. It
-  // stops at the second failure, because each call may wait for its time-out.
+  // stops at the second failure, or at once if the plugin does not answer, because each call may be slow.
   Result<void> decrypt_all(std::string_view row) const {
     const KeyRing ring = scan_key_ring(row);
     Result<void> all;
     for (const WrappedKey& key : ring.keys) {
       if (!needs_kms(ring, key) || unwrap(std::string(kKmsMasterPrefix), key.wrapped).ok()) continue;
-      const Result<void> one = decrypt(key.wrapped);
+      bool no_answer = false;
+      const Result<void> one = decrypt(key.wrapped, &no_answer);
       if (one.ok()) continue;
       if (!all.ok()) break;
       all = one;
+      if (no_answer) break;
     }
     return all;
   }
@@ -125,12 +127,15 @@ class Kms : public KeyWrapper {
                                                    " failed: " + utf8_repaired(why.substr(0, 512)));
   }
 
-  Result<std::string> call(const std::string& method, std::string message) const {
+  Result<std::string> call(const std::string& method, std::string message, bool* no_answer = nullptr) const {
     grpc::CallRequest request = options_.plugin;
     request.path = "/v2.KeyManagementService/" + method;
     request.message = std::move(message);
     request.max_message_bytes = kMostKmsAnswerBytes;
     grpc::CallAnswer answer = grpc::call_once(request);
+    if (no_answer != nullptr)
+      *no_answer =
+          answer.end.code == grpc::kGrpcDeadlineExceeded || answer.end.code == grpc::kGrpcUnavailable;
     if (answer.end.code != grpc::kGrpcOk) return failed(method + ": " + answer.end.message);
     return std::move(answer.message);
   }
@@ -186,14 +191,14 @@ class Kms : public KeyWrapper {
     return ids_;
   }
 
-  Result<void> decrypt(const std::string& wrapped) const {
+  Result<void> decrypt(const std::string& wrapped, bool* no_answer = nullptr) const {
     std::string request;
     grpc::put_field(&request, 1, field_in(wrapped, 1));
     grpc::put_field(&request, 2, make_uuid(system_random()));
     grpc::put_field(&request, 3, field_in(wrapped, 2));
     for (grpc::FieldReader reader(wrapped); reader.next();)
       if (reader.field() == 3) grpc::put_field(&request, 4, reader.bytes());
-    COX_ASSIGN_OR_RETURN(const std::string answer, call("Decrypt", std::move(request)));
+    COX_ASSIGN_OR_RETURN(const std::string answer, call("Decrypt", std::move(request), no_answer));
     pki::CipherKey key{};
     field_in(answer, 1).copy(key.data(), key.size());
     COX_ASSIGN_OR_RETURN(const std::string check, check_value_of(key));

@@ -19,9 +19,11 @@ KeyRing scan_row(const store::EntryPtr& row) {
 
 RingRepair::RingRepair(store::EntryPtr ring, store::EntryPtr copy, const KeyWrapper& wrapper,
                        const std::vector<std::string>& masters)
-    : ring_(std::move(ring)), copy_(std::move(copy)) {
-  const bool ring_first = row_parses(ring_);
-  for (const bool in_ring : {ring_first, !ring_first}) {
+    : ring_(std::move(ring)),
+      copy_(std::move(copy)),
+      ring_parses_(row_parses(ring_)),
+      copy_parses_(row_parses(copy_)) {
+  for (const bool in_ring : {ring_parses_, !ring_parses_}) {
     const KeyRing row = scan_row(in_ring ? ring_ : copy_);
     std::vector<std::string> ids = {row.master, scan_row(in_ring ? copy_ : ring_).master};
     ids.insert(ids.end(), masters.begin(), masters.end());
@@ -51,27 +53,49 @@ void RingRepair::add_secret(const store::Entry& entry) {
     return;
   const auto found = std::ranges::find_if(found_, decrypts);
   if (found == found_.end())
-    has_unreadable_ = true;
+    unreadable_.insert(*number);
   else if (!proven_.emplace(*number, found - found_.begin()).second)
     has_clash_ = true;
 }
 
+bool RingRepair::copy_is_intact_and_newer() const {
+  KeyNumber of_ring = 0, of_copy = 0;
+  for (const Found& found : found_) {
+    if (!found.in_ring && !found.plain) return false;
+    KeyNumber& newest = found.in_ring ? of_ring : of_copy;
+    newest = std::max(newest, found.key.number);
+  }
+  return copy_parses_ && of_copy > of_ring;
+}
+
+bool RingRepair::may_be_needed(const Found& found) const {
+  if (!parses(found)) return !unreadable_.empty();
+  // Other api-servers may be writing with the keys of the ring, unless it is outdated.
+  if (found.in_ring) return !unreadable_.empty() || !copy_is_intact_and_newer();
+  // If other Secrets with the same number can be read, a key with another number does not help.
+  return std::ranges::any_of(
+      unreadable_, [&](KeyNumber number) { return number == found.key.number || !proven_.contains(number); });
+}
+
 std::vector<std::string> RingRepair::missing_masters() const {
-  // Other api-servers may be writing with the keys of a ring that parses.
-  const bool ring_may_be_used = row_parses(ring_);
   std::vector<std::string> masters;
   for (const Found& found : found_) {
     const bool is_intact_somewhere = std::ranges::any_of(found_, [&](const Found& other) {
       return other.plain && other.key.number == found.key.number &&
              other.key.created_unix_ms == found.key.created_unix_ms;
     });
-    if (!is_intact_somewhere && (has_unreadable_ || (found.in_ring && ring_may_be_used)))
-      masters.push_back(found.master);
+    if (!is_intact_somewhere && may_be_needed(found)) masters.push_back(found.master);
   }
   return masters;
 }
 
-bool RingRepair::is_complete() const { return !has_clash_ && missing_masters().empty() && !chosen().empty(); }
+bool RingRepair::is_complete() const {
+  const std::map<KeyNumber, const Found*> keys = chosen();
+  if (has_clash_ || keys.empty() || !missing_masters().empty()) return false;
+  // The scan of a row that does not parse can overlook a damaged key.
+  return ring_parses_ || copy_parses_ ||
+         std::ranges::all_of(unreadable_, [&](KeyNumber number) { return keys.contains(number); });
+}
 
 const RingRepair::Found* RingRepair::newest_intact() const {
   const Found* newest = nullptr;
@@ -86,9 +110,16 @@ std::map<KeyNumber, const RingRepair::Found*> RingRepair::chosen() const {
   // A key also keeps its recorded number, for old versions and for the clients that are writing with it. A
   // copy from before a change of the master key brings back no unused keys.
   const Found* newest = newest_intact();
-  for (const Found& found : found_)
-    if (found.plain && found.key.number != 0 && (found.in_ring || found.master == newest->master))
+  // Nor does an outdated ring, because a KMS may no longer wrap with the master key of the copy.
+  const bool keeps_ring = !copy_is_intact_and_newer() || !is_kms_master(newest->master);
+  for (const Found& found : found_) {
+    // A damaged number must not make a retired key the newest.
+    const auto is_same = [&](const auto& key) { return key.second->plain == found.plain; };
+    if (!parses(found) && std::ranges::any_of(keys, is_same)) continue;
+    if (found.plain && found.key.number != 0 &&
+        ((found.in_ring && keeps_ring) || found.master == newest->master))
       keys.emplace(found.key.number, &found);
+  }
   return keys;
 }
 
@@ -100,6 +131,10 @@ DataKeys RingRepair::result(std::int64_t now_unix_ms) const {
     WrappedKey& key = keys.ring.keys.emplace_back(found->key);
     key.number = number;
     if (found->master != keys.ring.master) key.wrapped.clear();
+    // A KMS wraps only with its current key, which may be a later one.
+    for (const Found& other : found_)
+      if (key.wrapped.empty() && other.plain == found->plain && other.master == keys.ring.master)
+        key.wrapped = other.key.wrapped;
     if (key.created_unix_ms < kEarliestKeyDateMs) key.created_unix_ms = now_unix_ms;
     if (proven_.contains(number)) key.unused_since = 0;
   }

@@ -2,6 +2,8 @@
 // intact if any master key unwraps it, and its number is the one in the Secrets that it decrypts. Pure.
 #pragma once
 
+#include <set>
+
 #include "libs/registry/sealing/data_keys.h"
 
 namespace coxswain::registry::sealing {
@@ -36,13 +38,18 @@ class RingRepair {
     std::string master;
     std::optional<pki::CipherKey> plain;
   };
+  bool parses(const Found& found) const { return found.in_ring ? ring_parses_ : copy_parses_; }
+  bool copy_is_intact_and_newer() const;
+  bool may_be_needed(const Found& found) const;
   const Found* newest_intact() const;
   std::map<KeyNumber, const Found*> chosen() const;
 
   store::EntryPtr ring_, copy_;
+  bool ring_parses_, copy_parses_;
   std::vector<Found> found_;                 // those of the ring come first, if it parses
   std::map<KeyNumber, std::size_t> proven_;  // the place in `found_` of the key that decrypts such Secrets
-  bool has_unreadable_ = false, has_clash_ = false;
+  std::set<KeyNumber> unreadable_;           // the numbers in the Secrets that no key decrypts
+  bool has_clash_ = false;
 };
 
 }  // namespace coxswain::registry::sealing
