@@ -1,6 +1,6 @@
 coxswain_library(base SRCS base/address_group.cc base/base.cc base/clock.cc base/crash.cc base/descriptors.cc base/ipv4.cc base/own_addresses.cc base/passed_sockets.cc base/run_program.cc base/signals.cc base/sleep.cc base/strings.cc base/text_map.cc base/version.cc)
 set_source_files_properties(base/version.cc PROPERTIES COMPILE_DEFINITIONS COXSWAIN_VERSION="v${PROJECT_VERSION}")
-coxswain_library(json SRCS json/identity.cc json/json.cc json/compact_writer.cc json/members.cc json/string_list.cc DEPS cox_base)
+coxswain_library(json SRCS json/identity.cc json/json.cc json/compact_writer.cc json/members.cc json/object.cc json/string_list.cc DEPS cox_base)
 coxswain_folder(flags flags DEPS cox_base TEST flags_test)
 coxswain_library(metrics SRCS metrics/metrics.cc)
 coxswain_library(log SRCS log/log.cc log/contain.cc DEPS cox_base PRIVATE_DEPS fmt::fmt)
