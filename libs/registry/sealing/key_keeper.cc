@@ -483,7 +483,7 @@ Result<KeyStatus> KeyKeeper::status() {
     if (!all.ok() && all.error().code == ErrorCode::kConflict) status.problem = all.error().message;
   }
   if (status.problem.empty()) {
-    const Result<std::int64_t> unreadable = delete_unreadable(*keys, /*dry_run=*/true, {});
+    const Result<std::int64_t> unreadable = delete_unreadable(*keys, INT64_MAX, /*dry_run=*/true, {});
     // After a concurrent rotation, Secrets have a key that `keys` lacks.
     if (unreadable.value_or(0) > 0 && keys_.get().value_or(nullptr) == keys)
       status.problem = std::to_string(*unreadable) +
@@ -520,15 +520,16 @@ Result<store::Txn> KeyKeeper::drop_damaged_rows(const DataKeys& keys) {
                        store_.range({.prefix = std::string(kDamagedRingPrefix), .limit = kBatchValues}));
   store::Txn txn;
   if (rows.entries.empty()) return txn;
-  COX_ASSIGN_OR_RETURN(const std::int64_t unreadable, delete_unreadable(keys, /*dry_run=*/true, {}));
+  COX_ASSIGN_OR_RETURN(const std::int64_t unreadable,
+                       delete_unreadable(keys, INT64_MAX, /*dry_run=*/true, {}));
   if (unreadable > 0) return txn;
   for (const store::EntryPtr& row : rows.entries)
     txn.ops.push_back({store::Op::Type::kDelete, std::string(row->key), {}});
   return txn;
 }
 
-Result<std::int64_t> KeyKeeper::delete_unreadable(const DataKeys& keys, bool dry_run,
-                                                  const std::stop_token& stop) {
+Result<std::int64_t> KeyKeeper::delete_unreadable(const DataKeys& keys, store::Revision examined,
+                                                  bool dry_run, const std::stop_token& stop) {
   std::int64_t count = 0;
   for (Cursor cursor;;) {
     COX_ASSIGN_OR_RETURN(const std::vector<store::EntryPtr> entries, read_some(cursor));
@@ -541,6 +542,7 @@ Result<std::int64_t> KeyKeeper::delete_unreadable(const DataKeys& keys, bool dry
       // Other errors may be temporary, and say nothing about the value.
       if (plain.error().code != ErrorCode::kCorruption && plain.error().code != ErrorCode::kCompacted)
         return plain.error();
+      if (entry->mod_revision > examined) return ring_keeps_changing();
       txns.push_back({{keys.unchanged(), {std::string(entry->key), entry->mod_revision}},
                       {{store::Op::Type::kDelete, std::string(entry->key), {}}},
                       true});
@@ -611,12 +613,14 @@ Result<std::int64_t> KeyKeeper::reset(bool dry_run, const std::stop_token& stop)
   const Result<std::vector<std::string>> masters = refresh();
   if (!masters.ok()) return not_now(masters.error().message);
   COX_RETURN_IF_ERROR(catch_up_with(store_, stop));
+  const store::Revision examined = store_.revision();
   COX_ASSIGN_OR_RETURN(const DataKeysPtr keys, keys_.get());
   COX_ASSIGN_OR_RETURN(const store::EntryPtr copy, read_ring_copy(store_));
   COX_ASSIGN_OR_RETURN(const RingRepair repair, plan_repair(*keys, copy, *masters));
-  COX_RETURN_IF_ERROR(check_keys_are_lost(*keys, repair, *masters));
+  if (const Result<void> lost = check_keys_are_lost(*keys, repair, *masters); !lost.ok())
+    return keys->row != nullptr && ring_has_changed(store_, *keys) ? ring_keeps_changing() : lost.error();
   const DataKeys usable = repair.result(system_clock().unix_ms());
-  COX_ASSIGN_OR_RETURN(const std::int64_t count, delete_unreadable(usable, dry_run, stop));
+  COX_ASSIGN_OR_RETURN(const std::int64_t count, delete_unreadable(usable, examined, dry_run, stop));
   if (dry_run) return count;
   COX_ASSIGN_OR_RETURN(const bool added, add_key(usable, std::max(keys->newest(), usable.newest()),
                                                  masters->front(), stop, repair.keep_damaged_rows()));

@@ -118,7 +118,9 @@ class KeyKeeper {
   // Returns a transaction that deletes the damaged rows that repairs have kept. It is empty while a Secret
   // cannot be decrypted.
   Result<store::Txn> drop_damaged_rows(const DataKeys& keys);
-  Result<std::int64_t> delete_unreadable(const DataKeys& keys, bool dry_run, const std::stop_token& stop);
+  // Fails if such a Secret was written after the revision `examined`, because its key may exist.
+  Result<std::int64_t> delete_unreadable(const DataKeys& keys, store::Revision examined, bool dry_run,
+                                         const std::stop_token& stop);
   Result<ValueCounts> count_values() const;
   // Returns the next few entries, and advances the cursor. The result is empty at the end.
   Result<std::vector<store::EntryPtr>> read_some(Cursor& cursor) const;

@@ -71,7 +71,7 @@ bool RingRepair::copy_is_intact_and_newer() const {
 bool RingRepair::may_be_needed(const Found& found) const {
   if (!parses(found)) return !unreadable_.empty();
   // Other api-servers may be writing with the keys of the ring, unless it is outdated.
-  if (found.in_ring) return !unreadable_.empty() || !copy_is_intact_and_newer();
+  if (found.in_ring && !copy_is_intact_and_newer()) return true;
   // If other Secrets with the same number can be read, a key with another number does not help.
   return std::ranges::any_of(
       unreadable_, [&](KeyNumber number) { return number == found.key.number || !proven_.contains(number); });
@@ -92,6 +92,9 @@ std::vector<std::string> RingRepair::missing_masters() const {
 bool RingRepair::is_complete() const {
   const std::map<KeyNumber, const Found*> keys = chosen();
   if (has_clash_ || keys.empty() || !missing_masters().empty()) return false;
+  // Dropping a newer key would undo a rotation, even if no Secret has that key yet.
+  for (const Found& found : found_)
+    if (!found.plain && parses(found) && found.key.number > keys.rbegin()->first) return false;
   // The scan of a row that does not parse can overlook a damaged key.
   return ring_parses_ || copy_parses_ ||
          std::ranges::all_of(unreadable_, [&](KeyNumber number) { return keys.contains(number); });

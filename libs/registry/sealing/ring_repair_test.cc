@@ -197,7 +197,7 @@ TEST_CASE_METHOD(Sealing, "the copy replaces an outdated ring whose master key i
   CHECK(reads("a/b", "text"));
 }
 
-TEST_CASE("a damaged Secret does not make the retired key of an outdated copy needed", "[repair]") {
+TEST_CASE("a damaged Secret does not make the retired key of an outdated row needed", "[repair]") {
   KmsPlugin plugin;
   Sealing s;
   plugin.restart(s);
@@ -211,10 +211,11 @@ TEST_CASE("a damaged Secret does not make the retired key of an outdated copy ne
   std::string damaged = s.stored("a/c");
   damaged.back() ^= 1;
   s.put_raw(kSecrets + "a/c", damaged);
-  s.put_raw(kCopy, outdated);
+  const KeyRing good = s.ring();
+  s.put_raw(GENERATE(as<std::string>(), kRing, kCopy), outdated);
   plugin.oldest = 2;
   plugin.restart(s);
-  CHECK(both_rows_become(s, s.ring()));
+  CHECK(both_rows_become(s, good));
   CHECK(deleted_by_reset(s) == 1);
   CHECK(s.reads("a/b", "text"));
 }
@@ -269,6 +270,19 @@ TEST_CASE_METHOD(Sealing, "a repair is incomplete if the scan overlooks the key 
   CHECK(repair.is_complete());
   repair.add_secret(*raw->get(kSecrets + "a/b").value());
   CHECK_FALSE(repair.is_complete());
+}
+
+TEST_CASE_METHOD(Sealing, "a repair does not drop a newer key that no Secret has yet", "[repair]") {
+  write("keys", key_line('a'));
+  start();
+  put("a/b", "text");
+  const store::EntryPtr outdated = raw->get(kRing).value();
+  write("keys", key_line('n') + key_line('a'));
+  rotate();
+  write("other", key_line('a'));
+  const auto wrapper = open_key_file(dir + "/other", "");
+  CHECK_FALSE(
+      RingRepair(outdated, raw->get(kCopy).value(), *wrapper, wrapper->refresh().value()).is_complete());
 }
 
 TEST_CASE_METHOD(Sealing, "a KMS that does not answer is asked for only one key", "[repair]") {
