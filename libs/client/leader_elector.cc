@@ -231,13 +231,17 @@ void LeaderElector::release() {
 }
 
 bool LeaderElector::keep_renewing(const std::stop_token& stop) {
-  std::int64_t due_ms = renewed_ms_ + options_.retry_period_ms;
+  // The daemons of one machine renew at the same moments, so an idle api-server wakes and syncs less often.
+  const auto next_renewal_ms = [&] {
+    return (renewed_ms_ / options_.retry_period_ms + 1) * options_.retry_period_ms;
+  };
+  std::int64_t due_ms = next_renewal_ms();
   while (sleep_for_ms(std::max<std::int64_t>(due_ms - clock_.now_ms(), 0), stop)) {
     const std::int64_t until_ms = renewed_ms_ + options_.retry_period_ms + options_.renew_deadline_ms;
     const std::int64_t began_ms = clock_.now_ms();
     if (began_ms >= until_ms) return false;
     if (try_until(until_ms, stop)) {
-      due_ms = renewed_ms_ + options_.retry_period_ms;
+      due_ms = next_renewal_ms();
     } else if (observed_.holder != options_.identity && !observed_.holder.empty()) {
       return false;
     } else {

@@ -5,8 +5,9 @@
 // one retry period late, waits for the lease duration, and then needs two calls. Flags can set upstream's 15
 // s, 10 s and 2 s.
 //
-// A renewal is due one retry period after the last one, and has the whole renew deadline, as in client-go. So
-// a leader stops 1.5 + 6 s after its last renewal at the latest, before another candidate may take the lease.
+// A renewal is due at most one retry period after the last one, and has the whole renew deadline, as in
+// client-go. So a leader stops 1.5 + 6 s after its last renewal at the latest, before another candidate may
+// take the lease.
 //
 // Clocks of candidates are never compared: a candidate measures, on its own monotonic clock, how long
 // the record has not changed.

@@ -1,6 +1,7 @@
 #include "libs/daemon/daemon.h"
 
 #include <malloc.h>
+#include <pthread.h>
 #include <sys/prctl.h>
 #include <unistd.h>
 
@@ -16,6 +17,7 @@
 #include "libs/common/base/crash.h"
 #include "libs/common/base/descriptors.h"
 #include "libs/common/base/signals.h"
+#include "libs/common/base/sleep.h"
 #include "libs/common/log/log.h"
 #include "libs/common/metrics/metrics.h"
 #include "libs/daemon/health.h"
@@ -28,27 +30,17 @@ int fail(const DaemonOptions& options, const Error& error) {
   return 1;
 }
 
-// Once a minute, returns free memory to the system, such as memory left over from startup or a burst of work.
-void return_free_memory(std::int64_t ticks) {
-  constexpr std::int64_t kEveryTicks = 300, kFirstTick = 50;
-  if (ticks % kEveryTicks == kFirstTick) malloc_trim(0);
-}
-
-// Waits for SIGTERM or SIGINT, and ends the process if the body does not return in time.
+// Waits for SIGTERM or SIGINT, and ends the process if the body does not return in time. Meanwhile it returns
+// free memory to the system once a minute, such as memory left over from startup or a burst of work.
 void watch_signals(Daemon& daemon, const DaemonOptions& options, const sigset_t& signals,
                    std::stop_token done) {
-  const timespec tick{0, 200'000'000};
-  std::int64_t waited_ms = 0;
-  for (std::int64_t ticks = 0; !done.stop_requested(); ++ticks) {
-    return_free_memory(ticks);
-    if (sigtimedwait(&signals, nullptr, &tick) > 0) {
-      log_info("stopping", {{"daemon", options.name}});
-      daemon.request_stop();
-    }
-    if (!daemon.stop_token().stop_requested()) continue;
-    waited_ms += 200;
-    if (waited_ms > options.stop_grace_ms) _exit(0);
-  }
+  const auto wake = [self = pthread_self()] { pthread_kill(self, SIGTERM); };  // the signal is blocked
+  const std::stop_callback on_done(done, wake), on_stop(daemon.stop_token(), wake);
+  for (timespec wait{10, 0}; sigtimedwait(&signals, nullptr, &wait) < 0; wait.tv_sec = 60) malloc_trim(0);
+  if (done.stop_requested()) return;
+  log_info("stopping", {{"daemon", options.name}});
+  daemon.request_stop();
+  if (sleep_for_ms(options.stop_grace_ms, done)) _exit(0);
 }
 
 }  // namespace
