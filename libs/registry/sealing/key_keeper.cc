@@ -227,6 +227,13 @@ Result<bool> KeyKeeper::repair_ring(const DataKeys& keys, const std::vector<std:
         "the key ring cannot be repaired without losing a data key: check the key file and the KMS plugin, "
         "and then see what `coxctl store keys reset` says without --yes");
   DataKeys repaired = repair.result(system_clock().unix_ms());
+  if (keys.problem && repaired.ring.master != keys.ring.master) {
+    COX_ASSIGN_OR_RETURN(const std::vector<LiveServer> servers, others());
+    for (const LiveServer& server : servers)
+      if (!server.in_use.empty() && server.in_use == keys.ring.master)
+        return not_now("the key ring is outdated, but the api-server " + server.address +
+                       " still writes with it: give that api-server the master key " + repaired.ring.master);
+  }
   for (WrappedKey& key : repaired.ring.keys) {
     if (!key.wrapped.empty()) continue;
     COX_ASSIGN_OR_RETURN(key.wrapped, wrapper_.wrap(repaired.ring.master, repaired.keys.at(key.number)));
@@ -567,7 +574,7 @@ Result<void> KeyKeeper::check_keys_are_lost(const DataKeys& keys, const RingRepa
     return not_now(
         "Secrets use two data keys with the same number: save and delete the Secrets that can be read, run "
         "this command again, and then create them again. Or restore a snapshot");
-  const std::vector<std::string> missing = repair.missing_masters();
+  std::vector<std::string> missing = repair.missing_masters();
   if (std::ranges::any_of(missing, is_kms_master)) {
     if (keys.problem && keys.problem->code == ErrorCode::kUnavailable) return *keys.problem;
     if (std::ranges::any_of(masters, is_kms_master))
@@ -579,6 +586,7 @@ Result<void> KeyKeeper::check_keys_are_lost(const DataKeys& keys, const RingRepa
           "Secrets may need a master key in a KMS: start this api-server with --kms-endpoint and a working "
           "plugin. If that key is destroyed, start it with --kms-key-is-lost instead");
   }
+  std::ranges::move(repair.masters_of_newer_keys(), std::back_inserter(missing));
   COX_ASSIGN_OR_RETURN(const std::vector<LiveServer> servers, others());
   const bool has_key = has_master(masters, keys.ring.master) && wrapper_.last_check().ok();
   for (const LiveServer& server : servers) {
@@ -622,7 +630,7 @@ Result<std::int64_t> KeyKeeper::reset(bool dry_run, const std::stop_token& stop)
   const DataKeys usable = repair.result(system_clock().unix_ms());
   COX_ASSIGN_OR_RETURN(const std::int64_t count, delete_unreadable(usable, examined, dry_run, stop));
   if (dry_run) return count;
-  COX_ASSIGN_OR_RETURN(const bool added, add_key(usable, std::max(keys->newest(), usable.newest()),
+  COX_ASSIGN_OR_RETURN(const bool added, add_key(usable, std::max(repair.highest_number(), usable.newest()),
                                                  masters->front(), stop, repair.keep_damaged_rows()));
   if (!added) return ring_keeps_changing();
   return count;

@@ -89,12 +89,26 @@ std::vector<std::string> RingRepair::missing_masters() const {
   return masters;
 }
 
+std::vector<std::string> RingRepair::masters_of_newer_keys() const {
+  const std::map<KeyNumber, const Found*> keys = chosen();
+  const KeyNumber newest = keys.empty() ? 0 : keys.rbegin()->first;
+  std::vector<std::string> masters;
+  for (const Found& found : found_)
+    if (!found.plain && parses(found) && found.key.number > newest) masters.push_back(found.master);
+  return masters;
+}
+
+KeyNumber RingRepair::highest_number() const {
+  KeyNumber highest = 0;
+  for (const Found& found : found_)
+    if (parses(found)) highest = std::max(highest, found.key.number);
+  return highest;
+}
+
 bool RingRepair::is_complete() const {
   const std::map<KeyNumber, const Found*> keys = chosen();
   if (has_clash_ || keys.empty() || !missing_masters().empty()) return false;
-  // Dropping a newer key would undo a rotation, even if no Secret has that key yet.
-  for (const Found& found : found_)
-    if (!found.plain && parses(found) && found.key.number > keys.rbegin()->first) return false;
+  if (!masters_of_newer_keys().empty()) return false;
   // The scan of a row that does not parse can overlook a damaged key.
   return ring_parses_ || copy_parses_ ||
          std::ranges::all_of(unreadable_, [&](KeyNumber number) { return keys.contains(number); });

@@ -192,7 +192,14 @@ TEST_CASE_METHOD(Sealing, "the copy replaces an outdated ring whose master key i
   REQUIRE(good.keys.front().number == 2);
   put_raw(kRing, outdated);
   write("keys", key_line('n'));
-  start();
+  SECTION("at once") { start(); }
+  SECTION("but not while another api-server writes with that ring") {
+    add_server("b", std::vector{id_of('a')}, /*check_fails=*/false, /*in_use=*/id_of('a'));
+    start({.server = "a"});
+    std::this_thread::sleep_for(std::chrono::milliseconds(1500));  // the keeper tries once a second
+    CHECK(encode_key_ring(ring()) == outdated);
+    add_server("b", std::vector{id_of('n')});
+  }
   CHECK(both_rows_become(*this, good));
   CHECK(reads("a/b", "text"));
 }
@@ -277,12 +284,41 @@ TEST_CASE_METHOD(Sealing, "a repair does not drop a newer key that no Secret has
   start();
   put("a/b", "text");
   const store::EntryPtr outdated = raw->get(kRing).value();
+  const std::string with_first_key = stored("a/b");
   write("keys", key_line('n') + key_line('a'));
   rotate();
   write("other", key_line('a'));
   const auto wrapper = open_key_file(dir + "/other", "");
   CHECK_FALSE(
       RingRepair(outdated, raw->get(kCopy).value(), *wrapper, wrapper->refresh().value()).is_complete());
+
+  stop_server(*this);
+  put_raw(kRing, std::string(outdated->value));
+  put_raw(kSecrets + "a/b", with_first_key);
+  write("keys", key_line('a'));
+  start({.server = "a"});
+  SECTION("a reset refuses if another api-server has its master key") {
+    add_server("b", std::vector{id_of('n'), id_of('a')});
+    CHECK(fails_with(sealed->keeper().reset(false, {}), ErrorCode::kConflict, "is not lost"));
+  }
+  SECTION("a reset does not use its number again") {
+    CHECK(deleted_by_reset(*this) == 0);
+    CHECK(ring().keys.back().number == 3);
+  }
+  SECTION("it is used when its master key returns") {
+    write("keys", key_line('n') + key_line('a'));
+    CHECK(soon([&] { return key_number_of(stored("a/b")) == 2; }));
+  }
+}
+
+TEST_CASE_METHOD(Sealing, "a reset does not delete a Secret that is written meanwhile", "[repair]") {
+  start();
+  put("a/b", "text");
+  // The value belongs to another name, so it cannot be decrypted.
+  Borrowed::before_copy = [&] { put_raw(kSecrets + "a/c", stored("a/b")); };
+  CHECK(fails_with(sealed->keeper().reset(false, {}), ErrorCode::kConflict, "try again"));
+  Borrowed::before_copy = nullptr;
+  CHECK(deleted_by_reset(*this) == 1);
 }
 
 TEST_CASE_METHOD(Sealing, "a KMS that does not answer is asked for only one key", "[repair]") {

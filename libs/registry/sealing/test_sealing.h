@@ -119,12 +119,12 @@ struct Sealing {
   }
   // Another api-server, which has these master keys.
   void add_server(const std::string& address, const std::optional<std::vector<std::string>>& masters,
-                  bool check_fails = false) const {
+                  bool check_fails = false, const std::string& in_use = "") const {
     const std::string lease = std::string(registry::kServerLeasePrefix) + address;
     put_raw(lease, "{}");
     if (masters)
       put_raw(std::string(kReportPrefix) + address,
-              encode_report(raw->get(lease).value()->create_revision, *masters, "", check_fails));
+              encode_report(raw->get(lease).value()->create_revision, *masters, in_use, check_fails));
   }
 
   std::string dir = std::filesystem::temp_directory_path() / "coxswain-sealing-XXXXXX";
