@@ -20,6 +20,8 @@ struct Http2ClientSession::Callbacks : http2::CallbacksOf<Http2ClientSession> {
     bytes += sizeof(Header) + name_size + value_size;
     if (bytes > kMostHeaderBytes) return NGHTTP2_ERR_CALLBACK_FAILURE;
     const std::string_view key = http2::text_of(name, name_size), text = http2::text_of(value, value_size);
+    // nghttp2 takes a status such as 051 for a final answer, but on_frame() would drop it as an interim one.
+    if (key == ":status" && text.starts_with('0')) return NGHTTP2_ERR_CALLBACK_FAILURE;
     return run(owner, [&](Http2ClientSession& self) {
       if (key == ":status")
         self.head_.status = static_cast<int>(parse_int64(text).value_or(0));
