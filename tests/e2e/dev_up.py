@@ -14,6 +14,7 @@ import socket
 import subprocess
 import sys
 import tempfile
+import time
 
 HERE = pathlib.Path(__file__).resolve().parent
 ROOT = HERE.parents[1]
@@ -138,6 +139,24 @@ def settled(dev):
         return False
     ready = all(status["ready"] for pod in pods for status in pod["status"].get("containerStatuses", [{"ready": False}]))
     return ready and sorted(dev.containers()) == before
+
+
+def test_the_idle_control_plane_is_small(dev):
+    """The goals are 100 MiB and 1 % of a core (docs/benchmarks.md). The limits are higher, because this machine may be busy."""
+    pids = [dev.pids()[name].split()[0] for name in ("api-server", "scheduler", "controller-manager", "cloud-controller-manager")]
+
+    def total(*columns):
+        return sum(int(pathlib.Path(f"/proc/{pid}/stat").read_text().split()[column]) for pid in pids for column in columns)
+
+    def is_small():
+        utime, stime, rss, seconds = 13, 14, 23, 10
+        before = total(utime, stime)
+        time.sleep(seconds)
+        percent = (total(utime, stime) - before) / os.sysconf("SC_CLK_TCK") / seconds * 100
+        mib = total(rss) * os.sysconf("SC_PAGE_SIZE") / 2**20
+        print(f"  {mib:.1f} MiB and {percent:.1f} % of a core", flush=True)
+        return mib <= 105 and percent <= 1.5
+    wait_until("the control plane takes at most 105 MiB and 1.5 % of a core", 120, is_small)
 
 
 def test_up_again_changes_nothing(dev):

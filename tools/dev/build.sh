@@ -28,12 +28,14 @@ build_configure() {  # build_configure DIR [cmake options...]
 }
 
 build_run() {  # build_run DIR [targets...]
-  local dir=$1 log status
+  local dir=$1 log status jobs=()
   shift
+  # Ninja would run three compilers on two cores. Two compilers that share a core take about 5 % more processor time.
+  [ "$(nproc)" != 2 ] || jobs=(-j2)
   log=$(mktemp)
   set +e
   # Only the status lines of ninja are shown. The log keeps everything, in case the build fails.
-  NINJA_STATUS='@%f/%t ' as_builder ninja -C "$dir" "$@" 2>&1 | tee "$log" | show_progress 'compiling ' '^@'
+  NINJA_STATUS='@%f/%t ' as_builder ninja -C "$dir" "${jobs[@]}" "$@" 2>&1 | tee "$log" | show_progress 'compiling ' '^@'
   status=${PIPESTATUS[0]}
   set -e
   if [ "$status" != 0 ]; then

@@ -212,7 +212,7 @@ cluster_up() {
   STEPS=$((3 + nodes + $(daemons | wc -l)))
   stage "packages"
   # The build begins on one core, so it can overlap with the installation. build_cluster continues it, and reports its errors.
-  if [ -z "${AS_BUILT:-}" ] && [ -n "$(packages_missing)" ]; then packages_install build_all cox_json; else stage_done; fi
+  if [ -z "${AS_BUILT:-}" ] && [ -n "$(packages_missing)" ]; then packages_install build_all cox_kubeconfig cox_flags cox_pki; else stage_done; fi
   stage "build"
   if [ -z "${AS_BUILT:-}" ]; then build_cluster; else stage_done "the last one"; fi
   stage "container runtime"
@@ -275,7 +275,7 @@ stop_unwanted() {
 build_cluster() {
   local since=$SECONDS
   [ -x "$BUILD_DIR/bin/api-server" ] ||
-    printf 'for the first time: 4 to 10 minutes on 2 cores, 350 MB in %s' "$BUILD_DIR"
+    printf 'for the first time: about 8 minutes on 2 slow cores, 350 MB in %s' "$BUILD_DIR"
   say ""
   # shellcheck disable=SC2086
   build_all $PROGRAMS
@@ -296,6 +296,8 @@ Try:
   export KUBECONFIG=$conf
   $kubectl get pods -A -o wide
 $(example_commands "$kubectl" | sed 's/^/  /')
+
+For an Ingress, a database with storage and a scheduled job, see examples/shop and "What can I try next?" in README.md.
 TEXT
   [ "$kubectl" = kubectl ] || say "(kubectl is not installed. coxctl has get, describe, apply, delete, logs, scale and top.)"
 }

@@ -1,6 +1,6 @@
 // A write copies and compares thousands of short texts. For these, the indirect call into glibc costs more
-// than the work. The linker's option
-// --wrap sends the program's calls here first (decision 0063). Shared libraries are not affected.
+// than the work. The linker's option --wrap sends the program's calls here first (decision 0063).
+// Shared libraries are not affected.
 #include <cstddef>
 
 namespace coxswain::memory {

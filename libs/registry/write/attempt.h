@@ -52,8 +52,8 @@ struct Attempt {
     bool applied = false;             // the write is a server-side apply
   } managers;
   SeenObjects own_seen;
-  SeenObjects* seen =
-      &own_seen;  // while the attempt is in a group (commit_group.h), it uses those of the group
+  // While the attempt is in a group (commit_group.h), this points to the objects of the group.
+  SeenObjects* seen = &own_seen;
 
   const api::schema::Resource& resource() const { return *call.resource; }
   const Strategy& strategy() const { return *call.strategy; }

@@ -39,10 +39,10 @@ using Step = api::ApiResult<void> (*)(Attempt&);
 constexpr Step kSteps[] = {hold_definition, set_defaults,  enter_namespace, mutate,      validate,
                            complete,        put_successor, charge_quotas,   take_claims, convert_to_storage};
 
-// The writes of a group take turns only after these steps, because a turn costs more than most other steps.
-// All of them enter their namespaces before a plugin reads, so none sees an earlier namespace of the same
-// name.
-bool ends_turn(Step step) {
+// A group switches to its next write only after these steps, because a switch costs more than most other
+// steps. All writes enter their namespaces before a plugin reads, so none sees an earlier namespace of the
+// same name.
+bool pauses_after(Step step) {
   return step == Step{enter_namespace} || step == Step{mutate} || step == Step{validate};
 }
 
@@ -65,7 +65,7 @@ struct RunningWrite : std::enable_shared_from_this<RunningWrite> {
     }
   }
 
-  // Runs up to the end of its turn. Returns false when the attempt is over, and another thread may
+  // Runs up to the next pause. Returns false when the attempt is over, and another thread may
   // have taken over this write.
   bool advance() {
     api::ApiResult<void> passed;
@@ -77,7 +77,7 @@ struct RunningWrite : std::enable_shared_from_this<RunningWrite> {
       const Step step = kSteps[next_step++];
       passed = step(*passing);
       if (!passing->questions.empty()) break;
-      if (passed.ok() && ends_turn(step)) return true;
+      if (passed.ok() && pauses_after(step)) return true;
     }
     passing->seen = &passing->own_seen;  // the attempt outlives its group
     end_attempt(std::exchange(passing, nullptr), passed);
