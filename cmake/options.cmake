@@ -58,8 +58,9 @@ if(COXSWAIN_SANITIZE OR COXSWAIN_FUZZ)
   add_compile_options(-fno-omit-frame-pointer)  # sanitizers record stacks through them
 endif()
 if(COXSWAIN_FUZZ)  # the fuzzer must see the branches and memory accesses of the libraries, and not only those of its targets
-  add_compile_options($<$<COMPILE_LANGUAGE:CXX>:-fsanitize=fuzzer-no-link,address>)
-  add_link_options($<$<LINK_LANGUAGE:CXX>:-fsanitize=fuzzer-no-link,address>)
+  set(checks -fsanitize=fuzzer-no-link,address,signed-integer-overflow,integer-divide-by-zero,float-cast-overflow,shift)
+  add_compile_options("$<$<COMPILE_LANGUAGE:CXX>:${checks};-O1;-D_GLIBCXX_ASSERTIONS>")
+  add_link_options($<$<LINK_LANGUAGE:CXX>:${checks}>)
 elseif(COXSWAIN_SANITIZE STREQUAL "address")
   add_compile_options(-fsanitize=address,undefined -fno-sanitize-recover=undefined)
   add_link_options(-fsanitize=address,undefined)

@@ -292,9 +292,10 @@ void Proxy::collect(std::int64_t now_ms) {
 void Proxy::forget_udp() {
   if (!udp_to_forget_) return;
   std::map<Destination, std::pair<const ServicePlan*, const PortPlan*>> known;
-  for (const auto& [name, plan] : ruleset_.plans()) {
+  for (const auto& named : ruleset_.plans()) {
+    const ServicePlan* plan = named.second.get();
     each_udp_destination(*plan, [&](const Destination& where, const PortPlan& port) {
-      known.try_emplace(where, plan.get(), &port);
+      known.try_emplace(where, plan, &port);
     });
   }
   const auto is_stale = [&](const Destination& where, const netfilter::Flow& flow) {

@@ -63,22 +63,30 @@ test_e2e() {
   return "$code"
 }
 
-test_fuzz() {
-  local seconds=${1:-} dir=$COXSWAIN_ROOT/build-fuzz target name
-  [[ "$seconds" =~ ^[0-9]+$ ]] || fail "usage: ./dev fuzz SECONDS"
+test_fuzz() {  # test_fuzz SECONDS [TARGET...]
+  local seconds=${1:-} dir=$COXSWAIN_ROOT/build-fuzz names=("${@:2}") name
+  [[ "$seconds" =~ ^[1-9][0-9]*$ ]] || fail "usage: ./dev fuzz SECONDS [TARGET...]"
   command -v clang++ >/dev/null || fail "fuzzing needs clang: apt-get install clang libclang-rt-14-dev"
   mkdir -p "$dir"
   build_configure "$dir" -DCMAKE_CXX_COMPILER=clang++ -DCMAKE_C_COMPILER=clang -DCOXSWAIN_FUZZ=ON \
-    -DCOXSWAIN_WERROR=OFF -DCMAKE_BUILD_TYPE=Release -DCMAKE_DISABLE_PRECOMPILE_HEADERS=ON -DCOXSWAIN_UNITS=OFF
-  build_run "$dir" coxswain_fuzz_targets
-  for target in "$dir"/tests/*_fuzz; do
-    name=$(basename "$target")
+    -DCOXSWAIN_WERROR=OFF -DCMAKE_BUILD_TYPE=Release -DCMAKE_DISABLE_PRECOMPILE_HEADERS=ON
+  build_run "$dir" "${names[@]:-coxswain_fuzz_targets}"
+  [ ${#names[@]} -gt 0 ] || names=("$dir"/tests/*_fuzz)
+  for name in "${names[@]##*/}"; do
     say "fuzzing $name for $seconds s"
-    mkdir -p "$dir/corpus/$name"
-    "$target" -max_total_time="$seconds" -max_len=131072 -timeout=10 -rss_limit_mb=2048 -print_final_stats=0 \
-      -artifact_prefix="$dir/$name-" "$dir/corpus/$name" "tests/fuzz/corpus/$name" 2>&1 | tail -2
-    [ "${PIPESTATUS[0]}" = 0 ] || fail "$name found a failing input: see $dir/$name-*"
+    # Small inputs find branches quickly. Large ones then show slow code (tests/fuzz/grow.h).
+    COXSWAIN_FUZZ_SMALL=1 run_fuzzer "$dir" "$name" -max_total_time=$((seconds - seconds / 4)) -max_len=8192
+    run_fuzzer "$dir" "$name" -max_total_time=$((seconds / 4 + 1)) -max_len=131072
   done
+}
+
+run_fuzzer() {  # run_fuzzer DIR TARGET OPTION...
+  local dir=$1 name=$2
+  mkdir -p "$dir/corpus/$name"
+  # In large targets, libFuzzer 14 spends most of its time on entropy and on looking for leaks. Leaks are still reported at the end.
+  UBSAN_OPTIONS=halt_on_error=1 "$dir/tests/$name" "${@:3}" -entropic=0 -detect_leaks=0 -timeout=10 -artifact_prefix="$dir/$name-" \
+    "$dir/corpus/$name" "tests/fuzz/corpus/$name" &>"$dir/$name.log" || fail "$name has found a failing input: see $dir/$name.log"
+  tail -n 1 "$dir/$name.log"
 }
 
 test_bench() {

@@ -5,6 +5,7 @@
 #include <map>
 #include <memory>
 #include <string>
+#include <string_view>
 #include <tuple>
 #include <vector>
 
@@ -15,10 +16,16 @@ namespace coxswain::registry {
 // A read that has failed is not kept.
 struct SeenObjects {
   using Pointer = std::shared_ptr<const json::Value>;
-  using Key =
-      std::tuple<std::string, std::string, std::string, std::string>;  // plural, group, namespace and name
-  std::map<Key, Pointer, std::less<>> objects;                         // null if the object does not exist
-  std::map<Key, std::vector<Pointer>, std::less<>> lists;              // the names are empty
+  // A key has the plural, the group, the namespace and the name.
+  using Key = std::tuple<std::string, std::string, std::string, std::string>;
+  // Finds keys without copying their texts. Clang 14 cannot compare the two kinds of tuple directly.
+  struct Less {
+    using is_transparent = void;
+    using View = std::tuple<std::string_view, std::string_view, std::string_view, std::string_view>;
+    bool operator()(const View& a, const View& b) const { return a < b; }
+  };
+  std::map<Key, Pointer, Less> objects;             // null if the object does not exist
+  std::map<Key, std::vector<Pointer>, Less> lists;  // the names are empty
 };
 
 }  // namespace coxswain::registry

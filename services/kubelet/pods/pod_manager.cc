@@ -533,7 +533,8 @@ Result<void> PodManager::relist(bool first) {
           if (it == states.end() || it->second != c.state) look.insert(c.id);
         }
       }
-      for (const auto& [id, state] : states) {
+      for (const auto& state : states) {
+        const std::string& id = state.first;
         const auto same = [&](const ObservedContainer& c) { return c.id == id; };
         if (std::none_of(e.observed.containers.begin(), e.observed.containers.end(), same) &&
             std::none_of(e.observed.sandboxes.begin(), e.observed.sandboxes.end(), same)) {
