@@ -187,6 +187,7 @@ class DockerRuntime : public Runtime {
 
   Result<void> remove(const std::string& id) override {
     clear_written(id);
+    forget_attaches(id);
     auto removed = client_.order("DELETE", "/containers/" + id + "?force=1&v=1");
     if (is_late(removed)) end_container(id);  // the kill lets the next attempt succeed
     if (removed.ok()) forget_command(id);
@@ -269,6 +270,7 @@ class DockerRuntime : public Runtime {
 
   Result<void> attach(const std::string& id, ProcessStreams& client) override {
     COX_ASSIGN_OR_RETURN(const json::Value state, client_.call("GET", "/containers/" + id + "/json"));
+    COX_RETURN_IF_ERROR(count_attach(id));
     const json::Value* terminal = state.find_path({"Config", "Tty"});
     const ProcessStreams::Wanted& wanted = client.wanted();
     http::ClientRequest request;
@@ -605,6 +607,24 @@ class DockerRuntime : public Runtime {
                       "try again when they have ended, or delete their pod");
   }
 
+  // An older Engine keeps a descriptor for each attach until the container ends (moby/moby#45052).
+  Result<void> count_attach(const std::string& container) {
+    COX_ASSIGN_OR_RETURN(const RuntimeInfo engine, info());
+    if (parse_int64(engine.version.substr(0, engine.version.find('.'))).value_or(0) >= 28) return {};
+    const std::lock_guard lock(mutex_);
+    if (!attaches_.has_room(container))
+      return make_error(ErrorCode::kResourceExhausted,
+                        "this container or its node has had too many attach sessions, which Docker does not "
+                        "release: use exec or logs, replace the pod, or install Docker 28 or later");
+    attaches_.add(container, container);
+    return {};
+  }
+
+  void forget_attaches(const std::string& container) {
+    const std::lock_guard lock(mutex_);
+    attaches_.remove(container);
+  }
+
   bool take_turn(const std::string& container) {
     const std::lock_guard lock(mutex_);
     return beginning_.insert(container).second;
@@ -746,6 +766,7 @@ class DockerRuntime : public Runtime {
   std::string pause_image_;  // the id, because the tag may move to another image; guarded by mutex_
   std::map<std::string, std::string> not_begun_;  // commands by container; guarded by mutex_
   std::set<std::string> beginning_;  // containers in which a client's command begins; guarded by mutex_
+  OpenCommands attaches_;            // guarded by mutex_; each has the id of its container
   OpenCommands open_commands_;       // guarded by mutex_
 };
 

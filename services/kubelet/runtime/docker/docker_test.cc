@@ -595,6 +595,33 @@ TEST_CASE("an image is refused if its /etc/passwd or /etc/group would harm the E
   CHECK_THAT(made.error().message, Catch::Contains("must be an ordinary file"));
 }
 
+TEST_CASE("abandoned attach sessions cannot take all descriptors of an older Engine", "[docker]") {
+  const char* socket = socket_path();
+  if (!socket) return;
+  REQUIRE(import_image(socket));
+  Node node(socket);
+  struct GoneClient : ProcessStreams {
+    const Wanted& wanted() const override { return streams; }
+    int fd() const override { return -1; }
+    Input take() override { return {}; }
+    bool gone() const override { return true; }
+    bool give(Output, std::string_view) override { return false; }
+    Wanted streams{.output = true};
+  } client;
+  const bool is_older = std::stoi(node.runtime->info().value().version) < 28;
+  ContainerSpec spec = container(node, {"sleep", "1000"});
+  // Six containers would reach the limit of the node if removed ones still counted.
+  for (; spec.attempt < 6; ++spec.attempt) {
+    const std::string id = node.runtime->create(spec).value();
+    REQUIRE(node.runtime->start(id).ok());
+    int sessions = 0;
+    while (sessions < 101 && node.runtime->attach(id, client).error().code == ErrorCode::kCancelled)
+      ++sessions;
+    CHECK(sessions == (is_older ? 100 : 101));
+    REQUIRE(node.runtime->remove(id).ok());
+  }
+}
+
 TEST_CASE("the Docker runtime keeps the contract", "[docker]") {
   const char* socket = socket_path();
   if (!socket) return;
