@@ -1,5 +1,6 @@
-// Sends objects of all built-in kinds through the whole write path of a registry. No request may end the
-// process or get a 500, and each stored object must stay readable and writable.
+// Sends objects of built-in kinds through the write path of a registry. No request may end the process or get
+// a 500, and each stored object must stay readable and writable. Webhooks, admission policies, APIServices
+// and CustomResourceDefinitions get only a dry run.
 //
 // An input is a JSON list: an object to create, an index into kWrites, and the body of that second write.
 #include <cstdio>
@@ -31,7 +32,11 @@ constexpr struct {
 
 class Server {
  public:
-  Server() { COX_CHECK(registry_.bootstrap().ok()); }
+  Server() {
+    COX_CHECK(registry_.bootstrap().ok());
+    // A server that refuses everything would pass all other checks.
+    expect(send("POST", "/api/v1/namespaces/default/configmaps", R"({"metadata":{"name":"first"}})") == 201);
+  }
 
   // Returns the status. answer() then has the body.
   int send(const std::string& method, const std::string& target, const std::string& body = {},
@@ -89,7 +94,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   const api::schema::Resource* resource = resource_of(input);
   if (resource == nullptr) return 0;
   const json::Array& parts = input->as_array();
-  // It is never destroyed, because its threads use static objects. A start takes too long for each input.
+  // The inputs share a server. It is not destroyed at exit, because its threads use static objects.
   static auto& server = *new std::optional<Server>;
   if (!server) server.emplace();
 

@@ -69,7 +69,7 @@ test_fuzz() {  # test_fuzz SECONDS [TARGET...]
   command -v clang++ >/dev/null || fail "fuzzing needs clang: apt-get install clang libclang-rt-14-dev"
   mkdir -p "$dir"
   build_configure "$dir" -DCMAKE_CXX_COMPILER=clang++ -DCMAKE_C_COMPILER=clang -DCOXSWAIN_FUZZ=ON \
-    -DCOXSWAIN_WERROR=OFF -DCMAKE_BUILD_TYPE=Release -DCMAKE_DISABLE_PRECOMPILE_HEADERS=ON
+    -DCOXSWAIN_WERROR=OFF -DCMAKE_BUILD_TYPE=Release -DCMAKE_DISABLE_PRECOMPILE_HEADERS=ON -DCOXSWAIN_UNITS=ON
   build_run "$dir" "${names[@]:-coxswain_fuzz_targets}"
   [ ${#names[@]} -gt 0 ] || names=("$dir"/tests/*_fuzz)
   for name in "${names[@]##*/}"; do

@@ -203,6 +203,16 @@ Result<RingRepair> KeyKeeper::plan_repair(const DataKeys& keys, const store::Ent
   }
 }
 
+Result<void> KeyKeeper::check_ring_is_unused(const KeyRing& ring, const std::string& next_master) const {
+  if (next_master.empty() || next_master == ring.master) return {};
+  COX_ASSIGN_OR_RETURN(const std::vector<LiveServer> servers, others());
+  for (const LiveServer& server : servers)
+    if (!server.in_use.empty() && server.in_use == ring.master)
+      return not_now("the key ring is outdated, but the api-server " + server.address +
+                     " still writes with it: give that api-server the master key " + next_master);
+  return {};
+}
+
 Result<bool> KeyKeeper::repair_ring(const DataKeys& keys, const std::vector<std::string>& masters,
                                     const std::stop_token& stop) {
   COX_ASSIGN_OR_RETURN(const store::EntryPtr copy, read_ring_copy(store_));
@@ -218,8 +228,11 @@ Result<bool> KeyKeeper::repair_ring(const DataKeys& keys, const std::vector<std:
   // After a rotation by another api-server, the copy and the Secrets are newer than `keys`.
   if (ring_has_changed(store_, keys)) return true;
   // A server that only lacks the master key need not read all Secrets every second.
-  if (keys.problem && !RingRepair(keys.row, copy, wrapper_, masters).missing_masters().empty())
-    return *keys.problem;
+  if (keys.problem) {
+    const RingRepair rows(keys.row, copy, wrapper_, masters);
+    if (!rows.missing_masters().empty()) return *keys.problem;
+    COX_RETURN_IF_ERROR(check_ring_is_unused(keys.ring, rows.result(0).ring.master));
+  }
   COX_ASSIGN_OR_RETURN(const RingRepair repair, plan_repair(keys, copy, masters));
   if (ring_has_changed(store_, keys)) return true;
   if (!repair.is_complete())
@@ -227,13 +240,6 @@ Result<bool> KeyKeeper::repair_ring(const DataKeys& keys, const std::vector<std:
         "the key ring cannot be repaired without losing a data key: check the key file and the KMS plugin, "
         "and then see what `coxctl store keys reset` says without --yes");
   DataKeys repaired = repair.result(system_clock().unix_ms());
-  if (keys.problem && repaired.ring.master != keys.ring.master) {
-    COX_ASSIGN_OR_RETURN(const std::vector<LiveServer> servers, others());
-    for (const LiveServer& server : servers)
-      if (!server.in_use.empty() && server.in_use == keys.ring.master)
-        return not_now("the key ring is outdated, but the api-server " + server.address +
-                       " still writes with it: give that api-server the master key " + repaired.ring.master);
-  }
   for (WrappedKey& key : repaired.ring.keys) {
     if (!key.wrapped.empty()) continue;
     COX_ASSIGN_OR_RETURN(key.wrapped, wrapper_.wrap(repaired.ring.master, repaired.keys.at(key.number)));
@@ -331,6 +337,8 @@ Result<std::int64_t> KeyKeeper::care(const std::stop_token& stop) {
   decided_(make_error(ErrorCode::kUnavailable, "the store has lost its key ring: try again"));
   const std::string problem = problem_of(*keys, masters);
   if (!problem.empty() && throttle_.due(problem)) log_error(problem);
+  if (!repaired.ok() && repaired.error().code == ErrorCode::kConflict && keys->problem)
+    return repaired.error();
   if (keys->problem) return kLookAgainMs;
   if (problem.empty()) COX_RETURN_IF_ERROR(wrapper_.keep(keys->ring.master));
   if (!repaired.ok()) return repaired.error();
@@ -586,6 +594,7 @@ Result<void> KeyKeeper::check_keys_are_lost(const DataKeys& keys, const RingRepa
           "Secrets may need a master key in a KMS: start this api-server with --kms-endpoint and a working "
           "plugin. If that key is destroyed, start it with --kms-key-is-lost instead");
   }
+  // The checks above leave out unused keys. Otherwise one that a KMS has lost would block every reset.
   std::ranges::move(repair.masters_of_newer_keys(), std::back_inserter(missing));
   COX_ASSIGN_OR_RETURN(const std::vector<LiveServer> servers, others());
   const bool has_key = has_master(masters, keys.ring.master) && wrapper_.last_check().ok();

@@ -108,6 +108,8 @@ class KeyKeeper {
   // Fails if a repair could lose a key; the caller must not overwrite the rows then.
   Result<bool> repair_ring(const DataKeys& keys, const std::vector<std::string>& masters,
                            const std::stop_token& stop);
+  // Fails if a repair would change the master key while another api-server still writes with `ring`.
+  Result<void> check_ring_is_unused(const KeyRing& ring, const std::string& next_master) const;
   // Fails if the keys that a reset would give up may still be recovered.
   Result<void> check_keys_are_lost(const DataKeys& keys, const RingRepair& repair,
                                    const std::vector<std::string>& masters) const;

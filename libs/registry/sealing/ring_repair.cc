@@ -101,7 +101,7 @@ std::vector<std::string> RingRepair::masters_of_newer_keys() const {
 KeyNumber RingRepair::highest_number() const {
   KeyNumber highest = 0;
   for (const Found& found : found_)
-    if (parses(found)) highest = std::max(highest, found.key.number);
+    if (parses(found) && found.key.number <= INT32_MAX) highest = std::max(highest, found.key.number);
   return highest;
 }
 

@@ -22,7 +22,7 @@ class RingRepair {
   // The master keys of the data keys that cannot be unwrapped, and that are newer than all intact ones.
   // Dropping such a key undoes a rotation, even if no Secret has it yet.
   std::vector<std::string> masters_of_newer_keys() const;
-  // The highest number in the rows that parse, whether its key is intact or not.
+  // The highest plausible number in the rows that parse, whether its key is intact or not.
   KeyNumber highest_number() const;
   // Secrets use two different keys with the same number, so no ring can serve them all.
   bool has_clash() const { return has_clash_; }

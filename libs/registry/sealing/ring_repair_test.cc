@@ -305,7 +305,7 @@ TEST_CASE_METHOD(Sealing, "a repair does not drop a newer key that no Secret has
     CHECK(deleted_by_reset(*this) == 0);
     CHECK(ring().keys.back().number == 3);
   }
-  SECTION("it is used when its master key returns") {
+  SECTION("the newer key is used when its master key returns") {
     write("keys", key_line('n') + key_line('a'));
     CHECK(soon([&] { return key_number_of(stored("a/b")) == 2; }));
   }
