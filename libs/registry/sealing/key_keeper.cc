@@ -244,6 +244,8 @@ Result<bool> KeyKeeper::repair_ring(const DataKeys& keys, const std::vector<std:
     if (!key.wrapped.empty()) continue;
     COX_ASSIGN_OR_RETURN(key.wrapped, wrapper_.wrap(repaired.ring.master, repaired.keys.at(key.number)));
   }
+  // Another api-server may have started while the Secrets were read.
+  if (keys.problem) COX_RETURN_IF_ERROR(check_ring_is_unused(keys.ring, repaired.ring.master));
   COX_ASSIGN_OR_RETURN(
       const bool written,
       commit_txn(store_, put_ring_and_copy(keys, repaired.ring, repair.keep_damaged_rows()), stop));

@@ -187,7 +187,6 @@ class DockerRuntime : public Runtime {
 
   Result<void> remove(const std::string& id) override {
     clear_written(id);
-    forget_attaches(id);
     auto removed = client_.order("DELETE", "/containers/" + id + "?force=1&v=1");
     if (is_late(removed)) end_container(id);  // the kill lets the next attempt succeed
     if (removed.ok()) forget_command(id);
@@ -611,7 +610,12 @@ class DockerRuntime : public Runtime {
   Result<void> count_attach(const std::string& container) {
     COX_ASSIGN_OR_RETURN(const RuntimeInfo engine, info());
     if (parse_int64(engine.version.substr(0, engine.version.find('.'))).value_or(0) >= 28) return {};
-    const std::lock_guard lock(mutex_);
+    std::unique_lock lock(mutex_);
+    std::vector<std::string> ended = attaches_.next_to_check(container);
+    lock.unlock();
+    std::erase_if(ended, [&](const std::string& id) { return id == container || !container_has_ended(id); });
+    lock.lock();
+    for (const std::string& id : ended) attaches_.remove(id);
     if (!attaches_.has_room(container))
       return make_error(ErrorCode::kResourceExhausted,
                         "this container or its node has had too many attach sessions, which Docker does not "
@@ -620,9 +624,10 @@ class DockerRuntime : public Runtime {
     return {};
   }
 
-  void forget_attaches(const std::string& container) {
-    const std::lock_guard lock(mutex_);
-    attaches_.remove(container);
+  bool container_has_ended(const std::string& id) {
+    const auto state = client_.call("GET", "/containers/" + id + "/json", nullptr, kEndExecTimeoutMs);
+    return state.ok() ? state->get_string_path({"State", "Status"}) == "exited"
+                      : state.error().code == ErrorCode::kNotFound;
   }
 
   bool take_turn(const std::string& container) {
