@@ -63,6 +63,12 @@ def test_a_reset_waits_for_a_stopped_member(s, group):
         member.launch()
     wait_until("the reset is refused", 60,
                lambda: b"only 2 of the 3 members" in others[0].call("POST", "/store/v1/keys/reset", {"delete": True}).body)
+    others[1].stop(signal.SIGKILL)
+    others[1].port = free_port()  # for a while, this member has two leases
+    others[1].launch()
+    wait_until("the new lease", 60, lambda: str(others[1].port) in json.dumps(keys(others[0])["otherServers"]))
+    wait_until("the reset is refused again", 60,
+               lambda: b"only 2 of the 3 members" in others[0].call("POST", "/store/v1/keys/reset", {"delete": True}).body)
     start_again(keeper)
     equal(secrets(keeper), {"a": CANARY}, "nothing was deleted")
 

@@ -112,11 +112,17 @@ bool ring_has_changed(const store::Store& store, const DataKeys& keys) {
 }
 
 // A member that is down has no report, and may be the only one that has the master key.
-Result<void> check_all_members_run(const store::GroupStatus& group, std::ptrdiff_t running) {
+Result<void> check_all_members_run(const store::GroupStatus& group, const std::vector<LiveServer>& others) {
+  // Leases cannot be counted, because a member that has restarted at another address has two for a while.
+  const auto running = std::ranges::count_if(group.members, [&](const store::MemberStatus& member) {
+    const std::uint64_t id = member.record.id;
+    return member.in_group && (id == group.member || std::ranges::count(others, id, &LiveServer::member) > 0);
+  });
   const auto members = std::ranges::count_if(group.members, &store::MemberStatus::in_group);
   if (running >= members) return {};
   return not_now("only " + std::to_string(running) + " of the " + std::to_string(members) +
-                 " members of the store run, and the others may have the master key: start or remove them. "
+                 " members of the store report their keys, and the others may have the master key: start, "
+                 "upgrade or remove them. "
                  "`coxctl store status` names them");
 }
 
@@ -339,8 +345,9 @@ Result<std::int64_t> KeyKeeper::care(const std::stop_token& stop) {
   decided_(make_error(ErrorCode::kUnavailable, "the store has lost its key ring: try again"));
   const std::string problem = problem_of(*keys, masters);
   if (!problem.empty() && throttle_.due(problem)) log_error(problem);
-  if (!repaired.ok() && repaired.error().code == ErrorCode::kConflict && keys->problem)
-    return repaired.error();
+  const bool repair_waits = !repaired.ok() && repaired.error().code == ErrorCode::kConflict;  // see not_now()
+  // The reason for the wait tells the operator what to do. Other errors would only repeat `problem`.
+  if (keys->problem && repair_waits) return repaired.error();
   if (keys->problem) return kLookAgainMs;
   if (problem.empty()) COX_RETURN_IF_ERROR(wrapper_.keep(keys->ring.master));
   if (!repaired.ok()) return repaired.error();
@@ -384,9 +391,10 @@ Result<void> KeyKeeper::report(const std::vector<std::string>& masters, const Da
   if (options_.server.empty()) return {};
   const Result<store::EntryPtr> lease = store_.get(std::string(kServerLeasePrefix) + options_.server);
   if (!lease.ok()) return {};  // the creation of the lease triggers the next check
+  const std::uint64_t member = options_.admin != nullptr ? options_.admin->status().member : 0;
   const store::Op own{store::Op::Type::kPut, std::string(kReportPrefix) + options_.server,
                       encode_report((*lease)->create_revision, masters, keys.problem ? "" : keys.ring.master,
-                                    !wrapper_.last_check().ok())};
+                                    !wrapper_.last_check().ok(), member)};
   COX_ASSIGN_OR_RETURN(const store::RangeResult reports,
                        store_.range({.prefix = std::string(kReportPrefix), .limit = kBatchValues}));
   store::Txn txn;
@@ -622,7 +630,7 @@ Result<void> KeyKeeper::check_keys_are_lost(const DataKeys& keys, const RingRepa
   if (const Result<void> ready = check_readers(masters.front()); !ready.ok())
     return not_now(ready.error().message);
   if ((keys.problem || !missing.empty()) && options_.admin != nullptr)
-    COX_RETURN_IF_ERROR(check_all_members_run(options_.admin->status(), std::ssize(servers) + 1));
+    COX_RETURN_IF_ERROR(check_all_members_run(options_.admin->status(), servers));
   return {};
 }
 

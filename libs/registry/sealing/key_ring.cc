@@ -95,11 +95,12 @@ KeyRing after_rewriting(KeyRing ring, store::Revision revision) {
 }
 
 std::string encode_report(store::Revision lease_created, const std::vector<std::string>& masters,
-                          const std::string& in_use, bool check_fails) {
+                          const std::string& in_use, bool check_fails, std::uint64_t member) {
   return json::write(json::Value::object({{"lease", lease_created},
                                           {"masters", json::list_of_strings(masters)},
                                           {"inUse", in_use},
-                                          {"checkFails", check_fails}}));
+                                          {"checkFails", check_fails},
+                                          {"member", std::to_string(member)}}));
 }
 
 bool LiveServer::has(const std::string& master) const {
@@ -119,6 +120,7 @@ std::vector<LiveServer> live_servers(const std::vector<store::EntryPtr>& leases,
       server.masters = json::strings_in(json::list_at(*report, "masters"));
       server.in_use = report->get_string("inUse");
       server.check_fails = report->get_bool("checkFails");
+      server.member = parse_uint64(report->get_string("member")).value_or(0);
     }
   }
   return servers;

@@ -54,9 +54,9 @@ KeyRing after_rewriting(KeyRing ring, store::Revision revision);
 
 // A report belongs to one lease of its server (system/server_endpoints_plan.h). So it does not count for an
 // earlier release that is started at the same address later.
-// `in_use` and `check_fails` are as in LiveServer.
+// `in_use`, `check_fails` and `member` are as in LiveServer.
 std::string encode_report(store::Revision lease_created, const std::vector<std::string>& masters,
-                          const std::string& in_use = "", bool check_fails = false);
+                          const std::string& in_use = "", bool check_fails = false, std::uint64_t member = 0);
 
 struct LiveServer {
   std::string address;
@@ -65,6 +65,7 @@ struct LiveServer {
   // The ring's master key if the server has it in memory, even if the file has lost it. Otherwise empty.
   std::string in_use;
   bool check_fails = false;  // its KeyWrapper::last_check() fails
+  std::uint64_t member = 0;  // its id in the built-in store; 0: unknown
   bool has(const std::string& master) const;
 };
 // Returns one server for each lease, in the order of the leases.

@@ -1,5 +1,7 @@
 #include "libs/registry/sealing/ring_repair.h"
 
+#include <atomic>
+
 #include "libs/registry/sealing/test_sealing.h"
 
 using namespace coxswain;
@@ -195,8 +197,17 @@ TEST_CASE_METHOD(Sealing, "the copy replaces an outdated ring whose master key i
   SECTION("at once") { start(); }
   SECTION("but not while another api-server writes with that ring") {
     add_server("b", std::vector{id_of('a')}, /*check_fails=*/false, /*in_use=*/id_of('a'));
+    const std::string key = std::string(kReportPrefix) + "b";
+    const Op report{Op::Type::kPut, key, std::string(raw->get(key).value()->value)};
+    const bool reports_during_the_scan = GENERATE(false, true);
+    if (reports_during_the_scan) put_raw(key, "");
+    const auto checks = std::make_shared<std::atomic<int>>(0);
+    before_range = [=, this](const std::string& prefix) {
+      if (prefix == kSecrets && raw->get(key).value()->value.empty()) (void)raw->txn_wait({{}, {report}});
+      *checks += prefix == kReportPrefix;
+    };
     start({.server = "a"});
-    std::this_thread::sleep_for(std::chrono::milliseconds(1500));  // the keeper tries once a second
+    REQUIRE(soon([&] { return *checks > 2; }));  // one attempt reads the reports at most twice
     CHECK(encode_key_ring(ring()) == outdated);
     add_server("b", std::vector{id_of('n')});
   }

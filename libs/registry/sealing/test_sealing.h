@@ -49,12 +49,15 @@ inline std::string id_of(char filler) { return parse_key_file(key_line(filler)).
 // Lets several SealedStores share one store, and can delay a transaction.
 class Borrowed : public store::Store {
  public:
-  explicit Borrowed(Store& real) : real_(real) {}
+  using BeforeRange = std::function<void(const std::string& prefix)>;
+  explicit Borrowed(Store& real, BeforeRange before_range = {})
+      : real_(real), before_range_(std::move(before_range)) {}
   Result<store::EntryPtr> get(std::string_view key, store::Revision at) const override {
     if (key == kKeyRingCopyKey && before_copy) std::exchange(before_copy, nullptr)();
     return real_.get(key, at);
   }
   Result<store::RangeResult> range(const store::RangeRequest& request) const override {
+    if (before_range_) before_range_(request.prefix);
     return real_.range(request);
   }
   std::int64_t count(std::string_view prefix) const override { return real_.count(prefix); }
@@ -75,6 +78,7 @@ class Borrowed : public store::Store {
 
  private:
   Store& real_;
+  const BeforeRange before_range_;
 };
 
 struct Sealing {
@@ -91,7 +95,7 @@ struct Sealing {
   }
   void start(SealingOptions options = {}, bool with_seed = true) {
     sealed.reset();
-    auto below = std::make_unique<Borrowed>(*raw);
+    auto below = std::make_unique<Borrowed>(*raw, before_range);
     borrowed = below.get();
     sealed = std::make_unique<SealedStore>(
         std::move(below), open_key_file(dir + "/keys", with_seed ? dir + "/ca.key" : ""), options);
@@ -129,6 +133,7 @@ struct Sealing {
 
   std::string dir = std::filesystem::temp_directory_path() / "coxswain-sealing-XXXXXX";
   std::unique_ptr<store::Store> raw = store::open_memory_store().value();
+  Borrowed::BeforeRange before_range;  // for the next start()
   Borrowed* borrowed = nullptr;
   std::unique_ptr<SealedStore> sealed;
 };
