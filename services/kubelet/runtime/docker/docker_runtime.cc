@@ -18,6 +18,7 @@
 #include "libs/common/files/whole_file.h"
 #include "libs/common/json/string_list.h"
 #include "libs/common/log/log.h"
+#include "services/kubelet/runtime/docker/attach_counts.h"
 #include "services/kubelet/runtime/docker/container_list.h"
 #include "services/kubelet/runtime/docker/docker_client.h"
 #include "services/kubelet/runtime/docker/docker_json.h"
@@ -88,6 +89,7 @@ class DockerRuntime : public Runtime {
     COX_RETURN_IF_ERROR(client_.stream(request, [&](std::string_view bytes) { return reader.feed(bytes); }));
     if (!reader.complete())
       return make_error(ErrorCode::kIo, "the container runtime has sent no complete list of its containers");
+    forget_ended_attaches(out);
     return out;
   }
 
@@ -269,7 +271,7 @@ class DockerRuntime : public Runtime {
 
   Result<void> attach(const std::string& id, ProcessStreams& client) override {
     COX_ASSIGN_OR_RETURN(const json::Value state, client_.call("GET", "/containers/" + id + "/json"));
-    COX_RETURN_IF_ERROR(count_attach(id));
+    COX_RETURN_IF_ERROR(count_attach(from_docker_inspect(state).pod_namespace, id));
     const json::Value* terminal = state.find_path({"Config", "Tty"});
     const ProcessStreams::Wanted& wanted = client.wanted();
     http::ClientRequest request;
@@ -278,8 +280,14 @@ class DockerRuntime : public Runtime {
     if (wanted.input) request.target += "&stdin=1";
     if (wanted.output) request.target += "&stdout=1";
     if (wanted.errors) request.target += "&stderr=1";
-    COX_ASSIGN_OR_RETURN(const auto engine, client_.open(std::move(request)));
-    return pass_streams(*engine, client, terminal && terminal->is_bool() && terminal->as_bool(),
+    const auto engine = client_.open(std::move(request));
+    if (!engine.ok()) {
+      const std::lock_guard lock(mutex_);
+      const ErrorCode code = engine.error().code;  // after other errors, Docker may have the session
+      if (code == ErrorCode::kConflict || code == ErrorCode::kNotFound) attaches_.take_back(id);
+      return engine.error();
+    }
+    return pass_streams(**engine, client, terminal && terminal->is_bool() && terminal->as_bool(),
                         resizer("/containers/" + id));
   }
 
@@ -606,28 +614,23 @@ class DockerRuntime : public Runtime {
                       "try again when they have ended, or delete their pod");
   }
 
-  // An older Engine keeps a descriptor for each attach until the container ends (moby/moby#45052).
-  Result<void> count_attach(const std::string& container) {
+  Result<void> count_attach(const std::string& ns, const std::string& container) {
     COX_ASSIGN_OR_RETURN(const RuntimeInfo engine, info());
-    if (parse_int64(engine.version.substr(0, engine.version.find('.'))).value_or(0) >= 28) return {};
-    std::unique_lock lock(mutex_);
-    std::vector<std::string> ended = attaches_.next_to_check(container);
-    lock.unlock();
-    std::erase_if(ended, [&](const std::string& id) { return id == container || !container_has_ended(id); });
-    lock.lock();
-    for (const std::string& id : ended) attaches_.remove(id);
-    if (!attaches_.has_room(container))
-      return make_error(ErrorCode::kResourceExhausted,
-                        "this container or its node has had too many attach sessions, which Docker does not "
-                        "release: use exec or logs, replace the pod, or install Docker 28 or later");
-    attaches_.add(container, container);
-    return {};
+    const std::int64_t major = parse_int64(engine.version.substr(0, engine.version.find('.'))).value_or(0);
+    const std::lock_guard lock(mutex_);
+    if (major >= AttachCounts::kFirstFixedDocker || attaches_.add(ns, container)) return {};
+    return make_error(
+        ErrorCode::kResourceExhausted,
+        "this container, its namespace or its node has had too many attach sessions, which Docker does not "
+        "release: use exec or logs, replace the pod, or install Docker 28 or later");
   }
 
-  bool container_has_ended(const std::string& id) {
-    const auto state = client_.call("GET", "/containers/" + id + "/json", nullptr, kEndExecTimeoutMs);
-    return state.ok() ? state->get_string_path({"State", "Status"}) == "exited"
-                      : state.error().code == ErrorCode::kNotFound;
+  void forget_ended_attaches(const std::vector<ObservedContainer>& all) {
+    std::set<std::string> alive;
+    for (const ObservedContainer& container : all)
+      if (container.state != RunState::kExited) alive.insert(container.id);
+    const std::lock_guard lock(mutex_);
+    attaches_.keep_only(alive);
   }
 
   bool take_turn(const std::string& container) {
@@ -771,7 +774,7 @@ class DockerRuntime : public Runtime {
   std::string pause_image_;  // the id, because the tag may move to another image; guarded by mutex_
   std::map<std::string, std::string> not_begun_;  // commands by container; guarded by mutex_
   std::set<std::string> beginning_;  // containers in which a client's command begins; guarded by mutex_
-  OpenCommands attaches_;            // guarded by mutex_; each has the id of its container
+  AttachCounts attaches_;            // guarded by mutex_
   OpenCommands open_commands_;       // guarded by mutex_
 };
 

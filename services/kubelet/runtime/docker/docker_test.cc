@@ -610,8 +610,8 @@ TEST_CASE("abandoned attach sessions cannot take all descriptors of an older Eng
   } client;
   const bool is_older = std::stoi(node.runtime->info().value().version) < 28;
   ContainerSpec spec = container(node, {"sleep", "1000"});
-  // Six containers would reach the limit of the node if removed ones still counted.
-  for (; spec.attempt < 6; ++spec.attempt) {
+  // Three containers would reach the limit of the namespace if removed ones still counted.
+  for (; spec.attempt < 3; ++spec.attempt) {
     const std::string id = node.runtime->create(spec).value();
     REQUIRE(node.runtime->start(id).ok());
     int sessions = 0;
@@ -619,6 +619,7 @@ TEST_CASE("abandoned attach sessions cannot take all descriptors of an older Eng
       ++sessions;
     CHECK(sessions == (is_older ? 100 : 101));
     REQUIRE(node.runtime->remove(id).ok());
+    REQUIRE(node.runtime->list().ok());
   }
 }
 
