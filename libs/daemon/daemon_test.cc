@@ -10,7 +10,9 @@ using namespace coxswain;  // NOLINT: a test
 
 namespace {
 
-// Runs a daemon in a child process. If `body` returns, the daemon fails, so its exit code is 1.
+constexpr int kBodyReturned = 1, kGraceEnded = 0;
+
+// Runs a daemon in a child process. If `body` returns, the daemon fails, so that the exit codes differ.
 int exit_code_of(std::int64_t grace_ms, const std::function<void(Daemon&)>& body) {
   const pid_t child = fork();
   REQUIRE(child >= 0);
@@ -30,7 +32,7 @@ int exit_code_of(std::int64_t grace_ms, const std::function<void(Daemon&)>& body
 }  // namespace
 
 TEST_CASE("a daemon ends with its body, without a signal") {
-  CHECK(exit_code_of(60'000, [](Daemon&) {}) == 1);
+  CHECK(exit_code_of(60'000, [](Daemon&) {}) == kBodyReturned);
 }
 
 TEST_CASE("a signal asks the body to stop") {
@@ -39,7 +41,7 @@ TEST_CASE("a signal asks the body to stop") {
     kill(getpid(), signal);
     wait_for_stop(daemon.stop_token());
   };
-  CHECK(exit_code_of(60'000, body) == 1);
+  CHECK(exit_code_of(60'000, body) == kBodyReturned);
 }
 
 TEST_CASE("a daemon that hangs after a stop ends when its grace period is over") {
@@ -51,5 +53,5 @@ TEST_CASE("a daemon that hangs after a stop ends when its grace period is over")
       daemon.request_stop();
     for (;;) pause();
   };
-  CHECK(exit_code_of(50, body) == 0);
+  CHECK(exit_code_of(50, body) == kGraceEnded);
 }

@@ -6,4 +6,6 @@ add_test(NAME compose_plugin COMMAND ${PROJECT_SOURCE_DIR}/tests/with-newer COXS
   ${PROJECT_BINARY_DIR}/new-compose ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/compose_cluster.py ${PROJECT_BINARY_DIR})
 add_test(NAME compose_sources COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/compose_sources.py)
 set_tests_properties(compose_sources PROPERTIES LABELS integration TIMEOUT 300)
-set_tests_properties(compose_ha compose_cluster compose_plugin PROPERTIES LABELS e2e TIMEOUT 900 SKIP_RETURN_CODE 77 RUN_SERIAL TRUE)
+set_tests_properties(compose_ha compose_cluster compose_plugin PROPERTIES LABELS e2e TIMEOUT 900 SKIP_RETURN_CODE 77)
+# CI always runs compose_cluster, which mostly waits. So other tests may run beside it.
+set_tests_properties(compose_ha compose_plugin PROPERTIES RUN_SERIAL TRUE)

@@ -18,7 +18,7 @@ import tempfile
 
 from compose_ha import BASE, PROGRAMS, ROOT, compose_commands, missing, run, show_logs
 from checks import Failure, check, run_tests, wait_until
-from several_nodes import check_pods_reach_each_other, check_ways_from_outside, start_pods
+from several_nodes import check_pods_reach_each_other, check_policies, check_ways_from_outside, start_pods
 
 SERVICES = ("control-plane", "node-1", "node-2")
 CAP_SYS_RESOURCE = 24
@@ -83,6 +83,10 @@ def test_pods_reach_each_other(c):
     start_pods(c.kubectl, c.home)
     check_pods_reach_each_other(c.kubectl, 3)
     check_ways_from_outside(c.kubectl, "on-node-2", 3)
+
+
+def test_network_policies_hold_between_nodes(c):
+    check_policies(c.kubectl, c.home, "on-node-1", "on-node-2", "on-control-plane")
 
 
 def test_the_kubelet_finds_the_control_groups_of_its_pods(c):

@@ -10,8 +10,11 @@ set(of_runtime f1_services f4_pods f9_dockerd f11_probes f13_runtime f14_pulls f
 add_test(NAME e2e_containerd COMMAND ${run} --runtime containerd ${of_runtime})
 add_test(NAME e2e_containerd_rest COMMAND ${run} --runtime containerd --all-except ${of_runtime})
 add_test(NAME e2e_containerd_hidden COMMAND ${run} --runtime hidden g_any_runtime g_exec g_metrics)
-add_test(NAME e2e_new_kubectl COMMAND ${PROJECT_SOURCE_DIR}/tests/with-newer COXSWAIN_KUBECTL kubectl kubernetes-client>=1.32
-                                      ${PROJECT_BINARY_DIR}/new-kubectl ${run} f19_jobs g_coxctl g_exec g_metrics g_kubectl)
+set(new_kubectl ${PROJECT_SOURCE_DIR}/tests/with-newer COXSWAIN_KUBECTL kubectl kubernetes-client>=1.32 ${PROJECT_BINARY_DIR}/new-kubectl)
+add_test(NAME e2e_new_kubectl COMMAND ${new_kubectl} ${run} f19_jobs g_coxctl g_exec g_metrics g_kubectl)
+# CI always runs this short test of what `e2e` leaves out: containerd, and the WebSockets and commands of a current kubectl.
+add_test(NAME e2e_containerd_short COMMAND ${new_kubectl} ${run} --runtime containerd g_exec g_metrics)
+set_tests_properties(e2e_containerd_short PROPERTIES LABELS e2e SKIP_RETURN_CODE 77 TIMEOUT 600)
 set_tests_properties(e2e_containerd e2e_containerd_rest e2e_containerd_hidden e2e_new_kubectl
                      PROPERTIES LABELS e2e SKIP_RETURN_CODE 77 RUN_SERIAL TRUE TIMEOUT 900)
 add_test(NAME dev_up COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/dev_up.py ${PROJECT_BINARY_DIR})

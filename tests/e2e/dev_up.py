@@ -142,7 +142,7 @@ def settled(dev):
 
 
 def test_the_idle_control_plane_is_small(dev):
-    """The goals are 100 MiB and 1 % of a core (docs/benchmarks.md). The limits are higher, because this machine may be busy."""
+    """These are the goals of docs/benchmarks.md. The sum of RSS is strict, because it counts shared libraries four times."""
     pids = [dev.pids()[name].split()[0] for name in ("api-server", "scheduler", "controller-manager", "cloud-controller-manager")]
 
     def total(*columns):
@@ -155,8 +155,8 @@ def test_the_idle_control_plane_is_small(dev):
         percent = (total(utime, stime) - before) / os.sysconf("SC_CLK_TCK") / seconds * 100
         mib = total(rss) * os.sysconf("SC_PAGE_SIZE") / 2**20
         print(f"  {mib:.1f} MiB and {percent:.1f} % of a core", flush=True)
-        return mib <= 105 and percent <= 1.5
-    wait_until("the control plane takes at most 105 MiB and 1.5 % of a core", 120, is_small)
+        return mib <= 100 and percent <= 1
+    wait_until("the control plane takes at most 100 MiB and 1 % of a core", 120, is_small)
 
 
 def test_up_again_changes_nothing(dev):

@@ -212,6 +212,7 @@ cluster_up() {
   STEPS=$((3 + nodes + $(daemons | wc -l)))
   stage "packages"
   # The build begins on one core, so it can overlap with the installation. build_cluster continues it, and reports its errors.
+  # These three libraries are small, and the daemons need them anyway.
   if [ -z "${AS_BUILT:-}" ] && [ -n "$(packages_missing)" ]; then packages_install build_all cox_kubeconfig cox_flags cox_pki; else stage_done; fi
   stage "build"
   if [ -z "${AS_BUILT:-}" ]; then build_cluster; else stage_done "the last one"; fi

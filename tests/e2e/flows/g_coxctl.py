@@ -42,7 +42,7 @@ def test_tables_equal_kubectls(c):
         theirs = [line.split()[0] for line in c.kubectl("get", *target).splitlines()]
         check(ours == theirs, f"{target}: {ours} != {theirs}")
     check(coxctl(c, "get", "deploy/web", "-n", NS, "-o", "jsonpath={.spec.replicas}") == "2", "jsonpath")
-    for target in (["pods", "-n", NS, "-o", "wide"], ["deploy,svc", "-n", NS], ["pods", "-n", NS, "--show-labels"], ["namespaces"]):
+    for target in (["pods", "-n", NS, "-o", "wide"], ["deploy,svc", "-n", NS], ["pods", "-n", NS, "--show-labels"], ["namespaces", "default"]):
         # Ages may change between the two calls, so the comparison is repeated until the outputs are equal.
         wait_until(f"coxctl get {' '.join(target)} prints what kubectl prints", 10,
                    lambda t=target: coxctl(c, "get", *t) == c.kubectl("get", *t))
