@@ -114,8 +114,8 @@ rocksdb::ColumnFamilyOptions family_options(Family family, const std::shared_ptr
   return options;
 }
 
-std::vector<rocksdb::ColumnFamilyDescriptor> family_descriptors() {
-  const auto cache = rocksdb::NewLRUCache(8u << 20, 2);
+std::vector<rocksdb::ColumnFamilyDescriptor> family_descriptors(
+    const std::shared_ptr<rocksdb::Cache>& cache) {
   std::vector<rocksdb::ColumnFamilyDescriptor> descriptors;
   for (std::size_t i = 0; i < kFamilyNames.size(); ++i)
     descriptors.emplace_back(kFamilyNames[i], family_options(static_cast<Family>(i), cache));
@@ -230,6 +230,7 @@ class RocksEngine : public Engine {
   Result<void> flush() override {
     const std::shared_lock lock(mutex_);
     if (db_ == nullptr) return closed();
+    cache_->EraseUnRefEntries();  // blocks of deleted files would stay until the cache is full
     return rocksdb_result(db_->Flush({}, families_));
   }
 
@@ -298,7 +299,8 @@ class RocksEngine : public Engine {
   // `mutex_` must be held. Creates an empty database only the first time, never in place of one that existed.
   Result<void> open() {
     COX_RETURN_IF_ERROR(check_current_file());
-    const auto descriptors = family_descriptors();
+    cache_ = rocksdb::NewLRUCache(8u << 20, 2);
+    const auto descriptors = family_descriptors(cache_);
     rocksdb::DB* db = nullptr;
     const rocksdb::DBOptions options = db_options(env_.get(), !existed_);
     rocksdb::Status opened = rocksdb::DB::Open(options, dir_, descriptors, &families_, &db);
@@ -327,6 +329,7 @@ class RocksEngine : public Engine {
   bool existed_ = false;  // guarded by `mutex_`
   std::atomic<bool> reclaims_no_more_{false};
   mutable std::shared_mutex mutex_;  // held exclusively to replace the fields below
+  std::shared_ptr<rocksdb::Cache> cache_;
   std::unique_ptr<rocksdb::DB> db_;  // null: the last reopen failed
   std::vector<rocksdb::ColumnFamilyHandle*> families_;
   std::uint64_t closings_ = 0;

@@ -265,8 +265,9 @@ void RaftLog::cut(raft::Index from) {
   last_ = from - 1;
 }
 
-void RaftLog::trim_cache() {
-  while (!cache_.empty() && cache_.front().index <= needed_ && cache_bytes_ > options_.cache_bytes) {
+void RaftLog::trim_cache(raft::Index expired) {
+  while (!cache_.empty() && cache_.front().index <= needed_ &&
+         (cache_bytes_ > options_.cache_bytes || cache_.front().index <= expired)) {
     cache_bytes_ -= raft::payload_bytes(cache_.front());
     if (wal_ == nullptr && options_.env == nullptr) {  // The log exists only in memory.
       base_ = cache_.front().index;
@@ -279,6 +280,10 @@ void RaftLog::trim_cache() {
 void RaftLog::forget(raft::Index index) {
   needed_ = std::max(needed_, index);
   trim_cache();
+}
+
+void RaftLog::expire_cache(raft::Index index) {
+  if (wal_ != nullptr) trim_cache(index);
 }
 
 Result<void> RaftLog::truncate_prefix(raft::Index index, std::size_t most_segments) {

@@ -70,6 +70,8 @@ class RaftLog : public raft::LogReader {
   Result<void> truncate_prefix(raft::Index index, std::size_t most_segments = SIZE_MAX);
   // Allows the entries up to `index` to leave the cache. Entries that are not cached are read from disk.
   void forget(raft::Index index);
+  // Removes such entries up to `index` even if the cache has room. Does nothing for a log without a disk.
+  void expire_cache(raft::Index index);
 
   bool in_place() const { return wal_ == nullptr || wal_->in_place(); }  // see Wal::in_place()
   bool had_unreadable_end() const { return wal_ != nullptr && wal_->had_unreadable_end(); }
@@ -101,7 +103,7 @@ class RaftLog : public raft::LogReader {
   std::string mark() const;
   const Run* run_of(raft::Index index) const;
   std::uint64_t number_of(raft::Index index) const;
-  void trim_cache();
+  void trim_cache(raft::Index expired = 0);
   Error damaged(const std::string& what) const;
 
   const Options options_;

@@ -21,6 +21,7 @@ void Member::upkeep() {
   shorten_log();
   if (health_ == Health::kReadOnly && !damaged()) recover_space();
   if (log_->lacks_spares() && upkeep_.spare_segments_due(options_.clock->now_ms())) log_->keep_spares();
+  expire_caches();
   checkpoint();
   scrub();
   if (health_ != Health::kServing || damaged()) return;
@@ -192,9 +193,20 @@ void Member::sweep() {
   write_state();
 }
 
+void Member::expire_caches() {
+  const std::optional<Upkeep::Expiry> expiry = upkeep_.cache_expiry(
+      applied_.revision, applied_.index, log_->appended_bytes(), options_.clock->now_ms());
+  // A member with a faulty disk keeps what it has in memory.
+  if (!expiry || health_ != Health::kServing || damaged() || needs_repair_ || writer_.behind()) return;
+  hub_->expire(expiry->revision);  // takes effect after the next write to the engine
+  log_->expire_cache(expiry->index);
+  if (expiry->flush) writer_.flush_at(0);
+}
+
 void Member::checkpoint() {
   if (options_.env == nullptr || !writer_.flush_due(log_->appended_bytes())) return;
   writer_.begin_flush();
+  upkeep_.flush_begins(log_->appended_bytes());
   if (raft::planted(raft::Mutant::kTruncatedBeforeFlush)) (void)log_->truncate_prefix(writer_.index());
   writer_.flush_at(log_->appended_bytes() + options_.checkpoint_log_bytes);
   host_.flush_engine();

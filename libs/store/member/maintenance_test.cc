@@ -11,10 +11,11 @@ namespace {
 constexpr std::int64_t kSegmentBytes = 16 << 10;
 
 struct SoleVoter : MemberHost {
-  explicit SoleVoter(raft::Index keep_entries = 0) : member(options(keep_entries), *this) {
+  explicit SoleVoter(raft::Index keep_entries = 0, bool large_caches = false)
+      : member(options(keep_entries, large_caches), *this) {
     REQUIRE(member.start().ok());
   }
-  MemberOptions options(raft::Index keep_entries) {
+  MemberOptions options(raft::Index keep_entries, bool large_caches = false) {
     MemberOptions options;
     options.keep_entries = keep_entries;
     options.raft.id = 1;
@@ -25,6 +26,7 @@ struct SoleVoter : MemberHost {
     options.log_dir = "/log";
     REQUIRE(disk.make_dir(options.log_dir).ok());
     options.log_segment_bytes = options.checkpoint_log_bytes = kSegmentBytes;
+    if (large_caches) options.log_cache_bytes = options.checkpoint_log_bytes = 16u << 20;
     options.log_deletion_bytes = 4 * kSegmentBytes;
     options.spare_log_segments = 0;
     return options;
@@ -51,6 +53,42 @@ struct SoleVoter : MemberHost {
   std::vector<std::string> notices;
   Member member;
 };
+
+TEST_CASE("old events and log entries leave memory, and are then read from the disk") {
+  SoleVoter voter(/*keep_entries=*/1000, /*large_caches=*/true);
+  Member& member = voter.member;
+  const auto slow = member.hub()->watch("key", 0).value(), fast = member.hub()->watch("key", 0).value();
+  REQUIRE(voter.write());
+  const raft::Index index = member.log().last_index();
+  const std::weak_ptr event = fast->poll(1).value().events.at(0);
+  const std::weak_ptr payload = member.log().entries(index, index + 1, SIZE_MAX).at(0).data;
+  for (const bool expired : {false, true}) {
+    voter.clock.advance_ms(60'000);
+    member.upkeep();
+    REQUIRE(voter.write());
+    CHECK(event.expired() == expired);
+    CHECK(payload.expired() == expired);
+  }
+  CHECK(slow->poll(10).value().events.size() == 3);
+  CHECK(member.log().entries(index, index + 3, SIZE_MAX).size() == 3);
+}
+
+TEST_CASE("the engine is flushed once a minute, unless very little was written") {
+  SoleVoter voter(/*keep_entries=*/1000, /*large_caches=*/true);
+  struct Step {
+    int writes;
+    std::int64_t wait_ms;
+    bool flushes;
+  };
+  for (const Step step :
+       {Step{40, 60'000, false}, Step{40, 59'000, false}, Step{0, 1000, true}, Step{1, 60'000, false}}) {
+    for (int i = 0; i < step.writes; ++i) REQUIRE(voter.write());
+    voter.clock.advance_ms(step.wait_ms);
+    voter.member.upkeep();
+    REQUIRE(std::exchange(voter.flush_wanted, false) == step.flushes);
+    if (step.flushes) voter.member.flushed({});
+  }
+}
 
 TEST_CASE("a long log is deleted in steps") {
   SoleVoter voter;

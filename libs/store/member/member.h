@@ -302,6 +302,7 @@ class Member : private raft::LogReader {
   Result<void> rebuild_engine();
   void compact();
   void sweep();
+  void expire_caches();
   void checkpoint();
   void shorten_log();
   void delete_old_segments(raft::Index up_to);

@@ -8,6 +8,8 @@ namespace {
 
 constexpr std::int64_t kRetryMs = 1000;  // the retry interval on a full disk
 constexpr std::int64_t kShortRetentionMs = 2000;
+constexpr std::int64_t kExpiryMs = 60'000;
+constexpr std::uint64_t kLeastFlushBytes = 256u << 10;  // each flush creates files that must be merged
 
 template <typename Time>
 bool is_due(Time& next, Time now, Time interval) {
@@ -54,6 +56,15 @@ Revision Upkeep::compaction_by_size(Revision revision, Revision compacted, bool 
   if (most_old_bytes_ == 0) return 0;
   const std::uint64_t most = leads ? most_old_bytes_ : most_old_bytes_ + most_old_bytes_ / 4;
   return old_versions_.excess(revision, compacted, most, short_retention_ms(), now_ms);
+}
+
+std::optional<Upkeep::Expiry> Upkeep::cache_expiry(Revision revision, raft::Index index,
+                                                   std::uint64_t log_bytes, std::int64_t now_ms) {
+  const std::int64_t interval_ms = retention_ms_ > 0 ? std::min(retention_ms_, kExpiryMs) : kExpiryMs;
+  if (!is_due(next_expiry_ms_, now_ms, interval_ms)) return std::nullopt;
+  Expiry expiry = std::exchange(next_expiry_, {revision, index});
+  expiry.flush = log_bytes >= flushed_log_bytes_ + kLeastFlushBytes;
+  return expiry;
 }
 
 }  // namespace coxswain::store

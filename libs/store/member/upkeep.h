@@ -3,8 +3,10 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 
 #include "libs/store/member/old_versions.h"
+#include "libs/store/raft/types.h"
 #include "libs/store/store.h"
 
 namespace coxswain::store {
@@ -33,6 +35,19 @@ class Upkeep {
   Revision compaction_by_age(Revision revision, Revision compacted, std::int64_t now_ms);
   Revision compaction_by_size(Revision revision, Revision compacted, bool leads, std::int64_t now_ms);
 
+  // Without an age limit, the renewals of Leases would fill all caches of an idle cluster (decision 0064).
+  struct Expiry {
+    Revision revision = 0;  // events up to this revision leave memory
+    raft::Index index = 0;  // log entries up to this index leave memory
+    bool flush = false;     // the engine's write buffers are worth a flush
+  };
+  // Returns a value once a minute, or once per retention time if that is shorter. It names what was applied
+  // when the previous one was returned.
+  std::optional<Expiry> cache_expiry(Revision revision, raft::Index index, std::uint64_t log_bytes,
+                                     std::int64_t now_ms);
+  // A flush begins when `log_bytes` have been appended to the log in total.
+  void flush_begins(std::uint64_t log_bytes) { flushed_log_bytes_ = log_bytes; }
+
  private:
   std::int64_t short_retention_ms() const;
 
@@ -43,6 +58,9 @@ class Upkeep {
   std::int64_t next_space_check_ms_ = 0;
   std::int64_t next_spare_segments_ms_ = 0;
   std::uint64_t next_level_check_tick_ = 0;
+  std::int64_t next_expiry_ms_ = 0;
+  Expiry next_expiry_;
+  std::uint64_t flushed_log_bytes_ = 0;
   std::int64_t sample_at_ms_ = 0;
   Revision sample_revision_ = 0;  // The store had this revision at `sample_at_ms_`.
 };

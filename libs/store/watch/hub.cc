@@ -259,11 +259,17 @@ void Hub::wake_key(std::string_view key, std::uint64_t sequence, Revision revisi
   }
 }
 
+void Hub::expire(Revision revision) {
+  const std::lock_guard lock(mutex_);
+  expired_ = revision;
+}
+
 void Hub::trim() {
   std::vector<EventPtr> gone;  // freed without the lock
   {
     const std::lock_guard lock(mutex_);
-    while (!ring_.empty() && (ring_.size() > max_events_ || bytes_ > max_bytes_)) {
+    while (!ring_.empty() &&
+           (ring_.size() > max_events_ || bytes_ > max_bytes_ || ring_.front()->revision <= expired_)) {
       floor_ = ring_.front()->revision;
       while (!ring_.empty() && ring_.front()->revision == floor_) {
         bytes_ -= cost_of(*ring_.front());

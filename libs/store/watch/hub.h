@@ -2,7 +2,7 @@
 // wake list per prefix, so an event costs time only for the watchers that wait for it. A watcher that falls
 // behind the ring reads from the engine's history until it has caught up.
 //
-// Threads: publish() and trim() belong to the store's thread; everything else is for any thread.
+// Threads: publish(), expire() and trim() belong to the store's thread; everything else is for any thread.
 #pragma once
 
 #include <deque>
@@ -38,7 +38,10 @@ class Hub : public std::enable_shared_from_this<Hub> {
   // Commits `plan` to `state` and the ring as one step for all readers; a plan without events only advances
   // bookmarks. The caller runs `wakes` later.
   void publish(const State::Plan& plan, State* state, Wakes* wakes);
-  // Drops the events that exceed the ring's bounds. The engine must have all published events.
+  // Marks the events up to `revision` as too old for the ring.
+  void expire(Revision revision);
+  // Drops the events that have expired or exceed the ring's bounds. The engine must have all published
+  // events.
   void trim();
 
   // Finds the keys below `prefix` that changed after `revision` and up to `upto`, and returns their versions
@@ -84,6 +87,7 @@ class Hub : public std::enable_shared_from_this<Hub> {
   Revision floor_ = 0;     // the ring has every event in (floor_, revision_]
   Revision revision_ = 0;  // the latest published revision
   Revision compacted_ = 0;
+  Revision expired_ = 0;
   Buckets buckets_;
   std::int64_t watchers_ = 0;
 };
