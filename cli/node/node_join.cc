@@ -136,6 +136,10 @@ Result<void> join_cluster(NodeOptions options) {
   if (options.credentials_only) return {};
   COX_RETURN_IF_ERROR(run_daemons(options, machine));
   announce("node " + options.name + " is ready");
+  std::error_code unknown;
+  const std::filesystem::space_info disk = std::filesystem::space(options.data_dir, unknown);
+  const std::string warning = unknown ? "" : disk_warning(options, disk.available, disk.capacity);
+  if (!warning.empty()) announce(warning);
   if (!options.boot) announce("To let it start after a reboot, run this command once with --boot.");
   return {};
 }

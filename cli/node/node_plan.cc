@@ -112,6 +112,18 @@ Result<void> check_join_options(const NodeOptions& options) {
   return {};
 }
 
+std::string disk_warning(const NodeOptions& options, std::uint64_t free_bytes, std::uint64_t total_bytes) {
+  const auto sets_thresholds = [](const std::string& flag) {
+    return flag.find("eviction-hard") != std::string::npos;
+  };
+  if (free_bytes >= total_bytes / 100 * 15 || std::ranges::any_of(options.kubelet_flags, sets_thresholds))
+    return {};
+  return "warning: less than 15 % of the disk is free, so the kubelet may refuse pods. Make room, or run "
+         "this "
+         "command again with --kubelet-arg "
+         "'eviction-hard=memory.available<100Mi,nodefs.available<1Gi,imagefs.available<1Gi'";
+}
+
 std::vector<NodeDaemon> plan_node_daemons(const NodeOptions& options, const NodeMachine& machine) {
   const std::string& dir = options.data_dir;
   std::vector<NodeDaemon> out;

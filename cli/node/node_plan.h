@@ -20,6 +20,9 @@ Result<ServerUrl> parse_server_url(std::string_view url);
 // Checks all values that become parts of files, certificates and commands.
 Result<void> check_join_options(const NodeOptions& options);
 
+// Returns advice if the kubelet's default thresholds would refuse pods on such a disk. Otherwise returns "".
+std::string disk_warning(const NodeOptions& options, std::uint64_t free_bytes, std::uint64_t total_bytes);
+
 struct NodeMachine {
   std::string programs;  // the folder of coxctl and the daemons
   std::string resolv_conf;

@@ -14,6 +14,14 @@ NodeOptions good_join_options() {
   return options;
 }
 
+TEST_CASE("a join warns of a disk that is too full for the default thresholds") {
+  NodeOptions options = good_join_options();
+  CHECK(disk_warning(options, 150, 1000).empty());
+  CHECK_FALSE(disk_warning(options, 149, 1000).empty());
+  options.kubelet_flags = {"eviction-hard=nodefs.available<1Gi"};
+  CHECK(disk_warning(options, 149, 1000).empty());
+}
+
 TEST_CASE("the address of a server has nothing that a shell or a kubeconfig would interpret") {
   for (const char* url : {"https://192.0.2.1:6443", "https://api.example.com"})
     CHECK(parse_server_url(url).ok());

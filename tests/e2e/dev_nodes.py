@@ -117,8 +117,9 @@ def test_a_machine_leaves_and_joins_again(dev):
 
 
 def test_fewer_nodes(dev):
-    kubectl_of(dev)("delete", "pod", "on-node-3")
+    kubectl_of(dev)("get", "pod", "on-node-3")
     dev.run("up", "--nodes", "2")
+    check("on-node-3" not in kubectl_of(dev)("get", "pods"), "the pods of node-3 are gone at once")
     check("node-3" not in kubectl_of(dev)("get", "nodes") and not (dev.home / "node-3").exists(), "node-3 is gone")
 
 

@@ -73,6 +73,14 @@ extra_node_ready() {
   docker_answers "$COXSWAIN_HOME/$1/docker.sock" && [ -e "$COXSWAIN_HOME/$1/ready" ] && [ "$(node_ready "$1")" = True ]
 }
 
+# node_delete_pods NAME: deletes the pods of a node that is gone. Otherwise, they would be replaced only after about a minute.
+node_delete_pods() {
+  local namespace pod
+  while read -r namespace pod _; do
+    coxctl delete pod "$pod" -n "$namespace" --force --no-wait >/dev/null 2>&1 || true
+  done < <(coxctl get pods -A --no-headers --field-selector "spec.nodeName=$1" 2>/dev/null)
+}
+
 # node_remove NAME: stops an extra node, and deletes its Node and its folder. When this is interrupted, it can be repeated.
 node_remove() {
   local folder=$COXSWAIN_HOME/$1 point MOUNTS
@@ -84,6 +92,7 @@ node_remove() {
   done
   daemon_stop "$1" || true
   [ ! -e "$folder/node/node-name" ] || coxctl delete node "$1" --ignore-not-found >/dev/null
+  [ ! -e "$folder/node/node-name" ] || node_delete_pods "$1"
   rm -rf --one-file-system -- "$folder" "$COXSWAIN_HOME/logs/$1"
   say "removed $1"
 }
