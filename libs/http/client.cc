@@ -276,7 +276,8 @@ class ClientImpl final : public AsyncClient {
 
   CURLcode run(CURL* handle, const std::stop_token& stop) {
     // The thread's multi handle is busy if this call is made inside a callback of another call.
-    if (stop.stop_possible() && !multi_for_thread().busy) {
+    // A connection to a server with a checked subject stays with its client, and so can outlive the thread.
+    if (stop.stop_possible() && server_.options.server_common_name.empty() && !multi_for_thread().busy) {
       ThreadMulti& mine = multi_for_thread();
       mine.busy = true;
       const CURLcode result = run_in(mine.multi, handle, stop);

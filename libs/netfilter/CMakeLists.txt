@@ -1,2 +1,2 @@
 coxswain_tests_have_one_thread()
-coxswain_folder(netfilter TEST netfilter_test DEPS cox_base)
+coxswain_folder(netfilter TEST netfilter_test DEPS cox_base cox_files)

@@ -89,6 +89,20 @@ def test_a_node_reports_only_its_own_pods(s):
     check(good.connections <= 1 + (time.monotonic() - began) / 5, f"the kubelet was asked {good.connections} times")
 
 
+def test_the_connection_to_a_kubelet_is_kept_until_its_address_changes(s):
+    asked = []
+
+    def report(request):
+        asked.append(request)
+        request.reply({"node": stats(1)})
+    first = add_node(s, "kept", report)
+    wait_until("a second report", 60, lambda: names(s, f"{METRICS}/nodes") and len(asked) >= 2)
+    equal(first.connections, 1, "connections")
+    s.call("DELETE", "/api/v1/nodes/kept")
+    moved = add_node(s, "kept", report)
+    wait_until("the new address is used", 60, lambda: names(s, f"{METRICS}/nodes") and moved.connections)
+
+
 def test_a_kubelet_that_hangs_hides_no_other_node(s):
     add_node(s, "good", lambda request: request.reply({"node": stats(1)}))
     add_node(s, "huge", lambda request: request.reply({"node": stats(1), "more": "x" * 5_000_000}))

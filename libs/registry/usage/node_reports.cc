@@ -8,6 +8,14 @@
 #include "libs/registry/usage/node_report.h"
 
 namespace coxswain::registry {
+
+// An autoscaler asks every 15 s, and a TLS handshake costs far more than a report.
+struct KeptKubeletClient {
+  std::unique_ptr<http::Client> client;
+  std::string address;
+  std::int64_t until_ms = 0;
+};
+
 namespace {
 
 constexpr std::int64_t kReportFreshMs = 5'000;
@@ -15,16 +23,24 @@ constexpr std::int64_t kReportKeptMs = 60'000;
 constexpr std::int64_t kReportTimeoutMs = 10'000;
 constexpr std::size_t kMostSummaryBytes = 4 << 20;  // enough for 110 pods with 100 containers each
 constexpr std::size_t kMostAskedAtOnce = 64;
+constexpr std::size_t kMostNodesForReuse = 32;  // with more nodes, connections are closed to save descriptors
+constexpr std::int64_t kClientKeptMs = 300'000;  // then both certificates are checked again
 
-Result<NodeReport> ask_for_report(const Core& core, const std::string& node, std::stop_token stop) {
+Result<NodeReport> ask_for_report(const Core& core, const std::string& node, KeptKubeletClient& kept,
+                                  std::stop_token stop) {
   const api::ApiResult<http::ClientOptions> kubelet = find_kubelet(core, node);
   if (!kubelet.ok()) return make_error(ErrorCode::kUnavailable, kubelet.error().message);
-  COX_ASSIGN_OR_RETURN(const std::unique_ptr<http::Client> client, http::make_client(*kubelet));
+  const std::int64_t now_ms = system_clock().now_ms();
+  if (kept.address != kubelet->connect_to || now_ms >= kept.until_ms) {
+    COX_ASSIGN_OR_RETURN(kept.client, http::make_client(*kubelet));
+    kept.address = kubelet->connect_to;
+    kept.until_ms = now_ms + kClientKeptMs;
+  }
   http::ClientRequest request;
   request.target = "/stats/summary?only_cpu_and_memory=true";
   request.timeout_ms = kReportTimeoutMs;
   request.max_body_bytes = kMostSummaryBytes;
-  COX_ASSIGN_OR_RETURN(const http::ClientResponse response, client->send(request, std::move(stop)));
+  COX_ASSIGN_OR_RETURN(const http::ClientResponse response, kept.client->send(request, std::move(stop)));
   if (response.status != 200)
     return make_error(ErrorCode::kIo,
                       "its kubelet answers with the status " + std::to_string(response.status));
@@ -71,13 +87,15 @@ void NodeReports::work(Core& core) {
     std::deque<std::string>& queue = queue_.empty() ? slow_queue_ : queue_;
     const std::string node = std::move(queue.front());
     queue.pop_front();
+    std::shared_ptr<KeptKubeletClient> kept = std::move(known_[node].kept);
     lock.unlock();
     const std::int64_t began_ms = system_clock().now_ms();
     std::shared_ptr<const NodeReport> report;
     std::string error;
     contain("metrics of a node", [&] {
       if (stop_.stop_requested()) return;
-      Result<NodeReport> answer = ask_for_report(core, node, stop_.get_token());
+      if (kept == nullptr) kept = std::make_shared<KeptKubeletClient>();
+      Result<NodeReport> answer = ask_for_report(core, node, *kept, stop_.get_token());
       if (answer.ok())
         report = std::make_shared<const NodeReport>(*std::move(answer));
       else
@@ -90,6 +108,7 @@ void NodeReports::work(Core& core) {
     if (report != nullptr) {
       known.report = std::move(report);
       known.report_ms = now_ms;
+      if (known_.size() <= kMostNodesForReuse) known.kept = kept;
     }
     known.next_ms = now_ms + kReportFreshMs;
     known.is_asked = false;
@@ -97,6 +116,7 @@ void NodeReports::work(Core& core) {
     std::vector<std::shared_ptr<void>> waiters = std::exchange(known.waiters, {});
     lock.unlock();
     waiters.clear();
+    kept.reset();  // closes a connection without the lock
     if (!error.empty() && !had_failed)
       log_warning("cannot get the metrics of a node", {{"node", node}, {"error", error}});
     lock.lock();

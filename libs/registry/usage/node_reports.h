@@ -1,5 +1,6 @@
 // The latest reports of kubelets. A kubelet is asked only when a client wants to know, and at most once in
-// five seconds, however many clients ask. Without requests there are no threads and no connections.
+// five seconds, however many clients ask. Without requests there are no threads, but up to 32
+// connections stay until the next request.
 #pragma once
 
 #include <cstdint>
@@ -17,6 +18,7 @@
 namespace coxswain::registry {
 
 struct Core;
+struct KeptKubeletClient;
 struct NodeReport;
 
 // Thread-safe.
@@ -37,6 +39,7 @@ class NodeReports {
  private:
   struct Known {
     std::shared_ptr<const NodeReport> report;
+    std::shared_ptr<KeptKubeletClient> kept;
     std::int64_t report_ms = 0;
     std::int64_t next_ms = 0;  // when the kubelet may be asked again
     bool is_asked = false;     // a request to the kubelet is queued or in flight

@@ -1,0 +1,45 @@
+#include "libs/netfilter/listeners.h"
+
+#include <netdb.h>
+
+#include <vector>
+#include <catch2/catch.hpp>
+
+#include "libs/common/files/descriptor.h"
+
+namespace coxswain::netfilter {
+namespace {
+
+TEST_CASE("all TCP listeners that IPv4 clients can reach are found") {
+  struct Row {
+    const char* bound;
+    Address address;
+    bool is_found;
+  };
+  for (const Row row : {Row{"127.0.0.9", 0x7f000009, true}, Row{"::ffff:127.0.0.9", 0x7f000009, true},
+                        Row{"::", 0, true}, Row{"::1", 1, false}}) {
+    CAPTURE(row.bound);
+    addrinfo* place = nullptr;
+    const addrinfo hints{.ai_flags = AI_NUMERICHOST};
+    REQUIRE(::getaddrinfo(row.bound, "0", &hints, &place) == 0);
+    std::vector<Descriptor> sockets;
+    while (sockets.size() < 200) {  // more than fit into one answer of the kernel
+      Descriptor socket(::socket(place->ai_family, SOCK_STREAM, 0));
+      if (::bind(socket.get(), place->ai_addr, place->ai_addrlen) != 0 || ::listen(socket.get(), 1) != 0)
+        break;
+      sockets.push_back(std::move(socket));
+    }
+    CHECK((sockets.size() == 200 || place->ai_family == AF_INET6));  // the machine may lack IPv6
+    ::freeaddrinfo(place);
+    const std::set<Listener> found = read_listeners();
+    for (const Descriptor& socket : sockets) {
+      sockaddr_in6 own{};  // both families have the port at the same offset
+      socklen_t size = sizeof own;
+      REQUIRE(::getsockname(socket.get(), reinterpret_cast<sockaddr*>(&own), &size) == 0);
+      REQUIRE(found.contains({row.address, IPPROTO_TCP, ntohs(own.sin6_port)}) == row.is_found);
+    }
+  }
+}
+
+}  // namespace
+}  // namespace coxswain::netfilter
