@@ -75,6 +75,7 @@ class Request(http.server.BaseHTTPRequestHandler):
 
     def serve(self):
         self.body = self.rfile.read(int(self.headers.get("Content-Length", 0)))
+        self.server.requests += 1
         self.server.handle(self)
 
     def reply(self, body, status=200, headers=()):
@@ -100,7 +101,7 @@ class Backend(http.server.ThreadingHTTPServer):
 
     def __init__(self, handle, address="127.0.0.1", certificate=None, client_ca=None):
         super().__init__((address, 0), Request)
-        self.handle, self.port, self.connections = handle, self.server_address[1], 0
+        self.handle, self.port, self.connections, self.requests = handle, self.server_address[1], 0, 0
         self.context = None
         if certificate:
             self.context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)

@@ -86,17 +86,14 @@ def test_a_node_reports_only_its_own_pods(s):
     connection = s.connect()
     for _ in range(100):
         equal(s.call("GET", PODS, connection=connection).status, 200, "a client that asks without a pause")
-    check(good.connections <= 1 + (time.monotonic() - began) / 5, f"the kubelet was asked {good.connections} times")
+    check(good.requests <= 1 + (time.monotonic() - began) / 5, f"the kubelet was asked {good.requests} times")
 
 
 def test_the_connection_to_a_kubelet_is_kept_until_its_address_changes(s):
-    asked = []
-
     def report(request):
-        asked.append(request)
         request.reply({"node": stats(1)})
     first = add_node(s, "kept", report)
-    wait_until("a second report", 60, lambda: names(s, f"{METRICS}/nodes") and len(asked) >= 2)
+    wait_until("a second report", 60, lambda: names(s, f"{METRICS}/nodes") and first.requests >= 2)
     equal(first.connections, 1, "connections")
     s.call("DELETE", "/api/v1/nodes/kept")
     moved = add_node(s, "kept", report)
