@@ -26,4 +26,15 @@ void AttachCounts::keep_only(const std::set<std::string>& containers) {
   std::erase_if(counts_, [&](const auto& count) { return !containers.contains(count.first); });
 }
 
+void AttachCounts::add_late(const std::string& ns) {
+  ++late_[ns];
+  ++late_on_node_;
+}
+
+bool AttachCounts::has_too_many_late(const std::string& ns) const {
+  const auto found = late_.find(ns);
+  if (found == late_.end()) return false;
+  return found->second >= (late_on_node_ < kMostOnNode ? kMostInNamespace : kLeastInContainer);
+}
+
 }  // namespace coxswain::kubelet

@@ -1,5 +1,7 @@
 // Before version 28, Docker keeps a descriptor for each attach session until the container ends
 // (moby/moby#45052). This counts the sessions that running containers have had, and limits them. Pure.
+//
+// A session is late if Docker accepts it after its container has ended. Docker never releases it.
 #pragma once
 
 #include <map>
@@ -20,6 +22,9 @@ class AttachCounts {
   // Takes back a session that Docker has refused.
   void take_back(const std::string& container);
   void keep_only(const std::set<std::string>& containers);
+  // Late sessions count forever. A namespace with too many of them gets no further sessions.
+  void add_late(const std::string& ns);
+  bool has_too_many_late(const std::string& ns) const;
 
  private:
   struct Count {
@@ -27,6 +32,8 @@ class AttachCounts {
     int sessions = 0;
   };
   std::map<std::string, Count> counts_;  // by container
+  std::map<std::string, int> late_;      // by namespace
+  int late_on_node_ = 0;
 };
 
 }  // namespace coxswain::kubelet

@@ -24,5 +24,19 @@ TEST_CASE("the attach sessions of one namespace leave room for other namespaces"
   CHECK(fill("b1") == 100);
 }
 
+TEST_CASE("late attach sessions count for their namespace, also after their containers have ended") {
+  AttachCounts counts;
+  const auto fill = [&](const std::string& ns) {
+    int sessions = 0;
+    for (; sessions < 1000 && !counts.has_too_many_late(ns); ++sessions) counts.add_late(ns);
+    return sessions;
+  };
+  const std::map<std::string, int> wanted = {{"a", 200}, {"b", 200}, {"c", 112}, {"d", 2}};
+  for (const auto& [ns, sessions] : wanted) CHECK(fill(ns) == sessions);
+  counts.keep_only({});
+  CHECK(fill("a") == 0);
+  CHECK_FALSE(counts.has_too_many_late("e"));
+}
+
 }  // namespace
 }  // namespace coxswain::kubelet

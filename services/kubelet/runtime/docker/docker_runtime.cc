@@ -270,8 +270,12 @@ class DockerRuntime : public Runtime {
   }
 
   Result<void> attach(const std::string& id, ProcessStreams& client) override {
+    COX_ASSIGN_OR_RETURN(const bool is_counted, keeps_attach_sessions());
     COX_ASSIGN_OR_RETURN(const json::Value state, client_.call("GET", "/containers/" + id + "/json"));
-    COX_RETURN_IF_ERROR(count_attach(from_docker_inspect(state).pod_namespace, id));
+    const ObservedContainer container = from_docker_inspect(state);
+    if (container.state != RunState::kRunning)
+      return make_error(ErrorCode::kConflict, "the container has ended: its output is in its log");
+    if (is_counted) COX_RETURN_IF_ERROR(count_attach(container.pod_namespace, id));
     const json::Value* terminal = state.find_path({"Config", "Tty"});
     const ProcessStreams::Wanted& wanted = client.wanted();
     http::ClientRequest request;
@@ -287,8 +291,15 @@ class DockerRuntime : public Runtime {
       if (code == ErrorCode::kConflict || code == ErrorCode::kNotFound) attaches_.take_back(id);
       return engine.error();
     }
-    return pass_streams(**engine, client, terminal && terminal->is_bool() && terminal->as_bool(),
-                        resizer("/containers/" + id));
+    const bool may_be_late = is_counted && !is_running(id);
+    Result<void> passed =
+        pass_streams(**engine, client, terminal && terminal->is_bool() && terminal->as_bool(),
+                     resizer("/containers/" + id));
+    if (may_be_late && !passed.ok()) {  // if Docker has ended the session, it has also released it
+      const std::lock_guard lock(mutex_);
+      attaches_.add_late(container.pod_namespace);
+    }
+    return passed;
   }
 
   Result<void> logs(const std::string& id, const LogOptions& options,
@@ -614,11 +625,25 @@ class DockerRuntime : public Runtime {
                       "try again when they have ended, or delete their pod");
   }
 
-  Result<void> count_attach(const std::string& ns, const std::string& container) {
+  bool is_running(const std::string& id) {
+    const auto state = client_.call("GET", "/containers/" + id + "/json");
+    return state.ok() && from_docker_inspect(*state).state == RunState::kRunning;
+  }
+
+  Result<bool> keeps_attach_sessions() {
     COX_ASSIGN_OR_RETURN(const RuntimeInfo engine, info());
     const std::int64_t major = parse_int64(engine.version.substr(0, engine.version.find('.'))).value_or(0);
+    return major < AttachCounts::kFirstFixedDocker;
+  }
+
+  Result<void> count_attach(const std::string& ns, const std::string& container) {
     const std::lock_guard lock(mutex_);
-    if (major >= AttachCounts::kFirstFixedDocker || attaches_.add(ns, container)) return {};
+    if (attaches_.has_too_many_late(ns)) {
+      return make_error(ErrorCode::kResourceExhausted,
+                        "Docker has kept too many attach sessions of this namespace's ended containers: "
+                        "use exec or logs, restart Docker and the kubelet, or install Docker 28 or later");
+    }
+    if (attaches_.add(ns, container)) return {};
     return make_error(
         ErrorCode::kResourceExhausted,
         "this container, its namespace or its node has had too many attach sessions, which Docker does not "

@@ -18,6 +18,7 @@
 #include <thread>
 
 #include "libs/common/base/clock.h"
+#include "libs/common/base/sleep.h"
 #include "libs/common/files/descriptor.h"
 #include "libs/common/json/json.h"
 #include "services/kubelet/network/pod_network.h"
@@ -618,6 +619,11 @@ TEST_CASE("abandoned attach sessions cannot take all descriptors of an older Eng
     while (sessions < 101 && node.runtime->attach(id, client).error().code == ErrorCode::kCancelled)
       ++sessions;
     CHECK(sessions == (is_older ? 100 : 101));
+    REQUIRE(node.runtime->kill(id).ok());
+    while (node.runtime->inspect(id).value().state == RunState::kRunning) sleep_for_ms(20, {});
+    REQUIRE(node.runtime->list().ok());
+    // Docker would accept this session, and never release it.
+    CHECK(node.runtime->attach(id, client).error().code == ErrorCode::kConflict);
     REQUIRE(node.runtime->remove(id).ok());
     REQUIRE(node.runtime->list().ok());
   }
