@@ -63,6 +63,12 @@ Senders take_from_largest(const Senders& senders, std::size_t count) {
   return out;
 }
 
+std::size_t total(const FlowCounts& counts) {
+  std::size_t out = 0;
+  for (const Senders& senders : counts.of) out += beyond(senders, 0);
+  return out;
+}
+
 FlowCounts::Kind kind_of(const Flow& flow) {
   if (flow.closed) return FlowCounts::kClosed;
   if (!flow.assured) return FlowCounts::kBeginning;
@@ -90,8 +96,7 @@ Result<std::set<std::uint64_t>> own_senders() {
 FlowCounts flows_to_forget(const FlowCounts& outside, std::size_t used, std::size_t most) {
   FlowCounts out;
   if (!is_crowded(used, most)) return out;
-  std::size_t all = 0;
-  for (const Senders& senders : outside.of) all += beyond(senders, 0);
+  const std::size_t all = total(outside);
   // Other machines keep a quarter of the table, so that no pod can end their connections by filling it.
   std::size_t wanted = std::min(used - most / 8 * 5, all - std::min(all, most / 4));
   for (std::size_t kind = 0; kind < FlowCounts::kKinds; ++kind) {
@@ -105,27 +110,47 @@ FlowCounts flows_to_forget(const FlowCounts& outside, std::size_t used, std::siz
   return out;
 }
 
+FlowCounts pod_flows_to_forget(const FlowCounts& of_pods, std::size_t most) {
+  // The rules allow a sixteenth of the table for TCP and UDP, and another one for the other protocols.
+  const std::size_t share = most / 8;
+  FlowCounts out;
+  Senders open, closed;
+  for (const auto kind :
+       {FlowCounts::kConnected, FlowCounts::kDatagrams, FlowCounts::kBeginning, FlowCounts::kClosed}) {
+    for (const auto& [pod, flows] : of_pods.of[kind]) {
+      std::size_t& kept = (kind == FlowCounts::kClosed ? closed : open)[pod];
+      const std::size_t fitting = std::min(flows, share - kept);
+      kept += fitting;
+      if (flows > fitting) out.of[kind][pod] = flows - fitting;
+    }
+  }
+  return out;
+}
+
 Result<MadeRoom> make_room(const netfilter::Range& pods, std::size_t most) {
   MadeRoom out;
   if (!is_crowded(used_entries(), most)) return out;
   COX_ASSIGN_OR_RETURN(const std::set<std::uint64_t> own, own_senders());
   const auto loopback = netfilter::Range::parse("127.0.0.0/8");
-  FlowCounts outside;
+  FlowCounts outside, of_pods;
   std::size_t used = 0;  // the kernel's count includes expired entries
   COX_RETURN_IF_ERROR(netfilter::forget_flows_with_ipv6([&](const Flow& flow) {
     ++used;
-    if (!pods.contains(flow.source) && !loopback.contains(flow.source) && !own.contains(sender_of(flow)))
-      ++outside.of[kind_of(flow)][sender_of(flow)];
+    if (!loopback.contains(flow.source) && !own.contains(sender_of(flow)))
+      ++(pods.contains(flow.source) ? of_pods : outside).of[kind_of(flow)][sender_of(flow)];
     return false;
   }));
-  FlowCounts left = flows_to_forget(outside, used, most);
-  if (std::ranges::all_of(left.of, &Senders::empty)) return out;
+  of_pods = is_crowded(used, most) ? pod_flows_to_forget(of_pods, most) : FlowCounts{};
+  outside = flows_to_forget(outside, used - total(of_pods), most);
+  if (total(of_pods) + total(outside) == 0) return out;
   const auto is_chosen = [&](const Flow& flow) {
-    Senders& senders = left.of[kind_of(flow)];
+    const bool is_of_pod = pods.contains(flow.source);
+    Senders& senders = (is_of_pod ? of_pods : outside).of[kind_of(flow)];
     const auto found = senders.find(sender_of(flow));
     if (found == senders.end() || found->second == 0) return false;
     --found->second;
-    if (flow.assured) out.crowded.insert(flow.protocol);
+    if (is_of_pod && !flow.closed) out.greedy_pods.insert(flow.source);
+    if (!is_of_pod && flow.assured) out.crowded.insert(flow.protocol);
     return true;
   };
   COX_ASSIGN_OR_RETURN(out.forgotten, netfilter::forget_flows_with_ipv6(is_chosen));
@@ -162,14 +187,19 @@ std::jthread keep_room(const netfilter::Range& pods, std::function<std::size_t()
       quiet_until = std::chrono::steady_clock::now() + std::chrono::minutes(1);
       if (!made.ok())
         return log_warning("cannot make room in the conntrack table", {{"error", made.error().message}});
+      if (!made->greedy_pods.empty())
+        return log_warning(
+            "a pod had more connections than its limit, so some were forgotten: "
+            "`kubectl get pods -A -o wide` shows which pod has this address",
+            {{"address", ipv4_text(*made->greedy_pods.begin())}});
       if (forgotten == 0)
         return log_warning(
             "the conntrack table is nearly full, mostly with flows of this node and its pods: raise "
             "net.netfilter.nf_conntrack_max",
             {{"flows", std::to_string(after)}});
       log_warning(
-          "the conntrack table was nearly full, so flows from other machines were forgotten: raise "
-          "net.netfilter.nf_conntrack_max if this is not an attack",
+          "the conntrack table was nearly full, so closed flows of pods or flows from other machines were "
+          "forgotten: raise net.netfilter.nf_conntrack_max if this is not an attack",
           {{"flows", std::to_string(forgotten)}});
     };
     while (sleep_for_ms(kLookEveryMs, stop)) contain("room in the conntrack table", look);

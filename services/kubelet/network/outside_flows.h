@@ -2,6 +2,7 @@
 //
 // A fixed limit would not do: a few forged packets a second would use it up, and keep all true clients out.
 // So other machines may use the table while it has room, and lose entries when it is nearly full.
+// So does a pod that has got around its limit of connections (forwarding.h).
 #pragma once
 
 #include <array>
@@ -29,8 +30,13 @@ struct FlowCounts {
 // kind, the senders with the most flows lose first.
 FlowCounts flows_to_forget(const FlowCounts& outside, std::size_t used, std::size_t most);
 
+// Pure. Which flows of pods to forget in a nearly full table. The packet rules count a connection only when
+// the kernel creates its entry. But a pod can reopen a closed entry, or keep it from expiring.
+FlowCounts pod_flows_to_forget(const FlowCounts& of_pods, std::size_t most);
+
 struct MadeRoom {
   std::size_t forgotten = 0;
+  std::set<netfilter::Address> greedy_pods;  // they had more open flows than the packet rules allow
   // The protocols of the forgotten flows that the kernel itself would not have replaced in a full table.
   std::set<std::uint8_t> crowded;
 };

@@ -46,6 +46,14 @@ TEST_CASE("a nearly full table loses the least important flows first, starting w
   CHECK(forgotten.of[FlowCounts::kConnected].empty());
 }
 
+TEST_CASE("a pod keeps an eighth of a nearly full table for open flows, and another one for closed flows") {
+  using S = std::unordered_map<std::uint64_t, std::size_t>;
+  const FlowCounts of_pods{
+      {S{{1, 400}, {2, 1600}}, S{{1, 100}, {3, 10}}, S{{1, 100}, {3, 200}}, S{{1, 200}, {3, 300}, {4, 900}}}};
+  const FlowCounts forgotten{{S{{2, 1200}}, S{{3, 10}}, S{{3, 100}}, S{{4, 500}}}};
+  CHECK(pod_flows_to_forget(of_pods, 3200).of == forgotten.of);
+}
+
 TEST_CASE("a nearly full table with nothing to delete is scanned rarely, unless it grows") {
   struct Row {
     const char* what;
@@ -140,8 +148,8 @@ struct Node {
 TEST_CASE("a neighbour that holds connections leaves room for pods, the node and other clients") {
   if (!own_network()) return;
   Node node;
-  node.connect(node.pod.process(), "10.244.0.5", "10.244.0.1", 60);
-  node.connect(::getpid(), kOwnAddress, kOwnAddress, 60);
+  node.connect(node.pod.process(), "10.244.0.5", "10.244.0.1", 30);
+  node.connect(::getpid(), kOwnAddress, kOwnAddress, 90);
   node.connect(node.neighbour.process(), kClient, kOwnAddress, 10);
   node.connect(node.neighbour.process(), kFlooder, kOwnAddress, 170);
   const auto with_room = make_room(kPods, 1024);
@@ -156,8 +164,22 @@ TEST_CASE("a neighbour that holds connections leaves room for pods, the node and
   CHECK(crowded == IPPROTO_TCP);
   CHECK(flows_of(kFlooder) == 62);  // other machines share a quarter of the table
   CHECK(flows_of(kClient) == 10);
-  CHECK(flows_of("10.244.0.5") == 60);
-  CHECK(flows_of(kOwnAddress) == 60);
+  CHECK(flows_of("10.244.0.5") == 30);
+  CHECK(flows_of(kOwnAddress) == 90);
+}
+
+TEST_CASE("a pod that has got around its limit loses connections, and the node and its clients do not") {
+  if (!own_network()) return;
+  Node node;
+  node.connect(node.pod.process(), "10.244.0.5", "10.244.0.1", 130);
+  node.connect(::getpid(), "10.244.0.1", "10.244.0.1", 40);
+  node.connect(node.neighbour.process(), kClient, kOwnAddress, 80);
+  const auto made = make_room(kPods, 256);  // the packet rules have the limits of a larger table
+  REQUIRE(made.ok());
+  CHECK(flows_of("10.244.0.5") == 32);
+  CHECK(flows_of("10.244.0.1") == 40);
+  CHECK(flows_of(kClient) == 80);
+  CHECK(made->crowded.empty());
 }
 
 TEST_CASE("closed connections are deleted before open ones") {
