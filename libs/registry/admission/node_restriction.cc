@@ -110,6 +110,18 @@ std::string refuse_for_status(const Operation& operation, const std::string& sel
   return {};
 }
 
+// The tokens of a pod stay valid until its grace period is over, and later deletions keep that period.
+bool prolongs_grace_period(const Operation& operation) {
+  if (operation.action != Action::kDelete || operation.old == nullptr) return false;
+  const auto of_deletion = [](const json::Value& pod) {
+    const json::Value* metadata = pod.find("metadata");
+    return metadata == nullptr ? 0 : metadata->get_int("deletionGracePeriodSeconds");
+  };
+  const json::Value* spec = operation.old->find("spec");
+  const std::int64_t own = spec == nullptr ? 0 : spec->get_int("terminationGracePeriodSeconds", 30);
+  return of_deletion(operation.object) > std::max({own, of_deletion(*operation.old), std::int64_t{1}});
+}
+
 std::string refuse_for_pod(Surroundings& surroundings, const Operation& operation, const std::string& node,
                            const std::string& self) {
   const json::Value& pod = operation.old != nullptr ? *operation.old : operation.object;
@@ -124,6 +136,8 @@ std::string refuse_for_pod(Surroundings& surroundings, const Operation& operatio
   // A finalizer would keep the pod, and so its deleted namespace, even after the node is gone.
   if ((is_new || operation.subresource == "status") && changes_list(operation, {"metadata", "finalizers"}))
     return self + "is not allowed to modify finalizers";
+  if (prolongs_grace_period(operation))
+    return self + "can not give a pod a longer grace period than its terminationGracePeriodSeconds";
   if (is_new) return refuse_references(pod, self);
   return operation.subresource == "status" && operation.old != nullptr ? refuse_for_status(operation, self)
                                                                        : "";

@@ -332,6 +332,12 @@ TEST_CASE("kubelets write the objects of their own node") {
   CHECK(as_node("GET", "/api/v1/pods") == "403");
   CHECK(as_node("GET", "/api/v1/secrets") == "403");
   CHECK(as_node("DELETE", kPods + "/other", R"({"gracePeriodSeconds":0})") == "403");
+  // A long grace period would keep the pod's tokens valid.
+  CHECK(as_node("DELETE", kPods + "/mine", R"({"gracePeriodSeconds":31})") == "403");
+  CHECK(as_node("POST", kPods + "/mine/eviction",
+                R"({"metadata":{"name":"mine"},"deleteOptions":{"gracePeriodSeconds":31}})") == "403");
+  CHECK(as_node("POST", kPods + "/mine/eviction",
+                R"({"metadata":{"name":"mine"},"deleteOptions":{"gracePeriodSeconds":30}})") == "201");
   CHECK(as_node("DELETE", kPods + "/mine", R"({"gracePeriodSeconds":0})") == "200");
   CHECK(as_node("POST", kPods, pod("new", "n1")) == "403");
 }
