@@ -5,6 +5,7 @@
 #include "libs/common/json/members.h"
 #include "libs/common/pki/joining.h"
 #include "libs/registry/admission/plugin.h"
+#include "libs/registry/system/service_addresses.h"
 
 namespace coxswain::registry {
 namespace {
@@ -31,7 +32,23 @@ bool concerns_only_node(const Operation& operation, const std::string& node) {
          endpoints.size() == 1 && endpoints.front().get_string("nodeName") == node;
 }
 
-std::string refuse(Surroundings&, const Operation& operation) {
+// The name servers create the Service when it is missing, but none of them can correct it.
+bool serves_all_pods(const json::Value& service, const std::string& address) {
+  const json::Array& ports = json::list_at_path(service, {"spec", "ports"});
+  const auto has_port = [&](std::string_view name, std::string_view protocol) {
+    return std::ranges::any_of(ports, [&](const json::Value& port) {
+      return port.get_string("name") == name && port.get_string("protocol") == protocol &&
+             port.get_int("port") == 53;
+    });
+  };
+  return service.get_string_path({"spec", "clusterIP"}) == address && has_port("dns", "UDP") &&
+         has_port("dns-tcp", "TCP") &&
+         service.find_path({"metadata", "labels", "service.kubernetes.io/service-proxy-name"}) == nullptr &&
+         json::list_at_path(service, {"metadata", "finalizers"}).empty() &&
+         json::list_at_path(service, {"metadata", "ownerReferences"}).empty();
+}
+
+std::string refuse(Surroundings& surroundings, const Operation& operation) {
   if (operation.user->name != kUser) return {};
   const std::string_view on_node = pki::kOnNodeGroupPrefix;
   const auto& groups = operation.user->groups;
@@ -42,6 +59,10 @@ std::string refuse(Surroundings&, const Operation& operation) {
            "`api-server issue-node NODE` makes";
   if (!concerns_only_node(operation, group->substr(on_node.size())))
     return "the name server of a node may only route the queries of that node to itself";
+  const std::string address = name_server_address(*surroundings.context.settings);
+  if (operation.resource == "services" && !serves_all_pods(operation.object, address))
+    return "the name server may only create a plain Service for port 53 of " + address +
+           ": use this address for --cluster-dns, or let an administrator create the Service";
   if (operation.ns == kNamespace && is_of_name_server(operation.object, operation.resource) &&
       (operation.old == nullptr || is_of_name_server(*operation.old, operation.resource)))
     return {};

@@ -263,6 +263,30 @@ TEST_CASE("the name servers may write only their own Service and EndpointSlices"
   CHECK(make("kube-system", "n1", "metrics") == "403");
   CHECK(make("default", "n1", "kube-dns") == "403");
   CHECK(make("kube-system", "n1", "kube-dns") == "201");
+
+  // One node must not create a Service that leaves the pods of all nodes without DNS.
+  const auto make_service = [&](std::string_view from, std::string_view to) {
+    std::string service =
+        R"({"metadata":{"name":"kube-dns"},"spec":{"clusterIP":"10.96.0.10","internalTrafficPolicy":"Local",)"
+        R"("ports":[{"name":"dns","protocol":"UDP","port":53},{"name":"dns-tcp","port":53}]}})";
+    service.replace(service.find(from), from.size(), to);
+    return cluster
+        .as("system:coxswain-dns", "POST", "/api/v1/namespaces/kube-system/services", service, groups)
+        .substr(0, 3);
+  };
+  const std::pair<const char*, const char*> harmful[] = {
+      {"10.96.0.10", "10.96.0.11"},
+      {"10.96.0.10", "None"},
+      {"53", "54"},
+      {"dns-tcp", "other"},
+      {R"("name")", R"("labels":{"service.kubernetes.io/service-proxy-name":"x"},"name")"},
+      {R"("name")", R"("finalizers":["a.b/c"],"name")"},
+      {R"("name")", R"("ownerReferences":[{"apiVersion":"v1","kind":"Pod","name":"p","uid":"1"}],"name")"}};
+  for (const auto& [from, to] : harmful) {
+    INFO(to);
+    CHECK(make_service(from, to) == "403");
+  }
+  CHECK(make_service("", "") == "201");
 }
 
 TEST_CASE("neither a node nor a user can make a pod too large for other writers") {

@@ -148,12 +148,9 @@ bool is_kept_for_api(const Context& context, const json::Value& service, const s
            service.get_string_path({"metadata", "name"}) == "kubernetes");
 }
 
-// Pods send their DNS queries to the tenth address, as in kubeadm clusters. The address is always reserved
-// for a Service in kube-system that requests it.
+// The address of the name server is always reserved for a Service in kube-system that requests it.
 bool is_kept_for_dns(const Context& context, const json::Value& service, const std::string& claim) {
-  const std::optional<Ipv4Range> range = parse_service_range(context.settings->service_cluster_ip_range);
-  if (!range) return false;
-  const std::string ip = ipv4_text(range->network + 10);
+  const std::string ip = name_server_address(*context.settings);
   const json::Value* spec = service.find("spec");
   return claim == cluster_ip_claim(ip) &&
          !(service.get_string_path({"metadata", "namespace"}) == "kube-system" && spec != nullptr &&
@@ -428,6 +425,11 @@ Result<Ipv4Range> service_range(const ClusterSettings& settings) {
   return make_error(
       ErrorCode::kInvalidArgument,
       "--service-cluster-ip-range must be an IPv4 range like 10.96.0.0/16, not \"" + text + "\"");
+}
+
+std::string name_server_address(const ClusterSettings& settings) {
+  const std::optional<Ipv4Range> range = parse_service_range(settings.service_cluster_ip_range);
+  return range ? ipv4_text(range->network + 10) : "";
 }
 
 void service_claims(const json::Value& service, std::vector<std::string>& out) {

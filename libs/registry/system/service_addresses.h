@@ -21,6 +21,9 @@ namespace coxswain::registry {
 std::optional<Ipv4Range> parse_service_range(std::string_view cidr);
 // The range of cluster IPs. kInvalidArgument: --service-cluster-ip-range is not an IPv4 range.
 Result<Ipv4Range> service_range(const ClusterSettings& settings);
+// Returns the tenth address of that range, or "" if the range is invalid. Pods send their DNS queries there,
+// as in kubeadm clusters.
+std::string name_server_address(const ClusterSettings& settings);
 
 // Appends the Service's claims, such as "clusterip/10.96.0.10" and "nodeport/TCP/30080".
 void service_claims(const json::Value& service, std::vector<std::string>& out);
