@@ -8,7 +8,7 @@
 
 #include "libs/common/base/check.h"
 #include "libs/common/json/json.h"
-#include "services/kubelet/runtime/docker/container_list.h"
+#include "services/kubelet/runtime/docker/list_reader.h"
 #include "tests/fuzz/grow.h"
 
 namespace {
@@ -24,7 +24,7 @@ struct Seen {
 
 Seen read(std::string_view text, std::size_t step) {
   Seen out;
-  ContainerListReader reader([&](const json::Value& container, std::size_t bytes) {
+  ListReader reader(kContainerMembers, [&](const json::Value& container, std::size_t bytes) {
     out.containers.push_back(container);
     out.bytes += bytes;
   });

@@ -2,7 +2,9 @@
 
 #include <catch2/catch.hpp>
 
+#include <atomic>
 #include <cstdio>
+#include <thread>
 
 #include "services/kubelet/runtime/docker/docker_runtime.h"
 #include "services/kubelet/runtime/docker/fake_engine.h"
@@ -94,6 +96,33 @@ TEST_CASE("a container's size includes the settings that the Engine's list does 
   REQUIRE(all.ok());
   REQUIRE(all->size() == 1);
   CHECK(all->front().listed_bytes > 200'000);
+}
+
+TEST_CASE("callers that wait for a list of images share the next one") {
+  constexpr int kCallers = 20;
+  std::atomic<int> called = 0, lists = 0, answered = 0;
+  const FakeEngine engine([&](const std::string&, const std::string&) {
+    while (called < kCallers) std::this_thread::sleep_for(std::chrono::milliseconds(1));
+    if (++lists == 1) std::this_thread::sleep_for(std::chrono::milliseconds(300));
+    return FakeEngine::Answer{200, R"([{"Labels":{"Id":"x"},"Id":"sha256:1","RepoTags":["a:1"],"Size":7}])"};
+  });
+  const auto runtime = make_docker_runtime(engine.path(), "owner");
+  REQUIRE(runtime.ok());
+  {
+    std::vector<std::jthread> callers;
+    for (int i = 0; i < kCallers; ++i) {
+      callers.emplace_back([&] {
+        ++called;
+        answered += (*runtime)->images().ok();
+      });
+    }
+  }
+  CHECK(answered == kCallers);
+  const int shared = lists;
+  CHECK(shared < kCallers / 2);
+  const ImageInfo image = (*runtime)->images().value().at(0);
+  CHECK(lists == shared + 1);  // a later caller never gets an old list
+  CHECK((image.id == "sha256:1" && image.names == std::vector<std::string>{"a:1"} && image.size_bytes == 7));
 }
 
 TEST_CASE("a start is repeated only if runc could not read the table of mounts") {

@@ -19,10 +19,10 @@
 #include "libs/common/json/string_list.h"
 #include "libs/common/log/log.h"
 #include "services/kubelet/runtime/docker/attach_counts.h"
-#include "services/kubelet/runtime/docker/container_list.h"
 #include "services/kubelet/runtime/docker/docker_client.h"
 #include "services/kubelet/runtime/docker/docker_json.h"
 #include "services/kubelet/runtime/docker/docker_streams.h"
+#include "services/kubelet/runtime/docker/list_reader.h"
 #include "services/kubelet/runtime/docker/open_commands.h"
 #include "services/kubelet/runtime/docker/user_cover.h"
 #include "services/kubelet/runtime/host/end_process.h"
@@ -71,7 +71,7 @@ class DockerRuntime : public Runtime {
 
   Result<std::vector<ObservedContainer>> list() override {
     std::vector<ObservedContainer> out;
-    ContainerListReader reader([&](const json::Value& item, std::size_t bytes) {
+    ListReader reader(kContainerMembers, [&](const json::Value& item, std::size_t bytes) {
       ObservedContainer seen = from_docker_summary(item);
       seen.listed_bytes = std::max(bytes, created_bytes(item));
       const json::Value* names = item.find("Names");
@@ -353,13 +353,15 @@ class DockerRuntime : public Runtime {
     return pulled.error();
   }
 
+  // The Engine builds each list in its memory, with the labels of all images. So it gets one request at a
+  // time, and the callers that wait meanwhile share the next one.
   Result<std::vector<ImageInfo>> images() override {
-    COX_ASSIGN_OR_RETURN(const json::Value body, client_.call("GET", "/images/json"));
-    std::vector<ImageInfo> out;
-    if (body.is_array()) {
-      for (const auto& item : body.as_array()) out.push_back(from_docker_image(item));
-    }
-    return out;
+    const std::uint64_t begun_before = image_lists_begun_;
+    const std::lock_guard lock(image_list_mutex_);
+    if (image_list_ && image_lists_begun_ != begun_before) return *image_list_;
+    image_list_.reset();
+    ++image_lists_begun_;
+    return image_list_.emplace(read_image_list());
   }
 
   Result<void> mount_image(const std::string& reference, const std::string& folder) override {
@@ -382,6 +384,19 @@ class DockerRuntime : public Runtime {
   }
 
  private:
+  Result<std::vector<ImageInfo>> read_image_list() const {
+    std::vector<ImageInfo> out;
+    ListReader reader(kImageMembers,
+                      [&](const json::Value& item, std::size_t) { out.push_back(from_docker_image(item)); });
+    http::ClientRequest request;
+    request.target = "/images/json";
+    request.timeout_ms = DockerClient::kCallTimeoutMs;
+    COX_RETURN_IF_ERROR(client_.stream(request, [&](std::string_view bytes) { return reader.feed(bytes); }));
+    if (!reader.complete())
+      return make_error(ErrorCode::kIo, "the container runtime has sent no complete list of its images");
+    return out;
+  }
+
   std::string pause_image() {
     const std::lock_guard lock(mutex_);
     return pause_image_;
@@ -793,6 +808,9 @@ class DockerRuntime : public Runtime {
   const std::string owner_;
   std::atomic<bool> slices_ = false;  // systemd manages control groups
   UserFiles user_files_;
+  std::atomic<std::uint64_t> image_lists_begun_ = 0;
+  std::mutex image_list_mutex_;
+  std::optional<Result<std::vector<ImageInfo>>> image_list_;  // the latest one; guarded by image_list_mutex_
   std::mutex cover_mutex_;
   std::atomic<bool> said_uncovered_ = false;
   std::mutex mutex_;

@@ -1,18 +1,15 @@
-#include "services/kubelet/runtime/docker/container_list.h"
+#include "services/kubelet/runtime/docker/list_reader.h"
 
 #include <algorithm>
-#include <iterator>
 
 namespace coxswain::kubelet {
 namespace {
-
-constexpr std::string_view kWanted[] = {"Id", "Names", "Image", "ImageID", "Created", "Labels", "State"};
 
 bool is_space(char c) { return c == ' ' || c == '\n' || c == '\r' || c == '\t'; }
 
 }  // namespace
 
-bool ContainerListReader::feed(std::string_view bytes) {
+bool ListReader::feed(std::string_view bytes) {
   for (const char c : bytes) {
     if (depth_ >= 2) {
       if (!take(c)) return false;
@@ -34,8 +31,8 @@ bool ContainerListReader::feed(std::string_view bytes) {
   return true;
 }
 
-// Consumes one character of a container's JSON.
-bool ContainerListReader::take(char c) {
+// Consumes one character of an item's JSON.
+bool ListReader::take(char c) {
   ++bytes_;
   if (in_string_) {
     if (wanted_) text_ += c;
@@ -71,19 +68,19 @@ bool ContainerListReader::take(char c) {
   return true;
 }
 
-void ContainerListReader::end_key() {
+void ListReader::end_key() {
   at_key_ = false;
   const std::size_t quote = text_.find('"', key_at_);
   const std::string_view key = std::string_view(text_).substr(quote + 1, text_.size() - quote - 2);
-  wanted_ = std::find(std::begin(kWanted), std::end(kWanted), key) != std::end(kWanted);
+  wanted_ = std::ranges::find(members_, key) != members_.end();
   if (!wanted_) text_.resize(key_at_);
 }
 
-bool ContainerListReader::finish() {
+bool ListReader::finish() {
   text_ += '}';
-  const auto container = json::parse(text_);
-  if (!container.ok()) return false;
-  on_container_(*container, bytes_);
+  const auto item = json::parse(text_);
+  if (!item.ok()) return false;
+  on_item_(*item, bytes_);
   return true;
 }
 

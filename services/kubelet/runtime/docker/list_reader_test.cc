@@ -1,4 +1,4 @@
-#include "services/kubelet/runtime/docker/container_list.h"
+#include "services/kubelet/runtime/docker/list_reader.h"
 
 #include <catch2/catch.hpp>
 
@@ -17,7 +17,7 @@ struct Seen {
 
 Seen read(const std::string& text, std::size_t step) {
   Seen out;
-  ContainerListReader reader([&](const json::Value& container, std::size_t bytes) {
+  ListReader reader(kContainerMembers, [&](const json::Value& container, std::size_t bytes) {
     out.containers.push_back(container);
     out.bytes.push_back(bytes);
   });
