@@ -237,11 +237,13 @@ std::string pod_hostname(const v1::Pod& pod) {
 
 Result<void> check_size(const ProgramSize& size) {
   if (size.bytes > kMostProgramBytes) {
-    return make_error(ErrorCode::kInvalidArgument,
-                      "the commands, environments, mounts, groups and other settings of the pod's containers "
-                      "have more than " +
-                          std::to_string(kMostProgramBytes >> 20) +
-                          " MiB together (characters like '<' count six times)");
+    return make_error(
+        ErrorCode::kInvalidArgument,
+        "the commands, environments, mounts, groups and other settings of the pod's containers "
+        "have more than " +
+            std::to_string(kMostProgramBytes >> 20) +
+            " MiB together (those of their images count, too, and characters like '<' count "
+                          "six times)");
   }
   if (size.listed > kMostListedBytes) {
     return make_error(ErrorCode::kInvalidArgument,
@@ -252,11 +254,17 @@ Result<void> check_size(const ProgramSize& size) {
   return {};
 }
 
+ProgramSize program_size(const std::vector<std::string>& env, const std::vector<std::string>& command) {
+  ProgramSize out;
+  for (const auto& word : env) out.bytes += listed_bytes(word);
+  for (const auto& word : command) out.add({listed_bytes(word), listed_bytes(word)});
+  return out;
+}
+
 ProgramSize program_size(const ContainerSpec& spec) {
   ProgramSize out{record_bytes(spec)};
-  for (const auto& word : spec.env) out.bytes += listed_bytes(word);
-  for (const auto* list : {&spec.command, &spec.args})
-    for (const auto& word : *list) out.add({listed_bytes(word), listed_bytes(word)});
+  out.add(program_size(spec.env, spec.command));
+  out.add(program_size({}, spec.args));
   for (const auto* text :
        {&spec.image, &spec.working_dir, &spec.user, &spec.seccomp, &spec.app_armor, &spec.stop_signal})
     out.bytes += setting_bytes(*text);

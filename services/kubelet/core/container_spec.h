@@ -40,7 +40,7 @@ struct ContainerRequest {
   std::string image_digest;              // StartNote::image_digest
   std::string seccomp_profile;           // the contents of seccomp_file()
   NodeCapacity node;
-  ProgramSize other_programs;  // the total size of the pod's other containers
+  ProgramSize other_programs;  // the size of the pod's other containers, and of this one's image
 };
 
 bool may_have_packet_rules(const v1::Pod& pod);  // service meshes add such rules
@@ -52,6 +52,7 @@ Result<ContainerSpec> container_spec(const ContainerRequest& request);
 // Returns the file of the container's Localhost seccomp profile, which the node's owner provides, or nullopt
 // if the container needs none.
 std::optional<std::string> seccomp_file(const v1::Pod& pod, const v1::Container& container);
+ProgramSize program_size(const std::vector<std::string>& env, const std::vector<std::string>& command);
 ProgramSize program_size(const ContainerSpec& spec);
 ProgramSize program_size(const SandboxSpec& spec);
 Result<void> check_size(const ProgramSize& size);  // `size` is the total of a pod

@@ -326,16 +326,16 @@ Result<ContainerSpec> PodActions::make_spec(PodEntry& entry, const v1::Container
   if (const auto file = seccomp_file(*entry.pod, c)) {
     COX_ASSIGN_OR_RETURN(request.seccomp_profile, seccomp_profile(*file));
   }
-  const bool ask_image = c.securityContext || entry.pod->spec.securityContext;
-  if (ask_image) {
-    COX_ASSIGN_OR_RETURN(const auto image, runtime_.find_image(entry.image_ids[c.name]));
-    if (image) request.image_user = image->user;
-  }
+  COX_ASSIGN_OR_RETURN(const auto image, runtime_.find_image(entry.image_ids[c.name]));
+  if (image) request.image_user = image->user;
+  ProgramSize own = image ? program_size(image->env, image->command) : ProgramSize{};
+  request.other_programs = own;
   entry.programs.erase(c.name);
   for (const auto& [name, size] : entry.programs) request.other_programs.add(size);
   COX_ASSIGN_OR_RETURN(ContainerSpec spec, container_spec(request));
   spec.image = entry.image_ids[c.name];
-  entry.programs[c.name] = program_size(spec);
+  own.add(program_size(spec));
+  entry.programs[c.name] = own;
   return spec;
 }
 

@@ -295,6 +295,15 @@ TEST_CASE("hostile pods: the settings of a sandbox have a limit") {
   CHECK(node.runtime.id_of("sandbox").empty());
 }
 
+TEST_CASE("hostile pods: the variables of an image count for each of its containers") {
+  Node node;
+  node.runtime.image_env = {"A=" + std::string(200'000, '<')};
+  node.run(pod_from(R"({"containers":[)" + container("a", kServe) + "," + container("b", kServe) + "]}"));
+  REQUIRE(node.eventually(
+      [&] { return node.ready() || node.cluster.all_events().find("2 MiB together") != std::string::npos; }));
+  CHECK(node.runtime.id_of("a").empty() != node.runtime.id_of("b").empty());
+}
+
 TEST_CASE("hostile pods: a pod without a sandbox does not show the address that another pod may get") {
   Node node;
   auto pod = pod_from(R"({"volumes":[{"name":"v","configMap":{"name":"missing"}}],"containers":[)" +

@@ -56,6 +56,8 @@ struct ImageInfo {
   std::vector<std::string> names;
   std::int64_t size_bytes = 0;
   std::string user;  // the image's USER; images() does not set it
+  // The settings that each container of the image inherits. Only Docker's find_image() sets them.
+  std::vector<std::string> env{}, command{};
 };
 
 // The credentials for an image registry.

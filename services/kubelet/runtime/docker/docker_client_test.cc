@@ -60,6 +60,16 @@ TEST_CASE(
         "image app:1 has 101 volumes, and this kubelet takes at most 100: use an image with fewer");
 }
 
+TEST_CASE("an image tells which variables and commands its containers inherit") {
+  const FakeEngine engine([](const std::string&, const std::string&) {
+    return FakeEngine::Answer{
+        200, R"({"Id":"sha256:1","Config":{"Env":["A=1"],"Entrypoint":["sh"],"Cmd":["-c"]}})"};
+  });
+  const ImageInfo image = *make_docker_runtime(engine.path(), "owner").value()->find_image("app:1").value();
+  CHECK(image.env == std::vector<std::string>{"A=1"});
+  CHECK(image.command == std::vector<std::string>{"sh", "-c"});
+}
+
 // The Engine never gets the end of a very long request, so the call would time out.
 TEST_CASE("a request with a very long path or header is not sent to the Engine") {
   const FakeEngine engine([](const std::string&, const std::string&) {

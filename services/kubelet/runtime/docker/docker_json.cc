@@ -5,6 +5,7 @@
 #include "libs/common/base/clock.h"
 #include "libs/common/base/strings.h"
 #include "libs/common/base/utf8.h"
+#include "libs/common/json/members.h"
 #include "libs/common/json/string_list.h"
 
 namespace coxswain::kubelet {
@@ -368,6 +369,11 @@ ImageInfo from_docker_image(const json::Value& body) {
   out.id = body.get_string("Id");
   out.size_bytes = body.get_int("Size");
   out.user = body.get_string_path({"Config", "User"});
+  out.env = json::strings_in(json::list_at_path(body, {"Config", "Env"}));
+  for (const char* key : {"Entrypoint", "Cmd"}) {
+    for (std::string& word : json::strings_in(json::list_at_path(body, {"Config", key})))
+      out.command.push_back(std::move(word));
+  }
   for (const char* key : {"RepoDigests", "RepoTags"}) {
     const json::Value* names = body.find(key);
     if (!names || !names->is_array()) continue;
