@@ -9,6 +9,7 @@
 #include "services/kubelet/runtime/cri/answers.h"
 #include "services/kubelet/runtime/cri/log_files.h"
 #include "services/kubelet/runtime/cri/own_limits.h"
+#include "services/kubelet/runtime/docker/docker_logs.h"
 #include "tests/fuzz/grow.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
@@ -28,9 +29,12 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   const std::string text = grow(bytes);
   group_folder(text, "abc", "pids");
   const coxswain::kubelet::LogOptions options{.timestamps = size % 2 == 0, .since_unix_s = size % 3 == 0};
-  LogRecords slow(options);
-  std::string read;
-  for (const char& byte : text) read += slow.feed({&byte, 1});
-  COX_CHECK(read == LogRecords(options).feed(text) && read.size() <= text.size());
+  using coxswain::kubelet::LogRecords;
+  for (const auto parse : {parse_log_record, coxswain::kubelet::parse_docker_log_record}) {
+    LogRecords slow(parse, options);
+    std::string read;
+    for (const char& byte : text) read += slow.feed({&byte, 1});
+    COX_CHECK(read == LogRecords(parse, options).feed(text) && read.size() <= text.size());
+  }
   return 0;
 }

@@ -5,12 +5,13 @@
 
 #include <cstdint>
 #include <functional>
+#include <optional>
 #include <stop_token>
 #include <string>
 #include <string_view>
 
 #include "libs/common/base/result.h"
-#include "services/kubelet/runtime/runtime.h"
+#include "services/kubelet/runtime/host/log_reader.h"
 
 namespace coxswain::kubelet::cri {
 
@@ -18,27 +19,7 @@ inline constexpr const char* kCurrentLog = "log";
 inline constexpr std::int64_t kLogFileBytes = 10 << 20;
 inline constexpr std::int64_t kLogFiles = 5;  // including the current file
 
-// Turns records into the text that the program has written. Pure. Damaged records are left out.
-class LogRecords {
- public:
-  explicit LogRecords(const LogOptions& options)
-      : timestamps_(options.timestamps), since_unix_s_(options.since_unix_s) {}
-  std::string feed(std::string_view bytes);
-  // Call it before passing the bytes of the next file.
-  void end_file() {
-    record_.clear();
-    too_long_ = false;
-  }
-
- private:
-  void take(std::string_view record, std::string& out);
-
-  const bool timestamps_;
-  std::int64_t since_unix_s_;  // reset to 0 at the first record that is new enough
-  std::string record_;         // the incomplete record
-  bool too_long_ = false;
-  bool in_line_[2] = {false, false};  // whether the last record of stdout or stderr was partial (P)
-};
+std::optional<LogRecord> parse_log_record(std::string_view line);  // pure
 
 // As Runtime::logs(). `runs` returns whether the container may still write.
 Result<void> read_log(const std::string& folder, const LogOptions& options, const std::function<bool()>& runs,

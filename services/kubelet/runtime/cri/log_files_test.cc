@@ -32,12 +32,13 @@ TEST_CASE("records become the text that the program has written") {
   const std::string log =
       "1970-01-01T00:00:01.5Z stdout P long \nrubbish\n1970-01-01T00:00:01.6Z stdout F line\n"
       "1970-01-01T01:00:02+01:00 stderr F \n1970-01-01T00:00:03Z stdout F not whole";
-  CHECK(LogRecords({}).feed(log) == "long line\n\n");
-  CHECK(LogRecords({.timestamps = true}).feed(log) ==
+  CHECK(LogRecords(parse_log_record, {}).feed(log) == "long line\n\n");
+  CHECK(LogRecords(parse_log_record, {.timestamps = true}).feed(log) ==
         "1970-01-01T00:00:01.5Z long line\n1970-01-01T01:00:02+01:00 \n");
-  CHECK(LogRecords({.since_unix_s = 2}).feed(log) == "\n");
-  CHECK(LogRecords({.since_unix_s = 3}).feed(log).empty());
-  CHECK(LogRecords({}).feed("t stdout F " + std::string(2 << 20, 'x') + "\nt stdout F next\n") == "next\n");
+  CHECK(LogRecords(parse_log_record, {.since_unix_s = 2}).feed(log) == "\n");
+  CHECK(LogRecords(parse_log_record, {.since_unix_s = 3}).feed(log).empty());
+  CHECK(LogRecords(parse_log_record, {})
+            .feed("t stdout F " + std::string(2 << 20, 'x') + "\nt stdout F next\n") == "next\n");
 }
 
 TEST_CASE("a log keeps five files, which are read as one stream") {

@@ -7,6 +7,7 @@
 #include "libs/common/base/utf8.h"
 #include "libs/common/json/members.h"
 #include "libs/common/json/string_list.h"
+#include "services/kubelet/runtime/docker/docker_logs.h"
 
 namespace coxswain::kubelet {
 namespace {
@@ -113,10 +114,13 @@ std::vector<PortBinding> read_ports(const json::Value* bindings) {
   return out;
 }
 
-// Logs are bounded on the node, as upstream's kubelet does by rotation.
+// Logs are bounded on the node, as upstream's kubelet does by rotation. The kubelet reads these files, so
+// Docker must not compress them.
 json::Value log_config() {
-  return json::Value::object(
-      {{"Type", "json-file"}, {"Config", json::Value::object({{"max-size", "10m"}, {"max-file", "5"}})}});
+  return json::Value::object({{"Type", "json-file"},
+                              {"Config", json::Value::object({{"max-size", "10m"},
+                                                              {"max-file", std::to_string(kDockerLogFiles)},
+                                                              {"compress", "false"}})}});
 }
 
 // The API's probes decide about health, not the image.

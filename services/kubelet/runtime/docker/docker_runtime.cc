@@ -21,7 +21,9 @@
 #include "services/kubelet/runtime/docker/attach_counts.h"
 #include "services/kubelet/runtime/docker/docker_client.h"
 #include "services/kubelet/runtime/docker/docker_json.h"
+#include "services/kubelet/runtime/docker/docker_logs.h"
 #include "services/kubelet/runtime/docker/docker_streams.h"
+#include "services/kubelet/runtime/docker/image_list.h"
 #include "services/kubelet/runtime/docker/list_reader.h"
 #include "services/kubelet/runtime/docker/open_commands.h"
 #include "services/kubelet/runtime/docker/user_cover.h"
@@ -304,20 +306,7 @@ class DockerRuntime : public Runtime {
 
   Result<void> logs(const std::string& id, const LogOptions& options,
                     const std::function<bool(std::string_view)>& sink, std::stop_token stop) override {
-    COX_ASSIGN_OR_RETURN(const json::Value state, client_.call("GET", "/containers/" + id + "/json"));
-    const json::Value* tty = state.find_path({"Config", "Tty"});
-    StreamDemux demux(tty && tty->is_bool() && tty->as_bool(), options.timestamps);
-    http::ClientRequest request;
-    request.target = "/containers/" + id + "/logs?stdout=1&stderr=1";
-    if (options.follow) request.target += "&follow=1";
-    if (options.timestamps) request.target += "&timestamps=1";
-    if (options.tail >= 0) request.target += "&tail=" + std::to_string(options.tail);
-    if (options.since_unix_s > 0) request.target += "&since=" + std::to_string(options.since_unix_s);
-    request.timeout_ms = options.timeout_ms;
-    auto read = client_.stream(
-        request, [&](std::string_view bytes) { return demux.feed(bytes, sink); }, stop);
-    if (!read.ok() && read.error().code == ErrorCode::kCancelled) return {};
-    return read;
+    return read_docker_log(client_, id, options, sink, std::move(stop));
   }
 
   Result<std::optional<ImageInfo>> find_image(const std::string& reference) override {
@@ -353,16 +342,7 @@ class DockerRuntime : public Runtime {
     return pulled.error();
   }
 
-  // The Engine builds each list in its memory, with the labels of all images. So it gets one request at a
-  // time, and the callers that wait meanwhile share the next one.
-  Result<std::vector<ImageInfo>> images() override {
-    const std::uint64_t begun_before = image_lists_begun_;
-    const std::lock_guard lock(image_list_mutex_);
-    if (image_list_ && image_lists_begun_ != begun_before) return *image_list_;
-    image_list_.reset();
-    ++image_lists_begun_;
-    return image_list_.emplace(read_image_list());
-  }
+  Result<std::vector<ImageInfo>> images() override { return image_list_.read(client_); }
 
   Result<void> mount_image(const std::string& reference, const std::string& folder) override {
     COX_ASSIGN_OR_RETURN(const json::Value image, inspect_image(reference));
@@ -384,19 +364,6 @@ class DockerRuntime : public Runtime {
   }
 
  private:
-  Result<std::vector<ImageInfo>> read_image_list() const {
-    std::vector<ImageInfo> out;
-    ListReader reader(kImageMembers,
-                      [&](const json::Value& item, std::size_t) { out.push_back(from_docker_image(item)); });
-    http::ClientRequest request;
-    request.target = "/images/json";
-    request.timeout_ms = DockerClient::kCallTimeoutMs;
-    COX_RETURN_IF_ERROR(client_.stream(request, [&](std::string_view bytes) { return reader.feed(bytes); }));
-    if (!reader.complete())
-      return make_error(ErrorCode::kIo, "the container runtime has sent no complete list of its images");
-    return out;
-  }
-
   std::string pause_image() {
     const std::lock_guard lock(mutex_);
     return pause_image_;
@@ -808,9 +775,7 @@ class DockerRuntime : public Runtime {
   const std::string owner_;
   std::atomic<bool> slices_ = false;  // systemd manages control groups
   UserFiles user_files_;
-  std::atomic<std::uint64_t> image_lists_begun_ = 0;
-  std::mutex image_list_mutex_;
-  std::optional<Result<std::vector<ImageInfo>>> image_list_;  // the latest one; guarded by image_list_mutex_
+  ImageList image_list_;
   std::mutex cover_mutex_;
   std::atomic<bool> said_uncovered_ = false;
   std::mutex mutex_;

@@ -629,6 +629,40 @@ TEST_CASE("abandoned attach sessions cannot take all descriptors of an older Eng
   }
 }
 
+TEST_CASE("readers of logs that do not read keep no memory in the Engine", "[docker]") {
+  const char* socket = socket_path();
+  if (!socket) return;
+  REQUIRE(import_image(socket));
+  Node node(socket);
+  const std::string id =
+      node.runtime->create(container(node, {"sh", "-c", "yes $(printf %016000d 0) | head -n 2000"})).value();
+  REQUIRE(node.runtime->start(id).ok());
+  while (node.runtime->inspect(id).value().state == RunState::kRunning) sleep_for_ms(20, {});
+  const auto engine_mib = [] {
+    std::int64_t pid = 0, pages = 0;
+    std::ifstream("/run/dockerd.pid") >> pid;
+    REQUIRE(std::ifstream("/proc/" + std::to_string(pid) + "/statm") >> pages >> pages);
+    return pages * ::getpagesize() >> 20;
+  };
+  const std::int64_t before = engine_mib();
+  {
+    std::vector<std::jthread> readers;
+    for (int i = 0; i < 8; ++i) {
+      readers.emplace_back([&](const std::stop_token& stop) {
+        (void)node.runtime->logs(
+            id, {}, [&](std::string_view) { return sleep_for_ms(60'000, stop); }, stop);
+      });
+    }
+    sleep_for_ms(4'000, {});
+    CHECK(engine_mib() - before < 50);
+  }
+  std::size_t bytes = 0;  // the log has four files
+  CHECK(
+      node.runtime->logs(id, {}, [&](std::string_view more) { return (bytes += more.size()) > 0; }, {}).ok());
+  CHECK(bytes == 2000 * 16001);
+  REQUIRE(node.runtime->remove(id).ok());
+}
+
 TEST_CASE("the Docker runtime keeps the contract", "[docker]") {
   const char* socket = socket_path();
   if (!socket) return;

@@ -1,0 +1,98 @@
+#include "services/kubelet/runtime/docker/docker_logs.h"
+
+#include <fcntl.h>
+#include <signal.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <cstring>
+
+#include "libs/common/base/clock.h"
+#include "services/kubelet/runtime/docker/docker_json.h"
+
+namespace coxswain::kubelet {
+namespace {
+
+constexpr std::int64_t kAskEngineEveryMs = 5'000;
+
+// Docker leaves out trailing zeros, but Kubernetes always prints nine digits.
+std::string with_nine_digits(std::string time) {
+  constexpr std::string_view kZeros = ".000000000";
+  constexpr std::size_t kWholeSeconds = std::string_view("2026-01-02T03:04:05Z").size();
+  if (time.ends_with('Z') && time.size() >= kWholeSeconds && time.size() < kWholeSeconds + kZeros.size())
+    time.insert(time.size() - 1, kZeros.substr(time.size() - kWholeSeconds));
+  return time;
+}
+
+Result<void> ask_engine_for_log(const DockerClient& client, const std::string& id, const json::Value& state,
+                                const LogOptions& options, const std::function<bool(std::string_view)>& sink,
+                                const std::stop_token& stop) {
+  const json::Value* tty = state.find_path({"Config", "Tty"});
+  StreamDemux demux(tty && tty->is_bool() && tty->as_bool(), options.timestamps);
+  http::ClientRequest request;
+  request.target = "/containers/" + id + "/logs?stdout=1&stderr=1";
+  if (options.follow) request.target += "&follow=1";
+  if (options.timestamps) request.target += "&timestamps=1";
+  if (options.tail >= 0) request.target += "&tail=" + std::to_string(options.tail);
+  if (options.since_unix_s > 0) request.target += "&since=" + std::to_string(options.since_unix_s);
+  request.timeout_ms = options.timeout_ms;
+  auto read = client.stream(
+      request, [&](std::string_view bytes) { return demux.feed(bytes, sink); }, stop);
+  if (!read.ok() && read.error().code == ErrorCode::kCancelled) return {};
+  return read;
+}
+
+}  // namespace
+
+std::optional<LogRecord> parse_docker_log_record(std::string_view line) {
+  const Result<json::Value> record = json::parse(line);
+  if (!record.ok() || !record->is_object()) return std::nullopt;
+  const std::string stream = record->get_string("stream");
+  if (stream != "stdout" && stream != "stderr") return std::nullopt;
+  return LogRecord{with_nine_digits(record->get_string("time")), stream == "stderr",
+                   record->get_string("log")};
+}
+
+// The newest file is opened first. So a rotation in the meantime can show a file twice, but cannot hide one.
+Result<std::deque<OpenLog>> open_docker_logs(const std::string& path, std::int64_t after) {
+  std::deque<OpenLog> out;
+  for (int age = 0; age < kDockerLogFiles; ++age) {
+    const std::string name = age == 0 ? path : path + "." + std::to_string(age);
+    Descriptor file(::open(name.c_str(), O_RDONLY | O_NOFOLLOW | O_CLOEXEC));
+    if (!file && errno == ENOENT) continue;
+    struct stat about {};
+    if (!file || ::fstat(file.get(), &about) != 0)
+      return make_error(ErrorCode::kIo, "cannot read " + name + ": " + std::strerror(errno));
+    // The caller keeps the file `after` open, so no other file can get its inode.
+    const auto inode = static_cast<std::int64_t>(about.st_ino);
+    if (inode == after) break;
+    if (std::ranges::count(out, inode, &OpenLog::id) == 0) out.push_front({inode, std::move(file)});
+  }
+  return out;
+}
+
+Result<void> read_docker_log(const DockerClient& client, const std::string& id, const LogOptions& options,
+                             const std::function<bool(std::string_view)>& sink, std::stop_token stop) {
+  const std::string target = "/containers/" + id + "/json";
+  COX_ASSIGN_OR_RETURN(const json::Value state, client.call("GET", target));
+  const std::string path = state.get_string("LogPath");
+  if (!path.ends_with("-json.log") || ::access(path.substr(0, path.rfind('/')).c_str(), X_OK) != 0)
+    return ask_engine_for_log(client, id, state, options, sink, stop);
+  const auto process = static_cast<pid_t>(from_docker_inspect(state).process);
+  std::int64_t ask_at_ms = 0;
+  // A follower asks ten times a second, so the Engine is spared while the container's process exists.
+  const auto runs = [&] {
+    const std::int64_t now_ms = system_clock().now_ms();
+    if (now_ms < ask_at_ms && process > 0 && ::kill(process, 0) == 0) return true;
+    ask_at_ms = now_ms + kAskEngineEveryMs;
+    const Result<json::Value> now = client.call("GET", target);
+    return now.ok() ? from_docker_inspect(*now).state == RunState::kRunning
+                    : now.error().code != ErrorCode::kNotFound;
+  };
+  const auto open_after = [&](std::int64_t inode) { return open_docker_logs(path, inode); };
+  return read_log_files({parse_docker_log_record, open_after, runs}, options, sink, std::move(stop));
+}
+
+}  // namespace coxswain::kubelet

@@ -1,0 +1,33 @@
+#include "services/kubelet/runtime/docker/image_list.h"
+
+#include "services/kubelet/runtime/docker/docker_json.h"
+#include "services/kubelet/runtime/docker/list_reader.h"
+
+namespace coxswain::kubelet {
+namespace {
+
+Result<std::vector<ImageInfo>> ask_for_images(const DockerClient& client) {
+  std::vector<ImageInfo> out;
+  ListReader reader(kImageMembers,
+                    [&](const json::Value& item, std::size_t) { out.push_back(from_docker_image(item)); });
+  http::ClientRequest request;
+  request.target = "/images/json";
+  request.timeout_ms = DockerClient::kCallTimeoutMs;
+  COX_RETURN_IF_ERROR(client.stream(request, [&](std::string_view bytes) { return reader.feed(bytes); }));
+  if (!reader.complete())
+    return make_error(ErrorCode::kIo, "the container runtime has sent no complete list of its images");
+  return out;
+}
+
+}  // namespace
+
+Result<std::vector<ImageInfo>> ImageList::read(const DockerClient& client) {
+  const std::uint64_t earlier_requests = requests_;
+  const std::lock_guard lock(mutex_);
+  if (latest_ && requests_ != earlier_requests) return *latest_;
+  latest_.reset();  // an exception must not leave the old list
+  ++requests_;
+  return latest_.emplace(ask_for_images(client));
+}
+
+}  // namespace coxswain::kubelet

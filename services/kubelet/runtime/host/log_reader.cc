@@ -1,0 +1,130 @@
+#include "services/kubelet/runtime/host/log_reader.h"
+
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <algorithm>
+
+#include "libs/common/base/clock.h"
+#include "libs/common/base/sleep.h"
+
+namespace coxswain::kubelet {
+namespace {
+
+constexpr std::size_t kMostRecordBytes = 1 << 20;  // runtimes cut lines at 16 KiB
+constexpr std::int64_t kLogChunkBytes = 64 << 10;
+constexpr std::int64_t kFollowPauseMs = 100;
+
+void measure(std::deque<OpenLog>& logs) {
+  for (OpenLog& log : logs) {
+    struct stat now {};
+    if (::fstat(log.file.get(), &now) == 0) log.size = now.st_size;
+  }
+}
+
+std::string read_at(const OpenLog& log, std::int64_t from, std::int64_t bytes) {
+  std::string out(static_cast<std::size_t>(bytes), '\0');
+  out.resize(
+      static_cast<std::size_t>(std::max<ssize_t>(::pread(log.file.get(), out.data(), out.size(), from), 0)));
+  return out;
+}
+
+// Reads backwards, so the cost does not depend on the size of the skipped part.
+void skip_to_tail(std::deque<OpenLog>& logs, std::int64_t records) {
+  std::int64_t ends = 0;  // newlines seen; the tail begins after number `records` + 1
+  for (auto log = logs.rbegin(); log != logs.rend(); ++log) {
+    log->offset = log->size;
+    while (log->offset > 0 && ends <= records) {
+      const std::int64_t from = std::max<std::int64_t>(log->offset - kLogChunkBytes, 0);
+      const std::string chunk = read_at(*log, from, log->offset - from);
+      std::size_t at = chunk.size();
+      while (at > 0 && (chunk[at - 1] != '\n' || ++ends <= records)) --at;
+      log->offset = from + static_cast<std::int64_t>(at);
+    }
+  }
+}
+
+class LogReader {
+ public:
+  LogReader(ParseLogRecord parse, const LogOptions& options,
+            const std::function<bool(std::string_view)>& sink, std::stop_token stop)
+      : records_(parse, options),
+        sink_(sink),
+        stop_(std::move(stop)),
+        deadline_ms_(options.timeout_ms > 0 ? system_clock().now_ms() + options.timeout_ms : 0) {}
+
+  bool is_late() const { return deadline_ms_ != 0 && system_clock().now_ms() >= deadline_ms_; }
+
+  // Only the last file stays in `logs`. Returns false if reading must stop.
+  bool pass_on(std::deque<OpenLog>& logs) {
+    for (; !logs.empty(); logs.pop_front()) {
+      for (OpenLog& log = logs.front(); log.offset < log.size;) {
+        const std::string chunk = read_at(log, log.offset, std::min(kLogChunkBytes, log.size - log.offset));
+        if (chunk.empty()) break;
+        log.offset += static_cast<std::int64_t>(chunk.size());
+        const std::string text = records_.feed(chunk);
+        if ((!text.empty() && !sink_(text)) || stop_.stop_requested() || is_late()) return false;
+      }
+      if (logs.size() == 1) break;
+      records_.end_file();
+    }
+    return !is_late();
+  }
+
+ private:
+  LogRecords records_;
+  const std::function<bool(std::string_view)>& sink_;
+  const std::stop_token stop_;
+  const std::int64_t deadline_ms_;
+};
+
+}  // namespace
+
+std::string LogRecords::feed(std::string_view bytes) {
+  std::string out;
+  while (!bytes.empty()) {
+    const std::size_t end = std::min(bytes.find('\n'), bytes.size());
+    too_long_ = too_long_ || record_.size() + end > kMostRecordBytes;
+    if (!too_long_) record_ += bytes.substr(0, end);
+    if (end == bytes.size()) break;
+    if (!too_long_) take(record_, out);
+    end_file();
+    bytes.remove_prefix(end + 1);
+  }
+  return out;
+}
+
+void LogRecords::take(std::string_view line, std::string& out) {
+  const std::optional<LogRecord> record = parse_(line);
+  if (!record) return;
+  if (since_unix_s_ > 0) {
+    std::int64_t unix_ms = 0;
+    if (!parse_rfc3339(record->time, &unix_ms) || unix_ms / 1000 < since_unix_s_) return;
+    since_unix_s_ = 0;
+  }
+  bool& in_line = in_line_[record->is_stderr];
+  if (timestamps_ && !in_line) out.append(record->time).append(" ");
+  in_line = !record->text.ends_with('\n');
+  out += record->text;
+}
+
+Result<void> read_log_files(const LogFiles& files, const LogOptions& options,
+                            const std::function<bool(std::string_view)>& sink, std::stop_token stop) {
+  bool goes_on = options.follow && files.runs();
+  COX_ASSIGN_OR_RETURN(std::deque<OpenLog> logs, files.open_after(0));
+  measure(logs);
+  if (options.tail >= 0) skip_to_tail(logs, options.tail);
+  LogReader reader(files.parse, options, sink, stop);
+  while (reader.pass_on(logs) && goes_on) {
+    goes_on = files.runs();
+    COX_ASSIGN_OR_RETURN(std::deque<OpenLog> newer, files.open_after(logs.empty() ? 0 : logs.back().id));
+    for (OpenLog& log : newer) logs.push_back(std::move(log));
+    // The runtime writes its last records into a file a moment after it has opened the next one.
+    if (!sleep_for_ms(kFollowPauseMs, stop)) break;
+    measure(logs);
+  }
+  if (reader.is_late()) return make_error(ErrorCode::kDeadlineExceeded, "the log was not read in time");
+  return {};
+}
+
+}  // namespace coxswain::kubelet
