@@ -237,12 +237,11 @@ std::string pod_hostname(const v1::Pod& pod) {
 
 Result<void> check_size(const ProgramSize& size) {
   if (size.bytes > kMostProgramBytes) {
-    return make_error(
-        ErrorCode::kInvalidArgument,
-        "the commands, environments, mounts, groups and other settings of the pod's containers "
-        "have more than " +
-            std::to_string(kMostProgramBytes >> 20) +
-            " MiB together (those of their images count, too, and characters like '<' count "
+    return make_error(ErrorCode::kInvalidArgument,
+                      "the commands, environments, mounts, groups and other settings of the pod's containers "
+                      "have more than " +
+                          std::to_string(kMostProgramBytes >> 20) +
+                          " MiB together (those of their images count, too, and characters like '<' count "
                           "six times)");
   }
   if (size.listed > kMostListedBytes) {

@@ -15,7 +15,8 @@
 namespace coxswain::kubelet {
 namespace {
 
-constexpr std::int64_t kAskEngineEveryMs = 5'000;
+constexpr std::int64_t kAskEngineEveryMs = 30'000;
+constexpr std::int64_t kEngineTimeoutMs = 2'000;  // a follower gets no lines while it waits for the Engine
 
 // Docker leaves out trailing zeros, but Kubernetes always prints nine digits.
 std::string with_nine_digits(std::string time) {
@@ -78,18 +79,23 @@ Result<void> read_docker_log(const DockerClient& client, const std::string& id, 
   const std::string target = "/containers/" + id + "/json";
   COX_ASSIGN_OR_RETURN(const json::Value state, client.call("GET", target));
   const std::string path = state.get_string("LogPath");
-  if (!path.ends_with("-json.log") || ::access(path.substr(0, path.rfind('/')).c_str(), X_OK) != 0)
+  const bool is_compressed =
+      state.get_string_path({"HostConfig", "LogConfig", "Config", "compress"}) == "true";
+  if (is_compressed || !path.ends_with("-json.log") ||
+      ::access(path.substr(0, path.rfind('/')).c_str(), X_OK) != 0)
     return ask_engine_for_log(client, id, state, options, sink, stop);
   const auto process = static_cast<pid_t>(from_docker_inspect(state).process);
+  const auto process_exists = [process] { return process > 0 && ::kill(process, 0) == 0; };
   std::int64_t ask_at_ms = 0;
-  // A follower asks ten times a second, so the Engine is spared while the container's process exists.
+  // A follower calls this ten times a second. While the process exists, the Engine is asked only now and
+  // then, in case another process has got its number.
   const auto runs = [&] {
-    const std::int64_t now_ms = system_clock().now_ms();
-    if (now_ms < ask_at_ms && process > 0 && ::kill(process, 0) == 0) return true;
-    ask_at_ms = now_ms + kAskEngineEveryMs;
-    const Result<json::Value> now = client.call("GET", target);
-    return now.ok() ? from_docker_inspect(*now).state == RunState::kRunning
-                    : now.error().code != ErrorCode::kNotFound;
+    if (system_clock().now_ms() < ask_at_ms && process_exists()) return true;
+    const Result<json::Value> now = client.call("GET", target, nullptr, kEngineTimeoutMs);
+    ask_at_ms = system_clock().now_ms() + kAskEngineEveryMs;
+    if (now.ok()) return from_docker_inspect(*now).state == RunState::kRunning;
+    const ErrorCode code = now.error().code;
+    return code == ErrorCode::kDeadlineExceeded || (code != ErrorCode::kNotFound && process_exists());
   };
   const auto open_after = [&](std::int64_t inode) { return open_docker_logs(path, inode); };
   return read_log_files({parse_docker_log_record, open_after, runs}, options, sink, std::move(stop));

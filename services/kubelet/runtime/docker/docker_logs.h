@@ -23,7 +23,8 @@ std::optional<LogRecord> parse_docker_log_record(std::string_view line);
 // As LogFiles::open_after. A rotation renames `path` to "path.1", that one to "path.2", and so on.
 Result<std::deque<OpenLog>> open_docker_logs(const std::string& path, std::int64_t after);
 
-// As Runtime::logs(). It asks the Engine for the log if the kubelet cannot see Docker's folders.
+// As Runtime::logs(). It asks the Engine for the log if the kubelet cannot see Docker's folders, or if
+// an earlier kubelet has let Docker compress the files.
 Result<void> read_docker_log(const DockerClient& client, const std::string& id, const LogOptions& options,
                              const std::function<bool(std::string_view)>& sink, std::stop_token stop);
 
