@@ -159,6 +159,24 @@ def test_the_idle_control_plane_is_small(dev):
     wait_until("the control plane takes at most 100 MiB and 1 % of a core", 120, is_small)
 
 
+def test_the_everyday_commands_of_the_readme_work(dev):
+    def db_answers(namespace, client):
+        return "OK" in dev.run("kubectl", "-n", namespace, "exec", client, "--", "sh", "-c", "echo LIST | timeout 3 nc db.shop 6380", ok=False).stdout
+    block = re.search(r"other everyday commands:\n\n(.*?)\n\n", (ROOT / "README.md").read_text(), re.S).group(1)
+    block = block.replace("build/bin", shlex.quote(f"{dev.build_dir}/bin")).replace("/tmp/", shlex.quote(f"{dev.home.parent}/"))
+    minor = int(json.loads(shell("kubectl version --client -o json"))["clientVersion"]["minor"].rstrip("+"))
+    dev.run("kubectl", "apply", "-f", str(ROOT / "examples/shop/shop.yaml"))
+    wait_until("another namespace reaches the database", 90, lambda: db_answers("guestbook", "deployment/frontend"))
+    for line in block.splitlines():
+        needed = re.search(r"needs kubectl 1\.(\d+)", line)
+        if not needed or minor >= int(needed[1]):
+            shell(f"cd {shlex.quote(str(ROOT))}; export KUBECONFIG={shlex.quote(str(dev.home))}/kubeconfig/admin.conf; exec </dev/null; {line}")
+    wait_until("the policy keeps it out", 30, lambda: not db_answers("guestbook", "deployment/frontend"))
+    wait_until("the front end still reaches it", 30, lambda: db_answers("shop", "deployment/web"))
+    check((dev.home.parent / "shop-orders").is_dir(), "the data was copied")
+    dev.run("kubectl", "delete", "namespace", "shop")
+
+
 def test_up_again_changes_nothing(dev):
     ready = ["-n", "guestbook", "get", "deployment", "frontend", "-o", "jsonpath={.status.readyReplicas}"]
     wait_until("the scaled example", 60, lambda: dev.run("kubectl", *ready).stdout == "5")
