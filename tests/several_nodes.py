@@ -1,5 +1,6 @@
 """Checks for any cluster with several nodes. `kubectl` is a function that takes arguments and returns the output."""
 import json
+import subprocess
 
 from checks import check, wait_until
 
@@ -62,13 +63,34 @@ def check_policies(kubectl, folder, server, peer, stranger):
     wait_until("without it, the stranger comes in", 60, lambda: reaches(stranger))
 
 
+def check_a_drain_moves_pods(kubectl, node):
+    """The PodDisruptionBudget lets only one pod go at a time. The cluster needs another node without taints."""
+    def nodes():
+        return kubectl("get", "pods", "-l", "app=moved", "-o", "jsonpath={.items[*].spec.nodeName}").split()
+
+    others = set(kubectl("get", "nodes", "-o", "jsonpath={.items[*].metadata.name}").split()) - {node}
+    kubectl("cordon", *others)
+    kubectl("create", "deployment", "moved", "--replicas=2", f"--image={IMAGE}", "--", "sh", "-c", PROGRAM)
+    kubectl("create", "poddisruptionbudget", "moved", "--selector=app=moved", "--min-available=1")
+    kubectl("rollout", "status", "deployment/moved", "--timeout=100s")
+    check(nodes() == [node, node], f"both pods begin on {node}")
+    kubectl("uncordon", *others)
+    kubectl("drain", node, "--pod-selector=app=moved", "--timeout=100s")
+    kubectl("rollout", "status", "deployment/moved", "--timeout=100s")
+    check(len(nodes()) == 2 and node not in nodes(), f"both pods have moved: {nodes()}")
+    kubectl("uncordon", node)
+    kubectl("delete", "deployment/moved", "poddisruptionbudget/moved")
+
+
 def check_ways_from_outside(kubectl, server, how_many):
-    """Checks that the pod `server` is reachable through a load balancer at each node, and through an Ingress at the first node."""
+    """Checks that this machine and the pod `server` reach that pod through a load balancer at each node, and through an Ingress at the first node."""
     def addresses(name):
         return kubectl("get", name, "-o", "jsonpath={.status.loadBalancer.ingress[*].ip}").split()
 
     def answers(address):
-        return kubectl("exec", server, "--", "timeout", "5", "wget", "-qO-", "--header", "Host: peer.test", f"http://{address}/").strip() == server
+        from_machine = subprocess.check_output(["curl", "-sm", "5", "--noproxy", "*", "-H", "Host: peer.test", f"http://{address}/"], text=True)
+        from_pod = kubectl("exec", server, "--", "timeout", "5", "wget", "-qO-", "--header", "Host: peer.test", f"http://{address}/")
+        return from_machine.strip() == from_pod.strip() == server
 
     kubectl("expose", "pod", server, "--name=balanced", "--type=LoadBalancer", "--port=8000", "--target-port=8080")
     kubectl("create", "ingress", "peer", f"--rule=peer.test/={server}:80")

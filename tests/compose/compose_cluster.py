@@ -18,7 +18,7 @@ import tempfile
 
 from compose_ha import BASE, PROGRAMS, ROOT, compose_commands, missing, run, show_logs
 from checks import Failure, check, run_tests, wait_until
-from several_nodes import check_pods_reach_each_other, check_policies, check_ways_from_outside, start_pods
+from several_nodes import check_a_drain_moves_pods, check_pods_reach_each_other, check_policies, check_ways_from_outside, start_pods
 
 SERVICES = ("control-plane", "node-1", "node-2")
 CAP_SYS_RESOURCE = 24
@@ -87,6 +87,10 @@ def test_pods_reach_each_other(c):
 
 def test_network_policies_hold_between_nodes(c):
     check_policies(c.kubectl, c.home, "on-node-1", "on-node-2", "on-control-plane")
+
+
+def test_a_drain_moves_pods(c):
+    check_a_drain_moves_pods(c.kubectl, "node-1")
 
 
 def test_the_kubelet_finds_the_control_groups_of_its_pods(c):

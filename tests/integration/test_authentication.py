@@ -80,6 +80,40 @@ def test_static_tokens_can_be_revoked_without_a_restart(s):
     check(who(s, "canary-2") and "canary" not in s.log.read_text(), "the valid tokens stay, and are not logged")
 
 
+def test_the_published_key_verifies_the_tokens_of_service_accounts(s):
+    """Does what a service outside of the cluster does to accept these tokens."""
+    def decoded(text):
+        return base64.urlsafe_b64decode(text + "==")
+
+    def get(path):
+        equal(s.call("GET", path, None, {}, s.tls(None)).status, 401, f"{path} without a token")
+        answer = s.call("GET", path, None, {"Authorization": f"Bearer {token}"}, s.tls(None))
+        equal(answer.status, 200, path)
+        return answer.json()
+
+    def verifies(text):
+        command = ["openssl", "dgst", "-sha256", "-keyform", "DER", "-verify", s.home / "key.der", "-signature", s.home / "signature"]
+        return subprocess.run(command, input=text.encode(), capture_output=True).returncode == 0
+
+    def write_der(name, description):
+        (s.home / "der.conf").write_text(f"asn1=SEQUENCE:all\n[all]\n{description}\n")
+        openssl("asn1parse", "-genconf", s.home / "der.conf", "-out", s.home / name)
+
+    s.call("POST", "/api/v1/namespaces/default/serviceaccounts", {"metadata": {"name": "reader"}})
+    token = created(s, "/api/v1/namespaces/default/serviceaccounts/reader/token", {"spec": {}})["status"]["token"]
+    header, claims, signature = map(decoded, token.split("."))
+    header, issuer = json.loads(header), json.loads(claims)["iss"]
+    discovery = get("/.well-known/openid-configuration")
+    equal((discovery["issuer"], discovery["id_token_signing_alg_values_supported"]), (issuer, [header["alg"]]), "the discovery")
+    (key,) = (key for key in get(discovery["jwks_uri"].removeprefix(issuer))["keys"] if key["kid"] == header["kid"])
+    equal((key["kty"], key["crv"], "d" in key), ("EC", "P-256", False), "the public key")
+    write_der("key.der", f"type=SEQUENCE:type\npoint=FORMAT:HEX,BITSTRING:04{decoded(key['x']).hex()}{decoded(key['y']).hex()}\n"
+                         "[type]\nkind=OID:id-ecPublicKey\ncurve=OID:prime256v1")
+    write_der("signature", f"r=INTEGER:0x{signature[:32].hex()}\ns=INTEGER:0x{signature[32:].hex()}")
+    signed = token.rpartition(".")[0]
+    check(verifies(signed) and not verifies(signed + "x"), "the key verifies only the token")
+
+
 def test_all_algorithms_work_and_forged_tokens_are_refused(s):
     issuer, other = Issuer(s), Issuer(s, "other")
     curves = {f"ES{min(bits, 512)}": Key(s, str(bits), bits) for bits in (256, 384, 521)}

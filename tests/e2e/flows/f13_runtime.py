@@ -61,6 +61,13 @@ def test_security_context(c):
     wait_until("privileged", 20, lambda: privileged(c))
 
 
+def test_sysctls(c):
+    c.apply(one("tuned", spec='  securityContext: {sysctls: [{name: kernel.shm_rmid_forced, value: "1"}]}'))
+    c.wait_ready(NS, "app=tuned", 1)
+    values = [sh(c, name, "cat /proc/sys/kernel/shm_rmid_forced") for name in ("tuned", "user")]
+    check(values == ["1", "0"], f"only the pod with the sysctl has the value: {values}")
+
+
 def privileged(c):
     now = status(c, "priv")
     identifier = now.get("containerID") or now["lastState"]["terminated"]["containerID"]

@@ -151,11 +151,14 @@ def test_names(c):
     c.kubectl("patch", "service", "shop", "--type=merge", "-p", '{"spec":{"selector":{"app":"web"}}}', *N)
     address = c.get("service", "shop", *N)["spec"]["clusterIP"]
 
-    def look_up(name):
-        return c.kubectl("exec", "web", "-c", "web", *N, "--", "nslookup", name, ok=False).stdout
+    def look_up(*query):
+        return c.kubectl("exec", "web", "-c", "web", *N, "--", "nslookup", *query, ok=False).stdout
     full = f"shop.{NS}.svc.cluster.local"
     wait_until(f"{full} is {address}", 10, lambda: address in look_up(full))
     check("NXDOMAIN" in look_up(f"none.{NS}.svc.cluster.local"), "a name that does not exist")
+    check(f" 80 {full}" in look_up("-type=srv", f"_80-8080._tcp.{full}"), "the SRV record of a named port")
+    c.kubectl("create", "service", "externalname", "alias", f"--external-name={full}", *N)
+    wait_until("an ExternalName leads to its target", 10, lambda: address in look_up(f"alias.{NS}.svc.cluster.local"))
     resolver = c.kubectl("exec", "web", "-c", "web", *N, "--", "cat", "/etc/resolv.conf")
     check("nameserver 10.96.0.10" in resolver and f"search {NS}.svc.cluster.local svc.cluster.local cluster.local" in resolver, resolver)
 

@@ -189,6 +189,15 @@ def test_tls_follows_its_secret(c):
     check(fails("https://web.test/", "-k", "--resolve", f"web.test:443:{NODE_IP}") == 35, "a host without a certificate gets no handshake")
 
 
+def test_the_paths_of_a_host_lead_to_different_services(c):
+    ingress(c, NS, "paths", [("paths.test", "Prefix", "/", "echo"), ("paths.test", "Prefix", "/cgi-bin", "web")])
+
+    def answer(path):
+        return outside(f"http://{NODE_IP}{path}", "-H", "Host: paths.test")
+    wait_until("the longer prefix wins", 20, lambda: answer("/cgi-bin/who").startswith("name=web-"))
+    check("X-Forwarded-For" in answer("/cgi-binary"), "a prefix matches only whole segments")
+
+
 def test_streams_and_upgrades(c):
     def peak_kib():
         return int(re.search(r"VmHWM:\s+(\d+)", pathlib.Path(f"/proc/{c.processes['coxswain-ingress'].pid}/status").read_text())[1])
