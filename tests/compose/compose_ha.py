@@ -2,11 +2,11 @@
 """The control plane of docker/compose.ha.yaml: made from Debian's packages and the programs of BUILD_DIR, started as
 a user starts it, and killed part by part while kubectl writes through its one address.
 
-usage: compose_ha.py BUILD_DIR       exits 77 (skipped) where something that it needs is not there, and says what
+usage: compose_ha.py BUILD_DIR [--short]      exits 77 (skipped) where something that it needs is not there, and says what
 
 The base image is made on the machine as it is, which must reach Debian's packages; all the rest runs on a machine of
 its own (tests/e2e/with-dockerd), without any network. All of it once with docker-compose 1.29 and once with the compose
-plugin, if there are both.
+plugin, if there are both. COXSWAIN_COMPOSE can name the only program to use instead. --short runs only SHORT_TESTS.
 """
 import json
 import os
@@ -31,6 +31,7 @@ ADDRESS = "192.0.2.10"  # the address of the test's isolated machine
 SERVERS = ("api-server-1", "api-server-2", "api-server-3")
 LONGEST_WRITE_S = 10  # the limit for one write while an api-server, possibly the leader, is killed
 TAKE_OVER_S = 15
+SHORT_TESTS = ("test_up", "test_what_each_container_may", "test_a_process_that_dies")
 
 
 def missing():
@@ -274,7 +275,7 @@ def inside(build_dir, home, command):
     print(f"  {run(*command, 'version').splitlines()[0]}", flush=True)
     plane = ControlPlane(build_dir, home, command)
     plane.prepare()
-    code = run_tests(globals(), lambda test: test(plane))
+    code = run_tests(globals(), lambda test: test(plane), SHORT_TESTS if os.environ.get("COXSWAIN_SHORT") else ())
     if code != 0:
         show_logs(plane)
     return code
@@ -289,8 +290,9 @@ def on_its_own_machine(build_dir, home, command):
 def main():
     if len(sys.argv) > 4 and sys.argv[1] == "--inside":
         return inside(sys.argv[2], pathlib.Path(sys.argv[3]), sys.argv[4:])
-    if len(sys.argv) != 2:
+    if len(sys.argv) < 2 or sys.argv[2:] not in ([], ["--short"]):
         raise SystemExit(__doc__)
+    os.environ["COXSWAIN_SHORT"] = "".join(sys.argv[2:])  # for the process inside
     if reason := missing():
         print(f"SKIPPED: {reason}")
         return 77

@@ -10,15 +10,18 @@ set(of_runtime f1_services f4_pods f9_dockerd f11_probes f13_runtime f14_pulls f
 add_test(NAME e2e_containerd COMMAND ${run} --runtime containerd ${of_runtime})
 add_test(NAME e2e_containerd_rest COMMAND ${run} --runtime containerd --all-except ${of_runtime})
 add_test(NAME e2e_containerd_hidden COMMAND ${run} --runtime hidden g_any_runtime g_exec g_metrics)
-set(new_kubectl ${PROJECT_SOURCE_DIR}/tests/with-newer COXSWAIN_KUBECTL kubectl kubernetes-client>=1.32 ${PROJECT_BINARY_DIR}/new-kubectl)
+set(new_kubectl ${PROJECT_SOURCE_DIR}/tests/with-newer COXSWAIN_KUBECTL kubectl ${PROJECT_BINARY_DIR}/newer)
 add_test(NAME e2e_new_kubectl COMMAND ${new_kubectl} ${run} f19_jobs g_coxctl g_exec g_metrics g_kubectl)
 # CI always runs this short test of what `e2e` leaves out: containerd, and the WebSockets and commands of a current kubectl.
-add_test(NAME e2e_containerd_short COMMAND ${new_kubectl} ${run} --runtime containerd g_exec g_metrics)
+add_test(NAME e2e_containerd_short COMMAND ${new_kubectl} ${run} --runtime containerd g_exec g_metrics g_claims g_policies)
 set_tests_properties(e2e_containerd_short PROPERTIES LABELS e2e SKIP_RETURN_CODE 77 TIMEOUT 600)
 set_tests_properties(e2e_containerd e2e_containerd_rest e2e_containerd_hidden e2e_new_kubectl
                      PROPERTIES LABELS e2e SKIP_RETURN_CODE 77 RUN_SERIAL TRUE TIMEOUT 900)
 add_test(NAME dev_up COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/dev_up.py ${PROJECT_BINARY_DIR})
 add_test(NAME dev_nodes COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/dev_nodes.py ${PROJECT_BINARY_DIR})
+# CI always runs the README's first command in this test, with three nodes.
+add_test(NAME dev_nodes_short COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/dev_nodes.py ${PROJECT_BINARY_DIR} test_down)
+set_tests_properties(dev_nodes_short PROPERTIES LABELS e2e SKIP_RETURN_CODE 77 TIMEOUT 600)
 set_tests_properties(e2e e2e_three e2e_etcd dev_up dev_nodes PROPERTIES LABELS e2e SKIP_RETURN_CODE 77 RUN_SERIAL TRUE)
 set_tests_properties(e2e PROPERTIES TIMEOUT 1500)
 set_tests_properties(e2e_three e2e_etcd PROPERTIES TIMEOUT 600)

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Runs `./dev up --nodes`, `./dev boot` and, inside of an extra node, `coxctl node leave` and `join --boot`, in namespaces of its own.
 
-usage: dev_nodes.py BUILD_DIR      exits 77 (skipped) without root, dockerd or systemd's tools, and says so
+usage: dev_nodes.py BUILD_DIR [NAME...]      NAME: part of a test's name; exits 77 (skipped) without root, dockerd or systemd's tools, and says so
 """
 import json
 import os
@@ -145,7 +145,7 @@ def test_down_leaves_nothing(dev):
 
 
 def main():
-    if len(sys.argv) != 2:
+    if len(sys.argv) < 2:
         raise SystemExit(__doc__)
     if os.geteuid() != 0 or not all(map(shutil.which, ("dockerd", "kubectl", "systemctl", "systemd-analyze"))):
         print("SKIPPED: root, dockerd, kubectl and systemd's tools are needed")
@@ -153,11 +153,12 @@ def main():
     if os.environ.get("COXSWAIN_E2E_INSIDE") != "1":
         os.environ["COXSWAIN_E2E_INSIDE"] = "1"
         wrapper = str(HERE / "in-own-machine")
-        os.execv(wrapper, [wrapper, sys.executable, __file__, str(pathlib.Path(sys.argv[1]).resolve())])
+        os.execv(wrapper, [wrapper, sys.executable, __file__, str(pathlib.Path(sys.argv[1]).resolve()), *sys.argv[2:]])
     run("mount", "-t", "tmpfs", "-o", "mode=755", "tmpfs", UNITS)
     dev = Dev(sys.argv[1])
     try:
-        code = run_tests(globals(), lambda test: test(dev))
+        names = [*sys.argv[2:], "test_pods_of_three_nodes"] if sys.argv[2:] else []  # the other tests need its cluster
+        code = run_tests(globals(), lambda test: test(dev), names)
         for log in dev.home.glob("logs/node-*.log") if code else ():
             print(log, log.read_text()[-2000:], sep="\n")
         return code
