@@ -18,7 +18,7 @@
 #include "libs/common/files/whole_file.h"
 #include "libs/common/json/string_list.h"
 #include "libs/common/log/log.h"
-#include "services/kubelet/runtime/docker/attach_counts.h"
+#include "services/kubelet/runtime/docker/attach_sessions.h"
 #include "services/kubelet/runtime/docker/docker_client.h"
 #include "services/kubelet/runtime/docker/docker_json.h"
 #include "services/kubelet/runtime/docker/docker_logs.h"
@@ -26,6 +26,7 @@
 #include "services/kubelet/runtime/docker/image_list.h"
 #include "services/kubelet/runtime/docker/list_reader.h"
 #include "services/kubelet/runtime/docker/open_commands.h"
+#include "services/kubelet/runtime/docker/sandbox_kills.h"
 #include "services/kubelet/runtime/docker/user_cover.h"
 #include "services/kubelet/runtime/host/end_process.h"
 #include "services/kubelet/runtime/host/image_mount.h"
@@ -85,13 +86,8 @@ class DockerRuntime : public Runtime {
         out.push_back(std::move(seen));
       }
     });
-    http::ClientRequest request;
-    request.target = "/containers/json?all=1&filters=" + filters(false);
-    request.timeout_ms = DockerClient::kCallTimeoutMs;
-    COX_RETURN_IF_ERROR(client_.stream(request, [&](std::string_view bytes) { return reader.feed(bytes); }));
-    if (!reader.complete())
-      return make_error(ErrorCode::kIo, "the container runtime has sent no complete list of its containers");
-    forget_ended_attaches(out);
+    COX_RETURN_IF_ERROR(read_list(client_, "/containers/json?all=1&filters=" + filters(false), reader));
+    attaches_.forget_ended(out);
     return out;
   }
 
@@ -152,7 +148,11 @@ class DockerRuntime : public Runtime {
     return id;
   }
 
-  Result<void> stop_sandbox(const std::string& id) override { return kill(id); }
+  Result<void> stop_sandbox(const std::string& id) override {
+    if (!is_older_than(SandboxKills::kFirstFixedDocker).value_or(true)) return kill(id);
+    return sandbox_kills_.in_turn([&] { return kill(id); });
+  }
+
   Result<void> remove_sandbox(const std::string& id) override { return remove(id); }
 
   Result<std::string> create(const ContainerSpec& spec) override {
@@ -265,43 +265,16 @@ class DockerRuntime : public Runtime {
     COX_RETURN_IF_ERROR(cover_before_command(id));
     std::string exec_id;
     COX_ASSIGN_OR_RETURN(const auto engine, begin_command(id, command, client, exec_id));
-    COX_RETURN_IF_ERROR(pass_streams(*engine, client, client.wanted().terminal, resizer("/exec/" + exec_id)));
+    COX_RETURN_IF_ERROR(
+        pass_streams(*engine, client, client.wanted().terminal, resizer(client_, "/exec/" + exec_id)));
     Result<int> code = exit_code(exec_id);
     if (has_ended(exec_id)) close_command(exec_id);
     return code;
   }
 
   Result<void> attach(const std::string& id, ProcessStreams& client) override {
-    COX_ASSIGN_OR_RETURN(const bool is_counted, keeps_attach_sessions());
-    COX_ASSIGN_OR_RETURN(const json::Value state, client_.call("GET", "/containers/" + id + "/json"));
-    const ObservedContainer container = from_docker_inspect(state);
-    if (container.state != RunState::kRunning)
-      return make_error(ErrorCode::kConflict, "the container has ended: its output is in its log");
-    if (is_counted) COX_RETURN_IF_ERROR(count_attach(container.pod_namespace, id));
-    const json::Value* terminal = state.find_path({"Config", "Tty"});
-    const ProcessStreams::Wanted& wanted = client.wanted();
-    http::ClientRequest request;
-    request.method = "POST";
-    request.target = "/containers/" + id + "/attach?stream=1";
-    if (wanted.input) request.target += "&stdin=1";
-    if (wanted.output) request.target += "&stdout=1";
-    if (wanted.errors) request.target += "&stderr=1";
-    const auto engine = client_.open(std::move(request));
-    if (!engine.ok()) {
-      const std::lock_guard lock(mutex_);
-      const ErrorCode code = engine.error().code;  // after other errors, Docker may have the session
-      if (code == ErrorCode::kConflict || code == ErrorCode::kNotFound) attaches_.take_back(id);
-      return engine.error();
-    }
-    const bool may_be_late = is_counted && !is_running(id);
-    Result<void> passed =
-        pass_streams(**engine, client, terminal && terminal->is_bool() && terminal->as_bool(),
-                     resizer("/containers/" + id));
-    if (may_be_late && !passed.ok()) {  // if Docker has ended the session, it has also released it
-      const std::lock_guard lock(mutex_);
-      attaches_.add_late(container.pod_namespace);
-    }
-    return passed;
+    COX_ASSIGN_OR_RETURN(const bool is_counted, is_older_than(AttachCounts::kFirstFixedDocker));
+    return attaches_.run(id, client, is_counted);
   }
 
   Result<void> logs(const std::string& id, const LogOptions& options,
@@ -461,7 +434,10 @@ class DockerRuntime : public Runtime {
     const auto body = client_.call("GET", "/containers/" + id + "/json", nullptr, kSignalTimeoutMs);
     if (!body.ok()) return;
     const json::Value* state = body->find("State");
-    if (state && state->get_bool("Running") && !kill(id).ok()) return;
+    if (state && state->get_bool("Running")) {
+      const Result<void> ended = from_docker_inspect(*body).sandbox ? stop_sandbox(id) : kill(id);
+      if (!ended.ok()) return;
+    }
     if (names_user(*body)) unmount_ended(engine_mount(id, *body).value_or(""));
     for (const WrittenFolder& folder : written_folders(*body)) {
       if (!folder.volume.empty() && !is_only_user(id, folder.volume)) continue;
@@ -559,17 +535,6 @@ class DockerRuntime : public Runtime {
     return made.get_string("Id");
   }
 
-  // `path` is the API path of a container or of an exec instance.
-  std::function<bool(TerminalSize)> resizer(std::string path) const {
-    return [this, path = std::move(path)](TerminalSize size) {
-      return client_
-          .order("POST",
-                 path + "/resize?h=" + std::to_string(size.height) + "&w=" + std::to_string(size.width),
-                 kEndExecTimeoutMs)
-          .ok();
-    };
-  }
-
   // Returns the exit code of a command whose streams have ended. The Engine may notice a moment later that
   // the command has ended.
   Result<int> exit_code(const std::string& exec_id) const {
@@ -607,37 +572,10 @@ class DockerRuntime : public Runtime {
                       "try again when they have ended, or delete their pod");
   }
 
-  bool is_running(const std::string& id) {
-    const auto state = client_.call("GET", "/containers/" + id + "/json");
-    return state.ok() && from_docker_inspect(*state).state == RunState::kRunning;
-  }
-
-  Result<bool> keeps_attach_sessions() {
+  Result<bool> is_older_than(int version) {
     COX_ASSIGN_OR_RETURN(const RuntimeInfo engine, info());
     const std::int64_t major = parse_int64(engine.version.substr(0, engine.version.find('.'))).value_or(0);
-    return major < AttachCounts::kFirstFixedDocker;
-  }
-
-  Result<void> count_attach(const std::string& ns, const std::string& container) {
-    const std::lock_guard lock(mutex_);
-    if (attaches_.has_too_many_late(ns)) {
-      return make_error(ErrorCode::kResourceExhausted,
-                        "Docker has kept too many attach sessions of this namespace's ended containers: "
-                        "use exec or logs, restart Docker and the kubelet, or install Docker 28 or later");
-    }
-    if (attaches_.add(ns, container)) return {};
-    return make_error(
-        ErrorCode::kResourceExhausted,
-        "this container, its namespace or its node has had too many attach sessions, which Docker does not "
-        "release: use exec or logs, replace the pod, or install Docker 28 or later");
-  }
-
-  void forget_ended_attaches(const std::vector<ObservedContainer>& all) {
-    std::set<std::string> alive;
-    for (const ObservedContainer& container : all)
-      if (container.state != RunState::kExited) alive.insert(container.id);
-    const std::lock_guard lock(mutex_);
-    attaches_.keep_only(alive);
+    return major < version;
   }
 
   bool take_turn(const std::string& container) {
@@ -776,13 +714,14 @@ class DockerRuntime : public Runtime {
   std::atomic<bool> slices_ = false;  // systemd manages control groups
   UserFiles user_files_;
   ImageList image_list_;
+  AttachSessions attaches_{client_};
+  SandboxKills sandbox_kills_;
   std::mutex cover_mutex_;
   std::atomic<bool> said_uncovered_ = false;
   std::mutex mutex_;
   std::string pause_image_;  // the id, because the tag may move to another image; guarded by mutex_
   std::map<std::string, std::string> not_begun_;  // commands by container; guarded by mutex_
   std::set<std::string> beginning_;  // containers in which a client's command begins; guarded by mutex_
-  AttachCounts attaches_;            // guarded by mutex_
   OpenCommands open_commands_;       // guarded by mutex_
 };
 

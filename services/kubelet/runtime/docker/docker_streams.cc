@@ -12,6 +12,7 @@ namespace coxswain::kubelet {
 namespace {
 
 constexpr int kResizeTries = 20;
+constexpr std::int64_t kResizeTimeoutMs = 2'000;
 constexpr int kResizePauseMs = 50;
 constexpr int kStuckCheckMs = 1'000;  // how often a blocked stream checks for a disconnect
 
@@ -73,6 +74,13 @@ Result<void> pass_streams(http::Tunnel& engine, ProcessStreams& client, bool has
     ::poll(waits, is_stuck ? 1 : 2, resizing.is_pending() ? kResizePauseMs : is_stuck ? kStuckCheckMs : -1);
   }
   return make_error(ErrorCode::kCancelled, "the client is gone");
+}
+
+std::function<bool(TerminalSize)> resizer(const DockerClient& client, std::string path) {
+  return [&client, path = std::move(path)](TerminalSize size) {
+    const std::string query = "?h=" + std::to_string(size.height) + "&w=" + std::to_string(size.width);
+    return client.order("POST", path + "/resize" + query, kResizeTimeoutMs).ok();
+  };
 }
 
 }  // namespace coxswain::kubelet

@@ -2,9 +2,11 @@
 #pragma once
 
 #include <functional>
+#include <string>
 
 #include "libs/common/base/result.h"
 #include "libs/http/tunnel.h"
+#include "services/kubelet/runtime/docker/docker_client.h"
 #include "services/kubelet/runtime/process_streams.h"
 
 namespace coxswain::kubelet {
@@ -13,5 +15,8 @@ namespace coxswain::kubelet {
 // a terminal. `resize` returns false when the Engine cannot resize it yet, because the process has not begun.
 Result<void> pass_streams(http::Tunnel& engine, ProcessStreams& client, bool has_terminal,
                           const std::function<bool(TerminalSize)>& resize);
+
+// Returns a `resize` for pass_streams(). `path` is the API path of a container or of an exec instance.
+std::function<bool(TerminalSize)> resizer(const DockerClient& client, std::string path);
 
 }  // namespace coxswain::kubelet

@@ -12,6 +12,7 @@
 #include <functional>
 #include <string>
 #include <thread>
+#include <vector>
 
 #include "libs/common/base/strings.h"
 #include "libs/common/files/descriptor.h"
@@ -27,7 +28,9 @@ class FakeEngine {
   // `line` is like "GET /v1.41/info HTTP/1.1".
   using Handler = std::function<Answer(const std::string& line, const std::string& body)>;
 
-  explicit FakeEngine(Handler handler) : handler_(std::move(handler)) {
+  enum class Serving { kInTurn, kAtOnce };
+
+  explicit FakeEngine(Handler handler, Serving serving = Serving::kInTurn) : handler_(std::move(handler)) {
     char name[] = "/tmp/coxswain-engine-XXXXXX";
     REQUIRE(::mkdtemp(name) != nullptr);
     dir_ = name;
@@ -36,11 +39,15 @@ class FakeEngine {
     std::strncpy(where.sun_path, path().c_str(), sizeof where.sun_path - 1);
     REQUIRE(::bind(socket_.get(), reinterpret_cast<const sockaddr*>(&where), sizeof where) == 0);
     REQUIRE(::listen(socket_.get(), 16) == 0);
-    thread_ = std::thread([this] {
+    thread_ = std::thread([this, serving] {
+      std::vector<std::jthread> helpers;
       while (true) {
-        const Descriptor client(::accept(socket_.get(), nullptr, nullptr));
+        Descriptor client(::accept(socket_.get(), nullptr, nullptr));
         if (!client) return;
-        serve(client);
+        if (serving == Serving::kInTurn)
+          serve(client);
+        else
+          helpers.emplace_back([this, client = std::move(client)] { serve(client); });
       }
     });
   }

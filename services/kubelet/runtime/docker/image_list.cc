@@ -10,12 +10,7 @@ Result<std::vector<ImageInfo>> ask_for_images(const DockerClient& client) {
   std::vector<ImageInfo> out;
   ListReader reader(kImageMembers,
                     [&](const json::Value& item, std::size_t) { out.push_back(from_docker_image(item)); });
-  http::ClientRequest request;
-  request.target = "/images/json";
-  request.timeout_ms = DockerClient::kCallTimeoutMs;
-  COX_RETURN_IF_ERROR(client.stream(request, [&](std::string_view bytes) { return reader.feed(bytes); }));
-  if (!reader.complete())
-    return make_error(ErrorCode::kIo, "the container runtime has sent no complete list of its images");
+  COX_RETURN_IF_ERROR(read_list(client, "/images/json", reader));
   return out;
 }
 

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "services/kubelet/runtime/docker/docker_client.h"
+
 namespace coxswain::kubelet {
 namespace {
 
@@ -82,6 +84,16 @@ bool ListReader::finish() {
   if (!item.ok()) return false;
   on_item_(*item, bytes_);
   return true;
+}
+
+Result<void> read_list(const DockerClient& client, const std::string& path, ListReader& reader) {
+  http::ClientRequest request;
+  request.target = path;
+  request.timeout_ms = DockerClient::kCallTimeoutMs;
+  COX_RETURN_IF_ERROR(client.stream(request, [&](std::string_view bytes) { return reader.feed(bytes); }));
+  if (reader.complete()) return {};
+  return make_error(ErrorCode::kIo, "the container runtime has sent an incomplete list for " +
+                                        path.substr(0, path.find('?')));
 }
 
 }  // namespace coxswain::kubelet

@@ -1,5 +1,5 @@
 // Reads Docker's list of containers or images while it arrives. The list has whole command lines and labels,
-// so it may be larger than the memory: only the members that the kubelet uses are kept. Pure.
+// so it may be larger than the memory: only the members that the kubelet uses are kept.
 #pragma once
 
 #include <cstddef>
@@ -16,6 +16,7 @@ inline constexpr std::string_view kContainerMembers[] = {"Id",      "Names",  "I
                                                          "Created", "Labels", "State"};
 inline constexpr std::string_view kImageMembers[] = {"Id", "RepoTags", "RepoDigests", "Size"};
 
+// Pure.
 class ListReader {
  public:
   // `bytes` is the size of the item's entry in the list.
@@ -42,5 +43,10 @@ class ListReader {
   bool at_key_ = false;  // the reader is at a key of an item's object
   bool wanted_ = false;  // the member is kept
 };
+
+class DockerClient;
+
+// Asks the Engine for the list at `path`, and gives it to `reader`.
+Result<void> read_list(const DockerClient& client, const std::string& path, ListReader& reader);
 
 }  // namespace coxswain::kubelet
