@@ -63,7 +63,7 @@ def check_policies(kubectl, folder, server, peer, stranger):
     wait_until("without it, the stranger comes in", 60, lambda: reaches(stranger))
 
 
-def check_a_drain_moves_pods(kubectl, node):
+def check_a_drain_moves_pods(kubectl, folder, node):
     """The PodDisruptionBudget lets only one pod go at a time. The cluster needs another node without taints."""
     def nodes():
         return kubectl("get", "pods", "-l", "app=moved", "-o", "jsonpath={.items[*].spec.nodeName}").split()
@@ -71,7 +71,10 @@ def check_a_drain_moves_pods(kubectl, node):
     others = set(kubectl("get", "nodes", "-o", "jsonpath={.items[*].metadata.name}").split()) - {node}
     kubectl("cordon", *others)
     kubectl("create", "deployment", "moved", "--replicas=2", f"--image={IMAGE}", "--", "sh", "-c", PROGRAM)
-    kubectl("create", "poddisruptionbudget", "moved", "--selector=app=moved", "--min-available=1")
+    # `create poddisruptionbudget` of kubectl 1.20 would use policy/v1beta1.
+    (folder / "budget.json").write_text(json.dumps({"apiVersion": "policy/v1", "kind": "PodDisruptionBudget", "metadata": {"name": "moved"},
+                                                    "spec": {"minAvailable": 1, "selector": {"matchLabels": {"app": "moved"}}}}))
+    kubectl("apply", "-f", folder / "budget.json")
     kubectl("rollout", "status", "deployment/moved", "--timeout=100s")
     check(nodes() == [node, node], f"both pods begin on {node}")
     kubectl("uncordon", *others)

@@ -90,7 +90,7 @@ def test_network_policies_hold_between_nodes(c):
 
 
 def test_a_drain_moves_pods(c):
-    check_a_drain_moves_pods(c.kubectl, "node-1")
+    check_a_drain_moves_pods(c.kubectl, c.home, "node-1")
 
 
 def test_the_kubelet_finds_the_control_groups_of_its_pods(c):

@@ -267,8 +267,8 @@ TEST_CASE("a watch that is not read keeps no objects in memory") {
     };
     const long before = holders();
     const auto watch = open_watch(cluster, "", false, accept);
-    CHECK(watch->writable);  // the watch has sent data, and waits for its client
-    CHECK(holders() == before);
+    CHECK(watch->writable);      // the watch has sent data, and waits for its client
+    CHECK(holders() <= before);  // the store may still be releasing the entries of its last writes
     watch->close_and_forget();
   }
 }
