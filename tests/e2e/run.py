@@ -41,6 +41,8 @@ TOGETHER = ("f3_rollout", "f14_pulls", "f2_restarts", "g_ingress",
             "g_kubectl", "g_metrics", "f16_controllers", "f19_sets", "f19_jobs", "f13_runtime", "f7_deletion", "f4_pods",
             "f11_probes", "f12_volumes", "g_coxctl", "g_clients", "g_exec", "g_claims", "g_resize")
 LANES = 3
+# On a broken cluster, each test would wait for its time-out, and ctest would end the run before it shows the logs.
+MOST_FAILURES = 12
 
 
 def missing(control_plane, runtime):
@@ -54,16 +56,15 @@ def missing(control_plane, runtime):
     return RUNTIMES[runtime].missing()
 
 
-def run_flow(cluster, name):
-    """Runs the flow's test_* functions in order. Returns the number that passed, and the failures."""
+def run_flow(cluster, name, failures):
+    """Runs the flow's test_* functions in order, and adds to `failures`. Returns the number that passed."""
     module = importlib.import_module(f"flows.{name}")
     if cluster.plane.name not in getattr(module, "CONTROL_PLANES", [cluster.plane.name]):
         print(f"  skip  {name}: not for the control plane {cluster.plane.name}", flush=True)
-        return 0, []
-    failures = []
+        return 0
     passed = 0
     for test, function in list(vars(module).items()):
-        if not test.startswith("test_"):
+        if not test.startswith("test_") or len(failures) >= MOST_FAILURES:
             continue
         if cluster.engine.name == "containerd" and test in getattr(module, "ONLY_DOCKER", ()):
             print(f"  skip  {name}.{test}: it is about Docker", flush=True)
@@ -80,16 +81,19 @@ def run_flow(cluster, name):
             print(f"  FAIL  {name}.{test} ({time.monotonic() - started:.1f} s): {error}", flush=True)
             if not error.__class__.__name__ == "Failure":
                 traceback.print_exc()
-    return passed, failures
+    return passed
 
 
 def run_flows(cluster, names):
     """Runs the flows in TOGETHER in parallel, and then the others one by one."""
     together = [name for name in TOGETHER if name in names]
+    failures = []
     with concurrent.futures.ThreadPoolExecutor(LANES) as lanes:
-        results = list(lanes.map(lambda name: run_flow(cluster, name), together))
-    results += [run_flow(cluster, name) for name in names if name not in TOGETHER]
-    return sum(passed for passed, _ in results), [failure for _, failures in results for failure in failures]
+        passed = sum(lanes.map(lambda name: run_flow(cluster, name, failures), together))
+    passed += sum(run_flow(cluster, name, failures) for name in names if name not in TOGETHER)
+    if len(failures) >= MOST_FAILURES:
+        print(f"The remaining tests were left out after {MOST_FAILURES} failures.", flush=True)
+    return passed, failures
 
 
 def show_logs(cluster):

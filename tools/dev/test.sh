@@ -4,7 +4,7 @@
 # more, one at a time, because a busy machine can be too slow for tests that wait. Failures from a sanitizer, the simulation or
 # chaos tests are not retried, because such a bug may not show up twice.
 tests_run() {
-  local dir=$1 results=$1/Testing/Temporary failed
+  local dir=$1 results=$1/Testing/Temporary failed first
   shift
   rm -f "$results/LastTestsFailed.log"
   ctest --test-dir "$dir" --parallel "$(nproc)" --output-on-failure --no-tests=error "$@" && return 0
@@ -12,14 +12,24 @@ tests_run() {
   failed=$(sed 's/^[0-9]*://' "$results/LastTestsFailed.log")
   ! grep -Eq '^(simulation|chaos)' <<<"$failed" || return 8
   ! grep -Eq 'Sanitizer: |runtime error: ' "$results/LastTest.log" || return 8
+  first=$(tests_first_failures "$results")
   say "These tests run once more, one at a time: ${failed//$'\n'/ }"
   # --rerun-failed would select the tests by their numbers, which differ when -E has left out tests.
-  ctest --test-dir "$dir" -R "^(${failed//$'\n'/|})\$" --no-tests=error --output-on-failure || return 8
+  ctest --test-dir "$dir" -R "^(${failed//$'\n'/|})\$" --no-tests=error --output-on-failure || {
+    printf '%s\n' "The first failures of the first run:" "$first" "The first failures of the second run:" "$(tests_first_failures "$results")"
+    return 8
+  }
+  printf '%s\n' "$first"
   warn "these tests failed beside others, and passed alone: ${failed//$'\n'/ }. They have a race, or are too slow for a busy machine"
 }
 
+# A CI service may show only the end of a long output, but the first failure is often the cause of the others.
+tests_first_failures() {
+  { grep -aE -m 6 '^ *FAIL |: FAILED:' "$1/LastTest.log" || true; } | cut -c1-300
+}
+
 test_all() {
-  build_all
+  if [ "${1:-}" = --no-build ]; then shift; else build_all; fi
   tests_run "$BUILD_DIR" "$@"
 }
 
@@ -56,7 +66,8 @@ test_chaos() {
 
 # End-to-end flows: all of them, or those named, on one control plane.
 test_e2e() {
-  build_all api-server controller-manager scheduler kubelet kube-proxy coxswain-dns cloud-controller-manager coxswain-ingress coxctl
+  # shellcheck disable=SC2086
+  build_all $PROGRAMS
   local code=0
   python3 tests/e2e/run.py "$BUILD_DIR" "$@" || code=$?
   [ "$code" != 77 ] || fail "nothing was run: see above"
