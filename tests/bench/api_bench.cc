@@ -1,5 +1,4 @@
-// Measures a running api-server and prints one Markdown row per measurement, next to the result of
-// kube-apiserver + etcd on a similar machine. See tests/bench/run.
+// Measures a running api-server and prints one Markdown row per measurement. See tests/bench/run.
 #include <algorithm>
 #include <atomic>
 #include <chrono>
@@ -33,11 +32,10 @@ double since_s(Clock::time_point start) {
   return std::chrono::duration<double>(Clock::now() - start).count();
 }
 
-void row(const char* work, double ours, const char* unit, double peer, double goal, bool more_is_better) {
-  const double ratio = more_is_better ? ours / peer : peer / ours;
+void row(const char* work, double ours, const char* unit, double goal, bool more_is_better) {
   const bool reached = more_is_better ? ours >= goal : ours <= goal;
-  std::printf("| %s | %.*f %s | %.0f | %.1fx | %.0f | %s |\n", work, ours < 100 ? 1 : 0, ours, unit, peer,
-              ratio, goal, reached ? "reached" : "missed");
+  std::printf("| %s | %.*f %s | %.0f | %s |\n", work, ours < 100 ? 1 : 0, ours, unit, goal,
+              reached ? "reached" : "missed");
   std::fflush(stdout);
 }
 
@@ -198,14 +196,14 @@ int main(int argc, char** argv) {
                            config_map("b" + run + "-" + std::to_string(n)));
           },
           &server_us),
-      "/s", 1446, 6000, true);
+      "/s", 6000, true);
   server_row("create ConfigMap", options, server_us);
   Connection(target).request(prepare("POST", "/api/v1/namespaces/default/configmaps", config_map("one")));
   const std::string get = prepare("GET", "/api/v1/namespaces/default/configmaps/one");
   row("GET one object, 32 connections",
       rate(
           target, options, 200, [&](std::int64_t) { return get; }, &server_us),
-      "/s", 2338, 25000, true);
+      "/s", 25000, true);
   server_row("GET one object", options, server_us);
   const std::string pods = "/api/v1/namespaces/bench-" + run + "/pods";
   Connection(target).request(
@@ -213,17 +211,17 @@ int main(int argc, char** argv) {
   // kube-apiserver needs this ServiceAccount for pods, and no controller runs to create it.
   Connection(target).request(prepare("POST", "/api/v1/namespaces/bench-" + run + "/serviceaccounts",
                                      R"({"metadata":{"name":"default"}})"));
-  std::printf("| create pods, %d connections | %.0f /s | - | - | - | |\n", options.connections,
+  std::printf("| create pods, %d connections | %.0f /s | - | |\n", options.connections,
               fill_pods(target, options, pods));
   std::size_t bytes = 0;
   const double ms = list_ms(target, pods, &bytes);
   row(("LIST " + std::to_string(options.pods) + " pods (" + std::to_string(bytes / 1'000'000) + " MB)")
           .c_str(),
-      ms, "ms", 515, 60, false);
+      ms, "ms", 60, false);
   // The same pod has a different size on each server, because of managedFields and the token volume.
   if (options.pid != 0)
     std::printf("| LIST: bytes of the answer | %.0f MB/s |\n", static_cast<double>(bytes) / ms / 1000);
   row((std::to_string(options.watchers) + " watchers of one object").c_str(), watch_rate(target, options),
-      "events/s", 28500, 200000, true);
+      "events/s", 200000, true);
   return 0;
 }

@@ -48,4 +48,4 @@ def percentile(values, percent):
 
 
 def row(work, measured, goal, reached):
-    print(f"| {work} | {measured} | - | - | {goal} | {'reached' if reached else 'missed'} |", flush=True)
+    print(f"| {work} | {measured} | {goal} | {'reached' if reached else 'missed'} |", flush=True)

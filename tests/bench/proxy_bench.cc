@@ -71,9 +71,9 @@ int main(int argc, char** argv) {
   std::sort(changes.begin(), changes.end());
   rusage usage{};
   ::getrusage(RUSAGE_SELF, &usage);
-  std::printf("| kube-proxy: %d Services of two endpoints into nftables | %.0f ms | - | - | - | |\n",
-              services, first);
-  std::printf("| kube-proxy: one endpoint changes among them, median of %d | %.1f ms | - | - | - | |\n",
-              kChanges, changes[kChanges / 2]);
-  std::printf("| kube-proxy: most memory meanwhile | %ld MiB | - | - | - | |\n", usage.ru_maxrss / 1024);
+  std::printf("| kube-proxy: %d Services of two endpoints into nftables | %.0f ms | - | |\n", services,
+              first);
+  std::printf("| kube-proxy: one endpoint changes among them, median of %d | %.1f ms | - | |\n", kChanges,
+              changes[kChanges / 2]);
+  std::printf("| kube-proxy: most memory meanwhile | %ld MiB | - | |\n", usage.ru_maxrss / 1024);
 }

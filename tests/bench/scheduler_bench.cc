@@ -60,7 +60,7 @@ void report(const std::string& work, int done, double goal, std::chrono::steady_
   const double seconds = std::chrono::duration<double>(std::chrono::steady_clock::now() - started).count();
   const double rate = done / seconds;
   const std::string against = goal <= 0 ? "- | " : std::to_string(static_cast<int>(goal)) + " | ";
-  std::printf("| %s | %.0f pods/s | - | - | %s%s |\n", work.c_str(), rate, against.c_str(),
+  std::printf("| %s | %.0f pods/s | %s%s |\n", work.c_str(), rate, against.c_str(),
               goal <= 0      ? ""
               : rate >= goal ? "reached"
                              : "missed");

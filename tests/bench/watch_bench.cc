@@ -183,7 +183,7 @@ void report(const Options& options, std::vector<double> without, std::vector<dou
   std::printf(
       "| %d watchers, one busy and %d stuck: delivery to the others | p50 %.2f ms, p99 %.2f ms; without the "
       "stuck "
-      "ones p50 %.2f ms, p99 %.2f ms: %.2fx | - | - | p99 ≤ 2x | %s |\n",
+      "ones p50 %.2f ms, p99 %.2f ms: %.2fx | p99 ≤ 2x | %s |\n",
       options.watchers, options.stuck, percentile(with, 0.5), percentile(with, 0.99),
       percentile(without, 0.5), percentile(without, 0.99), ratio, ratio <= 2 ? "reached" : "missed");
 }

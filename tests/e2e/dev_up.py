@@ -141,22 +141,39 @@ def settled(dev):
     return ready and sorted(dev.containers()) == before
 
 
+def resident_pages(pid):
+    """Returns the numbers of the physical pages that a process uses."""
+    size, pages = os.sysconf("SC_PAGE_SIZE"), set()
+    areas = re.findall(r"^(\w+)-(\w+) .*?^Rss: +(\d+)", pathlib.Path(f"/proc/{pid}/smaps").read_text(), re.M | re.S)
+    with open(f"/proc/{pid}/pagemap", "rb") as pagemap:
+        for first, end in ((int(first, 16) // size, int(end, 16) // size) for first, end, kib in areas if kib != "0"):
+            entries = memoryview(os.pread(pagemap.fileno(), (end - first) * 8, first * 8)).cast("Q")
+            pages.update(entry % 2**55 for entry in entries if entry >> 63)
+    return pages
+
+
 def test_the_idle_control_plane_is_small(dev):
-    """These are the goals of docs/benchmarks.md. The sum of RSS is strict, because it counts shared libraries four times."""
+    """These are the goals of docs/benchmarks.md, with an Ingress, a claim, a job, an autoscaler and a load balancer."""
     pids = [dev.pids()[name].split()[0] for name in ("api-server", "scheduler", "controller-manager", "cloud-controller-manager")]
 
-    def total(*columns):
-        return sum(int(pathlib.Path(f"/proc/{pid}/stat").read_text().split()[column]) for pid in pids for column in columns)
-
-    def is_small():
-        utime, stime, rss, seconds = 13, 14, 23, 10
-        before = total(utime, stime)
-        time.sleep(seconds)
-        percent = (total(utime, stime) - before) / os.sysconf("SC_CLK_TCK") / seconds * 100
-        mib = total(rss) * os.sysconf("SC_PAGE_SIZE") / 2**20
-        print(f"  {mib:.1f} MiB and {percent:.1f} % of a core", flush=True)
-        return mib <= 100 and percent <= 1
-    wait_until("the control plane takes at most 100 MiB and 1 % of a core", 120, is_small)
+    def processor_seconds():
+        utime, stime = 13, 14
+        rows = [pathlib.Path(f"/proc/{pid}/stat").read_text().split() for pid in pids]
+        return sum(int(row[utime]) + int(row[stime]) for row in rows) / os.sysconf("SC_CLK_TCK")
+    dev.run("kubectl", "apply", "-f", str(ROOT / "examples/shop/shop.yaml"))
+    for command in ("autoscale deployment/web --min=2 --max=5", "expose deployment/web --name=outside --type=LoadBalancer --port=8000",
+                    "rollout status statefulset/db --timeout=90s", "rollout status deployment/web --timeout=90s"):
+        dev.run("kubectl", "-n", "shop", *command.split())
+    time.sleep(10)
+    before = processor_seconds()
+    time.sleep(60)  # the period of the shop's job
+    percent = (processor_seconds() - before) / 60 * 100
+    mib = len(set().union(*map(resident_pages, pids))) * os.sysconf("SC_PAGE_SIZE") / 2**20
+    dev.run("kubectl", "delete", "namespace", "shop")
+    print(f"  {mib:.1f} MiB and {percent:.2f} % of a core", flush=True)
+    check(10 < mib <= 100, f"the control plane takes {mib:.1f} MiB")
+    # CI compiles meanwhile. On a busy machine, the same work takes more processor time.
+    check(percent <= (1 if os.getloadavg()[0] < 0.5 else 1.5), f"the control plane takes {percent:.2f} % of a core")
 
 
 def test_the_everyday_commands_of_the_readme_work(dev):
