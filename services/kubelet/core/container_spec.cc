@@ -310,6 +310,7 @@ SandboxSpec sandbox_spec(const v1::Pod& pod, int attempt, const NodeCapacity& no
   if (!pod.spec.hostIPC && node.ipc_settings) out.sysctls = ipc_settings(pod, node.memory_bytes);
   if (pod.spec.securityContext) {
     for (const auto& s : pod.spec.securityContext->sysctls) out.sysctls[s.name] = s.value;
+    out.pod_has_sysctls = !pod.spec.securityContext->sysctls.empty();
   }
   return out;
 }

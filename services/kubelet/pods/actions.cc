@@ -120,8 +120,10 @@ bool PodActions::execute(PodEntry& entry, const Action& action) {
     case ActionKind::kSendKill:
       return send_kill(entry, action.id);
     case ActionKind::kStopSandbox: {
-      auto stopped = runtime_.stop_sandbox(action.id);
-      if (!stopped.ok()) health_.failed(stopped.error());
+      if (const auto stopped = runtime_.stop_sandbox(action.id); !stopped.ok()) {
+        health_.failed(stopped.error());
+        entries_.queue().add_after(entry.pod->metadata.uid, kRetryMs);
+      }
       return false;  // a runtime event will report the exit
     }
     case ActionKind::kRemoveContainer:

@@ -87,6 +87,7 @@ struct SandboxSpec : ContainerRecord {
   Namespaces namespaces;
   std::vector<PortBinding> ports;
   std::map<std::string, std::string> sysctls;
+  bool pod_has_sysctls = false;  // the kernel may refuse those of a pod, unlike those of the kubelet
   int oom_score_adj = 0;
   bool has_privileged = false;  // CRI runtimes may refuse privileged containers in other sandboxes
 };

@@ -146,7 +146,7 @@ def test_a_program_uses_the_api(c):
 
 def test_names(c):
     """Pods find Services by their names."""
-    c.kubectl("label", "pod", "web", "app=web", *N)
+    c.kubectl("label", "--overwrite", "pod", "web", "app=web", *N)
     c.kubectl("create", "service", "clusterip", "shop", "--tcp=80:8080", *N)
     c.kubectl("patch", "service", "shop", "--type=merge", "-p", '{"spec":{"selector":{"app":"web"}}}', *N)
     address = c.get("service", "shop", *N)["spec"]["clusterIP"]

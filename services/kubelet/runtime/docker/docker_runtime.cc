@@ -25,8 +25,8 @@
 #include "services/kubelet/runtime/docker/docker_streams.h"
 #include "services/kubelet/runtime/docker/image_list.h"
 #include "services/kubelet/runtime/docker/list_reader.h"
+#include "services/kubelet/runtime/docker/network_turns.h"
 #include "services/kubelet/runtime/docker/open_commands.h"
-#include "services/kubelet/runtime/docker/sandbox_kills.h"
 #include "services/kubelet/runtime/docker/user_cover.h"
 #include "services/kubelet/runtime/host/end_process.h"
 #include "services/kubelet/runtime/host/image_mount.h"
@@ -144,16 +144,20 @@ class DockerRuntime : public Runtime {
       id = create_named(docker_name(spec), docker_create_body(spec, pause_image()));
     }
     if (!id.ok()) return std::move(id).error();
-    COX_RETURN_IF_ERROR(start(*id));
+    // With these settings, a pod can make the start fail, and the sandbox then leaves the network.
+    const bool may_fail = spec.pod_has_sysctls || !spec.ports.empty();
+    COX_RETURN_IF_ERROR(may_fail ? in_network_turn([&] { return start(*id); }) : start(*id));
     return id;
   }
 
   Result<void> stop_sandbox(const std::string& id) override {
-    if (!is_older_than(SandboxKills::kFirstFixedDocker).value_or(true)) return kill(id);
-    return sandbox_kills_.in_turn([&] { return kill(id); });
+    return in_network_turn([&] { return kill(id); });
   }
 
-  Result<void> remove_sandbox(const std::string& id) override { return remove(id); }
+  Result<void> remove_sandbox(const std::string& id) override {
+    COX_RETURN_IF_ERROR(stop_sandbox(id));
+    return remove(id);
+  }
 
   Result<std::string> create(const ContainerSpec& spec) override {
     COX_RETURN_IF_ERROR(user_files_.check(*this, spec.image));
@@ -434,10 +438,7 @@ class DockerRuntime : public Runtime {
     const auto body = client_.call("GET", "/containers/" + id + "/json", nullptr, kSignalTimeoutMs);
     if (!body.ok()) return;
     const json::Value* state = body->find("State");
-    if (state && state->get_bool("Running")) {
-      const Result<void> ended = from_docker_inspect(*body).sandbox ? stop_sandbox(id) : kill(id);
-      if (!ended.ok()) return;
-    }
+    if (state && state->get_bool("Running") && !kill(id).ok()) return;
     if (names_user(*body)) unmount_ended(engine_mount(id, *body).value_or(""));
     for (const WrittenFolder& folder : written_folders(*body)) {
       if (!folder.volume.empty() && !is_only_user(id, folder.volume)) continue;
@@ -578,6 +579,11 @@ class DockerRuntime : public Runtime {
     return major < version;
   }
 
+  Result<void> in_network_turn(const std::function<Result<void>()>& request) {
+    const bool may_deadlock = is_older_than(NetworkTurns::kFirstFixedDocker).value_or(true);
+    return may_deadlock ? network_turns_.run(request) : request();
+  }
+
   bool take_turn(const std::string& container) {
     const std::lock_guard lock(mutex_);
     return beginning_.insert(container).second;
@@ -715,7 +721,7 @@ class DockerRuntime : public Runtime {
   UserFiles user_files_;
   ImageList image_list_;
   AttachSessions attaches_{client_};
-  SandboxKills sandbox_kills_;
+  NetworkTurns network_turns_;
   std::mutex cover_mutex_;
   std::atomic<bool> said_uncovered_ = false;
   std::mutex mutex_;

@@ -1,0 +1,44 @@
+// Before version 23, Docker can deadlock when two containers leave a network at the same moment
+// (moby/moby#46661). Then no pod starts or ends until Docker is restarted. Only sandboxes are in a network.
+// They leave it before Docker answers their kill or their failed start, so such requests take turns.
+#pragma once
+
+#include <chrono>
+#include <condition_variable>
+#include <cstdint>
+#include <functional>
+#include <list>
+#include <mutex>
+
+#include "libs/common/base/result.h"
+
+namespace coxswain::kubelet {
+
+// Thread-safe.
+class NetworkTurns {
+ public:
+  static constexpr int kFirstFixedDocker = 23;
+
+  // A request that hangs holds up the next one only for `longest_turn`. `longest_wait` also limits how long
+  // the kubelet takes to stop.
+  explicit NetworkTurns(std::chrono::milliseconds longest_turn = std::chrono::seconds(10),
+                        std::chrono::milliseconds longest_wait = std::chrono::seconds(30))
+      : longest_turn_(longest_turn), longest_wait_(longest_wait) {}
+
+  // Calls `request` after those of all earlier callers, and returns its result. kResourceExhausted: the turn
+  // has not come in time.
+  Result<void> run(const std::function<Result<void>()>& request);
+
+ private:
+  using Clock = std::chrono::steady_clock;
+
+  const std::chrono::milliseconds longest_turn_, longest_wait_;
+  std::mutex mutex_;
+  std::condition_variable changed_;
+  // guarded by mutex_
+  std::list<std::uint64_t> waiting_;  // the numbers of the callers
+  std::uint64_t callers_ = 0, holder_ = 0;
+  Clock::time_point turn_ends_;
+};
+
+}  // namespace coxswain::kubelet
