@@ -97,6 +97,7 @@ def test_beside_the_docker_of_the_user(m):
     finally:
         users.terminate()
         users.wait()
+        subprocess.run(["umount", "-l", folder], capture_output=True, check=False)  # dockerd sometimes leaves its folder mounted
 
 
 def on_a_machine(test):

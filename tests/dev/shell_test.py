@@ -297,9 +297,18 @@ def test_containers_that_do_not_end_are_waited_for_together(m):
     code = ("import importlib.machinery as i, threading; r = i.SourceFileLoader('r', 'tools/dev/remove-pods').load_module()\n"
             "all_wait = threading.Barrier(300, timeout=20)\n"
             "r.call = lambda path, method, target: all_wait.wait()\n"
-            "r.stop('socket', [{'Id': str(n)} for n in range(300)]); print('stopped')")
+            "r.stop('socket', [{'Id': str(n), 'Names': ['/k8s_app_']} for n in range(300)]); print('stopped')")
     said = subprocess.run([sys.executable, "-B", "-W", "ignore", "-c", code], cwd=ROOT, capture_output=True, text=True)
     check(said.stdout == "stopped\n", said)
+
+
+def test_sandboxes_are_stopped_one_by_one(m):
+    """Docker 20.10 can deadlock when two of them end at once."""
+    code = ("import importlib.machinery as i, time; r = i.SourceFileLoader('r', 'tools/dev/remove-pods').load_module()\n"
+            "r.call = lambda path, method, target: (print(end='<'), time.sleep(0.05), print(end='>'))\n"
+            "r.stop('socket', [{'Id': str(n), 'Names': ['/k8s_POD_']} for n in range(3)])")
+    said = subprocess.run([sys.executable, "-B", "-W", "ignore", "-c", code], cwd=ROOT, capture_output=True, text=True)
+    check(said.stdout == "<><><>", said)
 
 
 def test_one_container_that_holds_up_docker_keeps_no_others(m):
