@@ -97,7 +97,7 @@ def test_beside_the_docker_of_the_user(m):
     finally:
         users.terminate()
         users.wait()
-        subprocess.run(["umount", "-l", folder], capture_output=True, check=False)  # dockerd sometimes leaves its folder mounted
+        subprocess.run(["umount", "-l", folder], capture_output=True, check=False)  # dockerd leaves it mounted if / is a bind mount
 
 
 def on_a_machine(test):
