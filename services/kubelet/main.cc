@@ -2,6 +2,7 @@
 #include <unistd.h>
 
 #include <iostream>
+#include <thread>
 
 #include "libs/client/daemon_flags.h"
 #include "libs/client/informer.h"
@@ -182,6 +183,7 @@ Result<void> run(const Flags& flags, Daemon& daemon) {
   if (start_pods(*runtime, pods, synced, stop)) {
     log_info("kubelet ready", {{"node", flags.node_name}, {"port", std::to_string(server->port())}});
   }
+  const std::jthread limits([&] { keep_limits(pods, machine.capacity, stop); });
   wait_for_stop(stop);
   server->stop();
   informer.stop();

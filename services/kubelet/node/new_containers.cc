@@ -2,8 +2,12 @@
 
 #include <sys/types.h>
 
+#include "libs/common/base/sleep.h"
+#include "libs/common/log/contain.h"
 #include "libs/common/log/log.h"
 #include "services/kubelet/node/process_limit.h"
+#include "services/kubelet/pods/footprint.h"
+#include "services/kubelet/pods/pod_manager.h"
 
 namespace coxswain::kubelet {
 
@@ -38,6 +42,23 @@ void limit_memory(const ObservedContainer& running, Runtime& runtime) {
                {"container", running.name},
                {"error", limited.error().message}});
   if (end) (void)runtime.kill(running.id);
+}
+
+// Errors are ignored: the container may have just ended, and other errors were logged at its start.
+void keep_limits(const PodManager& pods, const NodeCapacity& node, std::stop_token stop) {
+  constexpr std::int64_t kEveryMs = 10'000;
+  const auto set_limits = [&] {
+    for (const auto& pod : pods.pods()) {
+      const std::shared_ptr<const Footprint> footprint = pods.footprint(pod->metadata.uid);
+      if (footprint == nullptr) continue;
+      for (const Footprint::Container& c : footprint->containers) {
+        if (!c.running || groups_of(c).find(c.id) == std::string::npos) continue;  // the PID may be reused
+        (void)limit_processes(static_cast<pid_t>(c.process), most_processes(node));
+        (void)end_together(static_cast<pid_t>(c.process));
+      }
+    }
+  };
+  while (sleep_for_ms(kEveryMs, stop)) contain("limits of pods", set_limits);
 }
 
 }  // namespace coxswain::kubelet

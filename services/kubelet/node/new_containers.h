@@ -2,6 +2,8 @@
 // limit everything that the pods of a node share.
 #pragma once
 
+#include <stop_token>
+
 #include "libs/common/base/result.h"
 #include "services/kubelet/core/resources.h"
 #include "services/kubelet/network/pod_network.h"
@@ -17,5 +19,11 @@ Result<void> prepare_sandbox(const ObservedContainer& sandbox, Runtime& runtime,
 // Limits the files that a container or sandbox keeps in memory. A program that exceeded the limit before it
 // was set is killed. Its container starts again later, as after other failures.
 void limit_memory(const ObservedContainer& running, Runtime& runtime);
+
+class PodManager;
+
+// systemd resets the limit for the processes of all pods, and the setting of end_together(), whenever it
+// reloads its units or a container is resized. So this sets them again regularly, until `stop`.
+void keep_limits(const PodManager& pods, const NodeCapacity& node, std::stop_token stop);
 
 }  // namespace coxswain::kubelet

@@ -96,6 +96,9 @@ def test_pods_leave_processes_to_the_node(c):
     most = min(int(pathlib.Path(f"/proc/sys/kernel/{name}").read_text()) for name in ("pid_max", "threads-max"))
     check(limits[0] <= most / 4 + 1, f"one pod may have a quarter of {most}: {limits}")
     check(limits[1] <= most * 3 / 4, f"all pods may have three quarters of {most}: {limits}")
+    of_all = pathlib.Path(group).parent / "pids.max"
+    of_all.write_text("max")  # as `systemctl daemon-reload` does
+    wait_until("the kubelet sets the limit again", 30, lambda: float(of_all.read_text().replace("max", "inf")) == limits[1])
 
 
 def test_the_rules_of_a_pod_end_with_it(c):
