@@ -2,17 +2,22 @@
 // results mean nothing, but nothing outside of the text is read.
 #pragma once
 
-#include <algorithm>
 #include <cstddef>
 #include <string_view>
 
 namespace coxswain::json {
 
+// Searches from `at`. Returns the size of the text if it has neither.
+std::size_t next_quote_or_backslash(std::string_view text, std::size_t at);
+
+// Returns the position behind the object or list that begins at `at`.
+std::size_t behind_container(std::string_view text, std::size_t at);
+
 // The string that begins with the quote at `at`, as it is written.
 inline std::string_view string_at(std::string_view text, std::size_t at) {
-  std::size_t end = at + 1;
-  while (end < text.size() && text[end] != '"') end += text[end] == '\\' ? 2 : 1;
-  return text.substr(at + 1, std::min(end, text.size()) - at - 1);
+  std::size_t end = next_quote_or_backslash(text, at + 1);
+  while (end < text.size() && text[end] != '"') end = next_quote_or_backslash(text, end + 2);
+  return text.substr(at + 1, end - at - 1);
 }
 
 inline std::size_t behind_string(std::string_view text, std::size_t at) {
@@ -21,18 +26,15 @@ inline std::size_t behind_string(std::string_view text, std::size_t at) {
 
 // Returns the position of the comma or bracket that follows the value at `at`.
 inline std::size_t behind_value(std::string_view text, std::size_t at) {
-  int depth = 0;
   while (at < text.size()) {
     const char c = text[at];
-    if (c == '"') {
+    if (c == ',' || c == '}' || c == ']') return at;
+    if (c == '"')
       at = behind_string(text, at);
-      continue;
-    }
-    if (c == '{' || c == '[') ++depth;
-    const bool closes = c == '}' || c == ']';
-    if (depth == 0 && (closes || c == ',')) return at;
-    if (closes) --depth;
-    ++at;
+    else if (c == '{' || c == '[')
+      at = text.substr(at).starts_with("{}") ? at + 2 : behind_container(text, at);
+    else
+      ++at;
   }
   return text.size();
 }

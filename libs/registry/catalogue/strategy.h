@@ -175,6 +175,9 @@ struct Strategy {
   // One cell for a column whose json_path is empty. `column` is PrinterColumn::name.
   json::Value (*table_cell)(const json::Value& object, std::string_view column,
                             std::int64_t now_unix_ms) = nullptr;
+  // All fields that the columns read, as paths of a json::Projection. Tables then skip the other fields,
+  // which is faster. If it is empty, they parse all fields.
+  std::span<const std::string_view> table_fields{};
   // Conversions for kinds that are stored as another version (events.k8s.io <-> core events). Arguments and
   // results include apiVersion and kind. Selectors see the stored form, and the other functions see the
   // served form.

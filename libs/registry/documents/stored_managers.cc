@@ -19,13 +19,17 @@ std::string_view managed_fields_text(std::string_view stored) {
   return stored.substr(list, json::behind_value(stored, list) - list);
 }
 
-api::ApiResult<json::Value> decode_without(std::string_view stored, std::string_view list) {
-  if (list.empty()) return decode_stored(stored);
+std::string text_without(std::string_view stored, std::string_view list) {
+  if (list.empty()) return std::string(stored);
   const auto at = static_cast<std::size_t>(list.data() - stored.data());
   std::string rest;
   rest.reserve(stored.size() - list.size());
   rest.append(stored.substr(0, at - kMember.size())).append(stored.substr(at + list.size()));
-  return decode_stored(rest);
+  return rest;
+}
+
+api::ApiResult<json::Value> decode_without(std::string_view stored, std::string_view list) {
+  return list.empty() ? decode_stored(stored) : decode_stored(text_without(stored, list));
 }
 
 std::size_t managed_fields_bytes(std::string_view list) {

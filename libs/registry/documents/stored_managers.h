@@ -14,7 +14,8 @@ namespace coxswain::registry {
 // Returns the list as a substring of `stored`, or "" if the object has no managedFields.
 std::string_view managed_fields_text(std::string_view stored);
 
-// Parses all but `list`, which managed_fields_text() has found in `stored`.
+// These copy or parse all but `list`, which managed_fields_text() has found in `stored`.
+std::string text_without(std::string_view stored, std::string_view list);
 api::ApiResult<json::Value> decode_without(std::string_view stored, std::string_view list);
 
 // How many bytes a list adds to an object.

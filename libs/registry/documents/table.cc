@@ -6,6 +6,8 @@
 #include "libs/common/base/utf8.h"
 #include "libs/registry/custom/definition.h"
 #include "libs/registry/documents/selectable.h"
+#include "libs/registry/documents/stored_managers.h"
+#include "libs/registry/documents/stored_object.h"
 
 namespace coxswain::registry {
 namespace {
@@ -51,9 +53,10 @@ void collect(const json::Value& at, std::string_view path, std::vector<const jso
   if (const json::Value* next = at.find(step)) collect(*next, path, out);
 }
 
-json::Array cells_of(const api::schema::Resource& resource, const Strategy& strategy,
-                     const json::Value& object, std::int64_t now_unix_ms) {
+json::Array built_in_cells(const api::schema::Resource& resource, const Strategy& strategy,
+                           const json::Value& object, std::int64_t now_unix_ms) {
   json::Array cells;
+  cells.reserve(resource.columns.size());
   for (const api::schema::PrinterColumn& column : resource.columns) {
     json::Value cell;
     if (column.json_path.empty()) {
@@ -74,6 +77,20 @@ json::Array cells_of(const api::schema::Resource& resource, const Strategy& stra
     cells.push_back(std::move(cell));
   }
   if (cells.empty()) cells.push_back(object.get_string_path({"metadata", "name"}));
+  return cells;
+}
+
+json::Array cells_of(const api::schema::Resource& resource, const Strategy& strategy,
+                     const json::Value& object, std::int64_t now_unix_ms) {
+  const CustomKind* kind = custom_kind(resource);
+  json::Array cells = kind != nullptr ? kind->table_cells(object, now_unix_ms)
+                                      : built_in_cells(resource, strategy, object, now_unix_ms);
+  // kubectl pads the rows of all namespaces to the longest cell.
+  constexpr std::size_t kLongestCell = 2048;
+  for (json::Value& cell : cells) {
+    if (cell.is_string() && cell.as_string().size() > kLongestCell)
+      cell = std::string(utf8_start(cell.as_string(), kLongestCell)) + "...";
+  }
   return cells;
 }
 
@@ -138,23 +155,33 @@ std::string partial_metadata_text(std::string_view stored) {
 
 json::Value table_row(const api::schema::Resource& resource, const Strategy& strategy,
                       const json::Value& object, std::string_view include_object, std::int64_t now_unix_ms) {
-  const CustomKind* kind = custom_kind(resource);
-  json::Array cells = kind != nullptr ? kind->table_cells(object, now_unix_ms)
-                                      : cells_of(resource, strategy, object, now_unix_ms);
-  // kubectl pads the rows of all namespaces to the longest cell.
-  constexpr std::size_t kLongestCell = 2048;
-  for (json::Value& cell : cells) {
-    if (cell.is_string() && cell.as_string().size() > kLongestCell)
-      cell = std::string(utf8_start(cell.as_string(), kLongestCell)) + "...";
-  }
   json::Value row = json::Value::object();
-  row.set("cells", std::move(cells));
+  row.set("cells", cells_of(resource, strategy, object, now_unix_ms));
   if (include_object == "Object") {
     row.set("object", object);
   } else if (include_object != "None") {
     row.set("object", partial_metadata(object))["metadata"].erase("managedFields");
   }
   return row;
+}
+
+TableRowWriter::TableRowWriter(const api::schema::Resource& resource, const Strategy& strategy,
+                               std::int64_t now_unix_ms)
+    : resource_(resource), strategy_(strategy), now_unix_ms_(now_unix_ms) {
+  for (const std::string_view path : strategy.table_fields) fields_.add(path);
+}
+
+api::ApiResult<std::string_view> TableRowWriter::row(std::string_view stored) {
+  const std::string text = text_without(stored, managed_fields_text(stored));
+  const bool reads_all = strategy_.table_fields.empty();
+  buffer_.clear();
+  if (!reads_all) fields_.copy(text, buffer_);
+  const api::ApiResult<json::Value> object = decode_stored(reads_all ? text : buffer_);
+  if (!object.ok()) return object.error();
+  buffer_ = R"({"cells":)";
+  json::write_to(cells_of(resource_, strategy_, *object, now_unix_ms_), buffer_);
+  buffer_.append(R"(,"object":)").append(partial_metadata_text(text)) += '}';
+  return std::string_view(buffer_);
 }
 
 json::Value table_head(const api::schema::Resource& resource, const std::string& revision, bool is_beta) {

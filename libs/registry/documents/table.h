@@ -7,6 +7,7 @@
 
 #include "libs/api/schema/schema.h"
 #include "libs/common/json/json.h"
+#include "libs/common/json/projection.h"
 #include "libs/registry/catalogue/strategy.h"
 
 namespace coxswain::registry {
@@ -29,5 +30,20 @@ json::Value table_row(const api::schema::Resource& resource, const Strategy& str
 json::Value partial_metadata(const json::Value& object);
 // Like partial_metadata(), but from stored text to text, without parsing.
 std::string partial_metadata_text(std::string_view stored);
+
+// Like table_row() with "Metadata", but from stored text to text. It parses only Strategy::table_fields. The
+// objects must be served as they are stored.
+class TableRowWriter {
+ public:
+  TableRowWriter(const api::schema::Resource& resource, const Strategy& strategy, std::int64_t now_unix_ms);
+  api::ApiResult<std::string_view> row(std::string_view stored);  // the text is valid until the next call
+
+ private:
+  const api::schema::Resource& resource_;
+  const Strategy& strategy_;
+  const std::int64_t now_unix_ms_;
+  json::Projection fields_;
+  std::string buffer_;
+};
 
 }  // namespace coxswain::registry

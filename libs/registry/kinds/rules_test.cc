@@ -230,7 +230,10 @@ Named cells_of(const Subject& subject, const std::string& changes, const Named& 
   constexpr std::int64_t kNow = 360'000;
   json::Value object = changed(subject, changes);
   object["metadata"].set("creationTimestamp", "1970-01-01T00:01:00Z");
-  const json::Value row = table_row(*subject.resource, *subject.strategy, object, "None", kNow);
+  const json::Value row = table_row(*subject.resource, *subject.strategy, object, "Metadata", kNow);
+  // This fails if Strategy::table_fields lacks a field that the case needs.
+  TableRowWriter writer(*subject.resource, *subject.strategy, kNow);
+  CHECK(std::string(*writer.row(json::write(object))) == json::write(row));
   const json::Value definitions = table_column_definitions(*subject.resource);
   Named out;
   for (const auto& [name, value] : wanted) {

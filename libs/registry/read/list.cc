@@ -1,5 +1,6 @@
 // LIST: sends the stored bytes of the objects at one revision, in pages if the client sets a limit.
 #include <algorithm>
+#include <optional>
 
 #include "libs/common/base/strings.h"
 #include "libs/registry/documents/selection.h"
@@ -133,6 +134,9 @@ void respond_shaped_list(const CallPtr& call, Page page) {
   head.erase("rows");
   const std::string_view include = call->request().query_value("includeObject");
   ListWriter list(*call->exchange, call->output, head, table ? "rows" : "items", page.own_bytes);
+  std::optional<TableRowWriter> rows;  // for the Tables that kubectl asks for
+  if (table && call->output.is_compact_json() && (include.empty() || include == "Metadata"))
+    rows.emplace(*call->resource, *call->strategy, call->now_unix_ms);
   for (store::EntryPtr& each : page.entries) {
     const store::EntryPtr entry = std::move(each);
     if (call->exchange->closed()) return;
@@ -140,6 +144,12 @@ void respond_shaped_list(const CallPtr& call, Page page) {
       const bool has_room =
           partial ? list.add_text(partial_metadata_text(entry->value)) : list.add_text(entry->value);
       if (!has_room) return respond_status(call, no_room());
+      continue;
+    }
+    if (rows && is_served_as_stored(*call->resource, *call->strategy, *entry)) {
+      const api::ApiResult<std::string_view> row = rows->row(entry->value);
+      if (!row.ok()) return respond_status(call, row.error());
+      if (!list.add_text(*row)) return respond_status(call, no_room());
       continue;
     }
     const bool hides_managers = table && include != "Object";

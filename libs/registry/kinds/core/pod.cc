@@ -289,6 +289,28 @@ json::Value readiness_gates(const json::Value& object) {
 
 json::Value or_none(std::string text) { return text.empty() ? "<none>" : text; }
 
+constexpr std::string_view kTableFields[] = {"metadata.name",
+                                             "metadata.creationTimestamp",
+                                             "metadata.deletionTimestamp",
+                                             "spec.containers.name",
+                                             "spec.initContainers.name",
+                                             "spec.initContainers.restartPolicy",
+                                             "spec.nodeName",
+                                             "spec.readinessGates",
+                                             "status.conditions.reason",
+                                             "status.conditions.status",
+                                             "status.conditions.type",
+                                             "status.containerStatuses.lastState",
+                                             "status.containerStatuses.ready",
+                                             "status.containerStatuses.restartCount",
+                                             "status.containerStatuses.state",
+                                             "status.initContainerStatuses",
+                                             "status.nominatedNodeName",
+                                             "status.phase",
+                                             "status.podIP",
+                                             "status.podIPs",
+                                             "status.reason"};
+
 json::Value table_cell(const json::Value& object, std::string_view column, std::int64_t now_unix_ms) {
   if (column == "Ready") {
     const Counts counts = count(object);
@@ -341,7 +363,8 @@ Kind core_pod() {
            .validate_status_update = validate_status,
            .grace_period_seconds = grace_period_seconds,
            .selectable_fields = selectable_fields,
-           .table_cell = table_cell},
+           .table_cell = table_cell,
+           .table_fields = kTableFields},
           {{"io.k8s.api.core.v1.Container", 5},
            {"io.k8s.api.core.v1.EphemeralContainer", 5},
            {"io.k8s.api.core.v1.ContainerPort", 2},

@@ -1,0 +1,93 @@
+#include "libs/common/json/compact_text.h"
+
+#include <bit>
+#include <cstdint>
+#include <cstring>
+
+namespace coxswain::json {
+namespace {
+
+// The text is read in blocks, with the vector instructions of the processor.
+// Bit i of a mask stands for byte i.
+using Block [[gnu::vector_size(16)]] = char;
+constexpr std::size_t kBlock = sizeof(Block);
+
+// Bytes behind the end of the text are zero.
+inline Block block_at(std::string_view text, std::size_t at) {
+  Block block{};
+  if (at + kBlock <= text.size())
+    std::memcpy(&block, text.data() + at, kBlock);
+  else if (at < text.size())
+    std::memcpy(&block, text.data() + at, text.size() - at);
+  return block;
+}
+
+inline std::uint64_t mask_of(Block block, char wanted) {
+#ifdef __SSE2__
+  return static_cast<unsigned>(__builtin_ia32_pmovmskb128(std::bit_cast<Block>(block == wanted)));
+#else
+  std::uint64_t mask = 0;
+  for (std::size_t i = 0; i < kBlock; ++i) mask |= std::uint64_t{block[i] == wanted} << i;
+  return mask;
+#endif
+}
+
+// The bytes that give 64 bytes of text their structure.
+struct Marks {
+  static constexpr std::size_t kBytes = 64;
+  std::uint64_t quotes = 0, backslashes = 0, opening = 0, closing = 0;
+};
+
+inline Marks marks_at(std::string_view text, std::size_t at) {
+  Marks marks;
+#pragma GCC unroll 4
+  for (std::size_t i = 0; i < Marks::kBytes; i += kBlock) {
+    const Block block = block_at(text, at + i);
+    const Block curly = block | ('[' ^ '{');  // turns square brackets into curly ones
+    marks.quotes |= mask_of(block, '"') << i;
+    marks.backslashes |= mask_of(block, '\\') << i;
+    marks.opening |= mask_of(curly, '{') << i;
+    marks.closing |= mask_of(curly, '}') << i;
+  }
+  return marks;
+}
+
+// Sets the bits from each odd quote up to the next quote.
+inline std::uint64_t between_quotes(std::uint64_t quotes) {
+#pragma GCC unroll 6
+  for (int shift = 1; shift < 64; shift *= 2) quotes ^= quotes << shift;
+  return quotes;
+}
+
+}  // namespace
+
+std::size_t next_quote_or_backslash(std::string_view text, std::size_t at) {
+  for (; at < text.size(); at += kBlock) {
+    const Block block = block_at(text, at);
+    const std::uint64_t found = mask_of(block, '"') | mask_of(block, '\\');
+    if (found != 0) return at + std::countr_zero(found);
+  }
+  return text.size();
+}
+
+std::size_t behind_container(std::string_view text, std::size_t at) {
+  std::int64_t depth = 0;
+  bool begins_escaped = false, begins_in_string = false;
+  for (; at < text.size(); at += Marks::kBytes) {
+    const Marks marks = marks_at(text, at);
+    std::uint64_t escaped = begins_escaped ? 1 : 0;
+    for (std::uint64_t left = marks.backslashes; left != 0; left &= left - 1)
+      escaped |= (left & -left & ~escaped) << 1;
+    begins_escaped = (marks.backslashes & ~escaped) >> 63 != 0;
+    const std::uint64_t strings = between_quotes((marks.quotes & ~escaped) ^ (begins_in_string ? 1 : 0));
+    begins_in_string = strings >> 63 != 0;
+    for (std::uint64_t left = (marks.opening | marks.closing) & ~strings; left != 0; left &= left - 1) {
+      const int bracket = std::countr_zero(left);
+      depth += static_cast<std::int64_t>(marks.opening >> bracket & 1) * 2 - 1;
+      if (depth == 0) return at + bracket + 1;
+    }
+  }
+  return text.size();
+}
+
+}  // namespace coxswain::json
