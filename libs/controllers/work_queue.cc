@@ -20,7 +20,7 @@ constexpr unsigned kSlowTurns = 10;  // while fast keys wait, slow keys get one 
 
 class WorkQueue::Impl {
  public:
-  Impl(WorkQueueOptions options, Clock& clock) : options_(options), clock_(clock) {}
+  Impl(WorkQueueOptions options, Clock& clock) : options_(std::move(options)), clock_(clock) {}
 
   bool add(const std::string& key);
   void add_after(const std::string& key, std::int64_t delay_ms);
@@ -70,7 +70,7 @@ class WorkQueue::Impl {
 };
 
 WorkQueue::WorkQueue(WorkQueueOptions options, Clock& clock)
-    : impl_(std::make_unique<Impl>(options, clock)) {}
+    : impl_(std::make_unique<Impl>(std::move(options), clock)) {}
 WorkQueue::~WorkQueue() = default;
 bool WorkQueue::add(const std::string& key) { return impl_->add(key); }
 void WorkQueue::add_after(const std::string& key, std::int64_t delay_ms) { impl_->add_after(key, delay_ms); }
@@ -95,7 +95,11 @@ bool WorkQueue::Impl::add_locked(const std::string& key) {
 }
 
 void WorkQueue::Impl::push_locked(const std::string& key) {
-  (long_.contains(key) ? slow_ : queue_).insert(namespace_of_key(key), {++arrivals_, key});
+  Turns<Waiting>& queue = long_.contains(key) ? slow_ : queue_;
+  if (options_.namespace_of)
+    queue.insert(options_.namespace_of(key), {++arrivals_, key});
+  else
+    queue.insert(namespace_of_key(key), {++arrivals_, key});
   ready_.notify_one();
 }
 

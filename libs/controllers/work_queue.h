@@ -6,6 +6,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <stop_token>
@@ -19,6 +20,8 @@ struct WorkQueueOptions {
   std::int64_t backoff_min_ms = 5;  // doubles with each failure in a row
   std::int64_t backoff_max_ms = 1'000'000;
   std::size_t capacity = 1'000'000;  // the maximum number of waiting keys; add() refuses more
+  // Finds the namespace of a key that does not begin with it. It must not use the queue, which is locked.
+  std::function<std::string(const std::string& key)> namespace_of;
 };
 
 // Thread-safe. With a ManualClock, call wake() after moving it.

@@ -25,6 +25,16 @@ void PodEntry::set_pod(std::shared_ptr<const v1::Pod> wanted, const v1::Pod& all
   resized = std::move(wanted);
 }
 
+PodEntries::PodEntries()
+    : queue_({.namespace_of = [this](const std::string& uid) { return namespace_of(uid); }}) {}
+
+std::string PodEntries::namespace_of(const std::string& uid) const {
+  const std::lock_guard lock(mutex_);
+  if (const auto pod = wanted_.find(uid); pod != wanted_.end()) return pod->second->metadata.namespace_;
+  const auto gone = gone_.find(uid);
+  return gone == gone_.end() ? "" : gone->second;
+}
+
 void PodEntries::set_pod(std::shared_ptr<const v1::Pod> pod) {
   const std::string uid = pod->metadata.uid;
   const std::lock_guard lock(mutex_);

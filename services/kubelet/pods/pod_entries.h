@@ -78,6 +78,8 @@ class PodEntries {
  public:
   using EntryPtr = std::shared_ptr<PodEntry>;
 
+  PodEntries();
+
   // --- What the API has ---------------------------------------------------------------------------------
   void set_pod(std::shared_ptr<const v1::Pod> pod);  // creates an entry for a new pod
   void pod_gone(const std::string& uid);             // its entry stays until erase()
@@ -93,13 +95,15 @@ class PodEntries {
   void post(const std::string& uid, const std::string& topic, PodEntry::Change change);
   void mark_dirty(const std::string& uid, const std::string& container_id);
 
-  // The uids of pods that need a turn.
+  // The uids of pods that need a turn. Their namespaces alternate.
   WorkQueue& queue() { return queue_; }
 
  private:
+  std::string namespace_of(const std::string& uid) const;
+
   WorkQueue queue_;
-  mutable std::mutex mutex_;
-  std::map<std::string, EntryPtr> entries_;                       // by pod uid; guarded by mutex_
+  mutable std::mutex mutex_;                 // queue_ locks it, so do not use queue_ while you hold it
+  std::map<std::string, EntryPtr> entries_;  // by pod uid; guarded by mutex_
   std::map<std::string, std::shared_ptr<const v1::Pod>> wanted_;  // the API's pods; guarded by mutex_
   std::map<std::string, std::string> gone_;  // the namespaces of deleted pods, by uid; guarded by mutex_
 };

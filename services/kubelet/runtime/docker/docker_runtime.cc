@@ -43,6 +43,7 @@ constexpr std::size_t kExecOutputBytes = 10 * 1024;
 constexpr int kEndExecAttempts = 5;
 constexpr std::int64_t kEndExecTimeoutMs = 2'000;  // the timeout per request to the Engine
 constexpr std::int64_t kEndExecPauseMs = 50;
+constexpr std::int64_t kUnknownVersion = -1;
 constexpr int kExitCodeTries = 40;
 constexpr int kBeginPauseMs = 20;
 constexpr std::int64_t kSignalTimeoutMs = 15'000;  // after a kill, the Engine waits 10 s for the exit
@@ -60,7 +61,9 @@ class DockerRuntime : public Runtime {
     // Avoid /info: it blocks while a pull resolves its registry, which takes 20 s without a name server. That
     // must not make the node look down.
     COX_ASSIGN_OR_RETURN(const json::Value body, client_.call("GET", "/version", nullptr, 10'000));
-    return RuntimeInfo{std::string(kDocker), body.get_string("Version")};
+    const std::string version = body.get_string("Version");
+    major_version_ = parse_int64(version.substr(0, version.find('.'))).value_or(0);
+    return RuntimeInfo{std::string(kDocker), version};
   }
 
   Result<std::vector<std::string>> handlers() override {
@@ -146,12 +149,21 @@ class DockerRuntime : public Runtime {
     if (!id.ok()) return std::move(id).error();
     // With these settings, a pod can make the start fail, and the sandbox then leaves the network.
     const bool may_fail = spec.pod_has_sysctls || !spec.ports.empty();
-    COX_RETURN_IF_ERROR(may_fail ? in_network_turn([&] { return start(*id); }) : start(*id));
+    const auto request = [&] { return start(*id); };
+    COX_RETURN_IF_ERROR(
+        may_fail && may_deadlock() ? network_turns_.run("start " + spec.pod_namespace, request) : request());
     return id;
   }
 
+  // The starts and the stops of each namespace are separate groups, so a mass deletion delays only itself.
   Result<void> stop_sandbox(const std::string& id) override {
-    return in_network_turn([&] { return kill(id); });
+    if (!may_deadlock()) return kill(id);
+    constexpr std::int64_t kTimeoutMs = 5'000;  // the Engine does not answer while the sandbox's start hangs
+    const auto body = client_.call("GET", "/containers/" + id + "/json", nullptr, kTimeoutMs);
+    if (!body.ok() && body.error().code == ErrorCode::kNotFound) return {};
+    const ObservedContainer sandbox = body.ok() ? from_docker_inspect(*body) : ObservedContainer();
+    if (sandbox.state == RunState::kExited) return {};  // it has already left the network
+    return network_turns_.run("stop " + sandbox.pod_namespace, [&] { return kill(id); });
   }
 
   Result<void> remove_sandbox(const std::string& id) override {
@@ -573,16 +585,14 @@ class DockerRuntime : public Runtime {
                       "try again when they have ended, or delete their pod");
   }
 
+  // The Engine runs other programs to report its version. So this uses the latest answer to info(), which the
+  // kubelet calls for each status of its node.
   Result<bool> is_older_than(int version) {
-    COX_ASSIGN_OR_RETURN(const RuntimeInfo engine, info());
-    const std::int64_t major = parse_int64(engine.version.substr(0, engine.version.find('.'))).value_or(0);
-    return major < version;
+    if (major_version_ == kUnknownVersion) COX_RETURN_IF_ERROR(info());
+    return major_version_ < version;
   }
 
-  Result<void> in_network_turn(const std::function<Result<void>()>& request) {
-    const bool may_deadlock = is_older_than(NetworkTurns::kFirstFixedDocker).value_or(true);
-    return may_deadlock ? network_turns_.run(request) : request();
-  }
+  bool may_deadlock() { return is_older_than(NetworkTurns::kFirstFixedDocker).value_or(true); }
 
   bool take_turn(const std::string& container) {
     const std::lock_guard lock(mutex_);
@@ -718,6 +728,7 @@ class DockerRuntime : public Runtime {
   const DockerClient client_;
   const std::string owner_;
   std::atomic<bool> slices_ = false;  // systemd manages control groups
+  std::atomic<std::int64_t> major_version_ = kUnknownVersion;
   UserFiles user_files_;
   ImageList image_list_;
   AttachSessions attaches_{client_};

@@ -38,7 +38,7 @@ class FakeEngine {
     where.sun_family = AF_UNIX;
     std::strncpy(where.sun_path, path().c_str(), sizeof where.sun_path - 1);
     REQUIRE(::bind(socket_.get(), reinterpret_cast<const sockaddr*>(&where), sizeof where) == 0);
-    REQUIRE(::listen(socket_.get(), 16) == 0);
+    REQUIRE(::listen(socket_.get(), 64) == 0);
     thread_ = std::thread([this, serving] {
       std::vector<std::jthread> helpers;
       while (true) {

@@ -4,17 +4,20 @@
 
 namespace coxswain::kubelet {
 
-Result<void> NetworkTurns::run(const std::function<Result<void>()>& request) {
+Result<void> NetworkTurns::run(std::string_view group, const std::function<Result<void>()>& request) {
   const Clock::time_point last = Clock::now() + longest_wait_;
   std::unique_lock lock(mutex_);
   const std::uint64_t caller = ++callers_;
-  waiting_.push_back(caller);
-  const auto is_next = [&] { return waiting_.front() == caller; };
+  waiting_.insert(group, caller);
+  const auto is_next = [&] { return waiting_.next() == caller; };
   const auto has_turn = [&] { return is_next() && Clock::now() >= turn_ends_; };
   while (!has_turn() && Clock::now() < last)
     changed_.wait_until(lock, Clock::time_point(is_next() ? std::min(last, turn_ends_) : last));
   const bool is_late = !has_turn();
-  waiting_.remove(caller);
+  if (is_late)
+    waiting_.erase(group, caller);
+  else
+    waiting_.pop();
   changed_.notify_all();
   if (is_late) {
     return make_error(ErrorCode::kResourceExhausted,

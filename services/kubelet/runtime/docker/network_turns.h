@@ -7,10 +7,11 @@
 #include <condition_variable>
 #include <cstdint>
 #include <functional>
-#include <list>
 #include <mutex>
+#include <string_view>
 
 #include "libs/common/base/result.h"
+#include "libs/common/base/turns.h"
 
 namespace coxswain::kubelet {
 
@@ -25,9 +26,9 @@ class NetworkTurns {
                         std::chrono::milliseconds longest_wait = std::chrono::seconds(30))
       : longest_turn_(longest_turn), longest_wait_(longest_wait) {}
 
-  // Calls `request` after those of all earlier callers, and returns its result. kResourceExhausted: the turn
-  // has not come in time.
-  Result<void> run(const std::function<Result<void>()>& request);
+  // Calls `request` after the earlier ones of its group, and returns its result. The groups alternate.
+  // Returns kResourceExhausted if the turn does not come in time.
+  Result<void> run(std::string_view group, const std::function<Result<void>()>& request);
 
  private:
   using Clock = std::chrono::steady_clock;
@@ -36,7 +37,7 @@ class NetworkTurns {
   std::mutex mutex_;
   std::condition_variable changed_;
   // guarded by mutex_
-  std::list<std::uint64_t> waiting_;  // the numbers of the callers
+  Turns<std::uint64_t> waiting_;  // the numbers of the callers
   std::uint64_t callers_ = 0, holder_ = 0;
   Clock::time_point turn_ends_;
 };
