@@ -63,6 +63,12 @@ Result<std::string> target_of(const v1::Pod& pod, const ObservedPod& observed, c
 // name thousands of objects. A change of such an object causes a retry at once.
 std::int64_t pause_ms(std::int64_t took_ms) { return std::max(kRetryMs, rest_ms(took_ms, kMostRetryMs)); }
 
+// A pod can make each start of its sandbox fail, and its limits do not count for that work of the runtime.
+std::int64_t sandbox_pause_ms(int failures) {
+  constexpr int kWithoutBackoff = 3, kMostDoublings = 5;
+  return std::min(kRetryMs << std::clamp(failures - kWithoutBackoff, 0, kMostDoublings), kMostRetryMs);
+}
+
 }  // namespace
 
 PodActions::PodActions(const Parts& parts)
@@ -235,12 +241,18 @@ bool PodActions::create_sandbox(PodEntry& entry, const Action& action) {
     COX_ASSIGN_OR_RETURN(spec.runtime_handler, runtime_handler(*entry.pod));
     COX_RETURN_IF_ERROR(check_size(program_size(spec)));
     entry.programs[spec.name] = program_size(spec);
-    COX_ASSIGN_OR_RETURN(const std::string id, runtime_.run_sandbox(spec));
-    return inspect(id);
+    const Result<std::string> id = runtime_.run_sandbox(spec);
+    if (id.ok()) return inspect(*id);
+    const ErrorCode code = id.error().code;  // a stopped or busy runtime is not the fault of the pod
+    if (code != ErrorCode::kUnavailable && code != ErrorCode::kResourceExhausted &&
+        code != ErrorCode::kDeadlineExceeded)
+      ++entry.sandbox_failures;
+    return id.error();
   };
   auto made = make();
   if (made.ok()) {
     entry.memory.sandbox = {};
+    entry.sandbox_failures = 0;
     observe(entry, *std::move(made));
     entry.memory.volumes_ready = entry.volumes_are_usable = false;  // the downward API may show the address
     return true;
@@ -248,8 +260,9 @@ bool PodActions::create_sandbox(PodEntry& entry, const Action& action) {
   health_.failed(made.error());
   pod_api_.event(*entry.pod, "", true, "FailedCreatePodSandBox",
                  "Failed to create pod sandbox: " + made.error().message);
-  entry.memory.sandbox = {ImageStep::kUnknown, "FailedCreatePodSandBox", made.error().message,
-                          now_ms() + (problem.message.empty() ? kRetryMs : kShortRetryMs * 5)};
+  entry.memory.sandbox = {
+      ImageStep::kUnknown, "FailedCreatePodSandBox", made.error().message,
+      now_ms() + (problem.message.empty() ? sandbox_pause_ms(entry.sandbox_failures) : kShortRetryMs * 5)};
   return true;
 }
 

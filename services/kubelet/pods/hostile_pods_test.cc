@@ -304,6 +304,16 @@ TEST_CASE("hostile pods: the variables of an image count for each of its contain
   CHECK(node.runtime.id_of("a").empty() != node.runtime.id_of("b").empty());
 }
 
+TEST_CASE("hostile pods: a sandbox that cannot start is tried less and less often") {
+  Node node;
+  node.runtime.refuses_starts = true;
+  node.run(pod_from(simple()));
+  REQUIRE(node.eventually([&] { return node.clock.now_ms() >= 600'000; }, 2'000));
+  CHECK(node.runtime.calls("create").size() <= 8);
+  node.runtime.refuses_starts = false;
+  CHECK(node.eventually([&] { return node.ready(); }, 2'000));
+}
+
 TEST_CASE("hostile pods: a pod without a sandbox does not show the address that another pod may get") {
   Node node;
   auto pod = pod_from(R"({"volumes":[{"name":"v","configMap":{"name":"missing"}}],"containers":[)" +

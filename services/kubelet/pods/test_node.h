@@ -6,6 +6,7 @@
 
 #include <unistd.h>
 
+#include <atomic>
 #include <chrono>
 #include <filesystem>
 #include <functional>
@@ -52,6 +53,7 @@ struct WatchedRuntime : FakeRuntime {
   }
   Result<void> start(const std::string& id) override {
     if (before_start) before_start(name(id));
+    if (refuses_starts) return make_error(ErrorCode::kInvalidArgument, "the start is refused");
     return FakeRuntime::start(id);
   }
   Result<void> remove(const std::string& id) override {
@@ -71,6 +73,7 @@ struct WatchedRuntime : FakeRuntime {
     const auto seen = FakeRuntime::inspect(id);
     return seen.ok() ? seen->name : "";
   }
+  std::atomic<bool> refuses_starts = false;
   std::chrono::milliseconds list_takes{0};
   std::function<void()> before_signal;
   std::function<void(const std::stop_token&)> before_pull;
