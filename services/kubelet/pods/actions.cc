@@ -344,10 +344,12 @@ Result<ContainerSpec> PodActions::make_spec(PodEntry& entry, const v1::Container
   COX_ASSIGN_OR_RETURN(const auto image, runtime_.find_image(entry.image_ids[c.name]));
   if (image) request.image_user = image->user;
   ProgramSize own = image ? program_size(image->env, image->command) : ProgramSize{};
+  if (image) own.add(program_size(image->other_settings, {}));
   request.other_programs = own;
   entry.programs.erase(c.name);
   for (const auto& [name, size] : entry.programs) request.other_programs.add(size);
   COX_ASSIGN_OR_RETURN(ContainerSpec spec, container_spec(request));
+  if (image) COX_RETURN_IF_ERROR(check_variable_count(image->env, spec.env));
   spec.image = entry.image_ids[c.name];
   own.add(program_size(spec));
   entry.programs[c.name] = own;

@@ -295,9 +295,10 @@ TEST_CASE("hostile pods: the settings of a sandbox have a limit") {
   CHECK(node.runtime.id_of("sandbox").empty());
 }
 
-TEST_CASE("hostile pods: the variables of an image count for each of its containers") {
+TEST_CASE("hostile pods: the variables and labels of an image count for each of its containers") {
   Node node;
-  node.runtime.image_env = {"A=" + std::string(200'000, '<')};
+  auto& settings = GENERATE(true, false) ? node.runtime.image_env : node.runtime.image_labels;
+  settings.push_back("A=" + std::string(200'000, '<'));
   node.run(pod_from(R"({"containers":[)" + container("a", kServe) + "," + container("b", kServe) + "]}"));
   REQUIRE(node.eventually(
       [&] { return node.ready() || node.cluster.all_events().find("2 MiB together") != std::string::npos; }));
@@ -312,6 +313,18 @@ TEST_CASE("hostile pods: a sandbox that cannot start is tried less and less ofte
   CHECK(node.runtime.calls("create").size() <= 8);
   node.runtime.refuses_starts = false;
   CHECK(node.eventually([&] { return node.ready(); }, 2'000));
+}
+
+TEST_CASE("hostile pods: Docker need not merge thousands of variables of an image") {
+  const auto [count, value, runs] = GENERATE(table<std::size_t, std::string, bool>(
+      {{1'000, std::string(500, 'x'), true}, {1'000, std::string(500, '='), false}, {20'000, "", false}}));
+  Node node;
+  node.runtime.image_env.assign(count, "A=" + value);
+  node.run(pod_from(simple()));
+  REQUIRE(node.eventually([&] {
+    return node.ready() || node.cluster.all_events().find("too long to merge") != std::string::npos;
+  }));
+  CHECK(node.runtime.id_of("c").empty() == !runs);
 }
 
 TEST_CASE("hostile pods: a pod without a sandbox does not show the address that another pod may get") {

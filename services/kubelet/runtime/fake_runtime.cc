@@ -354,7 +354,7 @@ Result<std::optional<ImageInfo>> FakeRuntime::find_image(const std::string& refe
   if (auto error = enter("find_image", reference)) return *error;
   const std::string name = image_name(images_, reference);
   if (images_.count(name) == 0) return std::optional<ImageInfo>();
-  return std::optional<ImageInfo>(ImageInfo{"sha256:" + name, {name}, 1, "", image_env});
+  return std::optional<ImageInfo>(ImageInfo{"sha256:" + name, {name}, 1, "", image_env, {}, image_labels});
 }
 
 Result<void> FakeRuntime::pull(const std::string& reference, const std::optional<Credentials>&,

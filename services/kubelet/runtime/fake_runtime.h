@@ -67,7 +67,7 @@ class FakeRuntime : public Runtime {
   Result<std::string> image_folder() override;
 
   // --- What tests do behind the kubelet's back ------------------------------------------------------
-  std::vector<std::string> image_env;  // of all images; set it before the first pod runs
+  std::vector<std::string> image_env, image_labels;  // of all images; set them before the first pod runs
   void add_image(const std::string& reference, bool in_registry = false);
   void end_container(const std::string& id, int exit_code, bool oom = false);  // also sends the event
   void fail_call(std::size_t n);            // the n-th call from now, counted from 0, fails once

@@ -58,6 +58,7 @@ struct ImageInfo {
   std::string user;  // the image's USER; images() does not set it
   // The settings that each container of the image inherits. Only Docker's find_image() sets them.
   std::vector<std::string> env{}, command{};
+  std::vector<std::string> other_settings{};  // the texts of its labels, exposed ports and so on
 };
 
 // The credentials for an image registry.

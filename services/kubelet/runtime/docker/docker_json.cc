@@ -378,6 +378,16 @@ ImageInfo from_docker_image(const json::Value& body) {
     for (std::string& word : json::strings_in(json::list_at_path(body, {"Config", key})))
       out.command.push_back(std::move(word));
   }
+  for (const char* key : {"StopSignal", "User", "WorkingDir"})
+    out.other_settings.push_back(body.get_string_path({"Config", key}));
+  for (const char* key : {"Labels", "ExposedPorts", "Volumes"}) {
+    const json::Value* settings = body.find_path({"Config", key});
+    if (!settings || !settings->is_object()) continue;
+    for (const auto& [name, value] : settings->as_object()) {
+      out.other_settings.push_back(name);
+      if (value.is_string()) out.other_settings.push_back(value.as_string());
+    }
+  }
   for (const char* key : {"RepoDigests", "RepoTags"}) {
     const json::Value* names = body.find(key);
     if (!names || !names->is_array()) continue;

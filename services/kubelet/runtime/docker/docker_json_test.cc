@@ -272,3 +272,10 @@ TEST_CASE("a pull fails when Docker reports an error of any length") {
     CHECK(pulled.error().message.size() <= 2'000);
   }
 }
+
+TEST_CASE("an image reports the settings that Docker copies for each container") {
+  const auto body = coxswain::json::parse(
+      R"({"Config":{"Labels":{"a":"b"},"ExposedPorts":{"80/tcp":{}},"StopSignal":"015"}})");
+  CHECK(coxswain::kubelet::from_docker_image(*body).other_settings ==
+        std::vector<std::string>{"015", "", "", "a", "b", "80/tcp"});
+}
