@@ -10,7 +10,7 @@ static long call(long n, long a, long b, long c, long d) {
 }
 static long wait_for_signal(void) { return call(kPause, 0, 0, 0, 0); }
 __asm__(".globl restorer\nrestorer:\n mov $15, %eax\n syscall\n");
-__asm__(".globl _start\n_start:\n xor %ebp, %ebp\n and $-16, %rsp\n call run\n");
+__asm__(".globl _start\n_start:\n xor %ebp, %ebp\n mov (%rsp), %rdi\n and $-16, %rsp\n call run\n");
 #define HAVE_RESTORER 1
 #elif defined(__aarch64__)
 enum { kPpoll = 73, kWait4 = 260, kExit = 94, kSigaction = 134, kPrctl = 167 };
@@ -25,7 +25,7 @@ static long call(long n, long a, long b, long c, long d) {
   return x0;
 }
 static long wait_for_signal(void) { return call(kPpoll, 0, 0, 0, 0); }
-__asm__(".globl _start\n_start:\n bl run\n");
+__asm__(".globl _start\n_start:\n ldr x0, [sp]\n bl run\n");
 #else
 #error "pause: port the system calls to this architecture"
 #endif
@@ -61,11 +61,14 @@ static void handle(int number) {
   call(kSigaction, number, (long)&a, 0, sizeof a.mask);
 }
 
-__attribute__((noreturn, used)) void run(void) {
+__attribute__((noreturn, used)) void run(long argc) {
   // Else a container that sees this process could trace it, and run code outside of its own limits.
   call(kPrctl, kSetDumpable, 0, 0, 0);
-  handle(kSigInt);
-  handle(kSigTerm);
+  // The only argument is --ignore-signals. PID 1 gets no signal from its namespace unless it has a handler.
+  if (argc < 2) {
+    handle(kSigInt);
+    handle(kSigTerm);
+  }
   handle(kSigChld);
   for (;;) wait_for_signal();
 }

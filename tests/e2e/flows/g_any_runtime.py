@@ -29,6 +29,13 @@ def test_a_pod_has_an_image_volume_and_a_host_port(c):
     check(is_held(), "other programs cannot take the host port")
 
 
+def test_a_pod_cannot_end_its_sandbox_in_a_docker_that_can_deadlock(c):
+    runtime, version = c.get("nodes")["items"][0]["status"]["nodeInfo"]["containerRuntimeVersion"].split("://")
+    if runtime == "docker" and int(version.split(".")[0]) < 23:
+        script = "for signal in TERM INT KILL; do kill -$signal 1; done; sleep 1; echo alive"
+        check(c.kubectl("exec", "web", *N, "--", "sh", "-c", script) == "alive\n", "the pod still runs")
+
+
 def test_a_container_that_ends_is_restarted(c):
     # With Docker, an exec can hang if its container ends at the same moment (docs/status.md).
     c.kubectl("exec", "web", *N, "--", "sh", "-c", "(sleep 3; killall httpd) >/dev/null 2>&1 &")

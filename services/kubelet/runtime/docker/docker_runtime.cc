@@ -141,10 +141,10 @@ class DockerRuntime : public Runtime {
 
   Result<std::string> run_sandbox(const SandboxSpec& spec) override {
     if (pause_image().empty()) COX_RETURN_IF_ERROR(prepare_sandboxes());
-    auto id = create_named(docker_name(spec), docker_create_body(spec, pause_image()));
+    auto id = create_named(docker_name(spec), sandbox_body(spec));
     if (!id.ok() && id.error().code == ErrorCode::kNotFound) {  // our image was pruned
       COX_RETURN_IF_ERROR(prepare_sandboxes());
-      id = create_named(docker_name(spec), docker_create_body(spec, pause_image()));
+      id = create_named(docker_name(spec), sandbox_body(spec));
     }
     if (!id.ok()) return std::move(id).error();
     // With these settings, a pod can make the start fail, and the sandbox then leaves the network.
@@ -356,6 +356,16 @@ class DockerRuntime : public Runtime {
   std::string pause_image() {
     const std::lock_guard lock(mutex_);
     return pause_image_;
+  }
+
+  // Pods that see their sandboxes must not end them at the same moment with `kill 1`: see network_turns.h.
+  json::Value sandbox_body(const SandboxSpec& spec) {
+    json::Value body = docker_create_body(spec, pause_image());
+    if (spec.namespaces.processes == Namespaces::Processes::kPod && may_deadlock()) {
+      body.set("Cmd", json::Value::array({"--ignore-signals"}));
+      body.set("StopSignal", "SIGKILL");
+    }
+    return body;
   }
 
   Result<void> load_image(const std::string& tar) {
