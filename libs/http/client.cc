@@ -259,6 +259,10 @@ class ClientImpl final : public AsyncClient {
     curl_easy_setopt(handle, CURLOPT_WRITEDATA, &call);
     end_when_stopped(handle, call.stop);
     curl_easy_setopt(handle, CURLOPT_TIMEOUT_MS, static_cast<long>(request.timeout_ms));
+    if (request.silence_timeout_s > 0) {
+      curl_easy_setopt(handle, CURLOPT_LOW_SPEED_LIMIT, 1L);
+      curl_easy_setopt(handle, CURLOPT_LOW_SPEED_TIME, static_cast<long>(request.silence_timeout_s));
+    }
     curl_easy_setopt(handle, CURLOPT_ERRORBUFFER, call.message);
     return handle;
   }

@@ -44,6 +44,7 @@ struct ClientRequest {
   std::int64_t timeout_ms = 30'000;  // the timeout for the whole call; 0: none (streams)
   std::size_t max_body_bytes = 512 * 1024 * 1024;
   bool streams_errors = false;  // for proxies: stream() hands over the body whatever the status is
+  int silence_timeout_s = 0;    // the longest time without a byte from the server (HTTP/1.1 only); 0: none
 };
 
 struct ClientResponse {

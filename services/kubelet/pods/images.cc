@@ -7,6 +7,8 @@
 #include <utility>
 
 #include "libs/api/rules/image_name.h"
+#include "libs/common/base/strings.h"
+#include "libs/common/base/utf8.h"
 #include "services/kubelet/core/pod_state.h"
 #include "services/kubelet/core/pull_secrets.h"
 
@@ -233,7 +235,7 @@ Result<ImageInfo> PodImages::pull_and_record(const std::string& image, const std
   for (const Login& login : logins) {
     attempt(login.credentials);
     proofs = login.proofs;
-    if (pulled.ok() || stop.stop_requested()) break;
+    if (pulled.ok() || stop.stop_requested() || pulled.error().code == ErrorCode::kDeadlineExceeded) break;
   }
   if (all_refused) {
     records_.refused(ticket);
@@ -254,6 +256,8 @@ Result<ImageInfo> PodImages::pull_and_record(const std::string& image, const std
 std::vector<PodImages::Login> PodImages::logins_for(const v1::Pod& pod, const std::string& image, bool warn) {
   const ObjectSource objects = pod_api_.objects();
   std::vector<Login> out;
+  constexpr std::size_t kMostNamed = 3, kLongestName = 253;
+  std::vector<std::string> missing;
   std::set<std::string_view> names;
   std::size_t bytes = 0;
   for (const auto& ref : pod.spec.imagePullSecrets) {
@@ -268,7 +272,11 @@ std::vector<PodImages::Login> PodImages::logins_for(const v1::Pod& pod, const st
       break;
     }
     auto secret = objects.secret(pod.metadata.namespace_, ref.name);
-    if (!secret) continue;
+    if (!secret) {
+      if (missing.size() < kMostNamed && !ref.name.empty())
+        missing.emplace_back(utf8_start(ref.name, kLongestName));
+      continue;
+    }
     std::vector<std::string_view> configs;
     for (const char* key : {".dockerconfigjson", ".dockercfg"}) {
       const auto it = secret->data.find(key);
@@ -279,6 +287,11 @@ std::vector<PodImages::Login> PodImages::logins_for(const v1::Pod& pod, const st
     std::vector<Credentials> found = credentials_for(image, configs);
     if (found.size() > kMaxCredentials) found.resize(kMaxCredentials);
     for (const Credentials& one : found) out.push_back({one, proofs_of(one, *secret)});
+  }
+  if (warn && !missing.empty()) {
+    pod_api_.event(pod, "", true, "FailedToRetrieveImagePullSecret",
+                   "Unable to retrieve some image pull secrets (" + join(missing, ", ") +
+                       "); attempting to pull the image may not succeed.");
   }
   std::stable_sort(out.begin(), out.end(), [](const Login& a, const Login& b) {
     return a.credentials.server.size() > b.credentials.server.size();

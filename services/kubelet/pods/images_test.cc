@@ -109,3 +109,11 @@ TEST_CASE("images: only the back-off of the latest image of a container is remem
     CHECK(pulls.begun == ++count);
   }
 }
+
+TEST_CASE("images: an event names a pull secret that does not exist") {
+  Node node;
+  node.run(
+      pod_from(R"({"imagePullSecrets":[{"name":"typo"}],"containers":[{"name":"a","image":"absent:1"}]})"));
+  REQUIRE(node.eventually([&] { return node.waiting() == "ErrImagePull"; }));
+  CHECK_THAT(node.cluster.all_events(), Catch::Contains("image pull secrets (typo)"));
+}

@@ -14,7 +14,8 @@
 namespace coxswain::kubelet::cri {
 namespace {
 
-constexpr std::int64_t kLongestPullMs = 900'000;
+// The CRI reports no progress, so this also limits how long a stalled pull hangs.
+constexpr std::int64_t kLongestPullMs = 3'600'000;
 constexpr std::size_t kMostDescriptionBytes = 1 << 20;
 constexpr std::size_t kMostDeclaredVolumes = 100;  // the runtime makes a folder and a mount for each
 constexpr int kImportLooks = 100, kImportPauseMs = 50;

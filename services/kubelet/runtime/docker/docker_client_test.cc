@@ -145,3 +145,17 @@ TEST_CASE("a start is repeated only if runc could not read the table of mounts")
   });
   CHECK(make_docker_runtime(engine.path(), "owner").value()->start("a").ok() == mounts);
 }
+
+TEST_CASE("a stream without a time limit ends when the Engine stays silent") {
+  std::atomic<bool> has_ended = false;
+  const FakeEngine engine([&](const std::string&, const std::string&) -> FakeEngine::Answer {
+    for (int i = 0; i < 3'000 && !has_ended; ++i) std::this_thread::sleep_for(std::chrono::milliseconds(10));
+    return {200, "{}"};
+  });
+  const http::ClientRequest request{.target = "/images/create", .timeout_ms = 0, .silence_timeout_s = 1};
+  const auto pulled =
+      DockerClient::make(engine.path())->stream(request, [](std::string_view) { return true; });
+  has_ended = true;
+  REQUIRE_FALSE(pulled.ok());
+  CHECK(pulled.error().code == ErrorCode::kDeadlineExceeded);
+}

@@ -38,7 +38,8 @@
 namespace coxswain::kubelet {
 namespace {
 
-constexpr std::int64_t kPullTimeoutMs = 900'000;
+constexpr std::int64_t kPullTimeoutMs = 6 * 3'600'000;  // enough for 10 GB at 4 Mbit/s
+constexpr int kPullSilenceS = 900;                      // the longest time without a report of progress
 constexpr std::size_t kExecOutputBytes = 10 * 1024;
 constexpr int kEndExecAttempts = 5;
 constexpr std::int64_t kEndExecTimeoutMs = 2'000;  // the timeout per request to the Engine
@@ -316,6 +317,7 @@ class DockerRuntime : public Runtime {
     request.target = "/images/create?fromImage=" + url_encode(name);
     if (credentials) request.headers = {{"X-Registry-Auth", registry_auth_header(*credentials)}};
     request.timeout_ms = kPullTimeoutMs;
+    request.silence_timeout_s = kPullSilenceS;
     const auto before = inspect_image(name);
     PullReport report;
     const auto take = [&](std::string_view bytes) {

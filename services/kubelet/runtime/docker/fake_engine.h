@@ -77,7 +77,7 @@ class FakeEngine {
         "HTTP/1.1 " + std::to_string(answer.status) +
         " Answer\r\nConnection: close\r\nContent-Length: " + std::to_string(answer.body.size()) + "\r\n\r\n" +
         answer.body;
-    (void)!::write(client.get(), text.data(), text.size());
+    ::send(client.get(), text.data(), text.size(), MSG_NOSIGNAL);
   }
 
   const Handler handler_;
