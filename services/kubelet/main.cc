@@ -139,7 +139,7 @@ Result<void> run(const Flags& flags, Daemon& daemon) {
   COX_RETURN_IF_ERROR(volumes.close_to_others());
   client::Informer<NodePlace> nodes(*client);
   PodNetwork network(*bridge, {flags.cluster_cidr, options.reserved_ports, options.dns.node_resolv_conf,
-                               [&] { return known_routes(flags, nodes); }});
+                               [&] { return known_routes(flags, nodes); }, mtu_for_pods(options.host_ip)});
   client::Informer<v1::Pod> informer(*client, own_pods(flags));
   COX_ASSIGN_OR_RETURN(const auto enforcer,
                        policies::Enforcer::make(*client, *runtime, informer, policy_options(flags)));

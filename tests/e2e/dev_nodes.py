@@ -47,10 +47,13 @@ def checked_unit(name):
 
 
 def test_pods_of_three_nodes_reach_each_other(dev):
+    run("ip", "link", "set", "uplink", "mtu", "1400")  # as in a VPN
     dev.run("up", "--nodes", "3")
     kubectl = kubectl_of(dev)
     start_pods(kubectl, dev.home.parent)
     check_pods_reach_each_other(kubectl, 3)
+    for pod in kubectl("get", "pods", "-l", "app=peer", "-o", "name").split():
+        check(kubectl("exec", pod, "--", "cat", "/sys/class/net/eth0/mtu") == "1400\n", f"{pod} has the MTU of the machine")
     check_ways_from_outside(kubectl, "on-node-3", 3)
     port = kubectl("get", "service", "on-node-3", "-o", "jsonpath={.spec.ports[0].nodePort}")
     wait_until("a node port of this machine leads to another node", 60, lambda: "on-node-3" in run("curl", "-sm", "5", f"http://192.0.2.10:{port}/"))
@@ -132,9 +135,11 @@ def test_the_unit_starts_the_cluster_after_a_reboot(dev):
         os.kill(pid, signal.SIGKILL)
     wait_until("all have ended", 60, lambda: not any(map(alive, pids)))
     run("ip", "link", "delete", "coxnodes")
+    run("ip", "link", "set", "uplink", "mtu", "1380")
     shutil.rmtree("/run/coxswain")
     run(*command, env=environment, cwd="/")
     check_pods_reach_each_other(kubectl_of(dev), 2)
+    check(kubectl_of(dev)("exec", "on-node-2", "--", "cat", "/sys/class/net/eth0/mtu") == "1380\n", "a restarted node takes the new MTU")
 
 
 def test_down_leaves_nothing(dev):

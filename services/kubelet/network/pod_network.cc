@@ -63,7 +63,7 @@ Result<void> PodNetwork::set_up(const std::string& pod_cidr) {
   const auto gateway = first_address(pod_cidr);
   if (!gateway)
     return make_error(ErrorCode::kInvalidArgument, "podCIDR " + pod_cidr + " is not an IPv4 range");
-  spec_ = BridgeSpec{kBridge, pod_cidr, *gateway};
+  spec_ = BridgeSpec{kBridge, pod_cidr, *gateway, options_.mtu};
   COX_RETURN_IF_ERROR(bridge_.make(*spec_));
   COX_ASSIGN_OR_RETURN(Forwarding forwarding,
                        Forwarding::set_up(pod_cidr, options_.cluster_cidr, options_.daemon_ports));

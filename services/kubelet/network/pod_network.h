@@ -15,6 +15,7 @@
 #include "libs/common/files/descriptor.h"
 #include "services/kubelet/network/forwarding.h"
 #include "services/kubelet/network/held_ports.h"
+#include "services/kubelet/network/mtu.h"
 #include "services/kubelet/network/pod_ports.h"
 #include "services/kubelet/network/routes.h"
 #include "services/kubelet/runtime/containers.h"
@@ -25,6 +26,7 @@ struct BridgeSpec {
   std::string name;
   std::string subnet;  // "10.244.0.0/24"
   std::string gateway;
+  int mtu = kEthernetMtu;
 };
 
 // Makes the bridge, connects sandboxes to it and gives them their addresses. A container runtime does this in
@@ -51,6 +53,7 @@ struct PodNetworkOptions {
   std::string resolv_conf;               // the text of the node's file
   // The routes to the pods of other nodes; nullopt: not known yet.
   std::function<std::optional<std::set<Route>>()> routes = {};
+  int mtu = kEthernetMtu;
 };
 
 // The host ports of a sandbox.

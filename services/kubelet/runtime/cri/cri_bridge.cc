@@ -105,6 +105,7 @@ std::string cni_configuration(const BridgeSpec& spec) {
                                       {"bridge", spec.name},
                                       {"isGateway", true},
                                       {"ipMasq", false},
+                                      {"mtu", spec.mtu},
                                       {"ipam", addresses}});
   const Value ports =
       Value::object({{"type", "portmap"}, {"capabilities", Value::object({{"portMappings", true}})}});

@@ -11,6 +11,8 @@
 namespace coxswain::kubelet {
 namespace {
 
+constexpr const char* kMtuOption = "com.docker.network.driver.mtu";
+
 class DockerBridge : public Bridge {
  public:
   DockerBridge(DockerClient client, std::string network, std::string owner)
@@ -23,17 +25,23 @@ class DockerBridge : public Bridge {
       const json::Value* configs = existing->find_path({"IPAM", "Config"});
       const bool same = configs && configs->is_array() && !configs->as_array().empty() &&
                         configs->as_array().front().get_string("Subnet") == spec.subnet;
-      if (same) return {};
-      const json::Value* labels = existing->find("Labels");
-      if (!labels || !labels->find(std::string(kLabelPrefix) + "owner")) {
+      const bool is_ours = existing->find_path({"Labels", std::string(kLabelPrefix) + "owner"}) != nullptr;
+      const std::int64_t mtu =
+          parse_int64(existing->get_string_path({"Options", kMtuOption})).value_or(kEthernetMtu);
+      if (same && (mtu == spec.mtu || !is_ours)) return {};
+      if (!is_ours) {
         return make_error(ErrorCode::kConflict,
                           "Docker has a network \"" + network_ +
                               "\" that the kubelet has not made: remove it (docker network rm " + network_ +
                               "), or create it with another name");
       }
-      // The node got another podCIDR. Docker refuses to delete a network that containers use, and that error
-      // is returned.
-      COX_RETURN_IF_ERROR(client_.order("DELETE", path));
+      // The node got another podCIDR or MTU. Docker refuses to delete a network that containers use.
+      if (const Result<void> deleted = client_.order("DELETE", path); !deleted.ok()) {
+        if (!same) return deleted;
+        log_warning("the pod network keeps its MTU while pods use it: stop them, and restart the kubelet",
+                    {{"mtu", std::to_string(mtu)}, {"wanted", std::to_string(spec.mtu)}});
+        return {};
+      }
     } else if (existing.error().code != ErrorCode::kNotFound) {
       return existing.error();
     }
@@ -61,6 +69,7 @@ class DockerBridge : public Bridge {
                               {"Config", json::Value::array({json::Value::object(
                                              {{"Subnet", spec.subnet}, {"Gateway", spec.gateway}})})}})},
         {"Options", json::Value::object({{"com.docker.network.bridge.name", spec.name},
+                                         {kMtuOption, std::to_string(spec.mtu)},
                                          {"com.docker.network.bridge.enable_ip_masquerade", "false"},
                                          {"com.docker.network.bridge.gateway_mode_ipv4", gateway_mode}})},
         {"Labels", json::Value::object({{std::string(kLabelPrefix) + "owner", owner_}})},
