@@ -137,7 +137,9 @@ def test_the_unit_starts_the_cluster_after_a_reboot(dev):
     run("ip", "link", "delete", "coxnodes")
     run("ip", "link", "set", "uplink", "mtu", "1380")
     shutil.rmtree("/run/coxswain")
+    (dev.home / "node-2/daemon.json").write_text('{"registry-mirrors": ["http://127.0.0.1:5999"]}')
     run(*command, env=environment, cwd="/")
+    check("127.0.0.1:5999" in run("docker", "-H", f"unix://{dev.home}/node-2/docker.sock", "info"), "the node's Docker has read its settings")
     check_pods_reach_each_other(kubectl_of(dev), 2)
     check(kubectl_of(dev)("exec", "on-node-2", "--", "cat", "/sys/class/net/eth0/mtu") == "1380\n", "a restarted node takes the new MTU")
 

@@ -33,8 +33,8 @@ class Dev:
         self.environment.pop("KUBECONFIG", None)
         self.build_dir = build_dir
 
-    def run(self, *arguments, ok=True):
-        done = subprocess.run([str(ROOT / "dev"), *arguments], capture_output=True, text=True, env=self.environment, timeout=900)
+    def run(self, *arguments, ok=True, **settings):
+        done = subprocess.run([str(ROOT / "dev"), *arguments], capture_output=True, text=True, env=self.environment | settings, timeout=900)
         if ok:
             check(done.returncode == 0, f"./dev {' '.join(arguments)}: {done.returncode}\n{done.stdout[-2000:]}\n{done.stderr[-2000:]}")
         return done
@@ -315,6 +315,18 @@ def test_another_network(dev):
     check("http://198.51.100.7:30080" in out, out)
     works(dev, "elsewhere")
     check("198.51.100.7" in dev.run("kubectl", "get", "nodes", "-o", "wide").stdout, "the node's address")
+
+
+def test_a_chosen_address(dev):
+    refused = dev.run("up", ok=False, COXSWAIN_NODE_IP="203.0.113.9")
+    check(refused.returncode != 0 and "the addresses of this machine are" in refused.stderr, refused.stderr)
+    shell("ip addr add 203.0.113.9/24 dev uplink")
+    dev.run("up", COXSWAIN_NODE_IP="203.0.113.9")
+    check("http://203.0.113.9:30080" in dev.run("up").stdout, "the address is remembered")
+    check("203.0.113.9" in dev.run("kubectl", "get", "nodes", "-o", "wide").stdout, "the node's address")
+    shell("ip addr delete 203.0.113.9/24 dev uplink")
+    check("COXSWAIN_NODE_IP is 203.0.113.9, but" in dev.run("status").stderr, "status notices that the address is gone")
+    check("203.0.113.9" not in dev.run("up", COXSWAIN_NODE_IP="").stdout, "an empty setting restores the default")
 
 
 def test_without_a_network(dev):

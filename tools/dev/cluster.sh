@@ -204,6 +204,7 @@ cluster_up() {
   [[ ${nodes:=1} =~ ^[1-9]$ ]] || fail "--nodes must be a number from 1 to 9, not '$nodes'"
   check_path
   check_disk
+  check_node_ip fail
   home_prepare
   machine_claim
   home_save_settings
@@ -402,6 +403,7 @@ status_problems() {
   done
   supervisor_pid >/dev/null || warn "the supervisor is not running, so daemons that stop are not restarted. Run ./dev up"
   had=$(sed -n '/^command=--node-ip$/{n;s/^command=//p}' "$RUN/wanted/kubelet" 2>/dev/null)
+  check_node_ip warn
   [ -z "$had" ] || [ "$had" = "$(node_ip)" ] ||
     warn "this machine's address is $(node_ip) now, and was $had. Run ./dev up to give the node its new address"
 }

@@ -93,7 +93,7 @@ home_save_settings() {
     rm -f "$new"
     fail "the disk of $COXSWAIN_HOME is full. Delete or move other files on it, then run this again"
   fi
-  for name in COXSWAIN_PORT COXSWAIN_PEER_PORT COXSWAIN_HTTP_PORT COXSWAIN_HTTPS_PORT COXSWAIN_DOCKER; do say "$name=${!name}"; done >"$new"
+  for name in COXSWAIN_PORT COXSWAIN_PEER_PORT COXSWAIN_HTTP_PORT COXSWAIN_HTTPS_PORT COXSWAIN_NODE_IP COXSWAIN_DOCKER; do say "$name=${!name}"; done >"$new"
   mv "$new" "$COXSWAIN_HOME/settings"
 }
 

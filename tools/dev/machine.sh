@@ -13,7 +13,7 @@ locked() {
   machine_lock_prepare
   flock --nonblock "$MACHINE/lock" true || say "another ./dev up or ./dev down is running; waiting for it"
   export COXSWAIN_HOME COXSWAIN_BUILD_DIR=$BUILD_DIR COXSWAIN_LOCKED=yes
-  export COXSWAIN_PORT COXSWAIN_PEER_PORT COXSWAIN_HTTP_PORT COXSWAIN_HTTPS_PORT COXSWAIN_DOCKER
+  export COXSWAIN_PORT COXSWAIN_PEER_PORT COXSWAIN_HTTP_PORT COXSWAIN_HTTPS_PORT COXSWAIN_NODE_IP COXSWAIN_DOCKER
   exec flock --close "$MACHINE/lock" "$COXSWAIN_ROOT/dev" "$@"
 }
 
@@ -104,11 +104,20 @@ node_name() {
 
 # node_ip: prints the address that other machines see. Without a network: any other address of this machine, else 127.0.0.1.
 node_ip() {
-  local found
-  found=$(ip -4 -o route get 192.0.2.1 2>/dev/null | sed -n 's/.* src \([0-9.]*\).*/\1/p') || found=
+  local found=$COXSWAIN_NODE_IP
+  [ -n "$found" ] || found=$(ip -4 -o route get 192.0.2.1 2>/dev/null | sed -n 's/.* src \([0-9.]*\).*/\1/p') || found=
   [ -n "$found" ] || found=$(ip -4 -o addr show scope global | sed -n 's/.* inet \([0-9.]*\).*/\1/p')
   found=${found%%$'\n'*}
   printf '%s' "${found:-127.0.0.1}"
+}
+
+# check_node_ip REPORT: calls REPORT (fail or warn) if the user has chosen an address that this machine does not have.
+check_node_ip() {
+  local own
+  [ -n "$COXSWAIN_NODE_IP" ] || return 0
+  own=$(hostname -I)
+  [[ $COXSWAIN_NODE_IP =~ ^[0-9.]+$ && " $own " == *" $COXSWAIN_NODE_IP "* ]] ||
+    "$1" "COXSWAIN_NODE_IP is $COXSWAIN_NODE_IP, but the addresses of this machine are: ${own% }. Set it to one with IPv4, or to nothing (COXSWAIN_NODE_IP=)"
 }
 
 # node_credentials: makes the certificate and the kubeconfig of the node when they are missing or the address has changed.
