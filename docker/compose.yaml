@@ -25,6 +25,11 @@ x-machine: &machine
     interval: 5s
     start_period: 2m
 
+# Services and NetworkPolicies need the kernel module br_netfilter, which Docker 27.3 and later do not load. So the nodes load it.
+# As with an earlier Docker, iptables then filters all bridges of this machine. If virtual machines lose their network, run:
+#   sysctl net.bridge.bridge-nf-call-iptables=0
+x-modules: &modules /lib/modules:/lib/modules:ro
+
 x-node: &node
   <<: *machine
   command: /usr/local/lib/coxswain/docker/run-node /var/lib/coxswain-node /join/token
@@ -48,18 +53,18 @@ services:
       - "127.0.0.1:${COXSWAIN_PORT:-6443}:${COXSWAIN_PORT:-6443}"
       - "127.0.0.1:${COXSWAIN_HTTP_PORT:-80}:80"
       - "127.0.0.1:${COXSWAIN_HTTPS_PORT:-443}:443"
-    volumes: ["control-plane:/var/lib/coxswain", "control-plane-node:/var/lib/coxswain-node", "join:/join"]
+    volumes: ["control-plane:/var/lib/coxswain", "control-plane-node:/var/lib/coxswain-node", "join:/join", *modules]
 
   # To add a node, copy one of these blocks, and add its volume below.
   node-1:
     <<: *node
     hostname: node-1
-    volumes: ["node-1:/var/lib/coxswain-node", "join:/join:ro"]
+    volumes: ["node-1:/var/lib/coxswain-node", "join:/join:ro", *modules]
 
   node-2:
     <<: *node
     hostname: node-2
-    volumes: ["node-2:/var/lib/coxswain-node", "join:/join:ro"]
+    volumes: ["node-2:/var/lib/coxswain-node", "join:/join:ro", *modules]
 
 volumes:
   control-plane: {}
