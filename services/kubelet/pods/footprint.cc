@@ -135,7 +135,23 @@ bool keeps_files_in_sockets(const std::vector<std::string>& processes, const std
 }  // namespace
 
 std::string groups_of(const Footprint::Container& container) {
-  return read_control_groups(container.process);
+  return with_hidden_group(read_control_groups(container.process), container.id, kGroupsMount);
+}
+
+std::string with_hidden_group(const std::string& groups, const std::string& id, const std::string& mount) {
+  const GroupFolder memory = find_control_group(groups, "memory", mount);
+  if (memory.is_unified || memory.path != "/" || id.empty()) return groups;
+  std::string found = "/";
+  for (const char* suffix : {"", ".slice"}) {
+    for_each_entry(memory.root + "/" + std::string(kPodsGroup) + suffix, {}, [&](const std::string& folder) {
+      const bool is_monitor = folder.find("crio-conmon-") != std::string::npos;
+      if (folder.find(id) != std::string::npos && !is_monitor) found = folder.substr(memory.root.size());
+    });
+  }
+  std::vector<std::string> lines = split(groups, '\n');
+  for (std::string& line : lines)
+    if (line.ends_with(":/")) line += found.substr(1);
+  return join(lines, "\n");
 }
 
 Footprint footprint_of(const ObservedPod& observed, const PodMemory& memory, bool finished) {

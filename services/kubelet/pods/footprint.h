@@ -70,4 +70,8 @@ std::optional<std::int64_t> working_set_in(const std::string& folder);
 // Returns the text of /proc/PID/cgroup for the container's first process, or "" if that process has ended.
 std::string groups_of(const Footprint::Container& container);
 
+// In cgroup v1, a process whose first thread has ended is shown in the root of each hierarchy, although its
+// other threads go on. This replaces such roots in `groups` with the group of the container `id`.
+std::string with_hidden_group(const std::string& groups, const std::string& id, const std::string& mount);
+
 }  // namespace coxswain::kubelet

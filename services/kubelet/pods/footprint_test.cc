@@ -117,3 +117,17 @@ TEST_CASE("a deleted file counts for as long as it is mounted as a subPath") {
   }
   std::filesystem::remove_all(volumes.root_dir());
 }
+
+TEST_CASE("a container does not hide its memory by ending its first thread") {
+  const auto mount =
+      std::filesystem::temp_directory_path() / ("coxswain-hidden-" + std::to_string(::getpid()));
+  const auto group =
+      mount / "memory" / GENERATE(as<std::string>(), "coxswain/c0ffee", "coxswain.slice/docker-c0ffee.scope");
+  std::filesystem::create_directories(group);
+  std::ofstream(group / "memory.usage_in_bytes") << "1000\n";
+  std::ofstream(group / "memory.stat") << "inactive_file 1\ntotal_inactive_file 300\n";
+  const std::string shown = "4:memory:/\n2:cpuacct:/\n";
+  CHECK(working_set_bytes(with_hidden_group(shown, "c0ffee", mount), mount) == 700);
+  CHECK(working_set_bytes(with_hidden_group(shown, "0ther", mount), mount) == 0);
+  std::filesystem::remove_all(mount);
+}
