@@ -217,6 +217,8 @@ class Ingresses {
     for (const Ipv4Address address : node_addresses_) {
       for (const std::uint16_t port : context_.settings.ports) out.proxies.insert({address, port});
     }
+    for (const InterfaceAddress& own : own_addresses().value_or({}))
+      if (is_docker_bridge(own.interface) && own.ipv4_mask != 0) out.docker_bridges.push_back(own);
     return out;
   }
 

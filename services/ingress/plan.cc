@@ -258,8 +258,9 @@ class TableMaker {
         const Endpoint place{parse_ipv4(endpoint.addresses.empty() ? "" : endpoint.addresses[0]).value_or(0),
                              static_cast<std::uint16_t>(*target->port)};
         if (!may_reach(place))
-          out.problem =
-              what + " has an endpoint that belongs to a node itself and is left out: point it to pods";
+          out.problem = what +
+                        " has an endpoint that belongs to a node itself, or to a container outside of the "
+                        "cluster, and is left out: point it to pods";
         else if (endpoint.conditions.ready.value_or(true))
           out.endpoints.push_back(place);
         else if (endpoint.conditions.serving.value_or(false) &&
@@ -282,6 +283,9 @@ class TableMaker {
     if (api::is_special(place.address) || place.port == 0) return false;
     // Pod addresses are always allowed. Otherwise a node could cut a pod off by claiming the pod's address.
     if (guard_.pods.contains(place.address)) return true;
+    for (const InterfaceAddress& bridge : guard_.docker_bridges)
+      if (place.address != bridge.ipv4 && ((place.address ^ bridge.ipv4) & bridge.ipv4_mask) == 0)
+        return false;
     return !guard_.proxies.contains(place) && place.port != kSshPort &&
            !guard_.reserved_ports.contains(place.port);
   }

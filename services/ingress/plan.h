@@ -15,6 +15,7 @@
 #include "api/types/discovery_v1.h"
 #include "api/types/networking_v1.h"
 #include "libs/api/rules/host_ports.h"
+#include "libs/common/base/own_addresses.h"
 #include "libs/common/base/result.h"
 #include "services/ingress/table.h"
 
@@ -33,6 +34,9 @@ struct Guard {
   // Only pods may be reached on these ports and on port 22.
   std::set<std::uint16_t> reserved_ports = api::kDaemonPorts;
   std::set<Endpoint> proxies;  // forwarding to these would cause a loop
+  // The node's addresses in Docker's networks. The other addresses there belong to containers outside of the
+  // cluster.
+  std::vector<InterfaceAddress> docker_bridges;
 };
 
 struct Objects {

@@ -62,8 +62,9 @@ struct World : Objects {
   }
 
   Plan plan() const {
-    return make_plan(
-        *this, {.pods = Ipv4Range::parse("10.244.0.0/16"), .proxies = {{0xc0000201, 80}, {0x0af40007, 80}}});
+    return make_plan(*this, {.pods = Ipv4Range::parse("10.244.0.0/16"),
+                             .proxies = {{0xc0000201, 80}, {0x0af40007, 80}},
+                             .docker_bridges = {{.ipv4 = 0xac120001, .ipv4_mask = 0xffff0000}}});
   }
 
   // The last byte of the endpoint's address, or the status of the answer.
@@ -180,6 +181,12 @@ TEST_CASE("endpoints cannot expose the node's protected addresses and ports") {
     INFO(address << ":" << port);
     CHECK(world.add("a", {rule("", "Prefix", "/", address)}).route("", "/") == expected);
   }
+}
+
+TEST_CASE("containers outside of the cluster are no backends") {
+  for (const auto& [address, expected] :
+       {std::pair{"172.18.0.2", 503U}, {"172.18.0.1", 1U}, {"172.19.0.2", 2U}})
+    CHECK(World().add("a", {rule("", "Prefix", "/", address)}).route("", "/") == expected);
 }
 
 TEST_CASE("the limit on backends applies to each namespace separately") {

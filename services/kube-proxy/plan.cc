@@ -459,13 +459,6 @@ bool is_of_api_servers(const std::string& slice) {
 
 }  // namespace
 
-bool is_docker_bridge(std::string_view interface) {
-  if (interface == "docker0") return true;
-  constexpr std::size_t kIdCharacters = 12;
-  return interface.starts_with("br-") && interface.size() == 3 + kIdCharacters &&
-         interface.find_first_not_of("0123456789abcdef", 3) == std::string_view::npos;
-}
-
 void add_node(std::string_view name, const std::vector<Address>& addresses, Surroundings& out) {
   if (name != out.node_name) out.nodes.insert(addresses.begin(), addresses.end());
 }

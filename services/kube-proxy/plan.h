@@ -67,9 +67,6 @@ struct Surroundings {
   bool operator==(const Surroundings&) const = default;
 };
 
-// "docker0", or "br-" with the first characters of the network's id.
-bool is_docker_bridge(std::string_view interface);
-
 // Adds the addresses that a Node reports. This machine's own Node is ignored, because it may still list an
 // address from a network that the machine has left. The caller reads the local addresses from the network
 // cards.

@@ -4,6 +4,8 @@
 
 #include <catch2/catch.hpp>
 
+#include "libs/common/base/own_addresses.h"
+
 #include "services/kube-proxy/fake_kernel.h"
 #include "services/kube-proxy/proxy.h"
 #include "services/kube-proxy/test_objects.h"

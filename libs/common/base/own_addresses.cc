@@ -38,4 +38,11 @@ Result<std::vector<InterfaceAddress>> own_addresses() {
   return out;
 }
 
+bool is_docker_bridge(std::string_view interface) {
+  if (interface == "docker0") return true;
+  constexpr std::size_t kIdCharacters = 12;
+  return interface.starts_with("br-") && interface.size() == 3 + kIdCharacters &&
+         interface.find_first_not_of("0123456789abcdef", 3) == std::string_view::npos;
+}
+
 }  // namespace coxswain

@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "libs/common/base/result.h"
@@ -17,5 +18,8 @@ struct InterfaceAddress {
 };
 
 Result<std::vector<InterfaceAddress>> own_addresses();
+
+// "docker0", or "br-" with the first characters of the network's id.
+bool is_docker_bridge(std::string_view interface);
 
 }  // namespace coxswain
