@@ -42,11 +42,15 @@ const char* access_limit(const Ingress& ingress) {
   return nullptr;
 }
 
-// A client certificate is demanded for a whole host. The table cannot tell which paths a pattern covers.
-bool limits_whole_hosts(const Ingress& ingress) {
-  return access_limit(ingress) != nullptr &&
-         (!nginx_setting(ingress, "auth-tls-secret").empty() ||
-          nginx_setting(ingress, "use-regex") == "true" || !nginx_setting(ingress, "rewrite-target").empty());
+// With these annotations, ingress-nginx takes the paths of all Ingresses of the same hosts for patterns.
+bool uses_patterns(const Ingress& ingress) {
+  const std::string regex = nginx_setting(ingress, "use-regex");
+  return (!regex.empty() && regex != "false") || !nginx_setting(ingress, "rewrite-target").empty();
+}
+
+// For ingress-nginx, such a path "/admin" also covers "/admin.php".
+bool matches_within_segments(const api::networking::v1::HTTPIngressPath& entry) {
+  return entry.pathType == "ImplementationSpecific" && !entry.path.empty() && !entry.path.ends_with('/');
 }
 
 std::string owner_key(const std::string& host) {
@@ -87,6 +91,10 @@ class TableMaker {
     for (Report& report : out_.reports) claim_hosts(report);
     for (Report& report : out_.reports) {
       if (access_limit(*report.ingress) != nullptr) limited_.insert(report.ingress.get());
+      if (uses_patterns(*report.ingress)) {
+        for (const std::string& host : hosts_with_rules(*report.ingress))
+          if (own_site(host, report) != nullptr) hosts_with_patterns_.insert(host);
+      }
       add_rules(report);
       add_certificates(report);
     }
@@ -180,10 +188,21 @@ class TableMaker {
     }
   }
 
+  // A client certificate is demanded for a whole host. The table cannot tell which paths a pattern covers.
+  bool limits_whole_hosts(const Report& report) {
+    const auto has_patterns = [&](const auto& rule) {
+      return own_site(rule.host, report) != nullptr &&
+             (hosts_with_patterns_.contains(rule.host) ||
+              (rule.http && std::ranges::any_of(rule.http->paths, matches_within_segments)));
+    };
+    return !nginx_setting(*report.ingress, "auth-tls-secret").empty() ||
+           std::ranges::any_of(report.ingress->spec.rules, has_patterns);
+  }
+
   void close_if_limited(Report& report) {
     const char* limit = access_limit(*report.ingress);
     if (limit == nullptr) return;
-    const bool whole_hosts = limits_whole_hosts(*report.ingress);
+    const bool whole_hosts = limits_whole_hosts(report);
     complain(report, std::string(whole_hosts ? "its hosts" : "its paths") +
                          " are closed, because this controller cannot limit access as " + kNginx + limit +
                          " demands: install ingress-nginx and name its class, or remove the annotation");
@@ -300,6 +319,7 @@ class TableMaker {
                    " ports of Services: remove some rules"});
   const std::shared_ptr<const Resolved> closed_ = std::make_shared<const Resolved>();
   std::set<const Ingress*> limited_;  // those with an access_limit(), which is too slow for each path
+  std::set<std::string> hosts_with_patterns_;
   std::size_t owner_bytes_ = 0;
   std::map<std::tuple<std::string, std::string, int>, std::shared_ptr<const Resolved>> backends_;
 };

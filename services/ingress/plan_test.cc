@@ -122,6 +122,21 @@ TEST_CASE("paths that another controller would protect are closed instead of ope
   }
 }
 
+TEST_CASE("a host is closed if ingress-nginx would protect more than whole segments") {
+  const auto [type, namespace_with_patterns, expected] = GENERATE(table<std::string, std::string, unsigned>(
+      {{"ImplementationSpecific", "b", 503}, {"Prefix", "a", 503}, {"Prefix", "b", 2}}));
+  World world;
+  const auto annotate = [&](const std::string& name, const std::string& value) {
+    std::const_pointer_cast<Ingress>(world.ingresses.back())
+        ->metadata.annotations["nginx.ingress.kubernetes.io/" + name] = value;
+  };
+  world.add("a", {rule("a.test", "Prefix", "/", "2")}).add("a", {rule("a.test", type, "/admin", "2")});
+  annotate("auth-url", "http://login");
+  world.add(namespace_with_patterns, {rule("a.test", "Prefix", "/other", "3")});
+  annotate("use-regex", "True");
+  CHECK(world.route("a.test", "/admin.php") == expected);
+}
+
 TEST_CASE("a large annotation is not read again for each path") {
   World world;
   world.add("a", std::vector(20'000, rule("a.test", "Prefix", "/", "2")));
