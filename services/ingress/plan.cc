@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "libs/api/rules/routable.h"
+#include "libs/common/base/strings.h"
 #include "services/ingress/head.h"
 
 namespace coxswain::ingress {
@@ -44,8 +45,8 @@ const char* access_limit(const Ingress& ingress) {
 
 // With these annotations, ingress-nginx takes the paths of all Ingresses of the same hosts for patterns.
 bool uses_patterns(const Ingress& ingress) {
-  const std::string regex = nginx_setting(ingress, "use-regex");
-  return (!regex.empty() && regex != "false") || !nginx_setting(ingress, "rewrite-target").empty();
+  const std::string regex = to_lower(nginx_setting(ingress, "use-regex"));
+  return regex == "true" || regex == "t" || regex == "1" || !nginx_setting(ingress, "rewrite-target").empty();
 }
 
 // For ingress-nginx, such a path "/admin" also covers "/admin.php".
@@ -189,25 +190,28 @@ class TableMaker {
   }
 
   // A client certificate is demanded for a whole host. The table cannot tell which paths a pattern covers.
-  bool limits_whole_hosts(const Report& report) {
-    const auto has_patterns = [&](const auto& rule) {
-      return own_site(rule.host, report) != nullptr &&
-             (hosts_with_patterns_.contains(rule.host) ||
-              (rule.http && std::ranges::any_of(rule.http->paths, matches_within_segments)));
-    };
-    return !nginx_setting(*report.ingress, "auth-tls-secret").empty() ||
-           std::ranges::any_of(report.ingress->spec.rules, has_patterns);
+  std::set<std::string> wholly_limited_hosts(const Ingress& ingress) const {
+    if (!nginx_setting(ingress, "auth-tls-secret").empty()) return hosts_with_rules(ingress);
+    std::set<std::string> out;
+    for (const auto& rule : ingress.spec.rules) {
+      if (hosts_with_patterns_.contains(rule.host) ||
+          (rule.http && std::ranges::any_of(rule.http->paths, matches_within_segments)))
+        out.insert(rule.host);
+    }
+    return out;
   }
 
   void close_if_limited(Report& report) {
     const char* limit = access_limit(*report.ingress);
     if (limit == nullptr) return;
-    const bool whole_hosts = limits_whole_hosts(report);
-    complain(report, std::string(whole_hosts ? "its hosts" : "its paths") +
-                         " are closed, because this controller cannot limit access as " + kNginx + limit +
-                         " demands: install ingress-nginx and name its class, or remove the annotation");
-    if (!whole_hosts) return;
-    for (const std::string& host : hosts_with_rules(*report.ingress)) {
+    const std::set<std::string> whole_hosts = wholly_limited_hosts(*report.ingress);
+    complain(report,
+             std::string(whole_hosts.empty() ? "its paths"
+                                             : "its paths, and all its hosts with client certificates, "
+                                               "patterns or ImplementationSpecific paths,") +
+                 " are closed, because this controller cannot limit access as " + kNginx + limit +
+                 " demands: install ingress-nginx and name its class, or remove the annotation");
+    for (const std::string& host : whole_hosts) {
       Site* site = own_site(host, report);
       if (site == nullptr) continue;
       site->exact.clear();
@@ -277,9 +281,10 @@ class TableMaker {
         const Endpoint place{parse_ipv4(endpoint.addresses.empty() ? "" : endpoint.addresses[0]).value_or(0),
                              static_cast<std::uint16_t>(*target->port)};
         if (!may_reach(place))
-          out.problem = what +
-                        " has an endpoint that belongs to a node itself, or to a container outside of the "
-                        "cluster, and is left out: point it to pods";
+          out.problem =
+              what +
+              " has an endpoint that belongs to a node itself, or to a container outside of the "
+              "cluster, and is left out: point it to pods, or to a published port of the container's machine";
         else if (endpoint.conditions.ready.value_or(true))
           out.endpoints.push_back(place);
         else if (endpoint.conditions.serving.value_or(false) &&

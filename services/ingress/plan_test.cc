@@ -130,11 +130,15 @@ TEST_CASE("a host is closed if ingress-nginx would protect more than whole segme
     std::const_pointer_cast<Ingress>(world.ingresses.back())
         ->metadata.annotations["nginx.ingress.kubernetes.io/" + name] = value;
   };
-  world.add("a", {rule("a.test", "Prefix", "/", "2")}).add("a", {rule("a.test", type, "/admin", "2")});
+  world.add("a", {rule("a.test", "Prefix", "/", "2")})
+      .add("a", {rule("a.test", type, "/admin", "2"), rule("b.test", "Prefix", "/admin", "2")});
   annotate("auth-url", "http://login");
   world.add(namespace_with_patterns, {rule("a.test", "Prefix", "/other", "3")});
   annotate("use-regex", "True");
   CHECK(world.route("a.test", "/admin.php") == expected);
+  world.add("a", {rule("b.test", "Prefix", "/", "4")});
+  annotate("use-regex", "False");
+  CHECK(world.route("b.test", "/") == 4);
 }
 
 TEST_CASE("a large annotation is not read again for each path") {
