@@ -8,6 +8,7 @@
 #include "services/kubelet/node/process_limit.h"
 #include "services/kubelet/pods/footprint.h"
 #include "services/kubelet/pods/pod_manager.h"
+#include "services/kubelet/runtime/host/end_process.h"
 
 namespace coxswain::kubelet {
 
@@ -52,7 +53,8 @@ void keep_limits(const PodManager& pods, const NodeCapacity& node, std::stop_tok
       const std::shared_ptr<const Footprint> footprint = pods.footprint(pod->metadata.uid);
       if (footprint == nullptr) continue;
       for (const Footprint::Container& c : footprint->containers) {
-        if (!c.running || groups_of(c).find(c.id) == std::string::npos) continue;  // the PID may be reused
+        if (!c.running || !in_container(static_cast<pid_t>(c.process), c.id))
+          continue;  // the PID may be reused
         (void)limit_processes(static_cast<pid_t>(c.process), most_processes(node));
         (void)end_together(static_cast<pid_t>(c.process));
       }
