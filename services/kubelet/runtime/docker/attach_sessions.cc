@@ -11,8 +11,7 @@ Result<void> AttachSessions::run(const std::string& container, ProcessStreams& c
   const std::string path = "/containers/" + container;
   COX_ASSIGN_OR_RETURN(const json::Value state, engine_.call("GET", path + "/json"));
   const ObservedContainer seen = from_docker_inspect(state);
-  if (seen.state != RunState::kRunning)
-    return make_error(ErrorCode::kConflict, "the container has ended: its output is in its log");
+  if (seen.state != RunState::kRunning) return container_has_ended();
   if (is_counted) COX_RETURN_IF_ERROR(count(seen.pod_namespace, container));
   const json::Value* terminal = state.find_path({"Config", "Tty"});
   const ProcessStreams::Wanted& wanted = client.wanted();
@@ -29,9 +28,13 @@ Result<void> AttachSessions::run(const std::string& container, ProcessStreams& c
     if (code == ErrorCode::kConflict || code == ErrorCode::kNotFound) counts_.take_back(container);
     return tunnel.error();
   }
-  const bool may_be_late = is_counted && !is_running(container);
+  // Docker never ends a session that has begun after the end of its container.
+  const auto later = engine_.call("GET", path + "/json");
+  const bool has_ended = later.ok() ? from_docker_inspect(*later).state != RunState::kRunning
+                                    : later.error().code == ErrorCode::kNotFound;
+  const bool may_be_late = is_counted && (has_ended || !later.ok());
   Result<void> passed = pass_streams(**tunnel, client, terminal && terminal->is_bool() && terminal->as_bool(),
-                                     resizer(engine_, path));
+                                     resizer(engine_, path), has_ended);
   if (may_be_late && !passed.ok()) {  // if Docker has ended the session, it has also released it
     const std::lock_guard lock(mutex_);
     counts_.add_late(seen.pod_namespace);
@@ -45,11 +48,6 @@ void AttachSessions::forget_ended(const std::vector<ObservedContainer>& all) {
     if (container.state != RunState::kExited) alive.insert(container.id);
   const std::lock_guard lock(mutex_);
   counts_.keep_only(alive);
-}
-
-bool AttachSessions::is_running(const std::string& container) const {
-  const auto state = engine_.call("GET", "/containers/" + container + "/json");
-  return state.ok() && from_docker_inspect(*state).state == RunState::kRunning;
 }
 
 Result<void> AttachSessions::count(const std::string& ns, const std::string& container) {

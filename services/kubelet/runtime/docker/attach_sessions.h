@@ -22,7 +22,6 @@ class AttachSessions {
   void forget_ended(const std::vector<ObservedContainer>& all);
 
  private:
-  bool is_running(const std::string& container) const;
   Result<void> count(const std::string& ns, const std::string& container);
 
   const DockerClient& engine_;

@@ -39,7 +39,8 @@ class Resizing {
 }  // namespace
 
 Result<void> pass_streams(http::Tunnel& engine, ProcessStreams& client, bool has_terminal,
-                          const std::function<bool(TerminalSize)>& resize) {
+                          const std::function<bool(TerminalSize)>& resize, bool has_ended) {
+  constexpr int kLastOutputMs = 2'000;
   StreamDemux demux(has_terminal);
   const auto give = [&](std::string_view bytes) {
     return client.give(demux.is_stderr() ? ProcessStreams::Output::kStderr : ProcessStreams::Output::kStdout,
@@ -71,9 +72,17 @@ Result<void> pass_streams(http::Tunnel& engine, ProcessStreams& client, bool has
     const bool is_stuck = !unsent.empty();
     pollfd waits[2] = {{engine.fd(), static_cast<short>(is_stuck ? POLLIN | POLLOUT : POLLIN), 0},
                        {client.fd(), POLLIN, 0}};
+    if (has_ended) {
+      if (::poll(waits, 1, kLastOutputMs) == 0) return container_has_ended();
+      continue;
+    }
     ::poll(waits, is_stuck ? 1 : 2, resizing.is_pending() ? kResizePauseMs : is_stuck ? kStuckCheckMs : -1);
   }
   return make_error(ErrorCode::kCancelled, "the client is gone");
+}
+
+Error container_has_ended() {
+  return make_error(ErrorCode::kConflict, "the container has ended: its output is in its log");
 }
 
 std::function<bool(TerminalSize)> resizer(const DockerClient& client, std::string path) {

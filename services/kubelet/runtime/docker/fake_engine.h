@@ -3,6 +3,7 @@
 
 #include <catch2/catch.hpp>
 
+#include <poll.h>
 #include <sys/socket.h>
 #include <sys/un.h>
 #include <unistd.h>
@@ -78,6 +79,8 @@ class FakeEngine {
         " Answer\r\nConnection: close\r\nContent-Length: " + std::to_string(answer.body.size()) + "\r\n\r\n" +
         answer.body;
     ::send(client.get(), text.data(), text.size(), MSG_NOSIGNAL);
+    pollfd closed{client.get(), POLLRDHUP, 0};
+    if (answer.status == 101) ::poll(&closed, 1, 20'000);  // an upgraded connection stays open and silent
   }
 
   const Handler handler_;
