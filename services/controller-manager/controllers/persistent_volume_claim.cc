@@ -15,6 +15,7 @@ namespace {
 
 constexpr std::int64_t kLookAgainMs = 5'000;        // how often to check whether a selected node exists
 constexpr std::int64_t kDeletedVolumesMs = 30'000;  // how often a blocked claim counts the deleted volumes
+constexpr std::int64_t kRemindMs = 15 * 60'000;     // events expire after an hour
 
 json::Value reference_to(const ClaimView& claim) {
   return json::Value::object({{"kind", "PersistentVolumeClaim"},
@@ -63,6 +64,11 @@ class Claims {
     const ClaimStep step = next_step(*claim, storage_class.get(), volumes_for(*claim));
     switch (step.kind) {
       case ClaimStep::Kind::kNothing:
+        if (claim->volume.empty() && !claim->traits.storage_class.empty() && storage_class == nullptr) {
+          warn(*claim, "storageclass.storage.k8s.io \"" + claim->traits.storage_class +
+                           "\" not found: create it, or create the claim without storageClassName");
+          return Requeue::after(kRemindMs);
+        }
         return Requeue::none();
       case ClaimStep::Kind::kReserve: {
         json::Value body;

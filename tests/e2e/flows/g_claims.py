@@ -162,3 +162,10 @@ spec:
         wait_until(f"the volume of db-1 shows {starts} starts", 90, lambda: c.kubectl("exec", "db-1", *ns, "--", "cat", "/data/starts") == "db-1\n" * starts, 1)
         c.kubectl("delete", "pod", "db-1", *ns, "--wait=false")
     c.kubectl("delete", "namespace", ns[1], "--wait=false")
+
+
+def test_a_claim_says_that_its_class_is_missing(c):
+    ns = "claims-without-class"
+    c.apply(namespace(ns) + "---\n" + CLAIM.replace(f"namespace: {NS}", f"namespace: {ns}") + "  storageClassName: local-path\n")
+    wait_until("an event names the class", 30, lambda: '"local-path" not found' in c.kubectl("describe", "pvc", "data", "-n", ns), 1)
+    c.kubectl("delete", "namespace", ns, "--wait=false")
