@@ -182,8 +182,6 @@ TEST_CASE("a large body is not read if the user's worker queue is full") {
   core.bootstrapped = true;
   std::promise<void> go_on;
   const std::shared_future<void> wait = go_on.get_future().share();
-  while (core.workers.submit(Lane::kOrdinary, "busy", [wait] { wait.get(); })) {
-  }
   const auto code = [&](const std::string& user, const char* length) {
     http::Request head = make_request("POST", "/api/v1/namespaces/default/configmaps");
     head.headers.emplace_back("Content-Length", length);
@@ -192,7 +190,14 @@ TEST_CASE("a large body is not read if the user's worker queue is full") {
     const api::ApiResult<void> passed = pass_head(call, head);
     return passed.ok() ? 0 : passed.error().code;
   };
-  CHECK(code("busy", "2000000") == 429);
+  // Each worker makes room once, when it takes its task.
+  int refusal = 0;
+  for (int attempt = 0; attempt < 100 && refusal == 0; ++attempt) {
+    while (core.workers.submit(Lane::kOrdinary, "busy", [wait] { wait.get(); })) {
+    }
+    refusal = code("busy", "2000000");
+  }
+  CHECK(refusal == 429);
   CHECK(code("busy", "2000") == 0);  // a small body needs no worker
   CHECK(code("other", "2000000") == 0);
   go_on.set_value();
