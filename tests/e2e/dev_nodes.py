@@ -98,6 +98,34 @@ def test_status_logs_load_and_a_second_up(dev):
     check((dev.home / "run/node-3.pid").read_text() == before, "a second up leaves the nodes alone")
 
 
+def test_another_machine_reaches_the_extra_nodes(dev):
+    """The other machine and a stranger (192.0.2.1) are at the far end of the uplink. Neither has a route to the extra nodes."""
+    kubectl, folder, stranger = kubectl_of(dev), dev.home.parent / "far", ["nsenter", "--net=/run/netns/lan"]
+    run("sh", "-ec", "ip netns add lan; ip link set outside netns lan")
+    run(*stranger, "sh", "-ec", """ip link add coxnodes address 02:00:c0:00:02:01 type bridge; ip link set outside mtu 1400 master coxnodes up
+        ip address add 192.0.2.1/24 dev coxnodes; ip link set coxnodes up; echo 0 >/proc/sys/net/ipv4/ip_forward
+        ip route add 10.244.0.0/16 via 192.0.2.10""")
+    folder.mkdir(0o700)
+    (folder / "join").write_text(run(f"{dev.build_dir}/bin/coxctl", "--kubeconfig", dev.home / "kubeconfig/admin.conf", "node", "token", "-o", "words"))
+    machine = subprocess.Popen([*stranger, HERE.parents[1] / "tools/dev/run-extra-node", folder, "coxnodes", "192.0.2.11", "192.0.2.1", "192.0.2.1",
+                                "/dev/null", f"{dev.build_dir}/bin/kubelet"])
+    try:
+        wait_until("the machine has joined", 120, (folder / "ready").exists)
+        start_pods(kubectl, dev.home.parent)
+        check_pods_reach_each_other(kubectl, 4)
+        check_policies(kubectl, dev.home.parent, "on-node-2", "on-far", "on-node-3")
+        check_policies(kubectl, dev.home.parent, "on-far", "on-node-2", "on-node-3")
+        port = kubectl("get", "service", "on-node-2", "-o", "jsonpath={.spec.ports[0].nodePort}")
+        curl = [*stranger, "curl", "-sm", "5", "--noproxy", "*"]
+        check("on-node-2" in run(*curl, f"http://192.0.2.11:{port}/"), "a node port of the machine leads to an extra node")
+        pod = kubectl("get", "pod", "on-node-2", "-o", "jsonpath={.status.podIP}")
+        check(subprocess.run([*curl, f"http://{pod}:8080/"]).returncode == 7, "the stranger cannot connect to the pod itself")
+    finally:
+        machine.terminate()
+        machine.wait()
+        kubectl("delete", "pod/on-far", "service/on-far", "node/far", "--force", "--grace-period=0", "--ignore-not-found")
+
+
 def test_a_machine_leaves_and_joins_again(dev):
     there, folder, kubectl = inside(dev, "node-3"), dev.home / "node-3/node", kubectl_of(dev)
     coxctl, docker = [*there, f"{dev.build_dir}/bin/coxctl", "node"], [*there, "docker", "-H", "unix:///run/docker.sock"]

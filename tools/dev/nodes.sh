@@ -17,6 +17,7 @@ nodes_rules() {
   "$@" filter FORWARD -i $NODES_BRIDGE -o br-+ -m conntrack ! --ctstate DNAT,RELATED,ESTABLISHED -j DROP
   "$@" filter FORWARD -i $NODES_BRIDGE -j ACCEPT
   "$@" filter FORWARD -o $NODES_BRIDGE -m conntrack --ctstate RELATED,ESTABLISHED -j ACCEPT
+  "$@" filter FORWARD -o $NODES_BRIDGE -d 10.244.0.0/16 -j ACCEPT # for joined machines; kube-proxy rejects all others
   "$@" nat POSTROUTING -s $NODES_NETWORK.0/24 ! -o cox+ -j MASQUERADE
 }
 rule_add() { iptables -w -t "$1" -C "${@:2}" 2>/dev/null || iptables -w -t "$1" -A "${@:2}"; }
@@ -64,6 +65,9 @@ nodes_up() {
   for name in $(extra_nodes); do
     stage "$name"
     daemon_await "$name"
+    # Joined machines reach the pods of this node through this machine.
+    printf 'apiVersion: v1\nkind: Node\nmetadata: {name: %s, annotations: {coxswain.io/gateway: "%s"}}\n' "$name" "$(node_ip)" |
+      coxctl apply --server-side --force-conflicts --field-manager dev -f - >/dev/null
     stage_done "ready"
   done
   coxctl -n kube-system delete secret "bootstrap-token-${words%%.*}" >/dev/null

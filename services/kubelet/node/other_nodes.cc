@@ -22,6 +22,12 @@ bool is_machine(netfilter::Address address, const Range& cluster) {
   return !Range::parse("127.0.0.0/8").contains(address) && !cluster.contains(address);
 }
 
+// A node with a gateway shares a network only with that gateway, and with the other nodes behind it.
+const std::string& next_hop(const NodePlace& from, const NodePlace& to) {
+  if (to.gateway == from.gateway || to.gateway == from.address) return to.address;
+  return from.gateway.empty() ? to.gateway : from.gateway;
+}
+
 struct Claim {
   bool is_unusual = false;  // the size or notation differs from the controller-manager's ranges
   const NodePlace* node = nullptr;
@@ -52,6 +58,8 @@ void from_json(const json::Value& value, NodePlace& node) {
   node.metadata.resourceVersion = value.get_string_path({"metadata", "resourceVersion"});
   node.created = value.get_string_path({"metadata", "creationTimestamp"});
   node.pod_cidr = value.get_string_path({"spec", "podCIDR"});
+  const std::string gateway = value.get_string_path({"metadata", "annotations", "coxswain.io/gateway"});
+  if (parse_ipv4(gateway)) node.gateway = gateway;
   for (const json::Value& entry : json::list_at_path(value, {"status", "addresses"}))
     if (node.address.empty() && entry.get_string("type") == "InternalIP")
       node.address = entry.get_string("address");
@@ -60,15 +68,15 @@ void from_json(const json::Value& value, NodePlace& node) {
 std::set<Route> routes_from(const std::string& node_name, const std::string& cluster_cidr,
                             const std::vector<std::shared_ptr<const NodePlace>>& nodes) {
   const Range cluster = Range::parse(cluster_cidr);
-  Range own{};
-  for (const auto& node : nodes)
-    if (node->metadata.name == node_name) own = Range::parse(node->pod_cidr);
+  const auto self =
+      std::ranges::find_if(nodes, [&](const auto& node) { return node->metadata.name == node_name; });
+  const Range own = self == nodes.end() ? Range{} : Range::parse((*self)->pod_cidr);
   if (own.length == 0) return {};
   std::vector<Claim> claims;
   for (const auto& node : nodes) {
     const Range pods = Range::parse(node->pod_cidr);
     const bool is_unusual = node->pod_cidr != ipv4_text(pods.network) + "/" + std::to_string(own.length);
-    const auto machine = parse_ipv4(node->address);
+    const auto machine = parse_ipv4(next_hop(**self, *node));
     if (node->metadata.name != node_name && machine && is_machine(*machine, cluster) &&
         pods.length > cluster.length && cluster.contains(pods.network) && !overlap(pods, own))
       claims.push_back({is_unusual, node.get(), {pods, *machine}});

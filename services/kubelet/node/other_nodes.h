@@ -18,7 +18,9 @@ struct NodePlace : client::NodeKind {
     std::string namespace_, name, resourceVersion;
   } metadata;
   std::string pod_cidr, address;  // each is empty until the Node has it
-  std::string created;            // an RFC 3339 time in UTC, which sorts chronologically
+  // The annotation coxswain.io/gateway: the address of the node that connects this one to the other machines.
+  std::string gateway;
+  std::string created;  // an RFC 3339 time in UTC, which sorts chronologically
 };
 void from_json(const json::Value& value, NodePlace& node);
 

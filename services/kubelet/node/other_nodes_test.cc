@@ -71,6 +71,28 @@ TEST_CASE("a node cannot attract another node's packets by claiming its range") 
   }
 }
 
+TEST_CASE("routes to and from a node with a gateway lead through that gateway") {
+  const auto behind = [](const std::shared_ptr<const NodePlace>& plain, const char* gateway) {
+    const auto out = std::make_shared<NodePlace>(*plain);
+    out->gateway = gateway;
+    return out;
+  };
+  const std::vector<std::shared_ptr<const NodePlace>> nodes{
+      node("host", "10.244.0.0/24", "192.0.2.10"), node("joined", "10.244.1.0/24", "192.0.2.11"),
+      behind(node("extra", "10.244.2.0/24", "10.243.0.2"), "192.0.2.10"),
+      behind(node("sibling", "10.244.3.0/24", "10.243.0.3"), "192.0.2.10")};
+  const auto next_hops = [&](const char* name) {
+    std::string out;
+    for (const Route& one : routes_from(name, "10.244.0.0/16", nodes)) out += " " + ipv4_text(one.machine);
+    return out;
+  };
+  CHECK(next_hops("host") == " 192.0.2.11 10.243.0.2 10.243.0.3");
+  CHECK(next_hops("joined") == " 192.0.2.10 192.0.2.10 192.0.2.10");
+  CHECK(next_hops("extra") == " 192.0.2.10 192.0.2.10 10.243.0.3");
+  for (const char* hostile : {"127.0.0.1", "10.244.0.5"})
+    CHECK(routes_from("host", "10.244.0.0/16", {nodes[0], behind(nodes[1], hostile)}).empty());
+}
+
 TEST_CASE("routes follow changes of the nodes, and routes of other programs stay") {
   if (!own_network()) return;
   REQUIRE(
