@@ -1,11 +1,15 @@
 #include "cli/node/node_credentials.h"
 
+#include <fcntl.h>
+#include <sys/file.h>
 #include <unistd.h>
 
+#include <filesystem>
 #include <iostream>
 
 #include "libs/common/base/sleep.h"
 #include "libs/common/base/strings.h"
+#include "libs/common/files/descriptor.h"
 #include "libs/common/files/whole_file.h"
 #include "libs/common/json/members.h"
 #include "libs/common/pki/identities.h"
@@ -121,6 +125,40 @@ std::int64_t valid_for_ms(const std::string& path) {
   return pki::certificate_end_unix_ms(path + ".crt").value_or(0) - system_clock().unix_ms();
 }
 
+// A new key and its certificate are first written to PATH.new.key and PATH.new.crt. This function moves them
+// into place once both exist. It also completes a move that was interrupted.
+Result<void> install_new_pair(const std::string& path) {
+  std::error_code error;
+  if (!std::filesystem::exists(path + ".new.crt", error)) return {};
+  for (const char* extension : {".key", ".crt"}) {
+    std::filesystem::rename(path + ".new" + extension, path + extension, error);
+    if (error && error != std::errc::no_such_file_or_directory)
+      return make_error(ErrorCode::kIo, "cannot replace " + path + extension + ": " + error.message());
+    COX_RETURN_IF_ERROR(sync_file(path + extension));
+  }
+  return {};
+}
+
+// A token gets the name of an existing Node only for the key with which that node first joined. So this key
+// is kept in join.key when the kubelet gets a new one.
+Result<void> keep_join_key(const std::string& keys) {
+  if (std::error_code unknown; std::filesystem::exists(keys + "join.key", unknown)) return {};
+  COX_ASSIGN_OR_RETURN(const std::string key, read_file(keys + "kubelet.key"));
+  return write_file_atomic(keys + "join.key", key, 0600);
+}
+
+Result<void> join_with_token(const NodeOptions& options, kubeconfig::Config cluster,
+                             const NodeCertificate& kubelet) {
+  const std::string keys = options.data_dir + "/pki/";
+  COX_ASSIGN_OR_RETURN(cluster.token, read_join_token(options.token_file));
+  if (const Result<std::string> first = read_file(keys + "join.key"); first.ok()) {
+    ::unlink((keys + "kubelet.crt").c_str());  // it may belong to a later key
+    COX_RETURN_IF_ERROR(write_file_atomic(keys + "kubelet.key", *first, 0600));
+  }
+  COX_RETURN_IF_ERROR(ask_for_certificate(cluster, kubelet, keys + "kubelet", options.timeout_s));
+  return write_file_atomic(options.data_dir + "/node-name", options.name + "\n", 0644);
+}
+
 Result<void> renew_once(const std::string& data_dir) {
   NodeOptions options;
   options.data_dir = data_dir;
@@ -172,23 +210,26 @@ std::string joined_name(const std::string& data_dir) {
 
 Result<void> ensure_node_credentials(const NodeOptions& options, const std::string& ca_pem) {
   const std::string keys = options.data_dir + "/pki/";
+  // A second join can run beside the hourly renewal.
+  const Descriptor lock(::open(keys.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
+  if (!lock || ::flock(lock.get(), LOCK_EX) != 0)
+    return make_error(ErrorCode::kIo,
+                      "cannot lock " + keys + ": run this command as the owner of that folder");
   kubeconfig::Config cluster;
   cluster.server = options.server;
   cluster.ca_pem = ca_pem;
   COX_RETURN_IF_ERROR(write_when_changed(keys + "ca.crt", ca_pem, 0644));
   const std::vector<NodeCertificate> certificates = certificates_of_node(options.name);
-  if (joined_name(options.data_dir).empty() || valid_for_ms(keys + "kubelet") <= 0) {
-    kubeconfig::Config joining = cluster;
-    COX_ASSIGN_OR_RETURN(joining.token, read_join_token(options.token_file));
-    COX_RETURN_IF_ERROR(
-        ask_for_certificate(joining, certificates.front(), keys + "kubelet", options.timeout_s));
-    COX_RETURN_IF_ERROR(write_file_atomic(options.data_dir + "/node-name", options.name + "\n", 0644));
-  }
+  for (const NodeCertificate& each : certificates) COX_RETURN_IF_ERROR(install_new_pair(keys + each.file));
+  if (joined_name(options.data_dir).empty() || valid_for_ms(keys + "kubelet") <= 0)
+    COX_RETURN_IF_ERROR(join_with_token(options, cluster, certificates.front()));
+  COX_RETURN_IF_ERROR(keep_join_key(keys));
   for (const NodeCertificate& wanted : certificates) {
     const std::string path = keys + wanted.file;
     if (valid_for_ms(path) < kRenewBeforeMs) {
       COX_ASSIGN_OR_RETURN(const kubeconfig::Config node, with_certificate(cluster, keys + "kubelet"));
-      COX_RETURN_IF_ERROR(ask_for_certificate(node, wanted, path, options.timeout_s));
+      COX_RETURN_IF_ERROR(ask_for_certificate(node, wanted, path + ".new", options.timeout_s));
+      COX_RETURN_IF_ERROR(install_new_pair(path));
     }
     if (!wanted.request.client) continue;
     COX_ASSIGN_OR_RETURN(kubeconfig::Config config, with_certificate(cluster, path));

@@ -100,6 +100,38 @@ def test_a_machine_joins_renews_and_leaves(s):
     refused(join(s, "data", "worker", token, server, ca_hash), "has other files in it")
 
 
+def test_a_renewal_replaces_the_key(s):
+    token, server, ca_hash = new_token(s)
+    pki = s.home / "a/pki"
+
+    def renew():
+        succeeds(node(s, "renew", "--data-dir", s.home / "a"))
+        equal(who(s, context=identity(s, "a", "kubelet")), "system:node:worker", "the key and the certificate belong together")
+        check(not list(pki.glob("*.new.*")), "no temporary file is left")
+        return (pki / "kubelet.key").read_bytes()
+
+    with controllers(s):
+        succeeds(join(s, "a", "worker", token, server, ca_hash))
+        old_key = (pki / "kubelet.key").read_bytes()
+        (pki / "join.key").unlink(missing_ok=True)  # earlier builds did not write it
+        request = openssl("req", "-new", "-key", pki / "kubelet.key", "-subj", "/O=system:nodes/CN=system:node:worker")
+        ending = openssl("x509", "-req", "-days", "5", "-CA", s.data / "pki/ca.crt", "-CAkey", s.data / "pki/ca.key", stdin=request)
+        (pki / "kubelet.crt").write_bytes(ending)
+        new_key = renew()
+        check(new_key != old_key, "the key is new")
+        check(base64.b64encode(new_key).decode() in (s.home / "a/kubeconfig/kubelet.conf").read_text(), "the kubeconfig has it")
+
+        for not_moved in ({"crt": ending}, {"crt": ending, "key": old_key}):
+            for extension, old in not_moved.items():
+                (pki / f"kubelet.{extension}").rename(pki / f"kubelet.new.{extension}")
+                (pki / f"kubelet.{extension}").write_bytes(old)
+            check(renew() == new_key, "an interrupted renewal is completed")
+
+        (pki / "kubelet.crt").unlink()
+        succeeds(join(s, "a", "worker", token, server, ca_hash))  # the node can still get its name back
+        renew()
+
+
 def test_leave_keeps_the_packet_rules_of_another_kubelet(s):
     """The node has not started after a reboot, and `./dev up` runs instead."""
     if not shutil.which("nft") or subprocess.run(["unshare", "--net", "nft", "list", "tables"], capture_output=True).returncode != 0:
