@@ -25,6 +25,7 @@ class RoundWrites {
   using Write = std::function<api::ApiResult<void>()>;
 
   void use(WorkQueue& queue) { queue_ = &queue; }
+  void request_round(const std::string& key) { queue_->add_after(key, 0); }
 
   // A failed write is retried only if the latest round has requested it, and with that round's content.
   void begin_round();

@@ -25,7 +25,9 @@ using Address = api::networking::v1::IngressLoadBalancerIngress;
 using controllers::NodeAddress;
 using Keys = std::vector<std::string>;
 
-constexpr const char* kAll = "all";  // the queue key of a round; other keys name failed writes
+// The queue keys of a round, and of the check for new Docker networks. Other keys name failed writes.
+constexpr const char *kAll = "all", *kNetworks = "networks";
+constexpr std::int64_t kNetworksEveryMs = 2'000;
 constexpr const char* kController = "coxswain.io/ingress";
 constexpr const char* kClass = "coxswain";
 constexpr const char* kIsDefault = "ingressclass.kubernetes.io/is-default-class";
@@ -108,13 +110,24 @@ class Ingresses {
   }
 
   ReconcileResult reconcile(const std::string& work) {
-    if (work != kAll) return writes.retry(work);
+    if (work == kAll) return run_round();
+    if (work != kNetworks) return writes.retry(work);
+    // No API object changes when Docker makes a network.
+    if (!told_.empty() && update_docker_bridges()) writes.request_round(kAll);
+    return Requeue::after(kNetworksEveryMs);
+  }
+
+  controllers::RoundWrites writes;
+
+ private:
+  ReconcileResult run_round() {
     writes.begin_round();
     retry_ = false;
     requests_ = 0;
     keep_class();
     warn_of_missing_classes();
     look_at_nodes();
+    update_docker_bridges();
     const auto recorded = owners_.get(kOwnersNamespace, kOwnersName);
     Plan plan = make_plan(objects(recorded.get()), guard());
     const bool any = std::ranges::any_of(plan.reports, &Report::served);
@@ -150,9 +163,6 @@ class Ingresses {
     return plan.reports.empty() && without_class_.empty() ? Requeue::none() : Requeue::after(kRemindMs);
   }
 
-  controllers::RoundWrites writes;
-
- private:
   struct Told {
     std::string problems;
     std::int64_t at_ms = 0;
@@ -212,13 +222,21 @@ class Ingresses {
     }
   }
 
+  // Returns true if they have changed. If the addresses cannot be read, the known networks stay protected.
+  bool update_docker_bridges() {
+    Result<std::vector<InterfaceAddress>> found = own_addresses();
+    if (!found.ok()) return false;
+    std::erase_if(*found,
+                  [](const auto& own) { return !is_docker_bridge(own.interface) || own.ipv4_mask == 0; });
+    return std::exchange(docker_bridges_, *found) != *found;
+  }
+
   Guard guard() const {
     Guard out = context_.settings.guard;
     for (const Ipv4Address address : node_addresses_) {
       for (const std::uint16_t port : context_.settings.ports) out.proxies.insert({address, port});
     }
-    for (const InterfaceAddress& own : own_addresses().value_or({}))
-      if (is_docker_bridge(own.interface) && own.ipv4_mask != 0) out.docker_bridges.push_back(own);
+    out.docker_bridges = docker_bridges_;
     return out;
   }
 
@@ -334,6 +352,7 @@ class Ingresses {
   const client::Lister<ConfigMap>& owners_;
   const client::Lister<NodeAddress>& nodes_;
   Doors doors_;
+  std::vector<InterfaceAddress> docker_bridges_;
   std::map<std::string, std::int64_t> without_class_;  // the time of the last warning, by UID/CLASS
   std::map<std::string, Told> told_;                   // by the key of each Ingress of this controller
   LogThrottle throttle_{60'000};
@@ -365,6 +384,7 @@ std::unique_ptr<controllers::Loop> make_controller(Context& context) {
       .watches<TlsSecret>(&Ingresses::beside_an_ingress<TlsSecret>, kTlsView)
       .watches<NodeAddress>(new_address)
       .begins_with(kAll)
+      .begins_with(kNetworks)
       .loop();
 }
 

@@ -15,6 +15,7 @@ struct InterfaceAddress {
   std::string text;                       // "10.0.0.1", "fe80::1"
   std::string ipv6;                       // the 16 raw bytes; empty for IPv4
   std::uint32_t ipv4 = 0, ipv4_mask = 0;  // in host byte order
+  bool operator==(const InterfaceAddress&) const = default;
 };
 
 Result<std::vector<InterfaceAddress>> own_addresses();

@@ -105,6 +105,25 @@ def test_source_ranges_and_the_local_policy(c):
     wait_until("and so does the port", 20, lambda: fails(url) == 7)
 
 
+def test_a_new_docker_network_is_protected(c):
+    create(c, THIEF, "v1", "Service", "early", spec={"ports": [{"port": 80}]})
+    create(c, THIEF, "discovery.k8s.io/v1", "EndpointSlice", "early", metadata={"labels": {"kubernetes.io/service-name": "early"}},
+           addressType="IPv4", endpoints=[{"addresses": ["198.19.0.2"]}], ports=[{"port": 80}])
+    ingress(c, THIEF, "early", [("early.test", "Prefix", "/", "early")])
+    wait_until("the Ingress is served", 40, lambda: addresses(c, THIEF, "ingress/early"))
+
+    def is_refused():
+        return subprocess.run(["curl", "-sm", "2", "--noproxy", "*", "-o", "/dev/null", "-w", "%{http_code}", "-H", "Host: early.test",
+                               f"http://{NODE_IP}/"], capture_output=True, text=True).stdout == "503"
+    check(not is_refused(), "the Ingress tries to reach the address")
+    subprocess.run("ip link add br-0123456789ab type bridge && ip address add 198.19.0.1/24 dev br-0123456789ab", shell=True, check=True)
+    try:
+        wait_until("it refuses the address of a container", 20, is_refused)
+    finally:
+        subprocess.run(["ip", "link", "delete", "br-0123456789ab"], check=True)
+        c.kubectl("delete", "-n", THIEF, "ingress/early", "endpointslice/early", "service/early")
+
+
 def test_a_missing_class_is_explained(c):
     ingress(c, NS, "copied", [("copied.test", "Prefix", "/", "web")], ingressClassName="nginx")
     wait_for_event(c, NS, "copied", "the IngressClass nginx does not exist")
