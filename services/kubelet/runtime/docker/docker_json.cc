@@ -429,8 +429,27 @@ void PullReport::end_line() {
     const auto step = json::parse(line_);
     if (!step.ok() || step->find("error"))
       error_ = utf8_start(step.ok() ? step->get_string("error", line_) : line_, kMostMessageBytes);
+    else
+      count_download(*step);
   }
   line_.clear();
+}
+
+void PullReport::count_download(const json::Value& step) {
+  constexpr std::size_t kMostLayers = 1'000, kLongestId = 64;
+  constexpr std::int64_t kLargestLayer = std::int64_t{1} << 40;
+  const json::Value* progress = step.find("progressDetail");
+  if (progress == nullptr || step.get_string("status") != "Downloading" || layer_bytes_.size() == kMostLayers)
+    return;
+  std::int64_t& known = layer_bytes_[step.get_string("id").substr(0, kLongestId)];
+  const std::int64_t now = std::clamp<std::int64_t>(progress->get_int("current"), known, kLargestLayer);
+  bytes_ += now - known;
+  known = now;
+}
+
+bool PullReport::is_too_slow(std::int64_t elapsed_ms) const {
+  constexpr std::int64_t kFreeS = 15 * 60, kBytesPerSecond = 32 * 1024;
+  return elapsed_ms / 1000 > kFreeS + bytes_ / kBytesPerSecond;
 }
 
 Result<void> PullReport::result() {

@@ -2,6 +2,7 @@
 // Source: the API reference, https://docs.docker.com/reference/api/engine/version/v1.41/
 #pragma once
 
+#include <map>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -54,9 +55,14 @@ class PullReport {
  public:
   void feed(std::string_view bytes);
   Result<void> result();  // call it after the response has ended
+  // A pull holds some of Docker's few downloads. It gets 15 minutes, and one more second for each 32 KiB.
+  bool is_too_slow(std::int64_t elapsed_ms) const;
 
  private:
   void end_line();
+  void count_download(const json::Value& step);
+  std::map<std::string, std::int64_t> layer_bytes_;
+  std::int64_t bytes_ = 0;  // the sum over all layers
   std::string line_, error_;
 };
 

@@ -320,11 +320,19 @@ class DockerRuntime : public Runtime {
     request.silence_timeout_s = kPullSilenceS;
     const auto before = inspect_image(name);
     PullReport report;
+    const std::int64_t began_ms = system_clock().now_ms();
+    bool is_too_slow = false;
     const auto take = [&](std::string_view bytes) {
       report.feed(bytes);
-      return true;
+      is_too_slow = report.is_too_slow(system_clock().now_ms() - began_ms);
+      return !is_too_slow;
     };
-    COX_RETURN_IF_ERROR(client_.stream(request, take, stop));
+    const Result<void> streamed = client_.stream(request, take, stop);
+    if (is_too_slow)
+      return make_error(
+          ErrorCode::kDeadlineExceeded,
+          "the image arrives too slowly: use a registry mirror, or run `docker pull` on the node");
+    if (!streamed.ok()) return streamed;
     COX_RETURN_IF_ERROR(report.result());
     const auto pulled = inspect_image(name);
     if (!is_too_large(pulled)) return {};
