@@ -102,8 +102,6 @@ class Cluster:
         self.engine.import_image(name, layer, ["/app/web"])
 
     def start(self):
-        # The first `ip netns add` mounts over /run/netns. containerd could then not remove its earlier sandboxes (docs/operations.md).
-        subprocess.run("ip netns add first && ip netns delete first", shell=True, check=True)
         self.plane.prepare()
         servers = [*self.plane.stores, *self.plane.instances("api-server")]
         for name in servers:  # members wait for each other

@@ -173,4 +173,12 @@ def test_a_client_that_leaves_costs_nothing(c):
             process.kill()
             process.wait()
     wait_until("the next command runs", 10, lambda: c.kubectl("exec", "web", "-c", "web", *N, "--", "echo", "here") == "here\n")
+
+
+def test_a_pod_is_removed_after_the_first_ip_netns_add(c):
+    """That command would hide containerd's earlier mounts. This test is here because CI always runs this flow with containerd."""
+    c.apply(pod("earlier", NS, WEB))
+    c.wait_ready(NS, "app=earlier", 1)
+    subprocess.run("ip netns add first && ip netns delete first", shell=True, check=True)
+    c.kubectl("delete", "pod", "earlier", *N, "--timeout=50s")
     c.kubectl("delete", "namespace", NS)

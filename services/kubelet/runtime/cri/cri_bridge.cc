@@ -5,6 +5,7 @@
 #include <net/if.h>
 #include <net/if_arp.h>
 #include <sys/ioctl.h>
+#include <sys/mount.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
@@ -92,6 +93,23 @@ Result<void> make_bridge_device(const BridgeSpec& spec) {
   return {};
 }
 
+// The first `ip netns add` on a machine mounts /run/netns over itself. That hides the mounts of earlier
+// sandboxes, and containerd can then not remove them. So the kubelet makes this mount before any sandbox
+// exists.
+void mount_namespace_folder() {
+  constexpr const char* kFolder = "/run/netns";
+  const auto share = [] { return ::mount("", kFolder, nullptr, MS_SHARED | MS_REC, nullptr) == 0; };
+  std::error_code error;
+  std::filesystem::create_directory(kFolder, error);
+  if (share()) return;  // the folder is already a mount point
+  if (std::filesystem::is_empty(kFolder, error) &&
+      ::mount(kFolder, kFolder, nullptr, MS_BIND, nullptr) == 0 && share())
+    return;
+  log_warning(
+      "`ip netns add` would block the removal of pods, because /run/netns is not a mount point: drain this "
+      "node, and restart its kubelet");
+}
+
 // The CNI plugin need not masquerade, because the kubelet's rules do. Allocated addresses are recorded in
 // /run, because no pod outlives a reboot.
 std::string cni_configuration(const BridgeSpec& spec) {
@@ -122,6 +140,7 @@ class CriBridge : public Bridge {
   Result<void> make(const BridgeSpec& spec) override {
     COX_RETURN_IF_ERROR(check_other_networks());
     COX_RETURN_IF_ERROR(make_bridge_device(spec));
+    mount_namespace_folder();
     const std::string path = folder_ + "/" + kCniFile, text = cni_configuration(spec);
     if (read_file(path).value_or("") != text) COX_RETURN_IF_ERROR(write_file_atomic(path, text, 0644));
     for (int look = 0;; ++look) {
