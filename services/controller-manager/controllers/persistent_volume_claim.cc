@@ -64,12 +64,12 @@ class Claims {
     const ClaimStep step = next_step(*claim, storage_class.get(), volumes_for(*claim));
     switch (step.kind) {
       case ClaimStep::Kind::kNothing:
-        if (claim->volume.empty() && !claim->traits.storage_class.empty() && storage_class == nullptr) {
-          warn(*claim, "storageclass.storage.k8s.io \"" + claim->traits.storage_class +
-                           "\" not found: create it, or create the claim without storageClassName");
-          return Requeue::after(kRemindMs);
-        }
         return Requeue::none();
+      case ClaimStep::Kind::kClassIsMissing:
+        warn(*claim, "storageclass.storage.k8s.io \"" + claim->traits.storage_class +
+                         "\" not found: create it or a matching PersistentVolume, or create the claim "
+                         "without storageClassName");
+        return Requeue::after(kRemindMs);
       case ClaimStep::Kind::kReserve: {
         json::Value body;
         if (step.volume->claim.empty()) body["metadata"]["annotations"].set(api::kBoundByController, "yes");

@@ -52,6 +52,7 @@ ClaimStep next_step(const ClaimView& claim, const StorageClassView* storage_clas
   }
   if (storage_class != nullptr && storage_class->waits && claim.selected_node.empty()) return {};
   if (best != nullptr) return {Kind::kReserve, best};
+  if (storage_class == nullptr && !claim.traits.storage_class.empty()) return {Kind::kClassIsMissing};
   if (storage_class == nullptr || storage_class->provisioner == api::kNoProvisioner) return {};
   if (storage_class->provisioner != api::kLocalProvisioner)
     return {claim.provisioner == storage_class->provisioner ? Kind::kNothing : Kind::kAskProvisioner};

@@ -18,6 +18,7 @@ struct ClaimStep {
     kMakeVolume,      // create a volume on the claim's selected node
     kCannotMake,      // the built-in provisioner cannot create such a volume
     kAskProvisioner,  // annotate the claim for an external provisioner
+    kClassIsMissing,  // no volume fits, and the StorageClass does not exist
     kVolumeIsLost     // a bound claim has no volume any more
   };
   Kind kind = Kind::kNothing;

@@ -156,6 +156,9 @@ TEST_CASE("local volumes are created only for the built-in provisioner") {
   CHECK(next_step(claim, &other, {}).kind == Kind::kAskProvisioner);
   claim.provisioner = other.provisioner;
   CHECK(next_step(claim, &other, {}).kind == Kind::kNothing);
+  claim.traits.storage_class = "missing";
+  CHECK(next_step(claim, nullptr, {}).kind == Kind::kClassIsMissing);
+  claim.traits.storage_class.clear();
   CHECK(next_step(claim, nullptr, {}).kind == Kind::kNothing);
   other.provisioner = "coxswain.io/local";
   CHECK(next_step(claim, &other, {}).kind == Kind::kMakeVolume);
