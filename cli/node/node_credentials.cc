@@ -27,6 +27,7 @@ struct NodeCertificate {
   std::string file;  // in pki/, and for a client also in kubeconfig/
   std::string signer;
   pki::CertificateRequest request;
+  std::int64_t lifetime_s = 0;  // 0: as long as the signer allows
 };
 
 // The first certificate is the kubelet's client certificate, with which the node requests the others.
@@ -92,8 +93,9 @@ Result<void> ask_for_certificate(const kubeconfig::Config& as, const NodeCertifi
   COX_ASSIGN_OR_RETURN(const auto api, connect_to(as, as.server, 30'000, 5'000));
   const Value usages =
       Value::array({"digital signature", wanted.request.server ? "server auth" : "client auth"});
-  const Value spec =
+  Value spec =
       Value::object({{"request", base64_encode(pem)}, {"signerName", wanted.signer}, {"usages", usages}});
+  if (wanted.lifetime_s != 0) spec.set("expirationSeconds", wanted.lifetime_s);
   const auto made = api->create_json(
       kSigningRequests, "",
       Value::object({{"metadata", Value::object({{"generateName", wanted.file + "-"}})}, {"spec", spec}}));
@@ -142,20 +144,29 @@ Result<void> install_new_pair(const std::string& path) {
 // A token gets the name of an existing Node only for the key with which that node first joined. So this key
 // is kept in join.key when the kubelet gets a new one.
 Result<void> keep_join_key(const std::string& keys) {
-  if (std::error_code unknown; std::filesystem::exists(keys + "join.key", unknown)) return {};
+  std::error_code unknown;
+  if (std::filesystem::exists(keys + "join.key", unknown) ||
+      !std::filesystem::exists(keys + "kubelet.key", unknown))
+    return {};
   COX_ASSIGN_OR_RETURN(const std::string key, read_file(keys + "kubelet.key"));
   return write_file_atomic(keys + "join.key", key, 0600);
 }
 
-Result<void> join_with_token(const NodeOptions& options, kubeconfig::Config cluster,
+Result<void> join_with_token(const NodeOptions& options, const kubeconfig::Config& cluster,
                              const NodeCertificate& kubelet) {
   const std::string keys = options.data_dir + "/pki/";
-  COX_ASSIGN_OR_RETURN(cluster.token, read_join_token(options.token_file));
-  if (const Result<std::string> first = read_file(keys + "join.key"); first.ok()) {
-    ::unlink((keys + "kubelet.crt").c_str());  // it may belong to a later key
-    COX_RETURN_IF_ERROR(write_file_atomic(keys + "kubelet.key", *first, 0600));
+  kubeconfig::Config joining = cluster;
+  COX_ASSIGN_OR_RETURN(joining.token, read_join_token(options.token_file));
+  if (std::error_code unknown; std::filesystem::exists(keys + "join.key", unknown)) {
+    // The old key gets a short-lived certificate, with which the node requests one for a new key.
+    NodeCertificate brief = kubelet;
+    brief.lifetime_s = 600;
+    COX_RETURN_IF_ERROR(ask_for_certificate(joining, brief, keys + "join", options.timeout_s));
+    COX_ASSIGN_OR_RETURN(joining, with_certificate(cluster, keys + "join"));
   }
-  COX_RETURN_IF_ERROR(ask_for_certificate(cluster, kubelet, keys + "kubelet", options.timeout_s));
+  COX_RETURN_IF_ERROR(ask_for_certificate(joining, kubelet, keys + "kubelet.new", options.timeout_s));
+  COX_RETURN_IF_ERROR(install_new_pair(keys + "kubelet"));
+  COX_RETURN_IF_ERROR(keep_join_key(keys));
   return write_file_atomic(options.data_dir + "/node-name", options.name + "\n", 0644);
 }
 
@@ -165,7 +176,7 @@ Result<void> renew_once(const std::string& data_dir) {
   options.name = joined_name(data_dir);
   if (options.name.empty())
     return make_error(ErrorCode::kNotFound, "no node has joined with " + data_dir + ": check --data-dir");
-  if (valid_for_ms(data_dir + "/pki/kubelet") <= 0)
+  if (valid_for_ms(data_dir + "/pki/kubelet") <= 0 && !read_file(data_dir + "/pki/kubelet.new.crt").ok())
     return make_error(ErrorCode::kUnauthenticated,
                       "the certificate of this node has expired: join again with a new token");
   COX_ASSIGN_OR_RETURN(const kubeconfig::Config config,
@@ -221,9 +232,9 @@ Result<void> ensure_node_credentials(const NodeOptions& options, const std::stri
   COX_RETURN_IF_ERROR(write_when_changed(keys + "ca.crt", ca_pem, 0644));
   const std::vector<NodeCertificate> certificates = certificates_of_node(options.name);
   for (const NodeCertificate& each : certificates) COX_RETURN_IF_ERROR(install_new_pair(keys + each.file));
+  COX_RETURN_IF_ERROR(keep_join_key(keys));
   if (joined_name(options.data_dir).empty() || valid_for_ms(keys + "kubelet") <= 0)
     COX_RETURN_IF_ERROR(join_with_token(options, cluster, certificates.front()));
-  COX_RETURN_IF_ERROR(keep_join_key(keys));
   for (const NodeCertificate& wanted : certificates) {
     const std::string path = keys + wanted.file;
     if (valid_for_ms(path) < kRenewBeforeMs) {

@@ -128,8 +128,10 @@ def test_a_renewal_replaces_the_key(s):
             check(renew() == new_key, "an interrupted renewal is completed")
 
         (pki / "kubelet.crt").unlink()
+        refused(join(s, "a", "worker", "abcdef.0123456789abcdef", server, ca_hash), "the token is wrong")
+        check((pki / "kubelet.key").read_bytes() == new_key, "a failed join keeps the key")
         succeeds(join(s, "a", "worker", token, server, ca_hash))  # the node can still get its name back
-        renew()
+        check(renew() != old_key, "the first key does not stay in use")
 
 
 def test_leave_keeps_the_packet_rules_of_another_kubelet(s):
