@@ -441,7 +441,12 @@ void PullReport::count_download(const json::Value& step) {
   const json::Value* progress = step.find("progressDetail");
   if (progress == nullptr || step.get_string("status") != "Downloading" || layer_bytes_.size() == kMostLayers)
     return;
-  std::int64_t& known = layer_bytes_[step.get_string("id").substr(0, kLongestId)];
+  // Docker reports the announced total even for a download that has broken off.
+  const std::int64_t total = progress->get_int("total");
+  if (progress->get_int("current") == total) return;
+  // A resumed download counts from 0 again, with a smaller total.
+  std::int64_t& known =
+      layer_bytes_[step.get_string("id").substr(0, kLongestId) + " " + std::to_string(total)];
   const std::int64_t now = std::clamp<std::int64_t>(progress->get_int("current"), known, kLargestLayer);
   bytes_ += now - known;
   known = now;

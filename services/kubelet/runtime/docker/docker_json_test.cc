@@ -276,15 +276,17 @@ TEST_CASE("a pull fails when Docker reports an error of any length") {
 TEST_CASE("a pull gets more than 15 minutes only for the bytes that have arrived") {
   struct Step {
     std::string status, layer;
-    std::int64_t mebibytes, allowed_s;
+    std::int64_t mebibytes, allowed_s, total = 100;
   };
   PullReport report;
   for (const Step& step :
        {Step{"Waiting", "a", 0, 900}, Step{"Downloading", "a", 1, 932}, Step{"Downloading", "a", 2, 964},
         Step{"Downloading", "a", 1, 964}, Step{"Downloading", "b", 1, 996}, Step{"Downloading", "c", -5, 996},
-        Step{"Extracting", "d", 9, 996}}) {
+        Step{"Extracting", "d", 9, 996}, Step{"Downloading", "a", 100, 996},
+        Step{"Downloading", "a", 1, 1028, 98}}) {
     report.feed(R"({"status":")" + step.status + R"(","id":")" + step.layer +
-                R"(","progressDetail":{"current":)" + std::to_string(step.mebibytes << 20) + "}}\r\n");
+                R"(","progressDetail":{"current":)" + std::to_string(step.mebibytes << 20) + R"(,"total":)" +
+                std::to_string(step.total << 20) + "}}\r\n");
     CHECK_FALSE(report.is_too_slow(step.allowed_s * 1000));
     CHECK(report.is_too_slow((step.allowed_s + 1) * 1000));
   }
