@@ -17,7 +17,7 @@ nodes_rules() {
   "$@" filter FORWARD -i $NODES_BRIDGE -o br-+ -m conntrack ! --ctstate DNAT,RELATED,ESTABLISHED -j DROP
   "$@" filter FORWARD -i $NODES_BRIDGE -j ACCEPT
   "$@" filter FORWARD -o $NODES_BRIDGE -m conntrack --ctstate RELATED,ESTABLISHED -j ACCEPT
-  "$@" filter FORWARD -o $NODES_BRIDGE -d 10.244.0.0/16 -j ACCEPT # for joined machines; kube-proxy rejects all others
+  "$@" filter FORWARD -o $NODES_BRIDGE -d 10.244.0.0/16 -j ACCEPT # for joined machines; kube-proxy rejects clients outside of the cluster
   "$@" nat POSTROUTING -s $NODES_NETWORK.0/24 ! -o cox+ -j MASQUERADE
 }
 rule_add() { iptables -w -t "$1" -C "${@:2}" 2>/dev/null || iptables -w -t "$1" -A "${@:2}"; }
