@@ -26,7 +26,8 @@ x-machine: &machine
     start_period: 2m
 
 # Services and NetworkPolicies need the kernel module br_netfilter, which Docker 27.3 and later do not load. So the nodes load it.
-# As with an earlier Docker, iptables then filters all bridges of this machine. If virtual machines lose their network, run:
+# As with an earlier Docker, iptables then filters all bridges of this machine. If virtual machines lose their network, run this after each boot,
+# once the nodes have started:
 #   sysctl net.bridge.bridge-nf-call-iptables=0
 x-modules: &modules /lib/modules:/lib/modules:ro
 

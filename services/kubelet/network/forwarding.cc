@@ -305,7 +305,8 @@ void allow_hairpin(const std::string& bridge) {
 namespace {
 
 // Docker loads br_netfilter only when Docker needs it. By default the module filters all bridges of the
-// machine, including those of virtual machines, so this function turns that default off.
+// machine, including those of virtual machines, so this function turns that default off in the
+// network namespace of the kubelet.
 void load_bridge_filter() {
   const std::string settings = "/proc/sys/net/bridge";
   if (std::filesystem::exists(settings)) return;
