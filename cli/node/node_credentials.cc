@@ -14,6 +14,7 @@
 #include "libs/common/json/members.h"
 #include "libs/common/pki/identities.h"
 #include "libs/common/pki/joining.h"
+#include "libs/common/pki/signer.h"
 #include "libs/http/client.h"
 
 namespace coxswain::cli {
@@ -121,9 +122,9 @@ Result<kubeconfig::Config> with_certificate(kubeconfig::Config config, const std
   return config;
 }
 
-// Returns a negative time if the certificate has expired, or if the certificate or its key is missing.
+// Returns a negative time if the certificate has expired, or if it or its key is missing or damaged.
 std::int64_t valid_for_ms(const std::string& path) {
-  if (!read_file(path + ".key").ok()) return -1;
+  if (!pki::check_signer({.certificate_path = path + ".crt", .key_path = path + ".key"}).ok()) return -1;
   return pki::certificate_end_unix_ms(path + ".crt").value_or(0) - system_clock().unix_ms();
 }
 
@@ -177,12 +178,28 @@ Result<void> renew_once(const std::string& data_dir) {
   if (options.name.empty())
     return make_error(ErrorCode::kNotFound, "no node has joined with " + data_dir + ": check --data-dir");
   if (valid_for_ms(data_dir + "/pki/kubelet") <= 0 && !read_file(data_dir + "/pki/kubelet.new.crt").ok())
-    return make_error(ErrorCode::kUnauthenticated,
-                      "the certificate of this node has expired: join again with a new token");
+    return make_error(
+        ErrorCode::kUnauthenticated,
+        "the certificate of this node has expired, or its key is damaged: join again with a new token");
   COX_ASSIGN_OR_RETURN(const kubeconfig::Config config,
                        kubeconfig::load(data_dir + "/kubeconfig/kubelet.conf"));
   options.server = config.server;
   return ensure_node_credentials(options, config.ca_pem);
+}
+
+// A mistyped address must not replace the one that works.
+Result<void> check_new_server(const NodeOptions& options, const std::string& ca_pem) {
+  const Result<kubeconfig::Config> used = kubeconfig::load(options.data_dir + "/kubeconfig/kubelet.conf");
+  if (!used.ok() || used->server == options.server) return {};
+  http::ClientOptions server;
+  server.base_url = options.server;
+  server.ca_pem = ca_pem;
+  COX_ASSIGN_OR_RETURN(const auto client, http::make_client(server));
+  const auto answer = client->send({.target = "/cacerts", .max_body_bytes = 64 * 1024});
+  if (answer.ok()) return {};
+  return make_error(ErrorCode::kUnavailable, "the cluster does not answer at " + options.server + " (" +
+                                                 answer.error().message + "), so this node keeps using " +
+                                                 used->server + ": check the address");
 }
 
 }  // namespace
@@ -190,7 +207,10 @@ Result<void> renew_once(const std::string& data_dir) {
 Result<std::string> find_pinned_ca(const NodeOptions& options) {
   if (!joined_name(options.data_dir).empty()) {
     const Result<pki::PinnedCa> known = pki::pin_ca(read_file(options.data_dir + "/pki/ca.crt").value_or(""));
-    if (known.ok() && known->hash == options.ca_hash) return known->pem;
+    if (known.ok() && known->hash == options.ca_hash) {
+      COX_RETURN_IF_ERROR(check_new_server(options, known->pem));
+      return known->pem;
+    }
     if (known.ok())
       return make_error(ErrorCode::kConflict,
                         "this machine is a node of a cluster with another CA: run `coxctl node leave` first");

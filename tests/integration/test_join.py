@@ -131,7 +131,31 @@ def test_a_renewal_replaces_the_key(s):
         refused(join(s, "a", "worker", "abcdef.0123456789abcdef", server, ca_hash), "the token is wrong")
         check((pki / "kubelet.key").read_bytes() == new_key, "a failed join keeps the key")
         succeeds(join(s, "a", "worker", token, server, ca_hash))  # the node can still get its name back
-        check(renew() != old_key, "the first key does not stay in use")
+        check((pki / "kubelet.key").read_bytes() != old_key, "the first key does not stay in use")
+        ends = subprocess.run(["openssl", "x509", "-checkend", "700", "-in", pki / "join.crt"], capture_output=True, text=True).stdout
+        check("will expire" in ends, f"its certificate is short-lived: {ends}")
+        renew()
+
+
+def test_a_wrong_address_changes_nothing(s):
+    token, server, ca_hash = new_token(s)
+    with controllers(s):
+        succeeds(join(s, "a", "worker", token, server, ca_hash))
+    config, other = s.home / "a/kubeconfig/kubelet.conf", "https://localhost:" + server.rpartition(":")[2]
+    refused(join(s, "a", "worker", "", "https://127.0.0.1:1", ca_hash), "keeps using")
+    check(server in config.read_text(), "the old address stays")
+    succeeds(join(s, "a", "worker", "", other, ca_hash))
+    check(other in config.read_text(), "an address that works replaces it")
+
+
+def test_a_token_repairs_a_damaged_key(s):
+    token, server, ca_hash = new_token(s)
+    with controllers(s):
+        succeeds(join(s, "a", "worker", token, server, ca_hash))
+        (s.home / "a/pki/kubelet.key").write_text("damaged")
+        refused(node(s, "renew", "--data-dir", s.home / "a"), "its key is damaged")
+        succeeds(join(s, "a", "worker", token, server, ca_hash))
+    equal(who(s, context=identity(s, "a", "kubelet")), "system:node:worker", "the node has a new key")
 
 
 def test_leave_keeps_the_packet_rules_of_another_kubelet(s):
