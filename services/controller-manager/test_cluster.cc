@@ -28,13 +28,20 @@ class Gate {
   }
   void pass(const http::ClientRequest& request) {
     std::unique_lock lock(mutex_);
+    ++blocked_;
     changed_.wait(lock, [&] { return held_.empty() || request.target.find(held_) == std::string::npos; });
+    --blocked_;
+  }
+  bool is_holding() {
+    const std::lock_guard lock(mutex_);
+    return blocked_ > 0;
   }
 
  private:
   std::mutex mutex_;
   std::condition_variable changed_;
   std::string held_;  // guarded by mutex_; empty: all requests pass
+  int blocked_ = 0;   // guarded by mutex_
 };
 
 std::shared_ptr<registry::LocalExchange> begin(registry::Registry& registry,
@@ -118,6 +125,7 @@ void TestCluster::stop() {
 void TestCluster::set_node_grace_ms(std::int64_t ms) { parts_->settings.node_monitor_grace_ms = ms; }
 
 void TestCluster::hold(std::string text) { parts_->gate.hold(std::move(text)); }
+bool TestCluster::is_holding() const { return parts_->gate.is_holding(); }
 void TestCluster::release() { parts_->gate.hold(""); }
 
 std::size_t TestCluster::requests(std::string_view text) const {

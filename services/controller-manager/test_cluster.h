@@ -37,6 +37,7 @@ class TestCluster {
   std::size_t requests(std::string_view text) const;
   // Blocks requests and watch events whose target contains `text`, until release().
   void hold(std::string text);
+  bool is_holding() const;  // whether a request or a watch event is blocked now
   void release();
   static constexpr std::string_view kAll = "*";
 

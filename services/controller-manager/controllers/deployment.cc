@@ -1,8 +1,12 @@
 // Rolls pod templates out through ReplicaSets.
+#include <algorithm>
+
 #include "libs/client/event_recorder.h"
 #include "libs/controllers/builder.h"
+#include "libs/controllers/deletion.h"
 #include "libs/controllers/name_hash.h"
 #include "libs/controllers/pod_view.h"
+#include "libs/controllers/status_writer.h"
 #include "libs/controllers/turn.h"
 #include "services/controller-manager/context.h"
 #include "services/controller-manager/controllers/deployment_plan.h"
@@ -25,10 +29,11 @@ class Deployments {
 
  private:
   bool old_pods_alive(const Deployment& d, const std::vector<OwnedSet>& sets) const;
-  ReconcileResult apply(const Deployment& d, const DeploymentPlan& plan);
+  api::ApiResult<std::string> write_revision(const Deployment& d, const std::string& revision);
+  ReconcileResult apply(const Deployment& d, const std::vector<OwnedSet>& sets, const DeploymentPlan& plan);
   ReconcileResult create_set(const Deployment& d, const ReplicaSet& set);
   ReconcileResult count_collision(const Deployment& d);
-  ReconcileResult change_set(const Deployment& d, const ReplicaSetChange& change);
+  ReconcileResult change_set(const Deployment& d, const ReplicaSet& seen, const ReplicaSetChange& change);
   void event(const Deployment& d, client::EventType type, std::string reason, std::string message) {
     context_.events.record_as("deployment-controller",
                               {client::ref_to(d), type, std::move(reason), std::move(message)});
@@ -99,7 +104,8 @@ ReconcileResult Deployments::create_set(const Deployment& d, const ReplicaSet& s
   return count_collision(d);
 }
 
-ReconcileResult Deployments::change_set(const Deployment& d, const ReplicaSetChange& change) {
+ReconcileResult Deployments::change_set(const Deployment& d, const ReplicaSet& seen,
+                                        const ReplicaSetChange& change) {
   auto body = json::Value::object();
   if (!change.annotations.empty()) {
     json::Value& annotations =
@@ -113,9 +119,7 @@ ReconcileResult Deployments::change_set(const Deployment& d, const ReplicaSetCha
   }
   // The plan is only right for this version. If there is a newer one, the write fails, and a new plan is
   // made.
-  if (const auto cached = sets_.get(d.metadata.namespace_, change.name)) {
-    body["metadata"].set("resourceVersion", cached->metadata.resourceVersion);
-  }
+  body["metadata"].set("resourceVersion", seen.metadata.resourceVersion);
   auto done = context_.client.patch<ReplicaSet>(d.metadata.namespace_, change.name, PatchType::kMerge, body);
   if (!done.ok()) return std::move(done).error();
   if (change.scales()) {
@@ -127,20 +131,32 @@ ReconcileResult Deployments::change_set(const Deployment& d, const ReplicaSetCha
   return Requeue::none();
 }
 
-ReconcileResult Deployments::apply(const Deployment& d, const DeploymentPlan& plan) {
-  const auto revision = d.metadata.annotations.find(std::string(kRevisionAnnotation));
-  if (!plan.revision.empty() &&
-      (revision == d.metadata.annotations.end() || revision->second != plan.revision)) {
-    auto body = json::Value::object();
-    body.set("metadata", json::Value::object())
-        .set("annotations", json::Value::object())
-        .set(kRevisionAnnotation, plan.revision);
-    // As in Kubernetes, the annotation is written through the status subresource. A normal write would
-    // increment the generation.
-    auto done = context_.client.patch<Deployment>(d.metadata.namespace_, d.metadata.name, PatchType::kMerge,
-                                                  body, "status");
-    if (!done.ok()) return std::move(done).error();
-  }
+// Returns the resourceVersion that the Deployment has afterwards.
+api::ApiResult<std::string> Deployments::write_revision(const Deployment& d, const std::string& revision) {
+  const auto known = d.metadata.annotations.find(std::string(kRevisionAnnotation));
+  if (revision.empty() || (known != d.metadata.annotations.end() && known->second == revision))
+    return d.metadata.resourceVersion;
+  auto body = json::Value::object();
+  body["metadata"].set("resourceVersion", d.metadata.resourceVersion);
+  body["metadata"]["annotations"].set(kRevisionAnnotation, revision);
+  // As in Kubernetes, the annotation is written through the status subresource. A normal write would
+  // increment the generation.
+  COX_ASSIGN_OR_RETURN(const json::Value written,
+                       context_.client.patch_json(client::resource_of<Deployment>(), d.metadata.namespace_,
+                                                  d.metadata.name, PatchType::kMerge, body, "status"));
+  return written.get_string_path({"metadata", "resourceVersion"});
+}
+
+ReconcileResult Deployments::apply(const Deployment& d, const std::vector<OwnedSet>& sets,
+                                   const DeploymentPlan& plan) {
+  api::meta::v1::ObjectMeta metadata = d.metadata;
+  COX_ASSIGN_OR_RETURN(metadata.resourceVersion, write_revision(d, plan.revision));
+  // The informer may have newer versions by now, to which the plan does not apply.
+  const auto seen = [&](const std::string& name) -> const ReplicaSet& {
+    return *std::find_if(sets.begin(), sets.end(), [&](const OwnedSet& owned) {
+              return owned.set->metadata.name == name;
+            })->set;
+  };
   Requeue requeue{plan.recheck_ms};
   if (plan.create) {
     auto created = create_set(d, *plan.create);
@@ -150,25 +166,16 @@ ReconcileResult Deployments::apply(const Deployment& d, const DeploymentPlan& pl
   const Turn turn(context_.clock);
   for (const auto& change : plan.changes) {
     if (turn.over()) return Requeue::after(0);
-    auto changed = change_set(d, change);
+    auto changed = change_set(d, seen(change.name), change);
     if (!changed.ok()) return changed;
   }
   for (const auto& name : plan.remove) {
     if (turn.over()) return Requeue::after(0);
-    auto removed = context_.client.remove<ReplicaSet>(d.metadata.namespace_, name);
+    auto removed = remove_if_unchanged(context_.client, seen(name));
     if (!removed.ok() && !client::is_not_found(removed.error())) return std::move(removed).error();
   }
-  if (!(to_json(plan.status) == to_json(d.status))) {
-    auto body = json::Value::object({{"status", to_json(plan.status)}});
-    // The codec omits counts that are zero, so the merge patch must reset them explicitly.
-    for (const char* count :
-         {"replicas", "updatedReplicas", "readyReplicas", "availableReplicas", "unavailableReplicas"}) {
-      if (body["status"].find(count) == nullptr) body["status"].set(count, nullptr);
-    }
-    auto done = context_.client.patch<Deployment>(d.metadata.namespace_, d.metadata.name, PatchType::kMerge,
-                                                  body, "status");
-    if (!done.ok()) return std::move(done).error();
-  }
+  COX_RETURN_IF_ERROR(write_status(context_.client, client::resource_of<Deployment>(), metadata,
+                                   to_json(d.status), to_json(plan.status)));
   return requeue;
 }
 
@@ -182,7 +189,7 @@ ReconcileResult Deployments::reconcile(const std::string& key) {
   std::vector<OwnedSet> owned;
   for (const auto& set : **claimed) owned.push_back({set.get(), digests_.of(set, sets_.size()) == wanted});
   const DeploymentPlan plan = plan_rollout(*d, owned, old_pods_alive(*d, owned), context_.clock.unix_ms());
-  auto result = apply(*d, plan);
+  auto result = apply(*d, owned, plan);
   if (!result.ok()) return ignore_not_found(result.error());
   return result;
 }
