@@ -40,29 +40,21 @@ PodControl::Changes PodControl::create(const client::ObjectRef& owner, int count
   const std::string key = client::object_key(owner.ns, owner.name);
   const Turn turn(tools_.clock);
   expectations_.expect_creations(key, count, tools_.clock.now_ms());
-  const auto leave_rest = [&](int from) {
-    for (int missing = from; missing < count; ++missing) expectations_.creation_observed(key);
-  };
   Changes changes;
-  int& done = changes.count;
-  for (int batch = 1; done < count; batch *= 2) {
-    for (int i = 0; i < batch && done < count; ++i) {
-      auto created = tools_.client.create_json(client::resource_of<PodView>(), owner.ns, pod(done));
-      if (created.ok()) {
-        ++done;
-        event(owner, client::EventType::kNormal, "SuccessfulCreate",
-              "Created pod: " + created->get_string_path({"metadata", "name"}));
-        if (!turn.over()) continue;
-        leave_rest(done);
-        return changes;  // the events of these pods start the next round
-      }
-      leave_rest(done);
-      if (client::is_namespace_terminating(created.error())) return changes;
+  while (changes.count < count) {
+    auto created = tools_.client.create_json(client::resource_of<PodView>(), owner.ns, pod(changes.count));
+    if (!created.ok()) {
+      if (client::is_namespace_terminating(created.error())) break;
       event(owner, client::EventType::kWarning, "FailedCreate", "Error creating: " + created.error().message);
       changes.result = std::move(created).error();
-      return changes;
+      break;
     }
+    ++changes.count;
+    event(owner, client::EventType::kNormal, "SuccessfulCreate",
+          "Created pod: " + created->get_string_path({"metadata", "name"}));
+    if (turn.over()) break;  // the events of these pods start the next round
   }
+  for (int missing = changes.count; missing < count; ++missing) expectations_.creation_observed(key);
   return changes;
 }
 

@@ -39,8 +39,9 @@ class PodControl {
   static constexpr std::int64_t kUnsettledMs = 30'000;
   void forget(const std::string& key) { expectations_.forget(key); }  // call it when the owner is deleted
 
-  // Creates `count` pods from the JSON of a PodTemplateSpec, in slow-start batches of 1, 2, 4 and so on. It
-  // stops at the first error, so that a quota or a bad spec does not cause a thousand refused requests.
+  // Creates `count` pods from the JSON of a PodTemplateSpec, one at a time. Like the slow start of
+  // Kubernetes, it stops at the first error, so that a quota or a bad spec does not cause a thousand refused
+  // requests.
   ReconcileResult create(const client::ObjectRef& owner, json::Value pod_template, int count) {
     const json::Value pod = pod_from_template(owner, std::move(pod_template));
     return create(owner, count, [&](int) { return pod; }).result;

@@ -4,6 +4,7 @@
 #include "api/types/certificates_v1.h"
 #include "libs/common/log/log.h"
 #include "libs/controllers/builder.h"
+#include "libs/controllers/conditions.h"
 #include "services/controller-manager/context.h"
 #include "services/controller-manager/controllers/certificate_signer_plan.h"
 
@@ -11,12 +12,6 @@ namespace coxswain::controllers {
 namespace {
 
 using api::certificates::v1::CertificateSigningRequest;
-
-bool has_condition(const CertificateSigningRequest& request, std::string_view type) {
-  return std::any_of(
-      request.status.conditions.begin(), request.status.conditions.end(),
-      [&](const auto& condition) { return condition.type == type && condition.status == "True"; });
-}
 
 class CertificateSigner {
  public:
@@ -28,8 +23,8 @@ class CertificateSigner {
   ReconcileResult reconcile(const std::string& key) {
     const auto known = requests_.get(key);
     if (!known || !is_built_in_signer(known->spec.signerName) || !known->status.certificate.empty() ||
-        !has_condition(*known, "Approved") || has_condition(*known, "Denied") ||
-        has_condition(*known, "Failed"))
+        !is_true(known->status.conditions, "Approved") || is_true(known->status.conditions, "Denied") ||
+        is_true(known->status.conditions, "Failed"))
       return Requeue::none();
     if (ca_.key_path.empty()) {
       log_warning("an approved request gets no certificate without --cluster-signing-key-file",

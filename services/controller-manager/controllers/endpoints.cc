@@ -294,8 +294,13 @@ ReconcileResult ServiceEndpoints::reconcile(const std::string& key) {
     // selector are kept.
     const auto legacy = endpoints_.get(key);
     if (legacy && legacy->metadata.labels.count(kLegacyManagerLabel)) {
-      auto removed = context_.client.remove<Endpoints>(legacy->metadata.namespace_, legacy->metadata.name);
-      if (!removed.ok() && !client::is_not_found(removed.error())) return std::move(removed).error();
+      // With a precondition on the version, a user could keep the Endpoints by changing them without a pause.
+      client::DeleteOptions options;
+      options.precondition_uid = legacy->metadata.uid;
+      auto removed =
+          context_.client.remove<Endpoints>(legacy->metadata.namespace_, legacy->metadata.name, options);
+      if (!removed.ok() && !client::is_not_found(removed.error()) && !client::is_conflict(removed.error()))
+        return std::move(removed).error();
     }
     return slices_.remove_all(key);
   }
