@@ -4,6 +4,7 @@
 #include <limits>
 #include <optional>
 
+#include "libs/api/rules/sidecar.h"
 #include "libs/common/base/clock.h"
 #include "libs/common/base/strings.h"
 #include "libs/common/base/text_map.h"
@@ -42,7 +43,7 @@ bool is_tracked(const json::Value& pod) {
 std::optional<std::int64_t> end_of_containers(const json::Value& pod, const json::Value& status) {
   TextSet sidecars;  // they terminate after all other containers
   for (const json::Value& container : json::list_at_path(pod, {"spec", "initContainers"}))
-    if (container.get_string("restartPolicy") == "Always") sidecars.insert(container.get_string("name"));
+    if (api::is_sidecar(container)) sidecars.insert(container.get_string("name"));
   std::optional<std::int64_t> last;
   for (const char* list : {"containerStatuses", "initContainerStatuses"}) {
     const bool init = std::string_view(list) == "initContainerStatuses";

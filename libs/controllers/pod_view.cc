@@ -5,6 +5,7 @@
 #include "libs/api/rules/ephemeral_volume.h"
 #include "libs/api/rules/mirror_pod.h"
 #include "libs/api/rules/quota_usage.h"
+#include "libs/api/rules/sidecar.h"
 #include "libs/client/informer.h"
 #include "libs/common/base/clock.h"
 #include "libs/common/base/strings.h"
@@ -85,7 +86,7 @@ void from_json(const json::Value& value, PodView& pod) {
     };
     for (const auto& container : list_at(*spec, "containers")) add_ports(container);
     for (const auto& container : list_at(*spec, "initContainers"))
-      if (container.get_string("restartPolicy") == "Always") add_ports(container);
+      if (api::is_sidecar(container)) add_ports(container);
   }
   const auto* status = value.find("status");
   if (status == nullptr) return;

@@ -1,6 +1,7 @@
 #include "libs/api/rules/pod_amounts.h"
 
 #include "libs/api/rules/pod_sum.h"
+#include "libs/api/rules/sidecar.h"
 #include "libs/common/json/members.h"
 
 namespace coxswain::api {
@@ -73,8 +74,7 @@ Amounts container_amounts(const json::Value& spec, std::string_view list, const 
   for (const json::Value& container : json::list_at(spec, "containers"))
     sum.add_container(needs_of(container, list, statuses));
   for (const json::Value& container : json::list_at(spec, "initContainers"))
-    sum.add_init_container(needs_of(container, list, statuses),
-                           container.get_string("restartPolicy") == "Always");
+    sum.add_init_container(needs_of(container, list, statuses), is_sidecar(container));
   return sum.total().amounts;
 }
 

@@ -7,6 +7,7 @@
 
 #include "libs/api/meta/quantity.h"
 #include "libs/api/rules/pod_sum.h"
+#include "libs/api/rules/sidecar.h"
 
 namespace coxswain::api {
 namespace {
@@ -108,7 +109,7 @@ Resources parse_resources(const std::map<std::string, std::string>& list) {
 }
 
 bool is_sidecar(const core::v1::Container& container) {
-  return container.restartPolicy.value_or("") == "Always";
+  return container.restartPolicy.value_or("") == kSidecarRestartPolicy;
 }
 
 Resources pod_requests(const core::v1::PodSpec& spec) {

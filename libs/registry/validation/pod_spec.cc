@@ -1,6 +1,7 @@
 // Pods and pod templates, part by part, in Kubernetes' order.
 #include <algorithm>
 
+#include "libs/api/rules/sidecar.h"
 #include "libs/common/base/strings.h"
 #include "libs/common/base/text_map.h"
 #include "libs/registry/validation/pod_parts.h"
@@ -79,13 +80,12 @@ void validate_init_containers(const json::Value& spec, const std::string& path, 
   for (const json::Value& container : list_at(spec, "initContainers")) {
     const std::string at = indexed(path + ".initContainers", index++);
     validate_container(container, at, scope, errors);
-    const json::Value* restart = container.find("restartPolicy");
     validate_restart_policy(container, at, errors);
     const std::string name = container.get_string("name");
     if (!name.empty() && !names.insert(name).second) errors.duplicate(at + ".name", name);
     std::set<std::string> host_ports;  // init containers run one by one
     validate_host_ports(container, at, host_ports, errors);
-    if (restart != nullptr && *restart == json::Value("Always")) {
+    if (api::is_sidecar(container)) {
       validate_handlers(container, at, scope, errors);
     } else {
       for (const char* member : {"lifecycle", "livenessProbe", "readinessProbe", "startupProbe"}) {
@@ -348,7 +348,7 @@ std::set<std::string> sidecars_of(const json::Value& pod) {
   const json::Value* spec = object_at(pod, "spec");
   if (spec == nullptr) return names;
   for (const json::Value& container : list_at(*spec, "initContainers")) {
-    if (container.get_string("restartPolicy") == "Always") names.insert(container.get_string("name"));
+    if (api::is_sidecar(container)) names.insert(container.get_string("name"));
   }
   return names;
 }

@@ -5,6 +5,7 @@
 #include <limits>
 
 #include "libs/api/rules/pod_amounts.h"
+#include "libs/api/rules/sidecar.h"
 #include "libs/common/base/clock.h"
 #include "libs/common/json/members.h"
 
@@ -203,7 +204,7 @@ ScaledPod read_scaled_pod(const json::Value& pod) {
   }
   for (const std::string_view list : {"containers", "initContainers"}) {
     for (const json::Value& container : json::list_at_path(pod, {"spec", list})) {
-      if (list == "initContainers" && container.get_string("restartPolicy") != "Always") continue;
+      if (list == "initContainers" && !api::is_sidecar(container)) continue;
       out.containers[container.get_string("name")] =
           requests_in(api::amounts_of(container.find_path({"resources", "requests"})));
     }

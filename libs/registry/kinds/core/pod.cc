@@ -7,6 +7,7 @@
 #include "libs/api/rules/mirror_pod.h"
 #include "libs/api/rules/pod_amounts.h"
 #include "libs/api/rules/qos.h"
+#include "libs/api/rules/sidecar.h"
 #include "libs/common/base/clock.h"
 #include "libs/registry/documents/table.h"
 #include "libs/registry/kinds/core/pod_label_keys.h"
@@ -246,7 +247,7 @@ Counts count(const json::Value& object) {
   Counts counts;
   counts.total = static_cast<std::int64_t>(list_at_path(object, {"spec", "containers"}).size());
   for (const json::Value& container : list_at_path(object, {"spec", "initContainers"}))
-    counts.total += container.get_string("restartPolicy") == "Always" ? 1 : 0;
+    counts.total += api::is_sidecar(container) ? 1 : 0;
   const std::string phase = object.get_string_path({"status", "phase"});
   const std::string why = object.get_string_path({"status", "reason"});
   counts.reason = why.empty() ? phase : why;

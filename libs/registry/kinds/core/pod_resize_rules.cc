@@ -7,6 +7,7 @@
 
 #include "libs/api/rules/pod_amounts.h"
 #include "libs/api/rules/qos.h"
+#include "libs/api/rules/sidecar.h"
 
 namespace coxswain::registry {
 namespace {
@@ -74,7 +75,7 @@ void validate_init_container(const json::Value& old, const json::Value& now, con
   const bool restarts = std::any_of(policies.begin(), policies.end(), [](const json::Value& policy) {
     return policy.get_string("restartPolicy") == "RestartContainer";
   });
-  if (change.any && restarts && now.get_string("restartPolicy") != "Always")
+  if (change.any && restarts && !api::is_sidecar(now))
     errors.forbidden(
         path, "non-sidecar init containers with a resize policy of RestartContainer cannot be resized");
 }
