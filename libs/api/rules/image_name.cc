@@ -160,13 +160,11 @@ const char* image_name_problem(std::string_view reference) {
 }
 
 std::string image_digest(std::string_view reference, const std::vector<std::string>& names) {
-  std::string_view repository = reference.substr(0, reference.find('@'));
-  repository = repository.substr(0, tag_separator(repository));
+  const std::string repository = image_repository(reference);
   std::string first;
   for (const std::string& name : names) {
-    const std::size_t at = name.find('@');
-    if (at == std::string::npos) continue;
-    if (std::string_view(name).substr(0, at) == repository) return name;
+    if (name.find('@') == std::string::npos) continue;
+    if (image_repository(name) == repository) return name;
     if (first.empty()) first = name;
   }
   return first;

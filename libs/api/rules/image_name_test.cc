@@ -115,6 +115,8 @@ TEST_CASE("the digest of an image is chosen by its repository") {
   CHECK(image_digest("r.io:5000/a:7", names) == "r.io:5000/a@sha256:2");
   CHECK(image_digest("r.io:5000/a@sha256:2", names) == "r.io:5000/a@sha256:2");
   CHECK(image_digest("b", names) == "b@sha256:1");
+  CHECK(image_digest("b", {"r.io/a@sha256:2", "docker.io/library/b@sha256:1"}) ==
+        "docker.io/library/b@sha256:1");
   CHECK(image_digest("c:1", names) == "b@sha256:1");
   CHECK(image_digest("a:1", {"a:1"}).empty());
 }
