@@ -8,7 +8,7 @@
 #include <string_view>
 #include <utility>
 
-#include "libs/common/tls/peer_limits.h"
+#include "libs/common/tls/context.h"
 #include "libs/http/token.h"
 
 // Debian's libcurl brings GnuTLS along for LDAP and RTMP, which no client here may use. With this function,
@@ -32,18 +32,8 @@ void set_blob(CURL* handle, CURLoption option, const std::string& pem) {
 }
 
 bool subject_has(X509* certificate, int nid, const std::string& wanted) {
-  X509_NAME* name = X509_get_subject_name(certificate);
-  for (int at = X509_NAME_get_index_by_NID(name, nid, -1); at >= 0;
-       at = X509_NAME_get_index_by_NID(name, nid, at)) {
-    unsigned char* text = nullptr;
-    const int size = ASN1_STRING_to_UTF8(&text, X509_NAME_ENTRY_get_data(X509_NAME_get_entry(name, at)));
-    if (size < 0) continue;
-    const bool same =
-        std::string_view(reinterpret_cast<char*>(text), static_cast<std::size_t>(size)) == wanted;
-    OPENSSL_free(text);
-    if (same) return true;
-  }
-  return false;
+  const std::vector<std::string> names = tls::subject_names(certificate, nid);
+  return std::find(names.begin(), names.end(), wanted) != names.end();
 }
 
 // Runs OpenSSL's checks of the server's certificate, then checks the subject. Returns 1 if it is trusted.
@@ -62,13 +52,11 @@ int verify_server(X509_STORE_CTX* store, void* user) {
 
 CURLcode on_tls_context(CURL*, void* context, void* user) {
   auto* const tls_context = static_cast<SSL_CTX*>(context);
-  if (!tls::limit_peers(tls_context)) return CURLE_OUT_OF_MEMORY;      // the server may be an untrusted pod
-  SSL_CTX_set_mode(tls_context, SSL_MODE_ACCEPT_MOVING_WRITE_BUFFER);  // tunnels append data before a retry
-  SSL_CTX_set_mode(tls_context, SSL_MODE_RELEASE_BUFFERS);  // most connections are watches that wait
+  if (!tls::harden(tls_context)) return CURLE_OUT_OF_MEMORY;  // the server may be an untrusted pod
+  SSL_CTX_set_mode(tls_context, SSL_MODE_RELEASE_BUFFERS);    // most connections are watches that wait
   if (static_cast<const ClientOptions*>(user)->server_common_name.empty()) return CURLE_OK;
+  // A kept connection may outlive `user`. That is safe, because harden() forbids a second handshake.
   SSL_CTX_set_cert_verify_callback(tls_context, verify_server, user);
-  // A kept connection may outlive its client and `user`, so the server must not start a new handshake.
-  SSL_CTX_set_options(tls_context, SSL_OP_NO_RENEGOTIATION);
   return CURLE_OK;
 }
 

@@ -29,19 +29,25 @@ bool limit_algorithms(SSL_CTX* context) {
 
 }  // namespace
 
+bool harden(SSL_CTX* context) {
+  SSL_CTX_set_mode(context, SSL_MODE_ACCEPT_MOVING_WRITE_BUFFER);  // callers append data before a retry
+  SSL_CTX_set_options(context, SSL_OP_NO_RENEGOTIATION | SSL_OP_NO_COMPRESSION);
+  return SSL_CTX_set_min_proto_version(context, TLS1_2_VERSION) == 1 && limit_peers(context);
+}
+
 Result<Context> make_context(Role role) {
   ERR_clear_error();
   const SSL_METHOD* method = role == Role::kServer   ? TLS_server_method()
                              : role == Role::kClient ? TLS_client_method()
                                                      : TLS_method();
   Context context(SSL_CTX_new(method), &SSL_CTX_free);
-  if (context == nullptr || !limit_peers(context.get()) ||
+  if (context == nullptr || !harden(context.get()) ||
       (role != Role::kClient && !limit_algorithms(context.get())))
     return make_error(ErrorCode::kInternal, "TLS: " + openssl_error());
-  SSL_CTX_set_min_proto_version(context.get(), role == Role::kMember ? TLS1_3_VERSION : TLS1_2_VERSION);
-  SSL_CTX_set_mode(context.get(), SSL_MODE_ENABLE_PARTIAL_WRITE | SSL_MODE_ACCEPT_MOVING_WRITE_BUFFER);
+  if (role == Role::kMember) SSL_CTX_set_min_proto_version(context.get(), TLS1_3_VERSION);
+  SSL_CTX_set_mode(context.get(), SSL_MODE_ENABLE_PARTIAL_WRITE);
   // A ticket would let a client come back without its certificate being checked.
-  SSL_CTX_set_options(context.get(), SSL_OP_NO_RENEGOTIATION | SSL_OP_NO_COMPRESSION | SSL_OP_NO_TICKET);
+  SSL_CTX_set_options(context.get(), SSL_OP_NO_TICKET);
   SSL_CTX_set_session_cache_mode(context.get(), SSL_SESS_CACHE_OFF);
   SSL_CTX_set_num_tickets(context.get(), 0);
   if (role == Role::kClient) SSL_CTX_set_verify(context.get(), SSL_VERIFY_PEER, nullptr);

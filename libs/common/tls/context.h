@@ -24,6 +24,10 @@ enum class Role {
 // handshake.
 Result<Context> make_context(Role role);
 
+// Applies the rules that all roles share to a context that a library has created, such as libcurl. It leaves
+// the verification of certificates to that library. Returns false if OpenSSL fails.
+bool harden(ssl_ctx_st* context);
+
 // PEM files. The error names the file, and says what is wrong with it.
 Result<void> use_certificate(ssl_ctx_st* context, const std::string& certificate_path,
                              const std::string& key_path);
