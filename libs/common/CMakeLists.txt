@@ -5,7 +5,7 @@ coxswain_folder(flags flags DEPS cox_base TEST flags_test)
 coxswain_library(metrics SRCS metrics/metrics.cc)
 coxswain_library(log SRCS log/log.cc log/contain.cc DEPS cox_base PRIVATE_DEPS fmt::fmt)
 
-coxswain_library(threads SRCS threads/byte_queue.cc threads/stream_threads.cc DEPS cox_files PRIVATE_DEPS cox_log)
+coxswain_library(threads SRCS threads/byte_queue.cc threads/lanes.cc threads/stream_threads.cc DEPS cox_files PRIVATE_DEPS cox_log)
 
 coxswain_library(memory SRCS memory/block_cache.cc memory/fast_allocation.cc)
 if(CMAKE_BUILD_TYPE STREQUAL Release AND NOT COXSWAIN_SANITIZE AND NOT COXSWAIN_FUZZ)
@@ -18,7 +18,7 @@ coxswain_test(memory_test SRCS memory/memory_test.cc DEPS cox_memory)
 coxswain_library(files SRCS files/control_groups.cc files/descriptor.cc files/disk_use.cc files/mounts.cc files/owner.cc files/remove_tree.cc files/whole_file.cc DEPS cox_base)
 coxswain_test(files_test SRCS files/files_test.cc DEPS cox_files)
 
-coxswain_test(common_test SRCS base/base_test.cc base/crash_test.cc base/own_addresses_test.cc base/passed_sockets_test.cc json/compact_text_test.cc json/json_test.cc json/projection_test.cc metrics/metrics_test.cc threads/byte_queue_test.cc threads/stream_threads_test.cc
+coxswain_test(common_test SRCS base/base_test.cc base/crash_test.cc base/own_addresses_test.cc base/passed_sockets_test.cc json/compact_text_test.cc json/json_test.cc json/projection_test.cc metrics/metrics_test.cc threads/byte_queue_test.cc threads/lanes_test.cc threads/stream_threads_test.cc
               DEPS cox_base cox_json cox_metrics cox_threads)
 
 add_subdirectory(pki)

@@ -6,9 +6,9 @@
 #include <mutex>
 #include <string>
 
+#include "libs/common/threads/lanes.h"
 #include "services/kubelet/core/container_spec.h"
 #include "services/kubelet/core/plan.h"
-#include "services/kubelet/pods/lanes.h"
 #include "services/kubelet/pods/node_room.h"
 #include "services/kubelet/pods/options.h"
 #include "services/kubelet/pods/pod_api.h"

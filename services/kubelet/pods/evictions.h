@@ -14,9 +14,9 @@
 #include <string>
 #include <vector>
 
+#include "libs/common/threads/lanes.h"
 #include "services/kubelet/core/eviction.h"
 #include "services/kubelet/pods/footprint.h"
-#include "services/kubelet/pods/lanes.h"
 #include "services/kubelet/pods/options.h"
 #include "services/kubelet/pods/pod_entries.h"
 #include "services/kubelet/volumes/volume_manager.h"

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "libs/common/base/clock.h"
-#include "services/kubelet/pods/lanes.h"
+#include "libs/common/threads/lanes.h"
 #include "services/kubelet/pods/pod_api.h"
 #include "services/kubelet/pods/pod_entries.h"
 #include "services/kubelet/pods/pull_records.h"

@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "services/kubelet/pods/lanes.h"
+#include "libs/common/threads/lanes.h"
 #include "services/kubelet/pods/options.h"
 #include "services/kubelet/pods/pod_entries.h"
 #include "services/kubelet/pods/runtime_health.h"

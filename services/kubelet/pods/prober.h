@@ -10,9 +10,9 @@
 #include <thread>
 #include <vector>
 
+#include "libs/common/threads/lanes.h"
 #include "libs/controllers/work_queue.h"
 #include "services/kubelet/core/probe_counter.h"
-#include "services/kubelet/pods/lanes.h"
 #include "services/kubelet/runtime/runtime.h"
 
 namespace coxswain::kubelet {

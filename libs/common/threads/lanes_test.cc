@@ -1,11 +1,11 @@
-#include "services/kubelet/pods/lanes.h"
+#include "libs/common/threads/lanes.h"
 
 #include <catch2/catch.hpp>
 
 #include <atomic>
 #include <chrono>
 
-using namespace coxswain::kubelet;
+using namespace coxswain;
 
 namespace {
 

@@ -1,4 +1,4 @@
-#include "services/kubelet/pods/lanes.h"
+#include "libs/common/threads/lanes.h"
 
 #include <algorithm>
 #include <chrono>
@@ -10,7 +10,7 @@
 #include "libs/common/base/sleep.h"
 #include "libs/common/log/contain.h"
 
-namespace coxswain::kubelet {
+namespace coxswain {
 namespace {
 
 constexpr auto kIdleTime = std::chrono::seconds(10);  // an idle thread ends after this time
@@ -133,4 +133,4 @@ void Lanes::stop() {
   join_ended(lock);
 }
 
-}  // namespace coxswain::kubelet
+}  // namespace coxswain

@@ -1,6 +1,6 @@
-// Threads for tasks that block: probes, hooks and image pulls. Each pod has its own lane, which runs a few
-// tasks at a time and queues the rest. So no pod waits for the tasks of another pod, however long they take,
-// and the number of pods bounds the number of threads.
+// Threads for tasks that block. Each lane runs a few tasks at a time and queues the rest. So no lane waits
+// for another one, and the number of lanes bounds the number of threads. The kubelet gives each pod its own
+// lanes for probes, hooks and image pulls.
 #pragma once
 
 #include <condition_variable>
@@ -15,7 +15,7 @@
 #include <string>
 #include <thread>
 
-namespace coxswain::kubelet {
+namespace coxswain {
 
 // Thread-safe.
 class Lanes {
@@ -69,4 +69,4 @@ class Lanes {
   bool stopping_ = false;
 };
 
-}  // namespace coxswain::kubelet
+}  // namespace coxswain
