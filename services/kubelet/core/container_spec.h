@@ -56,9 +56,6 @@ ProgramSize program_size(const std::vector<std::string>& env, const std::vector<
 ProgramSize program_size(const ContainerSpec& spec);
 ProgramSize program_size(const SandboxSpec& spec);
 Result<void> check_size(const ProgramSize& size);  // `size` is the total of a pod
-// Docker splits all variables again for each variable of the image, and cannot be interrupted meanwhile.
-Result<void> check_variable_count(const std::vector<std::string>& of_image,
-                                  const std::vector<std::string>& of_container);
 
 std::string pod_hostname(const v1::Pod& pod);
 bool privileged(const v1::Container& container);

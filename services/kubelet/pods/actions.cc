@@ -349,7 +349,7 @@ Result<ContainerSpec> PodActions::make_spec(PodEntry& entry, const v1::Container
   entry.programs.erase(c.name);
   for (const auto& [name, size] : entry.programs) request.other_programs.add(size);
   COX_ASSIGN_OR_RETURN(ContainerSpec spec, container_spec(request));
-  if (image) COX_RETURN_IF_ERROR(check_variable_count(image->env, spec.env));
+  if (image) COX_RETURN_IF_ERROR(runtime_.check_container(spec, *image));
   spec.image = entry.image_ids[c.name];
   own.add(program_size(spec));
   entry.programs[c.name] = own;

@@ -315,16 +315,13 @@ TEST_CASE("hostile pods: a sandbox that cannot start is tried less and less ofte
   CHECK(node.eventually([&] { return node.ready(); }, 2'000));
 }
 
-TEST_CASE("hostile pods: Docker need not merge thousands of variables of an image") {
-  const auto [count, value, runs] = GENERATE(table<std::size_t, std::string, bool>(
-      {{1'000, std::string(500, 'x'), true}, {1'000, std::string(500, '='), false}, {20'000, "", false}}));
+TEST_CASE("hostile pods: a container that exceeds a limit of the runtime is not created") {
   Node node;
-  node.runtime.image_env.assign(count, "A=" + value);
+  node.runtime.refuses_containers = true;
   node.run(pod_from(simple()));
-  REQUIRE(node.eventually([&] {
-    return node.ready() || node.cluster.all_events().find("too long to merge") != std::string::npos;
-  }));
-  CHECK(node.runtime.id_of("c").empty() == !runs);
+  REQUIRE(node.eventually(
+      [&] { return node.cluster.all_events().find("the container is refused") != std::string::npos; }));
+  CHECK(node.runtime.id_of("c").empty());
 }
 
 TEST_CASE("hostile pods: a pod without a sandbox does not show the address that another pod may get") {

@@ -51,6 +51,10 @@ struct WatchedRuntime : FakeRuntime {
     if (before_signal) before_signal();
     return FakeRuntime::kill(id);
   }
+  Result<void> check_container(const ContainerSpec&, const ImageInfo&) const override {
+    if (refuses_containers) return make_error(ErrorCode::kInvalidArgument, "the container is refused");
+    return {};
+  }
   Result<void> start(const std::string& id) override {
     if (before_start) before_start(name(id));
     if (refuses_starts) return make_error(ErrorCode::kInvalidArgument, "the start is refused");
@@ -73,6 +77,7 @@ struct WatchedRuntime : FakeRuntime {
     const auto seen = FakeRuntime::inspect(id);
     return seen.ok() ? seen->name : "";
   }
+  std::atomic<bool> refuses_containers = false;
   std::atomic<bool> refuses_starts = false;
   std::chrono::milliseconds list_takes{0};
   std::function<void()> before_signal;

@@ -56,7 +56,8 @@ struct ImageInfo {
   std::vector<std::string> names;
   std::int64_t size_bytes = 0;
   std::string user;  // the image's USER; images() does not set it
-  // The settings that each container of the image inherits. Only Docker's find_image() sets them.
+  // The settings that each container of the image inherits. find_image() sets them if the runtime reports
+  // them.
   std::vector<std::string> env{}, command{};
   std::vector<std::string> other_settings{};  // the texts of its labels, exposed ports and so on
 };
@@ -95,6 +96,8 @@ class Runtime {
   virtual Result<void> remove_sandbox(const std::string& id) = 0;  // stops it first; ok when absent
 
   // --- Containers ---------------------------------------------------------------------------------------
+  // Refuses a container that exceeds a limit of this runtime. Call it before create(). It does no I/O.
+  virtual Result<void> check_container(const ContainerSpec&, const ImageInfo&) const { return {}; }
   // Creates a container in a running sandbox and returns its id. If the container exists, returns the
   // existing id.
   virtual Result<std::string> create(const ContainerSpec& spec) = 0;

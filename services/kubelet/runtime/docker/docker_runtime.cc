@@ -28,6 +28,7 @@
 #include "services/kubelet/runtime/docker/network_turns.h"
 #include "services/kubelet/runtime/docker/open_commands.h"
 #include "services/kubelet/runtime/docker/user_cover.h"
+#include "services/kubelet/runtime/docker/variable_count.h"
 #include "services/kubelet/runtime/host/end_process.h"
 #include "services/kubelet/runtime/host/image_mount.h"
 #include "services/kubelet/runtime/host/own_memory.h"
@@ -170,6 +171,10 @@ class DockerRuntime : public Runtime {
   Result<void> remove_sandbox(const std::string& id) override {
     COX_RETURN_IF_ERROR(stop_sandbox(id));
     return remove(id);
+  }
+
+  Result<void> check_container(const ContainerSpec& spec, const ImageInfo& image) const override {
+    return check_variable_count(image.env, spec.env);
   }
 
   Result<std::string> create(const ContainerSpec& spec) override {
