@@ -8,10 +8,31 @@
 #include <set>
 #include <string>
 #include <thread>
+#include <utility>
 #include <vector>
 
 namespace coxswain::kubelet {
 namespace {
+
+// Sends its whole input at once, and collects the output.
+class RecordingClient : public ProcessStreams {
+ public:
+  explicit RecordingClient(std::string input)
+      : wanted_{.input = !input.empty(), .output = true}, input_(std::move(input)) {}
+  const Wanted& wanted() const override { return wanted_; }
+  int fd() const override { return -1; }
+  Input take() override { return {.bytes = std::exchange(input_, ""), .ended = true}; }
+  bool gone() const override { return false; }
+  bool give(Output, std::string_view bytes) override {
+    output += bytes;
+    return true;
+  }
+  std::string output;
+
+ private:
+  const Wanted wanted_;
+  std::string input_;
+};
 
 class RuntimeContract {
  public:
@@ -31,6 +52,7 @@ class RuntimeContract {
     containers_outlive_their_sandbox();
     logs();
     exec();
+    streams();
     events();
     images();
     CHECK(runtime_.remove_sandbox(sandbox_id_).ok());
@@ -310,6 +332,16 @@ class RuntimeContract {
     CHECK(runtime_.kill(id).ok());
     ended(id);
     CHECK(runtime_.exec(id, {"true"}, 1000).error().code == ErrorCode::kConflict);
+    CHECK(runtime_.remove(id).ok());
+  }
+
+  void streams() {
+    const std::string id = run("streams", "sleep 1000");
+    RecordingClient reader(""), writer("some input\n");
+    CHECK(runtime_.exec(id, {"sh", "-c", "echo hello; exit 5"}, reader).value_or(-1) == 5);
+    CHECK(reader.output == "hello\n");
+    CHECK(runtime_.exec(id, {"cat"}, writer).value_or(-1) == 0);
+    CHECK(writer.output == "some input\n");
     CHECK(runtime_.remove(id).ok());
   }
 

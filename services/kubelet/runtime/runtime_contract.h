@@ -8,7 +8,8 @@
 
 namespace coxswain::kubelet {
 
-// Reports failures to Catch2. `image` holds sh, sleep and true, and is present. Sandboxes can get addresses.
+// Reports failures to Catch2. `image` holds cat, sh, sleep and true, and is present. Sandboxes can get
+// addresses.
 void check_runtime_contract(Runtime& runtime, const std::string& image);
 
 }  // namespace coxswain::kubelet

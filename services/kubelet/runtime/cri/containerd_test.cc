@@ -42,7 +42,7 @@ struct CriNode {
     must(must(make_cri_bridge(socket, home + "/cni"))->make({"cox0", "10.251.7.0/24", "10.251.7.1"}));
     if (must(runtime->find_image(kBusybox))) return;
     std::string layer = tar_entry("bin/", "", 0755, '5') + tar_entry("tmp/", "", 01777, '5');
-    for (const char* name : {"bin/sh", "bin/sleep", "bin/true"})
+    for (const char* name : {"bin/cat", "bin/sh", "bin/sleep", "bin/true"})
       layer += tar_entry(name, must(read_file("/bin/busybox")), 0755);
     layer += tar_entry("etc/passwd", "root:x:0:0::/:/bin/sh\n", 0644) +
              tar_entry("etc/group", "disk:x:6:root\nstaff:x:50:\n", 0644);
