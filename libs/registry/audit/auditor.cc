@@ -7,6 +7,7 @@
 #include "libs/common/log/log.h"
 #include "libs/common/metrics/metrics.h"
 #include "libs/registry/documents/incoming_object.h"
+#include "libs/registry/subresources/subresource.h"
 
 namespace coxswain::registry {
 namespace {
@@ -42,10 +43,7 @@ void complete_text(AuditEvent& event) {
 // A connection to a pod may begin with a GET.
 AuditClass audit_class_of(const Access& access) {
   const bool reads = access.verb == "get" || access.verb == "list" || access.verb == "watch";
-  const std::string_view part = access.subresource;
-  return reads && part != "exec" && part != "attach" && part != "portforward" && part != "proxy"
-             ? AuditClass::kRead
-             : AuditClass::kChange;
+  return reads && !is_connection_name(access.subresource) ? AuditClass::kRead : AuditClass::kChange;
 }
 
 Auditor::Auditor(AuditSettings given)

@@ -20,7 +20,7 @@ namespace {
 
 namespace schema = api::schema;
 
-bool connects(const Call& call) { return call.subresource->leaves_http || call.subresource->is_proxy; }
+bool connects(const Call& call) { return call.subresource->connects(); }
 
 bool is_option(const schema::Field& field) { return field.name != "kind" && field.name != "apiVersion"; }
 

@@ -3,14 +3,11 @@
 #include <algorithm>
 
 #include "libs/api/rules/go_numbers.h"
+#include "libs/registry/subresources/subresource.h"
 
 namespace coxswain::registry {
 
-bool is_long_running(const RequestInfo& info) {
-  for (const std::string_view stream : {"attach", "exec", "log", "portforward", "proxy"})
-    if (info.subresource == stream) return true;
-  return false;
-}
+bool is_long_running(const RequestInfo& info) { return is_long_running_name(info.subresource); }
 
 std::optional<std::int64_t> time_left_ms(const Call& call) {
   if (call.info.verb == "watch" || is_long_running(call.info)) return std::nullopt;

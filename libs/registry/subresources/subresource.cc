@@ -8,14 +8,34 @@ namespace coxswain::registry {
 #include "lists/registry_subresources.inc"
 #undef COXSWAIN_LISTED
 
-const Subresource* find_subresource(std::string_view resource, std::string_view name) {
+namespace {
+
+const std::vector<Subresource>& all_subresources() {
 #define COXSWAIN_LISTED(subresource) subresource(),
   static const std::vector<Subresource> all = {
 #include "lists/registry_subresources.inc"
   };
 #undef COXSWAIN_LISTED
+  return all;
+}
+
+}  // namespace
+
+bool is_connection_name(std::string_view name) {
+  return !name.empty() && std::ranges::any_of(all_subresources(), [&](const Subresource& one) {
+    return one.connects() && one.name == name;
+  });
+}
+
+bool is_long_running_name(std::string_view name) {
+  return !name.empty() && std::ranges::any_of(all_subresources(), [&](const Subresource& one) {
+    return (one.streams || one.connects()) && one.name == name;
+  });
+}
+
+const Subresource* find_subresource(std::string_view resource, std::string_view name) {
   const Subresource* shared = nullptr;
-  for (const Subresource& one : all) {
+  for (const Subresource& one : all_subresources()) {
     if (one.name != name) continue;
     if (one.resource == resource) return &one;
     if (one.resource.empty()) shared = &one;

@@ -49,10 +49,17 @@ struct Subresource {
   std::span<const api::schema::PrinterColumn> columns{};
   // Sets the defaults of a `create` body, so that admission sees the values that take effect.
   void (*default_body)(json::Value& body) = nullptr;
+
+  bool connects() const { return leaves_http || is_proxy; }
 };
 
 // Returns null if there is no such subresource.
 const Subresource* find_subresource(std::string_view resource, std::string_view name);
+
+// As in Kubernetes, these decide by the name alone. So they also apply to refused requests, and to the
+// subresources of APIServices.
+bool is_connection_name(std::string_view name);
+bool is_long_running_name(std::string_view name);  // a connection or a stream
 
 // Returns null if the subresource does not have this verb.
 Call::Handler find_handler(const Subresource& subresource, std::string_view verb);

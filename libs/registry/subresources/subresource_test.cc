@@ -59,3 +59,11 @@ TEST_CASE("a review cannot be shown as a table") {
   CHECK_THAT(review(table + ",application/json")->body(),
              Catch::Contains(R"("kind":"SelfSubjectAccessReview")"));
 }
+
+TEST_CASE("the declarations of subresources say which requests are long-running") {
+  for (const std::string name : {"attach", "exec", "log", "portforward", "proxy"}) {
+    CHECK(is_long_running_name(name));
+    CHECK(is_connection_name(name) == (name != "log"));
+  }
+  for (const char* name : {"", "status", "binding", "unknown"}) CHECK_FALSE(is_long_running_name(name));
+}

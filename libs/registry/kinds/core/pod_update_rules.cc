@@ -262,30 +262,6 @@ void validate_pod_update(const json::Value& old_spec, const json::Value& spec, F
   errors.forbidden("spec", kUpdatable);
 }
 
-void validate_ephemeral_containers_update(const json::Value& old_spec, const json::Value& spec,
-                                          FieldErrors& errors) {
-  const std::string path = "spec.ephemeralContainers";
-  TextMap<const json::Value*> now;  // a patch may reorder the containers
-  for (const json::Value& container : list_at(spec, "ephemeralContainers"))
-    now[container.get_string("name")] = &container;
-  for (const json::Value& old : list_at(old_spec, "ephemeralContainers")) {
-    const std::string name = old.get_string("name");
-    const auto found = now.find(name);
-    if (found == now.end()) {
-      errors.forbidden(path, "existing ephemeral containers " + json::write(name) + " may not be removed\n");
-    } else if (!(*found->second == old)) {
-      errors.forbidden(path, "existing ephemeral containers " + json::write(name) + " may not be changed\n");
-    }
-    now.erase(name);
-  }
-  std::size_t index = 0;
-  for (const json::Value& container : list_at(spec, "ephemeralContainers")) {
-    if (now.contains(container.get_string("name")))
-      validate_new_container(container, indexed(path, index), errors);
-    ++index;
-  }
-}
-
 void validate_pod_status(const json::Value& old, const json::Value& pod, FieldErrors& errors) {
   const json::Value* status = object_at(pod, "status");
   if (status == nullptr) return;

@@ -1,4 +1,4 @@
-// Validates updates of a pod: its spec, its ephemeral containers, and its status.
+// Validates updates of a pod: its spec and its status.
 #pragma once
 
 #include "libs/registry/validation/field_errors.h"
@@ -6,9 +6,6 @@
 namespace coxswain::registry {
 
 void validate_pod_update(const json::Value& old_spec, const json::Value& spec, FieldErrors& errors);
-// Validates an update through the subresource ephemeralcontainers, which may only add containers.
-void validate_ephemeral_containers_update(const json::Value& old_spec, const json::Value& spec,
-                                          FieldErrors& errors);
 void validate_pod_status(const json::Value& old, const json::Value& pod, FieldErrors& errors);
 
 }  // namespace coxswain::registry
