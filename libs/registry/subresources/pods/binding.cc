@@ -73,6 +73,7 @@ std::string why_not(const json::Value& binding, const json::Value& pod, const st
 api::ApiResult<void> decode(Attempt& attempt) {
   COX_ASSIGN_OR_RETURN(const json::Value binding, read_binding(attempt));
   COX_RETURN_IF_ERROR(read_old(attempt));
+  COX_RETURN_IF_ERROR(check_revision(attempt, binding));
   const std::string& name = attempt.operation.name;
   if (const std::string why = why_not(binding, attempt.old, name); !why.empty())
     return api::conflict({"", "pods/binding"}, name, why);

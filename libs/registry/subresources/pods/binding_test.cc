@@ -54,3 +54,15 @@ TEST_CASE("an object of the maximum size for users can still be deleted and get 
   cluster.json("DELETE", kPods + "/p", 200, R"({"gracePeriodSeconds":30})");
   CHECK(cluster.json("GET", kPods + "/p", 200).find_path({"metadata", "deletionTimestamp"}) != nullptr);
 }
+
+TEST_CASE("the resourceVersion of a binding is a precondition") {
+  Cluster cluster;
+  const json::Value pod = cluster.json(
+      "POST", kPods, 201, R"({"metadata":{"name":"p"},"spec":{"containers":[{"name":"c","image":"i"}]}})");
+  const auto binding = [](const std::string& version) {
+    return R"({"target":{"name":"n"},"metadata":{"resourceVersion":")" + version + "\"}}";
+  };
+  cluster.json("POST", kPods + "/p/binding", 409, binding("1"));
+  cluster.json("POST", kPods + "/p/binding", 201,
+               binding(pod.get_string_path({"metadata", "resourceVersion"})));
+}
