@@ -89,7 +89,7 @@ bool may(const Call& call, const UserInfo& user, const Access& access) {
   WebhookDecision said;
   const Permission found = permission(call, user, access, {}, said);
   if (found != Permission::kIfRelated) return found == Permission::kAllowed;
-  return core.node_relations->find(*core.catalogue.get(), *node_of(user), access);
+  return core.node_relations->find(*call.catalogue, *node_of(user), access);
 }
 
 api::ApiResult<void> authorize(Call& call, const http::Request& head) {

@@ -56,9 +56,31 @@ void report_lack_of_memory(const CallPtr& call, Call::Handler go_on) {
   }
 }
 
+// If a step for the headers has left a review open, the chain begins again with the webhook's answer.
+void ask_authorization_webhook(const CallPtr& call, Call::Handler go_on) {
+  if (!has_open_review(*call)) return go_on(call);
+  send_open_review(call, [call] { pass_again(*call, std::make_shared<Call>(call->core)); });
+}
+
+// Requests such as /healthz and discovery go straight to their handler.
+void only_for_resources(const CallPtr& call, Call::Handler go_on) {
+  if (!call->info.is_resource) return call->handler(call);
+  go_on(call);
+}
+
 constexpr BodyStep kBodySteps[] = {
-    when_fresh, when_related,         with_current_definition, at_once<open_web_socket>,
-    take_turn,  at_once<unpack_body>, report_lack_of_memory,   admit_request};
+    when_seated,                // priority.h
+    ask_authorization_webhook,  // webhook_reviews.h
+    only_for_resources,         // above
+    when_fresh,                 // freshness.h
+    when_related,               // authorization.h
+    with_current_definition,    // definition.h
+    at_once<open_web_socket>,   // web_socket.h
+    take_turn,                  // fairness.h
+    at_once<unpack_body>,       // body.h
+    report_lack_of_memory,      // above
+    admit_request,              // admit_request.h
+};
 
 template <std::size_t kFirst>
 void pass_body_steps(const CallPtr& call) {
@@ -66,13 +88,6 @@ void pass_body_steps(const CallPtr& call) {
     kBodySteps[kFirst](call, pass_body_steps<kFirst + 1>);
   else
     call->handler(call);
-}
-
-void dispatch(const CallPtr& call) {
-  if (has_open_review(*call))
-    return send_open_review(call, [call] { pass_again(*call, std::make_shared<Call>(call->core)); });
-  if (!call->info.is_resource) return call->handler(call);
-  pass_body_steps<0>(call);
 }
 
 }  // namespace
@@ -91,7 +106,7 @@ api::ApiResult<void> pass_head(Call& call, const http::Request& head) {
   return passed;
 }
 
-void pass_body(const CallPtr& call) { when_seated(call, dispatch); }
+void pass_body(const CallPtr& call) { pass_body_steps<0>(call); }
 
 void pass_again(const Call& call, const CallPtr& again) {
   leave_seats(call);

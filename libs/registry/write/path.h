@@ -17,7 +17,7 @@
 // another client has changed the object meanwhile, all steps run again with the new object. When an admission
 // plugin has asked a question, they run again with the answer. No thread waits for either.
 //
-// Only old events are deleted without these steps (system/event_expiry.h).
+// libs/registry/README.md lists the few changes that skip these steps.
 #pragma once
 
 #include <functional>
