@@ -37,8 +37,8 @@ constexpr int kMovedTimeouts = 15;     // the wait for an answer at this member'
 constexpr int kOwnTimeouts = 2;        // the wait of a member that cannot reach its own address
 constexpr int kListeningTimeouts = 2;  // see listen_for_others()
 
-// system_random() keeps numbers in memory, so it would repeat them after a snapshot of the machine. The time
-// helps if the kernel has not noticed the snapshot either.
+// system_random() keeps numbers in memory, so it would repeat them after the machine is restored from a
+// memory snapshot. The time helps if the kernel has not noticed the snapshot either.
 std::uint64_t fresh_random() {
   std::uint64_t number = 0;
   COX_CHECK(getrandom(&number, sizeof number, 0) == sizeof number);
@@ -63,7 +63,7 @@ struct TwoLocks : FileLock {
 };
 
 // Locks the directory for this process. Its name is locked, too: if the directory is moved away while this
-// process runs, nothing may be restored to its place, because this process would write there.
+// process runs, nothing may be restored to its old path, because this process would write there.
 Result<std::unique_ptr<FileLock>> lock_directory(Env& env, const std::string& dir) {
   auto locks = std::make_unique<TwoLocks>();
   COX_ASSIGN_OR_RETURN(locks->name, env.lock(lock_beside(dir)));
@@ -122,7 +122,7 @@ Result<std::unique_ptr<Store>> open_and_trim(ReplicaOptions replica) {
 // Records that the store has started with this log and this state.
 void note_accepted(Env& env, const std::string& dir, Starts& starts) {
   starts.note_log();
-  (void)tie_log_to_store(env, dir);  // if the disk is full, a later start retries
+  (void)tie_log_to_store(env, dir);  // if the disk is full, the next startup retries
   remove_uncut_state(dir + "/state");
 }
 
@@ -249,7 +249,7 @@ std::map<raft::MemberId, PeerAddress> addresses(const std::vector<MemberRecord>&
   return out;
 }
 
-// A restored directory has a state before its first start.
+// A restored directory already has a state when its member first starts.
 bool may_have_data(const LocalStoreOptions& options, const OwnLife& life) {
   Env& env = options.env != nullptr ? *options.env : posix_env();
   const auto state = env.list(options.dir + "/state");

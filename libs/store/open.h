@@ -28,12 +28,13 @@ struct StoreLimits {
   std::size_t history_events = 32768;     // committed events kept in memory for watchers
   std::size_t history_bytes = 16u << 20;  // the memory of these events, excluding current values
   // Superseded versions are kept at least this long, at most twice as long; 0: until compact(). When they
-  // take too much of the disk, the oldest ones go earlier.
+  // take too much of the disk, the oldest ones are compacted earlier.
   std::int64_t retention_ms = 5 * 60 * 1000;
   // Writes that add data are refused (kResourceExhausted) when the keys and values take more memory than
   // this. 0: a third of what this process may use.
   std::uint64_t max_data_bytes = 0;
-  // The same for the store's files. 0: refused when the free space is less than twice the size of the data.
+  // The limit on the size of the store's files. 0: writes that add data are refused when the free space is
+  // less than twice the size of the data.
   std::uint64_t max_disk_bytes = 0;
   // These keys may still be created when other writes that add data are refused: a cluster that cannot renew
   // its leases cannot delete anything either. See weigh() in replica/room.h for patterns of keys.
@@ -46,7 +47,7 @@ struct MemoryStoreOptions {
 };
 
 struct LocalStoreOptions {
-  std::string dir;  // made (0700) when missing; its parent must exist; one process at a time
+  std::string dir;  // created (0700) when missing; its parent must exist; one process at a time
   StoreLimits limits;
   Clock* clock = nullptr;                        // not owned; null: system_clock()
   Env* env = nullptr;                            // not owned; null: the real operating system
@@ -85,8 +86,8 @@ struct GroupStoreOptions {
   std::string certificate_path;
   std::string key_path;
   std::int64_t election_timeout_ms = 1000;
-  // A first member without data waits until all other first members have answered, because one of them may
-  // have the data (decision 0028). Above 0, it waits only this long, and may then begin an empty cluster.
+  // An initial member without data waits until all other initial members have answered, because one of them
+  // may have the data (decision 0028). Above 0, it waits only this long, and may then begin an empty cluster.
   std::int64_t founding_timeout_ms = 0;
   Release release = this_release();                    // tests set this to simulate an older release
   std::function<void(const std::string&)> on_removed;  // called with the reason after a removal; any thread
@@ -97,9 +98,9 @@ Result<std::unique_ptr<Store>> open_memory_store(MemoryStoreOptions options = {}
 
 // The built-in store, one member: RocksDB for the state, our own log for durability. Recovers what was
 // acknowledged before a crash. Errors: kUnavailable (another process holds the directory), kInvalidArgument
-// (made by a newer release), kCorruption (damaged: the message says how to rebuild), kIo and
+// (written by a newer release), kCorruption (damaged: the message says how to rebuild), kIo and
 // kResourceExhausted (a system call failed). Destroying the store stops its threads, fails what is still
-// queued with kUnavailable, and makes the next start fast.
+// queued with kUnavailable, and makes the next startup fast.
 Result<std::unique_ptr<Store>> open_local_store(LocalStoreOptions options);
 
 // A member that has replaced another one (`coxctl store member replace`) is started with the old member's
@@ -107,7 +108,7 @@ Result<std::unique_ptr<Store>> open_local_store(LocalStoreOptions options);
 Result<void> follow_replacement(GroupStoreOptions* options);
 
 // Opens the built-in store as a member of a group. Further errors: kInvalidArgument (the directory is another
-// member's or cluster's; the list of members makes no sense), kPermissionDenied (certificates). It opens
+// member's or cluster's; the list of members is invalid), kPermissionDenied (certificates). It opens
 // without a quorum: until there is one, writes and barrier() wait or fail, and stats() says so. Destroying it
 // hands leadership over first.
 Result<std::unique_ptr<Store>> open_group_store(GroupStoreOptions options);

@@ -45,7 +45,7 @@ struct Entry {
   struct Parts {  // the pieces of the value, in order
     std::string_view key, head, number, tail;
   };
-  // Only for make_entry(), which allocates room for the parts after this object.
+  // Only for make_entry(), which allocates memory for the parts after this object.
   Entry(const Parts& parts, Revision created, Revision modified, std::int64_t n);
   Entry(const Entry&) = delete;
   Entry& operator=(const Entry&) = delete;
@@ -80,7 +80,7 @@ struct Txn {
   // No key twice; a kDelete of an absent key is a no-op, and a transaction without any effect takes no
   // revision.
   std::vector<Op> ops;
-  // The transaction is part of the deletion of an object. A full store keeps some room for such transactions.
+  // The transaction is part of the deletion of an object. A full store reserves space for such transactions.
   bool deletes = false;
 };
 
@@ -144,7 +144,7 @@ struct Stats {
   std::int64_t keys = 0;
   std::int64_t watchers = 0;
   std::int64_t disk_bytes = 0;
-  bool read_only = false;  // disk full: writes are refused until there is room
+  bool read_only = false;  // disk full: writes are refused until space is freed
   std::string read_only_reason;
   bool serving = true;  // false: linearizable reads and writes fail at the moment
   std::string not_serving_reason;

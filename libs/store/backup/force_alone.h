@@ -1,7 +1,7 @@
-// Recovers a group that has permanently lost its majority: makes a new group with one member from the data
+// Recovers a group that has permanently lost its majority: creates a new group with one member from the data
 // directory of a remaining member. The api-server of that member must be stopped.
 //
-// The old directory is only read, and the new one is made beside it. When the new directory is durable, it
+// The old directory is only read, and the new one is created beside it. When the new directory is durable, it
 // atomically gets the name of the old one, so a crash leaves either the old or the new directory there. The
 // new one belongs to another cluster, and its revisions are higher than all old ones. So no member of the old
 // group can connect to it.
@@ -29,7 +29,7 @@ class ForceAlone {
  public:
   // Reads the state and the whole log, including uncommitted entries. It leaves the records of the log as
   // they are. `dir` is DATA_DIR/store. Errors: kUnavailable (its api-server is running),
-  // kInvalidArgument (not the directory of a member), and the errors of a start.
+  // kInvalidArgument (not the directory of a member), and the errors of opening a store.
   static Result<std::unique_ptr<ForceAlone>> open(std::string dir);
 
   std::uint64_t member() const { return identity_.member; }

@@ -1,4 +1,4 @@
-// Combines the remains of a state with the remains of a log (decision 0050). Pure.
+// Combines the readable parts of a damaged state and a damaged log (decision 0050). Pure.
 //
 // The log has transactions, but not their outcomes. An exact replay is useless after a gap: one missing write
 // shifts all later revisions, so later comparisons fail. But the api-server compares only revisions that it

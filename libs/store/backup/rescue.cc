@@ -32,7 +32,7 @@ Result<std::string> read_around_errors(const std::string& path) {
   return bytes;
 }
 
-// Gives `take` the files with that suffix, in the order of their names. Returns their number.
+// Calls `take` for each file with the given suffix, in the order of their names. Returns their number.
 std::size_t read_files(const RescueOptions& options, const std::string& folder, std::string_view suffix,
                        Warnings* warnings, const std::function<void(std::string_view)>& take) {
   const Result<std::vector<std::string>> listed = posix_env().list(folder);
@@ -80,7 +80,8 @@ Result<StateRemains> load_stopped_state(const std::string& dir) {
   return remains_of(state, applied, std::move(old_copy));
 }
 
-// Reads the tables of all folders that can have the state, and returns the most recent remains.
+// Reads the tables of all folders that may contain the state, and returns the readable parts of the most
+// recent state.
 StateRemains read_tables(const RescueOptions& options, Warnings* warnings) {
   const std::string state = options.dir + "/state";
   std::vector folders = {state, uncut_state(state)};

@@ -1,4 +1,4 @@
-// Makes a snapshot from the damaged directory of an api-server that does not run (decision 0050).
+// Creates a snapshot from the damaged directory of a stopped api-server (decision 0050).
 #pragma once
 
 #include <functional>
@@ -22,7 +22,8 @@ struct Rescued {
 };
 
 // Gives `sink` a snapshot of all that can be read of the state and the log. Both may be damaged or missing.
-// The log is not changed, but the state is opened as at a start. kUnavailable: the api-server is running.
+// The log is not changed, but the state is opened as it is at api-server startup. kUnavailable: the
+// api-server is running.
 Result<Rescued> rescue_store(const RescueOptions& options, const SnapshotSink& sink);
 
 }  // namespace coxswain::store

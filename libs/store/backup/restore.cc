@@ -29,7 +29,7 @@ Result<void> remove_file_or_folder(Env& env, const std::string& path) {
 }
 
 // Returns the identity of the restored member, or none for a store without a group. Each restore of the same
-// file makes a different group.
+// file creates a different group.
 Result<std::optional<Identity>> plan_new_identity(const RestoreOptions& options) {
   if (options.bump_revision <= 0)
     return make_error(ErrorCode::kInvalidArgument,

@@ -1,6 +1,7 @@
-// Makes a new data directory from a snapshot, for a new group. At its first start, its revisions rise to the
-// time in microseconds. No client of the lost store, or of an earlier restore of the same file, can have seen
-// so high a revision, so old watches and resourceVersions get kCompacted. Other directories are not changed.
+// Creates a new data directory from a snapshot, for a new group. When the new store first starts, its
+// revision jumps to the Unix time in microseconds. No client of the lost store, or of an earlier restore of
+// the same file, can have seen so high a revision, so old watches and resourceVersions get kCompacted. Other
+// directories are not changed.
 #pragma once
 
 #include <cstdint>

@@ -30,7 +30,7 @@ raft::Term term_after_restore(const RestoredGroup& group) {
 
 }  // namespace
 
-// The keys that finish() adds need a revision, also when the snapshot is empty.
+// The keys that finish() adds need a revision, even when the snapshot is empty.
 RestoredState::RestoredState(std::shared_ptr<Engine> engine, Revision snapshot)
     : engine_(std::move(engine)), revision_(std::max<Revision>(snapshot, 1)) {}
 

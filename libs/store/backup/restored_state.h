@@ -14,7 +14,7 @@
 
 namespace coxswain::store {
 
-// The group that continues with a snapshot.
+// The new group that is restored from a snapshot.
 struct RestoredGroup {
   std::vector<raft::MemberId> voters;
   std::vector<MemberRecord> removed;  // see RestoreOptions

@@ -35,7 +35,7 @@ struct SnapshotHeader {
   std::uint64_t index = 0;
   std::uint64_t term = 0;
   std::int64_t created_unix_ms = 0;
-  std::string created_by;  // program and version, for people
+  std::string created_by;  // the program and its version, for display only
   bool operator==(const SnapshotHeader&) const = default;
 };
 

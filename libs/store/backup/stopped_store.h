@@ -1,4 +1,4 @@
-// Reads the directory of an api-server that does not run, for rescue.h and force_alone.h.
+// Reads the directory of a stopped api-server, for rescue.h and force_alone.h.
 #pragma once
 
 #include <functional>

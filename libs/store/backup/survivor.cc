@@ -27,7 +27,7 @@ Result<Survivor> read_survivor(const std::shared_ptr<Engine>& engine, RaftLog::O
   return Survivor{std::move(applied), opened->had_unreadable_end()};
 }
 
-// The highest id is kept so that no id is given twice. The members that the survivor has replaced are kept
+// The highest id is kept so that no id is reused. The members that the survivor has replaced are kept
 // because its flags may name them. `coxctl store member replace` needs them if this directory is lost.
 std::vector<MemberRecord> removed_beside_survivor(std::uint64_t survivor, const std::string& address,
                                                   const std::vector<std::uint64_t>& instead_of,

@@ -23,7 +23,7 @@ struct Survivor {
 
 // Fills `state` from the engine and from the whole log, which stays unchanged. Entries that this member does
 // not know to be committed are applied, too, because the lost members may have acknowledged them. Fails with
-// the same errors as a normal start.
+// the same errors as a normal member startup.
 Result<Survivor> read_survivor(const std::shared_ptr<Engine>& engine, RaftLog::Options log, State* state);
 
 // The records of removed members with which the new group begins (RestoreOptions::removed). `instead_of`

@@ -31,7 +31,7 @@ struct Request {
 };
 using Requests = std::function<Request(std::uint64_t n)>;
 
-// One connection and its thread, with as many calls under way as it has clients.
+// One connection and its thread, with as many calls in flight as it has clients.
 class Connection : private Client::Events {
  public:
   Connection(EtcdStoreOptions options, int clients, const Requests& requests,

@@ -30,7 +30,7 @@ constexpr Section kSections[] = {{"one", bench::run_one_member, "one"},
                                  {"keys", bench::run_restart, "keys"},
                                  {"reads", bench::run_reads, "reads"}};
 
-// Runs a section in its own process, so that its memory, processor time and disk writes are counted
+// Runs a section in its own process, so that its memory, CPU time and disk writes are counted
 // separately.
 bool run(const Section& section, const bench::Settings& settings) {
   std::fflush(nullptr);
@@ -55,11 +55,12 @@ int main(int argc, char** argv) {
   std::vector<std::string> only;
   bool quick = false;
   bool no_etcd = false;
-  line.add_option("DIR", dir, "an existing directory on the disk to measure; what is made in it is removed")
+  line.add_option("DIR", dir,
+                  "an existing directory on the disk to measure; new files are removed afterwards")
       .required();
   line.add_option("--only", only, "parts: one, group, updates, keys, reads").delimiter(',');
-  line.add_flag("--quick", quick, "a hundredth of the work: does it run at all?");
-  line.add_flag("--no-etcd", no_etcd, "quote numbers instead of measuring etcd");
+  line.add_flag("--quick", quick, "do a hundredth of the work, only to check that the benchmark runs");
+  line.add_flag("--no-etcd", no_etcd, "show earlier results for etcd instead of measuring it");
   if (const auto exit_code = line.parse(argc, argv)) return *exit_code;
 
   const std::string home = dir + "/store-bench-" + std::to_string(::getpid());

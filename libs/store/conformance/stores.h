@@ -45,7 +45,7 @@ Op put_spliced(std::string key, std::string value, std::size_t at);
 Op remove(std::string key, std::string last_words = "");
 Txn txn(std::vector<Compare> compares, std::vector<Op> ops);
 
-// Text for comparisons: "key=value@created/modified#version", "-key=words@modified" for tombstones.
+// Text for comparisons: "key=value@created/modified#version", "-key=final-state@modified" for tombstones.
 std::string show(const EntryPtr& entry);
 std::string show(const std::vector<EntryPtr>& entries);
 std::string show(const std::vector<std::shared_ptr<const Event>>& events);  // "rev:entry<previous"

@@ -66,8 +66,7 @@ Result<void> Adoption::finish() const {
 Result<void> Adoption::drop_copy() const {
   COX_ASSIGN_OR_RETURN(const bool marked, exists(mark()));
   if (marked)
-    return make_error(ErrorCode::kUnavailable,
-                      "the state that another member sent is being put in its place");
+    return make_error(ErrorCode::kUnavailable, "the state that another member sent is being installed");
   return remove_tree(copy_dir());
 }
 

@@ -1,5 +1,5 @@
 // Replaces a database by a complete copy: "state.copy" becomes "state". The marker file "state.adopt" records
-// that the copy is the valid state. A start that finds the marker completes the replacement.
+// that the copy is the valid state. If the engine finds the marker at startup, it completes the replacement.
 #pragma once
 
 #include <string>

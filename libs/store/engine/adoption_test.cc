@@ -106,7 +106,8 @@ TEST_CASE("RocksDB: a power cut at any step of an adoption leaves the old state 
 }
 
 TEST_CASE("RocksDB: after a power cut, all column families are at the last flush") {
-  // Only a few cuts by default, because RocksDB waits a second after each failed flush.
+  // The test cuts the power only a few times by default, because RocksDB waits a second after each failed
+  // flush.
   const char* const more = std::getenv("COXSWAIN_POWER_CUTS");
   const std::uint64_t seeds = more != nullptr ? std::strtoull(more, nullptr, 10) : 12;
   for (std::uint64_t seed = 1; seed <= seeds; ++seed) {

@@ -68,7 +68,8 @@ class Engine {
   virtual Result<void> reclaim() { return {}; }
   virtual void stop_reclaiming() {}
 
-  // Reads all files that a start would need, and compares their checksums. It blocks no other call.
+  // Reads all files that are needed to open the engine, and verifies their checksums. It blocks no other
+  // call.
   virtual Result<void> verify(const std::function<bool()>& cancelled) const {
     return (void)cancelled, Result<void>();
   }

@@ -127,7 +127,7 @@ class MemoryEngine : public Engine {
   mutable std::mutex mutex_;
   Tables tables_;  // guarded by mutex_
   CopySlot slot_;
-  std::shared_ptr<MemoryEngine> copy_folder_;  // guarded by mutex_; made for the first copy
+  std::shared_ptr<MemoryEngine> copy_folder_;  // guarded by mutex_; created for the first copy
 };
 
 // As with RocksDB, all copies of an engine use the same folder, and empty it when they begin and when they

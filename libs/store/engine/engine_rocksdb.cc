@@ -41,8 +41,8 @@ class NoAutoRecovery : public rocksdb::EventListener {
   }
 };
 
-// RocksDB 7.8 ends the process when the file that it logs to cannot grow. Important errors are also returned
-// as a status.
+// RocksDB 7.8 crashes the process when the file that it logs to cannot grow. Important errors are also
+// returned as a status.
 class NoLog : public rocksdb::Logger {
  public:
   NoLog() : Logger(rocksdb::InfoLogLevel::FATAL_LEVEL) {}
@@ -52,8 +52,9 @@ class NoLog : public rocksdb::Logger {
 
 // The store keeps current values in memory, so RocksDB's caches and buffers can be small.
 //
-// Without a WAL, the state on the disk is whole only if every flush takes all families. In RocksDB 7.8, two
-// kinds of flush do so: the flush of a full memtable, and Flush() with the list of all families.
+// Without a WAL, the state on the disk is consistent only if every flush includes all column families. In
+// RocksDB 7.8, two kinds of flush do so: the flush of a full memtable, and Flush() with the list of all
+// families.
 // CompactRange(), GetLiveFiles(), checkpoints, IngestExternalFile(), Resume() and the flush at a shutdown
 // choose the families before they stop the writers, and so can store a part of a batch
 // (facebook/rocksdb#11148). Never use them.
@@ -80,7 +81,7 @@ rocksdb::DBOptions db_options(rocksdb::Env* env, bool create) {
   return options;
 }
 
-// `versions` is rarely read, except at a start, which reads all of it. So many sorted runs cost little, while
+// `versions` is rarely read, except at startup, which reads all of it. So many sorted runs cost little, while
 // rewriting costs much. A run is merged when there are about twenty others of its size. All runs are merged
 // when the newer ones are five times as large as the oldest, and only then is the space of swept rows freed.
 void keep_many_runs(rocksdb::ColumnFamilyOptions* options) {
@@ -172,7 +173,7 @@ class RocksEngine : public Engine {
   ~RocksEngine() override { close(); }
 
   Result<void> start() {
-    // The hard links only help a rescue, so an error here, such as a full disk, does not prevent the start.
+    // The hard links only help a rescue, so an error here, such as a full disk, does not prevent startup.
     if (env_->FileExists(dir_ + "/CURRENT").ok()) (void)keep_uncut_state(*env_, dir_);
     COX_RETURN_IF_ERROR(reopen());
     return adoption_.drop_copy();  // an earlier process may have left a copy
@@ -402,7 +403,7 @@ class RocksCopy : public EngineCopy {
   }
   ~RocksCopy() override {
     close();
-    (void)adoption_.drop_copy();  // leftovers are removed by the next copy or the next start
+    (void)adoption_.drop_copy();  // leftovers are removed by the next copy or at the next startup
   }
   Result<void> write(const EngineBatch& batch) override { return engine_->write(batch); }
   Engine& rows() override { return *engine_; }

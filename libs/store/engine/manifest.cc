@@ -82,7 +82,7 @@ void remove_uncut_state(const std::string& dir) {
 
 Result<void> keep_uncut_state(rocksdb::Env& env, const std::string& dir) {
   const std::string kept = uncut_state(dir);
-  if (env.FileExists(kept + "/CURRENT").ok()) return {};  // an earlier start has made the links
+  if (env.FileExists(kept + "/CURRENT").ok()) return {};  // an earlier process created the links
   std::vector<std::string> names;
   COX_RETURN_IF_ERROR(rocksdb_result(env.GetChildren(dir, &names)));
   COX_RETURN_IF_ERROR(rocksdb_result(env.CreateDirIfMissing(kept)));

@@ -80,7 +80,7 @@ class Env {
 
 Env& posix_env();
 
-// How much memory this process may use: the machine's, or less if a control group or a limit says so.
+// How much memory this process may use: the machine's memory, or less if a cgroup or an rlimit restricts it.
 std::uint64_t usable_memory();
 
 }  // namespace coxswain::store

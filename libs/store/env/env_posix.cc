@@ -110,7 +110,7 @@ class PosixFile : public File {
   // Writing zeros removes the marks of many blocks at once. A copy-on-write file system would gain nothing,
   // and would lose the reservation.
   void prepare_small_writes(std::uint64_t offset, std::uint64_t end) override {
-    static char zeros[64 << 10];  // not const, so that it takes no room in the program
+    static char zeros[64 << 10];  // not const, so that it takes no space in the binary
     struct statfs disk {};
     if (::fstatfs(fd_.get(), &disk) != 0 ||
         (disk.f_type != EXT4_SUPER_MAGIC && disk.f_type != XFS_SUPER_MAGIC))

@@ -1,8 +1,8 @@
 // An in-memory disk for tests that can lose power, fill up and fail. The same seed gives the same faults.
 //
 // Every call that may change the disk is one step. crash_after(n) lets n more steps through; from then on
-// every call fails as if the machine had gone. power_on() then decides what survived: synced bytes always do,
-// and each unsynced sector and file name survives at random.
+// every call fails as if the machine had lost power. power_on() then decides what survived: synced bytes
+// always do, and each unsynced sector and file name survives at random.
 #pragma once
 
 #include <map>

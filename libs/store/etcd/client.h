@@ -21,8 +21,8 @@ class Client {
    public:
     virtual ~Events() = default;
     virtual void connected() = 0;
-    // The connection ended, or could not be made. All calls have ended before. The next endpoint is tried at
-    // once, or after a pause if all endpoints have failed.
+    // The connection ended, or could not be established. All calls have already ended. The next endpoint is
+    // tried at once, or after a pause if all endpoints have failed.
     virtual void disconnected(const Error& why) = 0;
   };
   using Answer = Result<std::string, CallEnd>;

@@ -166,7 +166,7 @@ TEST_CASE("the store keeps working while each of three etcd members fails in tur
     REQUIRE(moves_on(writers));
     etcd.start(member);
     REQUIRE(moves_on(writers));
-    // The store also leaves an endpoint that hangs without closing its connections.
+    // The store also fails over from an endpoint that hangs without closing its connections.
     etcd.pause(member, true);
     REQUIRE(moves_on(writers));
     etcd.pause(member, false);

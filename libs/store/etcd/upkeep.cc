@@ -1,4 +1,5 @@
-// The requests to etcd other than writes: reads of old revisions, barriers, compaction, and its size.
+// The requests to etcd other than writes: reads of old revisions, barriers, compaction, and the size of the
+// database.
 #include <algorithm>
 
 #include "libs/store/etcd/etcd_store.h"

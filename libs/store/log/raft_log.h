@@ -7,7 +7,7 @@
 //   entry := 3 index term kind data                replaces everything from `index` on
 //   begin := 4 term vote commit index entry-term   the state was copied from another member: no record before
 //                                                  this one counts any more
-// An entry of a lower index than the last one cuts the log there: nothing is ever overwritten on disk.
+// An entry of a lower index than the last one truncates the log there: nothing is ever overwritten on disk.
 //
 // One thread. Errors are the Wal's: after kIo the log must not be used any more.
 #pragma once
@@ -70,7 +70,7 @@ class RaftLog : public raft::LogReader {
   Result<void> truncate_prefix(raft::Index index, std::size_t most_segments = SIZE_MAX);
   // Allows the entries up to `index` to leave the cache. Entries that are not cached are read from disk.
   void forget(raft::Index index);
-  // Removes such entries up to `index` even if the cache has room. Does nothing for a log without a disk.
+  // Removes such entries up to `index` even if the cache is not full. Does nothing for a log without a disk.
   void expire_cache(raft::Index index);
 
   bool in_place() const { return wal_ == nullptr || wal_->in_place(); }  // see Wal::in_place()

@@ -35,7 +35,7 @@ bool proves_damage(std::string_view bytes, std::size_t from, std::uint64_t missi
   return false;
 }
 
-// Whether a file has only zeros after the place of its header.
+// Whether a file has only zeros after the bytes that are reserved for its header.
 Result<bool> is_blank(File& file) {
   constexpr std::size_t kBlockBytes = 4096;
   COX_ASSIGN_OR_RETURN(const std::uint64_t size, file.size());
@@ -103,7 +103,7 @@ Result<std::vector<std::string>> Wal::skip_blank_segments() {
   return paths;
 }
 
-// A crash while a segment was being made leaves a last file without a valid header. No entry was ever
+// A crash while a segment was being created leaves a last file without a valid header. No entry was ever
 // written to it: the header is synced first. Returns the path of such a file, or an empty text.
 Result<std::string> Wal::skip_unfinished_segment() {
   if (segments_.empty()) return std::string();
@@ -225,7 +225,7 @@ Result<void> Wal::cut_tail(std::size_t at) {
   const Result<void> room = file_->allocate(capacity_);
   if (!room.ok()) {
     if (room.error().code != ErrorCode::kResourceExhausted) return room;
-    capacity_ = at;  // the disk is full: the next append makes a new segment or fails
+    capacity_ = at;  // the disk is full: the next append creates a new segment or fails
   }
   return file_->sync();
 }
@@ -314,7 +314,7 @@ Result<void> Wal::roll(std::size_t need) {
 }
 
 // Call it when the next segment is durable, and before that segment gets records. A full disk must not stop
-// the log here, because freeing space requires log writes. In that case, the next start writes the closing
+// the log here, because freeing space requires log writes. In that case, the next open() writes the closing
 // record.
 Result<void> Wal::close_segment(File& file, std::uint64_t end, std::uint64_t next) {
   Result<void> closed = file.write_at(end, closing_record(next));

@@ -320,7 +320,7 @@ TEST_CASE("errors of the disk are kIo") {
   CHECK(other->sync().error().code == ErrorCode::kIo);
 }
 
-// One fsync fails, for example because a thin volume is full. The process ends, and the unwritten data stays
+// One fsync fails, for example because a thin volume is full. The process exits, and the unwritten data stays
 // in the page cache.
 TEST_CASE("the next process rewrites the data of a failed fsync") {
   constexpr std::size_t kPages = 3;  // disk pages; a record spans more than one page

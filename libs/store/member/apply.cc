@@ -192,7 +192,7 @@ Result<void> Member::adopt(const raft::Snapshot& snapshot) {
   for (auto& [done, error] : proposals_.copied(applied_.sessions)) done(std::move(error));
   const Result<void> begun = log_->restart(snapshot.index, snapshot.term);
   if (begun.ok()) return {};
-  // The log does not match the new state. The next start repairs that.
+  // The log does not match the new state. The member repairs the log when it restarts.
   return make_error(ErrorCode::kIo, stop(begun.error()));
 }
 

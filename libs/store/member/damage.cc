@@ -73,7 +73,8 @@ void Member::leave_when_marked() {
     set_health(Health::kStopped, damage_);
 }
 
-// The log is intact, and the next start verifies everything else. So the corruption is not recorded on disk.
+// The log is intact, and the member verifies everything else when it restarts. So the corruption is not
+// recorded on disk.
 void Member::report_corruption(const std::string& what) {
   if (damaged() || health_ == Health::kStopped) return;
   set_damage(what +

@@ -1,4 +1,4 @@
-// The maintenance that a member does between writes: it looks for room on the disk, flushes the engine,
+// The maintenance that a member does between writes: it checks for free disk space, flushes the engine,
 // shortens the log, compacts old revisions and deletes their rows. upkeep.h decides when.
 #include <algorithm>
 #include <utility>
@@ -212,8 +212,8 @@ void Member::checkpoint() {
   host_.flush_engine();
 }
 
-// The log is kept for other members while there is room. The larger the state, the more is written while a
-// member copies it.
+// The log is kept for other members up to a size limit. The limit grows with the state, because more entries
+// are written while a member copies a larger state.
 raft::Index Member::needed_by_others() const {
   const auto state_bytes = static_cast<std::uint64_t>(options_.engine->disk_bytes());
   const std::uint64_t most = std::max(options_.keep_bytes_for_copy, 2 * state_bytes);

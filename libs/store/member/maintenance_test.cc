@@ -118,7 +118,7 @@ TEST_CASE("a member that needs room deletes the log that it has kept for others,
     }
   };
   while (member.log_bytes() < 10 * kSegmentBytes) REQUIRE(voter.write());
-  member.set_short(true);  // the shortage of another member does not shorten this log
+  member.set_short(true);  // another member's lack of space does not shorten this log
   settle();
   REQUIRE(member.log_bytes() == 10 * kSegmentBytes);
   while (member.log_bytes() < 11 * kSegmentBytes) REQUIRE(voter.write());

@@ -114,11 +114,12 @@ void Member::close() {
   refuse_proposals(make_error(ErrorCode::kDeadlineExceeded, "the store is closing"));
   refuse_reads(make_error(ErrorCode::kUnavailable, "the store is closing"));
   if (log_ == nullptr || options_.env == nullptr || health_ != Health::kServing || writer_.behind()) return;
-  // A flushed state and a short log make the next start fast.
+  // A flushed state and a short log make the next startup fast.
   if (options_.engine->flush().ok()) (void)log_->truncate_prefix(writer_.index());
 }
 
-// Starts the Raft core from what is durable: at the start, and after a write that found no room.
+// Starts the Raft core from the durable state and log. This happens at startup, and after a write failed on a
+// full disk.
 void Member::start_raft() {
   raised_term_ = began_history_term_ = 0;  // The commands logged in these terms may be lost.
   raft::HardState state = log_->hard_state();
@@ -148,7 +149,7 @@ bool Member::sole_voter() const {
 }
 
 // A group with one voter has a leader at once, which applies the rest of its log. Returns false if the disk
-// has no room for the election.
+// is too full to record the election.
 bool Member::lead_alone() {
   if (is_leader()) return true;
   raft_->campaign();
@@ -274,7 +275,7 @@ void Member::follow_new_leader() {
   process_ready();
 }
 
-// While the leader cannot write its log, no member can write. Another leader may have room.
+// While the leader cannot write its log, no member can write. Another leader may have free disk space.
 void Member::step_aside() {
   if (health_ != Health::kReadOnly || !is_leader() || sole_voter()) return;
   if (ticks_ < aside_tick_) return;

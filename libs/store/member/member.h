@@ -1,9 +1,9 @@
 // One member of the group. It is driven by calls: it takes writes, messages and ticks, writes its log,
-// applies committed entries and answers. It also maintains itself: room on the disk, compaction, the length
-// of the log. It has no thread, lock or clock, so the simulation runs the same code as a replica (replica.h).
+// applies committed entries and answers. It also manages its disk space, compacts old revisions and truncates
+// its log. It has no thread, lock or clock, so the simulation runs the same code as a replica (replica.h).
 //
 // After a failed write or fsync of the log, the member stops until it is restarted. When the disk is full, it
-// is read-only until there is room. Its state can be read in both cases.
+// is read-only until space is freed. Its state can be read in both cases.
 //
 // Threads: one call at a time, from any thread. All threads may use state(), hub() and history().
 #pragma once
@@ -122,12 +122,12 @@ class Member : private raft::LogReader {
 
   // Recovers the durable state. Call it once, before other methods. The errors match open_local_store().
   Result<void> start();
-  // Shuts down cleanly: answers all waiting callers, and makes the next start fast.
+  // Shuts down cleanly: answers all waiting callers, and makes the next startup fast.
   void close();
 
   // Sends writes to the leader. Each write is applied once, however often it has to be sent. `done` is called
-  // once, now or later. kUnavailable (this member has stopped) and kResourceExhausted (no room): nothing was
-  // written. kDeadlineExceeded: the outcome is unknown.
+  // once, now or later. kUnavailable (this member has stopped) and kResourceExhausted (disk or queue full):
+  // nothing was written. kDeadlineExceeded: the outcome is unknown.
   void propose(std::vector<Proposal> batch);
   // Calls `done` when this member has applied all writes that were acknowledged before this call (Raft,
   // §6.4).
@@ -166,7 +166,7 @@ class Member : private raft::LogReader {
   static Result<void> replay(const raft::LogReader& log, raft::Index to, State* state, Applied* applied);
   static Result<void> replay(const std::vector<raft::Entry>& entries, State* state, Applied* applied);
   // Reports that the memory is corrupt, or that this member's files were moved or replaced. The member stops,
-  // and verifies everything at its next start.
+  // and verifies everything when it restarts.
   void report_corruption(const std::string& what);
   // The state on the disk is damaged. Until it is repaired or replaced, image() reads the memory.
   void report_unreadable_state() { needs_repair_ = true; }
@@ -176,7 +176,7 @@ class Member : private raft::LogReader {
   Result<void> repair_state();
   // The state after applied(), for the kSnapshot message that is being sent. Its rows are verified.
   Result<std::unique_ptr<EngineImage>> image() const;
-  // Some member is short of room: history is kept for a few seconds only.
+  // Set while some member is short of space. History is then kept for a few seconds only.
   void set_short(bool is_short) { upkeep_.set_short(is_short); }
   // Set while the disk is nearly full or a snapshot is being copied. The member then keeps no log for other
   // members.

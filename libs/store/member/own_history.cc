@@ -89,7 +89,7 @@ bool Member::begin_own_history() {
   }
   if (!awaits_own_history()) {
     if (early_.empty()) return false;
-    (void)log_commands(std::exchange(early_, {}));  // commands that find no room are sent again
+    (void)log_commands(std::exchange(early_, {}));  // refused commands are sent again
     return true;
   }
   if (applied_.term != raft_->term() || began_history_term_ == raft_->term()) return false;

@@ -53,7 +53,7 @@ void Proposals::applied(const NumberedCommand& command, TxnResult* result, Answe
     return sent == command.bytes || *sent == *command.bytes;
   };
   if (origin.sequence >= next_ || (it != waiting_.end() && !is_own(it->second.command.bytes))) {
-    // This process was set back to a snapshot of its memory, and has forgotten that it used these numbers.
+    // This process was rolled back to a memory snapshot, and has forgotten that it used these numbers.
     raise_incarnation(incarnation_);
     const Error error = make_error(ErrorCode::kDeadlineExceeded,
                                    "the result of the write is unknown, because this machine was set back to "

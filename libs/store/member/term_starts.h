@@ -1,5 +1,6 @@
 // The engine has a row for the first applied entry of each term, and a copy of the state carries these rows.
-// With them, a member compares its own last entry with the leader's log, although that log has been cut.
+// With them, a member compares its own last entry with the leader's log, although that log has been
+// truncated.
 //
 // Each row states a fact about committed entries, which stays true. So rows may be missing: earlier releases
 // write none, and terms share 1,021 rows, so a later one may replace an earlier one. A missing row can hide a

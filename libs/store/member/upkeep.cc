@@ -50,8 +50,8 @@ Revision Upkeep::compaction_by_age(Revision revision, Revision compacted, std::i
   return old > compacted ? old : 0;
 }
 
-// Each member looks after its own disk, but a compaction applies to all members. So the leader asks for it
-// first, and a follower asks only if it has less room.
+// Each member monitors its own disk, but a compaction applies to all members. So the leader asks for it
+// first, and a follower asks only if it has less space for old versions than the leader.
 Revision Upkeep::compaction_by_size(Revision revision, Revision compacted, bool leads, std::int64_t now_ms) {
   if (most_old_bytes_ == 0) return 0;
   const std::uint64_t most = leads ? most_old_bytes_ : most_old_bytes_ + most_old_bytes_ / 4;

@@ -13,13 +13,13 @@ namespace coxswain::store {
 
 class Upkeep {
  public:
-  // `retention_ms`: how long old versions are kept while there is room. 0: without a limit.
+  // `retention_ms`: how long old versions are kept while there is enough space. 0: without a limit.
   explicit Upkeep(std::int64_t retention_ms) : retention_ms_(retention_ms) {}
   void start(Revision revision, std::int64_t now_ms);
 
   // While some member is short of disk space, history is kept for a few seconds only.
   void set_short(bool is_short) { short_ = is_short; }
-  // How many bytes of old versions this member has room for. 0: there is no limit.
+  // How many bytes of old versions fit on this member's disk. 0: there is no limit.
   void set_most_old_bytes(std::uint64_t bytes) { most_old_bytes_ = bytes; }
   // A write has replaced a version of this size.
   void add_old_version(std::uint64_t bytes) { old_versions_.add(bytes); }
@@ -41,8 +41,8 @@ class Upkeep {
     raft::Index index = 0;  // log entries up to this index leave memory
     bool flush = false;     // the engine's write buffers are worth a flush
   };
-  // Returns a value once a minute, or once per retention time if that is shorter. It names what was applied
-  // when the previous one was returned.
+  // Returns a value once a minute, or once per retention time if that is shorter. The value has the revision
+  // and the log index that were applied when the previous value was returned.
   std::optional<Expiry> cache_expiry(Revision revision, raft::Index index, std::uint64_t log_bytes,
                                      std::int64_t now_ms);
   // A flush begins when `log_bytes` have been appended to the log in total.

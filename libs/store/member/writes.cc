@@ -158,7 +158,7 @@ void Member::expire_waiting() {
   const auto patience = static_cast<std::uint64_t>(options_.patience_ticks);
   for (auto& [done, error] : proposals_.expire(ticks_, patience)) done(std::move(error));
   // While the disk is full, the entry that a read waits for cannot be stored here. Another member may have
-  // it.
+  // that entry.
   const bool full = health_ == Health::kReadOnly;
   const auto read_patience = full ? static_cast<std::uint64_t>(options_.raft.election_ticks) : patience;
   const Error error = make_error(ErrorCode::kUnavailable, full ? "this member is behind: " + reason_

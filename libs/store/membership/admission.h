@@ -1,5 +1,5 @@
 // Decides whether another member may connect with this one. It consults the list of members (roster.h) and
-// the recorded starts of data directories (starts.h). Any thread.
+// the start counts recorded for each data directory (starts.h). Any thread.
 #pragma once
 
 #include <memory>
@@ -12,7 +12,7 @@ namespace coxswain::store {
 
 class Admission {
  public:
-  // `founders`: the members with which the group begins.
+  // `founders`: the initial members of the group.
   Admission(std::set<raft::MemberId> founders, std::shared_ptr<Roster> roster, std::shared_ptr<Starts> starts)
       : founders_(std::move(founders)), roster_(std::move(roster)), starts_(std::move(starts)) {}
 

@@ -1,7 +1,7 @@
 // Records in the replicated state how much of the log each member has confirmed. Committed entries are never
-// removed from the end of a log, so a member whose log is shorter has an old copy of its disk. Unlike counted
-// starts (starts.h), this also exposes a copy of a running member, and members that were away learn it with
-// the log. Pure.
+// removed from the end of a log, so a member whose log is shorter has an old copy of its disk. Unlike the
+// count of member starts (starts.h), this record also detects a copy that was taken while the member was
+// running. Members that were down receive the record with the log. Pure.
 #pragma once
 
 #include <cstdint>

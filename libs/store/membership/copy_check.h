@@ -1,9 +1,9 @@
 // Finds out whether the data directory of this member was copied from a member that is still running. When a
 // machine is copied, for example for a test, the copy knows the addresses of the other members from its disk.
-// They would take it for the next start of the original, and refuse the original from then on.
+// They would mistake the copy for the restarted original, and refuse the original from then on.
 //
-// So before a member takes part, it connects to its own address in the flags, and to its earlier addresses,
-// which are in its directory and in the state. The answer decides:
+// So before a member takes part in its group, it connects to its own address in the flags, and to its earlier
+// addresses, which are in its directory and in the state. The answer decides:
 // - This process answers: the member takes part at once.
 // - Another process with the same data directory answers: this one is a copy, and does not take part as long
 //   as it runs.

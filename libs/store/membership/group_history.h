@@ -49,7 +49,7 @@ bool is_just_restored(const State::Snapshot& state);
 
 class OwnHistory {
  public:
-  // Reads the history from the state. Call it at the start and when the state has changed.
+  // Reads the history from the state. Call it at startup and when the state has changed.
   void applied(const Index& state);
   // Takes stored entries in log order. An entry replaces an earlier one with the same index.
   void stored(const std::vector<raft::Entry>& entries);

@@ -7,7 +7,7 @@
 //   data 8c51...              a random id of this directory. A new directory of this member gets another id
 //   instead-of 1              this member replaced member 1, and the flags may still contain that id. One
 //                             line for each such member, the latest one first
-//   voter 1 10.0.0.1:2380     a member with which the group began. No such line: this member joined later
+//   voter 1 10.0.0.1:2380     an initial member of the group. No such line: this member joined later
 #pragma once
 
 #include <cstdint>

@@ -15,7 +15,8 @@ constexpr std::int64_t kLeaveMs = 10'000;
 constexpr std::int64_t kKeepUpMs = 1000;  // how far a member may lag, and still count for a change
 
 // The leader may close the connection before the removed member learns that it has left. That member must
-// then work out who remains: the other voters that it knows, and those that the list of members asks for.
+// then work out which voters remain: the other voters in its Raft configuration, and the voters in the list
+// of members.
 bool remaining_voters_know_removal(const Standing& standing, raft::MemberId self, raft::Configuration known,
                                    const std::vector<MemberRecord>& records) {
   if (has_left(self, known)) return majority_knows_removal(standing, known);
@@ -96,8 +97,9 @@ void MemberCare::consider_voting() {
   if (std::exchange(silence_, standing.silence) != standing.silence && beginner.alone && !silence_.empty())
     notice("this member refuses connections with other members: " + silence_);
   std::string why = why_not_to_vote(standing, beginner);
-  // A member that joins gets its vote only after it has data. If it is asked before, it has lost that data,
-  // or has the flags of another member. It has no first members to wait for, so it waits for a leader.
+  // A member that joins gets its vote only after it has data. If it is asked to vote while it is empty, it
+  // has lost that data, or has the flags of another member. It has no initial members to wait for, so it
+  // waits for a leader.
   const bool joins = beginner.empty && raft.configuration().voters.empty();
   member_.abstain(joins || !why.empty());
   // A member that is empty, or has not spoken with the others yet, has not begun to serve.
@@ -117,7 +119,7 @@ void MemberCare::consider_voting() {
 void MemberCare::tell_members() {
   const State::Snapshot now = member_.state().snapshot();
   const raft::Configuration& configuration = member_.raft().configuration();
-  // `list_` is unset on the first call, so the level is not logged at every start.
+  // `list_` is unset on the first call, so the level is not logged at every startup.
   if (roster_.set_level(member_.level()) && list_.has_value())
     notice("this group has level " + std::to_string(member_.level()) +
            " now: members with a release that does not know it are refused");
@@ -171,7 +173,7 @@ void MemberCare::introduce_self() {
   if (raft.leader() == raft::kNoMember || options_.clock->now_ms() < introduce_at_ms_) return;
   Txn txn = plan_introduce(*list_, raft.configuration(), options_.self);
   // A copy of the only voter must not write its record. It would overwrite the original's address, which the
-  // copy check needs at the next start.
+  // copy check needs after a restart.
   if (txn.ops.empty() || !options_.may_introduce()) return;
   introduce_at_ms_ = options_.clock->now_ms() + kIntroduceMs;
   // After a conflict with another member's write, this member retries at once. Until the others know its data

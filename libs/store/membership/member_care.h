@@ -23,7 +23,7 @@ struct MemberCareOptions {
   MemberRecord self;                  // this member's record; the role in it is ignored
   std::shared_ptr<Roster> roster;     // MemberCare keeps the roster up to date.
   std::set<raft::MemberId> founders;  // the other initial members; empty: the group already existed
-  std::int64_t founding_ms = 0;       // how long an empty member waits for founders; 0: without a limit
+  std::int64_t founding_ms = 0;       // how long an empty member waits for `founders`; 0: no limit
   std::int64_t record_ms = 2000;  // the minimum interval between records of confirmed entries (confirmed.h)
   Clock* clock = nullptr;
   std::function<void(const std::vector<MemberRecord>&)> on_members;  // called when the list changes

@@ -98,9 +98,9 @@ Result<void> check_can_be_moved(const std::string& dir) {
     return make_error(
         ErrorCode::kInvalidArgument,
         path + " is a link, and this command puts another folder in the place of " + dir +
-            ": the new data would not be on the disk that the link leads to. Nothing was changed. Remove the "
-            "link. For force-alone, copy the target of the link to the same path. Run the command again. "
-            "Then move the new folder to that disk, and make the link again");
+            ": the new data would not be on the disk that the link points to. Nothing was changed. Remove "
+            "the link. For force-alone, copy the target of the link to the same path. Run the command again. "
+            "Then move the new folder to that disk, and create the link again");
   }
   if (is_mount_point(dir + "/state")) return check_state_is_folder(dir);
   if (!is_mount_point(dir)) return {};

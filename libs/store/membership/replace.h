@@ -1,4 +1,4 @@
-// Makes the data directory of a member that replaces another one, whose data is lost or damaged. The
+// Creates the data directory of a member that replaces another one, whose data is lost or damaged. The
 // directory has the identity of the new member and no data. The api-server is started with the same flags as
 // before.
 #pragma once
@@ -14,9 +14,9 @@ namespace coxswain::store {
 struct ReplacedMember {
   std::string dir;        // DATA_DIR/store; its parent must exist
   std::string cluster;    // the group's id
-  std::uint64_t old = 0;  // the member whose data is given up
+  std::uint64_t old = 0;  // the member whose data is discarded
   // Earlier members at the same address, which were removed. The flags may still name one of them, and then
-  // an api-server that was started with an empty disk has made a directory for that member.
+  // an api-server that was started with an empty disk has created a directory for that member.
   std::vector<std::uint64_t> before;
 };
 
@@ -25,7 +25,7 @@ struct ReplacedMember {
 // Errors: kUnavailable (in use), kInvalidArgument (belongs to another member or cluster).
 Result<std::unique_ptr<FileLock>> lock_replaced(Env& env, const ReplacedMember& member);
 
-// Renames the directory with the old data, so that it can be examined, and makes an empty one for member
+// Renames the directory with the old data, so that it can be examined, and creates an empty one for member
 // `fresh`. After a crash in between, call it again. Returns the new path of the old data; empty: there was
 // none.
 Result<std::string> replace_directory(Env& env, const ReplacedMember& member, std::uint64_t fresh);

@@ -10,9 +10,9 @@
 namespace coxswain::store {
 namespace {
 
-// Returns the refusal that keeps this member from voting. A member with data is stopped only by a member that
-// knows other data, because other reasons for a refusal say nothing about its group. When a majority was
-// restored and has begun to work, the operator has given up all other data.
+// Returns the refusal that keeps this member from voting. A member with data is stopped only by a refusal for
+// a different data directory or history, because other refusals say nothing about its group. When a majority
+// was restored and has begun to work, the operator has given up all other data.
 const Standing::Refusal* objection(const Standing& standing, const Beginner& beginner) {
   if (beginner.runs_after_restore && !beginner.began_empty) return nullptr;
   const Standing::Refusal* found = nullptr;
@@ -135,8 +135,8 @@ void Standing::answered(raft::MemberId by, const Result<void>& outcome) {
     return;
   }
   welcomed_by.erase(by);
-  // The other member is asked several times a second. The first text is kept while the error code stays the
-  // same, because each change is logged.
+  // Keeps the first message until the error code changes. Otherwise the handshake, which is retried several
+  // times a second, would flood the log.
   if (known == refusals.end())
     refusals.push_back({by, outcome.error()});
   else if (known->error.code != outcome.error().code)

@@ -1,7 +1,7 @@
 // Decides whether a member may take part in elections. A member with an empty data directory cannot know by
 // itself whether its group is new or whether it has lost its data. If two of three members lost their disks,
 // they would be a majority, and would begin an empty cluster although the third member still has the data.
-// So an empty member first waits for the answers of all other first members (docs/decisions/0028). Pure.
+// So an empty member first waits for the answers of all other initial members (docs/decisions/0028). Pure.
 #pragma once
 
 #include <map>
@@ -34,7 +34,7 @@ struct Standing {
   // that member was added to an earlier group whose initial members have lost their disks.
   bool claimed_by_earlier_group = false;
   std::string silence;   // why this member refuses connections with other members
-  bool is_copy = false;  // The silence is because the original member has answered (copy_check.h).
+  bool is_copy = false;  // `silence` is set because the original member has answered (copy_check.h).
 
   void answered(raft::MemberId by, const Result<void>& outcome);
 };
@@ -65,13 +65,13 @@ inline bool began_alone(const Beginner& beginner) {
 // cluster with `own` objects must stop. `theirs` is 0 if unknown.
 constexpr bool has_less(std::uint64_t own, std::uint64_t theirs) { return theirs == 0 || own <= theirs; }
 
-// Returns the `founders` (the members with which the group begins) that have never taken part in it, as far
+// Returns the `founders` (the initial members) that have never taken part in the group, as far
 // as this member knows. They must be asked, because one of them may have the only data that is left. Members
 // that began without data continue to ask, and stop serving when a member with data answers.
 std::set<raft::MemberId> strangers_of(std::set<raft::MemberId> founders,
                                       const std::vector<MemberRecord>& records);
-// Returns members with data that the state of this group does not know. While a founder is missing, one of
-// them may have replaced it (coxctl store member replace), so they must be asked, too.
+// Returns members with data that the state of this group does not know. While an initial member is missing,
+// one of these members may have replaced it (coxctl store member replace), so they must be asked, too.
 std::set<raft::MemberId> heirs_of_founders(const Standing& standing,
                                            const std::vector<MemberRecord>& records);
 

@@ -64,15 +64,15 @@ std::vector<std::uint64_t> processes_before(const OwnLife& life, std::uint64_t n
   return out;
 }
 
-// Whether `known` may be an earlier start of the directory that `life` describes. Starts with an earlier
-// release have no process number.
+// Whether `known` may be an earlier start of the member on the directory that `life` describes. Earlier
+// releases recorded no process number for a start.
 bool comes_after(const DataLife& life, const Start& known) {
   if (life.start.number <= known.number) return false;
   const std::uint64_t back = life.start.number - known.number - 1;
   return back >= life.before.size() || life.before[back] == 0 || life.before[back] == known.process;
 }
 
-// Whether `known` may be an earlier start of a directory that could not count its current start, for example
+// Whether `known` may be an earlier start of a member that could not record its current start, for example
 // on a full disk. An old copy may have a full disk too, so if `life` lists earlier starts, `known` must be
 // among them.
 bool may_remember(const DataLife& life, const Start& known) {
@@ -170,8 +170,8 @@ Result<void> Starts::speaks_with(std::uint64_t member) const {
 Result<Start> Starts::introduce(std::uint64_t to) {
   COX_RETURN_IF_ERROR(speaks_with(to));
   const std::lock_guard lock(mutex_);
-  // A refused directory does not count starts. Otherwise the starts that expose it as an old copy would drop
-  // out of its list.
+  // A member whose directory was refused stops counting its starts. Otherwise the records that expose the
+  // directory as an old copy would drop out of LIFE.
   if (life_.refused_by == 0) count();
   return own_;
 }
@@ -198,7 +198,7 @@ void Starts::note_log() {
   const std::lock_guard lock(mutex_);
   if (life_.has_log) return;
   life_.has_log = true;
-  (void)save_life();  // If the disk is full, the next start saves LIFE.
+  (void)save_life();  // If the disk is full, LIFE is saved after the next restart.
 }
 
 Result<void> Starts::count_log(const std::string& folder) {
@@ -219,7 +219,7 @@ Result<void> Starts::count_log(const std::string& folder) {
                                                   "writes: bring the newest one back, if you can");
   }
   ++there.self;
-  // A full disk must not prevent a start.
+  // A full disk must not prevent the member from starting.
   if (!replace_small_file(*env_, folder, "STARTS", encode_starts(there)).ok()) return {};
   life_.log_starts = there.self;
   (void)save_life();
@@ -274,10 +274,11 @@ Result<void> Starts::meet(const DataLife& life) {
     if (known == counts_.others.end() || may_remember(life, known->second)) return {};
     return make_error(
         ErrorCode::kPermissionDenied,
-        "its disk is too full to update the file STARTS, and its data directory does not contain start " +
+        "its disk is too full to update the file STARTS, and its data directory has no record of "
+        "the last time that this member saw it start (start number " +
             std::to_string(known->second.number) +
-            ", which this member remembers. If the directory is an old copy, replace the member (coxctl "
-            "store member replace). Otherwise make room on its disk, then restart it");
+            "). If the directory is an old copy, replace the member (coxctl "
+            "store member replace). Otherwise free some space on its disk, then restart it");
   }
   if (known != counts_.others.end()) {
     if (known->second == life.start) return {};
@@ -298,7 +299,7 @@ Result<void> Starts::meet(const DataLife& life) {
   }
   if (counts_.others.size() >= kMostOthers && known == counts_.others.end()) return {};
   counts_.others[life.data_id] = life.start;
-  (void)save();  // If the disk is full, the start is kept only in memory.
+  (void)save();  // If the disk is full, the start count is kept only in memory.
   return {};
 }
 

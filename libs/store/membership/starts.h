@@ -1,12 +1,12 @@
 // Finds out whether the data directory of a member is an old copy, for example of a restored virtual
 // machine. An old copy lacks writes that the member has acknowledged since, so it must not take part in the
-// group. For that, each member counts the starts of its directory in the file STARTS, tells the count to the
-// other members, and notes there what they tell. A start is counted when the process connects to another
-// member for the first time. So a process that fails earlier does not replace an earlier start in the list
-// of the latest ones.
+// group. For that, each member counts in the file STARTS how often it has started on this directory. It
+// reports the count to the other members, and records their counts in the same file. A start is counted when
+// the process connects to another member for the first time. So a process that fails before it connects does
+// not push an older record out of the list of recent starts.
 //
-// If a machine is copied while its api-server runs, the start of the copy would look like a later start, and
-// the other members would refuse the original. A copy has to find out by itself that it is one:
+// If a machine is copied while its api-server runs, the copy would look like the restarted original, and
+// the other members would refuse the original. A copy has to detect this case itself; see
 // copy_check.h.
 //
 //   coxswain starts 1
@@ -15,10 +15,10 @@
 //   data 8123 12 4711    another directory (its id in MEMBER), its last start, and a random number that
 //                        identifies the process
 //
-// An old copy counts its own starts, too, and could reach the same number. So a member also tells the
-// processes of its earlier starts, and the process that another member knows must be among them. They are in
-// the file LIFE, with other facts about the directory. They are not in STARTS, because earlier releases
-// cannot read other lines there than those above.
+// An old copy counts its own starts, too, and could reach the same number. So a member also reports the
+// process numbers of its earlier starts, and the number that another member has recorded must be among them.
+// The numbers are in the file LIFE, with other facts about the directory. They are not in STARTS, because
+// earlier releases cannot read other lines there than those above.
 //
 //   coxswain life 1
 //   checksum 123456789
@@ -26,7 +26,7 @@
 //   at 10.0.0.1:2380     the address of this member when it last took part; a copy finds the original there
 //   log                  the directory has had a log. If the log is missing now, acknowledged writes are lost
 //   log-starts 9         how often the log was opened. A file STARTS beside the log has the same number
-//   refused 2 TEXT       member 2 says that this is an old copy, and why. It is, until member 2 accepts it
+//   refused 2 TEXT       why member 2 refused this directory as an old copy; kept until member 2 accepts it
 //   met 3 8123           member 3 has the directory 8123. The state of the store says so only some time later
 #pragma once
 
@@ -113,8 +113,8 @@ class Starts {
   // Records on disk that this directory has a log. Any thread.
   void note_log();
   // Increments the log's start count, both in `folder` and in LIFE, because the log may be on a separate
-  // volume that is rolled back alone. kCorruption: the log is older than at the last start. Call it before
-  // the log is opened.
+  // volume that is rolled back alone. kCorruption: the log is older than when the member last started. Call
+  // it before the log is opened.
   Result<void> count_log(const std::string& folder);
   // Records the answer of member `by` to this member's handshake. Any thread.
   void answered(std::uint64_t by, const Result<void>& outcome);
@@ -123,8 +123,8 @@ class Starts {
   // the state `confirms` the new directory. With Contact::kCaller, the id is compared but not recorded. Any
   // thread may call this.
   Result<void> know(std::uint64_t member, std::uint64_t data_id, Contact contact, bool begun, bool confirms);
-  // Compares what a member reports with what is known of its directory, and records it on disk. kOldCopy: a
-  // later start of that directory is known. Any thread.
+  // Compares what a member reports with what is known of its directory, and records it on disk. kOldCopy:
+  // that member is known to have started on a newer version of the directory. Any thread.
   Result<void> meet(const DataLife& life);
 
  private:

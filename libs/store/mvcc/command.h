@@ -20,7 +20,7 @@ struct Command {
   Type type = Type::kTxn;
   Txn txn;  // used by kTxn
   Revision compact_to =
-      0;  // kCompact; kRaise: the revision from which a restored state goes on, without history
+      0;  // Used by kCompact. For kRaise, the revision at which a restored state continues without history.
   std::uint64_t check = 0;  // kReport: the index of the check
   StateHash hash;           // kReport: the reporting member's state hash at that index
   std::optional<Origin> origin;

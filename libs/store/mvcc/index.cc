@@ -175,8 +175,8 @@ void remove(Node* node, std::string_view key) {
   if (i > 0) merge_children(node, i - 1);
 }
 
-// Each write to a leaf makes the next reader describe it again. So a leaf with very many terms gets only
-// kAnyTerm, and is never skipped.
+// Each write to a leaf makes the next reader compute its terms again. So a leaf with very many terms gets
+// only kAnyTerm, and is never skipped.
 constexpr std::size_t kMostTerms = 4096;
 constexpr std::uint32_t kAnyTerm = 0;
 

@@ -41,7 +41,7 @@ class State {
     Revision compact_to = 0;         // 0: not a compaction
   };
 
-  // For the start only: load the entries in key order, then set the position of the state.
+  // For startup only: load the entries in key order, then set the position of the state.
   void load(EntryPtr entry) {
     data_bytes_ += bytes_in_memory(*entry);
     index_.put(std::move(entry));

@@ -61,10 +61,10 @@ struct Line {
   std::uint64_t process = 0;  // the process of the other member; 0: not known
 };
 
-// Connects and says hello.
+// Connects and sends the hello message.
 Result<Line> call(TlsPeers& tls, const PeerOptions& options, const PeerAddress& at, raft::MemberId to,
                   Purpose purpose, std::uint8_t version);
-// Connects to an address of this member. Returns the process that answers there and the life of its data
+// Connects to an address of this member. Returns the process that answers there and the DataLife of its data
 // directory (membership/copy_check.h), or nullopt if no process answers.
 std::optional<DataLife> ask_itself(TlsPeers& tls, const PeerOptions& options, const PeerAddress& at,
                                    Held& held, std::uint8_t version);

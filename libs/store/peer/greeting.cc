@@ -19,7 +19,7 @@ Result<void> check_restored_founder(const Roster& roster, raft::MemberId id, con
   if (life.history != kNoHistory || strangers_of({id}, roster.records()).empty()) return {};
   return make_error(kOtherDirectory,
                     "member " + std::to_string(id) +
-                        " has an empty data directory, but the first members of this group began with a "
+                        " has an empty data directory, but the initial members of this group began with a "
                         "snapshot, and it may have acknowledged writes since: start it with its restored "
                         "directory, or remove the member and add it as a new one");
 }

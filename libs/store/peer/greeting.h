@@ -13,12 +13,12 @@
 namespace coxswain::store {
 
 // Sets the functions of `peer` that answer from the list of members and from the data directory `dir`.
-// `founders`: the members with which the group began. `peer` must have its clock.
+// `founders`: the initial members of the group. `peer` must have its clock.
 Result<void> consult_membership(Env& env, const std::string& dir, const std::set<raft::MemberId>& founders,
                                 const std::shared_ptr<Roster>& roster, const std::shared_ptr<Starts>& starts,
                                 PeerOptions* peer);
 
-// Asks PeerOptions::introduce for the start of this member, which it tells to the member `to`.
+// Asks PeerOptions::introduce for this member's start count and process number, to send to member `to`.
 Result<Start> introduce(const PeerOptions& options, raft::MemberId to);
 Hello make_hello(const PeerOptions& options, raft::MemberId to, Purpose purpose, const Start& start,
                  std::uint8_t version);

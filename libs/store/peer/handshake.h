@@ -11,13 +11,13 @@
 //   frame  := u32 length, u32 crc32c of the payload (both big-endian), payload
 //   hello  := "COXPEER" version purpose cluster-bytes from data-id to unix-ms
 //             [start process] {level} <before> <history> <host-bytes port> <objects>
-//             sent by the member that connects. One that sends it to itself, to its own address, learns which
+//             sent by the member that connects. A member that sends it to its own address learns which
 //             process answers there (membership/copy_check.h)
 //   answer := version, 0 data-id [start process] {level} <before> <history> | 1 text-bytes: refused
 //                      | 2 text-bytes: another data directory | 3 text-bytes: an old copy
 //                      | 4 text-bytes: another history | 5 text-bytes: the member was removed
 //   What is in brackets, and 2 and 3, are new in version 3; what is in braces is new in version 4.
-//   before := count {process}: of the starts before that one, the newest first; new in version 5
+//   before := count {process}: one for each earlier start of the member, newest first; new in version 5
 //   history := the mark of the data (membership/group_history.h); new in version 6, with 4
 //   5 is new in version 7
 //   host, port: where other members reach the member that connects; new in version 8
@@ -64,10 +64,10 @@ struct Hello {
   std::uint64_t data_id = 0;  // the id of the sender's data directory
   raft::MemberId to = raft::kNoMember;
   std::int64_t unix_ms = 0;  // the sender's clock
-  Start start;               // the sender's current start
+  Start start;               // the sender's start count and process number
   std::uint8_t version = this_release().peer_version;
   Level level = kFirstLevel;               // the level that the release of `from` supports
-  std::vector<std::uint64_t> before = {};  // the processes of its earlier starts
+  std::vector<std::uint64_t> before = {};  // the process numbers of the sender's earlier starts
   HistoryMark history = kUntoldHistory;    // the history of the sender's data
   std::string host = {};                   // the address of `from`; empty: not reported
   std::uint16_t port = 0;

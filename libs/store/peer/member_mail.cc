@@ -26,12 +26,12 @@ constexpr auto kLongestPause = std::chrono::milliseconds(250);
 constexpr std::size_t kCallsBeforeElsewhere = 7;
 constexpr std::size_t kMostElsewhere = 8;
 
-// How long messages may be in flight without a sign of their arrival, in multiples of
+// How long messages may be in flight without an acknowledgement (a "sign"), in multiples of
 // PeerOptions::mail_silence_ms.
 constexpr int kSilencesWithoutSign = 5;
 
 // Checks that the other member receives what is written to a connection. A proxy in between can accept
-// everything and forward nothing. On a slow line, signs also arrive during a large message.
+// everything and forward nothing. On a slow link, acknowledgements also arrive during a large message.
 class Signs {
  public:
   Signs(TlsStream& stream, std::chrono::milliseconds patience) : stream_(stream), patience_(patience) {}
@@ -63,7 +63,7 @@ class Signs {
 
 }  // namespace
 
-// Mail to one member over one connection: a queue and a thread.
+// Sends Raft messages to one member over one connection. It has a queue and a thread.
 class MemberMail::Sender {
  public:
   // `elsewhere`: where the member may be when it is not at `at`. `first`: the sender that looks for the
@@ -187,7 +187,8 @@ class MemberMail::Sender {
     connected_ = false;
   }
 
-  // Connects even without mail, because the connection shows the other member that this one is running.
+  // Connects even if no message is queued, because the connection shows the other member that this one is
+  // running.
   void run() {
     auto wait = kFirstPause;
     std::size_t in_vain = 0;
@@ -218,7 +219,7 @@ class MemberMail::Sender {
         told = line.error().message;
         options_.on_refusal(told);
       }
-      // The connection for small messages is useless without this one, so it is closed and made again, too.
+      // The connection for small messages is useless without this one, so it is closed and reopened, too.
       if (first_ != nullptr) first_->held_.shut();
       receiver_.unreachable(to_);
       if (!pause(wait)) return;

@@ -1,4 +1,4 @@
-// Sends "mail" to one member: all Raft messages except snapshots. Entries can take seconds on a slow line. If
+// Sends "mail" to one member: all Raft messages except snapshots. Entries can take seconds on a slow link. If
 // heartbeats waited behind them, the follower would consider the leader lost. So entries have their own
 // connection.
 #pragma once

@@ -332,7 +332,7 @@ TEST_CASE("strangers are refused with a helpful message") {
     std::function<void(PeerOptions&)> change;
     MemberId claims;
     std::string here;   // the message on member 1
-    std::string there;  // the message on the stranger's side
+    std::string there;  // the message on the refused peer
   };
   ManualClock ahead(system_clock().unix_ms() + 3 * 3'600'000 + 125'000);
   ManualClock behind(system_clock().unix_ms() - 26 * 3'600'000 + 30'000);
@@ -636,7 +636,7 @@ TEST_CASE("strangers that fill the peer port do not keep a member out") {
     two.transport->send(heartbeat(2, 1));
     return one.mails() > 0;
   }));
-  // The member got in without waiting for the strangers to time out.
+  // The member connected without waiting for the unauthenticated clients to time out.
   CHECK(std::chrono::steady_clock::now() - began < std::chrono::seconds(40));
 }
 

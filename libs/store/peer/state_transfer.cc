@@ -85,7 +85,7 @@ Result<void> StateToSend::give_rows(TlsStream& stream, const std::function<bool(
 Result<const std::string*> StateToSend::next_frame() {
   if (at_ == frames() && !ended_) {
     const Result<EngineBatch> batch = image_->next(kRowsBytes);
-    // A new connection would not repair this error.
+    // A new connection would not fix this error.
     if (!batch.ok()) return make_error(ErrorCode::kIo, batch.error().message);
     ended_ = batch->empty();
     if (!ended_) {

@@ -40,8 +40,8 @@ class TlsStream {
   virtual const std::vector<std::string>& organizations() const = 0;
 };
 
-// Makes connections with the certificates of this member. New connections use certificates that were renewed
-// on disk.
+// Creates connections with the certificates of this member. New connections use certificates that were
+// renewed on disk.
 class TlsPeers {
  public:
   virtual ~TlsPeers() = default;

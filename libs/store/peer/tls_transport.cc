@@ -33,7 +33,7 @@ using SteadyClock = std::chrono::steady_clock;
 constexpr std::size_t kMostOwn = 64;  // threads that send a state or stop a sender
 constexpr std::size_t kMostStrangers = 32;
 constexpr std::size_t kMostStrangersOfAddress = 8;
-// The limit on connections of one member: two for mail, one for a state, and some broken ones.
+// The limit on connections of one member: two for Raft messages, one for a snapshot, and some broken ones.
 constexpr std::size_t kMostOfMember = 8;
 // How long the sender tries to resume the transfer of a state after its connection broke.
 constexpr auto kResumeFor = std::chrono::seconds(30);
@@ -268,7 +268,7 @@ bool TlsTransportImpl::make_room(const std::string& address) {
          2 * kMostStrangers;
 }
 
-// The client has proved that it is a member, so it no longer takes a stranger's slot.
+// The client has proved that it is a member, so it no longer occupies a slot for unauthenticated clients.
 void TlsTransportImpl::let_in(Work& work, MemberId member) {
   const std::lock_guard lock(mutex_);
   work.address.clear();
@@ -335,8 +335,9 @@ void TlsTransportImpl::check_copy(Held& held) {
   --copy_checks_;
 }
 
-// The silence at an earlier address may only have meant that this machine had no network yet. So a member
-// that has moved asks there again whenever it reaches a member at another address for the first time.
+// An earlier address of this member may have been silent only because this machine had no network yet. So a
+// member that has moved probes its earlier addresses again whenever it reaches a member at another address
+// for the first time.
 Result<void> TlsTransportImpl::check_copy_again(const PeerAddress& contact) {
   std::unique_lock lock(mutex_);
   if (earlier_.empty() || contacts_.count(text_of(contact)) > 0) return {};
@@ -457,7 +458,7 @@ Result<void> TlsTransportImpl::check(const Hello& hello, const TlsStream& stream
     learn_address(hello);
   COX_RETURN_IF_ERROR(check_cluster(options_, hello));
   COX_RETURN_IF_ERROR(check_copy_again({hello.host, hello.port}));
-  // A machine that was set back has an old directory and an old clock. Only the refusal of the directory
+  // A machine that was rolled back has an old directory and an old clock. Only the refusal of the directory
   // keeps it from voting, so the directory is checked before the clock.
   COX_RETURN_IF_ERROR(admit_caller(options_, hello));
   const Result<void> clocks = check_clock(hello, options_.clock->unix_ms());

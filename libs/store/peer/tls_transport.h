@@ -29,14 +29,14 @@ struct PeerAddress {
 struct PeerOptions {
   raft::MemberId id = raft::kNoMember;
   std::string cluster;  // the cluster id, which must match on both sides
-  DataLife life;        // the life of this member's data directory
+  DataLife life;        // the id and the start count of this member's data directory
   // Whether `force-alone` has taken this member out of the cluster with this id and history. Any thread.
   std::function<bool(const std::string& cluster, HistoryMark)> has_left = [](const std::string&,
                                                                              HistoryMark) { return false; };
   // Called before this member sends anything to another one. If it returns an error, nothing is sent.
   std::function<Result<void>(raft::MemberId)> speaks_with = [](raft::MemberId) { return Result<void>(); };
-  // Called before this member introduces itself to another one. Returns the start to name in the hello. If
-  // this function is empty, the start in `life` is used.
+  // Called before this member introduces itself to another one. Returns the start count and process number
+  // for the hello. If this function is empty, the start in `life` is used.
   std::function<Result<Start>(raft::MemberId)> introduce;
   // Called when a member has been reached at an address, before the hello is sent. If it returns an error, no
   // hello is sent. The transport sets it.
@@ -89,12 +89,12 @@ struct PeerOptions {
   std::int64_t mail_silence_ms = 1000;  // reconnects when nothing is acknowledged for this time
   std::size_t queue_messages = 4096;
   std::size_t queue_bytes = 64u << 20;
-  std::size_t state_bytes_per_second = 64u << 20;  // leaves bandwidth for mail and for clients
+  std::size_t state_bytes_per_second = 64u << 20;  // leaves bandwidth for Raft messages and for clients
   // Called with a one-line reason when a connection is refused. Any thread.
   std::function<void(const std::string&)> on_refusal = [](const std::string&) {};
-  // The same for a client without the certificate of a member. Anyone can cause this call.
+  // Like `on_refusal`, for a client without the certificate of a member. Anyone can cause this call.
   std::function<void(const std::string&)> on_stranger = [](const std::string&) {};
-  // The same for a problem that does not end a connection.
+  // Like `on_refusal`, for a problem that does not end a connection.
   std::function<void(const std::string&)> on_warning = [](const std::string&) {};
 };
 
@@ -105,7 +105,7 @@ class TlsTransport : public Transport {
   virtual std::uint16_t port() const = 0;
   // Whether a check for a copied directory is running (copy_check.h). Other members cannot connect meanwhile.
   virtual bool checks_for_copy() const = 0;
-  virtual bool speaks() = 0;  // whether the first check has ended, and found that this is no copy
+  virtual bool speaks() = 0;  // whether the first check has ended, and found that this member is not a copy
   // Sets the addresses of the other members; may be called at any time. Members that are not in `peers` get
   // no messages.
   virtual void set_peers(const std::map<raft::MemberId, PeerAddress>& peers) = 0;

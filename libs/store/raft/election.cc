@@ -1,5 +1,5 @@
-// Elections: pre-vote, votes, hand-over, and a leader that checks that it still has a quorum (§3.4, §3.10,
-// §6.2, §9.6).
+// Elections: pre-vote, votes, leadership transfer, and a leader that checks that it still has a quorum (§3.4,
+// §3.10, §6.2, §9.6).
 #include <algorithm>
 
 #include "libs/common/base/check.h"
@@ -110,10 +110,10 @@ void Raft::learn_commit(const Message& m) {
 }
 
 // A candidate that lacks a committed entry cannot win (§3.6.3), unless a voter has forgotten that entry,
-// because it runs on an old copy of its disk. So a member that has heard of a committed entry helps no such
-// candidate, and does not lead without that entry. In a healthy group, this only ends elections that would be
-// lost anyway. The member that reported the commit repeats it in every election. When that member is gone,
-// the restriction soon expires.
+// because it runs on an old copy of its disk. So a member that has heard of a committed entry votes for no
+// such candidate, and does not lead without that entry. In a healthy group, this only ends elections that
+// would be lost anyway. The member that reported the commit repeats it in every election. When that member is
+// gone, the restriction soon expires.
 void Raft::note_commit(const Message& m) {
   const std::pair heard{m.commit_term, m.commit};
   if (planted(Mutant::kHeardCommitIgnored)) return;
@@ -161,9 +161,10 @@ bool Raft::refuse_old_sole_voter(const Message& m) {
 }
 
 // This member may have just started from an old copy. An election may be over before the slowest answer
-// arrives, so a member that finds no leader asks the others before its first election. The question is a
-// pre-vote for an empty log in the present term, which changes nothing, and which every release answers. It
-// is asked only once, because a late answer would count as a refusal in the next election.
+// arrives, so a member that finds no leader asks the others for their commit index before its first election.
+// The request is a pre-vote for an empty log in the present term, which changes nothing, and which every
+// release answers. It is sent only once, because a late answer would count as a refusal in the next
+// election.
 void Raft::watch_commits() {
   if (heard_commit_ticks_ > 0 && --heard_commit_ticks_ == 0) heard_commit_ = {};
   const int due = options_.election_ticks / 2;

@@ -74,19 +74,19 @@ enum class Mutant : std::uint8_t {
   kRestoreRepeatsRevisions,  // each restore of the same snapshot goes on at the same revision
   kRestoreKeepsWatches,      // watches from before the restore go on
   // Bugs in the handshake between members.
-  kOldCopyLetIn,          // a directory that has forgotten its last starts is admitted
+  kOldCopyLetIn,          // a directory with an outdated start count is admitted
   kLostDiskLetIn,         // a member with a different data directory is admitted
   kEmptyMemberVotes,      // an empty member votes without asking whether others have data
-  kStartCountedTooEarly,  // a start counts even if it fails before any connection to a member
-  kCopyBesideOriginal,    // the start of a copy counts although the original is connected
+  kStartCountedTooEarly,  // a member counts its start even if it fails before it connects to another
+  kCopyBesideOriginal,    // a copied member counts its start although the original is connected
   // A bug in a member whose damaged state has fallen back to an earlier flush.
   kLogGivenUpForOldCopy,  // the log is reset to a copied state, although it has later entries
-  // Bugs in the start of a member whose log has lost files, or parts of them.
+  // Bugs in the startup of a member whose log has lost files, or parts of them.
   kMissingLogAccepted,   // a directory that has had a log begins a new log
   kMissingFileAccepted,  // a log is accepted although its newest file is missing
   kCutLogAccepted,       // a log is accepted although its newest file ends within a record
-  kOldLogAccepted,       // a copy of the log from before the last start is accepted
-  // Bugs that matter only when a disk is lost or set back, and its member is not refused for that.
+  kOldLogAccepted,       // a copy of the log from before the member's last restart is accepted
+  // Bugs that matter only when a disk is lost or rolled back, and its member is not refused for that.
   kHeardCommitIgnored,        // a member votes for a candidate that lacks an entry reported as committed
   kForgottenTermUsedAgain,    // terms have no random part
   kForgetfulGroupFollowed,    // a member follows a leader whose log contradicts its committed entries
@@ -94,13 +94,13 @@ enum class Mutant : std::uint8_t {
   kOldSoleVoterFollowed,      // members take an old copy of the only voter for their leader
   kClaimIgnored,              // a member that began alone serves although its earlier group claims it
   kCopyBeforeGroupServes,     // like kClaimIgnored, for a member that began as a standalone api-server
-  kRestoredMemberComesEmpty,  // a first member of a restored group is admitted with an empty directory
+  kRestoredMemberComesEmpty,  // an initial member of a restored group is admitted with an empty directory
   // Bugs in force-alone.
   kForceAloneDropsTail,  // entries that the survivor does not know to be committed are left out
   kFormerClusterServes,  // the old members are not told that their cluster was given up
   // A bug that needs a watcher which runs while its member takes a copy of the state.
   kHistoryBeforeItsState,  // the history of the copy is read before the hub knows what it has compacted
-  // A bug that needs a member which is short of room.
+  // A bug that needs a member which is short of disk space.
   kUnflushedLogGivenUp,  // the member deletes entries that its state has, but not durably
   // Bugs in the use of the records of confirmed entries.
   kRecordNotSent,           // a candidate does not tell a voter what that voter has confirmed

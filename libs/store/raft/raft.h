@@ -96,8 +96,8 @@ class Raft {
     term_chance_ = chance;
   }
 
-  // Reports from the member. report_unreachable(): the connection with `id` broke or cannot be made. If `id`
-  // is the leader, a follower need not wait for a whole election time-out (on_lost_leader()).
+  // Reports from the member. report_unreachable(): the connection with `id` broke or cannot be established.
+  // If `id` is the leader, a follower need not wait for a whole election time-out (on_lost_leader()).
   void report_unreachable(MemberId id);
   void report_snapshot(MemberId id, bool arrived);
 

@@ -51,7 +51,7 @@ struct Snapshot {
 
 enum class MessageKind : std::uint8_t {
   kAppend,          // §3.5: entries after (index, log_term), and how far the leader has committed
-  kAppendReply,     // index: the last matching entry; if rejected, `index` did not match and `hint` may
+  kAppendReply,     // index: the last matching entry; if rejected, `index` did not match, `hint` may match
   kVote,            // §3.4: index, log_term: the candidate's last entry
                     // commit, commit_term: what it knows to be committed
                     // hint: a committed entry that the receiver has confirmed to any leader

@@ -11,8 +11,8 @@ namespace {
 
 constexpr int kAttempts = 8;  // attempts of a change that conflicts with other changes
 constexpr std::int64_t kPatienceMs = 10'000;
-// The request for a hand-over can be lost, and the leader gives up after one election time-out. Writes wait
-// during each attempt, so there are only a few.
+// The request for a leadership transfer can be lost, and the leader gives up after one election time-out.
+// Writes wait during each attempt, so there are only a few attempts.
 constexpr std::int64_t kRepeatHandOverMs = 3'500;
 
 Error alone_error() {

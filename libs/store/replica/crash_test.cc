@@ -236,7 +236,7 @@ TEST_CASE("a read error during a start fails the start, but loses no data") {
     }
     machine.env.power_on();
   }
-  CHECK(refused > 0);  // how many reads a start has depends on the last checkpoint
+  CHECK(refused > 0);  // the number of reads at startup depends on the last checkpoint
   const auto store = machine.boot();
   INFO((store.ok() ? "" : store.error().message));
   REQUIRE(store.ok());
@@ -302,7 +302,7 @@ TEST_CASE("any fsync may fail, with RocksDB on the disk of the log") {
       const bool power_fails = random->below(2) == 0;
       {
         auto store = machine.boot();
-        if (!store.ok()) store = machine.boot();  // the injected fsync failure hit the start
+        if (!store.ok()) store = machine.boot();  // the injected fsync failure happened during startup
         INFO((store.ok() ? "" : store.error().message));
         REQUIRE(store.ok());
         for (const std::string& key : acknowledged) REQUIRE((*store)->get(key).ok());

@@ -71,7 +71,7 @@ void Replica::check_disk() {
 
 void Replica::repair_disk() {
   const std::int64_t began_ms = clock_.now_ms();
-  // After a move, the path may lead to another store.
+  // After a move, the path may point to another store.
   const bool moved = lock_ != nullptr && !lock_->in_place();
   const Result<void> repaired =
       moved ? make_error(ErrorCode::kIo, "the data directory was moved or deleted") : member_.repair_state();

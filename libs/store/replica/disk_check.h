@@ -1,5 +1,5 @@
 // Reads all files of the engine in a thread of its own. A running member rarely reads them otherwise, so a
-// bad block would show only at the next start, when the copy in memory is gone. Used by one thread.
+// bad block would show only at the next startup, when the copy in memory is gone. Used by one thread.
 #pragma once
 
 #include <chrono>

@@ -1,8 +1,8 @@
 // The layout of a data directory, and the conversion of older formats:
 //
-//   FORMAT   "coxswain store N"; the first file that is made and the first that is read
+//   FORMAT   "coxswain store N"; the first file that is created and the first that is read
 //   ID       a random id of this store. raft/ID has the same text
-//   RESTORED a restore has made this directory for a member of a group of several
+//   RESTORED a restore created this directory for a member of a multi-member group
 //   raft/    the log (log/raft_log.h); of format 1: log/, entries without terms
 //   state/   RocksDB
 #pragma once
@@ -36,7 +36,7 @@ Result<void> check_log_is_there(Env& env, const std::string& dir, const OwnLife&
 
 // The log may be on a volume, which can be mounted in the wrong store, for example after a restore. Indexes
 // and terms do not show that. kInvalidArgument: the log does not have the id of this store. A store without
-// an id accepts any log: it is new, or an earlier release has made it.
+// an id accepts any log: it is new, or an earlier release has created it.
 Result<void> check_log_is_own(Env& env, const std::string& dir);
 
 // Gives the store and its log a common id, unless they have one. Call it when the log was accepted. It can be
@@ -44,7 +44,7 @@ Result<void> check_log_is_own(Env& env, const std::string& dir);
 Result<void> tie_log_to_store(Env& env, const std::string& dir);
 Result<std::string> read_store_id(Env& env, const std::string& dir);  // empty: the store has no id yet
 
-// When an api-server that was alone begins a group, the first half of the cluster id comes from the id of its
+// When a standalone api-server begins a group, the first half of the cluster id comes from the id of its
 // store, and the rest is random. So a copy of that store recognises the group that the original has become.
 std::string cluster_id_of_store(const std::string& store_id, std::string random_uuid);
 bool began_with_same_store(const std::string& cluster, const std::string& other_cluster);

@@ -137,7 +137,7 @@ TEST_CASE("on a full disk all keys can be deleted, despite a power cut at any st
   }
 }
 
-// Another program makes empty files until the disk has no inodes, though it has space.
+// Another program creates empty files until the disk has no inodes, though it has space.
 TEST_CASE("without inodes new data is refused, and everything can be deleted, also after a restart") {
   Machine machine(1);
   machine.env.set_space(std::nullopt);

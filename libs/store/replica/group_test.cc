@@ -284,7 +284,7 @@ TEST_CASE("a member that is off does not keep the others from taking new data") 
   const auto taken = [&](const std::string& key) {
     return group->member(other).txn_wait({{}, {put(key, "data")}}).ok();
   };
-  for (int i = 0; i < 500; ++i) {  // the store reads the room reports only periodically
+  for (int i = 0; i < 500; ++i) {  // the store reads the free-space reports only periodically
     const auto done = group->member(other).txn_wait({{}, {put("first-" + std::to_string(i), "data")}});
     if (!done.ok() && done.error().code == ErrorCode::kResourceExhausted) break;
   }

@@ -306,7 +306,7 @@ TEST_CASE("a full file system: reads continue, writes are refused, and the store
       const auto result = store->txn_wait({{}, {put("k" + std::to_string(i), value)}});
       if (result.ok()) last = result->revision;
       if (!result.ok()) CHECK(result.error().code == ErrorCode::kResourceExhausted);
-      // After a refusal, the store shortens its log, and may have room again at once.
+      // After a refusal, the store shortens its log, and may have free space again at once.
       if (result.ok() || !store->stats().read_only) continue;
       refused = result.error();
       break;
@@ -368,7 +368,7 @@ TEST_CASE(
     for (; result.ok() && count < 20'000; ++count) {
       std::string value;
       for (int j = 0; j < 4000; ++j) value += static_cast<char>('!' + random->below(90));
-      // After a refusal, the store shortens its log, and may have room again at once.
+      // After a refusal, the store shortens its log, and may have free space again at once.
       for (int attempt = 0; attempt < 10; ++attempt) {
         result = store->txn_wait({{}, {put("k" + std::to_string(count), value)}});
         read_only = !result.ok() && store->stats().read_only;
@@ -404,8 +404,8 @@ TEST_CASE(
   CHECK(::umount2(mount_point.c_str(), MNT_DETACH) == 0);
 }
 
-// The process that gets killed: it reports each acknowledged write through a pipe. A program of its own
-// (not a mere fork), because RocksDB's threads do not survive a fork.
+// The process that gets killed: it reports each acknowledged write through a pipe. It runs as a separate
+// program, not just a fork, because RocksDB's threads do not survive a fork.
 TEST_CASE("the writer process for the kill -9 test", "[.child]") {
   const char* dir = std::getenv("COXSWAIN_TEST_DIR");
   const char* pipe_text = std::getenv("COXSWAIN_TEST_PIPE");

@@ -116,7 +116,7 @@ TEST_CASE("a group of one grows to three and shrinks again", "[open-group]") {
   cluster.crash(stays);
   cluster.open(stays, cluster.options(stays, {}));
   CHECK(cluster.get(stays, "one") == "member");
-  CHECK(cluster.add(stays, 9)->id == 4);  // an id is never given again
+  CHECK(cluster.add(stays, 9)->id == 4);  // an id is never reused
 }
 
 TEST_CASE("a removal is answered by the leader, and by the removed member itself", "[open-group]") {

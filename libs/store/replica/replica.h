@@ -37,7 +37,7 @@ struct ReplicaOptions {
   std::shared_ptr<Roster> roster;     // kept up to date; null: a group of one
   std::set<raft::MemberId> founders;  // the other initial members; empty: the group already existed
   std::function<bool()> may_introduce = [] { return true; };  // false while this member may be a copy
-  std::int64_t founding_ms = 0;  // how long an empty member waits for founders; 0: without a limit
+  std::int64_t founding_ms = 0;  // how long an empty member waits for `founders`; 0: no limit
   // Called on the replica's thread when the member list changes.
   std::function<void(const std::vector<MemberRecord>&)> on_members;
   std::function<void(const std::string&)>
@@ -199,7 +199,7 @@ class Replica : public Store,
   const std::vector<std::string> vital_keys_;  // the vital keys in `limits_`, plus the store's own keys
   const std::uint64_t max_data_bytes_;
   RoomKeeper keeper_;            // This and the following fields belong to the replica's thread.
-  Room room_ = Room::kEnough;    // the group's room, which decides which writes are accepted
+  Room room_ = Room::kEnough;    // the group's free space, which decides which writes are accepted
   std::int64_t look_at_ms_ = 0;  // the earliest time of the next check
   std::int64_t tell_room_at_ms_ = 0;
   std::int64_t forget_room_at_ms_ = 0;
@@ -237,7 +237,7 @@ class Replica : public Store,
   mutable std::mutex mutex_;  // guards the rest
   std::condition_variable arrived_;
   Mail mail_;
-  std::int64_t round_ms_ = 0;      // when the replica's thread last took its mail, by the system clock
+  std::int64_t round_ms_ = 0;      // when the replica's thread last read its mailbox, by the system clock
   std::size_t queued_bytes_ = 0;   // the size of the queued proposals
   std::size_t message_bytes_ = 0;  // the size of the queued messages
   bool stopping_ = false;

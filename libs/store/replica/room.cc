@@ -10,11 +10,11 @@ namespace {
 
 constexpr std::int64_t kStatusGrowth = 4096;      // the growth allowed for a pod's status
 constexpr std::int64_t kMarkGrowth = 256;         // the growth allowed for a deletionTimestamp
-constexpr std::uint64_t kSmallBytes = 64u << 10;  // the largest write when room is scarce
+constexpr std::uint64_t kSmallBytes = 64u << 10;  // the largest write at Room::kScarce
 constexpr std::uint64_t kVitalBytes = 4096;       // the largest write of a vital key, such as a Lease
 constexpr std::uint64_t kRowBytes = 64;           // the size of a member's own rows
 
-// Returns how many eighths of `wanted` are there. More than 8 means that there is enough.
+// Returns how many eighths of `wanted` are available. More than 8 means that there is enough.
 std::uint64_t eighths(std::uint64_t there, std::uint64_t wanted) {
   return wanted == 0 ? 16 : std::min<std::uint64_t>(16, there / std::max<std::uint64_t>(1, wanted / 8));
 }
@@ -36,9 +36,9 @@ std::uint64_t free_for_store(const RoomFigures& figures, const RoomLimits& limit
   return std::min(figures.free_bytes, limits.store_bytes - std::min(limits.store_bytes, figures.store_bytes));
 }
 
-// With a reserve, there is enough room if the reserve is complete and the log can grow beside it. The log and
-// merges free space from time to time, which is not room for more data. So after a shortage, more space must
-// be free before new data is accepted again.
+// With a reserve, there is enough disk space if the reserve is complete and the log can grow beside it. Log
+// truncations and merges free some space from time to time, but that space is not available for more data. So
+// after a shortage, more space must be free before new data is accepted again.
 Room room_on_disk(const RoomFigures& figures, const RoomLimits& limits, Room before) {
   if (figures.disk_bytes == 0) return Room::kEnough;
   const std::uint64_t wanted = wanted_bytes(figures, limits);
@@ -85,7 +85,7 @@ std::uint64_t reserve_to_hold(const RoomFigures& figures, const RoomLimits& limi
   const std::uint64_t again = held + std::min(figures.lent_bytes, free);
   const std::uint64_t most = std::min(full, std::max({held, again, (held + free) / 2}));
   if (most <= wanted || held + free < limits.work_bytes) return most;
-  return std::max(wanted, std::min(most, held + free - limits.work_bytes));  // the log needs room beside it
+  return std::max(wanted, std::min(most, held + free - limits.work_bytes));  // leaves space for the log
 }
 
 std::uint64_t most_old_bytes(const RoomFigures& figures, const RoomLimits& limits) {
@@ -161,7 +161,7 @@ bool may_write(Room room, const Weight& weight) {
 Room room_of_group(std::vector<MemberRoom> voters) {
   if (voters.empty()) return Room::kEnough;
   std::sort(voters.begin(), voters.end(), [](const auto& a, const auto& b) { return a.room < b.room; });
-  Room room = voters[voters.size() / 2].room;  // a quorum has at least this much room
+  Room room = voters[voters.size() / 2].room;  // a quorum has at least this much free space
   for (const MemberRoom& voter : voters)
     if (voter.by_store) room = std::max(room, voter.room);
   return room;

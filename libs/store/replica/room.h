@@ -1,8 +1,9 @@
-// How much room the store has left, and which writes it still accepts. Pure.
+// Decides how much disk space and memory ("room") the store has left, and which writes it still accepts.
+// Pure.
 //
 // Users must be able to empty a full store through the API. So writes that add data are refused early, while
-// there is still room for deletions. These need a little log, and space to rewrite all remaining data, which
-// frees the disk. The less room is left, the fewer kinds of writes are accepted.
+// there is still space for deletions. Deletions need a little log space, and space to rewrite all remaining
+// data, which frees the disk. The less space is left, the fewer kinds of writes are accepted.
 #pragma once
 
 #include <cstdint>
@@ -54,8 +55,8 @@ std::uint64_t most_old_bytes(const RoomFigures& figures, const RoomLimits& limit
 struct RoomFound {
   Room room = Room::kEnough;
   bool by_store = false;       // true: the store's data fills the disk; false: other programs do
-  std::string reason;          // empty if there is enough room
-  bool disk_is_short = false;  // false: at most memory is short, and deleting log does not help
+  std::string reason;          // empty if there is enough space
+  bool disk_is_short = false;  // false: only memory may be short, so truncating the log does not help
 };
 // `before` is the previous result. It adds hysteresis, so that the result does not flap.
 RoomFound find_room(const RoomFigures& figures, const RoomLimits& limits, Room before);
@@ -73,16 +74,17 @@ struct Weight {
 Weight weigh(const Txn& txn, const State& state, const std::vector<std::string>& vital_keys);
 bool may_write(Room room, const Weight& weight);
 
-// A group has room if a quorum of its voters has room, so one disk that other programs have filled does not
-// stop the group. But if the store's own data does not fit on one member, the data must stop growing on all
-// members. Otherwise that member would fall behind permanently.
+// A group has enough space if a quorum of its voters has enough, so one disk that other programs have filled
+// does not stop the group. But if the store's own data does not fit on one member, the data must stop growing
+// on all members. Otherwise that member would fall behind permanently.
 struct MemberRoom {
   Room room = Room::kEnough;
   bool by_store = false;
 };
 Room room_of_group(std::vector<MemberRoom> voters);
 
-// Each member reports its lack of room in a row with this prefix. It has no row while it has enough room.
+// Each member reports its lack of disk space or memory in a row with this prefix. It has no row while it has
+// enough of both.
 inline constexpr std::string_view kRoomPrefix = "coxswain/room/";
 std::string room_key(std::uint64_t member);
 std::string encode_room(const MemberRoom& room);

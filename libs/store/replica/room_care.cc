@@ -5,13 +5,13 @@
 namespace coxswain::store {
 namespace {
 
-constexpr std::int64_t kLookMs = 20;    // the interval of disk checks while there is enough room
+constexpr std::int64_t kLookMs = 20;    // the interval of disk checks while there is enough space
 constexpr std::int64_t kTellMs = 1000;  // the interval of reports to the other members
-// RocksDB merges its files when there are two dozen, and a small disk has no room for that many. So the files
+// RocksDB merges its files when there are two dozen, and a small disk cannot hold that many. So the files
 // may be at most this many times as large as their data.
 constexpr std::uint64_t kMostWaste = 4;
 constexpr int kSilentRounds = 5;          // a member that is silent for so many election time-outs is down
-constexpr std::int64_t kCalmMs = 10'000;  // there must be room for this long before that is logged
+constexpr std::int64_t kCalmMs = 10'000;  // the end of a shortage is logged only after this time
 
 constexpr const char* kWayOut =
     ". Deletions still work. Make room (delete objects, or other files on that disk): writes resume by "
@@ -33,7 +33,8 @@ RoomKeeper::Options Replica::room_options(const ReplicaOptions& options) {
   return out;
 }
 
-// Updates the room of the whole group, because this member accepts writes on behalf of all members.
+// Updates how much space the whole group has left, because this member accepts writes on behalf of all
+// members.
 void Replica::look_at_room() {
   const std::int64_t now_ms = clock_.now_ms();
   if (room_ == Room::kEnough && now_ms < look_at_ms_) return;
@@ -41,7 +42,7 @@ void Replica::look_at_room() {
   if (lock_ != nullptr && !lock_->in_place())
     member_.report_corruption("the data directory was moved or deleted while this process used it");
   if (member_.health() != Health::kStopped && member_.damage().empty() && !member_.log().in_place()) {
-    // With this flush, the next start refuses a log that lacks acknowledged writes.
+    // With this flush, the restarted member refuses a log that lacks acknowledged writes.
     (void)engine_->flush();
     member_.report_corruption(
         "a file of the log was moved or deleted, or replaced, while this process used it");
@@ -74,7 +75,7 @@ void Replica::look_at_room() {
   tell_room(reason);
 }
 
-// A member that is down cannot report that it has room again, so its last report must expire. When it
+// A member that is down cannot report that it has free space again, so its last report must expire. When it
 // returns, it reports its current state.
 void Replica::forget_room_of_lost(raft::MemberId id) {
   const raft::Raft& raft = member_.raft();
@@ -87,7 +88,7 @@ void Replica::forget_room_of_lost(raft::MemberId id) {
   submit({{}, {{Op::Type::kDelete, room_key(id), {}, kNoSplice}}}, [](const Result<TxnResult>&) {});
 }
 
-// Reports the room to the operator and to the other members.
+// Reports the beginning and the end of a shortage of space to the operator and to the other members.
 void Replica::tell_room(const std::string& reason) {
   const std::int64_t now_ms = clock_.now_ms();
   const bool full = room_ != Room::kEnough;
@@ -115,7 +116,7 @@ void Replica::tell_room(const std::string& reason) {
   submit({{}, {std::move(op)}}, [](const Result<TxnResult>&) {});
 }
 
-// Refuses the proposals for which there is no room. They have had no effect yet.
+// Refuses the proposals for which there is not enough disk space or memory. They have had no effect yet.
 void Replica::refuse_for_room(Batch* proposals) {
   look_at_room();
   if (room_ == Room::kEnough) return;

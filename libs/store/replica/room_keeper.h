@@ -1,5 +1,5 @@
-// Measures the room that a store has (room.h), sizes the disk reserve, and frees the disk space of deleted
-// data. Used by the replica's thread. The slow part runs in a separate thread.
+// Measures the disk space and memory that a store has left (room.h), sizes the disk reserve, and frees the
+// disk space of deleted data. Used by the replica's thread. The slow part runs in a separate thread.
 #pragma once
 
 #include <atomic>
@@ -28,7 +28,7 @@ class RoomKeeper {
   RoomKeeper(const RoomKeeper&) = delete;
   RoomKeeper& operator=(const RoomKeeper&) = delete;
 
-  const RoomFound& look(std::uint64_t data_bytes, std::uint64_t log_bytes);  // measures the room
+  const RoomFound& look(std::uint64_t data_bytes, std::uint64_t log_bytes);  // measures the free space
   const RoomFound& found() const { return found_; }
   const RoomLimits& limits() const { return limits_; }
   std::uint64_t most_old_bytes() const { return most_old_bytes_; }

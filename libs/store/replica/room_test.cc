@@ -1,4 +1,4 @@
-// Tests which writes are accepted when room is short.
+// Tests which writes are accepted when disk space or memory is short.
 #include "libs/store/replica/room.h"
 
 #include <atomic>

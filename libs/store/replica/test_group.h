@@ -70,7 +70,7 @@ class Cluster {
   // Acts like `coxctl store snapshot restore` of a file with `keys` keys, for a group of three or of one.
   void restore(std::uint64_t id, int keys, bool alone = false);
   GroupStoreOptions of_restored(std::uint64_t id);
-  // Reads what the member has stored, also when it does not serve.
+  // Reads what the member has stored, even when it does not serve.
   bool has(std::uint64_t id, const std::string& key);
   void move(std::uint64_t id);  // gives the member a new address, and leaves the old address unused
   // Simulates a machine that hangs, and whose disk is attached to another machine: its kernel still accepts

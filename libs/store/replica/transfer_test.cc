@@ -25,7 +25,7 @@ struct Silent : Transport {
   std::atomic<Receiver*>& to_;
 };
 
-// Makes the state after `index` entries. Its only key has `index` as its value.
+// Creates the state after `index` entries. Its only key has `index` as its value.
 raft::Message make_state(std::uint64_t index, EngineBatch* rows) {
   const auto revision = static_cast<Revision>(index);
   const EntryPtr entry = make_entry("key", std::to_string(index), 1, revision, revision);
@@ -82,7 +82,7 @@ TEST_CASE("states that arrive from several members at once are installed atomica
   const TempDir dir;
   std::atomic<Receiver*> receiver{nullptr};
   std::uint64_t last = 0;
-  std::atomic<std::uint64_t> index{1};  // the index of the last state that was made
+  std::atomic<std::uint64_t> index{1};  // the index of the last state that was created
   for (int life = 0; life < 2; ++life) {
     auto store = open(dir.path(), receiver);
     INFO((store.ok() ? "" : store.error().message));

@@ -17,7 +17,8 @@ Result<void> check_revision(Revision asked, Revision current, Revision compacted
 // Reads `key` at `revision` (0: now); null: absent. Returns false if the ring does not reach back that far.
 Result<bool> get_recent(const State& state, const Hub& hub, std::string_view key, Revision revision,
                         EntryPtr* found);
-// The same for a range. When it returns false, only `result->revision` is set.
+// Reads a range, and returns false if the ring does not reach back far enough. When it returns false, only
+// `result->revision` is set.
 Result<bool> range_recent(const State& state, const Hub& hub, const RangeRequest& request,
                           RangeResult* result);
 
