@@ -1,4 +1,5 @@
-// The cluster's certificates and kubeconfigs under the data directory; made on first start.
+// The cluster's certificates and kubeconfigs under the data directory. The api-server creates them when it
+// first starts.
 #pragma once
 
 #include <cstdint>

@@ -17,7 +17,7 @@ void add_store_options(coxswain::CommandLine& line, coxswain::apiserver::ServerO
       .capture_default_str();
   line.add_option("--secrets-key-file", options.secrets_key_file,
                   "File with the master keys that encrypt Secrets, the same for all api-servers (default: "
-                  "pki/secrets.key in --data-dir, which the first start makes)");
+                  "pki/secrets.key in --data-dir, which is created at first startup)");
   line.add_option("--kms-endpoint", options.kms_endpoint,
                   "unix:///PATH of a KMS v2 plugin that holds the master key. An existing cluster begins to "
                   "use it at `coxctl store keys rotate`");
@@ -96,7 +96,7 @@ void add_audit_options(coxswain::CommandLine& line, coxswain::apiserver::AuditOp
 void add_quota_options(coxswain::CommandLine& line, coxswain::apiserver::ServerOptions& options) {
   line.add_option("--store-memory-quota-bytes", options.store_memory_quota_bytes,
                   "Refuse new data when the store's objects take this much memory (default: a third of the "
-                  "machine's or the control group's)");
+                  "machine's or the cgroup's)");
   line.add_option("--store-disk-quota-bytes", options.store_disk_quota_bytes,
                   "Refuse new data before the store's files take more than this (default: when the free "
                   "space is less than twice the size of the data)");
@@ -160,9 +160,9 @@ int main(int argc, char** argv) {
   line.add_option("--log-level", log_level, "debug, info, warning or error").capture_default_str();
   const coxswain::CommandLine cluster = line.add_subcommand(
       "issue-cluster",
-      "Make the CA, certificates and kubeconfigs in --data-dir, for api-servers that share them");
+      "Create the CA, certificates and kubeconfigs in --data-dir, for api-servers that share them");
   coxswain::CommandLine issue =
-      line.add_subcommand("issue-node", "Make the certificates and the kubeconfig of one more node");
+      line.add_subcommand("issue-node", "Create the certificates and the kubeconfig of one more node");
   issue.add_option("name", node_name, "The node's name").required();
   issue.add_option("--ip", node_ips, "Addresses of the node");
   if (const auto exit_code = line.parse(argc, argv)) return *exit_code;

@@ -10,7 +10,7 @@
 
 namespace coxswain::apiserver {
 
-// Whether other api-servers may have the same store.
+// Whether other api-servers may share this store.
 bool may_share_store(const ServerOptions& options);
 
 // The member id of the data directory: --member-id, or the id of its replacement. 0: there is no group.
@@ -20,7 +20,7 @@ Result<std::unique_ptr<store::Store>> open_store(const ServerOptions& options,
                                                  const ServerCertificates& certificates,
                                                  const std::string& advertise_address);
 
-// Puts the encryption of Secrets on top of `store`. `server` is the address in this api-server's lease.
+// Wraps `store` in the layer that encrypts Secrets. `server` is the address in this api-server's lease.
 std::unique_ptr<store::Store> with_sealing(std::unique_ptr<store::Store> store, const ServerOptions& options,
                                            const ServerCertificates& certificates, const std::string& server);
 

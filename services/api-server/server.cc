@@ -179,7 +179,7 @@ Result<std::unique_ptr<http::Server>> listen(const ServerOptions& options,
       options.disable_http2 ? http::Protocols::kHttp1 : http::Protocols::kHttp1AndHttp2);
 }
 
-// `issue-cluster` writes this file, and the next start deletes it.
+// `issue-cluster` writes this file, and the api-server deletes it when it next starts.
 constexpr const char* kNewClusterFile = "/NEW-CLUSTER";
 
 // An empty member may have lost its disk. It finds that out from the other members, but only if it has their
@@ -260,7 +260,7 @@ Result<void> run(const ServerOptions& options, const std::function<void()>& wait
   std::atomic<registry::Registry*> gate{nullptr};
   COX_ASSIGN_OR_RETURN(std::unique_ptr<http::Server> server, listen(options, certificates, gate));
   registry_options.advertise_port = server->port();
-  // Kubeconfigs may name this server only now that it has its store and its port.
+  // Kubeconfigs must not point to this server until it has opened its store and its port.
   ServerOptions real = options;
   real.port = server->port();
   COX_ASSIGN_OR_RETURN(const CertificateOptions users, certificate_options(real, advertise));

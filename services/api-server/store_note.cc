@@ -13,7 +13,7 @@ namespace {
 
 std::string store_dir(const ServerOptions& options) { return options.data_dir + "/store"; }
 
-// An earlier note that cannot be read is kept, because it may record other data directories.
+// An existing STORE file that cannot be read is kept, because it may record other data directories.
 Result<void> note_progress(const std::string& dir, std::uint64_t data_id, const store::StoreAdmin& admin,
                            store::Revision revision, bool may_go_back) {
   COX_ASSIGN_OR_RETURN(store::Note note, store::read_note(dir));
@@ -34,7 +34,7 @@ Result<void> check_store_is_there(const ServerOptions& options) {
   std::error_code ignored;
   const std::string dir = store_dir(options), note = store::note_path(dir);
   const bool had_store = std::filesystem::exists(note, ignored);
-  // `coxctl store member replace` leaves only the file MEMBER. If a state exists without the file FORMAT,
+  // `coxctl store member replace` leaves only the file MEMBER. If `state` exists without the file FORMAT,
   // open_store() reports that error.
   const auto has = [&](const char* name) { return std::filesystem::exists(dir + name, ignored); };
   const bool has_store = has("/FORMAT") || has("/MEMBER") || has("/state");

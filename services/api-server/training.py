@@ -91,7 +91,7 @@ def watch(answer):
 
 def editor_token(admin):
     for name in ("default", "editor"):
-        with contextlib.suppress(OSError):  # it may exist
+        with contextlib.suppress(OSError):  # the ServiceAccount may already exist
             admin.call("POST", CORE + "/serviceaccounts", {"metadata": {"name": name}})
     admin.call("POST", "/apis/rbac.authorization.k8s.io/v1/namespaces/default/rolebindings", {
         "metadata": {"name": "editor"}, "roleRef": {"kind": "ClusterRole", "name": "cluster-admin"},

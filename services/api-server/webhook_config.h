@@ -1,4 +1,4 @@
-// Reads the kubeconfig of a webhook that a flag names.
+// Reads a webhook's kubeconfig from the file that a flag names.
 #pragma once
 
 #include <string>

@@ -183,8 +183,8 @@ class Balancers {
       addresses.insert(ipv4_text(node->address));
     }
     // Ingress ports are read from the Ingress status, which lists them even while the ingress controller
-    // restarts. Other ingress controllers copy their load balancer's status into their Ingresses; that must
-    // not cost the load balancer its ports.
+    // restarts. Other ingress controllers copy their load balancer's status into their Ingresses; that load
+    // balancer must still keep its ports.
     for (const auto& ingress : ingresses_.list()) {
       for (const auto& address : ingress->status.loadBalancer.ingress) {
         if (!addresses.contains(address.ip)) continue;

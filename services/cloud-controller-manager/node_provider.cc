@@ -74,9 +74,9 @@ class PortSharing {
           holders_.try_emplace({port.protocol, port.port}, service.get());
       }
     }
-    // Age decides only among Services that do not have the port yet. Else the user of an old Service could
-    // take any port, by adding it. kube-proxy follows the status, so a port is held until it is removed from
-    // the status, even if the Service no longer wants it or is being deleted.
+    // Age decides only among Services that do not have the port yet. Otherwise the owner of an old Service
+    // could take any port by adding it to the spec. kube-proxy follows the status, so a port is held until it
+    // is removed from the status, even if the Service no longer wants it or is being deleted.
     for (const ServicePtr& service : cluster.outward) {
       if (service->spec.loadBalancerClass.value_or(kClass) != kClass &&
           std::ranges::none_of(service->status.loadBalancer.ingress, is_node, &LoadBalancerIngress::ip))
@@ -126,7 +126,7 @@ class PortSharing {
     if (number >= rules_.first_node_port && number <= rules_.last_node_port)
       return "is in the range of node ports" + choose;
     if (protocol == "TCP" && cluster_.ingress_ports.contains(number))
-      return "serves the Ingresses: make an Ingress for this Service, or choose another port in spec.ports";
+      return "serves the Ingresses: create an Ingress for this Service, or choose another port in spec.ports";
     const std::uint8_t code = protocol == "TCP"   ? IPPROTO_TCP
                               : protocol == "UDP" ? IPPROTO_UDP
                                                   : IPPROTO_SCTP;
@@ -156,8 +156,8 @@ class NodeProvider final : public Provider {
   explicit NodeProvider(PortRules rules) : rules_(std::move(rules)) {}
   std::string_view class_name() const override { return kClass; }
 
-  // The provider sees only the listening programs of its own machine. On other nodes, kube-proxy protects the
-  // ports of such programs.
+  // The provider sees only the listening processes of its own machine. On other nodes, kube-proxy protects
+  // the ports of such processes.
   std::vector<Grant> ensure(const Cluster& cluster) override {
     std::set<Ipv4Address> own;
     for (const Node& node : cluster.nodes) {

@@ -1,6 +1,6 @@
 // The provider for clusters without a cloud. A load balancer is a set of ports on the addresses of the nodes,
 // and kube-proxy routes them. So all Services share the ports with each other and with the machines. The
-// status of a Service lists its ports, and no other Service gets them while it does (decision 0032).
+// status of a Service lists its ports, and no other Service gets them while they are listed (decision 0032).
 #pragma once
 
 #include <cstdint>

@@ -32,7 +32,7 @@ Cluster cluster_of(const std::vector<ServicePtr>& services) {
   return out;
 }
 
-// Returns each Service's ports and problem. Host programs listen on port 5432, and on loopback port 631.
+// Returns each Service's ports and problem. Host processes listen on port 5432, and on loopback port 631.
 std::vector<std::string> outcome(const Cluster& cluster) {
   std::vector<std::string> out;
   for (const Grant& grant : share_ports(cluster, {}, {{0, 6, 5432}, {0x7f000001, 6, 631}}, {kFirst})) {

@@ -35,7 +35,7 @@ struct Cluster {
   std::vector<Wish> wishes;  // the oldest first
   std::vector<Node> nodes;
   std::vector<ServicePtr> outward;  // all Services with a load balancer of any class, or with externalIPs
-  std::set<int> ingress_ports;      // TCP ports at which a node answers for Ingresses
+  std::set<int> ingress_ports;      // TCP ports on which a node serves Ingresses
 };
 
 struct Grant {
@@ -43,15 +43,15 @@ struct Grant {
   std::string problem;                         // tells the user what was refused, and how to fix it
 };
 
-// Only one thread calls a provider. Both functions are called again and again with the same objects, also
+// Only one thread calls a provider. Both functions are called again and again with the same objects, even
 // after a crash.
 class Provider {
  public:
   virtual ~Provider() = default;
   // Services with this loadBalancerClass belong to this provider, like those without a class.
   virtual std::string_view class_name() const = 0;
-  // Makes or changes the load balancers, and returns one grant for each wish. It sees all wishes together,
-  // because they may compete for the same addresses.
+  // Creates or updates the load balancers, and returns one Grant for each Service in `wishes`. It receives
+  // all Services together, because they may compete for the same addresses.
   virtual std::vector<Grant> ensure(const Cluster& cluster) = 0;
   // The Service keeps its finalizer until this has succeeded.
   virtual Result<void> remove(const Service& service) = 0;

@@ -1,8 +1,8 @@
-// For tests: controllers at a real API server, with a store in memory and without sockets.
+// For tests: runs controllers against a real API server, with a store in memory and without sockets.
 //
 //   TestCluster cluster;
 //   cluster.api.json("POST", "/api/v1/namespaces/default/pods", 201, body);
-//   cluster.run("pod_gc");  // the name of its file
+//   cluster.run("pod_gc");  // the controller's file name
 //   CHECK(eventually([&] { return ...; }));
 //
 // Each controller has a test, so this header includes little: the implementation is in test_cluster.cc.

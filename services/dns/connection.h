@@ -16,7 +16,7 @@ namespace coxswain::dns {
 
 class Connection {
  public:
-  // `names` and `others` (the upstream name servers) must outlive the connection.
+  // `names` and `others` (the upstream resolvers) must outlive the connection.
   Connection(Descriptor client, const Names& names, const std::vector<sockaddr_in>& others,
              std::size_t first_other, std::int64_t step_ms, std::int64_t now_ms);
 
@@ -26,10 +26,10 @@ class Connection {
 
   // Both return false when the connection has ended.
   bool go_on(std::int64_t now_ms);    // performs at most one step; call it when the socket is ready
-  bool give_up(std::int64_t now_ms);  // abandons the current step, and asks the next name server, if any
+  bool give_up(std::int64_t now_ms);  // abandons the current step, and asks the next resolver, if any
 
  private:
-  // kAsk and kHear talk to an upstream name server.
+  // kAsk and kHear talk to an upstream resolver.
   enum Step { kReceive, kAsk, kHear, kAnswer };
 
   void begin(Step step, std::string bytes, std::int64_t now_ms);

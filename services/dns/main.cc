@@ -1,4 +1,4 @@
-// coxswain-dns: the name server of the cluster on one node. Flags are parsed here and nowhere else.
+// coxswain-dns: the cluster's DNS server on one node. Flags are parsed here and nowhere else.
 #include <cstdio>
 #include <string>
 #include <thread>
@@ -30,7 +30,7 @@ struct Options {
   DaemonOptions daemon{.name = "coxswain-dns", .healthz_bind_address = "127.0.0.1:10254"};
 };
 
-// Pods reach the name server through its Service. This recreates the Service when a user has deleted it.
+// Pods reach coxswain-dns through its Service. This recreates the Service when a user has deleted it.
 void keep_service(client::ApiClient& api, const dns::OwnEndpoint& own, const std::stop_token& stop) {
   constexpr std::int64_t kLookEveryMs = 30'000, kRetryMs = 1'000;
   LogThrottle throttle(kLookEveryMs, system_clock());
@@ -87,7 +87,8 @@ int main(int argc, char** argv) {
                   "ClusterIP of the Service kube-dns, which kubelets write into pods")
       .capture_default_str();
   line.add_option("--cluster-domain", options.domain, "DNS domain of the cluster").capture_default_str();
-  line.add_option("--resolv-conf", options.resolv_conf, "File with the name servers for all other names")
+  line.add_option("--resolv-conf", options.resolv_conf,
+                  "File with the upstream resolvers for all other names")
       .capture_default_str();
   line.add_option("--client-cidrs", options.client_cidrs,
                   "NETWORK,NETWORK,...: answer only this node and clients in these networks, like "

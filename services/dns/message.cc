@@ -10,7 +10,7 @@ namespace {
 constexpr std::size_t kHeadBytes = 12;
 constexpr std::size_t kMostNameBytes = 255;
 constexpr int kMostJumps = kMostNameBytes / 2;  // at most one compression pointer per label
-constexpr std::uint32_t kSeconds = 5;           // the TTL of answers, as with Kubernetes' name server
+constexpr std::uint32_t kSeconds = 5;           // the TTL of answers, as in Kubernetes' cluster DNS
 constexpr std::uint16_t kInternet = 1;
 constexpr std::uint16_t kOptions = 41;
 constexpr std::uint16_t kCutOff = 0x0200;

@@ -1,4 +1,4 @@
-// DNS messages (RFC 1035) as far as the cluster's name server needs them. Pure.
+// DNS messages (RFC 1035) as far as coxswain-dns needs them. Pure.
 #pragma once
 
 #include <cstddef>
@@ -48,17 +48,17 @@ std::optional<Query> parse_query(std::string_view message);
 // records that fit, and tells the client to retry over TCP.
 std::string make_answer(std::string_view message, const Query& query, Code code,
                         const std::vector<Record>& records, std::size_t most_bytes);
-// Like make_answer(), for `aliases` that lead to the outside name `target`. Adds the addresses from another
-// server's answer, and passes on its failure or truncation.
+// Like make_answer(), for `aliases` that resolve to the external name `target`. Adds the addresses from the
+// upstream resolver's answer, and passes on its failure or truncation.
 std::string make_alias_answer(std::string_view message, const Query& query, std::vector<Record> aliases,
                               const std::string& target, std::string_view other_answer,
                               std::size_t most_bytes);
-// The query for another server. It keeps the client's spelling, size limit and DNSSEC flags, but none of its
-// EDNS options.
+// The query for an upstream resolver. It keeps the client's spelling, size limit and DNSSEC flags, but none
+// of its EDNS options.
 std::string forwarded_query(std::string_view message, const Query& query, std::uint16_t id);
 std::string make_query(std::uint16_t id, const Question& question);
 
-// Returns the records of this type in another server's answer, or nullopt if the message is malformed.
+// Returns the records of this type in an upstream resolver's answer, or nullopt if the message is malformed.
 std::optional<std::vector<Record>> parse_answer(std::string_view message, std::uint16_t type);
 
 // These functions encode record data.

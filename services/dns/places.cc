@@ -8,8 +8,8 @@ Places::Outcome Places::take(Ipv4Address sender, Id id) {
   if (own >= limits_.of_sender) return {};
   Outcome out{true, std::nullopt};
   if (taken_ >= limits_.all) {
-    // The largest sender must have at least two more slots. Otherwise two senders would keep taking the same
-    // slot from each other.
+    // The sender with the most slots must have at least two more than the requesting sender. Otherwise two
+    // senders would keep taking the same slot from each other.
     if (by_count_.empty() || by_count_.rbegin()->first <= own + 1) return {};
     const Ipv4Address largest = by_count_.rbegin()->second;
     out.displaced = *of_sender_.at(largest).begin();

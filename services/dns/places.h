@@ -26,7 +26,7 @@ class Places {
     std::optional<Id> displaced;  // a slot that was taken away; the caller must close its connection or query
   };
   Outcome take(Ipv4Address sender, Id id);
-  void give_back(Ipv4Address sender, Id id);  // does nothing for a place that was displaced
+  void give_back(Ipv4Address sender, Id id);  // does nothing for a slot that was displaced
 
  private:
   const Limits limits_;

@@ -21,7 +21,7 @@ namespace coxswain::dns {
 namespace {
 
 constexpr int kLookMs = 200;  // how often timeouts and stop requests are checked
-// The limits for one sender in each round. Its last query may take longer.
+// The limits for one sender in each round. The sender's last query may overrun the time limit.
 constexpr int kQueriesAtOnce = 16;
 constexpr std::chrono::microseconds kTimeAtOnce{500};
 
@@ -162,9 +162,9 @@ std::size_t Server::first_server() const {
   return system_clock().now_ms() < substitute_until_ms_ ? substitute_ : 0;
 }
 
-// A pod can make the first server slow for one of its own names. That must not send all queries to another
-// server, which may lack the internal names. So the first server is passed over only while it also ignores a
-// query that pods cannot influence.
+// A pod can make the first upstream resolver slow by querying a name that the pod controls. That must not
+// divert all queries to another resolver, which may lack the internal names. So the first resolver is skipped
+// only while it also fails to answer a probe query that pods cannot influence.
 void Server::note_answer(const Waiting& waiting) {
   constexpr std::int64_t kSubstituteMs = 30'000;
   const std::size_t server = (waiting.first_server + waiting.next_server - 1) % others_.size();
@@ -189,7 +189,7 @@ void Server::forward(Waiting waiting) {
   ask_next(id);
 }
 
-// Sends the query to the next upstream name server.
+// Sends the query to the next upstream resolver.
 void Server::ask_next(Id id) {
   static std::random_device random;  // a predictable id would allow forged answers
   Waiting& waiting = waiting_.at(id);

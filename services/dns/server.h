@@ -1,9 +1,9 @@
-// Answers DNS queries over UDP and TCP. Names outside of the cluster are looked up at the node's own name
-// servers.
+// Answers DNS queries over UDP and TCP. Names outside of the cluster are forwarded to the node's upstream
+// resolvers.
 //
-// One thread does everything, in rounds. No sender can keep the others from their answers: each has a queue
+// One thread does everything, in rounds. No sender can starve the others: each has a queue
 // of its own in the kernel (sockets.h), a limited time in each round, and a fair share of the TCP connections
-// and of the queries that wait for other name servers (places.h).
+// and of the queries that wait for upstream resolvers (places.h).
 #pragma once
 
 #include <netinet/in.h>
@@ -34,10 +34,10 @@ std::vector<std::uint32_t> name_servers(const std::string& resolv_conf);
 // Only tests change these settings.
 struct Settings {
   Places::Limits forwarded{.all = 4096,
-                           .of_sender = 256};  // queries over UDP that wait for other name servers
+                           .of_sender = 256};  // queries over UDP that wait for upstream resolvers
   Places::Limits connections{.all = 256, .of_sender = 16};  // enough for one per pod of a /24
-  std::int64_t answer_ms = 2'000;  // the timeout for each upstream name server over UDP
-  std::int64_t step_ms = 5'000;    // the timeout for each step of a TCP connection
+  std::int64_t answer_ms = 2'000;                           // the timeout for each upstream resolver over UDP
+  std::int64_t step_ms = 5'000;                             // the timeout for each step of a TCP connection
   std::uint16_t port_of_others = 53;
 };
 
@@ -45,7 +45,7 @@ class Server {
  public:
   // `clients`: the networks that get answers, besides this machine. An empty list allows all clients. The
   // limit stops attackers who forge a victim's address to flood it with answers. kUnavailable: another
-  // program has the port.
+  // process uses the port.
   static Result<std::unique_ptr<Server>> listen(const std::string& address, std::uint16_t port,
                                                 const Names& names, const std::vector<std::uint32_t>& others,
                                                 const std::vector<Ipv4Range>& clients,
@@ -55,7 +55,7 @@ class Server {
  private:
   using Id = Places::Id;
 
-  // A client's query that waits for an upstream name server.
+  // A client's query that waits for an upstream resolver.
   struct Waiting {
     sockaddr_in client{};
     std::string message;  // the client's original message

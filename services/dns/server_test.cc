@@ -1,4 +1,4 @@
-// Tests the name server over real sockets. Each address in 127.0.0.0/8 represents a pod.
+// Tests coxswain-dns over real sockets. Each address in 127.0.0.0/8 represents a pod.
 #include "services/dns/server.h"
 
 #include <arpa/inet.h>
@@ -95,7 +95,7 @@ struct Node {
                 std::int64_t patience_ms = 60'000) {
     settings.answer_ms = settings.step_ms = patience_ms;
     raise_descriptor_limit();
-    for (int i = 0; i < 20 && server == nullptr; ++i) {  // another program may have the port for UDP
+    for (int i = 0; i < 20 && server == nullptr; ++i) {  // another process may use the port for UDP
       port = ReservedPort();
       auto made = Server::listen("127.0.0.1", port.number(), names, others, {}, settings);
       if (made.ok()) server = std::move(*made);

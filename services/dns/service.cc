@@ -24,8 +24,8 @@ json::Value service_of(const OwnEndpoint& own) {
                                    {"labels", Value::object({{"k8s-app", kService},
                                                              {"kubernetes.io/name", "CoreDNS"},
                                                              {"kubernetes.io/cluster-service", "true"}})}})},
-       // The Service has no selector: each name server adds itself. Pods ask the name server on their own
-       // node.
+       // The Service has no selector: each coxswain-dns adds itself as an endpoint. Pods query the
+       // coxswain-dns on their own node.
        {"spec", Value::object({{"clusterIP", own.cluster_ip},
                                {"internalTrafficPolicy", "Local"},
                                {"ports", std::move(ports)}})}});

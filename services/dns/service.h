@@ -1,4 +1,4 @@
-// The Service kube-dns, through which pods reach the name server of their own node.
+// The Service kube-dns, through which pods reach coxswain-dns on their own node.
 #pragma once
 
 #include <cstdint>

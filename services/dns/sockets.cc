@@ -81,7 +81,7 @@ sockaddr_in address_of(Ipv4Address ipv4, std::uint16_t port) {
 Result<std::vector<Descriptor>> open_queues(int type, Ipv4Address address, std::uint16_t port,
                                             const std::vector<Ipv4Range>& clients) {
   const sockaddr_in place = address_of(address, port);
-  // First checks that the port is free: shared sockets could bind it even if another name server already
+  // First checks that the port is free: shared sockets could bind it even if another DNS server already
   // runs.
   if (const Result<Descriptor> alone = open_socket(type, place, false, clients); !alone.ok())
     return alone.error();

@@ -12,7 +12,7 @@ struct ssl_st;  // SSL
 
 namespace coxswain::ingress {
 
-// Makes a TLS context that chooses the certificate by the requested server name (SNI).
+// Creates a TLS context that chooses the certificate by the requested server name (SNI).
 Result<tls::Context> make_tls_context();
 
 class Connection {
@@ -24,7 +24,7 @@ class Connection {
 
   enum class State {
     kWaits,  // the connection waits for a socket event
-    kBusy,   // its turn is over, but work remains
+    kBusy,   // the connection yields to other connections, but work remains
     kClosed,
   };
   State work(const Table& table, std::int64_t now_ms);

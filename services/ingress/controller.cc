@@ -112,7 +112,7 @@ class Ingresses {
   ReconcileResult reconcile(const std::string& work) {
     if (work == kAll) return run_round();
     if (work != kNetworks) return writes.retry(work);
-    // No API object changes when Docker makes a network.
+    // No API object changes when Docker creates a network.
     if (!told_.empty() && update_docker_bridges()) writes.request_round(kAll);
     return Requeue::after(kNetworksEveryMs);
   }
@@ -222,7 +222,8 @@ class Ingresses {
     }
   }
 
-  // Returns true if they have changed. If the addresses cannot be read, the known networks stay protected.
+  // Returns true if Docker's bridge addresses have changed. If the addresses cannot be read, the known
+  // networks stay protected.
   bool update_docker_bridges() {
     Result<std::vector<InterfaceAddress>> found = own_addresses();
     if (!found.ok()) return false;

@@ -12,9 +12,9 @@ namespace coxswain::ingress {
 namespace {
 
 constexpr std::size_t kMostFields = 200, kMostConnectionOptions = 32;
-// An endpoint can lead back to the proxy in many ways, for example by another Service. So the proxy adds this
-// header field on each pass (RFC 8586). A few passes are allowed, because a backend may pass a request on to
-// another host.
+// An endpoint can route back to the proxy in many ways, for example through another Service. So the proxy
+// adds this header field on each pass (RFC 8586). A few passes are allowed, because a backend may pass a
+// request on to another host.
 constexpr const char* kPassMark = "CDN-Loop: coxswain-ingress\r\n";
 constexpr std::size_t kMostPasses = 5;
 constexpr const char* kBadRequest = "400 Bad Request";
@@ -199,7 +199,8 @@ Result<RequestHead, Refusal> parse_request(std::string_view head) {
   if (hop.hosts.size() > 1 || (hop.hosts.empty() && !out.http_1_0))
     return Refusal{kBadRequest, "a request needs exactly one Host header"};
   if (passes_of(out) >= kMostPasses)
-    return Refusal{"508 Loop Detected", "the endpoints of the Service lead back to an Ingress: correct them"};
+    return Refusal{"508 Loop Detected",
+                   "the endpoints of the Service route back to an Ingress: correct them"};
   if (!hop.hosts.empty()) out.authority = hop.hosts[0];
   split_absolute_target(out);
   std::optional<std::string> host = host_of(out.authority);

@@ -43,13 +43,14 @@ const char* access_limit(const Ingress& ingress) {
   return nullptr;
 }
 
-// With these annotations, ingress-nginx takes the paths of all Ingresses of the same hosts for patterns.
+// With these annotations, ingress-nginx treats the paths of all Ingresses with the same hosts as regular
+// expressions.
 bool uses_patterns(const Ingress& ingress) {
   const std::string regex = to_lower(nginx_setting(ingress, "use-regex"));
   return regex == "true" || regex == "t" || regex == "1" || !nginx_setting(ingress, "rewrite-target").empty();
 }
 
-// For ingress-nginx, such a path "/admin" also covers "/admin.php".
+// For ingress-nginx, the ImplementationSpecific path "/admin" also covers "/admin.php".
 bool matches_within_segments(const api::networking::v1::HTTPIngressPath& entry) {
   return entry.pathType == "ImplementationSpecific" && !entry.path.empty() && !entry.path.ends_with('/');
 }
@@ -238,9 +239,10 @@ class TableMaker {
     }
   }
 
-  // All rules that lead to the same port of a Service share its endpoints.
+  // All rules that route to the same port of a Service share its endpoints.
   Backend backend(const IngressBackend& wanted, Report& report) {
-    // A closed path stays in the table. Otherwise, a rule for a shorter path could serve it.
+    // A path that is blocked because of an access_limit() stays in the table. Otherwise, a rule for a shorter
+    // path could serve it.
     if (limited_.contains(report.ingress.get())) return {closed_, &closed_->endpoints};
     const IngressServiceBackend service = wanted.service.value_or({});
     const std::string& ns = report.ingress->metadata.namespace_;
@@ -320,10 +322,10 @@ class TableMaker {
   std::map<std::string, std::size_t> hosts_of_, backends_of_, endpoints_of_;  // by namespace
   const std::shared_ptr<const Resolved> too_many_ = std::make_shared<const Resolved>(
       Resolved{{},
-               "the Ingresses of a namespace can lead to " + std::to_string(kMostBackendsOfNamespace) +
-                   " ports of Services: remove some rules"});
+               "the Ingresses of a namespace can route to at most " +
+                   std::to_string(kMostBackendsOfNamespace) + " Service ports: remove some rules"});
   const std::shared_ptr<const Resolved> closed_ = std::make_shared<const Resolved>();
-  std::set<const Ingress*> limited_;  // those with an access_limit(), which is too slow for each path
+  std::set<const Ingress*> limited_;  // Ingresses with an access_limit(), which is too slow to call per path
   std::set<std::string> hosts_with_patterns_;
   std::size_t owner_bytes_ = 0;
   std::map<std::tuple<std::string, std::string, int>, std::shared_ptr<const Resolved>> backends_;

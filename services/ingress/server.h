@@ -1,4 +1,4 @@
-// The thread of the proxy: it accepts clients, and gives their connections turns.
+// The thread of the proxy: it accepts clients, and serves their connections in rotation.
 #pragma once
 
 #include <array>

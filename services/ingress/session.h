@@ -1,8 +1,8 @@
 // The proxy's logic for one client connection, without sockets or a clock. server.cc fills and empties the
 // four buffers, and calls advance().
 //
-// A connection to a backend serves one client only. So a backend that reads a request in its own way cannot
-// give one client the answer for another.
+// A connection to a backend serves one client only. So a backend that parses a request differently from the
+// proxy cannot send one client's response to another client.
 #pragma once
 
 #include <cstdint>

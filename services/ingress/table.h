@@ -1,4 +1,4 @@
-// Where requests go: from a host and a path to the endpoints of a Service. Pure. plan.h makes the table.
+// Where requests go: from a host and a path to the endpoints of a Service. Pure. plan.h builds the table.
 #pragma once
 
 #include <compare>

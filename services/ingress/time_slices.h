@@ -1,6 +1,6 @@
-// The connections that have work to do. Addresses take turns, so that one with many connections cannot make
-// the others wait. Unlike Turns (libs/common/base/turns.h), a turn lasts for a time and not for one item.
-// Pure.
+// The connections that have work to do. Client addresses are served round-robin, so that an address with many
+// connections cannot make the others wait. Unlike Turns (libs/common/base/turns.h), each address gets a time
+// slice instead of one item. Pure.
 #pragma once
 
 #include <cstdint>
@@ -19,8 +19,8 @@ class TimeSlices {
 
   void add(std::uint64_t id, const std::string& address);  // does nothing if `id` is already queued
   bool empty() const { return lines_.empty(); }
-  // Gives each address one turn. `work` returns how many microseconds it took, and may call add() for its
-  // connection.
+  // Gives each address one time slice. `work` returns how many microseconds it took, and may call add() for
+  // its connection.
   void run_round(const std::function<std::int64_t(std::uint64_t id)>& work);
 
  private:

@@ -281,7 +281,7 @@ struct FakeKernel::Walk {
     return kDecided;
   }
 
-  bool missed = false;  // a random number led to no endpoint
+  bool missed = false;  // a random number selected no endpoint
   bool stays = false;   // the destination is translated to itself
 };
 

@@ -19,7 +19,7 @@ namespace coxswain::proxy {
 // One thread serves all ports. It starts when the first port is opened.
 class HealthPorts {
  public:
-  // Opens and closes ports. A port that another program uses is tried again by the next call. `in_place`: the
+  // Opens and closes ports. A port that another process uses is tried again by the next call. `in_place`: the
   // kernel has the rules of these plans.
   void set(const std::map<std::string, std::shared_ptr<const ServicePlan>>& plans, bool in_place);
 

@@ -58,7 +58,7 @@ Result<void> run(const Options& options, Daemon& daemon) {
   COX_ASSIGN_OR_RETURN(auto api, client::ApiClient::from_kubeconfig(options.server.kubeconfig, "kube-proxy",
                                                                     {.servers = options.server.api_servers}));
   COX_ASSIGN_OR_RETURN(auto dataplane, proxy::make_nft_dataplane());
-  // Fail at the start, and not in every retry, if this process may not change nftables.
+  // Fail at startup, and not in every retry, if this process may not change nftables.
   COX_RETURN_IF_ERROR(dataplane->commit({netfilter::AddTable{}}));
   proxy::Proxy proxy(*dataplane);
   proxy::HealthPorts health_ports;

@@ -15,7 +15,7 @@ using netfilter::Table;
 using netfilter::Transaction;
 
 constexpr std::uint64_t kLeastMs = 1'000;  // the kernel would keep an element without a timeout for ever
-constexpr int kReadAttempts = 3;           // another program may change nftables during each of them
+constexpr int kReadAttempts = 3;           // another program may change nftables during each attempt
 
 // The key has four registers: address, protocol, port, endpoint's port.
 std::optional<Client> parse_client(std::string_view key, std::string_view endpoint) {

@@ -169,12 +169,12 @@ class Planner {
     return std::nullopt;
   }
 
-  // Returns true, and reports the conflict, if a program of this machine listens at this address and port.
+  // Returns true, and reports the conflict, if a process on this machine listens on this address and port.
   bool is_of_a_program(const char* field, Address ip, const PortPlan& port) {
     if (!surroundings_.own.contains(ip) ||
         !netfilter::is_listening(surroundings_.listeners, {ip, port.protocol, port.port}))
       return false;
-    leave_out(field + ipv4_text(ip), "a program of this node listens at port " + std::to_string(port.port) +
+    leave_out(field + ipv4_text(ip), "a process on this node listens on port " + std::to_string(port.port) +
                                          ": give the Service another port");
     return true;
   }
@@ -261,10 +261,10 @@ class Planner {
   }
 
   // The cluster's daemons reach each other at the machines' own addresses. A Service that captured this
-  // traffic would separate the api-servers, and then it could not even be deleted.
+  // traffic would partition the api-servers from each other, and then it could not even be deleted.
   void spare_the_cluster() {
     const auto has_port = [this](std::uint16_t port) { return seen_ports_.contains({IPPROTO_TCP, port}); };
-    const auto has_port_or_udp = [&](std::uint16_t port) {  // the name server uses TCP and UDP
+    const auto has_port_or_udp = [&](std::uint16_t port) {  // coxswain-dns uses TCP and UDP
       return has_port(port) || seen_ports_.contains({IPPROTO_UDP, port});
     };
     const auto& reserved = surroundings_.reserved_ports;
@@ -394,8 +394,8 @@ class Planner {
     const std::size_t most = out_.affinity_s != 0 ? kMaxChoicesWithAffinity : kMaxChoices;
     if (choices.size() > most - used) {
       choices.resize(most - used);
-      leave_out("endpoints of " + port,
-                "a Service leads to at most " + std::to_string(most) + " target ports: use several Services");
+      leave_out("endpoints of " + port, "a Service routes to at most " + std::to_string(most) +
+                                            " target ports: use several Services");
     }
     used += choices.size();
   }

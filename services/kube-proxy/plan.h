@@ -34,7 +34,7 @@ using netfilter::Range;
 
 // No Service may use the daemons' ports on an external address, whether or not that address is a node's. An
 // api-server that is down is listed nowhere in the cluster, but must reach its peers when it restarts. Other
-// ports are allowed, also on nodes' addresses: many clusters without a load balancer serve 80 and 443 there.
+// ports are allowed, even on nodes' addresses: many clusters without a load balancer serve 80 and 443 there.
 using api::kDaemonPorts;
 
 inline constexpr std::uint16_t kSshPort = 22;  // administrators need SSH for repairs
@@ -89,7 +89,7 @@ struct PortPlan {
   std::vector<Choice> anywhere;  // all endpoints to use, or those that hints prefer
   std::vector<Choice> here;      // the endpoints on this node
   // The addresses of the load balancer. `balancer_nodes` are addresses of other nodes; those nodes route the
-  // traffic, because they know their own programs and endpoints.
+  // traffic, because they know their own listening processes and endpoints.
   std::vector<Address> balancer_ips{}, balancer_nodes{};
   std::set<std::uint16_t> udp_targets{};  // the target ports in all slices; empty for other protocols
   bool operator==(const PortPlan&) const = default;

@@ -323,7 +323,8 @@ TEST_CASE("no Service can capture or block another Service's traffic") {
   }
 }
 
-// The api-servers give no Service such an address. A Service that captured it would break the whole cluster.
+// The api-servers never allocate the address of a machine or a pod as a ClusterIP. A Service that captured it
+// would break the whole cluster.
 TEST_CASE("the ClusterIP of a Service is not the address of a machine or a pod") {
   Surroundings surroundings = around();
   surroundings.nodes = {*parse_ipv4("192.0.2.11")};
@@ -658,7 +659,7 @@ TEST_CASE(
   CHECK(Node({thief, balanced("192.0.2.11", "", {80})}, here).ask(kPod, "192.0.2.11", 80).empty());
   // But a node cannot turn off the balancer of another provider by claiming its address.
   CHECK(Node({thief, balanced("192.0.2.11")}, here).ask(kPod, "192.0.2.11", 80) == kBoth);
-  // The proxy of another provider gets the traffic, also at the address of this node.
+  // The proxy of another provider gets the traffic, even at the address of this node.
   CHECK(Node({balanced(kNode, R"("loadBalancerClass":"x.test/other",)", {80})}, here)
             .ask(kPod, kNode, 80)
             .empty());

@@ -15,7 +15,7 @@ constexpr std::int64_t kVerifyMs = 4'500;      // how soon externally removed ru
 constexpr std::int64_t kCollectMs = 1'000;     // the minimum time before unused objects are deleted
 constexpr std::size_t kMaxCommands = 500'000;  // in one transaction: some 100 MB of memory for a moment
 constexpr std::size_t kHuge = 10'000;          // a Service with more ports and endpoints counts as huge
-// The kernel holds a processor for a whole transaction, and the rules of Services with many choices are slow.
+// The kernel blocks a CPU for a whole transaction, and the rules of Services with many choices are slow.
 constexpr std::size_t kManyChoices = 100, kMostSlowChoices = 4'000;
 constexpr std::size_t kShareOfNamespace = 4'000;  // ports and endpoints in one call of sync()
 constexpr std::size_t kMostClients = 200'000;     // session affinity clients copied to a new table
@@ -23,8 +23,8 @@ constexpr int kMaxAttempts = 10;
 
 using Destination = std::pair<Address, std::uint16_t>;
 
-// Calls visit(destination, port plan) for each destination that leads to a Service port; address 0 stands for
-// a node port.
+// Calls visit(destination, port plan) for each destination that routes to a Service port; address 0 stands
+// for a node port.
 template <typename Visit>
 void each_destination(const ServicePlan& plan, Visit&& visit) {
   for (const PortPlan& port : plan.ports) {
@@ -127,8 +127,8 @@ void Proxy::replan(Known& known) {
   known.refused = false;
 }
 
-// Returns the oldest changed Services of each namespace, until they exceed its share. Also returns any
-// Service whose old destination moves to another namespace now; otherwise its pods would receive that
+// Returns the oldest changed Services of each namespace, until they exceed kShareOfNamespace. Also returns
+// any Service whose old destination moves to another namespace now; otherwise its pods would receive that
 // namespace's traffic.
 std::vector<std::string> Proxy::next_changes() const {
   std::map<std::uint64_t, const std::string*> by_turn;
@@ -189,7 +189,8 @@ Result<void> Proxy::apply() {
 void Proxy::note_applied(const std::string& name) {
   const PlanPtr old_plan = before_.extract(name).mapped();
   if (has_udp(*services_.at(name).plan) || (old_plan && has_udp(*old_plan))) udp_to_forget_ = true;
-  // The new plan counts, because it may reuse a map that a plan before the old one has filled.
+  // The affinity maps of the new plan are checked, because that plan may reuse a map that was filled before
+  // the old plan was applied.
   for (const auto& [map, choices] : client_maps(*services_.at(name).plan)) clients_to_forget_[map] = name;
   if (!old_plan) return;
   each_udp_destination(*old_plan, [&](const Destination& where, const PortPlan&) { old_udp_.insert(where); });

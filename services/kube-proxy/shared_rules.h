@@ -1,4 +1,4 @@
-// The sets, maps and chains that all Services share. They lead a packet to the chains of its Service, which
+// The sets, maps and chains that all Services share. They direct a packet to the chains of its Service, which
 // ruleset.cc writes.
 #pragma once
 

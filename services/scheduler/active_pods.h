@@ -5,8 +5,8 @@
 //   - In a namespace, new pods are tried by their age, and the others by their last attempt.
 //
 // A user can have thousands of pods with a high priority that fail again and again. So after some retries in
-// a row, a new pod is tried, whatever its priority is; and after some new pods of the highest priority, one
-// of another priority. Pure; not thread-safe.
+// a row, a new pod is tried, whatever its priority is. Likewise, after some new pods of the highest priority,
+// a new pod of a lower priority is tried. Pure; not thread-safe.
 #pragma once
 
 #include <cstdint>
@@ -33,7 +33,7 @@ class ActivePods {
     friend bool operator==(const Pod&, const Pod&) = default;
   };
 
-  void set(const Pod& pod);  // a known pod keeps its turn if these fields are unchanged
+  void set(const Pod& pod);  // a known pod keeps its queue position if these fields are unchanged
   void erase(const std::string& key);
   // Removes the next pod, and returns its key. There must be at least one pod.
   std::string pop();
@@ -62,7 +62,7 @@ class ActivePods {
   std::uint64_t number_ = 0;
   int retries_ = 1;         // retries since the last new pod; starts at 1 so that a new pod goes first
   int first_ = 0;           // new pods of the highest priority that were tried in a row
-  std::int32_t other_ = 0;  // the lower priority that had the last turn
+  std::int32_t other_ = 0;  // the lower priority that was served last
 };
 
 }  // namespace coxswain::scheduler

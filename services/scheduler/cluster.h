@@ -68,8 +68,8 @@ class Cluster {
   Change assume(PodPointer pod, const std::string& node);
   Change remove_pod(const std::string& key);
 
-  // Nominates `node` for a pod that has no node yet, so that room is kept there; "" nominates none. The room
-  // that was kept for the pod on another node is freed.
+  // Nominates `node` for a pod that has no node yet, so that capacity is reserved there; "" nominates none.
+  // The capacity that was reserved for the pod on another node is freed.
   Change nominate(PodPointer pod, const std::string& node);
   // Ends the pod's nomination, if it has one. `node` is the node that the pod gets, or "".
   Change withdraw(const std::string& key, const std::string& node = "");

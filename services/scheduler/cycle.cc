@@ -93,7 +93,8 @@ bool fits_beside_nominated(const PodInfo& pod, Search& search, const Cluster& cl
                            Refusal& refusal) {
   Trial trial(cluster);
   std::int64_t added = 0;
-  // Preemption asks this once for each pod of the node. So pods with very many host ports keep no room.
+  // Preemption calls this once for each pod of the node. To limit the cost, no capacity is reserved for
+  // nominated pods with very many host ports.
   constexpr std::size_t kFewPorts = 16;
   std::size_t ports_left = 1024;
   for (const PodPointer& other : cluster.nominated_to(node.name)) {
@@ -102,7 +103,7 @@ bool fits_beside_nominated(const PodInfo& pod, Search& search, const Cluster& cl
     if (ports > ports_left) continue;
     ports_left -= ports;
     trial.add(*other, node);
-    if (++added > node.allocatable.pods) break;  // there is no room for more in any case
+    if (++added > node.allocatable.pods) break;  // the node's pod limit is exceeded already
   }
   return added == 0 || fits(search, cluster, node, refusal);
 }

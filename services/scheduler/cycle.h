@@ -38,7 +38,8 @@ std::string list_reasons(std::size_t nodes, const std::map<std::string, int>& re
 // decreasing percentage in larger clusters.
 std::size_t feasible_nodes_wanted(std::size_t nodes);
 
-// `start` is where the search begins, so that all nodes get their turn; `pick` chooses among the best.
+// `start` is where the search begins, so that all nodes are considered over time. `pick` chooses among the
+// nodes with the best score.
 Decision decide(const PodInfo& pod, const Cluster& cluster, std::size_t start, std::uint64_t pick,
                 Plugins plugins = scheduler::plugins());
 

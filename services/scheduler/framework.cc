@@ -200,7 +200,7 @@ void Framework::assume(Assumed& assumed, std::int64_t now_ms) {
 void Framework::move_on(const std::string& key, std::int64_t now_ms) {
   Assumed& assumed = assumed_.find(key)->second;
   if (assumed.bound) return;
-  // Requests of one pod never overtake each other.
+  // The API requests for one pod are never reordered.
   if (assumed.sending) {
     assumed.ask_again = true;
     return;

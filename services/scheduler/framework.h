@@ -30,7 +30,7 @@ struct Task {
   enum class Kind {
     // Report why the pod is unschedulable (`message`). `node` is the nominated node, or "".
     kReport,
-    kPreempt,  // delete the pod from its `node` to make room for `preemptor`, and call Framework::sent
+    kPreempt,  // delete the pod from its `node` to free capacity for `preemptor`, and call Framework::sent
     kPreBind,  // send the `write`, and call Framework::sent
     kBind,     // like kPreBind; on success, the pod is bound to `node`
   };
@@ -119,7 +119,7 @@ class Framework {
   std::set<std::string> ready_;                            // pods that next() will advance
   std::set<std::string> waiting_;                          // pods that a plugin keeps waiting
   std::set<std::pair<std::int64_t, std::string>> limits_;  // the deadlines of waiting pods
-  std::map<std::string, std::string> leaving_;             // pods that are deleted to make room: key -> uid
+  std::map<std::string, std::string> leaving_;             // preemption victims: key -> uid
   std::deque<Task> tasks_;
   std::size_t next_start_ = 0;
   std::uint64_t attempts_ = 0;

@@ -41,9 +41,9 @@ const Plugin kGang{.name = "Gang",
                    .change_helps = joins_group,
                    .permit = wait_for_group};
 
-// ---- Devices: a node has as many as its label `devices` says. A pod with the label `needs` gets one of
-// them, and before it is bound, its label `device` says which one. The API must show that first, unless the
-// pod has the label `hasty`.
+// ---- Devices: a node has as many devices as its label `devices` says. A pod with the label `needs` gets one
+// of them, and before it is bound, its label `device` says which one. The API must show that first, unless
+// the pod has the label `hasty`.
 
 struct Device {
   std::string number;
@@ -689,8 +689,8 @@ TEST_CASE("every reservation is used or released, despite random failures and ch
     for (int i = 0; i < 400; ++i) {
       api.step();
       api.check_queue();
-      // When the answer to a bind is lost, the scheduler gives the room to another pod too early. Kubernetes'
-      // scheduler does that, too; the kubelet refuses one of the pods.
+      // When the answer to a bind is lost, the scheduler gives the reserved capacity to another pod too
+      // early. Kubernetes' scheduler does that, too; the kubelet refuses one of the pods.
       if (!loses_answers) api.check_room();
     }
     api.add_nodes();

@@ -121,7 +121,7 @@ struct NodeInfo {
   HostPorts host_ports;
 };
 
-// The reason in the condition DisruptionTarget of pods that the scheduler deletes to make room.
+// The reason in the condition DisruptionTarget of pods that the scheduler preempts.
 inline constexpr std::string_view kPreemptionByScheduler = "PreemptionByScheduler";
 
 // Converts a Pod, including the details that plugins need.

@@ -9,7 +9,7 @@
 //   pre_enqueue   may hold the pod back from the queue
 //   pre_filter    once for each attempt: sees the whole cluster, and prepares the filter
 //   filter        for each node: does the pod fit?
-//   post_filter   when the pod fits no node: may make room for it
+//   post_filter   when the pod fits no node: may preempt other pods
 //   pre_score     once for each attempt: prepares the score
 //   score         for each node that fits: how good is it? Then `normalize` for all scores together.
 //   reserve       for the best node: what does the pod take there, besides the resources that it requests?
@@ -20,8 +20,8 @@
 // From `reserve` on, the pod counts as if it were on its node. If it does not get there, because a plugin
 // refuses it, a request fails or the pod is deleted, then everything that was reserved is free again.
 //
-// A pod that was refused is tried again after changes that the plugins which refused it have named: see
-// `retry_on`. Functions never wait and send no requests: they return what they need (see Answer).
+// A pod that a plugin has refused is retried after the cluster events in that plugin's `retry_on`. Functions
+// never wait and send no requests: they return what they need (see Answer).
 #pragma once
 
 #include <any>
@@ -79,8 +79,8 @@ struct Refusals {
 // The result of post_filter.
 struct PostFilterResult {
   std::string message = {};  // text to append to the pod's unschedulable message
-  // The node where the pod will fit when its victims are gone. Other pods do not get this room, unless their
-  // priority is higher. "" clears the nomination, and nullopt keeps it.
+  // The node where the pod will fit when its victims are gone. Other pods do not get this capacity, unless
+  // their priority is higher. "" clears the nomination, and nullopt keeps it.
   std::optional<std::string> nominated_node = {};
   std::vector<const PodInfo*> victims = {};  // the pods that the scheduler must delete
   bool is_incomplete = false;                // another attempt would search other nodes
@@ -143,8 +143,8 @@ Kind kind_of() {
 struct Plugin {
   const char* name = "";
   // Filters run in this order, and the first one that refuses a node gives the reason. The value is ten times
-  // the plugin's position in Kubernetes' list of default plugins (default_plugins.go), so that there is room
-  // for others between them.
+  // the plugin's position in Kubernetes' list of default plugins (default_plugins.go), so that other plugins
+  // can be inserted between them.
   int order = 0;
 
   // The kinds that the plugin reads besides pods and nodes. It finds the objects with Cluster::object<T>.

@@ -191,7 +191,7 @@ void Scheduler::send(const Task& task) {
     events_.record({ref_of(pod), client::EventType::kNormal, "Scheduled",
                     "Successfully assigned " + pod.key() + " to " + task.node});
   finish(task, answer.ok());
-  // The pod is gone, or another scheduler was first.
+  // The pod is gone, or another scheduler has already bound it.
   if (answer.ok() || answer.error().code == 404 || answer.error().code == 409) return;
   const std::string& error = answer.error().message;
   log_warning("a request for a pod failed; the pod will be scheduled again",

@@ -360,7 +360,7 @@ TEST_CASE("never overcommits, whatever the order (seeded)") {
         cluster.assume(share(p), decision.node);
         placed.push_back(p.key());
       } else {
-        // The naive oracle agrees: no node has the room.
+        // The naive oracle agrees: no node has enough free capacity.
         for (const NodeInfo* n : cluster.nodes()) {
           const bool room =
               n->requested.pods < n->allocatable.pods &&

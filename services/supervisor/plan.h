@@ -18,7 +18,7 @@ namespace coxswain::supervisor {
 //   log=/var/lib/coxswain/logs/api-server.log
 //   listen=0.0.0.0:6443             optional, any number: an address where the daemon listens (sockets.h)
 //   check=curl                      optional, a line for each word: a command that succeeds while the daemon
-//   check=...                       is well. One that goes on failing means that the daemon must be restarted
+//   check=...                       is healthy. If the command keeps failing, the daemon is restarted
 //   stamp=...                       optional, any number of lines: the versions of the program and of the
 //                                   files that it reads, so that a change of those is a change of this file
 struct Wanted {

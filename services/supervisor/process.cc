@@ -122,7 +122,7 @@ Result<Process> adopt(const Identity& identity) {
 
 Result<Child> prepare(const std::vector<std::string>& command, int log, const std::vector<int>& sockets) {
   int ends[2];
-  if (pipe2(ends, O_CLOEXEC) != 0) return failed("cannot make a pipe");
+  if (pipe2(ends, O_CLOEXEC) != 0) return failed("cannot create a pipe");
   Descriptor read_end(ends[0]), write_end(ends[1]);
   const pid_t pid = fork();
   if (pid < 0) return failed("cannot start a process");

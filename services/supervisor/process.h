@@ -34,8 +34,8 @@ struct Process {
 // Takes over a process that an earlier supervisor started. kNotFound: it has ended.
 Result<Process> adopt(const Identity& identity);
 
-// A child process that runs its command only after go(). Before that, the supervisor writes down which
-// process it is. If the supervisor dies first, the child ends by itself, and so no daemon ever runs twice.
+// A child process that runs its command only after go(). Before that, the supervisor records the child's
+// Identity. If the supervisor dies first, the child exits, and so no daemon ever runs twice.
 struct Child {
   Process process;
   Descriptor gate;
@@ -47,7 +47,7 @@ inline constexpr int kFirstPassed = 3;
 Result<Child> prepare(const std::vector<std::string>& command, int log, const std::vector<int>& sockets = {});
 
 // How a child has ended: "exit code 1" or "signal 9 (Killed)". Call it when `end` is readable or SIGKILL was
-// sent: it waits for the end.
+// sent: it blocks until the child has terminated.
 std::string reap(const Process& process);
 // Like kill(), but it never reaches another process that has reused the PID. Does nothing when the process
 // has ended.

@@ -1,5 +1,5 @@
 // The ports of the daemons. The supervisor opens them and passes them on (libs/common/base/passed_sockets.h),
-// so that no other program of the machine can take a port while its daemon restarts. Clients that connect
+// so that no other process on the machine can take a port while its daemon restarts. Clients that connect
 // meanwhile wait in the backlog.
 #pragma once
 

@@ -42,7 +42,8 @@ bool overwrite(const std::string& path, const std::string& text) {
 // Returns false, for example, when the disk is full. Readers then see the old file.
 bool write_file(const std::string& path, const std::string& text) {
   const auto written = write_file_atomic(path, text, 0644, Durability::kRemade);
-  // On a full disk daemons must be restarted, too: only a running api-server can delete objects to make room.
+  // Daemons must be restarted even when the disk is full, because only a running api-server can delete
+  // objects to free disk space.
   if (!written.ok() && written.error().code == ErrorCode::kResourceExhausted && overwrite(path, text))
     return true;
   if (!written.ok()) log_warning(written.error().message);

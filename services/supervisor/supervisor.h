@@ -3,7 +3,7 @@
 // supervisor takes them over.
 //
 //   DIR/wanted/NAME       what shall run (plan.h). Others write it; a daemon without this file is stopped
-//   DIR/NAME.pid          the number of the daemon's process
+//   DIR/NAME.pid          the daemon's PID
 //   DIR/NAME.state        lines of KEY=VALUE: pid, started and boot (process.h), phase, failures, restarts
 //   DIR/NAME.started      DIR/wanted/NAME as it was when the daemon was started
 //   DIR/NAME.failure      when and how the daemon failed the last time, and what its log says about it

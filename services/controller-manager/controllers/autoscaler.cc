@@ -1,5 +1,5 @@
-// Changes the replicas of the targets of HorizontalPodAutoscalers. Metrics cannot be watched, so it looks at
-// each autoscaler every 15 seconds. autoscaler_plan.h decides.
+// Changes the replicas of the targets of HorizontalPodAutoscalers. Metrics cannot be watched, so the
+// controller evaluates each autoscaler every 15 seconds. autoscaler_plan.h decides.
 #include <algorithm>
 #include <map>
 #include <mutex>

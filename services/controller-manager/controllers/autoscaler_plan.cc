@@ -80,7 +80,7 @@ std::optional<Proposal> best_proposal(const Scaler& scaler, const ScalerObservat
   return std::nullopt;
 }
 
-// Replicas are added only as far as all recent recommendations agree, and removed likewise.
+// Applies the stabilization windows: scales up or down only as far as all recent recommendations agree.
 std::int64_t stabilized(const Scaler& scaler, std::int64_t replicas, std::int64_t recommended,
                         std::int64_t now_ms, std::vector<ScalingHistory::Entry>& recommendations) {
   const auto window_ms = [&](bool up, std::int32_t usual) {

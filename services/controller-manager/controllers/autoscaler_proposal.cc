@@ -12,7 +12,7 @@
 namespace coxswain::controllers {
 namespace {
 
-// Programs use much CPU while they start. These start-up periods are Kubernetes' defaults.
+// Containers use a lot of CPU while they start. These start-up periods are Kubernetes' defaults.
 constexpr std::int64_t kCpuStartMs = 300'000;
 constexpr std::int64_t kFirstReadinessMs = 30'000;
 // The API has whole seconds, so the window of a reading can seem to begin this much later than it did.

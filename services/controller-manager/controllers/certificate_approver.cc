@@ -1,4 +1,5 @@
-// Approves the CertificateSigningRequests with which machines join, and nodes renew their certificates.
+// Approves the CertificateSigningRequests that machines send to join the cluster, and that nodes send to
+// renew their certificates.
 #include "api/types/certificates_v1.h"
 #include "libs/api/rules/join_token.h"
 #include "libs/client/core_kinds.h"

@@ -50,14 +50,15 @@ class ClaimProtection {
     for (const PodPointer& pod : pods_.list(ns)) erase_claims_in_use(*pod, unused);
     ReconcileResult result = Requeue::after(kClaimInUseMs);
     if (unused.empty()) return result;
-    // The informer may not show a new pod yet, so the server is asked before a claim goes.
+    // The informer may not show a new pod yet, so the server is asked before a claim's finalizer is removed.
     COX_RETURN_IF_ERROR(context_.client.for_each(client::kPods, ns, {}, [&](const json::Value& object) {
       PodView pod;
       from_json(object, pod);
       erase_claims_in_use(pod, unused);
     }));
     if (unused.empty()) return result;
-    // Each turn begins at another claim, so that claims which cannot be changed do not block the others.
+    // Each reconciliation begins at a different claim, so that claims which cannot be changed do not block
+    // the others.
     std::vector<std::pair<std::string, ClaimsByName::mapped_type>> order(unused.begin(), unused.end());
     std::ranges::rotate(order, order.begin() + context_.clock.now_ms() % std::ssize(order));
     const Turn turn(context_.clock);

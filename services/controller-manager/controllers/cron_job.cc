@@ -129,7 +129,7 @@ api::ApiResult<TextSet> CronJobs::find_gone(const CronJob& cron_job, const std::
   return gone;
 }
 
-// Returns false if there are so many Jobs to delete that the rest has to wait for the next turn.
+// Returns false if there are so many Jobs to delete that the rest has to wait for the next reconciliation.
 api::ApiResult<bool> CronJobs::remove(const std::string& key, const CronJob& cron_job,
                                       const CronJobPlan& plan) {
   const Turn turn(context_.clock);
@@ -157,7 +157,7 @@ api::ApiResult<void> CronJobs::start(const CronJob& cron_job, const api::TimeZon
   if (job.ok()) {
     event(cron_job, false, "SuccessfulCreate", "Created job " + job->metadata.name);
   } else if (client::is_already_exists(job.error())) {
-    // Another program has created the Job, or this controller has created it and failed to write the status.
+    // Another client has created the Job, or this controller has created it and failed to write the status.
     job = context_.client.get<Job>(wanted.metadata.namespace_, wanted.metadata.name);
     if (!job.ok()) return job.error();
     const auto* owner = controller_of(job->metadata.ownerReferences);

@@ -147,7 +147,7 @@ void CronPlanner::look_at_schedule() {
         "invalid schedule: " + text + " : time difference between two schedules is less than 1 second");
   }
   plan_.recheck_ms = std::max<std::int64_t>(kDelayMs, *next * 1000 - in_.now_unix_ms + kDelayMs);
-  // Times that are more than startingDeadlineSeconds ago get no Job.
+  // No Job is created for a scheduled time that is more than startingDeadlineSeconds in the past.
   const std::int64_t deadline =
       std::min<std::int64_t>(cron_job_.spec.startingDeadlineSeconds.value_or(now), now);
   const std::int64_t from = std::max(since, now - deadline);

@@ -92,7 +92,7 @@ ReconcileResult DaemonSets::apply(const DaemonSet& set, const DaemonPlacement& p
   ReconcileResult done = Requeue::none();
   if (!plan.create.empty()) {
     const json::Value pod = pod_from_template(ref, daemon_template(set, placement, revision));
-    // Such a pod would be released and replaced without end.
+    // A pod that the selector does not match would be released and replaced forever.
     const auto selector =
         api::LabelSelector::from_json(set.spec.selector ? to_json(*set.spec.selector) : json::Value());
     if (selector.ok() && !selector->matches(pod.find_path({"metadata", "labels"}))) {

@@ -184,7 +184,7 @@ void Round::manage(const NodePods& on_node) {
   }
 }
 
-// Removes old pods; manage() makes the new ones when they are gone. Old pods that are not available are
+// Removes old pods; manage() creates the new ones when they are gone. Old pods that are not available are
 // replaced at once.
 void Round::replace(std::int64_t max_unavailable) {
   std::int64_t unavailable = 0;
@@ -208,7 +208,7 @@ void Round::replace(std::int64_t max_unavailable) {
   }
 }
 
-// Makes new pods beside the old ones, which manage() removes when the new ones are available.
+// Creates new pods beside the old ones, which manage() removes when the new ones are available.
 void Round::surge(std::int64_t max_surge) {
   std::int64_t surging = 0;
   std::int64_t available_nodes = 0;
@@ -367,7 +367,7 @@ json::Value daemon_template(const DaemonSet& set, const DaemonPlacement& placeme
 }
 
 json::Value daemon_template_on(json::Value pod_template, const std::string& node) {
-  // This replaces the requirements of the user, because the node meets them already.
+  // This replaces the user's required node affinity, which the node already satisfies.
   const json::Value field = json::Value::object(
       {{"key", "metadata.name"}, {"operator", "In"}, {"values", json::Value::array({node})}});
   const json::Value term = json::Value::object({{"matchFields", json::Value::array({field})}});

@@ -10,8 +10,8 @@ namespace {
 constexpr std::int64_t kNow = 1'700'000'000'000;
 const DaemonRevision kRevision{{"new"}, "2"};
 
-// "n1:old:ready": a pod on n1 that was made from an old template. The states are ready, unready, leaving (it
-// is being deleted), failed, waiting (it has no node yet) and young (ready since a second ago).
+// "n1:old:ready": a pod on n1 that was created from an old template. The states are ready, unready, leaving
+// (it is being deleted), failed, waiting (it has no node yet) and young (ready since a second ago).
 PodPointer pod(const std::string& text) {
   const auto first = text.find(':');
   const auto second = text.find(':', first + 1);

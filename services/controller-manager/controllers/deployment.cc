@@ -66,7 +66,7 @@ ReconcileResult Deployments::count_collision(const Deployment& d) {
 }
 
 ReconcileResult Deployments::create_set(const Deployment& d, const ReplicaSet& set) {
-  // Such a ReplicaSet would be released and replaced without end.
+  // A ReplicaSet that the selector does not match would be released and replaced forever.
   if (d.spec.selector && !api::PreparedSelector(*d.spec.selector).matches(set.metadata.labels)) {
     event(
         d, client::EventType::kWarning, "ReplicaSetCreateError",

@@ -106,8 +106,8 @@ class Round {
   const std::int32_t desired_;
   const RollingLimits limits_;
   std::vector<Entry> entries_;  // oldest first
-  // The set with the template of the Deployment. An earlier release may have made two of them. Then the one
-  // with the later revision is used, because its pods are running.
+  // The set with the template of the Deployment. An earlier release may have created two of them. Then the
+  // one with the later revision is used, because its pods are running.
   std::size_t new_ = kNone;
   DeploymentPlan plan_;
 };

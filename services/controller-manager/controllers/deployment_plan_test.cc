@@ -172,7 +172,7 @@ TEST_CASE("a rollback finds its ReplicaSet even if the client has added divisors
   CHECK(plan_deployment(d, {before}, false, kNow).create);
 }
 
-// A release that did not ignore these divisors made a second ReplicaSet at a rollback.
+// A release that did not ignore these divisors created a second ReplicaSet at a rollback.
 TEST_CASE("if two ReplicaSets have the same template, the ReplicaSet with running pods stays current") {
   const Deployment d = deployment(3);
   ReplicaSet first = set_of(d, "first", "new", 0, 0), second = set_of(d, "second", "new", 3, 3);

@@ -93,7 +93,7 @@ struct World {
       }
     }
   }
-  // One random event; every controller sees the others' writes only when its turn comes.
+  // Performs one random event. A controller sees the others' writes only when it next runs.
   void step(bool may_fail) {
     now_ms += 500;
     switch (random->below(4)) {

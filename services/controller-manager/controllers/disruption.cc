@@ -80,7 +80,7 @@ class Scales {
     }
     for (const client::ServedKind& kind : served->kinds) {
       const client::ResourceInfo info = kind.info();
-      // The author of the pod may have no right to read a cluster-scoped object.
+      // The author of the pod may have no permission to read a cluster-scoped object.
       if (!kind.namespaced || kind.kind != owner.kind || info.api_version() != owner.apiVersion) continue;
       const auto scale = client_.raw("GET", info.path(ns, owner.name, "scale"));
       if (!scale.ok() && scale.error().code != 404) return scale.error().message;

@@ -69,7 +69,7 @@ DisruptionPlan plan_disruption(const PodDisruptionBudget& budget, const std::vec
   status.expectedPods = clamped(expected);
   status.currentHealthy = clamped(healthy);
   status.desiredHealthy = clamped(healthy_wanted(budget, expected));
-  // A budget without pods allows nothing, because the first pods may appear before they are counted.
+  // A budget without pods allows no evictions, because the first pods may appear before they are counted.
   status.disruptionsAllowed = expected <= 0 ? 0 : clamped(healthy - status.desiredHealthy);
   const bool allowed = status.disruptionsAllowed > 0;
   set_allowed(status, allowed, allowed ? "SufficientPods" : "InsufficientPods", "", now_unix_ms);

@@ -85,7 +85,7 @@ TEST_CASE("a budget in percent depends on the owners of the pods") {
   half.make(R"("minAvailable":"50%")");
   CHECK(eventually([&] { return half.allows(2); }));
 
-  // Nothing is allowed when the owner of a pod is unknown.
+  // No eviction is allowed when the owner of a pod is unknown.
   run_pod(cluster, "p5", owner("StatefulSet", "00000000-0000-4000-8000-000000000000"));
   CHECK(eventually([&] { return half.allows(0); }));
   const json::Value budget = cluster.api.json("GET", kBudgets + "/half", 200);

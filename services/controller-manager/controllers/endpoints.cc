@@ -159,7 +159,7 @@ ReconcileResult Slices::remove_all(const std::string& service) {
   const Turn turn(clock_);
   for (const auto& slice : of(service)) {
     if (turn.over()) return Requeue::after(0);
-    // This policy ends a foreground deletion, which a user could block with a dependent.
+    // The Background policy overrides a foreground deletion, which a user could block with a dependent.
     auto removed = client_.remove<EndpointSlice>(slice.metadata.namespace_, slice.metadata.name,
                                                  {.propagation_policy = "Background"});
     if (!removed.ok() && !client::is_not_found(removed.error())) return std::move(removed).error();
@@ -175,7 +175,7 @@ ReconcileResult Slices::drop_lost_addresses(const std::string& service, const cl
   const Turn turn(clock_);
   ReconcileResult result = Requeue::none();
   const auto slices = slices_.by_index(service_of, service);
-  const auto first = static_cast<std::size_t>(clock_.now_ms());  // each turn begins at a different slice
+  const auto first = static_cast<std::size_t>(clock_.now_ms());  // each call begins at a different slice
   for (std::size_t i = 0; i < slices.size(); ++i) {
     const auto& slice = slices[(first + i) % slices.size()];
     if (!manages(*slice) || (which == Which::kTerminating && !slice->metadata.deletionTimestamp)) continue;
@@ -197,12 +197,13 @@ ReconcileResult Slices::drop_lost_addresses(const std::string& service, const cl
 ReconcileResult Slices::write(const std::string& service, const SlicePlan& plan) {
   const Turn turn(clock_);
   // Updates come first, because they free the addresses that new slices may carry. While pods keep changing,
-  // a turn may be too short for all slices, so each turn begins at a different slice.
+  // a reconciliation may run out of time before all slices are written, so each reconciliation begins at a
+  // different slice.
   constexpr std::size_t kUsual = 100;  // 10,000 endpoints
   const std::size_t count = plan.update.size();
   const std::size_t first = count == 0 ? 0 : static_cast<std::size_t>(clock_.now_ms()) % count;
   for (std::size_t i = 0; i < count; ++i) {
-    // By then the informer shows the slices written so far.
+    // After the delay, the informer shows the slices written so far.
     if (i >= kUsual && turn.over()) return Requeue::after(50);
     const EndpointSlice& slice = plan.update[(first + i) % count];
     auto done = client_.update(slice);
@@ -286,7 +287,7 @@ ReconcileResult retry_of(ReconcileResult result) {
 
 ReconcileResult ServiceEndpoints::reconcile(const std::string& key) {
   // The api-servers manage the endpoints of this Service, whatever its selector is. Slices that an earlier
-  // release made for it are deleted.
+  // release created for it are deleted.
   if (key == kApiService) return slices_.remove_all(key);
   const auto service = services_.get(key);
   if (!service) {

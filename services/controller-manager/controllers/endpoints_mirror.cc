@@ -117,8 +117,8 @@ class Subsets {
     return endpoint;
   }
 
-  // After the selector of a Service is removed, its Endpoints keep addresses that will go to other pods. Its
-  // own slices serve the pods that remain.
+  // After the selector of a Service is removed, its Endpoints keep addresses that will be reassigned to other
+  // pods. The Service's own slices serve the pods that remain.
   const bool skips_pods_;
   std::size_t written_ = 0;                        // addresses in all subsets, with repetitions
   std::vector<const EndpointAddress*> addresses_;  // the distinct addresses

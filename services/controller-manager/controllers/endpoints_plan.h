@@ -24,7 +24,7 @@ struct EndpointGroup {
   std::vector<api::discovery::v1::EndpointPort> ports;
   std::vector<api::discovery::v1::Endpoint> endpoints;  // sorted by address
 };
-// Each group has all ports of the Service, and each pod can make its own group. So this limits the total
+// Each group has all ports of the Service, and each pod can form its own group. So this limits the total
 // length of the port lists of all groups. The first group is exempt.
 inline constexpr std::size_t kMaxListedPorts = 10'000;
 // `zones`: node name -> zone. `pods` match the selector. Adds to `left_out` how many of them have no endpoint

@@ -105,7 +105,7 @@ TEST_CASE("named ports resolve per pod; a pod without the port is left out") {
   CHECK(group_endpoints(s, {pod(1)}, {}).empty());
 }
 
-// Each pod makes a group with all ports of the Service.
+// Each pod forms a group with all ports of the Service.
 TEST_CASE("port lists stay bounded when each pod numbers many ports differently") {
   Service s = service();
   s.spec.ports.resize(4'000);

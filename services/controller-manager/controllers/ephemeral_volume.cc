@@ -55,7 +55,7 @@ class EphemeralVolumes {
     if (!pod || std::ranges::all_of(awaited_claims(*pod),
                                     [&](const std::string& claim) { return claims_.get(claim) != nullptr; }))
       return Requeue::none();
-    // The informer does not keep the templates.
+    // The informer does not cache the claim templates.
     const MetaView& meta = pod->metadata;
     const auto whole = context_.client.get_json(client::kPods, meta.namespace_, meta.name);
     if (!whole.ok()) return ignore_not_found(whole.error());

@@ -10,13 +10,14 @@ namespace {
 
 constexpr std::size_t kMaxRounds = 10;  // the back-off has reached its maximum by this round
 
-// A pod that a rollout or a user deletes may end with the phase Failed, too. That is no reason to wait, and
-// neither is a drain: each of these deletions takes a request, so they cause no loop.
+// A pod that a rollout or a user deletes may end with the phase Failed, too. Neither such a deletion nor a
+// drain causes a back-off: each needs an API request, so they cannot cause a loop.
 bool failed(const PodView& pod) {
   return pod.metadata.deleting ? pod.disrupted && !pod.drained : pod.phase == "Failed";
 }
 
-// Users choose the names of pods and of their nodes, so an owner could collect any number of places.
+// Users choose the names of pods and of their nodes, so an owner could collect any number of FailedPlaces
+// entries.
 void forget_older_half(FailedPlaces& places) {
   std::vector<FailedPlaces::iterator> all;
   for (auto at = places.begin(); at != places.end(); ++at) all.push_back(at);
@@ -61,7 +62,8 @@ void FailureMemory::add(const std::string& owner, const std::vector<PodPointer>&
   if (!now.empty() && owners_[owner].size() > kMostPlaces) forget_older_half(owners_[owner]);
 }
 
-// The controller reconciles the owner after each such change, and calls forget() if the owner does not exist.
+// The controller reconciles the owner after each pod deletion, and calls forget() if the owner does not
+// exist.
 void FailureMemory::watch(client::Informer<PodView>& pods, const client::ResourceInfo& kind) {
   pods.add_handler([this, kind](const client::Change<PodView>& change) {
     const PodView& pod = *change.object;

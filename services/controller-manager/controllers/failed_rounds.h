@@ -1,9 +1,9 @@
 // How long controllers wait before they replace pods that fail again and again.
 //
 // A pod that a kubelet refuses, or that is evicted at once, is replaced. The replacement may fail in the same
-// way, so the wait doubles with each round of such pods. It counts from when the failed pods were made: a pod
-// that ran for longer than that is replaced at once. Rounds more than ten minutes apart have nothing to do
-// with each other.
+// way, so the wait doubles with each round of such pods. The wait counts from the creation of the failed
+// pods, so a pod that ran for longer than the wait is replaced at once. Rounds more than ten minutes apart
+// count as unrelated.
 #pragma once
 
 #include <cstdint>
@@ -27,13 +27,13 @@ using FailedRounds = std::vector<std::int64_t>;
 // Adds the rounds of `pods` to the earlier rounds, because failed pods may be deleted soon. The result has
 // one time per round, the latest first, and only as many rounds as affect the wait.
 FailedRounds remember_failures(FailedRounds before, const std::vector<PodPointer>& pods);
-// When pods may be made again, in Unix time; 0: now.
+// When pods may be created again, in Unix time; 0: now.
 std::int64_t no_pods_before(const FailedRounds& rounds);
 
 // The failed rounds of one owner, by node (DaemonSet) or by pod name (StatefulSet). Each node or name has its
 // own back-off, because the owner's other pods may be healthy.
 using FailedPlaces = std::map<std::string, FailedRounds>;
-inline constexpr std::size_t kMostPlaces = 10'000;  // of one owner; twice the nodes of a large cluster
+inline constexpr std::size_t kMostPlaces = 10'000;  // per owner; twice the nodes of a large cluster
 
 // Remembers the rounds of all owners. Thread-safe.
 class FailureMemory {
@@ -41,7 +41,7 @@ class FailureMemory {
   // `place` returns a pod's key in FailedPlaces.
   explicit FailureMemory(std::string (*place)(const PodView& pod)) : place_(place) {}
 
-  // Also remembers the evicted pods of this kind's owners that are gone before their owner is reconciled.
+  // Also remembers evicted pods that disappear before their owner, an object of this `kind`, is reconciled.
   // Call it before the controller watches the pods, so that the reconciliation knows of them.
   void watch(client::Informer<PodView>& pods, const client::ResourceInfo& kind);
   // The result contains only keys with failed pods.
@@ -49,7 +49,7 @@ class FailureMemory {
   void forget(const std::string& owner);  // call it when the owner is deleted
 
  private:
-  void add(const std::string& owner, const std::vector<PodPointer>& pods);  // with mutex_
+  void add(const std::string& owner, const std::vector<PodPointer>& pods);  // requires mutex_
 
   std::string (*const place_)(const PodView& pod);
   std::mutex mutex_;

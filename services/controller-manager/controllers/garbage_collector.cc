@@ -89,7 +89,7 @@ class Feed : public client::ReflectorSink {
   ~Feed() override { stop(); }
   void start() { reflector_.start(); }
   void stop() { reflector_.stop(); }
-  // Stops, and takes its objects out of the graph.
+  // Stops the watch, and removes this kind's objects from the graph.
   void retire();
   const ServedKind& resource() const { return resource_; }
   bool synced() const { return synced_; }
@@ -209,8 +209,8 @@ class Collector : public Loop {
   TextSet of_unknown_kinds_;    // objects with an owner whose kind is not served; guarded by mutex_
   bool kinds_changed_ = false;  // guarded by mutex_
   std::condition_variable_any wake_;
-  // Changes under mutex_. A new feed takes the place of a retired one. If a write goes to the wrong kind
-  // because of that, it fails, since every write names a uid or a resourceVersion.
+  // Modified only under mutex_. A new feed reuses the slot of a retired one. If a write goes to the wrong
+  // kind because of that, it fails, since every write names a uid or a resourceVersion.
   std::vector<std::unique_ptr<Feed>> feeds_;
   std::jthread thread_;
 };

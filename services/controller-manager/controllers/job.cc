@@ -121,7 +121,7 @@ api::ApiResult<void> Jobs::write(Job& job, const JobStatus& status, Memory& memo
   return {};
 }
 
-// Returns false if there are so many pods to release that the rest has to wait for the next turn.
+// Returns false if there are so many pods to release that the rest has to wait for the next reconciliation.
 api::ApiResult<bool> Jobs::release(const std::vector<PodPointer>& pods, Memory& memory) {
   const Turn turn(context_.clock);
   for (const PodPointer& pod : pods) {
@@ -137,7 +137,7 @@ api::ApiResult<bool> Jobs::release(const std::vector<PodPointer>& pods, Memory& 
   return true;
 }
 
-// A pod that the selector excludes would be released and replaced without end. Returns whether there was one.
+// A pod that the selector excludes would be released and replaced forever. Returns whether there was one.
 bool drop_unselected(const Job& job, std::vector<NewJobPod>& pods) {
   if (pods.empty() || pods.front().index < 0 || !job.spec.selector) return false;
   const api::PreparedSelector selector(*job.spec.selector);
@@ -152,8 +152,8 @@ ReconcileResult Jobs::apply(const Job& job, JobPlan plan, Memory& memory,
                             const std::vector<PodPointer>& pods) {
   const client::ObjectRef owner = client::ref_to(job);
   Job current = job;
-  // The outcome is stored first. Deleted pods count as failed, and the next turn could otherwise fail a Job
-  // that has succeeded.
+  // The outcome is stored first. Deleted pods count as failed, and the next reconciliation could otherwise
+  // fail a Job that has succeeded.
   if (plan.end && !plan.remove.empty()) {
     JobStatus decided = job.status;
     decided.conditions = plan.status.conditions;
@@ -164,7 +164,7 @@ ReconcileResult Jobs::apply(const Job& job, JobPlan plan, Memory& memory,
     const auto removed =
         control_.remove(owner, plan.remove, plan.remove_uncounted ? kJobFinalizer : std::string_view());
     if (!removed.result.ok()) return removed.result;
-    // The planned status is only right when all these pods are deleted.
+    // The planned status is correct only after all these pods are deleted.
     if (static_cast<std::size_t>(removed.count) < plan.remove.size()) return Requeue::after(0);
   }
   if (drop_unselected(job, plan.create))

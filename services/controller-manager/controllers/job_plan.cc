@@ -110,7 +110,7 @@ class Planner {
   bool has_index(const Pod& p) const { return p.job->index >= 0 && p.job->index < completions(); }
   // Whether the Job counts this pod.
   bool valid(const Pod& p) const { return p.tracked && (!indexed_ || has_index(p)); }
-  // A pod that is being deleted counts as failed, unless the Job waits for its end.
+  // A pod that is being deleted counts as failed, unless the Job waits for the pod to terminate.
   bool failed(const Pod& p) const {
     if (p.pod->phase == "Failed") return true;
     return !waits_for_end_ && p.pod->metadata.deleting && p.pod->phase != "Succeeded";
@@ -336,7 +336,7 @@ void Planner::scale() {
   if (job_.spec.completions)
     wanted = std::clamp(completions() - succeeded_, 0, wanted);
   else if (succeeded_ > 0)
-    wanted = active;  // running pods go on, and no new ones begin
+    wanted = active;  // running pods continue, and no new pods are created
   if (suspended_) wanted = 0;
   plan_.remove_uncounted = true;
   plan_.remove = suspended_ ? active_ : surplus(std::max(0, active - wanted));

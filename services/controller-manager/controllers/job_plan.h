@@ -6,8 +6,8 @@
 //   2. The finalizers of these pods are removed.
 //   3. The uids are replaced by numbers in status.succeeded and status.failed.
 //
-// After a crash, the next round sees how far the last one came. An Indexed Job writes indexes instead of the
-// uids of pods that have succeeded.
+// After a crash, the next round sees which of these steps were completed. An Indexed Job writes indexes
+// instead of the uids of pods that have succeeded.
 #pragma once
 
 #include <cstdint>

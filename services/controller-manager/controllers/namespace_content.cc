@@ -61,8 +61,8 @@ bool is_being_deleted(const json::Value& item) {
   return metadata_of(item).find("deletionTimestamp") != nullptr;
 }
 
-// One round of deletions in a namespace. Its turn begins with the first deletion, because listing the
-// remaining objects may take longer than a turn.
+// One round of deletions in a namespace. Its time budget (Turn) starts with the first deletion, because
+// listing the remaining objects may take longer than the whole budget.
 struct Round {
   client::ApiClient& client;
   const std::string& ns;
@@ -72,7 +72,7 @@ struct Round {
   std::optional<Turn> turn = {};
   std::int64_t removing_since_ms = 0;
 
-  // Returns false if the turn is over.
+  // Returns false if the time budget is used up.
   bool may_remove() {
     if (!turn) {
       turn.emplace(clock);

@@ -25,7 +25,7 @@ struct NamespaceContent {
   std::size_t more_failures = 0;
   bool waits_for_pods = false;  // the other kinds were not looked at
   std::string discovery_failure;
-  bool unfinished = false;     // there is more to delete, and the turn is over
+  bool unfinished = false;     // there is more to delete, but the round's time budget is used up
   std::int64_t listed_ms = 0;  // the time spent listing objects
   bool empty() const {
     return !unfinished && remaining.empty() && failures.empty() && discovery_failure.empty();

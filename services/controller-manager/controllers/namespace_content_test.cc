@@ -55,7 +55,7 @@ struct Place {
   }
 };
 
-ManualClock stopped;  // the clock stands still, so a turn never ends
+ManualClock stopped;  // the clock stands still, so a round never runs out of time
 
 TEST_CASE("a namespace's pods are deleted first, and its other objects once the pods are gone") {
   Place place{{{"configmaps", {{"settings", ""}}}, {"pods", {{"held", "x.io/hold"}, {"free", ""}}}}, ""};

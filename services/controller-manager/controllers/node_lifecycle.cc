@@ -1,5 +1,5 @@
 // Watches the nodes' heartbeats, taints those that are lost or under pressure, and evicts pods that do not
-// tolerate it.
+// tolerate these taints.
 #include <algorithm>
 #include <map>
 
@@ -83,7 +83,8 @@ void NodeLifecycle::refresh_zones(std::int64_t now_ms) {
     zones_.set(node->metadata.name, zone_key(*node), is_ready(*node, nullptr));
 }
 
-// Adds the NoExecute taint only when it is the node's turn, and removes it when all nodes are lost.
+// Adds the NoExecute taint only when the zone's eviction rate limit allows it, and removes it when all nodes
+// are lost.
 void NodeLifecycle::limit_eviction(const Node& node, NodePlan& plan) {
   const std::int64_t now_ms = context_.clock.now_ms();
   refresh_zones(now_ms);
@@ -148,7 +149,8 @@ ReconcileResult NodeLifecycle::write(const Node& node, const NodePlan& plan) {
 // Services must not route to pods whose state is unknown. A pod that cannot be changed does not hold up the
 // others.
 ReconcileResult NodeLifecycle::mark_not_ready(std::vector<PodPointer> pods) {
-  // Pods that cannot be changed are retried in each turn, so each turn begins at a different pod.
+  // Pods that cannot be changed are retried in each reconciliation, so each reconciliation begins at a
+  // different pod.
   if (!pods.empty()) {
     const std::int64_t first = context_.clock.now_ms() % static_cast<std::int64_t>(pods.size());
     std::rotate(pods.begin(), pods.begin() + first, pods.end());
@@ -174,7 +176,7 @@ ReconcileResult NodeLifecycle::mark_not_ready(std::vector<PodPointer> pods) {
 }
 
 // Running pods are evicted first, because finished pods need no replacement on another node. The namespaces
-// take turns, so that the new pods of one do not delay the others.
+// take turns, so that the new pods of one namespace do not delay the others.
 void sort_for_eviction(std::vector<PodPointer>& pods) {
   std::erase_if(pods, [](const PodPointer& pod) { return pod->metadata.deleting; });
   std::map<std::pair<bool, std::string_view>, std::size_t> counts;

@@ -12,7 +12,7 @@ namespace coxswain::controllers {
 using api::core::v1::Node;
 using api::core::v1::Taint;
 
-// The last sign of life of a node, timed by our own monotonic clock: node clocks are never trusted.
+// The last heartbeat of a node, timed by our own monotonic clock: node clocks are never trusted.
 struct NodeHeartbeat {
   std::string sign;  // lease renew time and status heartbeat, as text
   std::int64_t seen_ms = 0;

@@ -49,7 +49,8 @@ bool NodeZones::all_disrupted() const {
 }
 
 std::int64_t NodeZones::take_turn_ms(const std::string& key, std::int64_t now_ms, const std::string& node) {
-  // A node can name a new zone with each write.
+  // Removes empty zones whose rate limit has expired. Otherwise a node that keeps changing its zone label
+  // would make `zones_` grow without limit.
   std::erase_if(zones_, [&](const auto& entry) {
     const Zone& old = entry.second;
     return old.ready + old.not_ready == 0 && now_ms >= old.last_turn_ms.value_or(0) + kSlowTurnMs;
@@ -61,8 +62,8 @@ std::int64_t NodeZones::take_turn_ms(const std::string& key, std::int64_t now_ms
     if (zone.ready + zone.not_ready <= kLargeZone) return kAskAgainMs;
     pause_ms = kSlowTurnMs;
   }
-  // Without an order, a node that fails again and again could take every turn. A node that stops asking loses
-  // its place.
+  // Nodes wait in a FIFO queue. Otherwise a node that fails repeatedly could use up the zone's whole eviction
+  // rate. A node is dropped from the queue when the controller stops requesting its eviction.
   Waiting& own = zone.waiting.try_emplace(node, Waiting{now_ms}).first->second;
   own.last_ms = now_ms;
   std::erase_if(zone.waiting,

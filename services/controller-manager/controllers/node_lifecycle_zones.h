@@ -29,8 +29,8 @@ class NodeZones {
   // True when there are nodes and none of them is ready.
   bool all_disrupted() const;
   // Asks for permission to evict the pods of one more node in the zone. Returns 0 if it is granted (and
-  // counted), otherwise the milliseconds to wait before asking again. Nodes get their turns in the order in
-  // which they first asked.
+  // counted), otherwise the milliseconds to wait before asking again. Nodes get the permission in the order
+  // in which it was first requested for them.
   std::int64_t take_turn_ms(const std::string& zone, std::int64_t now_ms, const std::string& node);
 
  private:
@@ -39,7 +39,7 @@ class NodeZones {
     bool ready = false;
   };
   struct Waiting {
-    std::int64_t first_ms = 0, last_ms = 0;  // when the node has asked
+    std::int64_t first_ms = 0, last_ms = 0;  // when the node's eviction was first and last requested
   };
   struct Zone {
     int ready = 0;

@@ -106,7 +106,7 @@ TEST_CASE("turns: a node that asks sooner does not pass one that has waited long
   CHECK(zones.take_turn_ms("a", 5'000, "lost") > 0);
   CHECK(zones.take_turn_ms("a", 10'000, "hostile") > 0);
   CHECK(zones.take_turn_ms("a", 10'020, "lost") == 0);
-  CHECK(zones.take_turn_ms("a", 20'020, "next") == 0);  // the hostile node has stopped asking
+  CHECK(zones.take_turn_ms("a", 20'020, "next") == 0);  // the hostile node has left the queue
 }
 
 }  // namespace

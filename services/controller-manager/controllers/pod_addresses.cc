@@ -44,7 +44,7 @@ struct PublishedAddress {
 
   MetaView metadata;
   std::string pod;                   // the pod's key
-  std::optional<std::string> ports;  // nullopt: another program has written the object
+  std::optional<std::string> ports;  // nullopt: another client has written the object
 };
 
 void from_json(const json::Value& value, PublishedAddress& address) {
@@ -130,8 +130,8 @@ class PodAddresses {
     return Requeue::none();
   }
 
-  // Publishing begins with the first policy, and goes on until this process ends. Otherwise, creating and
-  // deleting one policy would write and delete all addresses each time.
+  // Publishing begins with the first NetworkPolicy, and goes on until this process ends. Otherwise, creating
+  // and deleting one policy would write and delete all addresses each time.
   std::vector<std::string> policy_changed(const PolicyName&) const {
     if (needed_.exchange(true)) return {};
     return addresses_of(pods_.list());
@@ -167,9 +167,9 @@ class PodAddresses {
     return found == all.end() ? nullptr : *found;
   }
 
-  // A node that registers can name any range. As for the kubelets' routes, the range must be inside the
-  // cluster's range. If ranges overlap, a range that node-ipam could have allocated wins, and then the older
-  // Node.
+  // A node that registers can claim any pod CIDR. The range must be inside the cluster CIDR, as it must for
+  // the kubelets' routes. If ranges overlap, a range that node-ipam could have allocated wins, and then the
+  // older Node.
   bool has_address(const Node& node, Ipv4Address address) const {
     const Ipv4Range own = Ipv4Range::parse(node.spec.podCIDR);
     if (!own.contains(address) || !cluster_.contains(address) || own.length < cluster_.length) return false;

@@ -95,7 +95,7 @@ class PodCollector {
       fail(pod, "its node is gone", {.reason = "DeletionByPodGC", .message = "PodGC: node no longer exists"});
   }
 
-  // No kubelet will report the end of this pod, so it counts as failed.
+  // No kubelet will report the final state of this pod, so the pod counts as failed.
   void fail(const PodView& pod, const char* why, client::Eviction eviction) {
     eviction.phase = "Failed";
     eviction.grace_period_seconds = 0;

@@ -6,8 +6,8 @@ namespace coxswain::controllers {
 namespace {
 constexpr std::int64_t kQuarantineMs = 40'000;  // the cache may not show a new node yet
 
-// The pod has ended, and only finalizers keep it. A pod that has not ended is not done, because its Job would
-// wait for it.
+// Whether the pod is in a terminal phase, and only finalizers keep it. A pod in another phase must still be
+// collected, because its Job would wait for it.
 bool is_done(const PodView& pod) { return pod.waits_for_finalizers && pod.finished(); }
 
 }  // namespace

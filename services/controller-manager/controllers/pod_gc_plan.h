@@ -24,7 +24,7 @@ struct PodGcPlan {
   std::map<std::string, std::int64_t> missing_since_ms;
 };
 PodGcPlan plan_pod_gc(const PodGcInput& input);
-// Whether no kubelet will end this pod, because it is deleted and has no node. Such a pod is
+// Whether no kubelet will terminate this pod, because it is deleted and has no node. Such a pod is
 // removed at once, not only in the next round.
 bool ends_without_kubelet(const PodView& pod);
 

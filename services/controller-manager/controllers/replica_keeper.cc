@@ -39,8 +39,8 @@ ReconcileResult ReplicaKeeper::write_status(const ReplicaSet& set, api::apps::v1
   if (managed.ok()) {
     remove_condition(status.conditions, "ReplicaFailure");
   } else if (find_condition(status.conditions, "ReplicaFailure") == nullptr) {
-    // The first message stays. Each refusal may name another pod, and each new status starts another attempt
-    // at once.
+    // Keeps the first error message. Each error may name a different pod, and each status update would
+    // trigger another attempt at once.
     api::apps::v1::ReplicaSetCondition failure;
     failure.type = "ReplicaFailure";
     failure.status = "True";

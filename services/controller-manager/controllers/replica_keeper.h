@@ -40,7 +40,7 @@ class ReplicaKeeper {
   FailureMemory failures_;
 };
 
-// The controller of a kind of sets. Set is a ReplicaSet, or derived from it.
+// The controller for ReplicaSets or ReplicationControllers. Set is a ReplicaSet, or derived from it.
 template <typename Set>
 class ReplicaController {
  public:

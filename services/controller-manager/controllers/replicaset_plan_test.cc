@@ -66,8 +66,8 @@ TEST_CASE("replicaset waits for minReadySeconds and leaves a deleted set alone")
 TEST_CASE("pods that fail soon after they were made are replaced more and more slowly") {
   struct Row {
     const char* what;
-    std::vector<std::int64_t> failed;  // how many seconds ago these pods were made
-    std::int64_t wait_s;               // 0: the missing pods are made now
+    std::vector<std::int64_t> failed;  // how many seconds ago these pods were created
+    std::int64_t wait_s;               // 0: the missing pods are created now
   };
   for (const Row& row : {
            Row{"no failure", {}, 0},

@@ -45,7 +45,7 @@ class ServiceCidrs {
     const auto cidr = cidrs_.get(name);
     if (!cidr) return Requeue::none();
     if (cidr->metadata.deleting) return release(*cidr);
-    // The api-servers replace the default range when their flag changes, so nothing may hold it.
+    // The api-servers replace the default range when their flag changes, so that range gets no finalizer.
     if (!cidr->has_finalizer && name != api::kDefaultServiceCidr) {
       json::Value change;
       change["metadata"]["finalizers"].push_back(kCidrFinalizer);

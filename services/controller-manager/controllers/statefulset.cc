@@ -67,7 +67,7 @@ ReconcileResult StatefulSets::label(const StatefulSet& set, const PodView& pod) 
 }
 
 // Removes the pods that the set would not select, and returns whether there were any. Such a pod would be
-// released, and replaced without end if another controller adopts and deletes it.
+// released, and replaced forever if another controller adopts and deletes it.
 bool drop_unselected(const StatefulSet& set, std::vector<StatefulSetPlan::NewPod>& pods,
                      const Revisions& revisions, const RevisionView& current) {
   if (!set.spec.selector) return false;

@@ -126,8 +126,8 @@ api::ApiResult<bool> StatefulClaims::prepare(const StatefulSet& set, std::int64_
 
 api::ApiResult<bool> StatefulClaims::keep(const StatefulSet& set, const StatefulSetPlan& plan) {
   if (set.spec.volumeClaimTemplates.empty()) return true;
-  // Reads of missing claims are limited. Every turn repeats them, so they could use up all turns without
-  // progress.
+  // Reads of missing claims are limited. Every reconciliation repeats them, so they could use up its time
+  // budget each time without any progress.
   constexpr int kMostMisses = 16;
   int misses = 0;
   const auto templates = distinct_templates(set);

@@ -23,7 +23,7 @@ std::string claim_name(const std::string& claim_template, const StatefulSet& set
 json::Array claim_volumes(const StatefulSet& set, std::int64_t ordinal);  // the volumes of one pod
 // The owners that a claim should have, so that the garbage collector deletes it as
 // spec.persistentVolumeClaimRetentionPolicy says. `leaving`: a scale-down removes the pod. nullopt: the
-// owners are right already, or another controller manages the claim.
+// owners are already correct, or another controller manages the claim.
 std::optional<OwnerReferences> new_claim_owners(const StatefulSet& set, const PodView& pod, bool leaving,
                                                 const OwnerReferences& owners);
 
@@ -35,7 +35,7 @@ class StatefulClaims {
   // wait.
   api::ApiResult<bool> prepare(const StatefulSet& set, std::int64_t ordinal);
   // Gives the claims of the pods their owners (see new_claim_owners()). Returns false if there is more to do
-  // in the next turn.
+  // in the next reconciliation.
   api::ApiResult<bool> keep(const StatefulSet& set, const StatefulSetPlan& plan);
 
  private:

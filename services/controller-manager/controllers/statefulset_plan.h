@@ -28,7 +28,7 @@ struct StatefulRevisions {
 struct StatefulSetPlan {
   struct NewPod {
     std::int64_t ordinal = 0;
-    bool updated = false;  // made from the revision `update`
+    bool updated = false;  // created from the revision `update`
   };
   std::vector<NewPod> create;
   std::vector<PodPointer> remove;

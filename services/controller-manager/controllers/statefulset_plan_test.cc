@@ -10,7 +10,7 @@ namespace {
 constexpr std::int64_t kNow = 1'700'000'000'000;
 const StatefulRevisions kRevisions{"old", "new"};
 
-// "web-0:old:ready": a pod that was made from the revision `old`. The states are ready, unready, pending,
+// "web-0:old:ready": a pod that was created from the revision `old`. The states are ready, unready, pending,
 // leaving (it is being deleted), failed and young (ready since a second ago).
 PodPointer pod(const std::string& text) {
   const auto first = text.find(':');

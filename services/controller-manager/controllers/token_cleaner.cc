@@ -43,7 +43,7 @@ class TokenCleaner {
     if (parse_rfc3339(token->expiration, &expires_ms) && expires_ms > now_ms) {
       return Requeue::after(expires_ms - now_ms);
     }
-    // A token that was just extended has another version, and stays.
+    // A token that was just extended has a new resourceVersion, so it is not deleted.
     const auto removed = remove_if_unchanged(context_.client, *token);
     if (!removed.ok()) return ignore_not_found(removed.error());
     log_info("expired bootstrap token deleted", {{"secret", key}});

@@ -10,7 +10,7 @@ TEST_CASE("a token Secret is filled when its account exists, and is deleted with
   const std::string ns = "/api/v1/namespaces/default/";
   cluster.api.json("POST", ns + "secrets", 201, R"({"type":"kubernetes.io/service-account-token",
     "metadata":{"name":"s","annotations":{"kubernetes.io/service-account.name":"ci"}}})");
-  cluster.hold("/secrets?");  // the start must not depend on Secrets
+  cluster.hold("/secrets?");  // the controllers' startup must not depend on Secrets
   cluster.run("token_secret");
   cluster.release();
   REQUIRE(eventually([&] { return cluster.requests("serviceaccounts/ci") > 0; }));

@@ -28,7 +28,7 @@ class FinishedJobs {
         end->lastTransitionTime.unix_ms + std::int64_t{*job->spec.ttlSecondsAfterFinished} * 1000;
     const std::int64_t left_ms = due_ms - context_.clock.unix_ms();
     if (left_ms > 0) return Requeue::after(left_ms);
-    // A Job whose TTL was just extended has another version, and stays.
+    // A Job whose TTL was just extended has a new resourceVersion, so it is not deleted.
     const auto removed = remove_if_unchanged(context_.client, *job, "Foreground");
     if (!removed.ok()) return ignore_not_found(removed.error());
     log_info("finished Job deleted", {{"job", key}});

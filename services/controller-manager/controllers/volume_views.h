@@ -11,7 +11,7 @@
 
 namespace coxswain::controllers {
 
-// The annotation of a claim for which an external provisioner waits.
+// The claim annotation that tells an external provisioner to create the volume.
 inline constexpr const char* kStorageProvisioner = "volume.kubernetes.io/storage-provisioner";
 
 struct ClaimView {

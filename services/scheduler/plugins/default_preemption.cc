@@ -1,5 +1,5 @@
-// Makes room for a pod that fits no node: it preempts pods of lower priority on one node. The rules are those
-// of Kubernetes: PodDisruptionBudgets are violated only if there is no other way.
+// Frees capacity for a pod that fits no node: it preempts pods of lower priority on one node. The rules are
+// those of Kubernetes: PodDisruptionBudgets are violated only if there is no other way.
 #include <algorithm>
 #include <cstdint>
 #include <limits>

@@ -10,7 +10,7 @@ void filter(const Attempt& attempt, const NodeInfo& node, std::vector<std::strin
     reasons.push_back("node(s) didn't have free ports for the requested pod ports");
 }
 
-// A pod that is gone helps if it had a port that this pod wants.
+// The removal of another pod helps if that pod used a host port that this pod wants.
 bool change_helps(const PodInfo& pod, const Change& change) {
   return change.pod_before == nullptr || pod.host_ports.conflict_with(change.pod_before->host_ports);
 }

@@ -11,7 +11,7 @@ double share(std::int64_t used, std::int64_t allocatable) {
   return std::min(1.0, static_cast<double>(used) / static_cast<double>(allocatable));
 }
 
-// The balance is higher the closer the used shares of CPU and memory are. Their standard deviation is half
+// The balance is higher the closer the used fractions of CPU and memory are. Their standard deviation is half
 // their difference.
 std::int64_t balance(const NodeInfo& node, std::int64_t more_cpu_milli, std::int64_t more_memory_bytes) {
   const double cpu = share(node.requested.cpu_milli + more_cpu_milli, node.allocatable.cpu_milli);

@@ -36,7 +36,7 @@ void filter(const Attempt& attempt, const NodeInfo& node, std::vector<std::strin
   }
 }
 
-// Whether an empty node could hold the pod. If not, no room can be made for it there.
+// Whether an empty node could hold the pod. If not, preemption cannot help on this node.
 bool fits_when_empty(const PodInfo& pod, const NodeInfo& node) {
   const Resources& wanted = pod.requests;
   const Resources& whole = node.allocatable;

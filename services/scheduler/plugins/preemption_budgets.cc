@@ -48,7 +48,8 @@ std::set<const PodInfo*> Budgets::violated_by(const std::vector<const PodInfo*>&
       // Each look-up is a binary search.
       const std::size_t cost =
           lookups * static_cast<std::size_t>(std::bit_width(std::max(keys, pod->labels.size())));
-      // The search limits the number of ordinary pairs itself, between two nodes.
+      // Only expensive comparisons count here. The preemption search limits the cheap ones itself, before it
+      // moves on to the next node.
       if (cost > kOrdinaryComparisons) comparisons += cost;
       if (comparisons > kMostComparisons) break;
       if (budget->evicted.count(pod->name) != 0 || !budget->selector->matches(pod->labels)) continue;

@@ -14,7 +14,7 @@ const Taint* untolerated(const PodInfo& pod, const NodeInfo& node) {
 }
 
 void filter(const Attempt& attempt, const NodeInfo& node, std::vector<std::string>& reasons) {
-  // The message does not name the taint, because the owner of the pod may have no right to read Nodes.
+  // The message does not name the taint, because the owner of the pod may have no permission to read Nodes.
   if (untolerated(attempt.pod, node) != nullptr) reasons.push_back("node(s) had untolerated taint(s)");
 }
 
