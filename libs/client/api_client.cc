@@ -72,7 +72,7 @@ ApiResult<json::Value> parse_answer(const Result<http::ClientResponse>& answer, 
   return std::move(*parsed);
 }
 
-// See without_managers.h. Only raw() returns objects as they are.
+// Strips managedFields (without_managers.h). Only raw() returns objects unchanged.
 void drop_managers(json::Value& object) {
   if (json::Value* metadata = object.find("metadata")) metadata->erase("managedFields");
 }
@@ -222,8 +222,8 @@ ApiResult<json::Value> ApiClient::raw(std::string_view method, std::string targe
   request.target = std::move(target);
   if (!body.empty()) request.headers.emplace_back("Content-Type", std::string(content_type));
   request.headers.emplace_back("Accept", accept.empty() ? "application/json" : std::string(accept));
-  // Messages quote users and runtimes, and may be cut inside a character. The api-server would refuse the
-  // whole write.
+  // Messages contain text from users and container runtimes, and may be truncated inside a UTF-8 character.
+  // The api-server would then reject the whole write.
   if (content_type.ends_with("json") && !json::is_utf8(body)) body = utf8_repaired(body);
   request.body = std::move(body);
   request.timeout_ms = options_.timeout_ms;

@@ -1,5 +1,5 @@
-// Kinds for callers that read a few members of their objects only: api/types/core_v1.h is a large header. A
-// type that keeps these members for an informer (informer.h) is derived from its kind.
+// Kind constants for callers that read only a few fields and want to avoid the large header
+// api/types/core_v1.h. A struct that holds these fields for an informer (informer.h) derives from its kind.
 #pragma once
 
 #include <string_view>

@@ -43,7 +43,7 @@ ApiResult<ServedKinds> discover(ApiClient& client);
 // Whether a 404 is about the kind or its version, and says nothing about an object.
 bool is_kind_not_served(const api::Status& status);
 
-// The kinds whose objects can be listed, watched and deleted, each in the best version that it has. While
+// The kinds whose objects can be listed, watched and deleted, each in its most preferred version. While
 // `unknown` is not empty, a caller must not conclude that no objects are left.
 ApiResult<ServedKinds> discover_deletable(ApiClient& client);
 

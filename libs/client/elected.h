@@ -11,8 +11,9 @@
 namespace coxswain::client {
 
 // Waits until this process is the elected leader, and runs `work` until the daemon stops. When the lease is
-// lost, the process starts again as a candidate, at once: its calls must not go on while another process
-// leads. With --no-leader-elect, `work` runs without an election. `lease` is the name of the Lease.
+// lost, the process immediately restarts as a candidate, because its API calls must not continue while
+// another process leads. With --no-leader-elect, `work` runs without an election. `lease` is the name of the
+// Lease.
 Result<void> run_elected(Daemon& daemon, ApiClient& client, std::string lease,
                          const LeaderElectionFlags& flags, const std::function<void(std::stop_token)>& work);
 

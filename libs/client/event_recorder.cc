@@ -59,7 +59,7 @@ class EventRecorder::Impl {
   EventCorrelator correlator_;  // writer thread only
   std::mutex mutex_;
   std::condition_variable_any ready_;
-  // All below guarded by mutex_; thread_ only until it has started.
+  // mutex_ guards all fields below. It guards thread_ only until that thread has started.
   Turns<Item> queue_;
   std::uint64_t recorded_ = 0;
   bool publishing_ = false;

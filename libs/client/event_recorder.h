@@ -49,8 +49,8 @@ class EventRecorder {
                 Clock& clock = system_clock());
   ~EventRecorder();  // waits up to one second until the queued events are sent
 
-  // Queues an event; namespaces take turns. If 1000 events are waiting, the event is dropped, unless its
-  // namespace has only a few of them.
+  // Queues an event. Namespaces are served round-robin. If 1000 events are waiting, the event is dropped,
+  // unless its namespace has only a few of them.
   void record(EventRecord event);
   template <typename T>
   void record(const T& object, EventType type, std::string reason, std::string message) {

@@ -163,7 +163,7 @@ class InformerSet {
   explicit InformerSet(ApiClient& client);
   ~InformerSet();
 
-  // The informer of T with these options, made on first use. Before start() only.
+  // Returns the informer of T with these options, and creates it on first use. Call it only before start().
   template <typename T>
   Informer<T>& get(const ReflectorOptions& options = kAllObjects) {
     const auto make = [](ApiClient& client, const ReflectorOptions& view) -> InformerCore* {

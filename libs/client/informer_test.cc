@@ -133,7 +133,7 @@ TEST_CASE("informer lists again when the store is behind the last seen revision"
 }
 
 TEST_CASE("informer: the back-off starts over after progress and never exceeds its cap") {
-  // Every list works and every watch breaks: each failure follows progress, so no wait grows.
+  // Every list works and every watch breaks: each failure follows progress, so the back-off never grows.
   std::atomic<int> watches{0};
   auto transport = std::make_shared<FakeTransport>(
       [&](const http::ClientRequest&) { return answer_of(200, list_json(10, {})); },

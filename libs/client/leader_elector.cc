@@ -208,7 +208,8 @@ std::int64_t LeaderElector::lease_left_ms() const {
 
 std::int64_t LeaderElector::retry_after_ms() const {
   const std::int64_t left_ms = lease_left_ms();
-  // After a failed attempt, and when the lease has no holder, the next attempt follows after the usual time.
+  // After a failed attempt, and when the lease has no holder, the next attempt follows after the retry
+  // period.
   return left_ms > 0 && !observed_.holder.empty() ? std::min(left_ms, options_.retry_period_ms)
                                                   : options_.retry_period_ms;
 }

@@ -16,7 +16,7 @@ ObjectRef ref_to_pod(std::string ns, std::string name, std::string uid);
 struct Eviction {
   std::string_view reason = {};  // CamelCase, for machines; empty: no condition
   std::string_view message = {};
-  std::string_view phase = {};  // the phase to set, for a pod whose end will never be reported
+  std::string_view phase = {};  // the phase to set, for a pod whose termination will never be reported
   std::optional<std::int64_t> grace_period_seconds = std::nullopt;
   // True: if the pod's status cannot be written, the pod stays and the error is returned, unless the object
   // is too large. False: the pod is then deleted without the condition.

@@ -190,13 +190,13 @@ class Reflector::Impl {
   // Used only by the loop's thread:
   const std::unique_ptr<Random> random_;
   std::string resource_version_;   // "" means: list first
-  bool progressed_ = false;        // data has arrived in this turn
+  bool progressed_ = false;        // data has arrived in this list or watch attempt
   bool calling_ = false;           // a call has begun, and has not ended
   bool stopping_ = false;          // stop() waits for the call to end
-  std::int64_t started_ms_ = 0;    // the start time of this turn
+  std::int64_t started_ms_ = 0;    // the start time of this attempt
   std::int64_t backoff_ms_;        // the wait after the next failure
   ApiResult<void> event_failure_;  // why the watch was ended here
-  std::shared_ptr<Wait> wait_;     // the pending wait before the next turn
+  std::shared_ptr<Wait> wait_;     // the pending wait before the next attempt
 };
 
 Reflector::Reflector(ApiClient& client, ResourceInfo resource, ReflectorOptions options, ReflectorSink& sink)

@@ -1,6 +1,7 @@
-// Keeps a sink equal to a collection on the server: list in pages, then watch; resumes a broken watch
-// from the last seen resourceVersion and lists again when the server no longer has that version (410), or
-// does not have it yet: a store that was restored may never reach it.
+// Keeps a sink in sync with a collection on the server: it lists in pages, then watches. A broken watch
+// resumes from the last seen resourceVersion. The reflector relists if the server no longer has that version
+// (410). It also relists if the server has not reached that version, because a restored store may never reach
+// it.
 //
 // A reflector has no thread: all reflectors of a client share a few (ApiClient::shared_loop). Survives any
 // number of api-server restarts.

@@ -12,8 +12,8 @@ namespace coxswain::client {
 using MakeClient = std::function<Result<std::shared_ptr<http::AsyncClient>>()>;
 
 // Calls `make` now, again each time that the kubeconfig has changed, and once a day, because the kubeconfig
-// may name certificates in files of their own. Fails when the first call does; after a later failure the
-// client stays as it is.
+// may name certificates in files of their own. Fails if the first call of `make` fails. After a later
+// failure, the previous client stays in use.
 Result<std::shared_ptr<http::AsyncClient>> make_renewing_client(const std::string& kubeconfig_path,
                                                                 MakeClient make);
 

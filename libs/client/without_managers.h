@@ -7,8 +7,8 @@
 
 namespace coxswain::client {
 
-// Removes every list of objects with that name, at any depth, from the compact JSON of an answer. This is
-// much cheaper than parsing them. The result is `text` itself or refers to `buffer`.
+// Removes every list of objects named "managedFields", at any depth, from the compact JSON of an answer. This
+// is much cheaper than parsing them. The result is `text` itself or refers to `buffer`.
 std::string_view without_managers(std::string_view text, std::string& buffer);
 
 }  // namespace coxswain::client

@@ -7,8 +7,8 @@
 //         .loop();
 //   }
 //
-// ReplicaSets is made from the context, before the informers start, and has `ReconcileResult reconcile(const
-// std::string& key)`.
+// ReplicaSets is constructed from the context, before the informers start, and has `ReconcileResult
+// reconcile(const std::string& key)`.
 #pragma once
 
 #include <concepts>
@@ -78,7 +78,7 @@ class ControllerBuilder {
     return *this;
   }
 
-  // A change of a T enqueues `keys(object)`, also for the state before the change. `keys` is a function, or a
+  // A change of a T enqueues `keys(object)`, for both its old and its new state. `keys` is a function, or a
   // const member function of the reconciler, that takes a const T& and returns a std::vector<std::string>.
   // When it takes a const client::Change<T>& instead, it sees the whole change, once.
   template <typename T, typename Keys>
@@ -106,7 +106,7 @@ class ControllerBuilder {
     return *this;
   }
 
-  // Enqueues `key` at the start, for a controller that reconciles everything under one key.
+  // Enqueues `key` when the controller starts, for a controller that reconciles everything under one key.
   ControllerBuilder& begins_with(const std::string& key) {
     loop_->controller().enqueue(key);
     return *this;

@@ -37,7 +37,8 @@ void Controller::stop() {
 bool Controller::process_one(std::stop_token stop) {
   const std::optional<std::string> key = queue_.get(stop);
   if (!key) return false;
-  // An object that makes a library throw would do so again after each restart, and stop all controllers.
+  // Exceptions are caught. Otherwise an object that makes a library throw would crash all controllers again
+  // after each restart.
   ReconcileResult result = Requeue::none();
   if (!contain(options_.name, [&] { result = reconcile_(*key); }))
     result = api::Status(500, "InternalError", "the reconciliation threw an exception; the log has its text");

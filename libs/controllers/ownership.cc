@@ -134,7 +134,7 @@ api::ApiResult<AllClaimed> claim(client::ApiClient& client, const Claimant& owne
     return client.patch_json(type.resource, objects[i].ns, objects[i].name, PatchType::kStrategicMerge,
                              owners_patch(objects[i].uid, std::move(reference), type.finalizer));
   };
-  bool changed = false;  // objects that cannot be changed are retried in each turn, and skipped meanwhile
+  bool changed = false;  // objects that cannot be changed are skipped until the next reconciliation
   for (const std::size_t i : plan.release) {
     if (turn.over() && changed) return AllClaimed();
     if (turn.over()) break;
@@ -148,7 +148,7 @@ api::ApiResult<AllClaimed> claim(client::ApiClient& client, const Claimant& owne
   if (!*allowed) return std::optional(std::move(out));
   const client::ObjectRef ref{owner.resource.api_version(), std::string(owner.resource.kind),
                               std::string(owner.ns), std::string(owner.name), std::string(owner.uid)};
-  const Turn adoptions;  // a new turn, because may_adopt() may have taken long
+  const Turn adoptions;  // a new time slice, because may_adopt() may have taken long
   changed = false;
   for (const std::size_t i : plan.adopt) {
     if (adoptions.over() && changed) return AllClaimed();

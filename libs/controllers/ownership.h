@@ -98,12 +98,12 @@ struct ChildType {
 };
 using AllClaimed = std::optional<std::vector<client::ObjectCache::Pointer>>;
 // Adopts and releases objects on the server, and returns those that the owner has now. Returns nullopt if
-// some adoptions or releases must wait for the next turn (turn.h). The error is NotFound if the owner was
-// deleted or replaced by another object with its name; the informer will soon show that.
+// some adoptions or releases must wait for the next reconciliation (turn.h). The error is NotFound if the
+// owner was deleted or replaced by another object with its name; the informer will soon show that.
 api::ApiResult<AllClaimed> claim(client::ApiClient& client, const Claimant& owner,
                                  const client::ObjectCache& objects, const ChildType& type);
 
-// The same for typed objects.
+// Like the untyped claim(), for typed objects.
 template <typename Child>
 using TypedClaim = api::ApiResult<std::optional<std::vector<std::shared_ptr<const Child>>>>;
 template <typename Child>

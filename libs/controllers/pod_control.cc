@@ -83,7 +83,7 @@ PodControl::Changes PodControl::remove(const client::ObjectRef& owner, const std
   Changes changes;
   const Turn turn(tools_.clock);
   for (const auto& pod : pods) {
-    if (turn.over()) break;  // the events of these pods start the next round
+    if (turn.over()) break;  // the events of these pods trigger the next reconciliation
     const MetaView& meta = pod->metadata;
     expectations_.expect_deletion(key, meta.uid, tools_.clock.now_ms());
     auto removed = remove(*pod, finalizer);

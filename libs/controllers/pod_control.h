@@ -47,7 +47,7 @@ class PodControl {
     return create(owner, count, [&](int) { return pod; }).result;
   }
   // Deletes pods. Continues after an error, and returns the last error. Like create(), it may leave some pods
-  // for the next turn.
+  // for the next reconciliation.
   ReconcileResult remove(const client::ObjectRef& owner, const std::vector<PodPointer>& pods) {
     return remove(owner, pods, {}).result;
   }

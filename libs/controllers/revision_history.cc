@@ -13,9 +13,9 @@ using api::core::v1::PodTemplateSpec;
 
 constexpr client::ResourceInfo kRevisions = client::resource_of<RevisionView>();
 constexpr std::size_t kLongestPrefix = 223;  // the bytes of a name before the hash
-constexpr int kMostCollisions = 10;          // hash collisions per round
+constexpr int kMostCollisions = 10;          // hash collisions per reconciliation
 
-// Go's encoder writes these members also when they are empty.
+// Go's encoder writes these members even when they are empty.
 void add_zero_values(json::Value& value) {
   if (value.is_array()) {
     for (json::Value& item : value.as_array()) add_zero_values(item);
@@ -269,7 +269,7 @@ api::ApiResult<std::optional<Revisions>> RevisionHistory::update(const RevisionO
 api::ApiResult<void> RevisionHistory::remove(const std::vector<RevisionPointer>& revisions) {
   const Turn turn(tools_.clock);
   for (const auto& revision : revisions) {
-    if (turn.over()) break;  // the events of these revisions start the next round
+    if (turn.over()) break;  // the events of these revisions trigger the next reconciliation
     if (revision->metadata.deleting) continue;
     client::DeleteOptions options;
     options.precondition_uid = revision->metadata.uid;

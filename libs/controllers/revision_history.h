@@ -21,7 +21,7 @@
 
 namespace coxswain::controllers {
 
-// The label of pods that says from which revision they were made.
+// The pod label that names the revision from which the pod was created.
 inline constexpr std::string_view kRevisionLabel = "controller-revision-hash";
 
 // The ControllerRevision fields that controllers cache. The template is left out, because users can make it
@@ -64,8 +64,8 @@ RevisionPlan plan_revisions(const std::vector<RevisionPointer>& revisions, std::
 std::vector<RevisionPointer> surplus_revisions(std::vector<RevisionPointer> old, std::int32_t limit,
                                                const std::function<bool(const RevisionView&)>& used);
 
-// The most old revisions that an owner keeps, whatever its revisionHistoryLimit is. Even a small patch
-// creates a revision with the whole template.
+// The maximum number of old revisions that an owner keeps, whatever its revisionHistoryLimit is. Even a small
+// patch creates a revision with the whole template.
 inline constexpr std::int32_t kMaxRevisions = 100;
 
 struct RevisionOwner {

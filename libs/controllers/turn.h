@@ -1,6 +1,6 @@
 // Limits how long a controller works on one object, because its few workers serve all namespaces. A
-// controller that must change thousands of objects for one owner stops when its turn is over, and continues
-// after the other keys.
+// controller that must change thousands of objects for one owner stops when its time slice (a Turn) is over,
+// and continues after the other keys.
 #pragma once
 
 #include <cstdint>

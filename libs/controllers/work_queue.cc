@@ -15,7 +15,7 @@ namespace coxswain {
 namespace {
 constexpr std::int64_t kFullRetryMs = 100;
 constexpr std::int64_t kLongMs = 50;
-constexpr unsigned kSlowTurns = 10;  // while fast keys wait, slow keys get one turn in this many
+constexpr unsigned kSlowTurns = 10;  // while fast keys wait, one in this many dequeued keys is slow
 }  // namespace
 
 class WorkQueue::Impl {

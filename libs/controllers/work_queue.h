@@ -1,7 +1,7 @@
 // A queue of keys to reconcile. A key is handed to one worker at a time; if it is added meanwhile, it is
 // requeued once, after done(). Failed keys are retried with a per-key back-off. Namespaces (the part of a key
-// before its '/') take turns, so that one with very many keys does not hold up the others. Keys whose last
-// reconciliation was slow wait behind the other keys.
+// before its '/') are served round-robin, so that one with very many keys does not hold up the others. Keys
+// whose last reconciliation was slow wait behind the other keys.
 #pragma once
 
 #include <cstddef>

@@ -30,8 +30,8 @@ int fail(const DaemonOptions& options, const Error& error) {
   return 1;
 }
 
-// Waits for SIGTERM or SIGINT, and ends the process if the body does not return in time. Meanwhile it returns
-// free memory to the system once a minute, such as memory left over from startup or a burst of work.
+// Waits for SIGTERM or SIGINT, and terminates the process if the body does not return in time. Meanwhile it
+// returns free memory to the system once a minute, such as memory left over from startup or a burst of work.
 void watch_signals(Daemon& daemon, const DaemonOptions& options, const sigset_t& signals,
                    std::stop_token done) {
   const auto wake = [self = pthread_self()] { pthread_kill(self, SIGTERM); };  // the signal is blocked

@@ -76,9 +76,9 @@ class Daemon {
 // ignores SIGPIPE. Returns main's exit code: 0, or 1 after an error, which is printed as one line on stderr.
 int run_daemon(const DaemonOptions& options, const std::function<Result<void>(Daemon&)>& body);
 
-// Starts the program of this process again, with the same arguments and process id. A daemon that has lost
-// its lease uses this to stop all work at once and become a candidate again, without a supervisor. Closes
-// every descriptor above stderr.
+// Re-executes this process, with the same arguments and process id. A daemon that has lost its lease uses
+// this to stop all work at once and become a candidate again, without a supervisor. Closes every descriptor
+// above stderr.
 [[noreturn]] void restart_process();
 
 // Blocks until a stop is requested.

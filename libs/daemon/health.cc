@@ -57,8 +57,8 @@ Result<std::shared_ptr<void>> serve_port(Daemon& daemon, const std::string& addr
   return std::shared_ptr<void>(std::move(server));
 }
 
-// Answers one request after the other. Its clients are the daemon's own user and root, so that a time-out is
-// all the protection that it needs.
+// Serves requests one at a time. Only the daemon's user and root can connect, so a time-out is enough
+// protection.
 class HealthSocket {
  public:
   HealthSocket(const Daemon& daemon, int listener)

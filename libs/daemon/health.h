@@ -12,7 +12,7 @@
 namespace coxswain {
 
 // Serves until it is destroyed. If an address is unavailable (another program has the port), it logs a
-// warning and retries every few seconds: a daemon does its work without it.
+// warning and retries every few seconds. The daemon keeps working meanwhile.
 class HealthServer {
  public:
   // `places` is a comma-separated list of ADDRESS:PORT and unix:PATH; anything else is an error. Only the

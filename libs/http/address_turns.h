@@ -1,5 +1,5 @@
-// A queue that is fair among client addresses. Addresses take turns, so an address with many items does not
-// delay the others. Not thread-safe.
+// A queue that is fair among client addresses. Addresses are served round-robin, so an address with many
+// items does not delay the others. Not thread-safe.
 #pragma once
 
 #include <deque>

@@ -27,9 +27,9 @@ class CallLoop {
   void post_after(std::int64_t ms, Task task);
   // How many connections stay open for later calls. The default is four per running call.
   void keep_connections(int count);
-  // How many calls may set up their connections at the same time. The others wait for their turn, and their
-  // time-outs start only then. Use it for a loop whose calls all go to one server, where TLS handshakes are
-  // expensive.
+  // How many calls may set up their connections at the same time. The others are queued, and their time-outs
+  // start only when they leave the queue. Use it for a loop whose calls all go to one server, where TLS
+  // handshakes are expensive.
   void limit_new_connections(int count);
 
   // Clients call this on the loop's thread only. `easy_handle` is a libcurl handle; `done` gets its CURLcode.

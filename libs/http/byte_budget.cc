@@ -9,8 +9,8 @@ ByteBudget::ByteBudget(std::size_t total, std::size_t share, std::size_t strange
     : parts_{Part{total / 4, strangers_share}, Part{total - total / 4, share}, Part{total - total / 8, share},
              Part{total, share}} {}
 
-// An empty budget takes one answer of any size. Memory that a lower rank holds above its limit in this way
-// does not count, or it would take the room of the higher ranks.
+// An empty budget admits one answer of any size, so a rank can exceed its limit. That excess is not counted
+// against higher ranks, or it would use up their reserved memory.
 std::size_t ByteBudget::held_against(Rank rank) const {
   std::size_t held = 0;
   for (std::size_t i = 0; i < kRanks; ++i) {

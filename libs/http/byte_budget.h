@@ -1,9 +1,9 @@
-// Bounds the memory that clients make a server hold: in all, and for each payer. Thread-safe.
+// Bounds the memory that clients make a server hold: in total, and for each payer (payer.h). Thread-safe.
 //
-// Strangers get no more when a quarter of the total is held, users at three quarters, and nodes at seven
-// eighths. So each rank has room that the lower ones cannot take. A payer holds at most its share, and at
-// most as much as it leaves free for its rank. So a few payers cannot take everything from the others of
-// their rank.
+// Unauthenticated clients are refused once a quarter of the total is in use, users at three quarters, and
+// nodes at seven eighths. So each rank has reserved memory that lower ranks cannot take. A payer holds at
+// most the per-payer limit, and at most as much as it leaves free for its rank. So a few payers cannot starve
+// the others of their rank.
 #pragma once
 
 #include <array>
@@ -17,11 +17,12 @@ namespace coxswain::http {
 
 class ByteBudget {
  public:
-  // `share` is for each payer with credentials, and `strangers_share` for each address.
+  // `share` is the limit for each authenticated payer. `strangers_share` is the limit for each source address
+  // of unauthenticated clients.
   ByteBudget(std::size_t total, std::size_t share, std::size_t strangers_share);
-  // Returns false, and takes nothing, if there is no room. `before` is what the same request or answer
-  // already holds. A payer that has nothing else may exceed its share when there is room, because large
-  // answers would be impossible otherwise.
+  // Returns false, and takes nothing, if the budget is exhausted. `before` is what the same request or answer
+  // already holds. A payer that holds nothing else may exceed its own limit if the budget has enough free
+  // memory, because large answers would be impossible otherwise.
   bool take(const Payer& payer, std::size_t bytes, std::size_t before = 0);
   void give(const Payer& payer, std::size_t bytes) noexcept;
   std::size_t held() const;
@@ -53,8 +54,8 @@ class HeldBytes {
   }
   ~HeldBytes() { release(); }
 
-  // Sets the held amount to `bytes`. Returns false, and changes nothing, if there is no room. `budget` and
-  // `payer` must stay the same until release().
+  // Sets the held amount to `bytes`. Returns false, and changes nothing, if the budget is exhausted. `budget`
+  // and `payer` must stay the same until release().
   bool resize(ByteBudget& budget, const Payer& payer, std::size_t bytes);
   void release() noexcept;
 

@@ -225,7 +225,7 @@ class CallLoop::Impl {
     }
   }
 
-  // Runs the tasks that are due; tasks that they post run after the sockets have had their turn.
+  // Runs the tasks that are due; tasks that they post run after the sockets have been served.
   void run_due_tasks() {
     std::vector<Task> due;
     {

@@ -72,8 +72,9 @@ void Connection::take_turn(Step step) {
   contained([&] { wait_for_turn(step); });
 }
 
-// A client with a token counts as a stranger until its first request is read. New connections get a separate
-// queue, so that they do not wait behind older ones from the same address, which many pods may share.
+// A client with a token counts as unauthenticated until its first request is read. New connections get a
+// separate queue, so that they do not wait behind older ones from the same address, which many pods may
+// share.
 void Connection::wait_for_turn(Step step) {
   const bool is_new = payer_->rank == Rank::kStranger && !has_asked_;
   loop_.connections.add(payer_->rank, is_new ? "new " + payer_->name : payer_->name,
@@ -192,8 +193,8 @@ void Connection::close() noexcept {
   if (posted) self_.reset();
 }
 
-// Does all that can be done without waiting, then arms the waits. Answers given from inside a handler
-// come back here through respond(), so it must not nest.
+// Does all that can be done without waiting, then arms the waits. Answers given from inside a handler come
+// back here through respond(), so this function guards against re-entry.
 void Connection::drive() {
   if (driving_ || will_drive_ || closed_ || phase_ == Phase::kLinger) return;
   driving_ = true;
@@ -243,7 +244,7 @@ void Connection::drive_again() {
   drive();
 }
 
-// True while a request or an answer is in progress, or while other connections have their turn. Bytes that
+// True while a request or an answer is in progress, or while other connections are being served. Bytes that
 // arrive now are parsed later.
 bool Connection::must_not_parse() const {
   return phase_ != Phase::kReading || has_request_ || will_drive_ || write_blocked_;
@@ -276,7 +277,7 @@ void Connection::linger() {
     socket_.shutdown(boost::asio::ip::tcp::socket::shutdown_send, ignored);
   }
   char discard[kReadBytes];
-  for (int round = 0; round < 64; ++round) {  // bounded, so other connections get a turn
+  for (int round = 0; round < 64; ++round) {  // bounded, so other connections are not starved
     const ssize_t n = recv(socket_.native_handle(), discard, sizeof(discard), MSG_DONTWAIT);
     if (n > 0) continue;
     if (n < 0 && (errno == EAGAIN || errno == EINTR)) break;
@@ -396,7 +397,7 @@ void Connection::handle_state(RequestReader::State state) {
 // payer may not have another connection.
 bool Connection::find_payer(const Request& head) {
   NamedPayer named = loop_.shared.payer_of(head);
-  // One refused request must not take the rank from the watches that share its connection.
+  // One refused request must not lower the rank of the watches that share its connection.
   if (named.name.empty() && streams_ != nullptr && streams_->has_known_client()) return true;
   if (named.name.empty()) named = {client_.address, Rank::kStranger};
   if (named.rank == payer_->rank && named.name == payer_->name) return true;

@@ -62,7 +62,8 @@ class Connection final : public Guest, public Responder, public std::enable_shar
     if (exchange_.get() == &exchange) close();
   }
 
-  // Adds the peer to `head`, asks the gate, and sets payer(). Closes if that payer has no place.
+  // Adds the peer to `head`, asks the gate, and sets payer(). Closes the connection if that payer gets no
+  // connection slot.
   Result<Verdict, OwnError> ask_gate(Request& head);
   const std::shared_ptr<const Payer>& payer() const { return payer_; }
   void send_soon();  // an HTTP/2 stream has output
@@ -145,8 +146,8 @@ class Connection final : public Guest, public Responder, public std::enable_shar
   bool linger_ = false;  // the client may still be sending: let it read the answer
   bool is_head_ = false;
   bool chunked_ = false;
-  bool waiting_read_ = false;   // waiting for a readable socket, and then for a turn
-  bool waiting_write_ = false;  // waiting for a writable socket, and then for a turn
+  bool waiting_read_ = false;   // waiting for a readable socket, and then for ConnectionTurns
+  bool waiting_write_ = false;  // waiting for a writable socket, and then for ConnectionTurns
   bool write_blocked_ = false;
   bool rests_ = false;                       // waits for check() instead of the socket
   bool was_unread_ = false;                  // output has been pending since the last check()

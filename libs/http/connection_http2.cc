@@ -5,23 +5,24 @@
 namespace coxswain::http {
 namespace {
 
-// Frames are made only when the socket has taken the earlier ones. No budget counts them, so there are few.
+// Frames are generated only after the socket has accepted the earlier ones. No budget counts this memory, so
+// these limits are small.
 constexpr std::size_t kOutputBytes = 16 * 1024;
 constexpr int kOutputsPerTurn = 16;
 constexpr std::size_t kMostQueuedFrames = 32;
 
 }  // namespace
 
-// Waiting for a turn lets the answers of several streams share one write.
+// Deferring the output lets the answers of several streams share one write.
 void Connection::send_soon() {
   if (!driving_ && !closed_ && !write_blocked_) drive_later();
 }
 
-// Up to kUsualBytes, a known client pays only for an incomplete header here. Otherwise it would lose all of
-// its watches when its uploads have used up its share.
+// Up to kUsualBytes, an authenticated client is charged only for an incomplete header here. Otherwise it
+// would lose all of its watches when its uploads have used up its memory budget.
 bool Connection::hold_frames() {
   const Http2Session& session = streams_->session();
-  constexpr std::size_t kUsualBytes = 192 * 1024;  // enough for the most streams and two frames
+  constexpr std::size_t kUsualBytes = 192 * 1024;  // enough for kMostStreams streams and two frames
   if (payer_->rank != Rank::kStranger && session.held_bytes() <= kUsualBytes)
     return held_request_.resize(loop_.shared.requests, *payer_, session.open_header_bytes());
   // Until the first request limits the receive buffer, the kernel enlarges it for a client that sends much.

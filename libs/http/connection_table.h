@@ -1,12 +1,15 @@
-// Decides which connection is closed when there are more clients than places. Pure: connections are numbers,
-// and the caller closes them. Not thread-safe.
+// Decides which connection is closed when there are more clients than connection slots. Pure: connections are
+// numbers, and the caller closes them. Not thread-safe.
 //
-// A client that has shown credentials is *known*. All others, including silent ones, are *strangers*. When
-// no place is left, a new client displaces a stranger: the longest idle one of the address that has the most
-// strangers. So a flood of silent connections displaces itself, and an honest client is a stranger only for
-// the few milliseconds of its handshake. A known client loses its place only to a known client whose payer
-// has fewer connections. But each rank of known clients is entitled to an eighth of their places: it gets
-// them from the payers that have the most, and does not lose them to other ranks.
+// A client that has not authenticated, including a silent one, has Rank::kStranger. When no slot is free, a
+// new client evicts an unauthenticated connection: the longest idle one of the address that has the most. So
+// a flood of silent connections evicts its own connections, and a legitimate client is at risk only for the
+// few milliseconds of its handshake.
+//
+// An authenticated ("known") client loses its slot only to another authenticated client whose payer (payer.h)
+// has fewer connections. As an exception, each authenticated rank is guaranteed an eighth of the slots for
+// authenticated clients. It takes them from the payers with the most connections, and does not lose them to
+// other ranks.
 #pragma once
 
 #include <array>
@@ -59,12 +62,13 @@ class ConnectionGroups {
 class ConnectionTable {
  public:
   explicit ConnectionTable(std::size_t places);
-  // These three return the connection that must be closed to make room: 0 is none, and it may be `id` itself.
+  // These three functions return the connection to close in order to free a slot, or 0 for none. The result
+  // may be `id` itself.
   ConnectionId arrive(ConnectionId id, const std::string& address);
-  // Moves a connection to another payer, who may be a stranger again.
+  // Moves a connection to another payer, which may be unauthenticated.
   ConnectionId identify(ConnectionId id, const Payer& payer);
   ConnectionId add(ConnectionId id, const Payer& payer);  // like arrive(), if the payer is already known
-  void heard_from(ConnectionId id) { strangers().refresh(id); }  // a stranger has sent a request
+  void heard_from(ConnectionId id) { strangers().refresh(id); }  // records an unauthenticated request
   void leave(ConnectionId id);
   std::size_t size() const;
 
@@ -73,7 +77,8 @@ class ConnectionTable {
   ConnectionGroups* must_make_room(const Payer& payer);
 
   const std::size_t places_;
-  // Lower than places_, to leave room for new clients, which are strangers until their handshake is done.
+  // Lower than places_, to leave slots for new clients, which are unauthenticated until their handshake is
+  // done.
   const std::size_t known_places_;
   std::array<ConnectionGroups, kRanks> groups_;  // by rank
 };

@@ -10,7 +10,7 @@ TEST_CASE("in a flood, silent connections displace each other") {
   for (ConnectionId id = 1; id <= 4; ++id) CHECK(table.arrive(id, "10.0.0.1") == 0);
   CHECK(table.arrive(5, "10.0.0.2") == 0);
   CHECK(table.identify(5, {"node"}) == 0);
-  CHECK(table.arrive(6, "10.0.0.3") == 0);  // the only stranger from this address
+  CHECK(table.arrive(6, "10.0.0.3") == 0);  // the only unauthenticated client from this address
   for (ConnectionId id = 7; id <= 8; ++id) CHECK(table.arrive(id, "10.0.0.1") == 0);
   CHECK(table.arrive(9, "10.0.0.1") == 1);  // the busiest address loses its oldest connection
   CHECK(table.arrive(10, "10.0.0.1") == 2);
@@ -37,14 +37,14 @@ TEST_CASE("known clients leave a place for newcomers, and users share the rest")
     CHECK(table.identify(id, {"greedy"}) == 0);
   }
   CHECK(table.arrive(5, "a") == 0);
-  CHECK(table.identify(5, {"greedy"}) == 5);  // this user gets no more places
+  CHECK(table.identify(5, {"greedy"}) == 5);  // this user gets no more slots
   CHECK(table.arrive(6, "a") == 0);
-  CHECK(table.identify(6, {"admin"}) == 1);  // another user still gets a place
+  CHECK(table.identify(6, {"admin"}) == 1);  // another user still gets a slot
   CHECK(table.arrive(7, "a") == 0);
-  CHECK(table.arrive(8, "b") == 7);  // the strangers share one place
+  CHECK(table.arrive(8, "b") == 7);  // unauthenticated clients share one slot
   CHECK(table.identify(8, {"admin"}) == 2);
   CHECK(table.arrive(9, "a") == 0);
-  CHECK(table.identify(9, {"admin"}) == 9);  // refused: both users already have two places
+  CHECK(table.identify(9, {"admin"}) == 9);  // refused: both users already have two slots
   table.leave(3);
   CHECK(table.arrive(10, "a") == 0);
   CHECK(table.identify(10, {"greedy"}) == 0);
@@ -61,7 +61,7 @@ TEST_CASE("one place is enough for one client at a time") {
 }
 
 TEST_CASE("no number of users takes the places of nodes and of the control plane") {
-  ConnectionTable table(17);  // 16 for known clients, and each rank is entitled to 2
+  ConnectionTable table(17);  // 16 slots for authenticated clients; each rank is guaranteed 2
   ConnectionId last = 0;
   const auto connect = [&](const Payer& payer) {
     REQUIRE(table.arrive(++last, "a") == 0);
@@ -71,10 +71,10 @@ TEST_CASE("no number of users takes the places of nodes and of the control plane
   CHECK(connect({"late"}) == 17);
   CHECK(connect({"admin", Rank::kControlPlane}) == 1);
   CHECK(connect({"admin", Rank::kControlPlane}) == 2);
-  CHECK(connect({"admin", Rank::kControlPlane}) == 20);  // no priority beyond the rank's 2 places
+  CHECK(connect({"admin", Rank::kControlPlane}) == 20);  // no priority beyond the rank's 2 slots
   CHECK(connect({"node", Rank::kNode}) == 3);
   CHECK(connect({"node", Rank::kNode}) == 4);
-  CHECK(connect({"late"}) == 23);  // refused: the two larger payers hold only reserved places
+  CHECK(connect({"late"}) == 23);  // refused: the two larger payers hold only reserved slots
   CHECK(table.size() == 16);
 }
 

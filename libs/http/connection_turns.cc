@@ -15,8 +15,8 @@ ConnectionTurns::ConnectionTurns(const Post& post, Clock* clock) {
   }
 }
 
-// On an idle server, most turns run at once. Some are queued anyway, so that the requests of a burst queue
-// behind them.
+// On an idle server, most connections are served at once. Some are queued anyway, so that the requests of a
+// burst queue behind them.
 bool ConnectionTurns::take_turn_now(Rank rank) {
   Queue& queue = *queues_[index_of(rank)];
   return rank == Rank::kControlPlane || (queue.waiting == 0 && queue.taken_now++ < queue.at_a_time);

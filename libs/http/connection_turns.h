@@ -1,9 +1,11 @@
-// The connections of one I/O thread take turns. If each were served as soon as its socket is ready, a client
-// with 4,000 busy connections would have 4,000 turns for each turn of a daemon.
+// Schedules the connections of one I/O thread fairly. A "turn" is one chance for a connection to be served.
+// If each connection were served as soon as its socket is ready, a client with 4,000 busy connections would
+// be served 4,000 times as often as a daemon.
 //
-// Each rank has a queue, in which payers take turns. The thread serves a few connections of each queue, and
-// then looks at its sockets again. So a request waits for a limited amount of work, however many connections,
-// addresses and names the clients of other ranks have. Nothing is refused. The control plane does not wait.
+// Each rank (payer.h) has a queue, in which payers are served round-robin. The thread serves a few
+// connections of each queue, and then polls its sockets again. So a request waits for a limited amount of
+// work, however many connections, addresses and names the clients of other ranks have. Nothing is refused.
+// The control plane does not wait.
 //
 // Only for the I/O thread.
 #pragma once
@@ -24,7 +26,8 @@ class ConnectionTurns {
   using Task = StreamTurns::Task;
   // Runs a task on the I/O thread, after the work that is queued there. May throw when there is no memory.
   using Post = std::function<void(Task)>;
-  // Strangers get fewer turns, because checking a forged token costs ten times as much as a usual request.
+  // Unauthenticated clients are served less often, because checking a forged token costs ten times as much as
+  // a usual request.
   static constexpr std::size_t kStrangersAtATime = 8, kKnownAtATime = 32;
 
   explicit ConnectionTurns(const Post& post, Clock* clock = nullptr);  // see StreamTurns for `clock`

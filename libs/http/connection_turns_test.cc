@@ -19,7 +19,7 @@ namespace {
 
 struct Sender {
   std::string address;
-  std::string user{};  // empty: a stranger
+  std::string user{};  // empty: unauthenticated
   Rank rank = Rank::kUser;
 };
 

@@ -164,7 +164,8 @@ bool ExchangeImpl::hold_unpacked_body() {
 }
 
 // Compresses in the answering thread, so that a large answer does not hold up the I/O thread's other
-// connections. The compressed bytes count against the budget; without room, the answer goes out uncompressed.
+// connections. The compressed bytes count against the budget; if it is exhausted, the answer goes out
+// uncompressed.
 void ExchangeImpl::pack_if_wanted(Response& response) {
   const std::size_t size = size_of(response.body);
   if (!response.may_pack || !will_pack(request_, size) ||

@@ -118,7 +118,7 @@ class ExchangeImpl final : public Exchange,
   void allow_pauses(std::int64_t longest_ms) override { longest_pause_ms_ = longest_ms; }
   std::int64_t longest_pause_ms() const { return longest_pause_ms_; }
   HeldBytes take_held_answer() { return std::move(held_answer_); }
-  // Queued turns keep `token` alive, because they keep the request in memory.
+  // Queued stream tasks keep `token` alive, because they keep the request in memory.
   void share_with_turns(const std::shared_ptr<void>& token) { token_ = token; }
   void mark_done();
   bool done() const { return done_; }

@@ -1,4 +1,5 @@
-// Tests the gate, which decides when the headers have arrived, and the limits on the memory of clients.
+// Tests the gate, which accepts or refuses a request once its headers have arrived, and the limits on the
+// memory of clients.
 #include <algorithm>
 #include <atomic>
 #include <chrono>
@@ -127,7 +128,7 @@ TEST_CASE("the gate lowers the limit of one request, and may throw") {
 
 TEST_CASE("bodies in transit have a memory limit, and finished bodies free their share") {
   ServerOptions options;
-  options.max_request_bytes_held = 32 * 1024 * 1024;  // a stranger's address gets 1/32: 1 MiB
+  options.max_request_bytes_held = 32 * 1024 * 1024;  // an unauthenticated address gets 1/32: 1 MiB
   Fixture f(options);
   constexpr std::size_t kBody = 600'000;
   const std::string body(kBody - 1, 'x');
@@ -171,7 +172,7 @@ TEST_CASE("bodies in transit have a memory limit, and finished bodies free their
 
 TEST_CASE("the memory of unread answers is limited") {
   ServerOptions options;
-  options.max_answer_bytes_held = 128 * 1024 * 1024;  // an address's share fits one big answer
+  options.max_answer_bytes_held = 128 * 1024 * 1024;  // an address's budget fits one big answer
   Fixture f(options);
   const std::string get = "GET /big HTTP/1.1\r\nHost: h\r\n\r\n";
   std::vector<std::unique_ptr<RawPeer>> peers;
@@ -195,7 +196,7 @@ TEST_CASE("the memory of unread answers is limited") {
 
 TEST_CASE("unread answers are limited even if their bytes belong to the store") {
   ServerOptions options;
-  options.max_answer_bytes_held = 24 * 1024 * 1024;  // strangers may pin 12 MiB of stored bytes
+  options.max_answer_bytes_held = 24 * 1024 * 1024;  // unauthenticated clients may pin 12 MiB
   Fixture f(options);
   const std::string get = "GET /stored HTTP/1.1\r\nHost: h\r\n\r\n";
   std::vector<std::unique_ptr<RawPeer>> peers;
@@ -217,7 +218,7 @@ TEST_CASE("unread answers are limited even if their bytes belong to the store") 
 
 TEST_CASE("an answer is charged while it is being built, until its request ends") {
   ServerOptions options;
-  options.max_answer_bytes_held = 4 * 1024 * 1024;  // all strangers together get 1 MiB
+  options.max_answer_bytes_held = 4 * 1024 * 1024;  // unauthenticated clients share 1 MiB
   Fixture f(options);
   const std::string get = "GET /hold HTTP/1.1\r\nHost: h\r\n\r\n";
   RawPeer one(f.port()), other(f.port());

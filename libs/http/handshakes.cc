@@ -28,7 +28,7 @@ class Handshakes::Newcomer : public Guest {
   Connection::Client client;
   std::unique_ptr<Transport> transport;             // null until the handshake begins
   std::int64_t since_ms = system_clock().now_ms();  // the arrival time; reset when the handshake begins
-  bool has_sent = false;                            // the client has sent bytes and awaits its turn
+  bool has_sent = false;                            // the client has sent bytes and is queued
   bool closed = false;                              // the socket was closed or handed over
 
  private:
@@ -69,7 +69,7 @@ void Handshakes::wait(const NewcomerPtr& newcomer, Socket::wait_type what) {
   });
 }
 
-// Runs after all sockets that are ready now, so that their addresses can take turns.
+// Runs after all sockets that are ready now, so that their addresses can be served round-robin.
 void Handshakes::serve_soon() {
   if (serving_) return;
   boost::asio::post(io_, [this] { serve(); });
@@ -85,7 +85,7 @@ void Handshakes::serve() {
   if (some_go_on || one_begins) serve_soon();
 }
 
-// Returns false if all places are taken by handshakes that have just begun. The next sweep() tries again.
+// Returns false if all slots are taken by handshakes that have just begun. The next sweep() tries again.
 bool Handshakes::make_room() {
   if (begun_.size() < kMostBegun) return true;
   const NewcomerPtr slow = newcomers_.at(begun_.first_to_go());

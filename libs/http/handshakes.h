@@ -1,10 +1,10 @@
 // The TLS handshakes of new clients, on a thread of their own. They are the most expensive work that a client
-// can ask for before it is known, so the threads that serve requests do none of it.
+// can ask for before it is authenticated, so the threads that serve requests do none of it.
 //
-// Addresses take turns. A TLS object takes up to 60 KiB, so a client gets one only when it has sent
-// something, and at most kMostBegun clients have one. A further client waits, or displaces a slow handshake
-// of the address that has the most handshakes. Clients of the same address wait longer for each other,
-// because a machine that begins a thousand handshakes at once needs seconds for them.
+// Client addresses are served round-robin. A TLS object takes up to 60 KiB, so a client gets one only when it
+// has sent something, and at most kMostBegun clients have one. A further client waits, or displaces a slow
+// handshake of the address that has the most handshakes. Clients of the same address wait longer for each
+// other, because a machine that begins a thousand handshakes at once needs seconds for them.
 #pragma once
 
 #include <cstdint>

@@ -11,7 +11,8 @@
 namespace coxswain::http {
 namespace {
 
-// A turn is 64 frames, or four requests, or one request of a stranger.
+// Before it yields to other connections, a connection handles 64 frames, or four requests, or one
+// unauthenticated request.
 constexpr int kFramesPerTurn = 64, kFramesPerRequest = 16;
 // Streams are cheaper to open than connections. Many of them would displace clients during their handshakes.
 constexpr std::size_t kMostStrangersStreams = 4;
@@ -82,7 +83,7 @@ class Http2Streams::Stream final : public Responder,
   bool is_strangers() const { return payer_->rank == Rank::kStranger; }
   std::int64_t longest_pause_ms() const { return longest_pause_ms_; }
 
-  // The whole connection is closed when one of its streams loses its place.
+  // The whole connection is closed when one of its streams loses its connection slot.
   bool take_place() {
     place_ = shared_.places.add(*payer_, all_.connection_.weak_from_this(), all_.loop_.io);
     return place_ != 0;

@@ -1,6 +1,7 @@
 // The requests of one HTTP/2 connection. Connection owns the socket, and this class does for each stream what
-// Connection does for an HTTP/1.1 request. A stream takes a place like a connection, and has the same budgets
-// and deadlines. So a client gains no resources by choosing HTTP/2. Only for the I/O thread.
+// Connection does for an HTTP/1.1 request. A stream occupies a slot (connection_table.h) like a connection,
+// and has the same budgets and deadlines. So a client gains no resources by choosing HTTP/2. Only for the I/O
+// thread.
 #pragma once
 
 #include <cstdint>
@@ -18,7 +19,7 @@ class Http2Streams {
   Http2Streams(Connection& connection, IoLoop& loop);
 
   Http2Session& session() { return session_; }
-  void read_requests();  // handles as many buffered frames as one turn allows
+  void read_requests();  // handles buffered frames until the connection must yield
   std::string take_output(std::size_t bytes);
   // Resets the streams whose deadlines have passed. Returns false if the connection must be closed.
   bool check(std::int64_t now_ms, std::int64_t idle_timeout_ms);
@@ -37,7 +38,7 @@ class Http2Streams {
   std::map<Http2Session::StreamId, std::shared_ptr<Stream>> streams_;
   Http2Session session_;  // refers to streams_, so it is destroyed first
   std::size_t strangers_streams_ = 0;
-  int work_left_ = 0;                 // for the current turn, in frames
+  int work_left_ = 0;                 // the frames left before the connection must yield
   std::int64_t idle_since_ms_ = 0;    // when check() first saw no stream, or 0
   std::int64_t header_since_ms_ = 0;  // when check() first saw the incomplete header block, or 0
 };

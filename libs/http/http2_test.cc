@@ -378,7 +378,7 @@ TEST_CASE("HTTP/2: a stranger pays for declared fields, and may send little befo
   for (int i = 0; i < 8; ++i) talker.send(frame(99, 0, 0, std::string(16'000, 'x')));
   CHECK(talker.is_closed_by_server());
   user.send(frame(NGHTTP2_DATA, 0, user.open(head("POST", "/", {}), kOpen), std::string(16 << 10, 'x')));
-  CHECK(user.result(user.get("/")) == kEcho);                        // the share of strangers is used up now
+  CHECK(user.result(user.get("/")) == kEcho);  // the unauthenticated budget is now exhausted
   declarer.open(head("GET", "/") + "\x40\x01x\xff\xff\xff\x02", 0);  // a value of 48 KiB is to follow
   CHECK(declarer.is_closed_by_server());
 }

@@ -1,6 +1,7 @@
 // A payer is the client that a server charges for a request: for its connection, for the memory of the
-// request and of its answer, and for the turns of its stream. The HTTP layer knows only certificates and
-// addresses. A server whose clients have other credentials, such as tokens, tells it who pays.
+// request and of its answer, and for its stream's time on the I/O thread. The HTTP layer knows only
+// certificates and addresses. A server whose clients have other credentials, such as tokens, tells it who
+// pays.
 #pragma once
 
 #include <cstddef>
@@ -15,10 +16,10 @@
 
 namespace coxswain::http {
 
-// Each rank keeps a part of every total that the ranks below it cannot take: see byte_budget.h and
-// connection_table.h.
+// A client's priority class. Each rank has reserved memory and connection slots that lower ranks cannot take:
+// see byte_budget.h and connection_table.h.
 enum class Rank : std::uint8_t {
-  kStranger,  // has shown no credentials
+  kStranger,  // an unauthenticated client
   kUser,
   kNode,          // a daemon that runs on every node, where an attacker may get its key
   kControlPlane,  // also administrators
@@ -28,12 +29,12 @@ constexpr std::size_t index_of(Rank rank) { return static_cast<std::size_t>(rank
 
 // Payers of different ranks are distinct, even if they have the same name.
 struct Payer {
-  std::string name;  // a stranger's name is its address
+  std::string name;  // the source address if the client is unauthenticated
   Rank rank = Rank::kUser;
 };
 
 struct NamedPayer {
-  std::string_view name;  // lives as long as the request; empty: a stranger, who pays by address
+  std::string_view name;  // lives as long as the request; empty: unauthenticated, charged by address
   Rank rank = Rank::kUser;
 };
 

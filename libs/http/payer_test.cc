@@ -117,7 +117,7 @@ TEST_CASE("payers: the streams of different payers take turns") {
   std::promise<void> done;
   Fixture f;
   Exchange &many = f.open("a"), &one = f.open("b");
-  many.post(0, [&] {  // runs on the I/O thread, so all turns are queued before any begins
+  many.post(0, [&] {  // runs on the I/O thread, so all tasks are queued before any begins
     for (int i = 0; i < 4; ++i) many.take_turn(0, [&] { order += 'a'; });
     one.take_turn(0, [&] { order += 'b'; });
     many.take_turn(0, [&] { done.set_value(); });

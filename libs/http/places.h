@@ -1,5 +1,5 @@
-// The connections of one server, on whichever thread they live. Thread-safe; see connection_table.h for the
-// rules.
+// The connection slots ("places") of one server, across all its threads. Thread-safe; see connection_table.h
+// for the rules.
 #pragma once
 
 #include <memory>
@@ -12,7 +12,7 @@
 
 namespace coxswain::http {
 
-// The holder of a place: a connection, or a client that is still in its handshake.
+// The holder of a slot: a connection, or a client that is still in its handshake.
 class Guest {
  public:
   virtual ~Guest() = default;
@@ -22,16 +22,16 @@ class Guest {
 class Places {
  public:
   explicit Places(std::size_t places) : table_(places) {}
-  // Gives a place to a client that was just accepted, which may close another connection. Returns 0 if there
-  // is no place.
+  // Gives a slot to a client that was just accepted, which may close another connection. Returns 0 if there
+  // is no slot.
   ConnectionId arrive(const std::string& address);
-  // Attaches or replaces the object of a connection. Returns false if it has lost its place meanwhile.
+  // Attaches or replaces the object of a connection. Returns false if it has lost its slot meanwhile.
   bool settle(ConnectionId id, std::weak_ptr<Guest> guest, boost::asio::io_context& io);
-  // Gives a further place to a connection, for one of its HTTP/2 streams. Returns 0 if there is none.
+  // Gives an additional slot to a connection, for one of its HTTP/2 streams. Returns 0 if there is none.
   ConnectionId add(const Payer& payer, std::weak_ptr<Guest> guest, boost::asio::io_context& io);
   // Moves the connection to another payer. Returns false if the connection must be closed.
   bool identify(ConnectionId id, const Payer& payer);
-  void heard_from(ConnectionId id);  // a stranger has sent a request
+  void heard_from(ConnectionId id);  // an unauthenticated client has sent a request
   void leave(ConnectionId id) noexcept;
 
  private:

@@ -1,5 +1,5 @@
-// A server's TLS context that is made again when its certificate, its key or the CA of its clients is written
-// again on disk: connections from then on use the new files. Thread-safe.
+// A server's TLS context that is reloaded when its certificate, its key or the client CA changes on disk. New
+// connections then use the new files. Thread-safe.
 #pragma once
 
 #include <memory>

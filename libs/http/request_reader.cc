@@ -165,7 +165,7 @@ RequestReader::State RequestReader::read_body() {
 }
 
 // Refuses messages that Beast accepts and RFC 9112 (3.2, 6.1, 6.3) forbids. If a proxy in front of the server
-// read such a message differently, it could smuggle a second request past the proxy.
+// read such a message differently, a client could smuggle a second request past the proxy.
 RequestReader::State RequestReader::check_framing() {
   const auto& message = parser_->header.get();
   const bool old = message.version() < 11;
@@ -179,7 +179,7 @@ RequestReader::State RequestReader::check_framing() {
   if (old) return fail(400, "Transfer-Encoding in an HTTP/1.0 request");
   const auto coding = message[beast::http::field::transfer_encoding];
   if (codings > 1 || !iequals(std::string_view(coding.data(), coding.size()), "chunked")) {
-    return fail(501, "unsupported Transfer-Encoding: only chunked is");
+    return fail(501, "unsupported Transfer-Encoding: only chunked is supported");
   }
   return State::kNeedMore;
 }

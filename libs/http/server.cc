@@ -165,8 +165,8 @@ class ServerImpl final : public Server {
   }
 
  private:
-  // Tries again until the other process has given the port up. SO_REUSEPORT would let several processes have
-  // it at once, but also every other process of the same user id, root in a container included.
+  // Retries until the other process has released the port. SO_REUSEPORT would let several processes bind it
+  // at once, but would also admit any other process with the same uid, including root in a container.
   void take_shared(std::uint16_t port) {
     if (stopped_.load()) return;
     auto taken = listen(port);

@@ -84,9 +84,9 @@ class Exchange {
   // The whole answer at once. Gzip is applied when the client accepts it and the body is large.
   virtual void respond(Response response) = 0;
   // For a handler that builds a large answer piece by piece: charges its current size, `bytes`, like unread
-  // bytes. Returns false if there is no room; the handler must then stop and answer 429.
+  // bytes. Returns false if the memory budget is exhausted; the handler must then stop and answer 429.
   virtual bool hold_answer(std::size_t bytes) = 0;
-  // Charges the sender for the body after unpack_body(). Returns false if there is no room.
+  // Charges the sender for the body after unpack_body(). Returns false if the memory budget is exhausted.
   virtual bool hold_unpacked_body() { return true; }
 
   // A streamed answer (chunked): begin once, then write; end or drop.
@@ -104,8 +104,8 @@ class Exchange {
   // Runs `task` on this connection's I/O thread after `delay_ms` (0: soon). Tasks are dropped on shutdown. A
   // delayed task is also dropped when the answer has ended or the client is gone.
   virtual void post(std::int64_t delay_ms, std::function<void()> task) = 0;
-  // Like post(), for the recurring work of streams. Streams take turns on their thread, and requests are
-  // served in between: see stream_turns.h.
+  // Like post(), for the recurring work of streams. Streams are scheduled fairly on their thread, and
+  // requests are served in between: see stream_turns.h.
   virtual void take_turn(std::int64_t delay_ms, std::function<void()> task) = 0;
 };
 
@@ -134,7 +134,7 @@ struct ServerOptions {
   std::size_t max_body_bytes = 3 * 1024 * 1024;  // Kubernetes' limit; larger bodies get 413
   std::size_t max_header_bytes = 64 * 1024;      // larger headers get 431
   // The connection limit; it is lowered to leave file descriptors for the rest of the process. At the limit,
-  // a stranger loses its place: see connection_table.h.
+  // an unauthenticated connection is closed: see connection_table.h.
   std::size_t max_connections = 20000;
   // The memory limits for unanswered requests and for unread answers. byte_budget.h says which part of them a
   // payer gets.
@@ -153,8 +153,8 @@ class Server {
  public:
   virtual ~Server() = default;
   virtual std::uint16_t port() const = 0;
-  // Also listens on this port as soon as it is free. Of the processes that share a port, one has it; when it
-  // ends, another one takes the port over within moments. Call it once.
+  // Also listens on this port as soon as it is free. Of the processes that share a port, one listens on it;
+  // when that process exits, another one takes the port over within moments. Call it once.
   virtual Result<void> share(std::uint16_t port) = 0;
   // Stops accepting, lets answers in flight finish for up to `grace_ms`, ends streams, joins.
   virtual void shutdown(std::int64_t grace_ms) = 0;

@@ -152,7 +152,7 @@ TEST_CASE("a client that sends many requests at once does not hold up others") {
   CHECK(order.back() == "/last");
 }
 
-// Refused requests must also take turns, because anyone can send them without credentials.
+// Refused requests must also yield to other connections, because anyone can send them without credentials.
 TEST_CASE("a client that sends many refused requests at once does not hold up others") {
   std::mutex mutex;
   std::vector<std::string> order;

@@ -1,7 +1,8 @@
-// The streams of one I/O thread take turns. One change may concern thousands of watches, and to serve them
-// all takes longer than a request may wait. So a few streams are served at a time, and the thread serves its
-// sockets and requests in between. Users take turns, because one of them can have thousands of streams that
-// take long. The streams of a user are served in the order in which they are due.
+// Schedules the streams of one I/O thread fairly. A "turn" is one run of a stream's task. One change may
+// concern thousands of watches, and to serve them all takes longer than a request may wait. So a few streams
+// are served at a time, and the thread serves its sockets and requests in between. Users are served
+// round-robin, because one of them can have thousands of slow streams. The streams of a user are served in
+// the order in which they are due.
 //
 // It has no thread and no clock of its own, so that a test can count turns instead of measuring time.
 #pragma once

@@ -169,7 +169,7 @@ TEST_CASE("a client cannot choose an expensive key exchange") {
     CHECK_FALSE(shake_hands(port, {.version = TLS1_3_VERSION, .groups = expensive}).done);
 }
 
-// With a ticket, a client would come back without its certificate being checked.
+// A session ticket would let a client reconnect without a certificate check.
 TEST_CASE("no client gets a session ticket") {
   Fixture f;
   for (const int version : {TLS1_2_VERSION, TLS1_3_VERSION}) {
@@ -453,7 +453,7 @@ TEST_CASE("the threads that serve clients do no handshakes") {
   const double thread_before = cpu_ms(serving), all_before = cpu_ms(CLOCK_PROCESS_CPUTIME_ID);
   for (int i = 0; i < 300; ++i) REQUIRE(shake_hands(server->port(), {}).done);
   const double share = (cpu_ms(serving) - thread_before) / (cpu_ms(CLOCK_PROCESS_CPUTIME_ID) - all_before);
-  CHECK(share < 0.15);  // the share would be 0.4 if these threads did the handshakes
+  CHECK(share < 0.15);  // the fraction of CPU time would be 0.4 if these threads did the handshakes
 }
 
 #if !defined(__SANITIZE_ADDRESS__) && !defined(__SANITIZE_THREAD__)  // sanitizers add memory overhead

@@ -68,8 +68,8 @@ class TlsTransport final : public Transport {
     ERR_clear_error();
     const int done = SSL_do_handshake(ssl_);
     if (done != 1 && ERR_GET_REASON(ERR_peek_error()) == SSL_R_HTTP_REQUEST) explain_tls();
-    // With read-ahead, a request takes one system call instead of two. Strangers do not get it: the limit on
-    // records without data (tls/peer_limits.h) acts only when OpenSSL reads from the socket.
+    // With read-ahead, a request takes one system call instead of two. Unauthenticated clients do not get it:
+    // the limit on records without data (tls/peer_limits.h) acts only when OpenSSL reads from the socket.
     if (done == 1 && verified_certificate() != nullptr) {
       SSL_set_read_ahead(ssl_, 1);
       note_expiry();

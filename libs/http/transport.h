@@ -32,7 +32,7 @@ class Transport {
   virtual std::uint64_t moved_bytes() const = 0;
 };
 
-// Shared by all connections of a server. Reads its files once; renewing_tls.h makes another one when they
+// Shared by all connections of a server. Reads its files once; renewing_tls.h creates a new context when they
 // change.
 class TlsContext {
  public:

@@ -1,4 +1,4 @@
-// Limits how much of an answer the kernel buffers before the client has room for it. No budget counts that
+// Limits how much of an answer the kernel buffers before the client can receive it. No budget counts that
 // memory, so the limit must be small. But a small limit makes a large answer cost a third more time.
 #pragma once
 

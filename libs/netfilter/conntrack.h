@@ -25,9 +25,9 @@ struct Flow {
 
 // Deletes the IPv4 flows for which `stale` returns true, and returns their number.
 Result<std::size_t> forget_flows(const std::function<bool(const Flow&)>& stale);
-// The same, including IPv6 flows.
+// Deletes stale IPv4 and IPv6 flows.
 Result<std::size_t> forget_flows_with_ipv6(const std::function<bool(const Flow&)>& stale);
-// The same, for UDP flows only. (TCP connections end by themselves.)
+// Deletes only stale UDP flows. (TCP connections end by themselves.)
 Result<std::size_t> forget_udp_flows(const std::function<bool(const Flow&)>& stale);
 
 }  // namespace coxswain::netfilter

@@ -20,7 +20,7 @@ bool in_docker_user(const char* action, IptablesRule rule) {
 // and traffic to published ports may go there. Docker accepts the latter in its chain DOCKER, but would
 // drop it earlier because it comes from another Docker network.
 //
-// A node port may lead to a pod on another node. Such packets never pass the bridge.
+// A node port may route to a pod on another node. Such packets never pass the bridge.
 std::vector<IptablesRule> rules_for_pods(const char* bridge, const char* cluster_cidr) {
   return {{"-i", bridge, "-m", "conntrack", "--ctstate", "DNAT", "-j", "DOCKER"},
           {"-m", "conntrack", "--ctstate", "DNAT", "--ctreplsrc", cluster_cidr, "-j", "ACCEPT"},

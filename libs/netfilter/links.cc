@@ -72,7 +72,7 @@ Result<std::vector<BridgePort>> Links::ports(std::uint32_t bridge) {
     port.name_space = static_cast<int>(number(attributes, IFLA_LINK_NETNSID).value_or(-1));
     out.push_back(port);
   };
-  // The kernel interrupts the list when an interface comes or goes meanwhile, as when many pods start.
+  // The kernel interrupts the dump when an interface is added or removed meanwhile, as when many pods start.
   constexpr int kMostTries = 20;
   for (int tries = 1;; ++tries) {
     out.clear();

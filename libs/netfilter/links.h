@@ -1,4 +1,4 @@
-// Network interfaces and neighbours of this machine, over netlink: which port of a bridge leads to which
+// Network interfaces and neighbours of this machine, over netlink: which port of a bridge connects to which
 // network namespace, and which hardware address an IPv4 address has.
 #pragma once
 
@@ -32,7 +32,7 @@ class Links {
 
   Result<std::vector<BridgePort>> ports(std::uint32_t bridge);
   // Returns the id of a process's network namespace, as in BridgePort. The id is -1 until ports() has seen a
-  // port that leads to that namespace.
+  // port that connects to that namespace.
   Result<int> name_space(pid_t process);
   // Adds a static FDB entry: the bridge sends frames for this address to that port, even if the address has
   // long been silent. Without the entry, they would be flooded to all ports.

@@ -2,7 +2,7 @@
 //
 // Why netlink and not `nft`: a change of one Service costs a message of some hundred bytes instead of a
 // program that first reads the whole table, and the kernel names each message that it refuses. `nft list
-// ruleset` prints everything that is made here.
+// ruleset` prints everything that is created here.
 #pragma once
 
 #include <cstdint>

@@ -15,7 +15,7 @@
 namespace coxswain::netfilter {
 namespace {
 
-constexpr int kReceiveBytes = 4 << 20;  // room for some 30,000 refusals
+constexpr int kReceiveBytes = 4 << 20;  // enough for about 30,000 error replies
 constexpr std::size_t kAnswerBytes = 256 << 10;
 
 Error system_error(const std::string& what) {
@@ -86,7 +86,7 @@ void Socket::drain() {
 
 Result<void> Socket::write(std::string_view messages) {
   drain();
-  // The kernel takes a request whole or not at all, if the socket's buffer has room for it.
+  // The kernel takes a request whole or not at all, if the socket's buffer is large enough.
   const int size = static_cast<int>(std::min<std::size_t>(messages.size() + (64 << 10), 1 << 30));
   ::setsockopt(descriptor_, SOL_SOCKET, SO_SNDBUFFORCE, &size, sizeof size);
   sockaddr_nl kernel{};

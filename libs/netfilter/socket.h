@@ -30,7 +30,7 @@ class Socket {
   // Sends messages and returns all refusals, in order. An empty list means success. The last message must ask
   // for an acknowledgement (NLM_F_ACK), so that silence is not taken for success.
   Result<std::vector<Refusal>> send(std::string_view messages);
-  // Sends one dump request and gives the body (behind the first 4 bytes: the nfgenmsg) of every answer to
+  // Sends one dump request and gives the body (after the first 4 bytes: the nfgenmsg) of every answer to
   // `visit`. kUnavailable: the kernel's table changed meanwhile, or the answer did not fit; try again.
   Result<void> dump(std::string_view request, const std::function<void(std::string_view)>& visit);
   // Returns the first body of a netfilter dump. It uses a new socket, because only closing the socket aborts

@@ -16,7 +16,7 @@ namespace {
 
 constexpr std::uint16_t message_type(int message) { return (NFNL_SUBSYS_NFTABLES << 8) | message; }
 
-// The numbers by which nft knows the types that it prints.
+// nft's ids for the data types that it prints.
 std::uint32_t type_number(Part part) {
   switch (part) {
     case Part::kAddress:
@@ -53,7 +53,7 @@ std::uint32_t length_of(const std::vector<Part>& parts) {
   return wide ? 6 : parts[0] == Part::kProtocol ? 1 : parts[0] == Part::kPort ? 2 : 4;
 }
 
-// nft prints a map whose keys are plain numbers, and reads again what it printed, only with this description.
+// nft needs this type description to print a map with plain numbers as keys, and to parse that output again.
 // It is what nft 1.0.6 itself writes for `typeof numgen random mod 1 : ip daddr`.
 const std::string& number_to_address() {
   static const std::string out(

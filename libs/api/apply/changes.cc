@@ -112,7 +112,8 @@ void write_fields(const Shape& shape, const json::Value& value, bool in_metadata
       out.add(parts.kind(), part.name);
       continue;
     }
-    // A field of a struct is a member of the set only if it is given empty. Otherwise only its parts are.
+    // A struct field is itself added to the field set only if its value is null or `{}`. Otherwise only its
+    // children are added.
     const bool is_empty = given.is_null() || (given.is_object() && given.as_object().empty());
     const bool member = !is_metadata(part) && (is_empty || !part.shape.is_declared());
     const auto node = out.open(parts.kind(), part.name, member);
@@ -139,7 +140,7 @@ void prune_parts(const Shape& shape, const FieldSet& given_up, const FieldSet* o
   for (std::size_t i = 0; i < parts.size(); ++i) {
     const Part& part = parts[i];
     const FieldSet* last = given_up.find(parts.kind(), part.name);
-    // Clients may write managedFields, so a set can name parts that have no owner.
+    // Clients may write managedFields, so a field set can name fields that no manager may own.
     if (last == nullptr || has_no_owner(part, in_metadata)) continue;
     const FieldSet* kept = owned == nullptr ? nullptr : owned->find(parts.kind(), part.name);
     // Owning any child of a struct field counts as holding the field itself.

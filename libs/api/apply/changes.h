@@ -1,5 +1,5 @@
-// Computes sets of fields (field_set.h) from documents. The names of an object and the metadata that only the
-// server writes are in none of them. Pure.
+// Computes sets of fields (field_set.h) from documents. These sets never contain the fields that identify an
+// object, or the metadata that only the server writes. Pure.
 #pragma once
 
 #include <string>

@@ -31,7 +31,7 @@ std::string writable(std::string fields, const Writer& writer) {
   return writer.only.empty() ? fields : inside(FieldSet(fields), FieldSet(writer.only));
 }
 
-// Adds the paths by which managers of the other version know the changed fields.
+// For each changed or removed field that has another path in the other API version, adds that path too.
 void add_renamed(const Writer& writer, Changes& changes) {
   for (const RenamedField& field : writer.renamed) {
     for (std::string* set : {&changes.changed, &changes.removed}) {
@@ -176,7 +176,7 @@ void allow(const FieldSet& allowed, std::vector<Conflict>& conflicts) {
   std::erase_if(conflicts, [](const Conflict& conflict) { return conflict.fields.empty(); });
 }
 
-// --- lists of clients ------------------------------------------------------------------------------
+// --- managedFields from clients --------------------------------------------------------------------
 
 std::optional<Manager> manager_of(const json::Value& entry, Managers& managers) {
   const std::string name = entry.get_string("manager"), operation = entry.get_string("operation");

@@ -1,7 +1,7 @@
 // Field ownership: metadata.managedFields, and how updates and applies change it. Pure.
 //
-// The list is passed as the JSON text that is stored and served, and is never made a json::Value: most writes
-// only copy most of it (decision 0024). The empty text is the empty list.
+// The list is passed as the JSON text that is stored and served, and is never parsed into a json::Value: most
+// writes only copy most of it (decision 0024). The empty text is the empty list.
 //
 // Source: Kubernetes documentation, "Server-Side Apply".
 #pragma once

@@ -9,7 +9,7 @@
 
 namespace coxswain::api::apply {
 
-// The texts are as they are written in JSON, without their quotes.
+// The strings keep their JSON escapes, but have no surrounding quotes.
 struct Manager {
   std::string_view name;
   bool applies = false;
@@ -18,7 +18,7 @@ struct Manager {
   std::string_view time;
   std::string_view fields;  // a set (field_set.h)
 
-  // The identity of a manager that applies does not depend on the API version.
+  // The identity of a manager with the operation Apply does not depend on the API version.
   auto identity() const { return std::tuple(name, !applies, applies ? "" : api_version, subresource); }
 };
 
@@ -30,7 +30,7 @@ class Managers {
   Managers& operator=(const Managers&) = delete;
 
   std::vector<Manager>& all() { return all_; }
-  // The entry with this identity. It is added, without fields and time, when there is none.
+  // Returns the entry with this identity. If there is none, adds one without fields or a time.
   Manager& entry(const Manager& identity);
   void set_fields(Manager& manager, std::string fields);
   bool owners_changed() const { return owners_changed_; }

@@ -14,14 +14,14 @@
 namespace coxswain::api::apply {
 
 // Fails when a field is not declared, a value has the wrong type, or a list has an element without a key or
-// the same key twice. The message has the words of Kubernetes: ".spec.size: field not declared in schema".
+// the same key twice. The message uses Kubernetes' wording: ".spec.size: field not declared in schema".
 Result<void> check_configuration(const KindSchema& kind, const json::Value& configuration);
 
 // The paths of the first 100 lists, maps and structs in `configuration` that are replaced as a whole, such as
 // ".spec.selector". Admission policies may not change those.
 std::vector<std::string> atomic_parts(const KindSchema& kind, const json::Value& configuration);
 
-// Nothing is removed, except inside of atomic parts. The result may have nulls of the configuration.
+// Removes nothing, except inside atomic values. Nulls in the configuration may appear in the result.
 void merge(const KindSchema& kind, const json::Value& configuration, json::Value& object);
 
 }  // namespace coxswain::api::apply

@@ -65,7 +65,7 @@ class Shape {
   bool keeps_unknown_ = false;  // an ancestor node keeps unknown fields
 };
 
-// The parts of a value, with their names as a set of fields writes them (field_set.h).
+// The children (members or elements) of a value, named as in a field set (field_set.h).
 class Parts {
  public:
   struct Part {

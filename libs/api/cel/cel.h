@@ -52,7 +52,7 @@ struct Compiled;
 // A checked expression. Copies are cheap, and many threads may run it. It does not need its Environment.
 class Program {
  public:
-  // The error has one "ERROR: <input>:1:5: undefined field 'x'" for each mistake, with its line below it.
+  // The error lists each problem as "ERROR: <input>:1:5: undefined field 'x'", followed by the source line.
   static Result<Program> compile(std::string_view source, const Environment& environment);
 
   const TypePtr& result_type() const;
@@ -68,10 +68,10 @@ class Program {
   std::shared_ptr<const Compiled> compiled_;
 };
 
-// The authorization question that `authorizer.group('').resource('pods').check('get')` asks.
+// The authorization check that `authorizer.group('').resource('pods').check('get')` performs.
 struct AccessQuestion {
   std::string_view account_namespace, account_name;  // a ServiceAccount; empty: the requesting user
-  std::string_view path;                             // empty: the question is about a resource
+  std::string_view path;                             // empty for a resource request
   std::string_view group, resource, subresource, namespace_name, name, field_selector, label_selector;
   std::string_view verb;
 };
@@ -89,7 +89,8 @@ struct Input {
   const json::Value* document = nullptr;
   // Computes the variable when it is first used, from the inputs before it.
   const Program* program = nullptr;
-  // For variables of authorizer_type() and resource_check_type(). The latter start with `question`.
+  // For variables of authorizer_type() and resource_check_type(). `question` holds the initial attributes of
+  // a resource check.
   const Authorizer* authorizer = nullptr;
   const AccessQuestion* question = nullptr;
 };
@@ -103,7 +104,7 @@ class Evaluation {
   Evaluation(std::span<const Input> inputs, std::uint64_t budget);
   ~Evaluation();
 
-  // The result as JSON. Errors have the words of Kubernetes, such as "no such key: x". When a limit ends the
+  // The result as JSON. Errors use Kubernetes' wording, such as "no such key: x". When a limit aborts the
   // program, the code is kResourceExhausted.
   Result<json::Value> run(const Program& program);
   std::uint64_t cost() const;  // the total cost so far; may exceed the budget

@@ -59,7 +59,7 @@ TypePtr common_type(const TypePtr& a, const TypePtr& b) {
       Type{.kind = a->kind, .key = key, .element = element, .max_size = size});
 }
 
-// The types that A and B of a signature stand for in one call.
+// The types that a signature's type parameters A and B are bound to in one call.
 class Parameters {
  public:
   bool bind(const TypePtr& parameter, const TypePtr& argument) {
@@ -120,7 +120,7 @@ TypePtr result_of(const Overload& overload, const Parameters& parameters, const 
   const TypePtr type = parameters.resolve(overload.result);
   if (rule == Size::kAny) return type;
   const std::uint64_t size = result_size(rule, call, arguments);
-  // The parts of a text are no longer than the text.
+  // Substrings are no longer than the string that they come from.
   const bool has_texts = overload.result->element && overload.result->element->kind == Kind::kString &&
                          type->kind == Kind::kList && arguments[0]->kind != Kind::kList;
   if (!has_texts) return with_max_size(type, size);

@@ -220,7 +220,7 @@ Value Evaluator::call(const Node& node) {
     while (fitting < count && fits(arguments[fitting], *overload->parameters[fitting])) ++fitting;
     if (fitting < count) continue;
     const Definition& definition = *overload->definition;
-    // Kubernetes makes a set of a literal list, so searching it costs 1.
+    // Kubernetes converts a literal list to a set, so searching it costs 1.
     const bool in_literal = definition.cost == Cost::kItemsOfSecond && node.children[1].op == Op::kLiteral;
     if (!machine_.charge(in_literal ? 1
                                     : cost_of(definition.cost, size_of(arguments[0]), size_of(arguments[1]))))

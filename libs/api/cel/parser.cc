@@ -20,7 +20,7 @@ constexpr Operator kOperators[] = {{"==", "_==_", 0}, {"!=", "_!=_", 0}, {"<", "
                                    {">", "_>_", 0},   {">=", "_>=_", 0}, {"in", "@in", 0}, {"+", "_+_", 1},
                                    {"-", "_-_", 1},   {"*", "_*_", 2},   {"/", "_/_", 2},  {"%", "_%_", 2}};
 
-// After the first mistake the parser sees only the end of the text, so all its loops end.
+// After the first syntax error the parser sees only the end of input, so all its loops terminate.
 class Parser {
  public:
   Parser(std::string_view source, Arena& arena)

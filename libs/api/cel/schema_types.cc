@@ -23,7 +23,7 @@ const TypePtr& any_text() {
   return type;
 }
 
-// The limit `name` of the schema times `factor`, or `otherwise`.
+// Returns the schema's limit `name` multiplied by `factor`, or `otherwise` if the schema has no such limit.
 std::uint64_t limit_of(const json::Value& schema, std::string_view name, std::uint64_t factor,
                        std::uint64_t otherwise) {
   const json::Value* limit = schema.find(name);

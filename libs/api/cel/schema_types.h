@@ -10,15 +10,15 @@
 
 namespace coxswain::api::cel {
 
-// Remembers each part of a schema by its address, so asking for all parts costs no more than asking for the
-// whole. The schemas must not change while this object lives. The returned types may outlive both.
+// Caches the type of each schema node by its address, so converting every node costs no more than converting
+// the root. The schemas must not change while this object lives. The returned types may outlive both.
 class SchemaTypes {
  public:
-  // For a part of the openAPIV3Schema of a CustomResourceDefinition. The root of a resource also has
-  // apiVersion, kind, metadata.name and metadata.generateName, as x-kubernetes-embedded-resource has. Null
-  // when the schema names no type: expressions cannot see such values.
+  // Returns the type of a node in the openAPIV3Schema of a CustomResourceDefinition. The root of a resource
+  // also has apiVersion, kind, metadata.name and metadata.generateName, as x-kubernetes-embedded-resource
+  // has. Returns null if the schema names no type: expressions cannot see such values.
   TypePtr of(const json::Value& schema, bool is_resource_root = false);
-  // For a built-in type. Where it contains itself, it has the type dyn.
+  // Returns the CEL type of a built-in type. Recursive references have the type dyn.
   TypePtr of(const schema::Type& type);
 
  private:

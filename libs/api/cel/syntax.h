@@ -1,4 +1,5 @@
-// The tree of an expression. The parser makes it, the checker resolves its names, and the evaluator walks it.
+// The tree of an expression. The parser builds it, the checker resolves its names, and the evaluator walks
+// it.
 #pragma once
 
 #include <cstddef>
@@ -30,7 +31,7 @@ enum class Op : std::uint8_t {
   kList,
   kMap,     // children: alternating keys and values
   kObject,  // like kMap
-  // Only the checker makes the following kinds of nodes.
+  // Only the checker creates the following kinds of nodes.
   kVariable,
   kLocal,
   kHas,     // like kSelect
@@ -89,7 +90,7 @@ struct Compiled {
 inline constexpr int kMaxHeight = 250;
 
 Result<Node, Mistake> parse(std::string_view source, Arena& arena);
-// Completes `compiled`, whose root the parser has made.
+// Type-checks the parsed tree in `compiled`, and fills in the remaining fields.
 std::vector<Mistake> check(Compiled& compiled, const Environment& environment);
 
 }  // namespace coxswain::api::cel

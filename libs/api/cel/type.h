@@ -75,7 +75,7 @@ const TypePtr& json_patch_type();
 
 std::string to_string(const Type& type);  // "list(string)"
 
-// The field that an expression means: "a__dash__b" is "a-b", and "__if__" is "if".
+// Unescapes a field name from an expression: "a__dash__b" is "a-b", and "__if__" is "if".
 std::string unescape_field(std::string_view escaped);
 bool is_reserved_word(std::string_view word);
 

@@ -1,5 +1,5 @@
 // Values at run time. A value owns nothing: it points into a JSON document, a program, or the Machine that
-// has made it.
+// created it.
 #pragma once
 
 #include <cstddef>

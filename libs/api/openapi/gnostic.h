@@ -2,7 +2,7 @@
 // validates every manifest with it, and has no other source.
 //
 // Format: the messages of gnostic's OpenAPIv2.proto (package openapi.v2); values of any type and extensions
-// are carried as YAML text, for which JSON will do. Only what our documents use is encoded.
+// are carried as YAML text, and JSON is valid YAML. Only what our documents use is encoded.
 #pragma once
 
 #include <string>

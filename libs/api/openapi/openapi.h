@@ -1,5 +1,5 @@
-// OpenAPI documents (v2 and v3), made from the served resources of the catalogue. Pure. The documents
-// are large and rarely asked for: make them on demand, keep them compressed or not at all.
+// OpenAPI documents (v2 and v3), made from the served resources of the catalogue. Pure. The documents are
+// large and rarely requested, so generate them on demand, and cache them only in compressed form.
 //
 // Clients rely on these parts: kubectl explain follows paths -> x-kubernetes-group-version-kind -> schema;
 // kubectl apply looks for the `fieldValidation` and `dryRun` parameters and the patch keys.

@@ -12,7 +12,7 @@ namespace coxswain::api::openapi {
 
 enum class Dialect { kV2, kV3 };
 
-// The types that `roots` reach, themselves included, by name.
+// Returns `roots` and all types that they refer to, directly or indirectly, keyed by name.
 std::set<const schema::Type*> reachable(const std::vector<const schema::Type*>& roots);
 
 json::Value schema_of(const schema::Type& type, Dialect dialect);

@@ -269,7 +269,8 @@ ApiResult<void> merge_list(json::Value& original, const json::Value& patch, cons
   const std::string_view key = objects ? meta.key : std::string_view();
   const Positions server_order(items, key);
   if (objects) {
-    // Stored elements without a key stay. Otherwise their writer could block all patches of the list.
+    // Stored elements without a merge key are kept. Otherwise the client that wrote them could block all
+    // patches of the list.
     const std::ptrdiff_t stored_without_key = count_without_key(items, key);
     COX_RETURN_IF_ERROR(merge_elements(items, patch.as_array(), meta, repetitions));
     if (count_without_key(items, key) > stored_without_key) return require_keys(items, key);

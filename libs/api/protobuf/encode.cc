@@ -19,7 +19,7 @@ using schema::Container;
 using schema::Field;
 using schema::Kind;
 
-// Negative numbers take ten bytes, also those of 32 bits.
+// Negative numbers take ten bytes, even in 32-bit fields.
 void put_varint(std::uint64_t n, std::string& out) {
   for (; n >= 128; n >>= 7) out += static_cast<char>(n | 128);
   out += static_cast<char>(n);
@@ -92,7 +92,7 @@ void unescape(std::string_view written, std::string& out) {
   out += written;
 }
 
-// Each function reads the JSON value at the current position, and moves behind it.
+// Each function reads the JSON value at the current position, and moves past it.
 class Transcoder {
  public:
   Transcoder(std::string_view json, std::string& out) : json_(json), out_(out) {}
@@ -244,7 +244,7 @@ class Transcoder {
 
   const std::string_view json_;
   std::string& out_;
-  std::size_t at_ = 0;  // never behind the end of json_
+  std::size_t at_ = 0;  // never past the end of json_
   int depth_ = 0;
   std::string unescaped_;
 };

@@ -22,7 +22,8 @@ class Encoder {
   // One frame of a watch. `event_type` is "ADDED", for example.
   std::string event(std::string_view event_type, std::string_view json) const;
 
-  // A list is its start, followed by its items. The start is made last, because it has the total size.
+  // An encoded list is a prefix followed by its items. The prefix is built last, because it contains the
+  // total size.
   void append_item(std::string_view json, std::string& items) const;
   std::string list_start(std::string_view metadata_json, std::size_t items_bytes) const;
 

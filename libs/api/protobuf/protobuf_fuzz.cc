@@ -17,10 +17,10 @@ std::string field(int number, const std::string& bytes) {
   return out + static_cast<char>(size) + bytes;
 }
 
-// `API_VERSION KIND FIELD`, a line feed and PART stand for a body of more than 64 KiB: an object with PART
-// again and again in its field FIELD, or in the object itself when that is 0. "######" in PART stands for a
-// running number, which leaves all lengths as they are. Any other input stands for itself.
-// (grow.h does this for texts; in a protobuf body its marks are ordinary bytes.)
+// Expands an input of the form `API_VERSION KIND FIELD`, line feed, PART into a body of more than 64 KiB.
+// PART is repeated in field number FIELD of the object, or in the object itself if FIELD is 0. "######" in
+// PART is replaced by a counter of the same length. Any other input is used unchanged. (grow.h does this for
+// text, but its markers are ordinary bytes in a protobuf body.)
 std::string grow(const std::string& input) {
   constexpr std::size_t kBytes = 70 * 1024;
   constexpr std::string_view kNumber = "######";

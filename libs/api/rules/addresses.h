@@ -29,7 +29,7 @@ NameErrors check_canonical_ip(std::string_view text);
 
 // Accepts an IP address or a DNS name (any case, underscores allowed), and so no URL delimiters.
 NameErrors check_host(std::string_view text);
-// A name that resolvers take for an IPv4 address: 127.1, 2130706433, 0x7f.1.
+// Whether resolvers parse this name as an IPv4 address, such as 127.1, 2130706433 or 0x7f.1.
 bool looks_like_number(std::string_view host);
 
 // Accepts up to `max_bytes` without control characters other than tabs. A line break would end a header, and

@@ -73,7 +73,7 @@ Result<std::int64_t> number_or_name(std::string_view text, const Bounds& bounds)
   return number(text);
 }
 
-// `low-high/step` without its step.
+// Parses the `low-high` part of `low-high/step`.
 Result<void> read_range(std::string_view expression, std::string_view range, const Bounds& bounds,
                         std::int64_t& first, std::int64_t& last) {
   const std::vector<std::string_view> ends = first_parts(range, '-', 3);
@@ -162,7 +162,7 @@ Result<CronSchedule> read_name(std::string_view text) {
   return schedule;
 }
 
-// The words of a text, one space after each, and how many there are.
+// Returns the words of `text`, each followed by one space, and their count.
 std::pair<std::string, std::size_t> words_of(std::string_view text) {
   constexpr std::string_view kSpaces = " \t\n\v\f\r";
   std::pair<std::string, std::size_t> words;

@@ -1,4 +1,4 @@
-// The times at which a CronJob makes its Jobs. Pure; all times are in Unix seconds.
+// The times at which a CronJob creates its Jobs. Pure; all times are in Unix seconds.
 #pragma once
 
 #include <cstdint>
@@ -14,7 +14,7 @@ namespace coxswain::api {
 std::optional<std::int64_t> next_cron_time(const CronSchedule& schedule, const TimeZone& zone,
                                            std::int64_t after);
 
-// The last time in (after, now].
+// Returns the last scheduled time in (after, now].
 std::optional<std::int64_t> last_cron_time(const CronSchedule& schedule, const TimeZone& zone,
                                            std::int64_t after, std::int64_t now);
 

@@ -32,7 +32,7 @@ bool has_job_index(const std::vector<IndexRange>& ranges, std::int64_t index);
 
 std::int64_t count_job_indexes(const std::vector<IndexRange>& ranges);
 
-// The first index that is in both; -1: there is none.
+// Returns the first index that is in both lists, or -1 if there is none.
 std::int64_t common_job_index(const std::vector<IndexRange>& a, const std::vector<IndexRange>& b);
 
 }  // namespace coxswain::api

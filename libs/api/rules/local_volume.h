@@ -1,5 +1,5 @@
-// PersistentVolumes that are folders on the disk of a node. The controller-manager makes them for
-// PersistentVolumeClaims of the StorageClass `standard`, and kubelets make and delete the folders.
+// PersistentVolumes that are folders on the disk of a node. The controller-manager provisions them for
+// PersistentVolumeClaims of the StorageClass `standard`, and kubelets create and delete the folders.
 #pragma once
 
 #include <string>
@@ -17,7 +17,7 @@ inline constexpr const char* kLocalFinalizer = "coxswain.io/local-volume";
 // These finalizers keep a deleted claim until no pod uses it, and a deleted volume until its claim is gone.
 inline constexpr const char* kClaimProtection = "kubernetes.io/pvc-protection";
 inline constexpr const char* kVolumeProtection = "kubernetes.io/pv-protection";
-// The node that the scheduler has chosen for a pod with the claim; an annotation.
+// The claim annotation that names the node which the scheduler has chosen for a pod that uses the claim.
 inline constexpr const char* kSelectedNode = "volume.kubernetes.io/selected-node";
 // A label of deleted local volumes, with the name of their node. A node may list these volumes only.
 inline constexpr const char* kDeletedOnNode = "coxswain.io/deleted-on-node";

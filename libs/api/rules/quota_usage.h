@@ -1,5 +1,5 @@
-// Computes how much of a ResourceQuota an object uses. The api-server charges a write with it, and a
-// controller adds it up for all objects of a namespace: both must come to the same numbers. Pure. Source: the
+// Computes how much of a ResourceQuota an object uses. The api-server charges this usage on each write, and a
+// controller sums it over all objects of a namespace. Both must get the same numbers. Pure. Source: the
 // Kubernetes documentation, "Resource Quotas".
 #pragma once
 
@@ -41,8 +41,8 @@ class QuotaKind {
   std::string_view other_count_;  // the legacy name of count_, or ""
 };
 
-// The time after which quotas no longer count a pod that is being deleted and is still there, for example
-// because its node is lost; 0: it is not being deleted.
+// Returns the time after which quotas stop counting a pod that is stuck terminating, for example because its
+// node is lost. Returns 0 if the pod is not being deleted.
 std::int64_t pod_overdue_ms(const json::Value& pod);
 
 }  // namespace coxswain::api

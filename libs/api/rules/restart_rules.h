@@ -11,7 +11,7 @@ constexpr bool restart_rule_matches(std::string_view rule_operator, bool is_list
   return rule_operator == (is_listed ? "In" : "NotIn");
 }
 
-// Decides if no rule matches. The policy of a container overrides that of its pod.
+// The fallback for when no restart rule matches. The policy of a container overrides that of its pod.
 constexpr bool policy_restarts(std::string_view policy, bool has_failed) {
   return policy != "Never" && (has_failed || policy != "OnFailure");
 }

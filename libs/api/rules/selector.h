@@ -59,10 +59,10 @@ class LabelSelector {
   bool nothing_ = false;
 };
 
-// A LabelSelector object that is compared with many objects. The users who write the selector and the labels
-// decide how long both are, so a comparison looks up each item of the shorter one in the other. An empty
-// selector matches everything; one with an operator that does not exist matches nothing. The LabelSelector
-// must outlive this object.
+// A LabelSelector object that is compared with many objects. Users control the size of both the selector and
+// the labels, so a comparison looks up each item of the shorter one in the other. An empty selector matches
+// everything; one with an operator that does not exist matches nothing. The LabelSelector must outlive this
+// object.
 class PreparedSelector {
  public:
   explicit PreparedSelector(const meta::v1::LabelSelector& selector);

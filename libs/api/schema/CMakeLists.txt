@@ -7,10 +7,10 @@ set(APIGEN_GROUPS
   discovery_v1 events_v1 flowcontrol_v1 meta_v1
   metrics_v1beta1 networking_v1 node_v1 policy_v1 rbac_v1 resource_v1 resource_v1_1 scheduling_v1 storage_v1)
 set(APIGEN_SOURCES)
-set(APIGEN_HEADERS)  # Ninja must know them, so that what includes them is compiled after they have changed.
+set(APIGEN_HEADERS)  # Ninja must know these headers, so that it recompiles their users when they change.
 foreach(group IN LISTS APIGEN_GROUPS)
   list(APPEND APIGEN_SOURCES ${APIGEN_OUTPUT}/api/types/${group}.cc)
-  if(NOT group MATCHES "_v1_[0-9]$")  # a further part of the source file
+  if(NOT group MATCHES "_v1_[0-9]$")  # additional parts of a split source file have no header
     list(APPEND APIGEN_HEADERS ${APIGEN_OUTPUT}/api/types/${group}.h)
   endif()
 endforeach()
@@ -29,7 +29,7 @@ set_source_files_properties(${APIGEN_OUTPUT}/schema_table.cc ${APIGEN_SOURCES} P
 coxswain_library(api_schema SRCS schema.cc ${APIGEN_OUTPUT}/schema_table.cc)
 add_dependencies(cox_api_schema apigen_run)
 
-# The first build of a user compiles only the groups that a program includes. CMake looks for them whenever it runs, for example
+# A user's first build compiles only the API groups that a program includes. CMake looks for them whenever it runs, for example
 # after a new source file. If the linker misses the functions of a group, run `cmake build`. Code in tests/ and tools/ gets the
 # other groups from cox_api_other_types.
 execute_process(COMMAND grep -rhoE --include=*.h --include=*.cc --exclude=types_test.cc "api/types/\\w+" libs services cli
@@ -43,7 +43,7 @@ foreach(group IN LISTS APIGEN_GROUPS)
   else()
     list(APPEND other_types ${source})
   endif()
-  # A program links a unit as a whole, so only the parts of one group share one.
+  # A program links a unity file as a whole, so each API group gets its own.
   set_source_files_properties(${source} PROPERTIES UNITY_GROUP ${header})
 endforeach()
 coxswain_library(api_types SRCS ../types/codec_runtime.cc ${used_types} DEPS cox_json cox_base)

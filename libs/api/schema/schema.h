@@ -76,7 +76,7 @@ struct Type {
   std::string_view name;  // OpenAPI definition name, "io.k8s.api.core.v1.PodSpec"
   std::string_view description;
   std::span<const Field> fields;  // in declaration order
-  // The tag of each of `fields`, so that find() need not read them. Small types may leave it out.
+  // The tag of each of `fields`, so that find() need not read them. Small types may omit the tags.
   std::span<const std::uint8_t> tags;
   bool map_atomic = false;
 

@@ -138,7 +138,8 @@ bool is_zero(const std::optional<T>& value) {
   return !value.has_value();
 }
 
-// A zero time would be written as null, which the api-server drops. The object must be the same afterwards.
+// A zero time would be written as null, which the api-server drops. It is omitted, so that the stored object
+// equals the one that was sent.
 static bool is_zero(const std::optional<Time>& value) { return !value || value->is_zero(); }
 
 static void read(const json::Value& value, Texts& out) {

@@ -33,7 +33,7 @@ struct IntOrString {
   friend bool operator==(const IntOrString&, const IntOrString&) = default;
 };
 
-// An optional struct. Without a value it takes the room of a pointer. Copies are deep.
+// An optional struct. Without a value it has the size of a pointer. Copies are deep.
 //
 // There are hundreds of these types, and most source files include them. So this is a bare pointer: a
 // std::unique_ptr takes the compiler thirty times as long.

@@ -1,6 +1,6 @@
-// libyaml's events are written as JSON text, which json::parse reads: so YAML has the memory bounds, the
-// duplicate keys and the depth of JSON. An anchor is kept as its text and copied at each alias. All text that
-// one stream makes is bounded by a few times its size, so an alias bomb cannot exhaust memory.
+// libyaml's events are written as JSON text, which json::parse reads. So YAML gets the same memory limits,
+// duplicate key handling and depth limit as JSON. An anchor is kept as its text and copied at each alias. The
+// generated text is limited to a few times the input size, so an alias bomb cannot exhaust memory.
 #include <yaml.h>
 
 #include <algorithm>
@@ -161,7 +161,7 @@ class Builder {
   Result<void> open(std::string_view anchor, char bracket) {
     if (static_cast<int>(frames_.size()) >= options_.max_depth) return invalid("nested too deeply");
     if (at_key()) return invalid("mapping keys must be scalars");
-    // An alias inside of its own anchor finds no text.
+    // Clears the anchor's text, so that an alias inside its own anchor cannot be resolved.
     if (!anchor.empty()) anchors_[std::string(anchor)].clear();
     Frame frame;
     frame.anchor = anchor;

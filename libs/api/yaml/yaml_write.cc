@@ -136,7 +136,7 @@ class Writer {
  public:
   Writer(bool sort_keys, std::size_t width) : sort_keys_(sort_keys), width_(width) {}
 
-  // Writes at column `indent`, where the cursor stands already.
+  // Writes at column `indent`. The output must already be at that column.
   void write_node(const json::Value& value, std::size_t indent) {
     if (is_block(value, indent))
       write_block(value, indent);

@@ -111,7 +111,7 @@ std::string make_name_suffix(Random& random, int length) {
 
 namespace {
 
-// The years 1 to 9999. Not every client can read the others: Go refuses -1 and 10000, Python also 0.
+// The years 1 to 9999. Not every client can read other years: Go refuses -1 and 10000, Python also 0.
 constexpr std::int64_t kFirstTimeMs = -62'135'596'800'000;
 constexpr std::int64_t kLastTimeMs = 253'402'300'799'999;
 

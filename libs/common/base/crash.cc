@@ -111,7 +111,7 @@ void on_crash(int signal) {
     alarm(kMaxSeconds);
     report(signal);
   } else if (first != gettid()) {
-    while (true) pause();  // another thread crashed first: it ends the process when it has written its report
+    while (true) pause();  // another thread crashed first: it writes its report, then terminates the process
   }
   std::signal(signal, SIG_DFL);
   raise(signal);  // delivered when this handler returns

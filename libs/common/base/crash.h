@@ -1,5 +1,4 @@
-// A process that crashes says in its log why, and where it was: one line like those of libs/common/log, then
-// the stack.
+// Logs the cause and location of a crash: one line in the format of libs/common/log, then the stack trace.
 //
 //   2026-12-17T08:30:00.123Z E crashed program="kubelet" signal="SIGABRT" reason="std::length_error"
 //   build/bin/kubelet(_ZN8coxswain4http...+0x1a) [0x55d0c8]
@@ -12,8 +11,8 @@
 namespace coxswain {
 
 // Installs the report for an uncaught exception, a failed COX_CHECK, abort() and memory faults. Call it first
-// in main. The process still ends with the same signal. A stack that has overflown is reported for the
-// calling thread only.
+// in main. The process still dies from the same signal. A stack overflow is reported for the calling thread
+// only.
 void install_crash_report(std::string_view program);
 
 // Sets the reason in the crash report; the first call counts. False when no report is installed.

@@ -8,7 +8,7 @@
 
 namespace coxswain {
 
-// This text changes when one of the files is written, replaced, made or removed.
+// This text changes when one of the files is written, replaced, created or removed.
 inline std::string stamp_of_files(const std::vector<std::string>& paths) {
   std::string out;
   for (const std::string& path : paths) {

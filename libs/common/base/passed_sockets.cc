@@ -32,7 +32,7 @@ std::vector<int> read_environment() {
 }
 
 // The lock belongs to this process, not to the socket, which other processes may share. The kernel releases
-// it when the process closes the socket or ends.
+// it when the process closes the socket or exits.
 bool lock(int fd) {
   struct flock whole {};
   whole.l_type = F_WRLCK;

@@ -1,6 +1,6 @@
-// Listening sockets that a process was started with, as systemd and coxswain-supervisor pass them: the
-// descriptors from 3 on, LISTEN_FDS of them, when LISTEN_PID is this process. Their ports stay taken while a
-// daemon restarts, and clients that come meanwhile wait.
+// Listening sockets inherited from systemd or coxswain-supervisor (socket activation). If LISTEN_PID is this
+// process, they are the LISTEN_FDS descriptors starting at 3. Their ports stay bound while a daemon restarts,
+// and new clients wait in the listen backlog.
 #pragma once
 
 #include <cstdint>
@@ -20,7 +20,7 @@ class PassedSockets {
 
   // Returns the socket that listens at this address and port, or -1 if there is none. The caller then owns
   // it. If several processes were given the same socket, only one can use it until it closes the socket or
-  // ends; the other processes get kUnavailable.
+  // exits; the other processes get kUnavailable.
   Result<int> take(const std::string& ip, std::uint16_t port);
 
  private:

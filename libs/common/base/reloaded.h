@@ -22,7 +22,7 @@ class Reloaded {
   using Clock = std::chrono::steady_clock;
   using Make = std::function<Result<std::shared_ptr<T>>()>;
 
-  // Fails when `make` does. After `max_age` the object is made again even if the files are the same.
+  // Fails if `make` fails. After `max_age`, the object is reloaded even if the files are unchanged.
   static Result<std::unique_ptr<Reloaded>> open(std::vector<std::string> paths, Make make,
                                                 Clock::duration max_age = Clock::duration::max()) {
     std::unique_ptr<Reloaded> out(new Reloaded(std::move(paths), std::move(make), max_age));

@@ -1,4 +1,4 @@
-// The signals that end a daemon, and the names of all signals.
+// The signals that terminate a daemon, and the names of all signals.
 #pragma once
 
 #include <csignal>

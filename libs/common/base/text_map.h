@@ -11,7 +11,7 @@
 
 namespace coxswain {
 
-// SipHash-1-3 with a key that each process chooses at its start.
+// SipHash-1-3 with a key that each process chooses at startup.
 std::size_t hash_text(std::string_view text);
 
 struct TextHash {

@@ -1,5 +1,5 @@
-// A queue of groups of sorted items. Groups take turns, so that a group with very many items does not hold up
-// the others. An operation takes O(log n), and the memory grows with the items. Not thread-safe.
+// A queue of groups of sorted items. Groups are served round-robin, so that a group with very many items does
+// not hold up the others. An operation takes O(log n), and the memory grows with the items. Not thread-safe.
 #pragma once
 
 #include <cstddef>
@@ -48,7 +48,7 @@ class Turns {
   // The first item of the group whose turn it is. The queue must not be empty.
   const Item& next() const { return *groups_.find(turns_.front())->second.items.begin(); }
 
-  // Removes next(), and the next group has its turn.
+  // Removes next(), and advances to the next group.
   Item pop() {
     const auto at = groups_.find(turns_.front());
     Group& group = at->second;

@@ -26,7 +26,7 @@ inline std::size_t utf8_character(std::string_view text) {
   return size;
 }
 
-// `text` with U+FFFD in the place of each byte that belongs to no character, as Go writes it to JSON.
+// Returns `text` with each invalid byte replaced by U+FFFD, as Go does when it writes JSON.
 inline std::string utf8_repaired(std::string_view text) {
   std::string out;
   while (!text.empty()) {

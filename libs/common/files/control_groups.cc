@@ -8,7 +8,7 @@
 namespace coxswain {
 namespace {
 
-// The group that is mounted at `point`; "/" if there is none. A later mount covers an earlier one.
+// The cgroup that is mounted at `point`; "/" if there is none. A later mount covers an earlier one.
 std::string group_mounted_at(const std::string& point, std::string_view mountinfo) {
   const std::size_t end = mountinfo.rfind(" " + point + " ");
   if (end == std::string_view::npos) return "/";

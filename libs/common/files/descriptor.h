@@ -32,7 +32,7 @@ enum class Inside {
   kRoot,       // links are followed as if the folder were the root; no mount points are crossed
 };
 
-// Opens `relative` below `folder`; the kernel refuses any path that leads out of it (openat2). `flags` are
+// Opens `relative` below `folder`; the kernel refuses any path that escapes from it (openat2). `flags` are
 // open()'s; O_CLOEXEC is added. On failure, the descriptor converts to false and errno is set.
 Descriptor open_inside(int folder, const std::string& relative, int flags, Inside inside);
 

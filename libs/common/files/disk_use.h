@@ -14,11 +14,10 @@ struct DiskUse {
   std::int64_t files = 0;  // includes folders, symlinks and each hard link
 };
 
-// Bytes of everything below `folder`, as du counts them: blocks that are in use, and a file with several
-// names once. It stops as soon as there are more than `enough`, or when `stop` is requested. Links are not
-// followed and what is mounted below is not counted. A folder that lies deeper than 1,000 levels counts as
-// more than any `enough`, since no program can reach it by its path. Other processes may change the folder
-// meanwhile.
+// Measures everything below `folder` as du does: it counts allocated blocks, and counts a hard-linked file
+// once. Stops as soon as the total exceeds `enough`, or when `stop` is requested. Does not follow symlinks or
+// cross mount points. A folder more than 1,000 levels deep counts as exceeding any `enough`, since no program
+// can reach it by its path. Other processes may change the folder during the scan.
 Result<DiskUse> disk_use(const std::string& folder, std::int64_t enough, const std::stop_token& stop = {});
 
 }  // namespace coxswain

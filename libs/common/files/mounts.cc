@@ -75,7 +75,7 @@ Result<void> visit_mountinfo(const MountVisitor& visit) {
   }
 }
 
-// The folder's path as the kernel has it, with a slash at its end.
+// Returns the folder's canonical path, with a trailing slash.
 Result<std::string> true_path(const std::string& folder) {
   const Descriptor opened(::open(folder.c_str(), O_PATH | O_DIRECTORY | O_CLOEXEC));
   if (!opened && errno == ENOENT) return make_error(ErrorCode::kNotFound, "there is no folder " + folder);

@@ -1,5 +1,5 @@
-// Finds and removes the mounts below a folder. Paths are compared in the kernel's own spelling: links, "//",
-// a slash at the end and spaces make no difference.
+// Finds and removes the mounts below a folder. Paths are compared in canonical form: symlinks, "//", a
+// trailing slash and spaces make no difference.
 #pragma once
 
 #include <string>
@@ -24,7 +24,7 @@ bool unmount(const std::string& point);
 // Unmounts everything below `folder`, as unmount() does. Ok only when no mount is left.
 Result<void> unmount_below(const std::string& folder);
 
-// Whether `path` itself is where something is mounted. A link is not followed.
+// Whether `path` itself is a mount point. Does not follow a symlink.
 bool is_mount_point(const std::string& path);
 
 }  // namespace coxswain

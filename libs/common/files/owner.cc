@@ -23,7 +23,7 @@ int give_entry(int folder, const char* name, const struct stat& owner) {
   return ::fchownat(folder, name, owner.st_uid, owner.st_gid, AT_SYMLINK_NOFOLLOW) == 0 ? 0 : errno;
 }
 
-// The content changes its owner first: while the folder is root's, the new owner cannot put links there.
+// Changes the owner of the contents first: while root owns the folder, the new owner cannot add links to it.
 int give(int folder, const struct stat& owner) {
   const int copy = ::dup(folder);
   const std::unique_ptr<DIR, int (*)(DIR*)> entries(copy < 0 ? nullptr : ::fdopendir(copy), ::closedir);

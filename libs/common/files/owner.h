@@ -1,4 +1,4 @@
-// Gives files that root has created to the user of the daemon.
+// Transfers ownership of files that root has created to the daemon's user.
 #pragma once
 
 #include <string>
@@ -7,8 +7,9 @@
 
 namespace coxswain {
 
-// Gives a file, or a folder with everything in it, to the owner of `like`, root included. Does nothing when
-// there is no such file, or when this process is not root. It does not look for mounts in the folder.
+// Recursively changes the owner of a file or folder to the owner of `like`, even if that is root. Does
+// nothing when there is no such file, or when this process is not root. It does not look for mounts in the
+// folder.
 Result<void> give_to_owner_of(const std::string& path, const std::string& like);
 
 }  // namespace coxswain

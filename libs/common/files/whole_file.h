@@ -9,12 +9,12 @@
 namespace coxswain {
 
 Result<std::string> read_file(const std::string& path);
-// The first `most_bytes` of a file that other programs may use. Does not wait for them: a program that has a
-// lease of the file (fcntl(2)) could hold up its reader for 45 s.
+// Reads the first `most_bytes` of a file that other programs may use. Does not block, because a program that
+// holds a file lease (fcntl(2)) could otherwise stall the reader for 45 s.
 Result<std::string> read_file_at_once(const std::string& path, std::size_t most_bytes);
 
 // Whether a file must survive a power loss, or may be missing or damaged after one because it is then
-// made again. A sync costs milliseconds, and a first start writes some twenty files.
+// regenerated. A sync costs milliseconds, and a cluster's first startup writes some twenty files.
 enum class Durability { kSynced, kRemade };
 
 // Replaces the content and the mode atomically: readers, and a process that starts after a crash, find the

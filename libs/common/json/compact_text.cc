@@ -12,7 +12,7 @@ namespace {
 using Block [[gnu::vector_size(16)]] = char;
 constexpr std::size_t kBlock = sizeof(Block);
 
-// Bytes behind the end of the text are zero.
+// Bytes past the end of the text are zero.
 inline Block block_at(std::string_view text, std::size_t at) {
   Block block{};
   if (at + kBlock <= text.size())
@@ -32,7 +32,7 @@ inline std::uint64_t mask_of(Block block, char wanted) {
 #endif
 }
 
-// The bytes that give 64 bytes of text their structure.
+// The positions of the structural characters in 64 bytes of text.
 struct Marks {
   static constexpr std::size_t kBytes = 64;
   std::uint64_t quotes = 0, backslashes = 0, opening = 0, closing = 0;

@@ -1,5 +1,5 @@
-// Finds the parts of compact JSON text, as json::write() makes it, without parsing it. For any other text the
-// results mean nothing, but nothing outside of the text is read.
+// Finds the parts of compact JSON text, as json::write() produces it, without parsing it. For any other text
+// the results mean nothing, but nothing outside of the text is read.
 #pragma once
 
 #include <cstddef>
@@ -7,10 +7,10 @@
 
 namespace coxswain::json {
 
-// Searches from `at`. Returns the size of the text if it has neither.
+// Searches from `at`. Returns the size of the text if there is no quote or backslash.
 std::size_t next_quote_or_backslash(std::string_view text, std::size_t at);
 
-// Returns the position behind the object or list that begins at `at`.
+// Returns the position after the object or list that begins at `at`.
 std::size_t behind_container(std::string_view text, std::size_t at);
 
 // The string that begins with the quote at `at`, as it is written.

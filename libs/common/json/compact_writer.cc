@@ -1,4 +1,4 @@
-// Writes values as compact text. RapidJSON's Writer would make the same text, but it appends one byte at a
+// Writes values as compact text. RapidJSON's Writer would produce the same text, but it appends one byte at a
 // time.
 #include <charconv>
 #include <cstring>

@@ -19,7 +19,7 @@ constexpr bool has_escape(std::uint64_t word) {
           any_below(word ^ (kEachByte * '\\'), 1)) != 0;
 }
 
-// The same for 16 bytes. The compiler uses the vector instructions of the processor.
+// Whether one of 16 bytes needs an escape. The compiler uses the vector instructions of the processor.
 inline bool has_escape_in_16(const char* text) {
   using Bytes [[gnu::vector_size(16)]] = unsigned char;
   Bytes bytes;

@@ -259,9 +259,9 @@ namespace {
 // The initial capacity of the stacks, which is enough for most documents.
 constexpr std::size_t kUsualDepth = 8;
 
-// The number of members or elements of every container of a text, in the order in which they open: the parser
-// gives each exactly the room that it needs. Vectors that grow by doubling would take up to three times as
-// much, and the time to move their elements. Invalid JSON gives meaningless numbers, but never larger ones
+// The number of members or elements of every container of a text, in the order in which they open. The parser
+// uses them to reserve the exact capacity. Vectors that grow by doubling would take up to three times as much
+// memory, plus the time to move their elements. Invalid JSON gives meaningless numbers, but never larger ones
 // than a text of this size could hold.
 class ContainerSizes {
  public:
@@ -334,8 +334,8 @@ std::string without_low_surrogates(std::string_view text) {
   return out;
 }
 
-// Builds a Value from RapidJSON's SAX events. Each part is made in its final place. An open container does
-// not move, because its parent grows only after it is closed.
+// Builds a Value from RapidJSON's SAX events. Each value is constructed in place. An open container does not
+// move, because its parent grows only after it is closed.
 class Builder {
  public:
   Builder(std::string_view text, const ParseOptions& options)
@@ -406,7 +406,7 @@ class Builder {
   struct Frame {
     Value* container = nullptr;
     Value* member = nullptr;                  // the member being read
-    std::optional<std::string> repeated_key;  // its key, unless it is new and so the last one
+    std::optional<std::string> repeated_key;  // that member's key, if it is a duplicate
   };
 
   // The result is valid until the next call.

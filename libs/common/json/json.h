@@ -43,7 +43,7 @@ class Object {
   const Value* find(std::string_view key) const;
   Value& set(std::string_view key, Value value);  // replaces or appends
   Value& operator[](std::string_view key);        // appends null when absent
-  // In an object with more than kSmall members the last member takes the place of the erased one.
+  // In an object with more than kSmall members the last member moves to the position of the erased one.
   bool erase(std::string_view key);
   // Erases all members for which `condition(member)` holds; the others keep their order.
   template <typename Condition>

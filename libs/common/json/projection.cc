@@ -41,14 +41,14 @@ std::size_t Projection::copy_value(std::string_view text, std::size_t at, std::s
   return at + 1;
 }
 
-// A list within a list is copied whole. So the paths limit the depth of the recursion, and not the text.
+// A list within a list is copied whole. So the recursion depth depends on the chosen paths, not on the input.
 std::size_t Projection::copy_element(std::string_view text, std::size_t at, std::string& out) const {
   if (!is_at(text, at, '{')) return copy_whole(text, at, out);
   out += text[at++];
   const std::size_t empty_size = out.size();
   while (is_at(text, at, '"')) {
     const std::string_view name = string_at(text, at);
-    const std::size_t value = at + name.size() + 3;  // behind two quotes and the colon
+    const std::size_t value = at + name.size() + 3;  // after two quotes and the colon
     const auto field = std::ranges::find(fields_, name, &Projection::name_);
     if (field == fields_.end()) {
       at = behind_value(text, value);

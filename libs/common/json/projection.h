@@ -11,7 +11,7 @@ namespace coxswain::json {
 
 class Projection {
  public:
-  // Chooses a field with everything in it. A path leads through all elements of a list, as in
+  // Chooses a field with everything in it. A path applies to all elements of a list, as in
   // "spec.containers.name". Names that JSON writes with a backslash cannot be chosen.
   void add(std::string_view path);
 
@@ -19,7 +19,7 @@ class Projection {
   void copy(std::string_view object, std::string& out) const { copy_element(object, 0, out); }
 
  private:
-  // These copy the value at `at`, and return the position behind it.
+  // These copy the value at `at`, and return the position after it.
   std::size_t copy_value(std::string_view text, std::size_t at, std::string& out) const;
   std::size_t copy_element(std::string_view text, std::size_t at, std::string& out) const;
 

@@ -181,7 +181,7 @@ Result<void> save(const std::string& path, const Config& config, const std::stri
   std::filesystem::create_directories(std::filesystem::path(path).parent_path(), error);
   if (error)
     return make_error(ErrorCode::kIo, "cannot create the folder of " + path + ": " + error.message());
-  // No sync is needed, because the api-server rewrites the file at every start.
+  // No sync is needed, because the api-server rewrites the file whenever it starts.
   return write_file_atomic(path, format(config, cluster_name), 0600, Durability::kRemade);
 }
 

@@ -91,7 +91,7 @@ void sample_thousandths(std::string& out, std::string_view name, std::string_vie
 void process(std::string& out) {
   family(out, "process_resident_memory_bytes", "gauge", "Memory that is in use.");
   sample(out, "process_resident_memory_bytes", "", resident_bytes());
-  family(out, "process_cpu_seconds_total", "counter", "Processor time, user and system.");
+  family(out, "process_cpu_seconds_total", "counter", "CPU time, user and system.");
   sample_thousandths(out, "process_cpu_seconds_total", "", cpu_ms());
   family(out, "process_open_fds", "gauge", "Open file descriptors.");
   sample(out, "process_open_fds", "", open_files());

@@ -3,8 +3,8 @@
 
 namespace coxswain::pki {
 
-// The api-server's identity as a client of kubelets. Api-servers refuse this user, so a kubelet address that
-// leads back to an api-server gains nothing.
+// The api-server's identity as a client of kubelets. Api-servers refuse this user, so an attacker gains
+// nothing from a kubelet address that routes back to an api-server.
 inline constexpr const char* kKubeletClientUser = "kube-apiserver-kubelet-client";
 inline constexpr const char* kKubeletClientGroup = "coxswain:kubelet-clients";
 

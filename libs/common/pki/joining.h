@@ -35,7 +35,8 @@ struct PinnedCa {
 // Hashes the first certificate only: the hash says nothing about others that follow it.
 Result<PinnedCa> pin_ca(const std::string& pem);
 
-// A certificate request in PEM for the subject and the DNS names. Makes the key if the file does not exist.
+// A certificate request in PEM for the subject and the DNS names. Generates the key if the file does not
+// exist.
 Result<std::string> make_signing_request(const std::string& key_path, const CertificateRequest& request);
 
 struct RequestedKey {

@@ -21,8 +21,8 @@ constexpr std::int64_t kDayS = 24 * 3600;
 constexpr std::int64_t kCaDays = 3650;
 constexpr std::int64_t kLeafDays = 365;
 constexpr std::int64_t kRenewDays = 30;
-// A machine may start with a clock that is far ahead. Certificates that it signs then must also be valid when
-// the clock is set right, so all certificates begin on 2019-01-01. Apple limits the lifetime of certificates
+// A machine may boot with a clock that is far ahead. Certificates that it signs then must also be valid when
+// the clock is corrected, so all certificates begin on 2019-01-01. Apple limits the lifetime of certificates
 // that begin after June 2019.
 constexpr std::time_t kLeastNowS = 1'704'067'200;  // 2024-01-01; any earlier clock reading is wrong
 constexpr std::time_t kStartS = 1'546'300'800;
@@ -88,7 +88,7 @@ bool set_names(X509* certificate, const CertificateRequest& request) {
 
 void set_validity(X509* certificate, std::int64_t now_unix_ms, std::int64_t days) {
   const std::time_t now = static_cast<std::time_t>(now_unix_ms / 1000);
-  // The clock may also be far behind: in 1970, after a start without a battery.
+  // The clock may also be far behind: in 1970, after a boot without a clock battery.
   ASN1_TIME_set(X509_getm_notBefore(certificate), std::min(kStartS, now - kDayS));
   ASN1_TIME_set(X509_getm_notAfter(certificate), std::max(now, kLeastNowS) + days * kDayS);
 }

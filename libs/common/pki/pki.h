@@ -1,8 +1,8 @@
 // The cluster's certificate authority and the certificates under it. ECDSA P-256, SHA-256.
 //
-// ensure_* load what is there and make what is missing, damaged, about to expire (30 days) or for
-// other names. A crash leaves the old file or the new one. Keys have mode 0600. Not thread-safe per
-// directory.
+// The ensure_* functions load existing files. They issue a certificate if it is missing, is damaged, expires
+// within 30 days or has other names. A crash leaves the old file or the new one. Keys have mode 0600. Not
+// thread-safe per directory.
 #pragma once
 
 #include <cstdint>

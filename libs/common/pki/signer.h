@@ -1,4 +1,4 @@
-// Makes certificates for the requests of users.
+// Issues certificates for users' certificate signing requests.
 #pragma once
 
 #include <cstdint>

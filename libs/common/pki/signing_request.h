@@ -1,5 +1,5 @@
-// Validates the certificates and certificate requests that users send. The messages are those of Kubernetes,
-// as far as they do not come from its library.
+// Validates the certificates and certificate requests that users send. The messages match Kubernetes, except
+// for those that Kubernetes takes from a library.
 #pragma once
 
 #include <string>

@@ -13,7 +13,7 @@ namespace coxswain {
 // Copies are cheap, and all functions are thread-safe.
 class Regex {
  public:
-  // The error has the words of Go: "error parsing regexp: missing closing ): `(a`". A pattern that needs more
+  // The error uses Go's wording: "error parsing regexp: missing closing ): `(a`". A pattern that needs more
   // than 1 MiB is refused.
   static Result<Regex> compile(std::string_view pattern);
   // For patterns from objects, which any user may write. Compiling can take quadratic time, so this refuses

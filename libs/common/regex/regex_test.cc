@@ -47,7 +47,7 @@ TEST_CASE("a pattern that is costly to parse is refused or reports a large size,
   CHECK_FALSE(repeated("a{0}", 20'000).ok());
 }
 
-// Such searches need more than the memory of their pattern, or a second program that reads backwards.
+// Such searches exceed their pattern's memory limit, or need RE2's reverse program.
 TEST_CASE("patterns of all sizes find their match in a long text") {
   for (const std::size_t times : {10, 300, 700, 1000}) {
     const std::string wanted = "x" + std::string(times, 'a') + "y";

@@ -16,7 +16,7 @@ Error cannot_use(const char* what, const std::string& path) {
 }
 
 // Limits the algorithms that a client can choose before it has shown a certificate. Other algorithms cost the
-// server several times as much. Every Kubernetes client supports at least one of the groups.
+// server several times as much. Every Kubernetes client supports at least one of the key exchange groups.
 bool limit_algorithms(SSL_CTX* context) {
   // For TLS 1.2, too, allow only AEAD ciphers (TLS 1.3 has no others) with ephemeral keys.
   // AES-128 comes first, as in Kubernetes, because it is faster. Clients without AES hardware get ChaCha20.

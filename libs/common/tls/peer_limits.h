@@ -1,5 +1,5 @@
 // Limits what the other side of a TLS connection can make OpenSSL do. OpenSSL itself has few such limits:
-// without these, a few kilobytes from an unknown client cost seconds of processor time.
+// without these, a few kilobytes from an unauthenticated client cost seconds of CPU time.
 #pragma once
 
 struct ssl_ctx_st;  // SSL_CTX

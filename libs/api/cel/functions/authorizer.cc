@@ -1,4 +1,4 @@
-// `authorizer`: each function adds a part to a question, and check() asks it.
+// The `authorizer` library. Each function sets an attribute of an authorization check, and check() runs it.
 #include "libs/api/cel/cel.h"
 #include "libs/api/cel/functions.h"
 #include "libs/api/meta/names.h"

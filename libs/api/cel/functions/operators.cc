@@ -78,7 +78,7 @@ Value identity_of(Machine& machine, const Value& item, const Type& list) {
   return machine.list(keys);
 }
 
-// In a set or a list with keys, an item of the second list takes the place of the same item in the first.
+// In a set or a list with keys, an item of the second list replaces the same item in the first.
 Value join_lists(Machine& machine, Arguments a) {
   std::vector<Value> items;
   for (const Value& list : {a[0], a[1]}) {

@@ -1,4 +1,5 @@
-// url() and the parts of a URL. It is absolute, or an absolute path, and is read as Go's net/url reads it.
+// url() and the parts of a URL. The input must be an absolute URL or an absolute path, and is parsed as in
+// Go's net/url.
 #include <algorithm>
 #include <map>
 #include <string>
