@@ -1,4 +1,4 @@
-// kubelet: runs the pods that are assigned to this node. Here the container runtime is chosen.
+// kubelet: runs the pods that are assigned to this node. This file chooses the container runtime.
 #include <unistd.h>
 
 #include <iostream>

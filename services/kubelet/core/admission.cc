@@ -160,7 +160,7 @@ std::size_t mounts_of(const v1::Pod& pod) {
   return out;
 }
 
-// Each mount of the host slows down the start of every container, and the kernel allows 100,000 of them. Pods
+// Each mount on the host slows down the start of every container, and the kernel allows 100,000 mounts. Pods
 // with few mounts are exempt, so that large pods cannot keep them off the node.
 std::optional<Rejection> too_many_mounts(const PodRoom& room, const std::map<std::string, PodRoom>& others) {
   constexpr std::size_t kFewMounts = 32, kMostMountsOfNode = 4'000;
@@ -233,7 +233,7 @@ std::optional<Rejection> why_rejected(const v1::Pod& pod, const v1::Node& node,
 }
 
 // Pods with hostNetwork are exempt, because they can bind any port, whether or not they list it. The protocol
-// is ignored, because the name server also uses its port for UDP.
+// is ignored, because coxswain-dns also uses its port for UDP.
 std::optional<Rejection> takes_daemon_port(const v1::Pod& pod, const std::set<std::uint16_t>& daemon_ports) {
   if (pod.spec.hostNetwork) return std::nullopt;
   for (const api::HostPort& port : api::host_ports(pod.spec)) {

@@ -34,7 +34,7 @@ inline constexpr std::size_t kMostHostPortsOfNode = 256;
 inline constexpr std::size_t kFewContainers = 4;
 std::size_t most_containers(std::int64_t memory_bytes);
 
-// The room that a pod takes on its node.
+// The resources that a pod reserves on its node.
 struct PodRoom {
   api::Resources requests;
   std::vector<api::HostPort> ports;
@@ -46,7 +46,7 @@ PodRoom room_of(const v1::Pod& pod);
 std::optional<Rejection> too_many_containers(const PodRoom& room, std::int64_t memory_bytes,
                                              const std::map<std::string, PodRoom>& others);
 
-// `others`: the pods that take room on the node, by uid. nullopt: the pod may run.
+// `others`: the pods that have reserved resources on the node, by uid. nullopt: the pod may run.
 std::optional<Rejection> why_rejected(const v1::Pod& pod, const v1::Node& node,
                                       const std::map<std::string, PodRoom>& others);
 

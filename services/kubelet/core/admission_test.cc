@@ -28,7 +28,7 @@ std::string asks(const std::string& requests) {
   return R"({"containers":[{"name":"c","resources":{"requests":{)" + requests + "}}}]}";
 }
 
-// The node has a taint. In use are 3 of 4 pod slots, 3 of 4 CPUs, 3 of 4 GiB, and port 80 of one address.
+// The node has a taint. Pods use 3 of 4 pod slots, 3 of 4 CPUs, 3 of 4 GiB, and port 80 of one address.
 struct Row {
   const char* name;
   std::string spec;

@@ -114,7 +114,7 @@ const v1::SeccompProfile* seccomp_of(const v1::Pod& pod, const v1::Container& co
                  &v1::PodSecurityContext::seccompProfile);
 }
 
-// Runtimes and the kernel treat "unconfined" as "no profile", also in a stack of profiles ("a//&b") or behind
+// Runtimes and the kernel treat "unconfined" as "no profile", even in a stack of profiles ("a//&b") or behind
 // a namespace (":a:b").
 bool names_unconfined(std::string profile) {
   const auto separates = [](unsigned char c) { return !std::isalnum(c) && c != '-' && c != '_' && c != '.'; };
@@ -168,7 +168,7 @@ void set_security(const ContainerRequest& in, ContainerSpec& out) {
     if (!out.privileged && !adds_capability(in.container, name)) out.cap_drop.emplace_back(name);
 }
 
-// The size as JSON from Go's encoder, which runtimes use: it escapes more characters than JSON asks for.
+// Returns the size in Go's JSON encoding, which runtimes use and which escapes more characters than required.
 // Runtimes keep commands and environments in this form in files below /run, which are in memory.
 std::size_t listed_bytes(std::string_view text) {
   std::size_t out = 1;  // the trailing space

@@ -44,7 +44,7 @@ struct ContainerRequest {
 };
 
 bool may_have_packet_rules(const v1::Pod& pod);  // service meshes add such rules
-// Names a feature that the pod needs and that is not implemented, so that it cannot start. Null: none.
+// Returns an unimplemented feature that keeps the pod from starting, or null.
 const char* missing_feature(const v1::Pod& pod);
 SandboxSpec sandbox_spec(const v1::Pod& pod, int attempt, const NodeCapacity& node);
 // The error is a CreateContainerConfigError message.

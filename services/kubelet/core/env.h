@@ -59,7 +59,7 @@ struct PodFacts {
 
 // Linux's limits for one argument or variable of a program, and for all of them together at the usual stack
 // limit of 8 MiB. All containers of a pod share the second limit, because the runtime keeps their arguments
-// and variables in its memory. Their other settings count for it, too.
+// and variables in its memory. The containers' other settings also count toward that limit.
 inline constexpr std::size_t kMostArgumentBytes = 128 << 10;
 inline constexpr std::size_t kMostProgramBytes = 2 << 20;
 // The most bytes that the kubelet copies to build an environment: a pod may name one object many times.
@@ -68,7 +68,7 @@ inline constexpr std::size_t kMostWrittenBytes = 16 << 20;
 // list every few seconds.
 inline constexpr std::size_t kMostListedBytes = 256 << 10;
 
-// Variables in the order in which they were set first; a later value takes the place of the earlier one.
+// Variables in the order in which they were set first; a later value replaces the earlier one.
 class Environment {
  public:
   Environment() = default;
@@ -101,7 +101,7 @@ Result<std::string> expand(const std::string& text, const Environment& environme
 
 // fieldRef of the downward API. The error says which path is not supported.
 Result<std::string> pod_field(const v1::Pod& pod, const std::string& path, const PodFacts& facts);
-// resourceFieldRef of the downward API. `own`: the container that asks, or null for a volume.
+// resourceFieldRef of the downward API. `own`: the container with the reference, or null for a volume.
 Result<std::string> pod_resource(const v1::Pod& pod, const v1::ResourceFieldSelector& ref,
                                  const v1::Container* own, const NodeCapacity& node);
 

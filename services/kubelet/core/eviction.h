@@ -71,8 +71,8 @@ struct Eviction {
   Ended why;
 };
 
-// The next step against a shortage. It is one of these, and the first that is possible:
-// - All pods that are over give up what they hold.
+// Chooses the next response to a shortage. It is the first of these that is possible:
+// - The resources of all finished or evicted pods are reclaimed.
 // - One other pod is evicted. Pods that use more than they request come first, then those with the lowest
 //   priority, then those that are furthest above their requests. Critical pods are spared: see
 //   disk_exemption.h for the disk.

@@ -1,4 +1,4 @@
-// Volumes that show the files of an image. The image is pulled like that of a container, and each container
+// Volumes that expose the files of an image. The image is pulled like that of a container, and each container
 // that mounts the volume waits for it. Pure.
 #pragma once
 

@@ -12,7 +12,7 @@ namespace coxswain::kubelet {
 
 // The size of the tmpfs of an emptyDir in memory: its sizeLimit, and never more than the memory limits of the
 // pod, or than half of the node's memory. All such volumes of a pod together get at most twice that, because
-// files that an ended container has written no longer count for any container's limit.
+// the files of an exited container no longer count toward any container's limit.
 std::int64_t memory_volume_bytes(const v1::Pod& pod, const v1::EmptyDirVolumeSource& source,
                                  std::int64_t node_memory_bytes);
 
@@ -21,7 +21,7 @@ std::int64_t memory_volume_bytes(const v1::Pod& pod, const v1::EmptyDirVolumeSou
 std::int64_t memory_volume_files(const v1::Pod& pod, std::int64_t bytes);
 
 // The sysctls for System V shared memory, message queues and semaphores. These objects belong to the sandbox:
-// they outlive the container that created them, and then count for no container's limit. So they have the
+// they outlive the container that created them, and then count toward no container's limit. So they have the
 // same limit as the pod's memory volumes.
 std::map<std::string, std::string> ipc_settings(const v1::Pod& pod, std::int64_t node_memory_bytes);
 

@@ -17,7 +17,7 @@ namespace coxswain::kubelet {
 namespace v1 = api::core::v1;
 
 // A monotonic time and a wall-clock time. `ms` is not affected when the system clock is set, so the
-// kubelet measures all pauses by it. `unix_ms` is the time of day, which the API and the runtime use.
+// kubelet measures all delays with it. `unix_ms` is the time of day, which the API and the runtime use.
 struct Now {
   Now(std::int64_t now_ms, std::int64_t now_unix_ms) : ms(now_ms), unix_ms(now_unix_ms) {}
   std::int64_t ms, unix_ms;
@@ -38,7 +38,7 @@ struct ObservedPod {
 struct ProbeVerdict {
   bool started = false;       // startup probe passed
   bool ready = false;         // readiness probe passed
-  bool must_restart = false;  // liveness or startup probe gave up
+  bool must_restart = false;  // liveness or startup probe reached its failureThreshold
   std::string message;
   std::optional<std::int64_t> grace_s{};  // the probe's own grace period
 };
@@ -76,7 +76,7 @@ struct Ended {
   bool disruption = false;  // the node is the cause, so the pod gets the condition DisruptionTarget
 };
 
-// Why the node has not given a pod the resources that it asks for now.
+// The reason why a pod's resize is pending.
 struct PendingResize {
   std::string reason;  // Deferred: the resize fits once other pods end; Infeasible: it never fits
   std::string message;
@@ -102,7 +102,7 @@ struct PodMemory {
   std::optional<std::int64_t> ending_since_ms;  // when the kubelet began to stop the pod's containers
   bool volumes_ready = false;
   bool empty_dirs_removed = false;  // set after the pod has finished
-  bool remains_go = false;          // the pod has ended, and its containers are removed to make room
+  bool remains_go = false;          // the finished pod's containers are garbage-collected (remains.h)
   bool files_go = false;  // disk space is needed at once, so the containers and the folder are removed
   bool folder_removed = false;
   StartNote volumes;               // why the volumes are not ready

@@ -105,7 +105,7 @@ class Planner {
     return deletion_grace_ms(pod_);
   }
 
-  // Whether a container that the kubelet stops starts again, whatever its exit code is.
+  // Whether a container restarts after the kubelet has stopped it, regardless of its exit code.
   bool may_restart(const v1::Container* c) const {
     return c != nullptr && c->restartPolicy.value_or(pod_.spec.restartPolicy) != "Never";
   }
@@ -140,7 +140,8 @@ class Planner {
     for (auto it = pod_.spec.initContainers.rbegin(); it != pod_.spec.initContainers.rend(); ++it) {
       const auto* c = observed_.latest(it->name);
       if (!c || c->state != RunState::kRunning) continue;
-      // All preStop hooks begin at once, because the application may wait for one. Only SIGTERM takes turns.
+      // All preStop hooks begin at once, because the application may wait for one. Only SIGTERM is sent to
+      // one sidecar at a time.
       const bool begins_hook =
           it->lifecycle && it->lifecycle->preStop && grace_ms() > 0 && !memory_.kills.contains(c->id);
       if (!waiting || !in_turn || begins_hook) end_with_pod(*c);
@@ -168,8 +169,8 @@ class Planner {
   }
 
   // This usually waits until the API has the final status, because that is the only record once the
-  // containers are removed. An eviction cannot wait: the store may refuse the status until the disk has room
-  // again.
+  // containers are removed. An eviction cannot wait: the store may refuse the status until the disk has free
+  // space again.
   void remove_remains() {
     const bool recorded = is_over(pod_.status);
     const bool all = memory_.files_go || (recorded && pod_.status.reason == kEvicted);
@@ -225,7 +226,7 @@ class Planner {
       const auto* latest = observed_.latest(c.name);
       const auto* previous = observed_.previous(c.name);
       const bool keep = c.id == latest->id || (previous && c.id == previous->id);
-      // A container that was made and never started (the kubelet died in between) is started by drive().
+      // A container that was created but never started (the kubelet died in between) is started by drive().
       if (!keep) add({.kind = ActionKind::kRemoveContainer, .container = c.name, .id = c.id});
     }
   }

@@ -1,7 +1,7 @@
 // The kubelet's decisions: what to do next for one pod. Pure: the same input gives the same actions.
 //
-// Actions are steps of a level-triggered loop: the worker does them, looks again and plans again until
-// nothing is left. Doing an action twice is harmless, so a kubelet may die between any two of them.
+// Actions are steps of a level-triggered loop: the worker executes them, observes the pod and plans again
+// until nothing is left. Doing an action twice is harmless, so a kubelet may die between any two of them.
 #pragma once
 
 #include <cstdint>
@@ -38,7 +38,7 @@ struct Action {
   std::int64_t grace_ms = 0;
   std::string message;
   bool restart = false;   // kBeginKill: the container restarts regardless of its exit code
-  bool ends_pod = false;  // kBeginKill: all containers of the pod end
+  bool ends_pod = false;  // kBeginKill: the whole pod is terminating
 };
 
 struct Plan {

@@ -20,7 +20,7 @@ inline constexpr std::size_t kMostContainers = 100;
 inline constexpr std::size_t kMostVolumes = 500;
 inline constexpr std::size_t kMostVolumeMounts = 1'000;
 inline constexpr std::size_t kMostSubPaths = 500;    // each is a mount on the host, too
-inline constexpr std::size_t kMostFolders = 10'000;  // the runtime makes them before the pod's limits apply
+inline constexpr std::size_t kMostFolders = 10'000;  // the runtime creates them before the pod's limits apply
 
 // Converts seconds from a pod's spec to milliseconds. The result is between 0 and a thousand years, so that
 // sums cannot overflow.

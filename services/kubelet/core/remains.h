@@ -14,8 +14,8 @@ namespace coxswain::kubelet {
 
 inline constexpr std::size_t kMostRemainsBytes = 16 << 20;  // some 5,000 small pods
 
-// `over`: the uids of the finished pods. The newest containers are kept, unless their pod has so many that it
-// would leave no room for others.
+// `over`: the uids of the finished pods. The newest pods keep their containers. A pod loses its containers if
+// they do not fit into the remainder of `most_bytes`.
 std::set<std::string> pods_to_clear(const std::vector<ObservedContainer>& listed,
                                     const std::set<std::string>& over, std::size_t most_bytes);
 

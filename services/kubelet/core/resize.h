@@ -2,10 +2,10 @@
 // its containers, is then known in three states:
 //
 //   wanted      the spec in the API
-//   allocated   what the node has room for: the spec of the pod that the plan and the status see
-//   in effect   what a container has: PodMemory::old_sizes, as long as this is not what is allocated
+//   allocated   what the node has reserved: the spec of the pod that the plan and the status see
+//   in effect   what a container has: PodMemory::old_sizes, while it differs from the allocated size
 //
-// The status in the API shows the last two, and a kubelet that starts takes them from there. Pure.
+// The status in the API shows the last two, and a restarted kubelet reads them from there. Pure.
 #pragma once
 
 #include <optional>
@@ -20,11 +20,11 @@ bool same_size(const v1::Pod& a, const v1::Pod& b);
 v1::Pod with_size_of(v1::Pod pod, const v1::Pod& other);
 // Returns the pod with the container resources that its status reports.
 v1::Pod with_reported_size(v1::Pod pod);
-// Whether an earlier kubelet may have ended in the middle of a resize.
+// Whether an earlier kubelet may have exited in the middle of a resize.
 bool may_be_resizing(const v1::Pod& pod);
 
 // Checks whether a pod's requests can change from `has` to `wanted`. `others` holds the requests of the
-// node's other pods. Returns nullopt if the node has room.
+// node's other pods. Returns nullopt if the node has enough capacity.
 std::optional<PendingResize> why_no_resize(const api::Resources& has, const api::Resources& wanted,
                                            const api::Resources& others, const api::Resources& allocatable);
 

@@ -107,8 +107,8 @@ std::int64_t unclaimed_share(const v1::Pod& pod, const std::string& name) {
   return left / std::max<std::int64_t>(count, 1);
 }
 
-// A sidecar counts at least like the smallest application container, so that the kernel does not kill it
-// first.
+// For the OOM score, a sidecar counts as at least as large as the smallest application container, so that the
+// kernel does not kill it first.
 std::int64_t scored_memory_bytes(const v1::Pod& pod, const v1::Container& c) {
   const auto bytes = [](const v1::Container& one) {
     return request_or_limit(one, "memory").value_or(0) / 1000;

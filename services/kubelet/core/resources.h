@@ -1,4 +1,4 @@
-// Requests and limits as the kernel's numbers. Pure.
+// Converts requests and limits to kernel settings. Pure.
 // Formulas: Kubernetes' documentation "Resource Management for Pods and Containers" and, for the OOM
 // score, "Node-pressure Eviction" (node out of memory behaviour).
 #pragma once
@@ -37,14 +37,15 @@ std::int64_t most_processes(const v1::Pod& pod, const NodeCapacity& node);
 
 // The limit on processes, timers and queued signals of a user id, as set in containers. The kernel counts
 // them per user id, on the node and in all containers together. Users and daemons of the node have the usual
-// limit, half of the kernel's maximum. The limit in containers is lower, so that pods cannot exhaust it.
+// limit, half of the kernel's maximum. The limit in containers is lower, so that pods cannot exhaust the
+// node's limit.
 std::int64_t most_of_user(const NodeCapacity& node);
 
 struct ResourceSettings : ContainerSize {
   int oom_score_adj = 0;
 };
 
-// A pod has no control group of its own, so its limits are divided among the containers that run together.
+// A pod has no cgroup of its own, so its limits are divided among the containers that run together.
 ResourceSettings resource_settings(const v1::Pod& pod, const v1::Container& container,
                                    const NodeCapacity& node);
 

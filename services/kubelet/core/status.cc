@@ -155,8 +155,8 @@ class StatusBuilder {
         status.started = false;
         return status;
       }
-      // As in Kubernetes, a known end is preferred. But it must not say that the container has ended for
-      // good.
+      // As in Kubernetes, the last known termination is preferred, unless its exit code would mean that the
+      // container never restarts.
       if (before) {
         const auto& known = before->lastState.terminated;
         status.lastState.terminated =
@@ -260,8 +260,8 @@ class StatusBuilder {
     }
     out_.reason = old().reason;
     out_.message = old().message;
-    // A pod is over when all its containers have ended, also sidecars and ephemeral ones: only then may other
-    // pods take its resources.
+    // A pod is finished when all its containers have exited, including sidecars and ephemeral ones: only then
+    // may other pods take its resources.
     if (in_.observed.any_running()) {
       out_.phase = phase_of_containers() == "Pending" ? "Pending" : "Running";
       return;
@@ -301,7 +301,7 @@ class StatusBuilder {
       } else if (last->has_value()) {
         const int code = (*last)->exitCode;
         if (code != 0) ++failed;
-        // A container that will restart counts as running, unless the pod is going away.
+        // A container that will restart counts as running, unless the pod is terminating.
         if (!ending() && goes_on(in_.pod.spec.containers[i], code)) ++running;
       } else {
         ++waiting;

@@ -5,7 +5,7 @@
 namespace coxswain::kubelet {
 namespace {
 
-// The fields of a status that are the kubelet's.
+// The status fields that the kubelet owns.
 constexpr const char* kOwnedFields[] = {"observedGeneration",
                                         "phase",
 

@@ -28,7 +28,7 @@ struct MetricLines {
 
 struct UsageLines {
   explicit UsageLines(const std::string& of)
-      : cpu(of + "_cpu_usage_seconds_total", "counter", "Processor time that was used, in seconds."),
+      : cpu(of + "_cpu_usage_seconds_total", "counter", "Cumulative CPU time, in seconds."),
         memory(of + "_memory_working_set_bytes", "gauge", "Memory in use, without inactive cached files.") {}
   void add(const std::string& labels, const GroupUsage& usage, std::int64_t unix_ms) {
     cpu.add(labels, with_decimal_point(usage.cpu_ns, 9), unix_ms);
@@ -102,7 +102,7 @@ std::string resource_metrics_text(const UsageSample& sample) {
       starts.add(labels, with_decimal_point(container.started_unix_ms, 3), sample.unix_ms);
     }
   }
-  MetricLines failed("resource_scrape_error", "gauge", "1 if the control group of the node cannot be read.");
+  MetricLines failed("resource_scrape_error", "gauge", "1 if the cgroup of the node cannot be read.");
   failed.add("", sample.node ? "0" : "1", sample.unix_ms);
   return containers.text() + starts.text + node.text() + pods.text() + failed.text;
 }

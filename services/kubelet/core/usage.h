@@ -12,9 +12,9 @@
 
 namespace coxswain::kubelet {
 
-// The usage of one control group.
+// The usage of one cgroup.
 struct GroupUsage {
-  std::int64_t cpu_ns = 0;  // the CPU time since the group was created
+  std::int64_t cpu_ns = 0;  // the CPU time since the cgroup was created
   std::int64_t working_set_bytes = 0;
   std::int64_t read_ms = 0;  // monotonic time
 };

@@ -48,7 +48,7 @@ AddElement element(const HostPort& port, const PodPort& pod) {
           key_of(pod.address) + big_endian_16(pod.port) + std::string(2, '\0'), ""};
 }
 
-// The answer must come back through this node, also when both pods are on the same bridge.
+// The reply must come back through this node, even when both pods are on the same bridge.
 void add_host_ports(const ForwardingOptions& options, Transaction& out) {
   const Rule from_pods = address_in(PacketField::kSourceAddress, options.pods);
   const Rule translate =
@@ -102,13 +102,13 @@ void drop_forgeries(const ForwardingOptions& options, Transaction& out) {
        address_in(PacketField::kDestinationAddress, options.cluster, false) + from_elsewhere +
        connection_is_new());
   // A datagram with trailing bytes is invalid for conntrack, but its receiver accepts it. It would pass all
-  // limits and translations, and the answer would count as a connection of the receiver. Invalid segments of
-  // TCP open nothing, and may be the end of a connection that conntrack has forgotten.
+  // limits and translations, and the answer would count as a connection of the receiver. Invalid TCP segments
+  // open no connection, and may be the end of a connection that conntrack has forgotten.
   drop(protocol_is(IPPROTO_UDP) + packet_is_invalid());
   // With an ICMP error about a packet that was never sent, a pod could lower the node's MTU for any address.
   drop(protocol_is(IPPROTO_ICMP) + arrives_at(kBridge) + packet_is_invalid());
   // The kernel refuses packets to loopback addresses only after Docker has translated them, for a port that
-  // is published at 127.0.0.1. In WSL 2, the programs of Windows reach such ports through loopback0.
+  // is published at 127.0.0.1. In WSL 2, Windows programs reach such ports through loopback0.
   drop(address_in(PacketField::kDestinationAddress, Range::parse("127.0.0.0/8")) + arrives_at("lo", false) +
        arrives_at("loopback0", false));
 }
@@ -146,8 +146,8 @@ Transaction slow_down_rules(std::uint8_t protocol) {
   return {add, DeleteElement{add.set, add.key}, add};
 }
 
-// conntrack looks at packets at priority -200. A new connection takes a place in its table when its first
-// packet has passed all rules.
+// conntrack looks at packets at priority -200. A new connection gets a conntrack entry when its first packet
+// has passed all rules.
 Transaction forwarding_rules(const ForwardingOptions& options) {
   const Rule from_pods = address_in(PacketField::kSourceAddress, options.pods);
   const Rule source{LoadField{PacketField::kSourceAddress, 0}}, drop{Verdict{Verdict::kDrop, ""}};
@@ -251,7 +251,7 @@ Result<bool> Forwarding::keep() {
 }
 
 Result<void> Forwarding::slow_down(std::uint8_t protocol) {
-  if (options_.open_connections == 0) return {};  // this kernel has no limits
+  if (options_.open_connections == 0) return {};  // this kernel cannot limit connections
   COX_RETURN_IF_ERROR(table_.commit(slow_down_rules(protocol)));
   return {};
 }
@@ -312,8 +312,8 @@ void load_bridge_filter() {
   if (std::filesystem::exists(settings)) return;
   if (run_program({"modprobe", "br_netfilter"}) != 0) {
     log_error(
-        "pods do not reach Services whose pods are on this node: run `modprobe br_netfilter` on it. Its "
-        "kernel must have this module, as Debian's has");
+        "cannot load br_netfilter, so pods cannot reach Service endpoints on the same node: run "
+        "`modprobe br_netfilter` on this node, with a kernel that has this module, such as Debian's");
     return;
   }
   for (const char* packets : {"arp", "ip6", "ip"})

@@ -15,10 +15,10 @@ namespace coxswain::kubelet {
 
 inline constexpr const char* kBridge = "cox0";
 
-// "10.244.3.0/24" -> "10.244.3.1". Returns nullopt unless `cidr` is an IPv4 range with room for a pod.
+// "10.244.3.0/24" -> "10.244.3.1". Returns nullopt unless `cidr` is an IPv4 range large enough for a pod.
 std::optional<std::string> first_address(const std::string& cidr);
 
-// A port of the node that belongs to a pod, and where it leads.
+// A port of the node that routes to a PodPort.
 struct HostPort {
   netfilter::Address address = 0;  // 0: all addresses of the node
   std::uint8_t protocol = 0;
@@ -38,8 +38,8 @@ struct ForwardingOptions {
   // Limits per pod: new connections per second (with a burst of ten times as many), and open connections. 0:
   // no limit, for kernels that do not support it.
   std::uint32_t new_connections = 0, open_connections = 0;
-  // The host ports of this node's pods. A container runtime may forward their connections by a process of its
-  // own, which takes memory and a port of the node for each client.
+  // The host ports of this node's pods. A container runtime may forward their connections through a helper
+  // process, which takes memory and a port of the node for each client.
   HostPorts host_ports{};
   // The limit on new flows per second from all other machines, for a protocol that slow_down() has limited.
   // One sender may use half of it.

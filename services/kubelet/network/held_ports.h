@@ -1,7 +1,6 @@
 // A host port that is only a packet rule is invisible to kube-proxy and cloud-controller-manager, which would
-// give it to a load balancer of any namespace. They spare the ports at which a program listens. So the
-// kubelet listens at each host port, if the container runtime does not. No client reaches these sockets from
-// outside.
+// give it to a load balancer of any namespace. They skip ports on which a process listens. So the kubelet
+// listens at each host port, if the container runtime does not. No client reaches these sockets from outside.
 #pragma once
 
 #include <map>
@@ -13,8 +12,8 @@ namespace coxswain::kubelet {
 
 class HeldPorts {
  public:
-  // Holds these ports, and releases all others. A port that another program has is tried again at the next
-  // call.
+  // Holds these ports, and releases all others. A port that another process has bound is tried again at the
+  // next call.
   void set(const HostPorts& ports);
 
  private:

@@ -1,4 +1,4 @@
-// Packets that only a raw socket can send, with the real kernel.
+// Tests the rules in the real kernel against packets that only a raw socket can send.
 #include <catch2/catch.hpp>
 
 #include <poll.h>

@@ -34,7 +34,7 @@ int connect_to(const Address& address, Descriptor& socket) {
 
 }  // namespace
 
-// setns() changes the network of a single thread, so each task has a thread of its own.
+// setns() changes the network namespace of a single thread, so each task has a thread of its own.
 Result<void> run_inside(pid_t process, const std::function<Result<void>()>& task) {
   const auto enter_and_run = [&]() -> Result<void> {
     const Descriptor network(

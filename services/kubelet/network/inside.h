@@ -19,8 +19,8 @@ Result<void> run_inside(pid_t process, const std::function<Result<void>()>& task
 // block.
 Result<Descriptor> connect_inside(pid_t process, std::uint16_t port);
 
-// The same for a pod whose processes are not visible, as in a virtual machine. It reaches only servers that
-// listen on the pod's address.
+// Connects to a port of a pod whose processes are not visible, as in a virtual machine. It reaches only
+// servers that listen on the pod's address.
 Result<Descriptor> connect_from_node(const std::string& pod_ip, std::uint16_t port);
 
 }  // namespace coxswain::kubelet

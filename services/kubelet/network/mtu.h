@@ -1,5 +1,5 @@
-// The size of the largest packet that pods send. Larger packets than the node's network carries, as in a VPN,
-// get lost if a firewall drops the ICMP errors about them.
+// The MTU of pods. Packets that exceed the MTU of the node's network, as in a VPN, get lost if a firewall
+// drops the ICMP errors about them.
 #pragma once
 
 #include <string>

@@ -44,7 +44,7 @@ std::size_t beyond(const Senders& senders, std::size_t share) {
 
 Senders take_from_largest(const Senders& senders, std::size_t count) {
   if (count == 0) return {};
-  std::size_t share = 0;  // the smallest share that removes at most `count` flows
+  std::size_t share = 0;  // the lowest per-sender flow limit that deletes at most `count` flows
   for (std::size_t enough = beyond(senders, 0); share < enough;) {
     const std::size_t middle = (share + enough) / 2;
     if (beyond(senders, middle) > count)
@@ -97,11 +97,11 @@ FlowCounts flows_to_forget(const FlowCounts& outside, std::size_t used, std::siz
   FlowCounts out;
   if (!is_crowded(used, most)) return out;
   const std::size_t all = total(outside);
-  // Other machines keep a quarter of the table, so that no pod can end their connections by filling it.
+  // Other machines keep a quarter of the table, so that no pod can break their connections by filling it.
   std::size_t wanted = std::min(used - most / 8 * 5, all - std::min(all, most / 4));
   for (std::size_t kind = 0; kind < FlowCounts::kKinds; ++kind) {
-    // Each kind keeps some flows, so that a flood of connections spares the handshakes and datagrams of
-    // others.
+    // Some flows of each kind are kept, so that a connection flood does not displace the handshakes and
+    // datagram flows of other clients.
     const std::size_t flows = beyond(outside.of[kind], 0);
     const std::size_t count = std::min(wanted, flows - std::min(flows, most / 32));
     out.of[kind] = take_from_largest(outside.of[kind], count);

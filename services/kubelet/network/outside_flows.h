@@ -1,8 +1,8 @@
-// Keeps room in the conntrack table for the node's own programs and its pods, whatever other machines send.
+// Keeps conntrack entries free for the node's own processes and its pods, whatever other machines send.
 //
-// A fixed limit would not do: a few forged packets a second would use it up, and keep all true clients out.
-// So other machines may use the table while it has room, and lose entries when it is nearly full.
-// So does a pod that has got around its limit of connections (forwarding.h).
+// A fixed limit would not work: a few forged packets a second would use it up, and keep all legitimate
+// clients out. So other machines may use the table while it has free entries, and lose entries when it is
+// nearly full. A pod also loses entries if it has bypassed its connection limit (forwarding.h).
 #pragma once
 
 #include <array>
@@ -26,18 +26,18 @@ struct FlowCounts {
   std::array<std::unordered_map<std::uint64_t, std::size_t>, kKinds> of;
 };
 
-// Pure. Which of the flows from outside to forget, when the table has `used` of `most` entries. Within a
-// kind, the senders with the most flows lose first.
+// Pure. Chooses the external flows to delete when the table has `used` of `most` entries. Within a kind,
+// flows are deleted first from the senders that have the most.
 FlowCounts flows_to_forget(const FlowCounts& outside, std::size_t used, std::size_t most);
 
-// Pure. Which flows of pods to forget in a nearly full table. The packet rules count a connection only when
-// the kernel creates its entry. But a pod can reopen a closed entry, or keep it from expiring.
+// Pure. Chooses the pod flows to delete from a nearly full table. The packet rules count a connection only
+// when the kernel creates its entry. But a pod can reopen a closed entry, or keep it from expiring.
 FlowCounts pod_flows_to_forget(const FlowCounts& of_pods, std::size_t most);
 
 struct MadeRoom {
   std::size_t forgotten = 0;
-  std::set<netfilter::Address> greedy_pods;  // they had more open flows than the packet rules allow
-  // The protocols of the forgotten flows that the kernel itself would not have replaced in a full table.
+  std::set<netfilter::Address> greedy_pods;  // pods with more open flows than the packet rules allow
+  // The protocols of the deleted flows that the kernel itself would not have replaced in a full table.
   std::set<std::uint8_t> crowded;
 };
 // Costs next to nothing while a quarter of the table is free. `pods`: the addresses of this node's pods.
@@ -57,9 +57,9 @@ class Rest {
   std::size_t fewest_ = 0;  // the lowest number of entries since the last scan
 };
 
-// Calls make_room() twice a second, except during a Rest, until the thread is destroyed, and `slow_down` for
-// each crowded protocol. It has a thread of its own, because a full table blocks the threads that talk to the
-// api-server.
+// Starts a thread that calls make_room() twice a second, except during a Rest, and calls `slow_down` for each
+// crowded protocol. The thread runs until it is destroyed. A separate thread is needed, because a full table
+// blocks the threads that talk to the api-server.
 std::jthread keep_room(const netfilter::Range& pods, std::function<std::size_t()> most,
                        std::function<void(std::uint8_t protocol)> slow_down);
 

@@ -19,7 +19,7 @@ namespace {
 TEST_CASE("a nearly full table loses the least important flows first, starting with the largest senders") {
   struct Row {
     const char* what;
-    std::size_t used;  // the table has room for 3,200 entries
+    std::size_t used;  // the table holds at most 3,200 entries
     FlowCounts outside, forgotten;
   };
   const auto counts = [](auto... kinds) { return FlowCounts{{kinds...}}; };
@@ -58,7 +58,7 @@ TEST_CASE("a nearly full table with nothing to delete is scanned rarely, unless 
   struct Row {
     const char* what;
     std::size_t forgotten;
-    // The entries in use (of 3,200) after the scan and in each later turn; the last value repeats.
+    // The entries in use (of 3,200) after the scan and in each later check; the last value repeats.
     std::vector<std::size_t> used;
     int skipped;
   };

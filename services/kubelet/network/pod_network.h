@@ -29,8 +29,8 @@ struct BridgeSpec {
   int mtu = kEthernetMtu;
 };
 
-// Makes the bridge, connects sandboxes to it and gives them their addresses. A container runtime does this in
-// its own way.
+// Creates the bridge, connects sandboxes to it and gives them their addresses. A container runtime does this
+// in its own way.
 class Bridge {
  public:
   virtual ~Bridge() = default;
@@ -61,10 +61,10 @@ HostPorts host_ports_of(const ObservedContainer& sandbox);
 
 class PodNetwork {
  public:
-  // Protects the pods that are already running at once, if the kernel supports it.
+  // Immediately protects the pods that are already running, if the kernel supports it.
   PodNetwork(Bridge& bridge, PodNetworkOptions options);
 
-  // Makes the network for the node's podCIDR. Repeat it until it succeeds.
+  // Creates the network for the node's podCIDR. Repeat it until it succeeds.
   Result<void> set_up(const std::string& pod_cidr);
   // Restores the bridge, routes and packet rules that another program removed. Call it every few seconds,
   // from the thread that calls set_up().

@@ -241,7 +241,8 @@ Result<void> PodPorts::keep() {
   return {};
 }
 
-// The conntrack entries of a deleted pod could stay for days, and count for the next pod with its address.
+// The conntrack entries of a deleted pod could stay for days, and count against the next pod with its
+// address.
 void PodPorts::forget(const std::vector<Address>& gone) {
   std::set<Address> free(gone.begin(), gone.end());
   for (const auto& [port, pod] : pods_) free.erase(pod.address);

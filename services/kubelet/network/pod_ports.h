@@ -1,10 +1,10 @@
-// The ports of the pods' bridge. A pod may send with its own addresses only, also in ARP. So the node and
+// The ports of the pods' bridge. A pod may send with its own addresses only, even in ARP. So the node and
 // other pods never see a forged one, and the tables of the bridge and of conntrack cannot be filled with
 // them.
 //
 // The rules are in the nftables table `bridge coxswain-kubelet`, which sees frames before the bridge learns
-// from them. It stays while the kubelet restarts. Ports that belong to no pod are free, so containers that a
-// user has connected to the network work as with any Docker network.
+// from them. The table stays while the kubelet restarts. Ports that belong to no pod are unrestricted, so
+// containers that a user has connected to the network work as with any Docker network.
 #pragma once
 
 #include <sys/types.h>
@@ -25,7 +25,7 @@ namespace coxswain::kubelet {
 // Keyed by interface index.
 using PodAddresses = std::map<std::uint32_t, netfilter::Neighbour>;
 
-// Pure: the whole table, and one row of it.
+// Pure. These functions build the whole table, and the entry for one pod.
 netfilter::Transaction pod_port_rules(const PodAddresses& pods);
 netfilter::Transaction add_pod_port(std::uint32_t interface, const netfilter::Neighbour& pod);
 netfilter::Transaction remove_pod_port(std::uint32_t interface, const netfilter::Neighbour& pod);

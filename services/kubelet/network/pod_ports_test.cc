@@ -32,8 +32,8 @@ TEST_CASE("a pod sends with its own addresses only") {
   PodPorts& ports = **opened;
   const Pod victim("veth1", "02:42:0a:f4:00:05", "10.244.0.5"),
       thief("veth2", "02:42:0a:f4:00:06", "10.244.0.6");
-  // The frames below are learned from a port that belongs to no pod. The kernel enables a new port of a
-  // bridge a moment after its link is up, and drops frames until then.
+  // The bridge learns the source addresses of these frames while their port belongs to no pod. The kernel
+  // enables a new port of a bridge a moment after its link is up, and drops frames until then.
   const auto learns_both = [&] {
     thief.send(kNodeMac + "0200000000aa" + "88b5");
     thief.send(std::string("0180c200000e") + "0200000000bb" + "88cc");

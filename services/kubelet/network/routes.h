@@ -20,7 +20,7 @@ struct Route {
   }
 };
 
-// Returns the routes that a kubelet has made. `table` is the text of /proc/net/route.
+// Returns the routes that a kubelet has created. `table` is the text of /proc/net/route.
 std::set<Route> own_routes(const std::string& table);
 
 class Routes {

@@ -22,8 +22,9 @@ constexpr Limit kLimits[] = {
     {"fs/aio-max-nr", 1'000'000'000},            // all databases on the machine share this limit
     {"fs/pipe-user-pages-soft", 1'000'000'000},  // above this limit, new pipes are small
     {"fs/file-max", 1'000'000'000},
-    // Connections that a program has closed while the other side has not read everything. Above this number,
-    // the kernel resets such connections of all programs, and their clients lose the end of an answer.
+    // Orphaned connections, which a process has closed before the peer has read everything. Above this
+    // number, the kernel resets such connections of all programs, and their clients lose the end of an
+    // answer.
     {"net/ipv4/tcp_max_orphans", 1'000'000'000, true},
     // The node and all pods share one neighbour table, which usually has 1,024 entries.
     {"net/ipv4/neigh/default/gc_thresh3", 65'536, true},

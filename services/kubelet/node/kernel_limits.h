@@ -7,9 +7,9 @@
 
 namespace coxswain::kubelet {
 
-// Raises these limits so far that a pod runs out of memory first. That memory counts for the control group of
-// the pod. Limits that are higher stay. `proc_sys` is /proc/sys. Returns the names of the limits that could
-// not be raised, with commas.
+// Raises these limits so far that a pod runs out of memory first. That memory is charged to the pod's cgroup.
+// Higher limits are left unchanged. `proc_sys` is /proc/sys. Returns the names of the limits that could not
+// be raised, separated by commas.
 std::string raise_kernel_limits(const std::string& proc_sys = "/proc/sys");
 
 // Raises the limits of this node, and logs those that could not be raised.

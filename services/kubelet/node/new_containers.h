@@ -1,5 +1,5 @@
-// Sets additional limits on sandboxes and containers that have just started: their control groups do not
-// limit everything that the pods of a node share.
+// Sets additional limits on sandboxes and containers that have just started: their cgroups do not limit
+// everything that the pods of a node share.
 #pragma once
 
 #include <stop_token>

@@ -84,7 +84,7 @@ v1::NodeStatus NodeAgent::make_status(const NodeAgentOptions& options, const Mac
   out.nodeInfo.kubeletVersion = kKubernetesVersion;
   out.nodeInfo.operatingSystem = "linux";
   out.nodeInfo.architecture = machine.architecture;
-  // Users choose the names, and a Node that is too large could not report its conditions any more.
+  // Users choose the image names, and a Node that is too large could not report its conditions any more.
   constexpr std::ptrdiff_t kNamesReported = 5;
   for (const auto& image : images) {
     const auto end = image.names.begin() + std::min(std::ssize(image.names), kNamesReported);

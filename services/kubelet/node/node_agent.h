@@ -43,7 +43,7 @@ class NodeAgent {
   // conditions, even if an eviction ends it before the next report. Thread-safe.
   std::vector<Shortage> shortages();
 
-  // Pure: the Node to register. `pod_cidr`: the range of the pods that run here; empty: not known yet.
+  // Pure: the Node to register. `pod_cidr`: the address range of this node's pods; empty: not known yet.
   static v1::Node make_node(const NodeAgentOptions& options, const std::string& pod_cidr);
   // Pure: the status to report.
   static v1::NodeStatus make_status(const NodeAgentOptions& options, const Machine& machine,

@@ -1,4 +1,4 @@
-// Where the pods of other nodes are, as the API says.
+// Derives the routes to the pods of other nodes from the Node objects.
 #pragma once
 
 #include <memory>

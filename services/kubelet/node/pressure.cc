@@ -13,7 +13,7 @@ constexpr std::int64_t kTransitionMs = 300'000;  // upstream's --eviction-pressu
 Result<Threshold> parse_threshold(const std::string& text) {
   const auto wrong = [&] {
     return make_error(ErrorCode::kInvalidArgument,
-                      "\"" + text + "\" is neither an amount like 1Gi nor a share like 10%");
+                      "\"" + text + "\" is neither an amount like 1Gi nor a percentage like 10%");
   };
   if (text.empty() || text.back() != '%') {
     const auto milli = quantity_milli(text);

@@ -12,7 +12,7 @@
 
 namespace coxswain::kubelet {
 
-// An absolute amount, or a share of the capacity. If both are 0, there is no limit.
+// An absolute amount, or a fraction of the capacity. If both are 0, there is no limit.
 struct Threshold {
   std::int64_t amount = 0;
   double share = 0;

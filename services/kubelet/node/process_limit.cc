@@ -9,8 +9,7 @@
 namespace coxswain::kubelet {
 namespace {
 
-// For a sandbox without a visible process. The folder depends on the version of control groups, and on
-// systemd.
+// For a sandbox without a visible process. The folder depends on the cgroup version, and on systemd.
 std::string find_pods_group() {
   for (const char* root : {"/sys/fs/cgroup/pids/", "/sys/fs/cgroup/"}) {
     for (const char* suffix : {".slice", ""}) {
@@ -25,7 +24,7 @@ std::string find_pods_group() {
 
 std::string pods_group(const std::string& groups) {
   const GroupFolder found = find_control_group(groups, "pids");
-  // In cgroup v1, an exiting process is shown in the root.
+  // In cgroup v1, an exiting process is shown in the root cgroup.
   const std::vector<std::string> path = split(found.path, '/');
   return path.size() >= 2 && is_pods_group(path[1]) ? found.root + "/" + path[1] : "";
 }

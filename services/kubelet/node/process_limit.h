@@ -1,6 +1,6 @@
-// Control groups of pods. The containers of all pods are in one group (`coxswain`, or `coxswain.slice` where
-// systemd manages them), which limits their processes and threads. The rest belongs to the node, so people
-// and daemons can always start something.
+// The cgroups of pods. The containers of all pods are in one cgroup (`coxswain`, or `coxswain.slice` where
+// systemd manages them), which limits their processes and threads. The remaining PIDs are reserved for the
+// node, so users and daemons can always start a process.
 #pragma once
 
 #include <sys/types.h>
@@ -12,15 +12,15 @@
 
 namespace coxswain::kubelet {
 
-// Pure. Returns the control group of all pods, given the text of a container's /proc/PID/cgroup. Returns ""
-// if the container is outside of that group, like containers of earlier releases.
+// Pure. Returns the cgroup of all pods, given the text of a container's /proc/PID/cgroup. Returns "" if the
+// container is outside of that cgroup, like containers of earlier releases.
 std::string pods_group(const std::string& groups);
 
 // Sets the limit if it is not set. `process` may belong to any container of any pod.
 Result<void> limit_processes(pid_t process, std::int64_t most);
 
-// Pure. Returns the cgroup v2 file that makes the OOM killer end all processes of a container together, or ""
-// if there is none. `groups` is the same as for pods_group().
+// Pure. Returns the cgroup v2 file that makes the OOM killer kill all processes of a container together, or
+// "" if there is none. `groups` is the same as for pods_group().
 std::string end_together_file(const std::string& groups);
 
 // Makes the OOM killer kill all processes of a container together. Otherwise it kills only one, the container

@@ -96,7 +96,7 @@ class ReferencedObjects {
     Pointer object;
     for (int i = 0; i < kFirstTries && !is_refused(*item); ++i) {
       if (i > 0) sleep_for_ms(kFirstRetryMs, {});
-      // An object without a copy gets a second chance, because a container would start without it.
+      // The read of an uncached object is retried, because a container would start without it.
       if (read(item, object, i > 0 || is_known(*item)) || is_known(*item)) break;
     }
     const std::lock_guard lock(mutex_);
@@ -137,7 +137,7 @@ class ReferencedObjects {
 
  private:
   static constexpr std::int64_t kTurnMs = 1'000;
-  static constexpr std::int64_t kRestFactor = 9;     // the pause is this many times as long as the last turn
+  static constexpr std::int64_t kRestFactor = 9;  // the pause is this many times as long as the last refresh
   static constexpr std::int64_t kSilenceMs = 5'000;  // how long copies are used after a connection error
   static constexpr int kFirstTries = 4;
   static constexpr std::int64_t kFirstRetryMs = 500;
@@ -210,7 +210,7 @@ class ReferencedObjects {
     return true;
   }
 
-  // Needs mutex_. The largest copies make room for others: they are read again when they are needed.
+  // Needs mutex_. The largest copies are evicted from a full cache: they are read again when they are needed.
   void keep(const ItemPtr& item, const Pointer& object, std::size_t bytes) {
     drop(item);
     if (item->users.empty()) return;  // its last pod has gone meanwhile

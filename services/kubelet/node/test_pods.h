@@ -30,7 +30,7 @@ inline std::string bytes_of(const std::string& hex) {
   return out;
 }
 
-// A socket in the network of that process.
+// A socket in the network namespace of that process.
 inline int socket_in(pid_t process, int family, int type, int protocol = 0) {
   int out = -1;
   std::thread([&] {

@@ -63,7 +63,7 @@ Result<std::string> target_of(const v1::Pod& pod, const ObservedPod& observed, c
 // name thousands of objects. A change of such an object causes a retry at once.
 std::int64_t pause_ms(std::int64_t took_ms) { return std::max(kRetryMs, rest_ms(took_ms, kMostRetryMs)); }
 
-// A pod can make each start of its sandbox fail, and its limits do not count for that work of the runtime.
+// A pod can make each start of its sandbox fail, and its limits do not apply to that work of the runtime.
 std::int64_t sandbox_pause_ms(int failures) {
   constexpr int kWithoutBackoff = 3, kMostDoublings = 5;
   return std::min(kRetryMs << std::clamp(failures - kWithoutBackoff, 0, kMostDoublings), kMostRetryMs);
@@ -135,13 +135,14 @@ bool PodActions::execute(PodEntry& entry, const Action& action) {
     case ActionKind::kRemoveContainer:
       return remove_container(entry, action);
     case ActionKind::kRemoveEmptyDirs: {
-      // The pod has finished and its room on the node is already released, so its hooks and pulls must stop.
+      // The pod has finished and its resources on the node are already released, so its hooks and pulls must
+      // stop.
       hooks_.end(entry.pod->metadata.uid);
       end_pulls(entry);
       pod_api_.unwatch_references(entry.pod->metadata.uid);
       auto gone = volumes_.remove_volumes(*entry.pod);
       if (!gone.ok()) log_warning(gone.error().message);
-      entry.memory.empty_dirs_removed = true;  // any remains are removed with the pod
+      entry.memory.empty_dirs_removed = true;  // any leftover files are removed with the pod
       return true;
     }
     case ActionKind::kTearDownVolumes: {
@@ -165,7 +166,7 @@ void PodActions::look_at_tokens_later(PodEntry& entry, std::int64_t now) {
 }
 
 // A small change of a label or a ConfigMap can make the kubelet read and compare all files of a pod. So this
-// work is limited to a small part of one processor. Meanwhile the pod keeps its old files.
+// work is limited to a small part of one CPU. Meanwhile the pod keeps its old files.
 bool PodActions::prepare_volumes(PodEntry& entry) {
   constexpr int kQuickRetries = 4;  // a pod is often created a moment before its ConfigMaps
   const std::int64_t began = system_clock().now_ms();

@@ -42,12 +42,12 @@ class PodActions {
   explicit PodActions(const Parts& parts);
   ~PodActions();
 
-  bool execute(PodEntry& entry, const Action& action);  // false: look again later
+  bool execute(PodEntry& entry, const Action& action);  // false: sync the pod again later
   // Reads the state of a container or sandbox into `entry`. Also succeeds if it no longer exists.
   Result<void> look_at(PodEntry& entry, const std::string& id);
   void end_pulls(PodEntry& entry);  // cancels image pulls that are no longer needed
   void set_network_ready(bool ready, const std::string& why_not);
-  void forget(const std::string& pod_uid);  // the pod is gone: ends its hooks and pulls
+  void forget(const std::string& pod_uid);  // the pod is gone: cancels its hooks and pulls
   bool busy(const std::string& pod_uid);    // whether a hook or pull of the pod is still running
   void stop();
 

@@ -1,4 +1,4 @@
-// Containers that are added to a pod that runs.
+// Tests ephemeral containers, which are added to a running pod.
 #include "services/kubelet/pods/test_node.h"
 
 using namespace coxswain;

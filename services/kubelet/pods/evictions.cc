@@ -11,8 +11,9 @@ namespace coxswain::kubelet {
 namespace {
 
 constexpr std::int64_t kRestFactor = 20;  // the pause is this many times as long as the last measurement
-constexpr std::int64_t kCountPatienceMs = 30'000;  // how long a decision waits for the counts of all pods
-// How long a decision waits for the last evicted pod to end. Ending a start that hangs takes up to 30 s.
+constexpr std::int64_t kCountPatienceMs = 30'000;  // how long a decision waits until all pods are measured
+// How long a decision waits for the last evicted pod to terminate. Aborting a hung container start takes up
+// to 30 s.
 constexpr std::int64_t kVictimPatienceMs = 60'000;
 // A node can have thousands of finished pods, so they share one lane.
 constexpr const char* kLaneOfFinished = "finished pods";
@@ -79,7 +80,8 @@ Evictions::Subjects Evictions::subjects() const {
 }
 
 // A shortage ends the pause between measurements for all pods, because the pod that causes it may have been
-// small when it was last measured. A pod that is over does not grow, and is measured once for each shortage.
+// small when it was last measured. A finished or evicted pod does not grow, and is measured once for each
+// shortage.
 void Evictions::begin_measurements(const Subjects& pods) {
   const std::int64_t now = now_ms();
   const std::lock_guard lock(mutex_);

@@ -1,6 +1,7 @@
-// Measures pods now and then, and evicts those that core/eviction.h chooses. A pod without limits is measured
-// only while the node is short of something. The files of each pod are counted in a lane of its own, and a
-// pod with so many files that this takes long is measured less often: it costs a small part of one processor.
+// Measures pods periodically, and evicts those that core/eviction.h chooses. A pod without limits is measured
+// only while the node is under resource pressure. The files of each pod are counted in a separate task queue
+// (lanes.h). A pod whose files take long to count is measured less often, so that its measurements use only a
+// small part of one CPU.
 #pragma once
 
 #include <cstdint>
@@ -23,7 +24,7 @@
 
 namespace coxswain::kubelet {
 
-// Only one thread calls look(). The rest is thread-safe.
+// Only one thread calls look(). The other methods are thread-safe.
 class Evictions {
  public:
   using Evict = std::function<void(const Eviction&)>;
@@ -31,7 +32,7 @@ class Evictions {
             Evict evict)
       : entries_(entries), volumes_(volumes), options_(options), evict_(std::move(evict)) {}
 
-  // Begins the measurements that are due, and takes one step against a shortage. It waits for neither.
+  // Begins the measurements that are due, and the next eviction if there is a shortage. It waits for neither.
   // Returns the pause before the next call.
   std::int64_t look();
   void end(const std::string& pod_uid) { lanes_.end(pod_uid); }

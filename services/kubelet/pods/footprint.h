@@ -1,5 +1,5 @@
 // Measures the disk and memory usage of a pod. Measuring never asks the container runtime, which may be slow
-// when the node is short of something.
+// when the node is under resource pressure.
 #pragma once
 
 #include <sys/types.h>
@@ -61,17 +61,17 @@ struct DeletedFiles {
 };
 
 // The memory that the container of a process uses, without cached files that it has not used lately.
-// `groups` is the text of /proc/PID/cgroup, and `mount` is the folder where control groups are mounted.
+// `groups` is the text of /proc/PID/cgroup, and `mount` is the folder where cgroups are mounted.
 // Returns 0 if the process does not run in a container of a pod.
 std::int64_t working_set_bytes(const std::string& groups, const std::string& mount = kGroupsMount);
-// The working set of the control group in `folder` (v1 or v2). nullopt: the group has no memory accounting.
+// The working set of the cgroup in `folder` (v1 or v2). nullopt: the cgroup has no memory accounting.
 std::optional<std::int64_t> working_set_in(const std::string& folder);
 
 // Returns the text of /proc/PID/cgroup for the container's first process, or "" if that process has ended.
 std::string groups_of(const Footprint::Container& container);
 
 // In cgroup v1, a process whose first thread has ended is shown in the root of each hierarchy, although its
-// other threads go on. This replaces such roots in `groups` with the group of the container `id`.
+// other threads go on. This replaces such roots in `groups` with the cgroup of the container `id`.
 std::string with_hidden_group(const std::string& groups, const std::string& id, const std::string& mount);
 
 }  // namespace coxswain::kubelet

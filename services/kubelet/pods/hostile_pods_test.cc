@@ -17,7 +17,7 @@ using namespace coxswain::kubelet;
 
 namespace {
 
-// Blocks the pod's worker in every container start after the first `good` starts. Declare it after the node,
+// Blocks the pod's worker in every container start after the first `good` ones. Declare it after the node,
 // whose destructor waits for the workers.
 struct HangingStarts {
   explicit HangingStarts(Node& node, int good = 0) {

@@ -12,8 +12,8 @@
 namespace coxswain::kubelet {
 namespace {
 
-constexpr std::int64_t kClearMs = 3000;      // how long a start waits for deleted pods to end
-constexpr std::int64_t kEvictedMs = 5000;    // how long a worker has to end an evicted pod gracefully
+constexpr std::int64_t kClearMs = 3000;  // how long a starting kubelet waits for orphaned pods to be removed
+constexpr std::int64_t kEvictedMs = 5000;    // how long a worker has to stop an evicted pod gracefully
 constexpr std::int64_t kOverdueMs = 10'000;  // how long a worker has after the grace period of a deletion
 constexpr std::int64_t kEarlierStartMs = 120'000;
 
@@ -46,9 +46,9 @@ void Leftovers::report_others() const {
               {{"first", volumes_.pod_dir(others.front())}, {"count", std::to_string(others.size())}});
 }
 
-// A pod that is gone from the API counts for no quota and takes no room. An evicted pod keeps using the
-// resource that the node is short of. Quotas also ignore a deleted pod after its grace period, although a
-// finalizer can keep it in the API.
+// A pod that is gone from the API counts toward no quota and reserves no node resources. An evicted pod keeps
+// using the resource that the node is short of. Quotas also ignore a deleted pod after its grace period,
+// although a finalizer can keep it in the API.
 bool Leftovers::must_not_run(const std::string& uid) const {
   const PodEntries::EntryPtr entry = entries_.find(uid);
   if (!entry) return false;
@@ -60,15 +60,15 @@ bool Leftovers::must_not_run(const std::string& uid) const {
 }
 
 // The worker of a deleted or evicted pod may be blocked for minutes, so the containers are killed here and
-// removed later. This includes containers that are not running yet: the kill aborts a start that blocks the
-// worker.
+// removed later. This includes containers that are not running yet: the kill aborts a container start that
+// blocks the worker.
 void Leftovers::end_held_pods(const std::vector<ObservedContainer>& all) {
   std::map<std::string, std::vector<ObservedContainer>> running;  // by pod
   for (const auto& c : all) {
     if (c.state != RunState::kExited && must_not_run(c.pod_uid)) running[c.pod_uid].push_back(c);
   }
   for (auto& [uid, containers] : running) {
-    // The kill of a container whose start hangs takes long, and the others must not wait for it.
+    // Killing a container that hangs while starting is slow, and the other kills must not wait for it.
     // The sandbox comes last, because the status shows its address until the worker is free again.
     std::ranges::sort(containers, {}, [](const ObservedContainer& c) {
       return std::pair(c.sandbox, c.state != RunState::kRunning);
@@ -77,8 +77,8 @@ void Leftovers::end_held_pods(const std::vector<ObservedContainer>& all) {
   }
 }
 
-// The time limit of Runtime::start() is lost when the calling kubelet exits. Docker continues the start, and
-// answers no request about the container meanwhile.
+// The time limit of Runtime::start() is lost when the calling kubelet exits. Docker keeps starting the
+// container, and answers no request about it meanwhile.
 void Leftovers::end_earlier_starts(const std::vector<ObservedContainer>& all, bool first) {
   std::map<std::string, std::vector<ObservedContainer>> late;  // by pod
   {

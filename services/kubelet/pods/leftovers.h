@@ -24,8 +24,8 @@ class Leftovers {
             const PodManagerOptions& options)
       : runtime_(runtime), volumes_(volumes), entries_(entries), health_(health), options_(options) {}
 
-  // `all`: the runtime's list. The removals go on in threads of their own. The first call after a start waits
-  // for them for a few seconds, and reports folders that may be a user's.
+  // `all`: the runtime's list. The removals run in background threads. The first call after the kubelet
+  // starts waits a few seconds for them, and reports folders that may belong to a user.
   void clear(const std::vector<ObservedContainer>& all, bool first);
   void stop() { clearing_.stop(); }
 

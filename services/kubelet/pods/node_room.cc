@@ -75,9 +75,9 @@ bool NodeRoom::admit(PodEntry& entry) {
   return true;
 }
 
-// A deleted pod counts for no quota, but uses memory and threads until the runtime removes it, which the pod
-// can delay. So new pods of its namespace may have to wait. Its resources do not stay reserved: the scheduler
-// has already reassigned them, and pods of other namespaces would be rejected.
+// A deleted pod counts toward no quota, but uses memory and threads until the runtime removes it, which the
+// pod can delay. So new pods of its namespace may have to wait. Its resources do not stay reserved: the
+// scheduler has already reassigned them, and pods of other namespaces would be rejected.
 bool NodeRoom::waits_for_gone_pods(const v1::Pod& pod) {
   if (entries_.gone_pods(pod.metadata.namespace_) < kMostGonePods) return false;
   {

@@ -14,8 +14,8 @@
 
 namespace coxswain::kubelet {
 
-// Thread-safe. A pod takes room for as long as the API, and so the scheduler, counts it: until its status
-// says that it has finished, or until it is deleted.
+// Thread-safe. A pod reserves resources for as long as the API, and so the scheduler, counts it: until its
+// status says that it has finished, or until it is deleted.
 class NodeRoom {
  public:
   NodeRoom(PodApi& pod_api, PodEntries& entries, const PodManagerOptions& options)
@@ -23,7 +23,7 @@ class NodeRoom {
 
   // Call it once, before the workers start. `running`: the uids of pods that have containers.
   Result<void> admit_known(const std::set<std::string>& running);
-  // Admits or rejects a pod in its first turn. Returns false if the caller must try again later.
+  // Admits or rejects a pod in its first sync. Returns false if the caller must try again later.
   bool admit(PodEntry& entry);
   // Allocates the resources that a pod now requests, or records in PodMemory why the resize must wait.
   void resize(PodEntry& entry);
@@ -47,7 +47,7 @@ class NodeRoom {
   const PodManagerOptions& options_;
   std::mutex mutex_;
   std::map<std::string, PodRoom> room_;  // by pod uid; guarded by mutex_
-  std::set<std::string> deferred_;       // uids of pods whose resize waits for room; guarded by mutex_
+  std::set<std::string> deferred_;       // uids of pods whose resize waits for capacity; guarded by mutex_
   // The uids of pods that wait for the removal of deleted pods; guarded by mutex_.
   std::set<std::string> waiting_;
   std::optional<api::Resources> allocatable_;  // guarded by mutex_

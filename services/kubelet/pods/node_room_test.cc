@@ -1,4 +1,4 @@
-// Several pods on a node that has no room for all of them.
+// Tests several pods on a node that lacks the capacity for all of them.
 #include <catch2/catch.hpp>
 
 #include <unistd.h>

@@ -34,9 +34,9 @@ struct PodManagerOptions {
   // Returns the resources that are below their eviction thresholds now. Memory comes before disks.
   std::function<std::vector<Shortage>()> shortages;
   std::size_t most_remains_bytes = kMostRemainsBytes;
-  // Called with each sandbox that runs, before programs of its pod start. If it fails, they do not start.
+  // Called with each running sandbox, before the pod's containers start. If it fails, they do not start.
   std::function<Result<void>(const ObservedContainer& sandbox)> prepare;
-  // Called with each sandbox and container that runs, at least once soon after its start.
+  // Called with each running sandbox and container, at least once soon after it starts.
   std::function<void(const ObservedContainer&)> limit;
   const Clock* clock = &system_clock();  // the clock for back-offs, deadlines and grace periods
 };

@@ -1,6 +1,7 @@
 // The pods of this node, and the kubelet's state for each. One worker at a time owns a pod and changes its
-// entry. Other threads post their changes to the pod's inbox, which the worker reads at the start of its next
-// turn. A pod can block its worker for minutes, so the inbox keeps only the latest change of each topic.
+// entry. Other threads post their changes to the pod's inbox, which the worker reads at the start of the
+// pod's next sync. A pod can block its worker for minutes, so the inbox keeps only the latest change of each
+// topic.
 #pragma once
 
 #include <cstddef>
@@ -36,13 +37,13 @@ struct PodEntry {
   void start_failed(const std::string& container, const std::string& reason, const std::string& message,
                     std::int64_t retry_at_ms);
 
-  // Takes a version of the pod from the API. The pod keeps the size of `allocated` until the node has room
-  // for the size of `wanted`.
+  // Takes a version of the pod from the API. The pod keeps the size of `allocated` until the node has
+  // capacity for the size of `wanted`.
   void set_pod(std::shared_ptr<const v1::Pod> wanted, const v1::Pod& allocated);
 
   std::mutex inbox_mutex;
   Inbox inbox;                  // guarded by inbox_mutex
-  std::set<std::string> dirty;  // container ids to look at; guarded by inbox_mutex
+  std::set<std::string> dirty;  // container ids to inspect; guarded by inbox_mutex
   // By container name; nullopt: before the first status. Guarded by inbox_mutex.
   std::optional<std::map<std::string, LoggedRuns>> logged;
   std::shared_ptr<const Footprint> footprint;  // null: before the first status; guarded by inbox_mutex
@@ -71,7 +72,7 @@ struct PodEntry {
   int sandbox_failures = 0;                // consecutive failures in the runtime
   int volume_failures = 0;                 // consecutive failures
   bool volumes_are_old = false;            // a refresh is due at volumes_rest_until_ms
-  std::int64_t tokens_until_ms = 0;  // when to look at the tokens in the volumes again; 0: there are none
+  std::int64_t tokens_until_ms = 0;        // when to check the tokens in the volumes again; 0: there are none
 };
 
 // Thread-safe.
@@ -96,7 +97,7 @@ class PodEntries {
   void post(const std::string& uid, const std::string& topic, PodEntry::Change change);
   void mark_dirty(const std::string& uid, const std::string& container_id);
 
-  // The uids of pods that need a turn. Their namespaces alternate.
+  // The uids of pods that need a sync. Namespaces are served round-robin.
   WorkQueue& queue() { return queue_; }
 
  private:

@@ -22,7 +22,7 @@
 namespace coxswain::kubelet {
 namespace {
 
-constexpr int kMaxTurns = 64;  // plan-and-act rounds per turn; needing more is a bug
+constexpr int kMaxTurns = 64;  // plan-and-act rounds per pod sync; needing more is a bug
 constexpr std::int64_t kWatchRetryMs = 1000;
 constexpr int kProbesAtOnce = 8;  // the limit per pod
 constexpr std::int64_t kExceptionRetryMs = 1000;
@@ -58,9 +58,9 @@ Result<std::string> reported_run(Runtime& runtime, const v1::Pod& pod, const std
   return own ? seen->id : std::string();
 }
 
-// A mirror pod only shows a static pod, which a kubelet runs from a file on its machine. It must never run
-// itself, because a copy of the node's certificate is enough to create it. This kubelet has no static pods,
-// so it deletes every mirror pod, as Kubernetes does with those whose static pod is gone.
+// A mirror pod only represents a static pod, which a kubelet runs from a file on its machine. It must never
+// run itself, because a copy of the node's certificate is enough to create it. This kubelet has no static
+// pods, so it deletes every mirror pod, as Kubernetes does with those whose static pod is gone.
 bool is_mirror(const v1::Pod& pod) { return pod.metadata.annotations.contains(api::kMirrorAnnotation); }
 
 // Copies only the fields that the deletion needs, because the informer keeps the whole pod.
@@ -75,7 +75,7 @@ std::shared_ptr<const v1::Pod> as_deleted(const v1::Pod& whole, std::int64_t uni
 }
 
 // Whether the pod was deleted or evicted after its plan was made. That change is posted too, and causes the
-// next turn. `latest` is the pod in the API, or null.
+// next sync. `latest` is the pod in the API, or null.
 bool is_to_end(PodEntry& entry, const v1::Pod* latest) {
   if (!latest || latest->metadata.deletionTimestamp) return true;
   const std::lock_guard lock(entry.inbox_mutex);
@@ -269,9 +269,9 @@ void PodManager::add_worker() {
   }
 }
 
-// A pod can hold up its worker for minutes: a host path on a server that is gone, a container that the
-// runtime cannot start. This starts new workers, so that the other pods still have the configured number.
-// Workers above that number end when they are idle.
+// A pod can block its worker for minutes, for example with a host path on an unreachable server, or a
+// container that the runtime cannot start. This starts new workers, so that the other pods still have the
+// configured number. Workers above that number exit when they are idle.
 void PodManager::replace_stuck_workers(std::stop_token stop) {
   while (sleep_for_ms(kStuckMs / 4, stop)) {
     std::erase_if(workers_, [](const Worker& w) { return w.since_ms == kWorkerEnded; });
@@ -292,7 +292,7 @@ void PodManager::replace_stuck_workers(std::stop_token stop) {
 void PodManager::work(Worker& worker, std::stop_token stop) {
   while (auto uid = entries_.queue().get(stop)) {
     worker.since_ms = std::max<std::int64_t>(1, system_clock().now_ms());
-    // A pod that makes a library throw would end the kubelet again after each restart.
+    // A pod that makes a library throw would crash the kubelet again after each restart.
     if (!contain("pod", [&] { sync(*uid); })) entries_.queue().add_after(*uid, kExceptionRetryMs);
     worker.since_ms = 0;
     entries_.queue().done(*uid);
@@ -358,7 +358,7 @@ bool PodManager::carry_out(PodEntry& entry, const Plan& plan) {
 
 void PodManager::forget(const std::string& uid) {
   actions_.forget(uid);
-  // The pod counts for its namespace until its hooks and pulls have returned: see
+  // The pod counts toward its namespace's limit on deleted pods until its hooks and pulls have returned: see
   // NodeRoom::waits_for_gone_pods().
   if (actions_.busy(uid)) return entries_.queue().add_after(uid, kBusyMs);
   pod_api_.unwatch_references(uid);
@@ -424,7 +424,7 @@ void PodManager::publish(PodEntry& entry) {
     entry.memory.probes[c.id] = first;
     prober_.add(entry.pod->metadata.uid, c.id, entry.pod, c.name, ip, c.started_ms, was_ready, was_started);
   }
-  // A sidecar that waits for its turn to stop needs no liveness probes either.
+  // A sidecar that is waiting to be stopped needs no liveness probes either.
   for (const auto& c : entry.observed.containers)
     if (entry.memory.ending_since_ms || entry.memory.kills.contains(c.id)) prober_.keep_readiness(c.id);
   v1::PodStatus status =
@@ -467,10 +467,12 @@ void PodManager::eviction_loop(std::stop_token stop) {
   while (sleep_for_ms(pause_ms, stop)) pause_ms = evictions_.look();
 }
 
-// See volumes/sub_path_sources.h. The pod is evicted, so that its next start cannot do the same.
+// See volumes/sub_path_sources.h. A pod with overlong subPaths is evicted, so that it cannot create such
+// mounts again when its container restarts.
 void PodManager::sub_path_loop(std::stop_token stop) {
   constexpr std::int64_t kLeastPauseMs = 100, kMostPauseMs = 1000;
-  constexpr std::int64_t kEarlierMountsMs = 10'000;  // enough to finish the starts of an earlier kubelet
+  // How long the containers that the previous kubelet process was starting get to finish starting.
+  constexpr std::int64_t kEarlierMountsMs = 10'000;
   const Ended why{std::string(kEvicted), std::string("The pod was evicted, because ") + kSubPathsTooLong};
   std::optional<std::int64_t> earlier_until_ms = options_.clock->now_ms() + kEarlierMountsMs;
   std::int64_t rest = 0;

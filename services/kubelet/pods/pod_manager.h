@@ -1,6 +1,6 @@
 // Runs the pods that the API assigns to this node. One thread at a time works on a pod. Everything that
 // happens meanwhile (API changes, runtime events, probes, hooks, pulls) is posted to the pod and read at the
-// start of its next turn.
+// start of its next sync.
 #pragma once
 
 #include <atomic>

@@ -501,7 +501,7 @@ TEST_CASE("a pod starts and is removed even if any one runtime call fails") {
   }
 }
 
-// A failed removal can take all descriptors of a runtime.
+// A failed removal can exhaust the runtime's file descriptors.
 TEST_CASE("a container that the runtime does not remove is tried again after a growing pause") {
   Node node;
   node.run(pod_from(simple()));

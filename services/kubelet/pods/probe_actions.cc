@@ -1,4 +1,4 @@
-// One try of a probe or hook: HTTP, TCP, gRPC or a command in the container.
+// One attempt of a probe or hook: HTTP, TCP, gRPC or a command in the container.
 #include <algorithm>
 #include <iterator>
 
@@ -163,7 +163,7 @@ v1::Probe expanded_probe(v1::Probe probe, const v1::Container& container) {
   for (const v1::EnvVar& variable : container.env) environment.set(variable.name, variable.value);
   std::size_t bytes = 0;
   for (std::string& word : probe.exec->command) {
-    // A command that has become too long stays just long enough for run_probe_action() to refuse it.
+    // An overlong command is truncated, but stays long enough for run_probe_action() to refuse it.
     const Result<std::string> expanded = expand(word, environment);
     word = expanded.ok() ? expanded->substr(0, kMostCommandBytes) : std::string(kMostCommandBytes, ' ');
     if ((bytes += word.size()) >= kMostCommandBytes) break;

@@ -1,4 +1,4 @@
-// A pod that asks for more protection gets it, or does not start.
+// Tests that a pod either gets the security settings that it requests, or does not start.
 #include <fstream>
 
 #include "services/kubelet/pods/test_node.h"

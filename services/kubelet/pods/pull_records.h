@@ -32,7 +32,7 @@ class PullRecords {
 
   PullRecords(std::string folder, const Clock& clock) : folder_(std::move(folder)), clock_(clock) {}
 
-  // Makes the folder, and reads which pulls an earlier kubelet has not finished. Call it first.
+  // Creates the folder, and reads which pulls an earlier kubelet has not finished. Call it first.
   Result<void> open();
 
   // Whether a pod that asks for `reference` may use the image without a pull. `proofs` is called only if they
@@ -48,7 +48,7 @@ class PullRecords {
   void refused(Ticket ticket);      // the pull has certainly fetched nothing
   void interrupted(Ticket ticket);  // the runtime may have the image, or may still get it
 
-  // Gives empty records to the images that interrupted pulls have brought, and forgets these pulls. Call it
+  // Gives empty records to the images that interrupted pulls have fetched, and forgets these pulls. Call it
   // from time to time.
   Result<void> settle(Runtime& runtime);
 

@@ -1,4 +1,4 @@
-// Pods get more or less CPU and memory while they run.
+// Tests in-place resizes of the CPU and memory of running pods.
 #include "services/kubelet/pods/test_node.h"
 
 using namespace coxswain;

@@ -100,8 +100,8 @@ v1::PodStatus StatusWriter::latest(const std::string& uid) const {
   return it == items_.end() ? v1::PodStatus() : it->second.status;
 }
 
-// Namespaces take turns in the order of their names, and the pods of each take turns, because statuses may
-// change, and new pods may come, faster than they can be written. Pods whose write has just failed come last.
+// Serves the namespaces round-robin in name order, and the pods of each namespace round-robin, because new
+// statuses may arrive faster than they can be written. Pods whose write has just failed come last.
 std::string StatusWriter::next() const {
   const auto rank = [this](const Item& item) {
     const std::string_view ns = item.pod->metadata.namespace_;

@@ -37,7 +37,7 @@ std::optional<std::int64_t> cpu_ns_in(const std::string& folder) {
   return std::nullopt;
 }
 
-// The folder of the container's group for one controller; "": there is none.
+// The folder of the container's cgroup for one controller; "": there is none.
 std::string container_folder(const std::string& groups, const std::string& id, const std::string& mount,
                              const std::string& controller) {
   const GroupFolder found = find_control_group(groups, controller, mount);
@@ -74,7 +74,7 @@ std::optional<GroupUsage> read_node_usage(const std::string& mount, const std::s
   auto memory = working_set_in(mount + "/memory");
   if (!memory) memory = working_set_in(mount);
   const auto kib = [&](const char* key) { return number_behind(meminfo, key).value_or(0); };
-  // In cgroup v2, the root group of a machine does not count memory.
+  // In cgroup v2, the root cgroup of a machine does not count memory.
   if (!memory && kib("MemTotal:") > 0)
     memory = (kib("MemTotal:") - kib("MemFree:") - kib("Inactive(file):")) * 1024;
   auto cpu = cpu_ns_in(mount + "/cpuacct");

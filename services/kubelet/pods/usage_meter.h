@@ -1,5 +1,5 @@
-// Reads the usage of the node and its containers from their control groups (v1 or v2). It asks the container
-// runtime only about containers without a visible process, and reads nothing while no client asks.
+// Reads the usage of the node and its containers from their cgroups (v1 or v2). It asks the container runtime
+// only about containers without a visible process, and reads nothing while no client asks.
 #pragma once
 
 #include <deque>
@@ -15,8 +15,8 @@ namespace coxswain::kubelet {
 class PodManager;
 class Runtime;
 
-// `groups` is the text of /proc/PID/cgroup, and `mount` is the folder where control groups are mounted.
-// Runtimes name the group of a container after its `id`. nullopt: the process is in no such group.
+// `groups` is the text of /proc/PID/cgroup, and `mount` is the folder where cgroups are mounted.
+// Runtimes name the cgroup of a container after its `id`. nullopt: the process is in no such cgroup.
 std::optional<GroupUsage> read_container_usage(const std::string& groups, const std::string& id,
                                                const std::string& mount);
 // `meminfo` is the text of /proc/meminfo.

@@ -282,7 +282,7 @@ class NodeEnforcer final : public Enforcer {
     return commit({});
   }
 
-  // After its plan, a namespace pauses in proportion to the time for which it has delayed other namespaces.
+  // A namespace's next plan is postponed in proportion to how long its last plan delayed other namespaces.
   // Policies that select no pod take time, too.
   Result<void> update(const std::string& ns) {
     const std::int64_t began_ms = system_clock().now_ms();
@@ -330,7 +330,7 @@ class NodeEnforcer final : public Enforcer {
       if (const auto& pod = endpoint(address, sandbox); pod->known)
         out.namespaces[pod->ns].pods.push_back(pod);
     for (auto& [name, ns] : out.namespaces) ns.object = namespaces_.lister().get(name);
-    // The bridge address serves as the name server's pod IP, so that an ipBlock for all pods matches it.
+    // The bridge address serves as the pod IP of coxswain-dns, so that an ipBlock for all pods matches it.
     out.name_server = {{range_.network + 1}, options_.dns_port};
     for (const std::string& text : options_.cluster_dns)
       if (const auto address = parse_ipv4(text)) out.name_server.addresses.push_back(*address);

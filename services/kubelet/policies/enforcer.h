@@ -29,7 +29,7 @@ class Enforcer {
 
   virtual void start() = 0;
   virtual bool synced() = 0;
-  // Returns when the kernel has the rules for a sandbox that runs. After an error, no program of its pod may
+  // Returns when the kernel has the rules for a running sandbox. After an error, no container of its pod may
   // start. Thread-safe.
   virtual Result<void> admit(const ObservedContainer& sandbox) = 0;
 };

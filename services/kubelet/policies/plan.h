@@ -1,9 +1,9 @@
 // Translates the NetworkPolicies of one namespace into the packet rules for its pods on this node. Pure.
 //
-// A map leads from the address of an isolated pod to a chain, which jumps to the chain of each policy that
-// selects the pod, and then drops the packet. A rule of a policy looks up the peer in a list, and jumps to a
-// chain that looks up the port. So peers and ports add up, and a pod that comes or goes changes elements
-// only.
+// A verdict map sends the packets of an isolated pod's address to a chain, which jumps to the chain of each
+// policy that selects the pod, and then drops the packet. A rule of a policy looks up the peer in a list, and
+// jumps to a chain that looks up the port. So the size grows with the sum of peers and ports, not their
+// product, and adding or removing a pod changes only set elements.
 //
 // All lists are in a few sets, whose keys have the number of the list. The kernel searches sets by their
 // names one after the other, so a set for each list would let one namespace slow down all changes.
@@ -34,8 +34,8 @@ using PolicyPointer = std::shared_ptr<const Policy>;
 // kube-system, has the label k8s-app=kube-dns, and has the ports `dns` and `dns-tcp` with the number 53.
 inline constexpr const char* kNameServerNamespace = "kube-system";
 struct NameServer {
-  std::vector<Address> addresses;  // an ipBlock with one of these addresses matches the name server
-  std::uint16_t port = 0;          // the port at which the name server really listens
+  std::vector<Address> addresses;  // an ipBlock with one of these addresses matches coxswain-dns
+  std::uint16_t port = 0;          // the port on which coxswain-dns really listens
 };
 
 struct Cluster {

@@ -86,7 +86,7 @@ TEST_CASE("a policy allows only the traffic that it names") {
                   {"ports":[{"protocol":"ICMP"},{"port":65537},{"port":2,"endPort":1},{"port":true}]})"),
        {},
        {{kWeb, kDb, tcp(1)}}},
-      // The name server.
+      // Traffic to coxswain-dns.
       {out_of_db(""), {}, {query, long_query}},
       {out_of_db(R"({"ports":[{"protocol":"UDP","port":53}]})"), {query}, {long_query}},
       {out_of_db(R"({"to":[{)" + system + R"(,"podSelector":{"matchLabels":{"k8s-app":"kube-dns"}}}],

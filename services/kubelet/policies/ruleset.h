@@ -1,4 +1,4 @@
-// The nftables table for NetworkPolicies as a value, and the smallest changes of it. Pure.
+// Models the nftables table for NetworkPolicies, and computes minimal updates to it. Pure.
 #pragma once
 
 #include <cstdint>
@@ -14,7 +14,7 @@ namespace coxswain::kubelet::policies {
 inline constexpr const char* kTable = "coxswain-policies";
 
 // The table exists only while a pod of this node is isolated. Each transaction assumes that the kernel has
-// taken the earlier ones; after a failure, use whole().
+// applied the earlier ones; after a failure, use whole().
 class Ruleset {
  public:
   explicit Ruleset(netfilter::Range pods = {}) : pods_(pods) {}  // the addresses of this node's pods

@@ -196,7 +196,7 @@ TEST_CASE("policies apply between pods on the same node and on different nodes")
   // Administrators save their firewall in this way.
   CHECK(shell("nft list table ip coxswain-policies | unshare --net nft -f -"));
 
-  // The pods of both namespaces change places, in small transactions.
+  // The pods swap namespaces, in small transactions.
   for (Endpoint& pod : net.pods) {
     if (pod.address == ip("10.244.0.2")) continue;
     pod.ns = pod.ns == "shop" ? "other" : "shop";

@@ -1,6 +1,6 @@
-// Sandboxes and containers: what the kubelet asks a runtime to make, and what the runtime reports about them.
-// A sandbox holds the network of a pod, and the containers of the pod join it. Values only; the words are
-// those of Kubernetes' Container Runtime Interface. Times are unix milliseconds; 0 is "never".
+// Sandboxes and containers: what the kubelet asks a runtime to create, and what the runtime reports about
+// them. A sandbox holds the network of a pod, and the containers of the pod join it. Values only; the terms
+// are those of Kubernetes' Container Runtime Interface. Times are unix milliseconds; 0 is "never".
 #pragma once
 
 #include <cstddef>
@@ -12,24 +12,24 @@
 
 namespace coxswain::kubelet {
 
-// The containers of all pods are in this control group, or in the slice with this name where systemd manages
-// control groups. So they have common limits.
+// The containers of all pods are in this cgroup, or in the slice with this name where systemd manages
+// cgroups. So they have common limits.
 inline constexpr std::string_view kPodsGroup = "coxswain";
 
 // The metadata that a runtime stores with a sandbox or container, and returns with it. A kubelet that has
 // restarted knows nothing else about them. Pod, name and attempt identify a container: a second request with
-// the same three returns the first container.
+// the same three values returns the first container.
 struct ContainerRecord {
   std::string pod_uid;
   std::string pod_name;
   std::string pod_namespace;
   std::string name;                      // the container's name in the pod; "" for a sandbox
   int attempt = 0;                       // the restart count at creation
-  std::int64_t backoff_ms = 0;           // how long the next attempt waits if this one ends soon
+  std::int64_t backoff_ms = 0;           // how long the next attempt waits if this one exits early
   std::string sandbox_id;                // the sandbox whose namespaces the container has joined
   bool own_rules = false;                // sandboxes: the pod may have packet rules of its own
   std::string spec_hash;                 // container_hash() at creation
-  std::string image_digest;              // where the image came from; empty: made on this machine
+  std::string image_digest;              // where the image came from; empty: built on this machine
   std::string termination_message_path;  // a path on the host, or ""
   std::string runtime_handler;           // the handler of the pod's RuntimeClass; "": the runtime's default
 };
@@ -87,7 +87,7 @@ struct SandboxSpec : ContainerRecord {
   Namespaces namespaces;
   std::vector<PortBinding> ports;
   std::map<std::string, std::string> sysctls;
-  bool pod_has_sysctls = false;  // the kernel may refuse those of a pod, unlike those of the kubelet
+  bool pod_has_sysctls = false;  // the kernel may refuse a pod's sysctls, but not the kubelet's
   int oom_score_adj = 0;
   bool has_privileged = false;  // CRI runtimes may refuse privileged containers in other sandboxes
 };

@@ -66,7 +66,7 @@ class FakeRuntime : public Runtime {
   Result<void> mount_image(const std::string& reference, const std::string& folder) override;  // no files
   Result<std::string> image_folder() override;
 
-  // --- What tests do behind the kubelet's back ------------------------------------------------------
+  // --- Methods and fields that only tests use ------------------------------------------------------
   std::vector<std::string> image_env, image_labels;  // of all images; set them before the first pod runs
   void add_image(const std::string& reference, bool in_registry = false);
   void end_container(const std::string& id, int exit_code, bool oom = false);  // also sends the event

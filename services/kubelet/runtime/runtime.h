@@ -1,4 +1,4 @@
-// The container runtime as the kubelet needs it: small idempotent verbs, which fit Kubernetes' Container
+// The container runtime as the kubelet needs it: small idempotent operations, which fit Kubernetes' Container
 // Runtime Interface. Each runtime has a folder of its own, and the rest of the kubelet knows none of them.
 // docker/ talks to a Docker Engine, and cri/ to the others; fake_runtime.h keeps everything in memory, for
 // tests. runtime_contract.h is the test that every runtime has to pass.
@@ -89,8 +89,8 @@ class Runtime {
   // Fetches what sandboxes need, such as an image, so that the first pod starts sooner. Otherwise
   // run_sandbox() does it.
   virtual Result<void> prepare_sandboxes() = 0;
-  // Makes the sandbox and starts it. If it is there already, perhaps because an earlier call failed half-way,
-  // it is started if necessary. The result is its id.
+  // Creates the sandbox and starts it. If it is there already, perhaps because an earlier call failed
+  // half-way, it is started if necessary. The result is its id.
   virtual Result<std::string> run_sandbox(const SandboxSpec& spec) = 0;
   virtual Result<void> stop_sandbox(const std::string& id) = 0;    // ok when not running
   virtual Result<void> remove_sandbox(const std::string& id) = 0;  // stops it first; ok when absent
@@ -102,14 +102,14 @@ class Runtime {
   // existing id.
   virtual Result<std::string> create(const ContainerSpec& spec) = 0;
   virtual Result<void> start(const std::string& id) = 0;  // ok when running
-  // Asks the program to end, by the signal that the container's spec or its image names. Does not wait.
+  // Sends the stop signal that the container's spec or its image names. Does not wait.
   virtual Result<void> stop(const std::string& id) = 0;    // ok when not running
   virtual Result<void> kill(const std::string& id) = 0;    // ok when not running
   virtual Result<void> remove(const std::string& id) = 0;  // kills first; ok when absent
   // Resizes a running container. A limit cannot be removed. It fails, and changes nothing, when the container
   // uses more memory than it would be allowed.
   virtual Result<void> resize(const std::string& id, const ContainerSize& size) = 0;
-  // Needed only for containers whose process is not visible. kNotFound: the runtime has no numbers.
+  // Needed only for containers whose process is not visible. kNotFound: the runtime has no statistics.
   virtual Result<RuntimeUsage> usage(const std::string& id) {
     return make_error(ErrorCode::kNotFound, "the usage of container " + id + " is not known");
   }
@@ -126,7 +126,7 @@ class Runtime {
   // command and its children are killed.
   virtual Result<ExecResult> exec(const std::string& id, const std::vector<std::string>& command,
                                   std::int64_t timeout_ms, std::stop_token stop = {}) = 0;
-  // The same for a command whose streams a client uses, without a limit of time. The result is the exit code.
+  // Runs a command with its streams connected to a client, without a timeout. The result is the exit code.
   // kCancelled: the client is gone, and the command may go on.
   virtual Result<int> exec(const std::string& id, const std::vector<std::string>& command,
                            ProcessStreams& client) = 0;
@@ -140,7 +140,7 @@ class Runtime {
   // --- Images -------------------------------------------------------------------------------------------
   // `reference` may also be an image id.
   virtual Result<std::optional<ImageInfo>> find_image(const std::string& reference) = 0;
-  // The error's message is the registry's, in one line. Without credentials it asks anonymously.
+  // The error's message is the registry's, in one line. Without credentials the pull is anonymous.
   virtual Result<void> pull(const std::string& reference, const std::optional<Credentials>& credentials,
                             std::stop_token stop = {}) = 0;
   virtual Result<std::vector<ImageInfo>> images() = 0;

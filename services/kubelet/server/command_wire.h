@@ -1,5 +1,5 @@
-// How the streams of a command share the one connection of their client: in SPDY's streams or in the messages
-// of a WebSocket. Pure.
+// Multiplexes the streams of a command over the client's connection: in SPDY's streams or in the messages of
+// a WebSocket. Pure.
 #pragma once
 
 #include <cstdint>

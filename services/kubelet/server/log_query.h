@@ -1,4 +1,4 @@
-// The query of /containerLogs and the cutting of log text. Pure.
+// The query of /containerLogs and the truncation of log text. Pure.
 #pragma once
 
 #include <cstdint>

@@ -1,5 +1,5 @@
 // Limits concurrent log requests with a start time. They are expensive, because the container runtime reads
-// and skips all older lines. A few of them run at a time, and pods take turns.
+// and skips all older lines. A few of them run at a time, and pods are served round-robin.
 #pragma once
 
 #include <condition_variable>

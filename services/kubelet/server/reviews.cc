@@ -86,8 +86,8 @@ ReviewBook::Step ReviewBook::begin(const http::Request& request, std::int64_t no
   const std::lock_guard lock(mutex_);
   const auto known = allowed_ms_.find(review_key(request));
   if (known != allowed_ms_.end() && now_ms - known->second < kRememberedMs) return Step::kAllow;
-  // Any client may start one of the first 32 reviews. The next 32 are for addresses without a running review.
-  // Clients that have a certificate, or were allowed before, may use all 96.
+  // Any client may use the first 32 slots for concurrent reviews. The next 32 are for addresses without a
+  // running review. Clients that have a certificate, or were allowed before, may use all 96.
   const std::size_t own = running_.count(address);
   const bool is_known = known != allowed_ms_.end() || !request.peer.common_name.empty();
   if (own >= kOfAddress || running_.size() >= kPart * (is_known ? 3 : own == 0 ? 2 : 1)) return Step::kRefuse;

@@ -109,7 +109,7 @@ class ServerImpl : public KubeletServer {
   void review(const std::shared_ptr<http::Exchange>& exchange) {
     Result<void> allowed = make_error(ErrorCode::kInternal, "the review failed; try again");
     contain("review", [&] { allowed = review_request(create_review_, node_name_, exchange->request()); });
-    // A refusal is slow, so that strangers cannot flood the api-server in this node's name.
+    // A refusal is delayed, so that unauthorized clients cannot flood the api-server in this node's name.
     if (!allowed.ok()) sleep_for_ms(kRefusedReviewMs, stop_.get_token());
     reviews_.end(exchange->request(), allowed.ok(), system_clock().now_ms());
     if (allowed.ok()) return route(exchange);
@@ -162,7 +162,7 @@ class ServerImpl : public KubeletServer {
     });
   }
 
-  // A container that runs, as the runtime sees it.
+  // Returns the runtime's view of a running container.
   Result<ObservedContainer> find_running(const std::string& ns, const std::string& pod,
                                          const std::string& container) {
     COX_ASSIGN_OR_RETURN(const std::string id, pods_.log_container(ns, pod, container, false));

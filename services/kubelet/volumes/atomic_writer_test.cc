@@ -60,7 +60,7 @@ TEST_CASE("files appear, change and go with one swap of ..data") {
   CHECK(folder.read("a") == "new");
   CHECK_FALSE(fs::exists(fs::symlink_status(folder.path / "dir")));
   CHECK(folder.generations() == 1);
-  CHECK(folder.write({{"a", {"new", 0600}}}));  // a mode is a change
+  CHECK(folder.write({{"a", {"new", 0600}}}));  // a new mode counts as a change
   CHECK(folder.write({}));
   CHECK_FALSE(fs::exists(fs::symlink_status(folder.path / "a")));
 }

@@ -13,8 +13,8 @@ namespace {
 
 constexpr int kMostGroupLevels = 64;
 
-// A folder changes after its files, so an interrupted walk is repeated. As in Kubernetes, files that cannot
-// be changed are skipped.
+// A folder gets the group after its files, so an interrupted walk is repeated. As in Kubernetes, files that
+// cannot be changed are skipped.
 void give_tree(const Descriptor& file, gid_t group, bool trust_top, int level) {
   struct stat seen {};
   if (!file || ::fstat(file.get(), &seen) != 0 || !(S_ISDIR(seen.st_mode) || S_ISREG(seen.st_mode))) return;
@@ -28,7 +28,7 @@ void give_tree(const Descriptor& file, gid_t group, bool trust_top, int level) {
       give_tree(open_inside(file.get(), at->path().filename(), O_PATH | O_NOFOLLOW, Inside::kSameMount),
                 group, false, level + 1);
   }
-  // Programs lose their set-id bits, which would otherwise grant the new group.
+  // Executables lose their setuid and setgid bits, which would otherwise grant the new group.
   if (!is_done && ::chown(path.c_str(), static_cast<uid_t>(-1), group) == 0)
     ::chmod(path.c_str(), (seen.st_mode & 01777) | bits);
 }

@@ -13,8 +13,8 @@ inline constexpr const char* kRootLock = "kubelet.lock";
 inline constexpr const char* kImagePulls = "image-pulls";  // in the root folder; see pods/pull_records.h
 inline constexpr const char* kRuntimeFiles = "cri";  // in the root folder; see runtime/cri/cri_runtime.h
 
-// Makes the folder `path` if there is none. It is closed to other users, unless it has files that no kubelet
-// made. Returns its path without links.
+// Creates the folder `path` if it is missing. Other users are denied access, unless it contains files that no
+// kubelet created. Returns its path without links.
 Result<std::string> open_root(const std::string& path);
 
 // Locks the folder `root` for the kubelet of `node` while the descriptor is open. If another kubelet holds

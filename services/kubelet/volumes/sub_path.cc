@@ -39,8 +39,8 @@ class NoUmask {
   const mode_t before_;
 };
 
-// Makes the missing folders of `relative`. A folder is never changed after it is made, because a container
-// may have put something else in its place.
+// Creates the missing folders of `relative`. A folder is never changed after it is created, because a
+// container may have put something else in its place.
 Result<void> make_folders(int volume, const std::string& relative) {
   // In a memory volume, these folders are charged to the kubelet and not to the pod.
   constexpr std::ptrdiff_t kMostLevels = 16;

@@ -12,9 +12,9 @@ namespace coxswain::kubelet {
 using SourceCheck = std::function<Result<void>(const Descriptor& volume, const Descriptor& source)>;
 
 // Mounts the path `relative` of the folder `volume` at `point`, replacing any earlier mount. It mounts
-// exactly the file that it has checked, so no link leads out of the volume, now or later. `propagation` is
+// exactly the file that it has checked, so no symlink can escape the volume, now or later. `propagation` is
 // Mount::propagation. A missing path is created as a folder, unless `may_create` fails; then that error is
-// returned. `may_mount` can refuse the file that the path leads to.
+// returned. `may_mount` can refuse the file that the path resolves to.
 Result<void> mount_sub_path(const std::string& volume, const std::string& relative, const std::string& point,
                             const std::string& propagation, const std::function<Result<void>()>& may_create,
                             const SourceCheck& may_mount);

@@ -7,7 +7,8 @@
 namespace coxswain::kubelet {
 
 // The size limit for the files of all volumes of a pod together: one big ConfigMap can be named a thousand
-// times. Most of them are in memory that counts for no container. Each file and folder takes a page at least.
+// times. Most of them are in memory that is charged to no container. Each file and folder takes a page at
+// least.
 inline constexpr std::size_t kMostFileBytes = 16 << 20;
 inline constexpr std::size_t kPageBytes = 4096;
 

@@ -111,8 +111,8 @@ Result<void> prepare_empty_dir(const std::string& dir, const v1::EmptyDirVolumeS
   return {};
 }
 
-// runc before 1.2.8 follows links in the place of these devices, with the rights of the node (CVE-2025-31133,
-// CVE-2025-52565).
+// runc before 1.2.8 follows symlinks that replace these devices, with the privileges of the node
+// (CVE-2025-31133, CVE-2025-52565).
 bool replaces_devices(const std::string& target) {
   const std::string path = fs::path(target + "/").lexically_normal().string();
   return path == "/dev/" || path == "/dev/null/" || path == "/dev/console/" || path.starts_with("/dev/pts/");
@@ -249,8 +249,8 @@ Result<void> VolumeManager::prepare(const v1::Pod& pod, const PodFacts& facts, c
   return outcome;
 }
 
-// Pods with few files never wait, so pods with many files cannot block their start. Files that do not grow
-// are always refreshed.
+// Pods with few files never wait, so pods with many files cannot keep them from starting. Files that do not
+// grow are always refreshed.
 Result<void> VolumeManager::claim_file_bytes(const std::string& uid, std::size_t bytes) {
   const std::lock_guard lock(mutex_);
   std::size_t sum = bytes;

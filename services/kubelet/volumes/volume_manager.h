@@ -1,4 +1,4 @@
-// The volumes of pods on this node: makes them, keeps their contents fresh, takes them away.
+// Creates, refreshes and removes the volumes of the pods on this node.
 // Layout: <root>/pods/<uid>/{volumes/<name>, subpaths/<container>/<n>, containers/<name>/<attempt>.msg,
 // etc-hosts, hostname, resolv.conf}, and an empty file <root>/pod-records/<uid> as long as there is such a
 // folder of ours. Thread-safe as long as one pod is used by one thread at a time.
@@ -29,7 +29,7 @@ class VolumeManager {
       : root_dir_(std::move(root_dir)), most_file_bytes_(most_file_bytes) {}
 
   // Denies other users of this machine access to the folder of all pods, which contains Secrets, and to the
-  // local volumes. Call it at every start; prepare() does it, too.
+  // local volumes. Call it whenever the kubelet starts; prepare() does it, too.
   Result<void> close_to_others();
 
   // Idempotent; also refreshes contents. The error is the message of a FailedMount event.
@@ -74,7 +74,7 @@ class VolumeManager {
 
  private:
   std::string record(const std::string& uid) const { return root_dir_ + "/" + kPodRecords + "/" + uid; }
-  // Makes the pod's folder `relative`. The pod's record is created before its folder, and removed after it.
+  // Creates the pod's folder `relative`. The pod's record is created before its folder, and removed after it.
   Result<void> make_pod_dirs(const std::string& uid, const std::string& relative);
   Result<void> prepare_one(const v1::Pod& pod, const v1::Volume& volume, const VolumeFiles& files,
                            std::int64_t node_memory_bytes);

@@ -338,14 +338,14 @@ TEST_CASE("volumes: a folder that this kubelet did not create is not treated as 
   REQUIRE(volumes.write_etc_files("uid-2", "", "", "").ok());
   CHECK(volumes.pods_on_disk().size() == 2);
   CHECK(volumes.others_on_disk() == std::vector<std::string>{"4f0c"});
-  fs::remove_all(pods + "/uid-2");  // as if the kubelet had been killed before it made the folder
+  fs::remove_all(pods + "/uid-2");  // as if the kubelet had been killed before it created the folder
   for (const auto& uid : volumes.pods_on_disk()) CHECK(volumes.tear_down(uid).ok());
   CHECK(volumes.pods_on_disk().empty());
   CHECK(fs::exists(others));
   CHECK_FALSE(fs::exists(pods + "/uid-1"));
 }
 
-// A container that runs would keep the old file, and could fill the disk with it unseen.
+// A running container would keep the old file, and could fill the disk with it unseen.
 TEST_CASE("volumes: the files for /etc are never replaced") {
   const Disk disk;
   VolumeManager volumes(disk.root());

@@ -53,7 +53,7 @@ struct Settings {
   bool ignores_selinux = false;
 };
 Settings read_settings(const Reader& answer);
-// containerd's snapshotter, in the answer to ImageFsInfo. "": the runtime is another one.
+// containerd's snapshotter, in the answer to ImageFsInfo. "": the runtime is not containerd.
 std::string read_snapshotter(const Reader& answer);
 
 // The folders of the layers in containerd's answer to Snapshots.View, the top one first.

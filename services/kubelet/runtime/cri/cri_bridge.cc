@@ -94,7 +94,7 @@ Result<void> make_bridge_device(const BridgeSpec& spec) {
 }
 
 // The first `ip netns add` on a machine mounts /run/netns over itself. That hides the mounts of earlier
-// sandboxes, and containerd can then not remove them. So the kubelet makes this mount before any sandbox
+// sandboxes, and containerd can then not remove them. So the kubelet creates this mount before any sandbox
 // exists.
 void mount_namespace_folder() {
   constexpr const char* kFolder = "/run/netns";

@@ -1,4 +1,4 @@
-// The bridge of pods for a CRI runtime. The kubelet makes the bridge, and writes a CNI configuration. With
+// The bridge of pods for a CRI runtime. The kubelet creates the bridge, and writes a CNI configuration. With
 // it, the runtime lets the standard plugins connect sandboxes, give them addresses and publish their host
 // ports.
 #pragma once

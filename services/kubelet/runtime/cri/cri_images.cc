@@ -17,7 +17,7 @@ namespace {
 // The CRI reports no progress, so this also limits how long a stalled pull hangs.
 constexpr std::int64_t kLongestPullMs = 3'600'000;
 constexpr std::size_t kMostDescriptionBytes = 1 << 20;
-constexpr std::size_t kMostDeclaredVolumes = 100;  // the runtime makes a folder and a mount for each
+constexpr std::size_t kMostDeclaredVolumes = 100;  // the runtime creates a folder and a mount for each
 constexpr int kImportLooks = 100, kImportPauseMs = 50;
 
 Writer about_image(const std::string& reference) { return Writer().child(1, Writer().text(1, reference)); }
@@ -142,7 +142,7 @@ Result<void> Images::mount(const std::string& reference, const std::string& fold
   return mount_layers(layers, folder);
 }
 
-// See WatchedTag: a container can be made in the moment before the tag is deleted.
+// See WatchedTag: a container can be created in the moment before the tag is deleted.
 Result<void> Images::check_files_of(const std::string& id, const std::string& reference) const {
   COX_ASSIGN_OR_RETURN(const Settings settings, client_.settings());
   if (settings.snapshotter.empty()) return {};  // the runtime is not containerd
@@ -162,7 +162,8 @@ Result<std::string> Images::folder() const {
 
 Result<void> Images::provide_sandbox_image(const Settings& settings) {
   if (settings.sandbox_image == kOwnSandboxImage) return import_sandbox_image(settings);
-  // containerd 2 does not say which image it uses. If it needs this one, it reports that it is missing.
+  // containerd 2 does not say which sandbox image it uses. A failed import is ignored, because containerd
+  // reports the missing image if it needs it.
   if (settings.sandbox_image.empty() && !settings.snapshotter.empty()) (void)import_sandbox_image(settings);
   return {};
 }

@@ -85,7 +85,8 @@ class CriRuntime : public Runtime {
 
   Result<std::vector<ObservedContainer>> list() override {
     COX_ASSIGN_OR_RETURN(const std::string runtime, name());
-    // In this order, the container of each folder is either still being created or in the list.
+    // The log folders are listed first, so the container of each folder is either still being created or in
+    // the list.
     std::set<std::string> unused_logs = log_folder_names();
     {
       const std::lock_guard lock(mutex_);
@@ -131,7 +132,7 @@ class CriRuntime : public Runtime {
     return images_.provide_sandbox_image(settings);
   }
 
-  // A sandbox that has ended cannot be started again, so a new one takes its place.
+  // A sandbox that has ended cannot be started again, so a new one replaces it.
   Result<std::string> run_sandbox(const SandboxSpec& spec) override {
     COX_ASSIGN_OR_RETURN(const Settings settings, client_.settings());
     COX_RETURN_IF_ERROR(images_.provide_sandbox_image(settings));
@@ -204,13 +205,13 @@ class CriRuntime : public Runtime {
     COX_ASSIGN_OR_RETURN(const Described made, status(id, /*verbose=*/true));
     if (made.state != RunState::kRunning) {
       ::mkdir(logs_of(made).c_str(), 0700);  // the runtime reports it if the folder is missing
-      // CRI-O has already made the process, which waits for the start.
+      // CRI-O has already created the process, which waits until the container is started.
       const auto waiting = static_cast<pid_t>(made.process);
       COX_RETURN_IF_ERROR(in_container(waiting, id)
                               ? ensure_limits(waiting, id, made.pids_limit, made.user_limit)
                               : prepare_process_limit(id, made.pids_limit));
       const auto answer = client_.runtime("StartContainer", about(id));
-      // Without the kill, the runtime would keep waiting for the start.
+      // Without the kill, the runtime would keep waiting for the container to start.
       if (failed_with(answer, ErrorCode::kDeadlineExceeded)) end_container(id);
       if (!answer.ok()) return answer.error();
       running_.started(made);
@@ -261,7 +262,7 @@ class CriRuntime : public Runtime {
     return {};
   }
 
-  // The kernel would end a container that uses more than its new limit.
+  // The kernel would OOM-kill a container that uses more than its new limit.
   Result<void> resize(const std::string& id, const ContainerSize& size) override {
     const Writer resources = resources_message(size);
     if (const std::int64_t limit = Reader(resources.bytes()).number(4); limit > 0) {
@@ -422,7 +423,8 @@ class CriRuntime : public Runtime {
     }
     if (seen.state == RunState::kRunning) {
       if (running_.follow(seen, seen.sandbox ? "" : logs_of(seen))) return seen;
-      // A lack of descriptors must not cost a pod its protections.
+      // A sandbox must not count as hidden, and run unprotected, just because the kubelet has run out of file
+      // descriptors.
       if (seen.sandbox && hidden_ == HiddenSandboxes::kAllowed && !is_surely_hidden(seen))
         return make_error(ErrorCode::kIo, "cannot open the process of the sandbox " + id);
     }
@@ -517,8 +519,8 @@ class CriRuntime : public Runtime {
     return out;
   }
 
-  // The runtime answers only when the container has ended, and a call that is given up early may not send the
-  // signal. So a thread waits for the answer.
+  // The runtime answers only when the container has ended, and a call that is cancelled early may not send
+  // the signal. So a thread waits for the answer.
   Result<void> stop_aside(const std::string& id) {
     const std::lock_guard lock(mutex_);
     std::erase_if(stopping_, [](const auto& one) { return one.second.done.load(); });

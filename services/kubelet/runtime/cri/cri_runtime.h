@@ -13,7 +13,7 @@ namespace coxswain::kubelet {
 enum class HiddenSandboxes { kRefused, kAllowed };
 
 // `owner` is written on every sandbox and container as a label; only those with it are seen. `folder` is
-// made, and gets the logs of containers. Does not connect yet.
+// created, and holds the container logs. Does not connect yet.
 Result<std::unique_ptr<Runtime>> make_cri_runtime(const std::string& endpoint, const std::string& owner,
                                                   const std::string& folder,
                                                   HiddenSandboxes hidden = HiddenSandboxes::kRefused);

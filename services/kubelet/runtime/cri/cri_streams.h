@@ -1,6 +1,6 @@
 // A CRI runtime answers Exec and Attach with the URL of a server of its own, which speaks the protocol of
-// `kubectl exec`. This is its client. It uses SPDY, because the WebSocket of containerd 1.6 cannot end the
-// input of a command.
+// `kubectl exec`. This is its client. It uses SPDY, because the WebSocket of containerd 1.6 cannot close the
+// stdin of a command.
 #pragma once
 
 #include <string>

@@ -1,6 +1,6 @@
 // The logs of containers. The runtime appends records like "2026-01-02T03:04:05.6Z stdout F text" to the file
-// kCurrentLog in the folder of a container; P in the place of F says that the line goes on. The kubelet
-// renames that file when it is full, to "log.1", "log.2" and so on, and reads all of them.
+// kCurrentLog in the folder of a container; P instead of F marks a partial line. The kubelet renames that
+// file when it is full, to "log.1", "log.2" and so on, and reads all of them.
 #pragma once
 
 #include <cstdint>

@@ -37,7 +37,7 @@ std::optional<std::int64_t> number_behind(const std::string& text, std::string_v
 
 Result<void> set_in_group(const std::string& folder, const std::string& name, const std::string& value) {
   if (folder.empty())
-    return make_error(ErrorCode::kIo, "there is no control group with " + name + ": enable it in the kernel");
+    return make_error(ErrorCode::kIo, "there is no cgroup with " + name + ": enable it in the kernel");
   return write_setting(folder + "/" + name, value);
 }
 
@@ -56,7 +56,7 @@ Result<void> lower_user_limits(pid_t process, std::int64_t most) {
   return {};
 }
 
-// Whether the process of a sandbox is that of gVisor or of a virtual machine. In doubt, it is not.
+// Whether the process of a sandbox is that of gVisor or of a virtual machine. Returns false if unsure.
 bool runs_whole_pod(pid_t sandbox) {
   const std::string status = proc_file(sandbox, "status");
   return !status.starts_with("Name:\tpause\n") && number_behind(status, "\nThreads:", 0) > 1 &&

@@ -71,8 +71,8 @@ Writer namespaces_message(const Namespaces& namespaces) {
       .text(4, namespaces.target_id);
 }
 
-// Returns the part of a PodSandboxConfig that is sent again when a container is created. It adds the control
-// group to `linux_config`.
+// Returns the part of a PodSandboxConfig that is sent again when a container is created. It adds the cgroup
+// to `linux_config`.
 Writer sandbox_config(const ContainerRecord& pod, const std::string& hostname, const Placement& placement,
                       Writer linux_config) {
   const std::string group(kPodsGroup);
@@ -292,7 +292,7 @@ bool has_seccomp_profile(const ContainerSpec& spec) {
   return !spec.seccomp.empty() && spec.seccomp != "unconfined";
 }
 
-// Encoded, so that no name can lead out of the folder of all logs.
+// The name is encoded, so that it cannot escape the log folder.
 std::string log_folder_name(const ContainerRecord& container) {
   return url_encode(container.pod_uid + "_" + container.name + "_" + std::to_string(container.attempt));
 }

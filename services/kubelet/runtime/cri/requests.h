@@ -22,7 +22,7 @@ inline constexpr const char* kNotePrefix = "io.coxswain.";
 struct Placement {
   std::string owner;
   std::string log_folder;       // the folder with the logs of all containers
-  bool systemd = false;         // whether systemd manages the control groups
+  bool systemd = false;         // whether systemd manages the cgroups
   bool unified_groups = false;  // the node uses cgroup v2
   int sandbox_number = 0;       // the runtime refuses two sandboxes of a pod with the same number
   std::string hostname;         // containers: the host name of their sandbox

@@ -1,6 +1,6 @@
-// The sandboxes and containers that run, and the events about them. containerd 1.6 has no stream of events,
+// Tracks running sandboxes and containers, and reports their events. containerd 1.6 has no stream of events,
 // and Kubernetes asks it for all containers every second. Here the kernel reports when the first process of a
-// container has ended, so nothing is asked while nothing happens. Only containers without a visible process
+// container has ended, so the kubelet need not poll the runtime. Only containers without a visible process
 // are polled.
 #pragma once
 

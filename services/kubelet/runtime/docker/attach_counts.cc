@@ -7,7 +7,8 @@ namespace coxswain::kubelet {
 bool AttachCounts::add(const std::string& ns, const std::string& container) {
   std::map<std::string_view, int> in_namespace;
   for (const auto& [id, count] : counts_) in_namespace[count.ns] += count.sessions;
-  // A namespace with many containers can exceed its limit, and that must not take room from the others.
+  // A namespace with many containers can exceed its limit, and that must not reduce the sessions available to
+  // other namespaces.
   int on_node = 0;
   for (const auto& [name, sessions] : in_namespace) on_node += std::min(sessions, kMostInNamespace);
   const bool has_room = on_node < kMostOnNode && in_namespace[ns] < kMostInNamespace;

@@ -19,7 +19,7 @@ class AttachCounts {
 
   // Counts a session, or returns false if a limit is reached.
   bool add(const std::string& ns, const std::string& container);
-  // Takes back a session that Docker has refused.
+  // Stops counting a session that Docker has refused.
   void take_back(const std::string& container);
   void keep_only(const std::set<std::string>& containers);
   // Late sessions count forever. A namespace with too many of them gets no further sessions.

@@ -17,7 +17,8 @@ constexpr std::size_t kMostReportBytes = 64 << 10;  // the size limit per line
 constexpr std::size_t kMostMessageBytes = 2'000;
 constexpr std::int64_t kLeastMemoryBytes = 6 << 20;  // Docker refuses a lower limit
 // A container that shares its pod's PID namespace may be able to run code in the sandbox. pause needs next to
-// nothing; these limits leave room for the program that starts it. The long period keeps that start fast.
+// nothing; these limits are high enough for the process that starts it. The long CPU quota period lets the
+// sandbox start quickly.
 constexpr ContainerSize kSandboxSize{
     .cpu_shares = 2, .cpu_quota_us = 250'000, .cpu_period_us = 1'000'000, .memory_bytes = 32 << 20};
 constexpr int kSandboxProcesses = 64;

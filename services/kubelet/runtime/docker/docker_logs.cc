@@ -88,7 +88,7 @@ Result<void> read_docker_log(const DockerClient& client, const std::string& id, 
   const auto process_exists = [process] { return process > 0 && ::kill(process, 0) == 0; };
   std::int64_t ask_at_ms = 0;
   // A follower calls this ten times a second. While the process exists, the Engine is asked only now and
-  // then, in case another process has got its number.
+  // then, in case the PID has been reused.
   const auto runs = [&] {
     if (system_clock().now_ms() < ask_at_ms && process_exists()) return true;
     const Result<json::Value> now = client.call("GET", target, nullptr, kEngineTimeoutMs);

@@ -40,8 +40,8 @@ TEST_CASE("a follower gets each line once while Docker rotates its files") {
     for (int age = kDockerLogFiles - 1; age > 0; --age)
       (void)std::rename(name(age - 1).c_str(), name(age).c_str());
   };
-  // Each digit is the number of rotations between two looks of the reader. The last ones delete its open
-  // file.
+  // Each digit is the number of rotations between two polls by the reader. The last rotations delete the
+  // reader's open file.
   std::string_view rotations = "10215";
   const auto runs = [&] {
     if (rotations.empty()) return false;

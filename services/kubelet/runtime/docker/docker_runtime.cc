@@ -51,7 +51,7 @@ constexpr int kBeginPauseMs = 20;
 constexpr std::int64_t kSignalTimeoutMs = 15'000;  // after a kill, the Engine waits 10 s for the exit
 constexpr std::size_t kMostLoadBytes = 64 << 10;   // the response size limit for an image load
 constexpr std::size_t kMostImageBytes = 1 << 20;   // the response size limit for an image inspection
-constexpr std::size_t kMostImageVolumes = 100;     // the Engine makes a folder and a mount for each
+constexpr std::size_t kMostImageVolumes = 100;     // the Engine creates a folder and a mount for each
 constexpr std::size_t kMostEventBytes = 2 << 20;   // an event includes the image's labels
 
 class DockerRuntime : public Runtime {
@@ -60,8 +60,8 @@ class DockerRuntime : public Runtime {
       : client_(std::move(client)), owner_(std::move(owner)) {}
 
   Result<RuntimeInfo> info() override {
-    // Avoid /info: it blocks while a pull resolves its registry, which takes 20 s without a name server. That
-    // must not make the node look down.
+    // Avoid /info: it blocks while a pull resolves its registry, which takes 20 s without an upstream
+    // resolver. That must not make the node look down.
     COX_ASSIGN_OR_RETURN(const json::Value body, client_.call("GET", "/version", nullptr, 10'000));
     const std::string version = body.get_string("Version");
     major_version_ = parse_int64(version.substr(0, version.find('.'))).value_or(0);
@@ -149,7 +149,7 @@ class DockerRuntime : public Runtime {
       id = create_named(docker_name(spec), sandbox_body(spec));
     }
     if (!id.ok()) return std::move(id).error();
-    // With these settings, a pod can make the start fail, and the sandbox then leaves the network.
+    // With these settings, a pod can make its sandbox fail to start, and the sandbox then leaves the network.
     const bool may_fail = spec.pod_has_sysctls || !spec.ports.empty();
     const auto request = [&] { return start(*id); };
     COX_RETURN_IF_ERROR(
@@ -157,7 +157,8 @@ class DockerRuntime : public Runtime {
     return id;
   }
 
-  // The starts and the stops of each namespace are separate groups, so a mass deletion delays only itself.
+  // Each namespace has separate queues for starting and for stopping sandboxes, so a mass deletion delays
+  // only itself.
   Result<void> stop_sandbox(const std::string& id) override {
     if (!may_deadlock()) return kill(id);
     constexpr std::int64_t kTimeoutMs = 5'000;  // the Engine does not answer while the sandbox's start hangs
@@ -188,7 +189,7 @@ class DockerRuntime : public Runtime {
   Result<void> start(const std::string& id) override {
     constexpr int kAttempts = 4, kPauseMs = 500;
     const std::int64_t last_retry_ms =
-        system_clock().now_ms() + 10'000;  // a pod can cause this error in its own start
+        system_clock().now_ms() + 10'000;  // a pod can cause this error for its own container
     for (int attempt = 1;; ++attempt) {
       auto started = client_.order("POST", "/containers/" + id + "/start");
       if (is_late(started)) end_container(id);  // otherwise the Engine would keep waiting for the start
@@ -224,7 +225,7 @@ class DockerRuntime : public Runtime {
     return removed;
   }
 
-  // The kernel would end a container that uses more than its new limit.
+  // The kernel would OOM-kill a container that uses more than its new limit.
   Result<void> resize(const std::string& id, const ContainerSize& size) override {
     const json::Value body = docker_update_body(size);
     if (const std::int64_t limit = body.get_int("Memory"); limit > 0) {
@@ -373,7 +374,8 @@ class DockerRuntime : public Runtime {
     return pause_image_;
   }
 
-  // Pods that see their sandboxes must not end them at the same moment with `kill 1`: see network_turns.h.
+  // Pods with a shared PID namespace must not terminate their sandboxes at the same moment with `kill 1`: see
+  // network_turns.h.
   json::Value sandbox_body(const SandboxSpec& spec) {
     json::Value body = docker_create_body(spec, pause_image());
     if (spec.namespaces.processes == Namespaces::Processes::kPod && may_deadlock()) {
@@ -447,9 +449,9 @@ class DockerRuntime : public Runtime {
     return existing.get_string("Id");
   }
 
-  // Puts the container into the control group of all pods. The group's name depends on the cgroup driver, and
-  // the Engine refuses a wrong name before it checks anything else. It never refuses a slice. (/info would
-  // report it, but can take 20 s; see info().)
+  // Puts the container into the cgroup of all pods. The cgroup's name depends on the cgroup driver, and the
+  // Engine refuses a wrong name before it checks anything else. It never refuses a slice. (/info would report
+  // it, but can take 20 s; see info().)
   Result<json::Value> create_in_group(const std::string& path, json::Value& body) {
     const std::string group(kPodsGroup);
     const auto create = [&](bool slice) {
@@ -463,7 +465,7 @@ class DockerRuntime : public Runtime {
     auto made = create(known);
     if (known || !refused(made)) return made;
     made = create(true);
-    // Any other answer, such as that the name is taken, shows that the group was right.
+    // Any other answer, such as that the name is taken, shows that the cgroup name was accepted.
     slices_ = !refused(made);
     return made;
   }
@@ -512,7 +514,7 @@ class DockerRuntime : public Runtime {
   }
 
   // Where the Engine has mounted the file system of a container; "": it is not visible here. With
-  // containerd's store, the Engine does not report it, and the last folder has the id of the container.
+  // containerd's store, the Engine does not report it, and the mount path ends with the container id.
   static Result<std::string> engine_mount(const std::string& container, const json::Value& inspected) {
     const std::string told = inspected.get_string_path({"GraphDriver", "Data", "MergedDir"});
     if (!told.empty()) return told;
@@ -539,7 +541,7 @@ class DockerRuntime : public Runtime {
     return std::optional(std::move(mount));
   }
 
-  // See user_cover.h. A command runs without a cover only if this machine cannot make one.
+  // See user_cover.h. A command runs without a cover only if this machine cannot create one.
   Result<void> cover_before_command(const std::string& container) {
     COX_ASSIGN_OR_RETURN(const std::optional<std::string> mount, place_of_users(container));
     if (!mount) return {};
@@ -624,7 +626,7 @@ class DockerRuntime : public Runtime {
     return beginning_.insert(container).second;
   }
 
-  // Returns when the command has begun. The clients' commands in a container begin one after the other, so
+  // Returns when the command has started. Exec commands of clients start one at a time in each container, so
   // that only one of them can hang: see earlier_command_has_begun().
   Result<std::unique_ptr<http::Tunnel>> begin_command(const std::string& container,
                                                       const std::vector<std::string>& command,
@@ -678,9 +680,8 @@ class DockerRuntime : public Runtime {
     return command.get_int("Pid") > 0 || (exit_code && !exit_code->is_null());
   }
 
-  // A program can keep the Engine from beginning a command, for example with a FIFO in the place of
-  // /etc/passwd, which the Engine reads. Each further command would take another thread of the Engine, for
-  // ever.
+  // A program can keep the Engine from starting a command, for example with a FIFO in place of /etc/passwd,
+  // which the Engine reads. Each further command would take another thread of the Engine, for ever.
   Result<void> earlier_command_has_begun(const std::string& container) {
     std::string exec_id;
     {
@@ -752,7 +753,7 @@ class DockerRuntime : public Runtime {
 
   const DockerClient client_;
   const std::string owner_;
-  std::atomic<bool> slices_ = false;  // systemd manages control groups
+  std::atomic<bool> slices_ = false;  // systemd manages cgroups
   std::atomic<std::int64_t> major_version_ = kUnknownVersion;
   UserFiles user_files_;
   ImageList image_list_;

@@ -13,7 +13,8 @@ namespace coxswain::kubelet {
 
 // Relays the streams until the process exits. kCancelled: the client is gone. `has_terminal`: the process has
 // a terminal. `resize` returns false when the Engine cannot resize it yet, because the process has not begun.
-// `has_ended`: the process is known to have ended. Then silence from the Engine gives container_has_ended().
+// `has_ended`: the process is known to have ended. If the Engine then sends nothing, the result is
+// container_has_ended().
 Result<void> pass_streams(http::Tunnel& engine, ProcessStreams& client, bool has_terminal,
                           const std::function<bool(TerminalSize)>& resize, bool has_ended = false);
 

@@ -212,7 +212,7 @@ TEST_CASE("a pod runs, survives the kubelet, restarts a killed container, and go
   node.manager->references_changed("default");
   CHECK(node.eventually([&] { return cat(node, uid, "a", "/conf/key") == "two"; }, 5));
 
-  // A kubelet that restarts adopts what runs.
+  // A kubelet that restarts adopts the running containers.
   node.manager.reset();
   auto known = std::make_shared<v1::Pod>(*pod);
   known->status = node.cluster.status(uid);

@@ -1,6 +1,7 @@
 // Before version 23, Docker can deadlock when two containers leave a network at the same moment
 // (moby/moby#46661). Then no pod starts or ends until Docker is restarted. Only sandboxes are in a network.
-// They leave it before Docker answers their kill or their failed start, so such requests take turns.
+// A sandbox leaves it before Docker answers a kill request or a failed start request, so these requests are
+// serialized.
 #pragma once
 
 #include <chrono>
@@ -26,8 +27,8 @@ class NetworkTurns {
                         std::chrono::milliseconds longest_wait = std::chrono::seconds(30))
       : longest_turn_(longest_turn), longest_wait_(longest_wait) {}
 
-  // Calls `request` after the earlier ones of its group, and returns its result. The groups alternate.
-  // Returns kResourceExhausted if the turn does not come in time.
+  // Calls `request` after the earlier ones of its group, and returns its result. Groups are served
+  // round-robin. Returns kResourceExhausted if the wait times out.
   Result<void> run(std::string_view group, const std::function<Result<void>()>& request);
 
  private:

@@ -1,6 +1,6 @@
-// The commands of `kubectl exec` whose end Docker has not confirmed. They keep running when their clients
-// have gone, as in Kubernetes, and each one holds five descriptors of Docker. So their number is limited.
-// Pure.
+// Tracks `kubectl exec` commands until Docker confirms that they have exited. They keep running when their
+// clients have gone, as in Kubernetes, and each one holds five descriptors of Docker. So their number is
+// limited. Pure.
 #pragma once
 
 #include <cstddef>

@@ -48,7 +48,7 @@ std::optional<std::string> read_ordinary(const Descriptor& root, const std::stri
   return text.ok() ? std::optional(*std::move(text)) : std::nullopt;
 }
 
-// Gives the calling thread a mount namespace of its own, so a crash leaves nothing half made.
+// Gives the calling thread a mount namespace of its own, so a crash leaves no incomplete mounts.
 //
 // The cover is an overlay. Otherwise an Engine that restarts would think that the container is not mounted,
 // and mount it a second time.

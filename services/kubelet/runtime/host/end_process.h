@@ -1,4 +1,4 @@
-// Ends a program that runs in a container, from outside.
+// Kills processes in a container from outside the container.
 #pragma once
 
 #include <sys/types.h>
@@ -17,7 +17,7 @@ bool end_process(pid_t pid, const std::function<bool(pid_t)>& is_ours);
 // Kills all processes in a container. Returns false if it had none.
 bool end_container(std::string_view container_id);
 
-// Whether a process is in a container: its control groups are named after the container.
+// Whether a process is in a container: its cgroups are named after the container.
 bool in_container(pid_t pid, std::string_view container_id);
 
 }  // namespace coxswain::kubelet

@@ -46,7 +46,7 @@ class LogRecords {
 };
 
 struct OpenLog {
-  std::int64_t id = 0;  // identifies the file, also after a rotation; never 0
+  std::int64_t id = 0;  // identifies the file, even after a rotation; never 0
   Descriptor file;
   std::int64_t offset = 0;  // the next read position
   std::int64_t size = 0;    // the file size at the last check
@@ -59,7 +59,7 @@ struct LogFiles {
   std::function<bool()> runs;  // whether the container may still write
 };
 
-// As Runtime::logs(). A reader that does not read keeps only open files and one chunk.
+// As Runtime::logs(). A stalled client holds only open files and one chunk.
 Result<void> read_log_files(const LogFiles& files, const LogOptions& options,
                             const std::function<bool(std::string_view)>& sink, std::stop_token stop);
 

@@ -12,8 +12,8 @@
 
 namespace coxswain::kubelet {
 
-// The ACLs of a folder take up to 128 KiB of memory, which the kernel charges to no pod. So these files take
-// no more than the 64 MiB of data that fit into /dev.
+// The ACLs of a folder take up to 128 KiB of memory, which the kernel charges to no pod. With this limit, the
+// files take no more than the 64 MiB of data that fit into /dev.
 inline constexpr std::uint64_t kMostOwnFiles = 512;
 
 struct OwnMemory {

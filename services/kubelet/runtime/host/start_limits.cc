@@ -29,7 +29,7 @@ bool begins_with(const std::string& file, std::string_view start) {
   return read_file(file).value_or("").starts_with(start);
 }
 
-// The limit is read after the usage. If there is still none, the program of the container has not begun.
+// The limit is read after the usage. If there is still no limit, the container's process has not started.
 bool group_exceeds(const std::string& mount, const std::string& group, const ContainerSize& size) {
   const std::string v2 = mount + group, v1_memory = mount + "/memory" + group;
   const std::int64_t bytes =
@@ -49,7 +49,7 @@ bool group_exceeds(const std::string& mount, const std::string& group, const Con
 
 bool start_exceeds_limits(const std::string& id, const ContainerSize& size, const std::string& mount) {
   const std::string pods = "/" + std::string(kPodsGroup), name = url_encode(id);
-  // The name depends on the runtime, and on whether systemd manages the control groups.
+  // The name depends on the runtime, and on whether systemd manages the cgroups.
   for (const std::string& group : {pods + "/" + name, pods + ".slice/docker-" + name + ".scope",
                                    pods + ".slice/cri-containerd-" + name + ".scope"}) {
     if (group_exceeds(mount, group, size)) return true;
@@ -72,7 +72,7 @@ Result<void> start_within_limits(Runtime& runtime, const std::string& id, const 
   Result<void> started = runtime.start(id);
   if (!killed) return started;
   return make_error(ErrorCode::kResourceExhausted,
-                    "preparing the container took more than its memory limit, or more than 2 s of processor "
+                    "preparing the container took more than its memory limit, or more than 2 s of CPU "
                     "time: use fewer volumeMounts, or shorter mount paths");
 }
 

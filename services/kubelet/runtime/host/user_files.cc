@@ -28,8 +28,8 @@ bool is_replaced_by_runtime(const std::string& path) {
 }
 
 // Follows links as the runtimes do. Unlike the kernel, they continue past a missing folder, so
-// "missing/../device" leads to the device. They disagree about links to folders: containerd applies ".."
-// before it follows such a link, and lets the kernel follow a second one, which then leads out of the image.
+// "missing/../device" resolves to the device. They disagree about links to folders: containerd applies ".."
+// before it follows such a link, and lets the kernel follow a second one, which then escapes the image.
 // So a path may have only one of these links, and then no "..".
 bool is_harmless_user_file(const std::string& root, const std::string& name) {
   std::vector<std::string> left = {name, "etc"};  // a stack: the next part is at the back

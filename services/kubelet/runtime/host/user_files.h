@@ -1,6 +1,6 @@
-// A container runtime reads /etc/passwd and /etc/group of an image with the rights and the memory of the
-// node. A device in their place can restart the machine (a watchdog), a FIFO holds the runtime up for ever,
-// and a huge file fills the memory.
+// A container runtime reads /etc/passwd and /etc/group of an image with the privileges and the memory of the
+// node. A device in their place can restart the machine (a watchdog), a FIFO blocks the runtime forever, and
+// a huge file fills the memory.
 #pragma once
 
 #include <atomic>

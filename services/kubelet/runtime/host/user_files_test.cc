@@ -9,7 +9,7 @@
 
 TEST_CASE("the check of an image's /etc/passwd and /etc/group follows links") {
   struct Row {
-    const char* script;  // makes $F in the folder etc
+    const char* script;  // creates $F in the folder etc
     bool harmless;
   };
   const auto root = std::filesystem::temp_directory_path() / ("coxswain-users-" + std::to_string(::getpid()));
