@@ -1,4 +1,5 @@
-# All sources and tests of this folder. Those of admission/, kinds/*/ and subresources/*/ are also lists for C++.
+# All sources and tests of this folder. The C++ code also gets lists of the files in admission/, kinds/*/ and
+# subresources/*/.
 file(GLOB_RECURSE sources CONFIGURE_DEPENDS *.cc)
 set(tests ${sources})
 list(FILTER sources EXCLUDE REGEX "(_test|/test_cluster)\\.cc$")

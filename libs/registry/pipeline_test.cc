@@ -177,7 +177,7 @@ TEST_CASE("base64 may have line breaks, and null in a map is an empty string") {
       cluster.json("POST", secrets, 201,
                    R"({"metadata":{"name":"s"},"data":{"a":"YW\r\nJj\n","b":null},"stringData":{"c":null}})");
   CHECK(json::write(made["data"]) == R"({"a":"YWJj","b":"","c":""})");
-  // In a patch, null still removes a key, also from a map that does not exist yet.
+  // In a patch, null still removes a key, even from a map that does not exist yet.
   const std::string type = GENERATE("merge", "strategic-merge");
   json::Value patched = cluster.json("PATCH", secrets + "/s", 200,
                                      R"({"metadata":{"labels":{"x":null,"y":"1"}},"data":{"b":null}})",
@@ -693,7 +693,7 @@ TEST_CASE("a namespace with too many events loses its oldest ones") {
   };
   create("kube-system", 0);
   for (int number = 34; number > 0; --number) create("default", number);
-  create("default", 0, 403);  // a writer cannot add more than its share between two clean-ups
+  create("default", 0, 403);  // the namespace has reached its event limit until the next clean-up
   create("kube-system", 1);
   CHECK(cluster.registry->expire_events() == 1);
   cluster.json("GET", "/api/v1/namespaces/default/events/e34", 404);

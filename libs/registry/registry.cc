@@ -34,7 +34,7 @@ constexpr std::int64_t kCallLookMs = 100;
 // The retry interval while the store is not serving yet.
 constexpr std::int64_t kRetryMs = 250;
 constexpr std::int64_t kLogPauseMs = 5'000;
-// The repair of IPAddresses must not delay the start, or keep the server busy.
+// The repair of IPAddresses must not delay the api-server's startup, or keep the server busy.
 constexpr int kRepairsAtStart = 10, kRepairsAtATime = 1'000;
 constexpr std::int64_t kRepairPauseMs = 10'000;
 constexpr std::int64_t kFlowPauseMs = 20, kFlowIdleMs = 600'000;

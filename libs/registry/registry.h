@@ -83,7 +83,8 @@ class Registry {
   // not serve yet, and logs the reason every 5 s. kCancelled: `stop` was requested. Call it once.
   Result<void> bootstrap(std::stop_token stop = {});
 
-  // One in-process request as the system itself; waits for the answer. A PATCH is a merge patch.
+  // Sends an in-process request as the api-server's own user, and waits for the response. A PATCH is a merge
+  // patch.
   struct Answer {
     int code = 0;
     std::string body;

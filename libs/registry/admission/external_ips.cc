@@ -1,6 +1,6 @@
 // A Service receives all traffic that pods and nodes send to its external addresses, even if the addresses
-// belong to someone else (CVE-2020-8554). So rights in one namespace are not enough to choose such an address
-// (decision 0037).
+// belong to someone else (CVE-2020-8554). So permissions in one namespace are not enough to choose such an
+// address (decision 0037).
 #include <algorithm>
 #include <set>
 #include <utility>
@@ -28,7 +28,7 @@ ExternalAddresses changed_balancer_ips(const json::Value& old, const json::Value
     before.insert(json::write(entry));
   ExternalAddresses out;
   for (const json::Value& entry : json::list_at_path(service, {"status", "loadBalancer", "ingress"})) {
-    // An entry without an address still holds its ports against other load balancers.
+    // An entry without an address still keeps other load balancers from using its ports.
     if (!before.contains(json::write(entry))) out.insert(entry.get_string("ip", "any address"));
   }
   return out;

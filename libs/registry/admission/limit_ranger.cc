@@ -17,7 +17,7 @@ using api::Quantity;
 
 constexpr const char* kAnnotation = "kubernetes.io/limit-ranger";
 
-// A small request must not make a large object.
+// A small request must not produce a large object.
 constexpr std::size_t kMostDefaults = 10'000;  // the total for all containers of a pod
 // The error list is capped, because users control the size of both the LimitRanges and the pod.
 constexpr std::size_t kMostErrors = 100;

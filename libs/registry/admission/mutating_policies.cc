@@ -1,4 +1,4 @@
-// MutatingAdmissionPolicies: their expressions make JSON patches or apply configurations, which change the
+// MutatingAdmissionPolicies: their expressions produce JSON patches or apply configurations, which change the
 // object one after the other.
 #include <string>
 #include <utility>

@@ -1,4 +1,4 @@
-// The name server of each node maintains the Service kube-dns, and an EndpointSlice with its own address. Its
+// On each node, coxswain-dns maintains the Service kube-dns, and an EndpointSlice with its own address. Its
 // certificate must not be enough to redirect the traffic of other Services, or the queries on other nodes.
 #include <algorithm>
 
@@ -32,7 +32,7 @@ bool concerns_only_node(const Operation& operation, const std::string& node) {
          endpoints.size() == 1 && endpoints.front().get_string("nodeName") == node;
 }
 
-// The name servers create the Service when it is missing, but none of them can correct it.
+// coxswain-dns creates the Service when it is missing, but cannot correct it afterwards.
 bool serves_all_pods(const json::Value& service, const std::string& address) {
   const json::Array& ports = json::list_at_path(service, {"spec", "ports"});
   const auto has_port = [&](std::string_view name, std::string_view protocol) {
@@ -55,18 +55,18 @@ std::string refuse(Surroundings& surroundings, const Operation& operation) {
   const auto group =
       std::ranges::find_if(groups, [&](const std::string& g) { return g.starts_with(on_node); });
   if (group == groups.end())
-    return "this certificate of the name server names no node: use kubeconfig/coxswain-dns-NODE.conf, which "
-           "`api-server issue-node NODE` makes";
+    return "this coxswain-dns certificate names no node: use kubeconfig/coxswain-dns-NODE.conf, which "
+           "`api-server issue-node NODE` creates";
   if (!concerns_only_node(operation, group->substr(on_node.size())))
-    return "the name server of a node may only route the queries of that node to itself";
+    return "coxswain-dns on a node may only route the queries of that node to itself";
   const std::string address = name_server_address(*surroundings.context.settings);
   if (operation.resource == "services" && !serves_all_pods(operation.object, address))
-    return "the name server may only create a plain Service for port 53 of " + address +
+    return "coxswain-dns may only create a plain Service for port 53 of " + address +
            ": use this address for --cluster-dns, or let an administrator create the Service";
   if (operation.ns == kNamespace && is_of_name_server(operation.object, operation.resource) &&
       (operation.old == nullptr || is_of_name_server(*operation.old, operation.resource)))
     return {};
-  return "the name server may only write the Service kube-system/kube-dns and its EndpointSlices";
+  return "coxswain-dns may only write the Service kube-system/kube-dns and its EndpointSlices";
 }
 
 }  // namespace

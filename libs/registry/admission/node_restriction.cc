@@ -174,7 +174,8 @@ std::string refuse_for_node(const Operation& operation, const std::string& node,
   // With a finalizer, the node could survive its deletion, and later register again without its taints.
   if (changes_list(operation, {"metadata", "finalizers"}))
     return self + "is not allowed to modify finalizers";
-  // The node must leave room for the labels and annotations of administrators (documents/entry_limit.h).
+  // The node must stay below the entry limit (documents/entry_limit.h), so that administrators can still add
+  // labels and annotations.
   const std::size_t had = operation.old == nullptr ? 0 : count_entries(*operation.old);
   if (count_entries(operation.object) > std::max(had, kMostEntries / 2))
     return self + "is not allowed to give its Node more than " + std::to_string(kMostEntries / 2) +

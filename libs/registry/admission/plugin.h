@@ -3,7 +3,7 @@
 // files. write/admission.h runs them.
 //
 // Plugins are pure functions over documents. They run again when another client changed the object first, and
-// when the answer to a question of theirs has arrived.
+// when the response to one of their asynchronous calls (see Question) has arrived.
 #pragma once
 
 #include <functional>
@@ -28,7 +28,7 @@ inline constexpr std::string_view kAdmissionGroup = "admissionregistration.k8s.i
 // An asynchronous request of a plugin, such as a webhook call.
 struct Question {
   using Answer = std::function<void(json::Value)>;
-  std::string key;  // a write sends only one question for each key
+  std::string key;  // a write sends only one call for each key
   // Must not block. Must call `answer` exactly once, from any thread, also after a timeout.
   std::function<void(Answer answer)> send;
 };
@@ -51,7 +51,7 @@ class Surroundings {
   // until the plugin returns.
   virtual const ObjectList& list(std::string_view group, std::string_view resource, std::string_view ns) = 0;
   // Calls `look` for the first objects of a kind in a namespace, in name order, and returns how many there
-  // are in all. Each is parsed for this call, so call it on a worker.
+  // are in all. Each object is parsed again every time, so call this function on a worker.
   struct Most {
     std::size_t objects = 0;
     std::size_t bytes = 0;
@@ -69,8 +69,8 @@ class Surroundings {
   virtual bool other_user_may(const UserInfo& user, const Access& access) = 0;
   // Returns the rules of all roles that the user has in `ns`, or cluster-wide if `ns` is empty.
   virtual std::vector<PolicyRule> rules_of_user(std::string_view ns) = 0;
-  // Returns the answer to a question, or null while it is pending. The plugin should then return any result:
-  // it runs again when the answer arrives. No thread waits meanwhile.
+  // Starts an asynchronous call. Returns its response, or null while the call is pending. The plugin may then
+  // return any result, because it runs again when the response arrives. No thread waits meanwhile.
   virtual const json::Value* ask(Question question) = 0;
   // Like ask(), for a webhook call. `make` is not called if the answer has already arrived.
   struct WebhookAnswer {

@@ -1,4 +1,4 @@
-// No Service takes the address and port of an api-server.
+// Prevents a Service from using the address and port of an api-server.
 #include <map>
 #include <set>
 #include <utility>

@@ -1,9 +1,9 @@
 // Only the api-servers may write the endpoints of the api-servers.
 //
-// All pods send their requests, with their tokens, to where the endpoints of the Service `default/kubernetes`
-// lead. Others may change the rest of the metadata: the garbage collector takes finalizers off. They may also
-// delete the objects, which the api-servers make again. A change of the spec of the Service itself needs
-// cluster-wide rights.
+// All pods send their API requests, with their tokens, to the endpoints of the Service `default/kubernetes`.
+// Other clients may change the rest of the metadata, for example when the garbage collector removes
+// finalizers. They may also delete the objects, which the api-servers then recreate. Changing the spec of the
+// Service itself requires cluster-wide permissions.
 #include "libs/registry/admission/plugin.h"
 #include "libs/registry/request/identity.h"
 #include "libs/registry/system/server_endpoints_plan.h"

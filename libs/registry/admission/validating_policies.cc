@@ -91,7 +91,8 @@ api::Status denial_of(const AdmissionRequest& request, const Invocation& invocat
   return status;
 }
 
-// Adds to the list in the annotation, as long as that stays complete JSON within the limit of an annotation.
+// Appends the violation to the JSON list in the audit annotation, unless the list would exceed the size limit
+// of an annotation.
 void audit_violation(AuditRecord& audit, const Invocation& invocation, const Violation& violation,
                      json::Value& all) {
   if (all.is_null()) return;

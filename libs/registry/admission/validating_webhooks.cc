@@ -1,5 +1,4 @@
-// ValidatingWebhookConfigurations: all their webhooks are asked at the same time, and each can deny the
-// request.
+// ValidatingWebhookConfigurations: all their webhooks are called in parallel, and each can deny the request.
 #include <utility>
 
 #include "libs/common/json/members.h"

@@ -123,7 +123,8 @@ api::ApiResult<const CatalogueEntry*> match_webhook(Surroundings& surroundings, 
   PolicyWork work(surroundings);
   const Result<bool> matches = PolicyRun(work, request, *version, *conditions, nullptr).matches();
   if (matches.ok()) return *matches ? version : nullptr;
-  // If the request starts again on a worker, the error must end the plugin even with Ignore.
+  // If the request starts again on a worker, the error must end the plugin even with the failurePolicy
+  // Ignore.
   if (settings.get_string("failurePolicy") == "Ignore" && !work.starts_again) return nullptr;
   return forbidden_request(request, matches.error().message);
 }
@@ -135,8 +136,8 @@ std::optional<WebhookVerdict> consult_webhook(Surroundings& surroundings, const 
   document.set("object", object_as(request, version));
   document.set("oldObject", old_object_as(request, version));
   const std::string text = json::write(document);
-  // The uid is a hash of the question, so it identifies the answer when the plugin runs again. The hash has a
-  // secret key: a client cannot make two objects that share an answer.
+  // The uid is a hash of the webhook call, so it identifies the response when the plugin runs again. The hash
+  // has a secret key, so a client cannot craft two objects that share a response.
   const std::string question = std::string(request.id) + " " + webhook.key() + " " +
                                (request.is_second_round ? "again " : "") + std::to_string(hash_text(text));
   const std::string uid = make_uuid(*seeded_random(hash_text(question)));

@@ -52,7 +52,7 @@ json::Value condition_of_service(Core& core, const json::Value& reference, const
   return available(false, has_port ? "MissingEndpoints" : "ServicePortError", why);
 }
 
-// A Service without a selector is called at its cluster IP, even if nothing is behind it.
+// A Service without a selector is called at its cluster IP, even if it has no endpoints.
 bool has_no_endpoints(Core& core, const json::Value& reference) {
   const std::string ns = reference.get_string("namespace"), name = reference.get_string("name");
   const Result<ParsedObjects::Pointer> service =

@@ -12,7 +12,8 @@
 namespace coxswain::registry {
 namespace {
 
-// Bodies, reads and refused requests may fill only a part of the queue, so that they cannot displace changes.
+// Bodies, reads and refused requests may fill only a part of the queue, so that they cannot displace the
+// events of writes.
 constexpr std::size_t kAuditQueueBytes = 32 << 20, kAuditExtrasBytes = 4 << 20;
 constexpr std::size_t kAuditWriteBytes = 128 << 10;
 constexpr std::int64_t kAuditBatchMs = 20;
@@ -62,8 +63,8 @@ bool Auditor::has_room_for_bodies() const {
   return waiting_bytes_ < kAuditExtrasBytes;
 }
 
-// A refusal costs its sender almost nothing. Without a share, it could erase the refusals of others, and keep
-// the disk busy.
+// Limits the audit bytes of each client's refused requests. Such requests cost almost nothing to send, so one
+// client could otherwise rotate the refusals of other clients out of the log, and keep the disk busy.
 bool Auditor::charge_refusal(const std::string& payer, std::size_t bytes) {
   constexpr std::size_t kBytesPerMinute = 64 << 10;
   const std::int64_t minute = system_clock().now_ms() / 60'000;
@@ -123,7 +124,7 @@ void Auditor::lose(std::size_t events, const std::string& why) {
 
 std::string Auditor::metrics_text() const {
   std::string out;
-  metrics::family(out, "apiserver_audit_event_total", "counter", "Audit events that were made.");
+  metrics::family(out, "apiserver_audit_event_total", "counter", "Audit events that were generated.");
   metrics::sample(out, "apiserver_audit_event_total", "", made_);
   metrics::family(out, "apiserver_audit_error_total", "counter",
                   "Audit events that could not be queued or written.");

@@ -16,8 +16,8 @@ namespace coxswain::registry {
 struct AuditSettings {
   AuditPolicy policy;
   AuditFile file;
-  // These files keep clients that cannot change anything from rotating changes out of `file`. If they have no
-  // path, their events go to `file`.
+  // Separate files for reads and refused requests, so that clients without write permission cannot rotate the
+  // events of writes out of `file`. If such a file has no path, its events go to `file`.
   AuditFile reads, refusals;
   std::shared_ptr<http::Client> webhook;  // may be null
 };
@@ -42,7 +42,7 @@ class Auditor {
   explicit Auditor(AuditSettings given);  // the destructor writes the waiting events
 
   bool has_room_for_bodies() const;
-  void add(AuditEvent event, const std::string& payer);  // see Call::payer; it is empty for all strangers
+  void add(AuditEvent event, const std::string& payer);  // see Call::payer; empty if unauthenticated
   void flush();                                          // blocks until the waiting events are in the files
   std::string metrics_text() const;
 

@@ -15,7 +15,7 @@ class AuditSender {
  public:
   explicit AuditSender(
       std::shared_ptr<http::Client> webhook);  // the destructor tries for 2 s to send the rest
-  // Returns false if too many events are waiting. Most of the queue is kept for changes.
+  // Returns false if too many events are waiting. Most of the queue is reserved for the events of writes.
   bool add(std::string event, bool is_change);
   std::int64_t rejected() const { return rejected_; }  // the events that the webhook has refused permanently
 

@@ -47,7 +47,7 @@ Result<void> AuditFile::append(std::string_view lines) const {
   if (::fstatvfs(file.get(), &disk) == 0 && disk.f_bavail * disk.f_frsize < least_free_bytes) {
     return make_error(ErrorCode::kResourceExhausted,
                       "the disk of " + path + " has less than " + std::to_string(least_free_bytes >> 20) +
-                          " MiB free, which is kept for the store; make room, or set --audit-log-path");
+                          " MiB free, which is kept for the store; free disk space, or set --audit-log-path");
   }
   // A crash or a full disk may have left a part of a line.
   if (char last = 0; ::pread(file.get(), &last, 1, ::lseek(file.get(), 0, SEEK_END) - 1) == 1 && last != '\n')

@@ -12,7 +12,7 @@ struct AuditFile {
   std::string path;  // "-": standard output; empty: there is no file
   std::uint64_t max_bytes = 32 << 20;
   int backups = 3;
-  std::uint64_t least_free_bytes = 0;  // nothing is written while the disk has less room
+  std::uint64_t least_free_bytes = 0;  // nothing is written while the disk has less free space
 
   std::string name(int age) const { return age == 0 ? path : path + "." + std::to_string(age); }
   // Appends complete lines. The file is opened each time, so other programs may move it away.

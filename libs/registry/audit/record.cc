@@ -9,7 +9,7 @@
 namespace coxswain::registry {
 namespace {
 
-// Clients choose these texts, so an event has only their beginnings.
+// Clients control these strings, so audit events truncate them.
 constexpr std::size_t kAuditNameBytes = 256, kAuditUriBytes = 4096;
 constexpr const char* kAuditTruncated = "audit.k8s.io/truncated";
 constexpr std::size_t kAuditAnnotations = 32;

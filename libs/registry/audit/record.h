@@ -1,4 +1,4 @@
-// The audit events of one request. The request chain begins a record, and its exit completes it.
+// The audit events of one request. The request chain begins a record, and request/exit.h completes it.
 #pragma once
 
 #include <map>
@@ -15,7 +15,8 @@ class AuditRecord {
   static std::shared_ptr<AuditRecord> begin(const Call& call, const http::Request& head, bool is_refusal);
   AuditRecord(const Call& call, const http::Request& head, const Access& access, AuditDecision decision,
               bool is_refusal);
-  // Completes the record of a stream, or of a request whose client has left. Such a write may have succeeded.
+  // Completes the record of a stream, or of a request whose client has disconnected. Such a write may have
+  // succeeded.
   ~AuditRecord();
 
   // The URL of a creation or a binding has no name.

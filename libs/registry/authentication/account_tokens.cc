@@ -118,7 +118,7 @@ std::shared_ptr<const TokenClaims> AccountTokens::verify(std::string_view token,
     if (const auto found = verified_.find(token); found != verified_.end()) return current(found->second);
     known = key_;
   }
-  // The cheap checks come first, because clients without any rights can send tokens, too.
+  // The cheap checks come first, because clients without any permissions can send tokens, too.
   const std::size_t end = token.rfind('.'), middle = token.find('.');
   if (known == nullptr || end == std::string_view::npos || middle == end) return nullptr;
   const std::optional<TokenClaims> claims = parse_claims(token.substr(middle + 1, end - middle - 1));

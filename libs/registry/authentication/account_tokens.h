@@ -22,7 +22,7 @@ namespace coxswain::registry {
 // The API of this cluster. It issues all tokens, and is their audience unless the client asks for others.
 inline constexpr const char* kTokenIssuer = "https://kubernetes.default.svc.cluster.local";
 
-// The lifetime that a pod's default token asks for. The api-server recognizes the token by it.
+// The lifetime that a pod's default token asks for. The api-server recognizes the token by this value.
 inline constexpr int kDefaultPodTokenSeconds = 3607;
 
 struct TokenClaims {

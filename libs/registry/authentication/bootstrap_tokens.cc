@@ -42,7 +42,7 @@ std::optional<UserInfo> bootstrap_user(std::string_view token, std::string_view 
   UserInfo user{"system:bootstrap:" + id, {"system:bootstrappers"}};
   if (const std::string groups = value("auth-extra-groups"); !groups.empty()) {
     for (std::string& group : split(groups, ',')) {
-      // Otherwise the right to write a Secret would be enough to become an administrator.
+      // Otherwise the permission to write a Secret would be enough to become an administrator.
       if (!group.starts_with("system:bootstrappers:")) return std::nullopt;
       user.groups.push_back(std::move(group));
     }

@@ -84,7 +84,8 @@ void IssuerKeys::run(const std::stop_token& stop) {
     std::shared_ptr<const JwtKeys> fresh;
     contain("keys of an issuer", [&] {
       const Result<JwtKeys> keys = download(stop);
-      // The known keys outlive an outage, but not a key set that has withdrawn them.
+      // The known keys are kept during an outage of the issuer, but dropped when its key set no longer has
+      // them.
       if (keys.ok() || keys.error().code == ErrorCode::kNotFound)
         fresh = std::make_shared<JwtKeys>(keys.value_or({}));
       if (!keys.ok() && !stop.stop_requested() && throttle.due())

@@ -188,7 +188,7 @@ TEST_CASE("users cannot gain the rules of a ClusterRole by changing its labels")
     role["metadata"]["labels"].set("rbac.authorization.k8s.io/aggregate-to-view", "true");
     CHECK(cluster.as("jane", "PUT", roles + "/" + name, json::write(role)).substr(0, 3) == status);
   }
-  // A PUT that makes an object is a creation.
+  // A PUT that creates an object is authorized as `create`.
   CHECK(cluster.as("jane", "PUT", roles + "/new", R"({"metadata":{"name":"new"},"rules":[]})")
             .starts_with("403"));
 }

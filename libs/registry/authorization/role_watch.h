@@ -1,4 +1,4 @@
-// Keeps the RoleBindings of this api-server in sync with those in the store, also when another api-server
+// Keeps the RoleBindings of this api-server in sync with those in the store, even when another api-server
 // changes them.
 #pragma once
 

@@ -1,5 +1,5 @@
 // Caches the references of the pods that were searched on behalf of a node. So each version of a pod is
-// parsed once, also when the node asks again and again for an object that no pod names.
+// parsed once, even when the node asks repeatedly for an object that no pod names.
 //
 // The cache has no size limit, because a user could fill it and so force repeated parsing. It grows with the
 // pods in the store, and drops outdated entries whenever its size has doubled.

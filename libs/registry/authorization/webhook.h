@@ -45,9 +45,8 @@ class AuthorizationWebhook {
   void keep(const std::string& review, Cached cached);  // mutex_ held
 
   std::mutex mutex_;
-  // Guarded by mutex_.
-  // A full cache becomes the older one. Entries that are used move back, so a flood of new reviews does not
-  // evict them.
+  // Guarded by mutex_. When `cache_` is full, it replaces `older_`. Entries that are used move back to
+  // `cache_`, so a flood of new reviews does not evict them.
   TextMap<Cached> cache_, older_;
   std::size_t cached_bytes_ = 0;
 };

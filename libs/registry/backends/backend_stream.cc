@@ -41,8 +41,9 @@ void pass_bytes(http::Tunnel& backend, BackendStream& client) {
   }
 }
 
-// The end of a connection waits behind its unsent bytes. A backend that does not read would keep its session,
-// which then counts for no user. So that backend gets a reset when the socket is closed.
+// TCP sends the FIN only after all unsent bytes. A backend that does not read would therefore keep its
+// session open, and the session would count against no user's limit. So such a backend gets a TCP reset when
+// the socket is closed.
 void hang_up(int socket) {
   constexpr int kPatienceMs = 5'000, kPauseMs = 20;
   if (::shutdown(socket, SHUT_WR) != 0) return;

@@ -24,7 +24,7 @@ struct BackendStream : http::BlockingStream {
   void join(http::Tunnel& backend, http::Headers headers);
 };
 
-// Starts the thread, which keeps `place` until it ends. `speak` answers the request.
+// Starts the thread, which holds the slot `place` until it ends. `speak` answers the request.
 void run_backend_stream(const CallPtr& call, UserPlaces::Place place,
                         std::function<void(BackendStream&)> speak);
 

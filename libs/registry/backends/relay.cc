@@ -51,7 +51,7 @@ std::optional<api::Status> refusal_of(int status, const http::Headers& headers, 
   return std::nullopt;
 }
 
-// The answer of the backend on its way to the client.
+// Forwards the backend's response to the client.
 class RelayedAnswer {
  public:
   RelayedAnswer(BackendStream& stream, const Backend& backend)
@@ -87,7 +87,7 @@ class RelayedAnswer {
     held_ += bytes;
     if (has_begun_) return held_.empty() || stream_.push(std::exchange(held_, {}));
     if (held_.size() <= kMostPageBytes && call_->exchange->hold_answer(held_.capacity())) return true;
-    call_->exchange->hold_answer(0);  // the stream is charged from here on
+    call_->exchange->hold_answer(0);  // from here on, the stream accounts for the memory
     begin();
     return stream_.push(std::exchange(held_, {}));
   }

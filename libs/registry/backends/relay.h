@@ -24,7 +24,8 @@ struct Backend {
   std::int64_t timeout_ms = 0;  // 0: the request ends only when its client disconnects
 };
 
-// The request holds one of `places` until it ends. `find` runs on the request's own thread, so it may block.
+// The request holds a slot of `places` until it ends. `find` runs on the request's own thread, so it may
+// block.
 void relay(const CallPtr& call, UserPlaces& places, std::function<api::ApiResult<Backend>(const Call&)> find);
 
 }  // namespace coxswain::registry

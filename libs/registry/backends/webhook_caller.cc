@@ -28,7 +28,7 @@ constexpr std::size_t kAllBodyBytes = 256 << 20, kBodyBytesOfUser = 64 << 20;
 // Larger answers are parsed on a second thread, so that they do not delay the calls of other webhooks.
 constexpr std::size_t kSmallAnswerBytes = 64 << 10;
 
-// It shares the budgets, because a write may outlive the WebhookCaller during a shutdown.
+// Shares ownership of the memory budgets, because a write may outlive the WebhookCaller during a shutdown.
 struct AnswerHold {
   std::shared_ptr<http::ByteBudget> budget, body_budget;
   http::HeldBytes bytes, parsed;
@@ -205,7 +205,7 @@ class WebhookCaller::Impl {
     if (--open_calls_ == 0) ended_.notify_all();
   }
 
-  // Returns false if there is no memory, descriptor or thread for it.
+  // Returns false if there is no memory, descriptor or thread for the call.
   bool finish_on_parser(const std::shared_ptr<OpenCall>& open, int status) {
     return contain("large answer of a webhook", [&] {
       const std::lock_guard lock(mutex_);

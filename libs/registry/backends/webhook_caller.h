@@ -37,7 +37,8 @@ struct WebhookCall {
   const http::ClientOptions* server = nullptr;
   // For a caller that keeps the answer: the answer counts against the budget until this pointer is reset.
   std::shared_ptr<void>* hold = nullptr;
-  // The memory of the caller's parsed objects. The payer is charged for it as long as for the answer.
+  // The memory of the caller's parsed objects. It counts against the user's memory budget for as long as the
+  // response does.
   std::size_t parsed_bytes = 0;
 };
 
@@ -52,8 +53,8 @@ class WebhookCaller {
   // kCancelled (the server stops). The messages of all other errors are for users: `Post "URL": context
   // deadline exceeded`.
   using Done = std::function<void(Result<json::Value>)>;
-  // Does not block. The call counts against the share of `payer`. `done` runs exactly once,
-  // perhaps before this function returns. It must not take long, because other calls share its thread.
+  // Does not block. The call counts against the per-user limits of `payer`. `done` runs exactly once, perhaps
+  // before this function returns. It must not take long, because other calls share its thread.
   void call(const http::Payer& payer, WebhookCall call, Done done);
 
   // Cancels the open calls and all later ones, and returns when each `done` has run.

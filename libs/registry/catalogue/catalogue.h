@@ -24,7 +24,7 @@ struct CatalogueEntry {
   std::shared_ptr<const void> owner;  // keeps the resource and strategy alive; null if they are static
 };
 
-// A CustomResourceDefinition as it was stored when the catalogue was made, whether or not it is served.
+// A CustomResourceDefinition as it was stored when the catalogue was built, whether or not it is served.
 struct DefinitionState {
   std::int64_t revision = 0;  // 0 if the definition did not exist
   bool terminating = false;

@@ -11,7 +11,8 @@ namespace {
 
 namespace schema = api::schema;
 
-// A kind that is made while the server runs, as a CustomResourceDefinition would: it owns all of its memory.
+// A kind that is created while the server runs, as a CustomResourceDefinition would: it owns all of its
+// memory.
 struct ShirtKind {
   const std::string group = "example.com";
   const std::array<schema::Field, 1> spec_fields{{{.name = "color"}}};

@@ -1,4 +1,4 @@
-// Documents that change only with the catalogue, such as those of discovery. They are made when the first
+// Documents that change only with the catalogue, such as those of discovery. They are built when the first
 // client asks for them.
 #pragma once
 

@@ -43,7 +43,7 @@ namespace coxswain::registry {
 
 using Causes = api::StatusCauses;
 
-// Cluster-wide facts that some kinds need; constant after start.
+// Cluster-wide facts that some kinds need; constant after the api-server has started.
 struct ClusterSettings {
   std::string service_cluster_ip_range = "10.96.0.0/16";
   std::int32_t node_port_first = 30000;
@@ -112,16 +112,16 @@ struct Strategy {
   // Appends causes; the schema's checks (types, required, enumerations) have been done already.
   void (*validate_create)(const Context&, const json::Value& object, Causes& out) = nullptr;
 
-  // Objects that are made together with a new one, in its transaction, unless they exist.
-  // (Namespace: its ServiceAccount "default", which every pod needs.) Each has kind, apiVersion and metadata.
+  // Objects that are created together with a new one, in its transaction, unless they exist. (Namespace: its
+  // ServiceAccount "default", which every pod needs.) Each has kind, apiVersion and metadata.
   std::vector<json::Value> (*companions)(const json::Value& object) = nullptr;
 
   // Returns the objects that every cluster must have. The api-servers create them whenever they are missing.
   // Each has metadata.name and the fields that a client would send; kind and apiVersion are implied.
   std::vector<json::Value> (*system_objects)() = nullptr;
-  // Updates an existing system object when an api-server starts, because an earlier release may have made it.
-  // `wanted` comes from system_objects(). Returns nullopt to keep the object. A result without a uid replaces
-  // the object (delete and create). If this function is null, objects of the kind are never updated.
+  // Updates an existing system object when an api-server starts, because an earlier release may have created
+  // it. `wanted` comes from system_objects(). Returns nullopt to keep the object. A result without a uid
+  // replaces the object (delete and create). If this function is null, objects of the kind are never updated.
   std::optional<json::Value> (*update_system_object)(const json::Value& known,
                                                      const json::Value& wanted) = nullptr;
 

@@ -218,7 +218,8 @@ class Compiler {
   std::uint64_t total_cost_ = 0;
 };
 
-// The nearest value that has an old value to compare with: the value itself, or the list that contains it.
+// The innermost value that can be compared with its old version: the value itself, or the list that contains
+// it.
 struct Change {
   const json::Value* value = nullptr;
   const json::Value* old = nullptr;

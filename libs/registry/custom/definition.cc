@@ -65,8 +65,8 @@ void drop_zero_fractions(json::Value& value) {
   }
 }
 
-// Clients in Go ignore the case of names when they look for the kind of an object, and would take these
-// members for it. In Unicode, the Kelvin sign is a K, and the long s is an s.
+// Clients in Go ignore the case of names when they look for the kind of an object, and would mistake these
+// members for `kind` or `apiVersion`. In Unicode, the Kelvin sign is a K, and the long s is an s.
 void refuse_other_spellings(const json::Value* old, const json::Value& object, FieldErrors& errors) {
   for (const json::Member& member : object.as_object()) {
     if (member.first == "kind" || member.first == "apiVersion") continue;

@@ -1,5 +1,5 @@
 // A CustomResourceDefinition that is served, and its versions, which are kinds of the catalogue. They pass
-// the same steps as the built-in kinds. Where a step needs more than the schema table can say, it asks
+// the same steps as the built-in kinds. A step that needs information beyond the schema table calls
 // custom_kind(). See docs/decisions/0021-custom-resources.md.
 #pragma once
 
@@ -104,7 +104,7 @@ class Definition {
   const CustomKind& storage_version() const { return *storage_; }
 
   // Compiles the schemas and rules of all versions, once. They take twice the memory of the definition, and
-  // most kinds that operators install never get an object. So this waits for their first use.
+  // most kinds that operators install never get an object. So compilation is deferred until their first use.
   void compile() const;
   bool is_compiled() const { return is_compiled_.load(std::memory_order_acquire); }
 

@@ -1,4 +1,4 @@
-// Keeps the catalogue of this api-server in sync with the CustomResourceDefinitions in the store, also when
+// Keeps the catalogue of this api-server in sync with the CustomResourceDefinitions in the store, even when
 // another api-server changes them. Requests never see a stale catalogue, because they wait for it to catch up
 // (request/definition.h).
 #pragma once

@@ -167,7 +167,8 @@ class Rules {
   }
 
   // A short pattern can take milliseconds to compile, and a megabyte to keep. Each occurrence is compiled
-  // separately when it is used, so each occurrence counts. Even the smallest pattern may take 16 KiB then.
+  // separately when it is used, so each occurrence counts. Once compiled, even the smallest pattern may take
+  // 16 KiB.
   void check_pattern(const std::string& pattern, const DocumentPath& place) {
     constexpr std::size_t kMostPatterns = 1'000, kMostSize = 2'000'000, kSizeOfPlace = 400;
     // An invalid pattern is charged a large size, because it may have failed for being too large.

@@ -12,9 +12,10 @@ namespace coxswain::registry {
 
 inline constexpr std::size_t kMostEntries = 2000;
 
-// Counts the finalizers, the owner references, and the members of all maps of texts (labels, annotations,
-// selectors, ...), also in templates. Data at the top of the object, as in a ConfigMap, does not count.
-// Appends a cause when there are more than kMostEntries together, and more than `old` has. `old` may be null.
+// Counts the finalizers, the owner references, and the members of all string maps (labels, annotations,
+// selectors, ...), including those in templates. Data at the top of the object, as in a ConfigMap, does not
+// count. Appends a cause when there are more than kMostEntries together, and more than `old` has. `old` may
+// be null.
 void check_entry_limit(const api::schema::Type& type, const json::Value* old, const json::Value& object,
                        api::StatusCauses& out);
 

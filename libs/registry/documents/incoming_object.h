@@ -18,14 +18,14 @@ enum class FieldValidation { kIgnore, kWarn, kStrict };
 // Parses the query parameter. An empty value means Warn, and an unknown value fails with 422.
 api::ApiResult<FieldValidation> parse_field_validation(std::string_view text);
 
-// How much memory the defaults of an object may take. The limit is higher with a status, so that an object at
-// the limit can still get one.
+// The maximum memory that defaulting may add to an object. The limit is higher for an object with a status,
+// so that a status can still be written to an object that has reached the lower limit.
 inline constexpr std::size_t kMaxDefaultBytes = 8 * 1024 * 1024;
 inline constexpr std::size_t kMaxDefaultBytesWithStatus = 10 * 1024 * 1024;
 
-// Makes a document of `resource` from a body. The body may leave out its kind and apiVersion, but not name
-// others (400). Unknown fields are dropped. Each unknown field and each duplicate key is a warning, or an
-// error (400) when the validation is strict.
+// Decodes a request body as an object of `resource`. The body may leave out its kind and apiVersion, but not
+// specify different ones (400). Unknown fields are dropped. Each unknown field and each duplicate key is a
+// warning, or an error (400) when the validation is strict.
 api::ApiResult<json::Value> decode_object(const api::schema::Resource& resource, std::string_view body,
                                           BodyType type, FieldValidation validation,
                                           std::vector<std::string>* warnings,

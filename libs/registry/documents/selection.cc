@@ -104,8 +104,7 @@ bool none_refuses(std::span<const api::Requirement> requirements, std::string_vi
 
 std::uint32_t sieve_term(std::string_view key) { return fnv1a_32(key); }
 std::uint32_t sieve_term(std::string_view key, std::string_view value) {
-  constexpr std::size_t kMostHashed =
-      256;  // a field can have a megabyte, and the sieve may let too much pass
+  constexpr std::size_t kMostHashed = 256;  // a field can have a megabyte, and false positives are allowed
   return 31 * fnv1a_32(key) + fnv1a_32(value.substr(0, kMostHashed));
 }
 

@@ -26,8 +26,8 @@ class Selection {
                const store::Entry& entry) const;
   // `selectable` must belong to `entry`.
   bool matches(const store::Entry& entry, const Selectable& selectable) const;
-  // Lets the store skip objects that cannot match. Nothing is `wanted` if the selectors only exclude objects.
-  // `resource` and `strategy` must outlive the result.
+  // Lets the store skip objects that cannot match. The result's `wanted` is empty if the selectors only
+  // exclude objects. `resource` and `strategy` must outlive the result.
   store::Sieve sieve(const api::schema::Resource& resource, const Strategy& strategy) const;
 
   // The name or namespace that the selector requires, or "" if there is none. They narrow the scan.

@@ -14,7 +14,7 @@ namespace coxswain::registry {
 // Returns the list as a substring of `stored`, or "" if the object has no managedFields.
 std::string_view managed_fields_text(std::string_view stored);
 
-// These copy or parse all but `list`, which managed_fields_text() has found in `stored`.
+// These functions copy or parse `stored` without `list`, which is the result of managed_fields_text().
 std::string text_without(std::string_view stored, std::string_view list);
 api::ApiResult<json::Value> decode_without(std::string_view stored, std::string_view list);
 

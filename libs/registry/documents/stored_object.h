@@ -29,8 +29,8 @@ struct Encoded {
   std::string bytes;  // the object without its resourceVersion
   std::size_t splice_at = 0;
 };
-// `object` is complete but for metadata.resourceVersion, which is ignored. The strategy's to_storage
-// has been applied already.
+// `object` is complete except for metadata.resourceVersion, which is ignored. The strategy's to_storage has
+// been applied already.
 Encoded encode(const json::Value& object);
 // Whether `encoded` differs from `stored` only in the revision. The `skipped` bytes after the resourceVersion
 // of `stored` are ignored (stored_managers.h).

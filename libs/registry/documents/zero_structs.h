@@ -1,8 +1,8 @@
 // Empty structs that Kubernetes always shows.
 //
 // Upstream's types hold some structs by value (`resources` of a container, `lastState` of its status,
-// `loadBalancer` of a Service's status): its answers always carry them, as `{}` when nothing is set, and
-// clients in typed languages read through them without a check. Documents get the same members here.
+// `loadBalancer` of a Service's status): its responses always carry them, as `{}` when nothing is set, and
+// clients in typed languages dereference them without a null check. Documents get the same members here.
 // Pure.
 #pragma once
 
@@ -22,7 +22,7 @@ void add_zero_structs(const api::schema::Type& type, json::Value& object);
 bool omit_empty_fields(const api::schema::Type& type, json::Value& object);
 
 // Removes what a Go client omits or adds when it sends an object back: empty strings, lists, maps and
-// by-value structs, `false` and 0, at every depth. A field is kept if its absence means something else than
+// by-value structs, `false` and 0, at every depth. A field is kept if its absence means something other than
 // its zero value. Documents that are equal afterwards mean the same.
 void remove_zero_values(const api::schema::Type& type, json::Value& object);
 

@@ -59,7 +59,7 @@ Result<bool> FlowControl::read(const store::Store& store, std::int64_t total_sea
     patches[schema.name] = dangling_patch(object, schema.level, uid != uids.end(), system_clock().unix_ms());
     if (uid != uids.end()) routes->push_back({schema, uid->second, schema.level == "exempt"});
   }
-  // The store has sorted them by name, which decides between equal precedences.
+  // The store returns the FlowSchemas sorted by name, which breaks ties between equal precedences.
   std::ranges::stable_sort(*routes, {}, [](const Route& route) { return route.schema.precedence; });
   const auto limits = divide_seats(levels, total_seats);
   std::unique_lock lock(mutex_);

@@ -48,8 +48,8 @@ Seats::Started Seats::configure(const std::map<std::string, LevelLimits>& limits
   return started;
 }
 
-// A level gets its own seats at once, even while others have borrowed them. The borrowers then start nothing
-// until they have returned these seats.
+// A priority level gets its own seats at once, even while other levels have borrowed them. Those levels then
+// start no request until they have returned the seats.
 bool Seats::fits(const Level& level, std::int64_t seats) const {
   const std::int64_t borrowed = level.used + seats - level.limits.nominal;
   if (borrowed <= 0 || level.used == 0) return true;
@@ -93,8 +93,8 @@ Seats::Outcome Seats::enter(Request& request, const std::string& level_name, con
       level.queue.empty() || (flow.waiting.empty() && flow.used < level.queue.begin()->first.first);
   const bool runs = (is_new && request.has_own_seat) || (is_next && fits(level, request.seats));
   if (!runs) {
-    // A flow without waiting requests may exceed the level's limit by one, so that full queues of others do
-    // not get its user refused.
+    // A flow without waiting requests may exceed the level's queue limit by one. Otherwise its user would be
+    // refused because other flows have filled the queue.
     const bool is_full =
         level.waiting >= level.limits.waiting && !(request.has_own_seat && flow.waiting.empty());
     if (is_full || std::ssize(flow.waiting) >= level.limits.waiting_in_flow) {

@@ -1,5 +1,5 @@
 // Decides which requests may run. A running request occupies seats of its priority level. A free seat goes to
-// the waiting flow that occupies the fewest, and flows with equally many take turns. Pure; not thread-safe.
+// the waiting flow that occupies the fewest seats, and ties are served round-robin. Pure; not thread-safe.
 #pragma once
 
 #include <list>
@@ -46,10 +46,10 @@ class Seats {
   // A removed level finishes its requests.
   Started configure(const std::map<std::string, LevelLimits>& limits);
   Outcome enter(Request& request, const std::string& level, const std::string& flow);
-  // Frees the seats, or the place in the queue. It may be called again, and for a refused request.
+  // Frees the seats, or the slot in the queue. It may be called again, and for a refused request.
   Started leave(Request& request);
 
-  using Rank = std::pair<std::int64_t, std::uint64_t>;  // occupied seats, then the turn
+  using Rank = std::pair<std::int64_t, std::uint64_t>;  // occupied seats, then the round-robin position
   struct Flow {
     const std::string* name = nullptr;
     std::int64_t used = 0;

@@ -1,5 +1,5 @@
 // A kind that is built in: kinds/GROUP/KIND.cc defines one function `Kind GROUP_KIND()`. The build lists
-// these files by their names, so a new kind is a new file, and its block in api/openapi.yaml. KIND.rules
+// these files by their names, so a new kind needs only a new file and a block in api/openapi.yaml. KIND.rules
 // beside it has the cases that test its rules, one line each.
 #pragma once
 

@@ -1,4 +1,4 @@
-// The parts that most objects have. The rules and defaults of all kinds read and make them with these
+// The parts that most objects have. The rules and defaults of all kinds read and create them with these
 // functions.
 #pragma once
 

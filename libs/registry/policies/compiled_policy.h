@@ -43,7 +43,7 @@ struct PolicyTypes {
   api::cel::TypePtr object, params;
 };
 
-// `spec` is the spec of a policy of either kind, or a webhook. It need not be valid. Pure.
+// `spec` is the spec of a validating or mutating policy, or a webhook. It need not be valid. Pure.
 CompiledPolicy compile_policy(const json::Value& spec, const PolicyTypes& types = {});
 
 // Like compile_policy(), but caches the result while `name` has the same spec. Thread-safe.

@@ -1,7 +1,7 @@
-// Remembers which of the objects that existed when a watch began were sent to its client. A few objects are
-// read at a time, as fast as the client takes them. So a slow client keeps no objects in memory, and no old
-// versions of objects that change in the meantime. If an object changes before it was sent, it is left out,
-// and the event of the change says ADDED. Pure.
+// Tracks which initial objects a watch has sent to its client. These are the objects that existed when the
+// watch began. A few objects are read at a time, as fast as the client takes them. So a slow client keeps no
+// objects in memory, and no old versions of objects that change in the meantime. If an object changes before
+// it was sent, it is left out, and the event of the change says ADDED. Pure.
 #pragma once
 
 #include <algorithm>

@@ -69,7 +69,7 @@ std::string metrics_text(const Core& core) {
   return out;
 }
 
-// A rolling restart must stop at the first server that cannot get its keys back.
+// A rolling restart must stop at the first api-server that cannot decrypt its data keys with the KMS.
 std::string kms_problem(const Core& core) {
   auto* const sealed = dynamic_cast<sealing::SealedStore*>(&core.store);
   return sealed == nullptr ? "" : sealed->keeper().kms_problem();
@@ -103,8 +103,7 @@ bool handle_health(const CallPtr& call, std::string_view path) {
   if (endpoint != "/livez" && endpoint != "/readyz" && endpoint != "/healthz") return false;
   const std::string_view only = slash == std::string_view::npos ? std::string_view() : path.substr(slash + 1);
   const bool readiness = endpoint == "/readyz";
-  const bool may_know =
-      !call->user.name.empty();  // reasons describe the cluster, so they are not for strangers
+  const bool may_know = !call->user.name.empty();  // reasons are hidden from unauthenticated clients
   std::string detail;
   bool all = true;
   bool found = only.empty();

@@ -2,9 +2,9 @@
 // YAML, and those with a selector for objects that come from the disk. After such work, the thread serves
 // other clients for twice the time that it took. So these watches get a third of the thread at most.
 //
-// Users take turns within this third: if three users have such watches, each user waits three times as long.
-// The number of one user's watches does not affect other users. The daemons of the cluster have a separate
-// third, because a delayed garbage collector delays all users.
+// This third is divided equally among users: if three users have such watches, each user waits three times as
+// long. The number of one user's watches does not affect other users. The daemons of the cluster have a
+// separate third of the thread's time, because a delayed garbage collector delays all users.
 #pragma once
 
 #include <algorithm>
@@ -20,7 +20,7 @@
 
 namespace coxswain::registry {
 
-// How much one watch has parsed in its turn, whether or not it was sent to the client.
+// How much one watch has parsed since it last yielded, whether or not the data was sent to the client.
 struct ParsedInTurn {
   static constexpr std::size_t kObjects = 16;
   static constexpr std::size_t kBytes = 256 * 1024;

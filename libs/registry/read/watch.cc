@@ -61,7 +61,7 @@ struct Watch : std::enable_shared_from_this<Watch> {
   std::int64_t framed = 0;         // events in the current batch
   std::size_t looked_objects = 0;  // objects examined since pump() was called, sent or not
   std::size_t looked_bytes = 0;    // the size of those objects
-  std::size_t most_objects = kMaxBatch;  // the most objects to examine in one turn
+  std::size_t most_objects = kMaxBatch;  // the most objects to examine in one pump()
   WatchLag lag;
   bool bookmarks = false;
   bool initial_bookmark = false;  // a bookmark follows the initial events (sendInitialEvents)
@@ -292,7 +292,7 @@ struct Watch : std::enable_shared_from_this<Watch> {
     return true;
   }
 
-  // It first drops the objects that the next turn would not send, because they would be converted again.
+  // First drops the objects that the next pump() would not send, because they would be converted again.
   bool convert_page(store::RangeResult& page) {
     ParsedInTurn next;
     while (parses && next.objects < page.entries.size() && !next.enough())
@@ -349,7 +349,7 @@ struct Watch : std::enable_shared_from_this<Watch> {
   }
 
   // Returns false if there are no more events. Events that arrive while these are sent wait for the next
-  // turn, so that they do not cost an extra write.
+  // pump(), so that they do not cost an extra write.
   Result<bool> read_events(std::vector<http::Chunk>& out) {
     store::WatchBatch batch;
     if (converted_batch) {
@@ -362,7 +362,7 @@ struct Watch : std::enable_shared_from_this<Watch> {
     out.reserve(batch.events.size() * 3);
     for (const std::shared_ptr<const store::Event>& event : batch.events) {
       if (turn.enough() && event->revision != last) {
-        // The remaining events are read again in the next turn, so that they take no memory meanwhile.
+        // The remaining events are read again in the next pump(), so that they take no memory meanwhile.
         revision = last;
         parses = true;
         COX_ASSIGN_OR_RETURN(watcher, call->core.store.watch(prefix, last));
@@ -438,7 +438,8 @@ struct Watch : std::enable_shared_from_this<Watch> {
     else if (Result<void> read = read_initial(out); !read.ok())
       more = std::move(read).error();
     const std::int64_t ended_ms = call->core.clock.now_ms();
-    // The store has searched a long history that does not concern this watch, and goes on at the next turn.
+    // The store has searched a long history that does not concern this watch, and continues in the next
+    // pump().
     const bool searched =
         more.ok() && !*more && looked_objects == looked_before && ended_ms - began_ms >= kLongSearchMs;
     if (searched) parses = true;
@@ -479,7 +480,8 @@ struct Watch : std::enable_shared_from_this<Watch> {
                         "); the store may have been restored from a backup");
   }
 
-  // New events do not wake a watch during its pause, because that would cost two more turns.
+  // New events do not wake a watch during its pause, because that would cost two more tasks on the I/O
+  // thread.
   void wait_for_events() {
     if (retired) return finish();
     is_current = true;
@@ -551,7 +553,8 @@ void end_with_definition(const std::shared_ptr<Watch>& watch, const Definition& 
   definition.on_retired(watch->on_retired);
 }
 
-// The closed callback owns the Watch for as long as the stream lives; timers and wakes hold it weakly.
+// The connection's close callback owns the Watch for as long as the stream lives; timers and wake-up
+// callbacks hold weak pointers.
 void start(const std::shared_ptr<Watch>& watch, std::int64_t timeout_ms) {
   const CallPtr call = watch->call;
   watch->begin();

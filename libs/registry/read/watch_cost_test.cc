@@ -292,7 +292,7 @@ TEST_CASE("a slow client learns of all changes made while it reads the initial o
     };
     for (int i = 0; i < 64; ++i) change(i, "m");  // changes both sent and unsent objects
     cluster.json("POST", kMaps, 201, R"({"metadata":{"name":"new"}})");
-    // The client takes a little, and more is changed before it takes the rest.
+    // The client reads a few events, and more objects change before it reads the rest.
     watch->written = false;
     std::exchange(watch->writable, nullptr)();
     while (!watch->writable && watch->turn()) {

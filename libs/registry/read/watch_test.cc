@@ -49,7 +49,7 @@ struct WatchUnderTest {
 
 using Seen = std::vector<std::string>;
 
-// Counts the turns and writes of a watch.
+// Counts the scheduled tasks and writes of a watch.
 struct CountingExchange : TimedExchange {
   using TimedExchange::TimedExchange;
   int turns = 0;
@@ -116,7 +116,7 @@ struct BusyObject {
     clock.advance_ms(ms);
     for (const auto& watch : watches) watch->advance_ms(ms);
   }
-  // Checks each watch's turns and writes since the last call, and its total number of events.
+  // Checks each watch's scheduled tasks and writes since the last call, and its total number of events.
   void expect(int turns, int writes, int events) {
     for (const auto& watch : watches) {
       watch->run_until(events);
@@ -204,7 +204,7 @@ TEST_CASE("a watch of quotas that was interrupted within a revision misses none 
 TEST_CASE("with many watches of a busy object, each batches 20 ms of events into one turn and write") {
   BusyObject busy;
   busy.write(1);
-  busy.expect(2, 1, 1);  // the first event is sent at once; then the watch rests
+  busy.expect(2, 1, 1);  // the first event is sent at once; then the watch pauses
   for (int round = 1; round <= 10; ++round) {
     busy.write(5);
     busy.expect(0, 0, 1 + 5 * (round - 1));

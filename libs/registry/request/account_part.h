@@ -1,6 +1,6 @@
-// The ServiceAccounts of each namespace are one payer, and so is each user of an outside issuer. There can be
-// very many such payers. Together they leave a quarter of each queue and of all places to clients with
-// certificates: daemons and administrators.
+// A payer is the identity that per-user limits apply to. The ServiceAccounts of a namespace are one payer,
+// and so is each user of an external token issuer. There can be very many such payers. So a quarter of each
+// queue and of all request slots is reserved for clients with certificates: daemons and administrators.
 #pragma once
 
 #include <string_view>

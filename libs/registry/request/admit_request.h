@@ -1,4 +1,4 @@
-// A step of a request: shows webhooks and admission policies the requests to subresources that are not plain
+// A step of a request: runs webhooks and admission policies for requests to subresources that are not plain
 // writes of an object. These are connections, such as pods/exec, and the creation of a Binding, an Eviction
 // or a TokenRequest. Mutations are applied to the request, so its handler need not know of them.
 #pragma once
@@ -11,7 +11,8 @@ namespace coxswain::registry {
 // again.
 bool is_admitted_as_request(const Call& call);
 
-// Runs `go_on`, at once or in a later turn of the request, or answers with the refusal.
+// Runs `go_on` at once or schedules it for later. If admission refuses the request, responds with the error
+// instead.
 void admit_request(const CallPtr& call, Call::Handler go_on);
 
 }  // namespace coxswain::registry

@@ -20,8 +20,8 @@ struct WebhookReviews;  // webhook_reviews.h
 struct FlowTicket;      // priority.cc
 struct Subresource;
 
-// The code that will answer the request keeps its Call alive. A Call is made when the headers have arrived:
-// `exchange` is null until the request is complete.
+// The code that will answer the request keeps its Call alive. A Call is created when the headers have
+// arrived: `exchange` is null until the request is complete.
 struct Call {
   using Handler = void (*)(const std::shared_ptr<Call>&);
   Core& core;
@@ -34,7 +34,7 @@ struct Call {
   const Subresource* subresource = nullptr;          // null for the standard verbs of an object
   Handler handler = nullptr;                         // the handler that routing has chosen
   UserInfo user;
-  std::unique_ptr<const UserInfo> impersonator;  // the sender, if it acts as `user`
+  std::unique_ptr<const UserInfo> impersonator;  // the sender, if it impersonates `user`
   std::shared_ptr<AuditRecord> audit;            // null if the request is not recorded
   std::shared_ptr<WebhookReviews> reviews;       // null without an authorization webhook
   std::shared_ptr<FlowTicket> ticket;            // null if no FlowSchema applies
@@ -46,8 +46,8 @@ struct Call {
   bool needs_relation = false;  // not authorized yet: see when_related()
   bool on_worker = false;       // the request is too expensive for an I/O thread
   std::vector<std::string> warnings;
-  // The user whose share of the server the request takes: its sender, not the user that the sender
-  // impersonates. All ServiceAccounts of a namespace have one share together.
+  // The user whose per-user limits the request counts against: its sender, not the user that the sender
+  // impersonates. All ServiceAccounts of a namespace count as one user.
   std::string payer;
 
   explicit Call(Core& c) : core(c), catalogue(c.catalogue.get()) {}

@@ -124,7 +124,7 @@ TEST_CASE("the gate decides with the headers alone") {
   }
 }
 
-// Otherwise a user could get any number of shares by inventing names.
+// Otherwise a user could bypass the per-user limits by inventing names.
 TEST_CASE("impersonated users and ServiceAccounts have no share of their own") {
   Guarded server;
   Core core(*server.store, without_roles());
@@ -152,7 +152,7 @@ TEST_CASE("the HTTP server learns the payer of a request, and its rank") {
     http::Headers headers = {};
   };
   const Row rows[] = {
-      {{"", {"system:masters"}}, "", Rank::kUser},  // a client without a user name is a stranger
+      {{"", {"system:masters"}}, "", Rank::kUser},  // a client without a user name is unauthenticated
       {{"jane", {"system:nodes"}}, "jane", Rank::kUser},
       {{"system:serviceaccount:shop:web", {}}, "system:serviceaccount:shop", Rank::kUser},
       {{"system:node:a", {"system:nodes"}}, "system:node:a", Rank::kNode},
@@ -190,7 +190,7 @@ TEST_CASE("a large body is not read if the user's worker queue is full") {
     const api::ApiResult<void> passed = pass_head(call, head);
     return passed.ok() ? 0 : passed.error().code;
   };
-  // Each worker makes room once, when it takes its task.
+  // Each worker frees one queue slot when it takes its task.
   int refusal = 0;
   for (int attempt = 0; attempt < 100 && refusal == 0; ++attempt) {
     while (core.workers.submit(Lane::kOrdinary, "busy", [wait] { wait.get(); })) {
@@ -317,7 +317,7 @@ TEST_CASE("a user whose small request took long is remembered for a while") {
   CHECK_FALSE(slow.contains("b", 1'000));
   CHECK(slow.contains("a", 1'099));
   CHECK_FALSE(slow.contains("a", 1'100));
-  // A slower request is remembered for longer, also when a short penalty follows.
+  // A slower request is remembered for longer, even when a short penalty follows.
   slow.add("a", 2'000'000, 2'000);
   slow.add("b", SlowUsers::kSlowUs, 2'000);
   slow.add("a", SlowUsers::kSlowUs, 3'000);

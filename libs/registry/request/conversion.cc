@@ -17,7 +17,7 @@ namespace {
 // A long list is split into several reviews, which are sent one after the other.
 constexpr std::size_t kReviewBytes = 512 * 1024;
 
-// Upper bounds for what a JSON text has when it is parsed.
+// Upper bounds for the size of a JSON text after parsing.
 struct ParsedSize {
   std::size_t values = 1, keys = 0;
 
@@ -109,9 +109,9 @@ json::Value as_written(const CustomKind& kind, json::Value stored) {
 
 void send_conversion_review(const Call& call, std::string review, std::shared_ptr<void>& hold,
                             std::function<void(Result<json::Value>)> done) {
-  // One object whose conversion is always refused would end the lists of all namespaces. So each correct
-  // answer fits the limits, although Go writes `<` with six bytes, and no object takes the whole share of its
-  // reader.
+  // If the conversion of one object always exceeded a limit, every list across all namespaces would fail. So
+  // the limits allow any correct response, even though Go encodes `<` as six bytes. For the same reason, no
+  // object is charged the whole memory budget of the user who reads it.
   constexpr std::size_t kMostCharged = 24 << 20;
   const ParsedSize size(review);
   const std::size_t max_answer_bytes = WebhookCall().max_answer_bytes + 6 * review.size();

@@ -21,8 +21,8 @@ void convert_entries(const CallPtr& call, std::vector<store::EntryPtr> entries, 
 // A stored object in the version that it was written in, as the webhook gets it.
 json::Value as_written(const CustomKind& kind, json::Value stored);
 
-// Sends a ConversionReview. `done` runs exactly once, on any thread, and must not take long. The user pays
-// for the memory of the objects until `hold` is reset.
+// Sends a ConversionReview. `done` runs exactly once, on any thread, and must not take long. The objects
+// count against the user's memory budget until `hold` is reset.
 void send_conversion_review(const Call& call, std::string review, std::shared_ptr<void>& hold,
                             std::function<void(Result<json::Value>)> done);
 

@@ -31,7 +31,7 @@ class FlowControl;
 class NodeRelations;
 class ParseShares;
 
-// Constant after construction but for the atomics; thread-safe.
+// Constant after construction except for the atomics; thread-safe.
 struct Core {
   Core(store::Store& store_in, Options options_in);
 

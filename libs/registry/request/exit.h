@@ -1,5 +1,6 @@
-// The one exit of the API: every answer leaves through these functions, watches and other streams included.
-// Code that concerns all answers belongs here, such as their metrics. tools/tidy finds other exits.
+// Every response of the API is sent through these functions, including watches and other streams. Code that
+// concerns all responses belongs here, such as their metrics. tools/tidy reports code that bypasses these
+// functions.
 #pragma once
 
 #include <string>

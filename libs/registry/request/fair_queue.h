@@ -1,5 +1,5 @@
-// A queue that lets users take turns. The tasks of one user keep their order, and no user may have more than
-// a share of the waiting or the running tasks. Pure; not thread-safe.
+// A queue that serves users round-robin. The tasks of one user keep their order, and each user may have only
+// a limited number of waiting and running tasks. Pure; not thread-safe.
 #pragma once
 
 #include <cstddef>
@@ -26,15 +26,15 @@ class FairQueue {
     Task task;
   };
 
-  // kFirst is for a task that others wait for. It goes before the other tasks of its user, and always has
-  // room.
+  // kFirst is for a task that other tasks wait for. It goes before the other tasks of its user, and is
+  // accepted even when the queue is full.
   enum class Order { kLast, kFirst };
 
   explicit FairQueue(Limits limits) : limits_(limits) {}
   bool has_room(const std::string& user) const;
-  bool push(const std::string& user, Task task, Order order = Order::kLast);  // false: there is no room
-  // Returns the next task of the user whose turn it is, or nothing if no user may run another task. Call
-  // done() after the task.
+  bool push(const std::string& user, Task task, Order order = Order::kLast);  // false: the queue is full
+  // Returns the first task of the next user in round-robin order, or nothing if no user may run another task.
+  // Call done() after the task.
   std::optional<Turn> pop();
   void done(const std::string& user);
   bool has_work() const;  // whether pop() would return a task
@@ -49,7 +49,7 @@ class FairQueue {
   Limits limits_;
   std::size_t waiting_ = 0;
   TextMap<User> users_;           // the users with waiting or running tasks
-  std::list<std::string> turns_;  // the users with waiting tasks, in the order of their turns
+  std::list<std::string> turns_;  // the users with waiting tasks, in round-robin order
 };
 
 }  // namespace coxswain::registry

@@ -1,7 +1,7 @@
-// A step of a request: decides on which thread it is handled, and when it is its user's turn.
+// A step of a request: chooses the thread that handles it, and queues it fairly among users.
 //
 // I/O threads answer cheap requests: stored bytes as they are, and small objects. A request that has to parse
-// more waits for a worker, where users take turns, so that one of them cannot hold up the others.
+// more waits for a worker. Workers serve users round-robin, so that one user cannot delay the others.
 #pragma once
 
 #include <functional>

@@ -35,8 +35,8 @@ struct Wait {
   int looks_left = kLooks;
 };
 
-// The barrier has shown that this store never had the revision. So the client has it from another history,
-// for example from before a restore, and must list again.
+// The barrier has shown that this store never had the revision. So the client's revision comes from another
+// history, for example from before a restore, and must list again.
 bool resumes_watch(const Call& call) {
   return call.info.verb == "watch" && !query_bool(call.request(), "sendInitialEvents");
 }

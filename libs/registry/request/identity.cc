@@ -76,8 +76,8 @@ Access impersonation_of(std::string_view user) {
 }
 
 // The ServiceAccounts of a namespace share one payer, because users can create any number of them. kube-proxy
-// and the name server have the same user names on all nodes, so they are charged per node: one node must not
-// use up the share of the others.
+// and coxswain-dns have the same user names on all nodes, so they are charged per node: one node must not use
+// up the per-user limits of the other nodes.
 std::string payer_of(const UserInfo& user) {
   for (const std::string& group : user.groups)
     if (group.starts_with(pki::kOnNodeGroupPrefix)) return user.name + " " + group;

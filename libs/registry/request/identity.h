@@ -10,7 +10,7 @@
 
 namespace coxswain::registry {
 
-// The user name of an api-server's requests to itself. No client is let in with this name.
+// The user name of an api-server's requests to itself. No client may authenticate with this name.
 inline constexpr std::string_view kApiServerUser = "system:apiserver";
 
 struct TokenUser {

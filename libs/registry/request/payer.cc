@@ -16,7 +16,7 @@ http::Rank rank_of(const http::PeerIdentity& peer) {
   if (std::any_of(peer.organizations.begin(), peer.organizations.end(), is_masters) ||
       user == "system:kube-controller-manager" || user == "system:kube-scheduler")
     return http::Rank::kControlPlane;
-  // Kubelets, kube-proxy and the name server.
+  // Kubelets, kube-proxy and coxswain-dns.
   return user.starts_with("system:") && !user.starts_with(kAccountUserPrefix) ? http::Rank::kNode
                                                                               : http::Rank::kUser;
 }

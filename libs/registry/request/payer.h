@@ -1,4 +1,4 @@
-// Tells the HTTP server who pays for a request.
+// Tells the HTTP server which user's limits a request counts against.
 #pragma once
 
 #include "libs/http/payer.h"
@@ -11,7 +11,7 @@ namespace coxswain::registry {
 http::NamedPayer payer_of_request(const http::Request& head);
 
 struct Call;
-// The same for a call that has its exchange.
+// Like payer_of_request(), for a call whose `exchange` is set.
 http::Payer payer_of_call(const Call& call);
 
 }  // namespace coxswain::registry

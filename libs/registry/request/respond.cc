@@ -14,7 +14,7 @@ namespace {
 http::Response make_response(int code, BodyType type, http::Chunk body) {
   http::Response response;
   response.status = code;
-  response.headers.reserve(2);  // the exit adds Audit-Id
+  response.headers.reserve(2);  // exit.cc adds Audit-Id
   response.headers.emplace_back("Content-Type", content_type_of(type));
   response.body.push_back(std::move(body));
   return response;

@@ -1,4 +1,4 @@
-// Makes the answers to requests. exit.h sends them.
+// Builds the responses to requests. exit.h sends them.
 #pragma once
 
 #include <string>

@@ -50,7 +50,8 @@ constexpr Subresource::Verb kVerbs[] = {
 
 Call::Handler find_object_handler(const Call& call) {
   const RequestInfo& info = call.info;
-  // These handlers ignore the name, although the request was authorized for it.
+  // Collection verbs must not have a name: their handlers would ignore it, although the request was
+  // authorized only for that name.
   const bool is_for_collection =
       info.verb == "create" || info.verb == "list" || info.verb == "deletecollection";
   if (is_for_collection && !info.name.empty()) return nullptr;

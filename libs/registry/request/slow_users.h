@@ -1,5 +1,5 @@
 // Remembers users whose small requests took long on I/O threads, and so delayed other clients. The next
-// requests of such a user are handled by workers, where users take turns. Thread-safe.
+// requests of such a user are handled by workers, which serve users round-robin. Thread-safe.
 #pragma once
 
 #include <atomic>

@@ -12,8 +12,8 @@
 namespace coxswain::registry {
 namespace {
 
-// Each place is for a connection to another server. Descriptors belong to the process, so this is counted for
-// all tables together.
+// Each slot stands for a connection to another server. File descriptors belong to the process, so this
+// counter covers the slots of all tables.
 std::atomic<int> taken_in_process{0};
 
 int places_of_process() {

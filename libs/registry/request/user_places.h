@@ -10,8 +10,8 @@ namespace coxswain::registry {
 class UserPlaces {
  public:
   UserPlaces(int total, int share);
-  // Null if the user's share is used up, or no place is left. The place is freed when the last copy is
-  // destroyed.
+  // A request slot. It is null if the user's limit is reached or no slot is free. The slot is freed when the
+  // last copy is destroyed.
   using Place = std::shared_ptr<const void>;
   Place take(const std::string& user);
 

@@ -23,7 +23,7 @@ struct WebhookReviews {
 // The server must have a webhook. Returns kFailed while the review is open.
 WebhookDecision decision_of_webhook(const Call& call, const UserInfo& user, const Access& access);
 bool has_open_review(const Call& call);
-// `again` runs in the turn of the request, when the webhook has answered or failed. If the request cannot
+// `again` is scheduled with go_on_in_turn() when the webhook has answered or failed. If the request cannot
 // wait, it is refused instead.
 void send_open_review(const CallPtr& call, std::function<void()> again);
 

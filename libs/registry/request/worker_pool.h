@@ -1,5 +1,5 @@
-// Threads for work that would hold up an I/O thread: parsing more than a little, or anything slow. Users take
-// turns. Critical requests (leases, node status, administrators) have a thread of their own.
+// Threads for work that would hold up an I/O thread: parsing more than a little, or anything slow. Users are
+// served round-robin. Critical requests (leases, node status, administrators) have a thread of their own.
 #pragma once
 
 #include <condition_variable>

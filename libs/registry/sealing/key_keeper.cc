@@ -113,7 +113,8 @@ bool ring_has_changed(const store::Store& store, const DataKeys& keys) {
 
 // A member that is down has no report, and may be the only one that has the master key.
 Result<void> check_all_members_run(const store::GroupStatus& group, const std::vector<LiveServer>& others) {
-  // Leases cannot be counted, because a member that has restarted at another address has two for a while.
+  // Counts members instead of leases, because a member that has restarted at another address has two leases
+  // for a while.
   const auto running = std::ranges::count_if(group.members, [&](const store::MemberStatus& member) {
     const std::uint64_t id = member.record.id;
     return member.in_group && (id == group.member || std::ranges::count(others, id, &LiveServer::member) > 0);
@@ -224,7 +225,7 @@ Result<bool> KeyKeeper::repair_ring(const DataKeys& keys, const std::vector<std:
   COX_ASSIGN_OR_RETURN(const store::EntryPtr copy, read_ring_copy(store_));
   if (keys.row == nullptr) {
     if (copy == nullptr) return false;
-    // Even a damaged copy becomes the ring, so that no new ring overwrites it.
+    // The copy is restored as the ring even if it is damaged, so that no new ring overwrites it.
     const store::Op put{store::Op::Type::kPut, std::string(kKeyRingKey), std::string(copy->value)};
     COX_ASSIGN_OR_RETURN(const bool restored, commit_txn(store_, {{keys.unchanged()}, {put}}, stop));
     if (restored) log_warning("the store had lost data keys of Secrets; they were restored from their copy");
@@ -327,7 +328,7 @@ Result<PrefixFollower::Next> KeyKeeper::look(const std::stop_token& stop) {
 Result<std::int64_t> KeyKeeper::care(const std::stop_token& stop) {
   const Result<std::vector<std::string>> masters = refresh();
   if (!store_.stats().serving) {
-    // The waiting writes were not executed. Later writes pass their own check of the store first.
+    // The waiting writes were not executed. Later writes first check by themselves that the store is serving.
     if (serving_since_ms_)
       decided_(make_error(ErrorCode::kUnavailable, "the store does not accept requests"));
     return 5 * kLookSoonMs;
@@ -366,8 +367,8 @@ Result<void> KeyKeeper::rewrite(const DataKeysPtr& keys, const std::stop_token& 
   bool has_older = false;
   for (const LiveServer& server : servers) {
     has_older = has_older || !server.masters;
-    // Only one api-server rewrites: the one with the lowest address that has the master key. When it dies,
-    // its lease ends.
+    // Only one api-server re-encrypts Secrets: the one with the lowest address that has the master key. When
+    // it dies, its lease expires.
     if (server.address < options_.server && server.has(keys->ring.master)) {
       rewriting_ = {};
       return {};
@@ -385,7 +386,8 @@ Result<void> KeyKeeper::rewrite(const DataKeysPtr& keys, const std::stop_token& 
   return {};
 }
 
-// Corrects the report of this server, and deletes those of servers that are gone.
+// Updates the row in which this api-server reports its master keys, and deletes the reports of api-servers
+// that no longer have a lease.
 Result<void> KeyKeeper::report(const std::vector<std::string>& masters, const DataKeys& keys,
                                const std::stop_token& stop) {
   if (options_.server.empty()) return {};
@@ -406,12 +408,14 @@ Result<void> KeyKeeper::report(const std::vector<std::string>& masters, const Da
   }
   if (const Result<store::EntryPtr> row = store_.get(own.key); !row.ok() || (*row)->value != own.value)
     txn.ops.push_back(own);
-  // A failed condition means that a report has changed, which triggers the next check.
+  // A conflict needs no retry here. It means that another api-server has changed a report, and that change
+  // wakes this thread again.
   if (!txn.ops.empty()) COX_RETURN_IF_ERROR(commit_txn(store_, std::move(txn), stop));
   return {};
 }
 
-// Makes the first ring, or decides what happens to writes until then.
+// Creates the first key ring. While that is not possible, decides whether writes of Secrets wait, fail, or
+// are stored in plain text.
 Result<std::int64_t> KeyKeeper::begin(const Result<std::vector<std::string>>& masters,
                                       const std::stop_token& stop) {
   const auto make = [&]() -> Result<bool> {
@@ -429,7 +433,7 @@ Result<std::int64_t> KeyKeeper::begin(const Result<std::vector<std::string>>& ma
   const bool has_values = std::any_of(options_.prefixes.begin(), options_.prefixes.end(),
                                       [this](const std::string& prefix) { return store_.count(prefix) > 0; });
   if (!has_values && system_clock().now_ms() < *serving_since_ms_ + options_.patience_ms) return kLookSoonMs;
-  // A store that has no room for the ring must still let its Secrets be deleted.
+  // A store that has no space for the ring must still let its Secrets be deleted.
   const bool plain =
       error.code == ErrorCode::kUnimplemented || (error.code == ErrorCode::kResourceExhausted && has_values);
   const std::string said =
@@ -604,7 +608,8 @@ Result<void> KeyKeeper::check_keys_are_lost(const DataKeys& keys, const RingRepa
           "Secrets may need a master key in a KMS: start this api-server with --kms-endpoint and a working "
           "plugin. If that key is destroyed, start it with --kms-key-is-lost instead");
   }
-  // The checks above leave out unused keys. Otherwise one that a KMS has lost would block every reset.
+  // The checks above leave out unused keys. Otherwise an unused key that a KMS has lost would block every
+  // reset.
   std::ranges::move(repair.masters_of_newer_keys(), std::back_inserter(missing));
   COX_ASSIGN_OR_RETURN(const std::vector<LiveServer> servers, others());
   const bool has_key = has_master(masters, keys.ring.master) && wrapper_.last_check().ok();

@@ -52,7 +52,7 @@ class RingRepair;
 class KeyKeeper {
  public:
   // Receives the decision for writes while the store has no ring. On success they are stored in plain text,
-  // as an earlier release requires; on an error they are refused. It is also called when there is a ring.
+  // as an earlier release requires; on an error they are refused. It is called even when there is a ring.
   using Decided = std::function<void(Result<void>)>;
 
   // `store` is the underlying store, with the encrypted values. All references must outlive this object. Its
@@ -117,10 +117,10 @@ class KeyKeeper {
   // another api-server has changed the ring meanwhile.
   Result<bool> add_key(const DataKeys& keys, KeyNumber after, const std::string& master,
                        const std::stop_token& stop, store::Txn also = {});
-  // Returns a transaction that deletes the damaged rows that repairs have kept. It is empty while a Secret
-  // cannot be decrypted.
+  // Returns a transaction that deletes the damaged rows that repairs of the ring have saved. The transaction
+  // is empty while a Secret cannot be decrypted.
   Result<store::Txn> drop_damaged_rows(const DataKeys& keys);
-  // Fails if such a Secret was written after the revision `examined`, because its key may exist.
+  // Fails if an undecryptable Secret was written after the revision `examined`, because its key may exist.
   Result<std::int64_t> delete_unreadable(const DataKeys& keys, store::Revision examined, bool dry_run,
                                          const std::stop_token& stop);
   Result<ValueCounts> count_values() const;

@@ -39,8 +39,8 @@ struct KeyRing {
 };
 std::string encode_key_ring(const KeyRing& ring);
 Result<KeyRing> parse_key_ring(std::string_view text);  // fails with kCorruption
-// Returns all that looks like a key in a row that may be damaged. The keys may be unsorted, or absent. A
-// number or date that cannot be read is 0.
+// Returns everything that looks like a key in a row that may be damaged. The keys may be unsorted, or absent.
+// A number or date that cannot be read is 0.
 KeyRing scan_key_ring(std::string_view text);
 // Returns true if a KMS has wrapped this key of `ring`, even if the id of the master key is damaged.
 bool needs_kms(const KeyRing& ring, const WrappedKey& key);

@@ -48,8 +48,8 @@ class Kms : public KeyWrapper {
     Result<std::vector<std::string>> ids = file_->refresh();
     const std::string row = read_row(kKeyRingKey), copy = read_row(kKeyRingCopyKey);
     const KeyRing ring = parse_key_ring(row).value_or({});
-    // After a failure, the current key is still reported. Otherwise this server would keep the others from
-    // saving the Secrets with that key.
+    // After a failure, the current key is still reported. Otherwise this server would keep the other
+    // api-servers from rescuing the Secrets with that key.
     const Result<void> decrypted = decrypt_all(row);
     if (copy != row) static_cast<void>(decrypt_all(copy));  // it may replace a damaged ring
     {
@@ -171,7 +171,7 @@ class Kms : public KeyWrapper {
   }
 
   // Checks that the plugin's current key still decrypts the ring. That key stays listed after a failure,
-  // because a reset can save the Secrets with it.
+  // because a reset can rescue the Secrets with it.
   void check_current_key(const KeyRing& ring) {
     const bool is_current = !options_.decrypt_only && ids_.ok() && ids_->front() == ring.master;
     Result<void> checked = is_current ? decrypt(ring.keys.back().wrapped) : Result<void>();

@@ -124,10 +124,11 @@ const RingRepair::Found* RingRepair::newest_intact() const {
 std::map<KeyNumber, const RingRepair::Found*> RingRepair::chosen() const {
   std::map<KeyNumber, const Found*> keys;
   for (const auto& [number, place] : proven_) keys[number] = &found_[place];
-  // A key also keeps its recorded number, for old versions and for the clients that are writing with it. A
-  // copy from before a change of the master key brings back no unused keys.
+  // A key also keeps its recorded number, because old versions and concurrent writers use that number. Unused
+  // keys are not restored from a copy that predates a change of the master key.
   const Found* newest = newest_intact();
-  // Nor does an outdated ring, because a KMS may no longer wrap with the master key of the copy.
+  // Unused keys are not restored from an outdated ring either, because a KMS may no longer wrap with the
+  // master key of the copy.
   const bool keeps_ring = !copy_is_intact_and_newer() || !is_kms_master(newest->master);
   for (const Found& found : found_) {
     // A damaged number must not make a retired key the newest.

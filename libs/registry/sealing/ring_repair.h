@@ -24,9 +24,9 @@ class RingRepair {
   std::vector<std::string> masters_of_newer_keys() const;
   // The highest plausible number in the rows that parse, whether its key is intact or not.
   KeyNumber highest_number() const;
-  // Secrets use two different keys with the same number, so no ring can serve them all.
+  // Whether Secrets use two different keys with the same number, so no ring can serve them all.
   bool has_clash() const { return has_clash_; }
-  // The result loses nothing that may be needed, so it can be stored without asking the operator.
+  // Whether the result loses nothing that may be needed, so it can be stored without asking the operator.
   bool is_complete() const;
 
   // Returns the intact keys. `wrapped` is empty for those that must be wrapped again. A key without a date
@@ -52,7 +52,7 @@ class RingRepair {
   store::EntryPtr ring_, copy_;
   bool ring_parses_, copy_parses_;
   std::vector<Found> found_;                 // those of the ring come first, if it parses
-  std::map<KeyNumber, std::size_t> proven_;  // the place in `found_` of the key that decrypts such Secrets
+  std::map<KeyNumber, std::size_t> proven_;  // the index in `found_` of the key that decrypts such Secrets
   std::set<KeyNumber> unreadable_;           // the numbers in the Secrets that no key decrypts
   bool has_clash_ = false;
 };

@@ -28,7 +28,7 @@ void put_damaged(const Sealing& s, const std::string& row, KeyRing ring, const s
   if (damage == "gone") REQUIRE(s.raw->txn_wait({{}, {{Op::Type::kDelete, row, {}}}}).ok());
 }
 
-// Also drops the cached plain text of the Secret a/b, as a real stop does.
+// Also drops the cached plain text of the Secret a/b, as stopping a real api-server does.
 void stop_server(Sealing& s) {
   s.sealed.reset();
   s.put_raw(kSecrets + "a/b", s.stored("a/b"));

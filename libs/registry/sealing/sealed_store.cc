@@ -120,7 +120,7 @@ Result<store::EntryPtr> SealedStore::get(std::string_view key, store::Revision r
 Result<store::RangeResult> SealedStore::range(const store::RangeRequest& request) const {
   if (!may_have_sealed(request.prefix)) return below_.range(request);
   store::RangeRequest whole = request;
-  whole.sieve = nullptr;  // it cannot describe encrypted entries
+  whole.sieve = nullptr;  // a sieve cannot filter encrypted entries
   COX_ASSIGN_OR_RETURN(store::RangeResult result, below_.range(whole));
   EntryOpener opener(keys_);
   for (store::EntryPtr& entry : result.entries)
@@ -138,8 +138,8 @@ Result<std::unique_ptr<store::Watcher>> SealedStore::watch(std::string_view pref
 void SealedStore::txn(store::Txn txn, TxnDone done) {
   if (std::none_of(txn.ops.begin(), txn.ops.end(), [this](const store::Op& op) { return seals(op.key); }))
     return below_.txn(std::move(txn), std::move(done));
-  // The keeper decides after it has seen the ring. With this lock, no write begins to wait after that
-  // decision.
+  // The KeyKeeper releases the waiting writes after it has seen the ring. This lock ensures that no write
+  // starts to wait after that.
   std::unique_lock lock(mutex_);
   Result<DataKeysPtr> keys = keys_.get();
   if (keys.ok() && (*keys)->row == nullptr) {

@@ -1,5 +1,5 @@
-// A store that encrypts the values of some keys before they reach the store below it, and decrypts them for
-// all who read (decision 0034). All other keys cost one comparison of their prefix.
+// A store that encrypts the values of some keys before they reach the store below it, and decrypts them on
+// every read (decision 0034). All other keys cost one comparison of their prefix.
 //
 // A transaction that writes such a value gets an extra last condition: the key ring is unchanged since the
 // value was sealed. If `failed_compare` names that condition, the caller retries, as after any conflict.

@@ -1,10 +1,11 @@
 // A value as it is stored when it is sealed (decision 0034):
 //
-//   "sealed:v1:"   8 bytes: the number of the data key   8 bytes: the place of the revision   nonce, text,
+//   "sealed:v1:"   8 bytes: the number of the data key   8 bytes: the offset of the revision   nonce, text,
 //   tag
 //
 // The tag also covers the header and the key in the store, so a value cannot be moved to another name. The
-// store cannot put the revision into an encrypted text, so it is put in when the value is opened.
+// store cannot put the revision into an encrypted text, so the revision is inserted when the value is
+// decrypted.
 #pragma once
 
 #include <cstdint>

@@ -441,7 +441,8 @@ TEST_CASE("a running server notices that its key in the KMS is gone, and can sav
   CHECK(s.sealed->keeper().reset(false, {}).value() == 0);
   plugin.restart(s);
   CHECK(s.reads("a/b", "canary"));
-  // A server that has restarted too early must let the others save the Secrets, and must delete none.
+  // An api-server that has restarted too early must let the other api-servers rescue the Secrets, and must
+  // not delete any Secret.
   plugin.version = plugin.oldest = 3;
   plugin.restart(s);
   CHECK(s.sealed->keeper().status()->masters.at(0) == "kms:3");

@@ -23,7 +23,7 @@ bool is_stale_address(const store::Store& store, const store::Entry& address) {
   const auto parent = [&](const char* field) {
     return object->get_string_path({"spec", "parentRef", field});
   };
-  // The IPAddress of a pod has the labels that the pod's owner has chosen.
+  // Labels are not enough, because the IPAddress of a pod has the labels that the pod's owner has chosen.
   return parent("resource") == "services" &&
          (!claim.ok() || (*claim)->value != parent("namespace") + "/" + parent("name"));
 }

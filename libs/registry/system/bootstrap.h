@@ -16,9 +16,9 @@ namespace coxswain::registry {
 // does so once, when it starts, because it may be a new release.
 enum class KnownObjects { kUpdated, kAsTheyAre };
 
-// Creates the objects that are missing, and restores the Service if it no longer leads to the API. When one
-// object is refused, the others are created all the same, and the result is the first error. An object that
-// cannot be brought up to date stays as it is, and the log says why.
+// Creates the objects that are missing, and restores the Service if it no longer routes to the API. When one
+// object is refused, the others are still created, and the result is the first error. An object that cannot
+// be brought up to date stays as it is, and the log says why.
 Result<void> make_system_objects(const Options& options, const OwnCall& call, KnownObjects known,
                                  std::stop_token stop);
 

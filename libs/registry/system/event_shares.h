@@ -1,5 +1,6 @@
-// No quota counts events, and users can make daemons write any number of them. So each namespace has a share,
-// which limits both its stored event bytes and the bytes added between two clean-ups (event_expiry.h).
+// No quota counts events, and users can make daemons write any number of them. So each namespace has a
+// budget, which limits both its stored event bytes and the bytes added between two clean-ups
+// (event_expiry.h).
 #pragma once
 
 #include <cstddef>

@@ -9,8 +9,8 @@
 
 namespace coxswain::registry {
 
-// One request as the system itself, as Registry::call() makes it. Returns early, with 503, when `stop` is
-// requested.
+// Sends one request as the api-server's own user, like Registry::call(). Returns early, with 503, when `stop`
+// is requested.
 using OwnCall = std::function<Registry::Answer(const std::string& method, const std::string& target,
                                                const std::string& body, std::stop_token stop)>;
 

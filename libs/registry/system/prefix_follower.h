@@ -22,14 +22,14 @@ class PrefixFollower {
     std::int64_t earliest_ms = 0;     // the minimum delay, even after a change
     std::int64_t latest_ms = 60'000;  // the delay if nothing changes
   };
-  // Reads the keys with the prefix. It runs at the start and after each change, and soon again after an error
-  // or an exception.
+  // Reads the keys with the prefix. It runs when the thread starts and after each change, and soon again
+  // after an error or an exception.
   using Look = std::function<Result<Next>(const std::stop_token& stop)>;
 
   // The store and the text of the prefix must outlive this object.
   PrefixFollower(store::Store& store, std::string_view prefix, Look look);
 
-  // Call it from one thread at a time, also after stop(). The destructor stops the thread.
+  // Call it from one thread at a time, even after stop(). The destructor stops the thread.
   void start();
   void stop();
   void wake() { wake_->wake(); }  // acts like a change of the keys; any thread

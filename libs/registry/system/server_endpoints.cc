@@ -18,7 +18,7 @@ constexpr std::int64_t kRetryMs = 1'000;
 constexpr std::int64_t kPauseMs = 10;
 // Users decide how large the objects are, so the pause is longer when the last reconciliation took long.
 constexpr std::int64_t kPauseTimes = 5, kMostPauseMs = 500;
-constexpr int kAttempts = 5;               // others may change the objects at the same time
+constexpr int kAttempts = 5;               // other clients may change the objects at the same time
 constexpr std::size_t kMaxServers = 1000;  // the most endpoints that an EndpointSlice can hold
 
 }  // namespace

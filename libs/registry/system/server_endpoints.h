@@ -28,7 +28,7 @@ class ServerEndpoints {
   struct Settings {
     ServerAddress self;
     // Whether other api-servers may share the store. If not, there are no leases, and any other endpoint is
-    // left over from an earlier start.
+    // left over from an earlier run of this api-server.
     bool shared = false;
     // Creates the Service and the system namespaces if they are missing.
     std::function<Result<void>(std::stop_token)> make_objects;

@@ -77,10 +77,10 @@ bool is_server_slice(const json::Value& slice);
 bool is_made_by_servers(const json::Value& slice);
 
 // Returns the changes that give the objects the addresses of `live`. `endpoints` is the stored object, or
-// null. `slices` are all slices of the Service, including those that others created under an earlier release.
-// An object is replaced only if it is unchanged since it was read. Endpoints have one subset for each port,
-// and there is one slice for each port: `kubernetes` has the lowest port, and the other slices have their
-// port in the name. If no server is alive, nothing changes, because there is no better address.
+// null. `slices` are all slices of the Service, including those that other clients created under an earlier
+// release. An object is replaced only if it is unchanged since it was read. Endpoints have one subset for
+// each port, and there is one slice for each port: `kubernetes` has the lowest port, and the other slices
+// have their port in the name. If no server is alive, nothing changes, because there is no better address.
 std::vector<ObjectChange> plan_server_endpoints(std::vector<ServerAddress> live, const json::Value& endpoints,
                                                 const std::vector<json::Value>& slices);
 

@@ -43,8 +43,9 @@ bool has_port(const std::set<std::string>& claims, std::int64_t number) {
   return is_claimed("TCP") || is_claimed("UDP") || is_claimed("SCTP");
 }
 
-// Returns where a search starts. Starts are spread out, so that concurrent creations rarely conflict. They
-// are derived from the object instead of being random, so that the function stays pure.
+// Returns the offset at which the search for a free value starts. The offsets are spread out, so that
+// concurrent creations rarely conflict. They are derived from the object instead of being random, so that the
+// function stays pure.
 std::uint32_t start_of(const json::Value& service, std::uint32_t span) {
   return span == 0 ? 0 : fnv1a_32(service.get_string_path({"metadata", "uid"})) % span;
 }
@@ -148,7 +149,7 @@ bool is_kept_for_api(const Context& context, const json::Value& service, const s
            service.get_string_path({"metadata", "name"}) == "kubernetes");
 }
 
-// The address of the name server is always reserved for a Service in kube-system that requests it.
+// The address of the cluster DNS is always reserved for a Service in kube-system that requests it.
 bool is_kept_for_dns(const Context& context, const json::Value& service, const std::string& claim) {
   const std::string ip = name_server_address(*context.settings);
   const json::Value* spec = service.find("spec");
@@ -230,7 +231,7 @@ std::string not_in_range(std::int64_t first, std::int64_t count) {
          "-" + std::to_string(first + count - 1);
 }
 
-// Hands out node ports to one Service. Each protocol's search resumes where it stopped: a port that was in
+// Allocates node ports to one Service. Each protocol's search resumes where it stopped: a port that was in
 // use counts as used for the rest of the request.
 class NodePorts {
  public:
@@ -266,8 +267,8 @@ class NodePorts {
     mine_.insert(claim);
     return true;
   }
-  // Takes a number that the Service neither has nor had, because another port or the health check may keep an
-  // old number. Returns 0 if the range is full.
+  // Allocates a node port that is in neither the old nor the new Service, because another port or the health
+  // check may keep an old number. Returns 0 if the range is full.
   std::int64_t take_any(const std::string& protocol) {
     std::int64_t& tried = tried_[protocol];
     while (tried < count_) {
@@ -397,8 +398,8 @@ void allocate_health_check(const Context& context, const json::Value* old, json:
   };
   const std::string field = "spec.healthCheckNodePort";
   const bool is_new = number != 0 && number != before;
-  // Otherwise the Service could later turn this port into a node port, and take a program's port on all
-  // nodes.
+  // The port must be in the node port range. Otherwise the Service could later turn it into a node port, and
+  // take over the port of a host process on all nodes.
   if (is_new && (number < first || number >= first + count))
     return refuse(out, field, std::to_string(number), not_in_range(first, count));
   if (is_new && busy(number))

@@ -13,7 +13,7 @@ api::ApiResult<ServiceCidrs> read_service_cidrs(Core& core) {
   if (!stored.ok()) return status_of_store_error(stored.error());
   ServiceCidrs out;
   for (const store::EntryPtr& entry : stored->entries) {
-    if (split_key(entry->key).name == api::kDefaultServiceCidr) continue;  // it only shows the flag
+    if (split_key(entry->key).name == api::kDefaultServiceCidr) continue;  // it mirrors the range flag
     COX_ASSIGN_OR_RETURN(const ParsedObjects::Pointer object, core.parsed_objects.get(*entry));
     // As in Kubernetes, a ServiceCIDR without conditions is ready.
     bool is_ready = object->find_path({"metadata", "deletionTimestamp"}) == nullptr;

@@ -107,7 +107,7 @@ json::Value metrics_object(const Call& call, const MeasuredObject& measured) {
   return object;
 }
 
-// It reads the store again, so that a request holds no objects while it waits for kubelets.
+// Reads the store again, so that a request holds no objects while it waits for kubelets.
 void answer_with_metrics(const CallPtr& call) {
   if (call->exchange->closed()) return;
   const api::ApiResult<std::vector<MeasuredObject>> objects = measured_objects(*call);

@@ -1,6 +1,6 @@
-// The latest reports of kubelets. A kubelet is asked only when a client wants to know, and at most once in
-// five seconds, however many clients ask. Without requests there are no threads, but up to 32
-// connections stay until the next request.
+// The latest reports of kubelets. A kubelet is asked only when a client requests metrics, and at most once in
+// five seconds, however many clients ask. Without requests there are no threads, but up to 32 connections
+// stay until the next request.
 #pragma once
 
 #include <cstdint>

@@ -12,7 +12,7 @@ namespace {
 
 constexpr const char* kNotForInit = "may not be set for init containers without restartPolicy=Always";
 
-// Two containers that run at the same time must not want the same port of the host.
+// Two containers that run at the same time must not use the same host port.
 void validate_host_ports(const json::Value& container, const std::string& path, std::set<std::string>& taken,
                          FieldErrors& errors) {
   std::size_t index = 0;

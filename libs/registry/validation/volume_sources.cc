@@ -191,7 +191,7 @@ void validate_trust_bundle(const json::Value& bundle, const std::string& at, con
 
 using SourceCheck = void (*)(const json::Value&, const std::string&, FieldErrors&);
 
-// The kubelet requests the object by this name, so an invalid name could lead to another URL.
+// The kubelet requests the object by this name, so an invalid name could change the URL of that request.
 void validate_object_name(const json::Value& source, const char* member, const std::string& path,
                           FieldErrors& errors) {
   const std::string name = source.get_string(member);

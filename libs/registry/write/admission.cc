@@ -151,7 +151,7 @@ class View : public Surroundings {
   }
   bool is_on_worker() const override { return attempt_.call.on_worker; }
   void continue_on_worker() override {
-    // The key must be unique, because a plugin that adds no new question counts as finished.
+    // The key must be unique, because a plugin that adds no new Question counts as finished.
     ask({"worker " + std::to_string(attempt_.questions.size()),
          [&call = attempt_.call](Question::Answer answer) {
            call.on_worker = true;

@@ -10,19 +10,19 @@ namespace coxswain::registry {
 // Returns the built-in plugins and `more`, sorted by `order`.
 std::vector<AdmissionPlugin> admission_plugins(std::vector<AdmissionPlugin> more);
 
-// A step of the write path (path.h): plugins change the object. The first plugin that asks a question ends
-// the attempt, because later plugins must see the changes that result from the answer.
+// A step of the write path (path.h): plugins change the object. The first plugin that starts a webhook call
+// ends the attempt, because later plugins must see the changes that result from the response.
 api::ApiResult<void> mutate(Attempt& attempt);
 
-// The last part of validate(): plugins refuse the write. Their questions are sent at the same time.
+// The last part of validate(): plugins refuse the write. Their webhook calls are sent in parallel.
 api::ApiResult<void> run_validating_plugins(Attempt& attempt);
 
 // Whether any webhooks or admission policies may apply to this request. Every write calls this function, so
 // it only counts keys.
 bool has_configured_admission(const Call& call);
 
-// These run one round of AdmissionPlugin::mutate_request or validate_request. Questions end the attempt, as
-// in mutate() and run_validating_plugins().
+// These run one round of AdmissionPlugin::mutate_request or validate_request. Pending webhook calls end the
+// attempt, as in mutate() and run_validating_plugins().
 api::ApiResult<void> mutate_request(Attempt& attempt, AdmissionRequest& request);
 api::ApiResult<void> validate_request(Attempt& attempt, const AdmissionRequest& request);
 

@@ -39,7 +39,7 @@ struct Attempt {
   json::Value replaced;             // the deleted object, if a successor takes its place; else null
   json::Value converted;            // the conversion webhook's result for storage, or null
   Causes causes;                    // the validation errors so far
-  std::vector<Question> questions;  // if there are any, the attempt ends, and is retried with the answers
+  std::vector<Question> questions;  // pending webhook calls; the write is retried with their responses
   store::Txn txn;                   // the changes that are committed together with the object
   bool changes_others = false;      // `txn` also changes shared objects, such as quotas (other_object.h)
   // The object's data for selectors. It is null if there is none, or if it is computed on demand.

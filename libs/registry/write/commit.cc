@@ -47,9 +47,9 @@ void add_companions(Attempt& attempt) {
     add_companion(attempt, std::move(companion));
 }
 
-// Returns the size limit of the object for this write. Users must leave room for the status and the node
-// name, which daemons add. Daemons must leave room for the deletion. Nodes must also leave room for the
-// controller that marks their pods as not ready.
+// Returns the size limit of the object for this write. The limit for users reserves space for the status and
+// the node name, which daemons add. The limit for daemons reserves space for the deletion. The limit for
+// nodes also reserves space for the controller that marks their pods as not ready.
 std::size_t largest(const Attempt& attempt) {
   constexpr std::size_t kRoomForDaemons = 64u << 10, kRoomForControllers = 8u << 10,
                         kRoomForDeletion = 4u << 10;
@@ -78,8 +78,8 @@ api::ApiResult<void> check_size(Attempt& attempt, std::size_t bytes_without_mana
   const std::size_t before =
       old == nullptr ? 0 : old->value.size() - std::to_string(old->mod_revision).size();
   const std::size_t bytes = bytes_without_managers + managed_fields_bytes(managed_fields(attempt));
-  // The managedFields of daemons, and the finalizers that a deletion adds, lie in the reserved room. A user
-  // must not replace them with other content.
+  // The managedFields of daemons, and the finalizers that a deletion adds, use the space that largest()
+  // reserves. A user must not replace them with other content.
   const bool content_fits =
       bytes_without_managers <= most ||
       bytes_without_managers + managed_fields_bytes(attempt.managers.stored) + freed_by_finalizers(attempt) <=

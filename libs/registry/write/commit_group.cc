@@ -25,7 +25,7 @@ class CommitGroup {
     return writes_.size();
   }
 
-  // The code of one step fits into the processor's caches, but the code of a whole write does not.
+  // The code of one step fits into the CPU caches, but the code of a whole write does not.
   void run() {
     std::unique_lock lock(mutex_);
     auto writes = std::exchange(writes_, {});

@@ -18,8 +18,8 @@ inline constexpr std::size_t kCommitsOfGroup = 8;
 // Decides whether a thread collects its writes. With few clients, that would only leave the disk idle.
 class GroupingRule {
  public:
-  static constexpr int kMisses = 6;     // after this many groups in a row that were less than half full,
-  static constexpr int kSingles = 128;  // this many writes go to the store one by one
+  static constexpr int kMisses = 6;     // consecutive groups below half full that suspend grouping
+  static constexpr int kSingles = 128;  // the number of ungrouped writes before grouping resumes
 
   bool groups_next_write() {
     if (singles_ == 0) return true;
@@ -39,8 +39,8 @@ class GroupingRule {
 // Whether this thread should put its next write into a group.
 bool groups_next_write();
 
-// The writes of a group share what their plugins read. All of them have arrived before the first read, so
-// each one sees every change that was acknowledged before it was sent.
+// The writes of a group share the objects that their admission plugins read. All these writes have arrived
+// before the first read, so each one sees every change that was acknowledged before it was sent.
 using GroupStep = std::function<bool(SeenObjects&)>;
 
 // Calls `next_step` until it returns false, alternating with the other writes of the group. That begins after

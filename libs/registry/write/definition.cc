@@ -39,7 +39,8 @@ api::ApiResult<json::Value> convert(Attempt& attempt, const CustomKind& to, json
   objects.push_back(std::move(object));
   const auto known = attempt.remembered.answers.find(key);
   if (known == attempt.remembered.answers.end()) {
-    // After a conflict, the user must not pay for the conversions of the earlier object, too.
+    // After a conflict, the conversions of the earlier object must no longer count against the user's memory
+    // budget.
     const auto is_outdated = [&](const auto& entry) { return entry.first.starts_with(prefix); };
     std::erase_if(attempt.remembered.answers, is_outdated);
     std::erase_if(attempt.remembered.holds, is_outdated);

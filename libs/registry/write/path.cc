@@ -40,8 +40,8 @@ constexpr Step kSteps[] = {hold_definition, set_defaults,  enter_namespace, muta
                            complete,        put_successor, charge_quotas,   take_claims, convert_to_storage};
 
 // A group switches to its next write only after these steps, because a switch costs more than most other
-// steps. All writes enter their namespaces before a plugin reads, so none sees an earlier namespace of the
-// same name.
+// steps. All writes run enter_namespace() before any plugin reads, so no write sees an earlier namespace of
+// the same name.
 bool pauses_after(Step step) {
   return step == Step{enter_namespace} || step == Step{mutate} || step == Step{validate};
 }
@@ -55,7 +55,7 @@ struct RunningWrite : std::enable_shared_from_this<RunningWrite> {
   Remembered remembered;
   int attempts_left = kAttempts;
   int rounds_left = kQuestionRounds;
-  store::Revision asked_about = 0;   // the object's revision when the last questions were sent
+  store::Revision asked_about = 0;   // the object's revision at the last webhook calls
   WriteTurns::Turn turn;             // null until the write is known to change a shared object
   std::shared_ptr<Attempt> passing;  // the attempt that is passing its steps, or null
   std::size_t next_step = 0;         // an index into kSteps
@@ -111,7 +111,7 @@ struct RunningWrite : std::enable_shared_from_this<RunningWrite> {
 
   void end_attempt(const std::shared_ptr<Attempt>& attempt, const api::ApiResult<void>& passed) {
     if (has_open_review(*call)) {
-      turn.reset();  // the answer may take long
+      turn.reset();  // the webhook may take long
       return send_open_review(call, [self = shared_from_this()] { self->run(); });
     }
     if (call->audit != nullptr && call->info.verb == "create") call->audit->set_name(attempt->operation.name);
@@ -160,10 +160,10 @@ struct RunningWrite : std::enable_shared_from_this<RunningWrite> {
     return write.decode(attempt);
   }
 
-  // The last answer starts the next attempt. When another writer has changed the object meanwhile, the
-  // plugins begin their questions again.
+  // The last webhook response starts the next attempt. If another writer has changed the object meanwhile,
+  // the plugins call their webhooks again.
   void ask(const Attempt& attempt) {
-    turn.reset();  // the answer may take long
+    turn.reset();  // the webhooks may take long
     const store::Revision revision = attempt.current == nullptr ? 0 : attempt.current->mod_revision;
     if (const store::Revision before = std::exchange(asked_about, revision);
         before != 0 && before != revision) {
@@ -178,7 +178,7 @@ struct RunningWrite : std::enable_shared_from_this<RunningWrite> {
   void commit(const std::shared_ptr<Attempt>& attempt) {
     call->core.store.txn(std::move(attempt->txn), [self = shared_from_this(), attempt = attempt](
                                                       Result<store::TxnResult> result) mutable {
-      // On the store's thread an exception would end the process.
+      // On the store's thread an exception would terminate the process.
       contain("answer to a write", [&] { self->finish(attempt, std::move(result)); });
       // Drops the references now, so that the thread that allocated these objects usually frees them.
       attempt.reset();
@@ -201,16 +201,16 @@ struct RunningWrite : std::enable_shared_from_this<RunningWrite> {
     run_in_turn();
   }
 
-  // The steps are too expensive to run on the store's thread. While this write has the turn, those of other
-  // users wait for it.
+  // The steps are too expensive to run on the store's thread. A write that holds `turn` blocks the writes of
+  // other users, so it is queued first.
   void run_in_turn() {
     go_on_in_turn(
         call, [self = shared_from_this()] { self->run(); },
         turn == nullptr ? FairQueue::Order::kLast : FairQueue::Order::kFirst);
   }
 
-  // The store's thread has all other writes to serve, so the answer is made where the request was handled. An
-  // answer that needs no work does not wait for a worker.
+  // The store's thread must serve all other writes, so the response is built on the thread that handled the
+  // request. A response that needs no work does not wait for a worker.
   void answer(const std::shared_ptr<Attempt>& attempt, Written written) {
     constexpr std::size_t kLarge = 32 * 1024;
     const bool is_text =
@@ -218,7 +218,7 @@ struct RunningWrite : std::enable_shared_from_this<RunningWrite> {
     if (call->on_worker && answers_stored_bytes(*call) && is_text) return write.done(std::move(written));
     const auto shared = std::make_shared<Written>(std::move(written));
     go_on_in_turn(call, [self = shared_from_this(), attempt, shared] {
-      // The conversion of the answer may need the user's share of memory.
+      // Converting the response may need the user's memory budget.
       self->remembered.answers.clear();
       self->remembered.holds.clear();
       self->write.done(std::move(*shared));

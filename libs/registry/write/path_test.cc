@@ -15,7 +15,7 @@ using namespace coxswain::registry;
 
 namespace {
 
-// Questions that were sent and are not answered yet.
+// Simulated webhook calls that have no response yet.
 struct Sent {
   std::string key;
   Question::Answer answer;
@@ -33,7 +33,7 @@ bool is_asked_about(const Operation& operation) {
          operation.object.find_path({"metadata", "labels", "ask"}) != nullptr;
 }
 
-// Adds the answer to the object's data. The question includes the uid that the object will have.
+// Adds the webhook's response to the object's data. The call includes the uid that the object will have.
 std::string add_answer(Surroundings& surroundings, Operation& operation) {
   if (!is_asked_about(operation)) return {};
   const std::string uid = operation.object.get_string_path({"metadata", "uid"});
@@ -112,13 +112,13 @@ TEST_CASE("a write waits for the answer to a plugin's question without blocking 
       cluster.begin("POST", kMaps, R"({"metadata":{"generateName":"a-","labels":{"ask":"yes"}}})");
   REQUIRE(sent.size() == 1);
   CHECK_FALSE(exchange->wait_done(20));
-  cluster.json("GET", "/api/v1/configmaps", 200);  // others are served meanwhile
+  cluster.json("GET", "/api/v1/configmaps", 200);  // other requests are served meanwhile
   cluster.answer(0, "fine");
   REQUIRE(exchange->wait_done());
   CHECK(exchange->status() == 201);
   const json::Value map = json::parse(exchange->body()).value();
   CHECK(map.get_string_path({"data", "answer"}) == "fine");
-  CHECK(sent.size() == 1);  // the second attempt had the same object, and so the same question
+  CHECK(sent.size() == 1);  // the second attempt had the same object, and so the same webhook call
 }
 
 TEST_CASE("a plugin finds the object that has a claim") {

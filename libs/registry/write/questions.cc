@@ -13,7 +13,7 @@ api::ApiResult<void> send_questions(const CallPtr& call, Remembered& remembered,
   if (--rounds_left < 0)
     return api::internal_error("admission needed too many rounds of webhook calls for this object");
   if (call->exchange->closed()) return api::timeout("the client has gone");
-  // Each answer has its own slot in `remembered`, so no two threads write to the same value.
+  // Each response has its own slot in `remembered`, so no two threads write to the same value.
   const auto left = std::make_shared<std::atomic<std::size_t>>(questions.size());
   for (const Question& question : questions) {
     json::Value& place = remembered.answers[question.key];

@@ -1,4 +1,4 @@
-// Sends the questions of admission plugins (decision 0019).
+// Sends the webhook calls of admission plugins (decision 0019).
 #pragma once
 
 #include <functional>
@@ -8,12 +8,12 @@
 
 namespace coxswain::registry {
 
-// How often the plugins may wait for answers about one state of an object.
+// The maximum number of rounds of webhook calls for one version of an object.
 inline constexpr int kQuestionRounds = 64;
 
-// Sends all questions at the same time. `go_on` runs in the turn of the request when the last answer is in
-// `remembered`, which it must keep alive. An error means that nothing was sent, because `rounds_left` is used
-// up or the client has gone.
+// Calls the webhooks in parallel, stores their responses in `remembered`, then schedules `go_on`. `go_on`
+// must keep `remembered` alive. Fails without calling any webhook if `rounds_left` is used up or the client
+// has disconnected.
 api::ApiResult<void> send_questions(const CallPtr& call, Remembered& remembered, int& rounds_left,
                                     const std::vector<Question>& questions, std::function<void()> go_on);
 

@@ -12,15 +12,15 @@ namespace coxswain::registry {
 struct Remembered {
   int attempt = 0;
 
-  // The generated values of a new object. They stay the same in all attempts, and so do the questions of
-  // plugins about the object.
+  // The generated values of a new object. All attempts reuse them, so that the webhook requests stay the same
+  // and their stored responses still apply.
   std::string uid;
   std::string name_suffix;  // the suffix for generateName
 
   std::string request_id;  // see AdmissionRequest::id
 
-  std::map<std::string, json::Value> answers;          // the answers to the plugins' questions, by key
-  std::map<std::string, std::shared_ptr<void>> holds;  // WebhookCall::hold for these answers
+  std::map<std::string, json::Value> answers;          // the webhook responses, by Question::key
+  std::map<std::string, std::shared_ptr<void>> holds;  // WebhookCall::hold for these responses
 };
 
 }  // namespace coxswain::registry

@@ -1,4 +1,5 @@
-// How webhooks and admission policies see a write (admission/request.h), and how their changes get into it.
+// How webhooks and admission policies see a write (admission/request.h), and how their changes are applied to
+// the write.
 #pragma once
 
 #include "libs/registry/admission/request.h"

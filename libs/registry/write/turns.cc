@@ -26,7 +26,7 @@ void WriteTurns::end(const std::string& key) {
   std::unique_lock lock(mutex_);
   const auto found = lines_.find(key);
   Line& line = found->second;
-  // A write whose client has disconnected ends its turn at once, inside the call below. The loop then
+  // A write whose client has disconnected releases its Turn at once, inside the call below. The loop then
   // continues instead of recursing, so that many such writes do not need a deep stack.
   line.ended = true;
   if (line.handing_over) return;

@@ -16,8 +16,8 @@
 namespace coxswain::registry {
 namespace {
 
-// An object that is being deleted gets no more finalizers. A further copy of one counts as new, because it
-// could take the room that is reserved for the finalizer of a deletion (commit.cc).
+// An object that is being deleted gets no more finalizers. A duplicate of an existing finalizer counts as
+// new, because it could take the space that is reserved for the finalizer of a deletion (commit.cc).
 void check_finalizers(const json::Value& old, const json::Value& object, Causes& causes) {
   if (old.find_path({"metadata", "deletionTimestamp"}) == nullptr) return;
   TextViewMap<int> known;

@@ -1,4 +1,4 @@
-// The verbs that write, one file for each. Each says how its object is made; path.h does the rest.
+// The verbs that write, one file for each. Each verb builds the object to write; path.h does the rest.
 #pragma once
 
 #include "libs/registry/request/call.h"

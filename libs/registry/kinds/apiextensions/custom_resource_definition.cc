@@ -191,7 +191,7 @@ void validate_status_update(const Context&, const json::Value&, const json::Valu
 }
 
 // The first deletion only marks a definition. custom/definition_controller.h deletes its objects, and then
-// takes the finalizer off.
+// removes the finalizer.
 bool may_be_removed(const json::Value& object) {
   return object.find_path({"metadata", "deletionTimestamp"}) != nullptr;
 }

@@ -191,7 +191,8 @@ json::Value scaler_v2_of(json::Value scaler) {
 
 json::Value scaler_v1_of(json::Value scaler) {
   scaler.set("apiVersion", "autoscaling/v1");
-  // In version 2, these are ordinary annotations. The way back would turn them into fields.
+  // In autoscaling/v2, these are ordinary annotations. They are dropped, because the conversion back to v2
+  // would turn them into fields.
   for (const char* name : {kMetrics, kBehavior, kCurrentMetrics, kConditions}) take_annotation(scaler, name);
   if (json::Value* spec = scaler.find("spec"); spec != nullptr && spec->is_object()) {
     json::Array others;

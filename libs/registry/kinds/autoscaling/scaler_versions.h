@@ -1,5 +1,5 @@
 // HorizontalPodAutoscalers have one stored form (autoscaling/v2), and two that are served. autoscaling/v1 has
-// fields for processor time only. All other values are in annotations, as in Kubernetes, so that a
+// fields for CPU utilization only. All other values are in annotations, as in Kubernetes, so that a
 // read-modify-write through v1 loses nothing.
 #pragma once
 

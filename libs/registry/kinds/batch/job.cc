@@ -1,4 +1,4 @@
-// Jobs. The server makes the selector, unless the user sets `manualSelector`.
+// Jobs. The server generates the selector, unless the user sets `manualSelector`.
 #include "libs/api/meta/human_duration.h"
 #include "libs/common/base/clock.h"
 #include "libs/registry/kinds/batch/job_rules.h"

@@ -8,7 +8,7 @@
 namespace coxswain::registry {
 namespace {
 
-// The server writes the name and the groups of the user who asks. Values that the client sends for them are
+// The server writes the name and the groups of the requesting user. Values that the client sends for them are
 // dropped.
 void prepare_create(const Context& context, json::Value& object) {
   clear_status(context, object);

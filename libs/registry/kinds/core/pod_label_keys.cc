@@ -7,7 +7,7 @@
 namespace coxswain::registry {
 namespace {
 
-// Each key becomes many times larger. The scheduler refuses pods with more keys anyway.
+// Each key expands into a much larger selector requirement. The scheduler refuses pods with more keys anyway.
 constexpr int kMostMergedKeys = 100;
 constexpr std::size_t kMostLabelBytes = 63;
 

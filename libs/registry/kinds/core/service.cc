@@ -95,7 +95,7 @@ std::vector<ChosenAddress> new_addresses(const json::Value* old, const json::Val
   return out;
 }
 
-// The cluster hands out the addresses of this range. A user who could choose one would take over, or cut off,
+// The cluster allocates the addresses of this range. A user who could choose one would take over, or cut off,
 // the Service that has it.
 void validate_not_in_service_range(const Context& context, const json::Value* old, const json::Value& object,
                                    FieldErrors& errors) {

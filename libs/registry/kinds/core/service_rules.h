@@ -5,7 +5,7 @@
 
 namespace coxswain::registry {
 
-// Whether clients outside of the cluster can connect. Only then a Service has an externalTrafficPolicy.
+// Whether clients outside of the cluster can connect. Only then does a Service have an externalTrafficPolicy.
 bool reachable_from_outside(const json::Value& spec);
 
 void validate_service(const json::Value& object, FieldErrors& errors);

@@ -6,7 +6,7 @@
 namespace coxswain::registry {
 namespace {
 
-// Every pod of the class gets these entries. A small request for a pod must not make a large object.
+// Every pod of the class gets these entries. A small request for a pod must not produce a large object.
 constexpr std::size_t kMostForPods = 100;
 
 void limit(const std::string& path, const json::Value& parent, const char* member, FieldErrors& errors) {

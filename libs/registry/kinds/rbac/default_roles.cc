@@ -105,7 +105,7 @@ constexpr Line kLines[] = {
     {"system:node", "create", "core", "pods/eviction,serviceaccounts/token"},
     {"system:node", "get", "core", "persistentvolumeclaims,persistentvolumes,endpoints,serviceaccounts"},
     {"system:node", "get,update,patch", "core", "persistentvolumeclaims/status"},
-    // Kubelets delete the folders of local volumes.
+    // Kubelets delete the directories of local volumes.
     {"system:node", "list,patch", "core", "persistentvolumes"},
     {"system:node", "create,get,list,watch", "certificates.k8s.io", "certificatesigningrequests"},
     {"system:node", "get,create,update,patch,delete", "coordination.k8s.io", "leases"},

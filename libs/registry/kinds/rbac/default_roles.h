@@ -1,5 +1,5 @@
 // The ClusterRoles and ClusterRoleBindings that every cluster of Kubernetes has. Users bind `admin`, `edit`
-// and `view`; the others are for the parts of the cluster.
+// and `view`; the others are for the cluster components.
 #pragma once
 
 #include <vector>

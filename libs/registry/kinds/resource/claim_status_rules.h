@@ -1,4 +1,4 @@
-// The status of a ResourceClaim: its devices, and who uses them.
+// The status of a ResourceClaim: its devices, and their consumers.
 #pragma once
 
 #include "libs/registry/kinds/resource/claim_rules.h"

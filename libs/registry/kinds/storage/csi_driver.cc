@@ -29,7 +29,7 @@ void drop_gated(json::Value& object) {
 }
 void prepare_create(const Context&, json::Value& object) {
   drop_gated(object);
-  object["metadata"].erase("generation");  // Kubernetes counts only the changes
+  object["metadata"].erase("generation");  // Kubernetes sets the generation only on updates
 }
 
 void prepare_update(const Context&, const json::Value&, json::Value& object) { drop_gated(object); }

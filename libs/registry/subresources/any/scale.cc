@@ -112,8 +112,8 @@ api::ApiResult<json::Value> wanted_scale(Call& call, std::optional<PatchType> ty
   return apply_patch(*call.resource->type, *type, *patch, current);
 }
 
-// An apply removes what its manager has given up, and clients can write managedFields that name any field.
-// Admission sees only a Scale, so only the number of replicas is taken from the result.
+// An apply removes the fields that its manager no longer lists, and clients can write managedFields that name
+// any field. Admission sees only a Scale, so only the number of replicas is taken from the result.
 api::ApiResult<void> apply_replicas(Attempt& attempt, std::optional<std::int64_t> count) {
   json::Value configuration = json::Value::object();
   if (count) set_replicas(attempt.resource(), *count, configuration);

@@ -1,6 +1,6 @@
 // v1 ComponentStatus (`kubectl get cs`): whether the scheduler, the controller-manager and the store work.
-// Kubernetes asks the two daemons at 127.0.0.1, which is wrong when they run elsewhere. Here their Leases
-// decide.
+// Kubernetes asks the two daemons at 127.0.0.1, which is wrong when they run elsewhere. Coxswain derives
+// their health from their Leases.
 #include <algorithm>
 
 #include "libs/registry/documents/selection.h"

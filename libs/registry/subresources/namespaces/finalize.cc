@@ -1,4 +1,4 @@
-// namespaces/finalize: the namespace controller says that everything inside is gone.
+// namespaces/finalize: the namespace controller reports that the namespace is empty.
 #include "libs/registry/kinds/core/namespace_finalizers.h"
 #include "libs/registry/subresources/subresource.h"
 #include "libs/registry/write/body.h"

@@ -1,4 +1,4 @@
-// pods/binding (and POST .../bindings): gives a pod its node, once.
+// pods/binding (and POST .../bindings): assigns a pod to a node, once.
 #include "libs/api/meta/names.h"
 #include "libs/api/rules/mirror_pod.h"
 #include "libs/common/json/members.h"

@@ -1,4 +1,4 @@
-// authentication.k8s.io/v1 SelfSubjectReview: who am I.
+// authentication.k8s.io/v1 SelfSubjectReview: returns the identity of the requesting user.
 #include "libs/registry/authentication/user_document.h"
 #include "libs/registry/request/respond.h"
 #include "libs/registry/subresources/subresource.h"
