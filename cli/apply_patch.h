@@ -1,4 +1,4 @@
-// Client-side apply: makes the patch that changes the live object to what the user wrote.
+// Client-side apply: computes the patch that changes the live object to what the user wrote.
 //
 // As in kubectl, the patch depends on three objects: the one that was applied last (it is in the annotation
 // kubectl.kubernetes.io/last-applied-configuration), the one that is applied now, and the live object. Fields

@@ -1,7 +1,6 @@
-// A command of coxctl as a value: its name, its arguments, and what it does. Each file in cli/commands has
-// one, and returns it from a function with the name of the file: scale_command() is in scale.cc. To add a
-// command, add a file there. The help, the completion script and the messages about mistakes come from these
-// values.
+// Describes a coxctl command: its name, arguments and action. Each file in cli/commands defines one command,
+// in a function named after the file: scale_command() is in scale.cc. To add a command, add a file there. The
+// help, the completion script and the usage errors are generated from these descriptions.
 #pragma once
 
 #include <cstdint>

@@ -1,4 +1,4 @@
-// Shell completion. Commands and flags are words of the script; kinds and names of objects come from the
+// Shell completion. Commands and flags are listed in the script; kinds and names of objects come from the
 // server.
 #pragma once
 

@@ -10,7 +10,7 @@
 
 namespace coxswain::cli {
 
-// The whole object, with its status first. Secrets stay hidden: of their data only the sizes are shown, and
+// The whole object, with its status first. Secrets stay hidden: only the sizes of their values are shown, and
 // the annotation last-applied-configuration, which contains the data, too, is left out.
 std::string describe_object(const ServedKind& kind, const json::Value& object, std::int64_t now_unix_ms);
 

@@ -9,7 +9,7 @@ find_package(fmt REQUIRED)                 # fmt::fmt
 find_package(CURL REQUIRED)                # CURL::libcurl
 find_package(ZLIB REQUIRED)                # ZLIB::ZLIB
 find_package(prometheus-cpp CONFIG REQUIRED) # prometheus-cpp::core
-find_program(Python3_EXECUTABLE python3 REQUIRED) # find_package() would start it many times
+find_program(Python3_EXECUTABLE python3 REQUIRED) # find_package() would run Python many times
 find_package(PkgConfig REQUIRED)
 pkg_check_modules(NGHTTP2 REQUIRED IMPORTED_TARGET libnghttp2)    # PkgConfig::NGHTTP2
 pkg_check_modules(LIBYAML REQUIRED IMPORTED_TARGET yaml-0.1)    # PkgConfig::LIBYAML

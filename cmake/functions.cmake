@@ -2,7 +2,7 @@
 #   A static library `cox_NAME`; includes are written from the repository root ("libs/store/store.h").
 # coxswain_folder(NAME [FOLDER ...] DEPS targets ... [PRIVATE_DEPS ...] [EXCEPT files ...] [TEST name] [TEST_DEPS ...]
 #   [TIMEOUT s])
-#   The same library of all sources in these folders, and in those below them (without FOLDER: in the present one), so that
+#   Like coxswain_library, with all sources in and below these folders (default: the current folder), so that
 #   a new file needs no line here. TEST is made of their `_test.cc` files. `main.cc` belongs to a program.
 # coxswain_executable(NAME SRCS ... DEPS ...)
 # coxswain_test(NAME SRCS foo_test.cc ... DEPS ... [LABELS ...] [TIMEOUT s] [ARGS ...] [WRAPPER program] [PARTS n])
@@ -14,9 +14,9 @@
 #   A fuzz target (LLVMFuzzerTestOneInput). With COXSWAIN_FUZZ it links libFuzzer; otherwise it links
 #   a driver that replays the corpus folder, so that corpora are regression tests everywhere.
 # coxswain_list(NAME PATTERN)
-#   For folders where a new thing is a new file. Sets NAME to the files that match PATTERN, and makes a list of them for
+#   For folders with one file per item. Sets NAME to the files that match PATTERN, and makes a list of them for
 #   C++, generated/lists/NAME.inc: one line COXSWAIN_LISTED(stem) for each, where the stem of FOLDER/*/ is FOLDER_FILE.
-#   A file that has a header of the same name is only a part of the things beside it, so it is not in the C++ list.
+#   A file that has a header of the same name is only a helper for the items, so it is not in the C++ list.
 # Everything that the sanitizer builds build and run; tests with the label "unit" add themselves.
 add_custom_target(coxswain_unit_tests)
 add_custom_target(coxswain_fuzz_targets)
@@ -107,7 +107,7 @@ function(coxswain_executable name)
   target_link_libraries(${name} PRIVATE ${ARG_DEPS} Threads::Threads)
   coxswain_precompile(${name})
   set_target_properties(${name} PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/bin)
-  # Exported symbols give the stack of a crash its names, in stripped programs, too. Those of the standard library's templates
+  # Exported symbols put function names into stack traces, even in stripped programs. The symbols of standard library templates
   # would double the table, which the loader brings into memory.
   target_link_options(${name} PRIVATE "LINKER:--export-dynamic-symbol=_ZN8coxswain*,--export-dynamic-symbol=_ZNK8coxswain*"
     LINKER:--export-dynamic-symbol=main,--gc-sections
@@ -121,7 +121,7 @@ macro(coxswain_tests_have_one_thread)
   endif()
 endmacro()
 
-# Sets `result` to Catch2's tags for the files of one part. The parts take the files in turn.
+# Sets `result` to Catch2's tags for the files of one part. Files are assigned to the parts round-robin.
 function(coxswain_tags_of_part result part parts)
   list(TRANSFORM ARGN REPLACE "^(.*/)?(.*)\\.cc$" "[#\\2]" OUTPUT_VARIABLE all)
   list(REMOVE_DUPLICATES all)

@@ -6,7 +6,7 @@ if(NOT (CMAKE_BUILD_TYPE STREQUAL Release AND CMAKE_CXX_COMPILER_ID STREQUAL GNU
   set(COXSWAIN_LAYOUT OFF)
 endif()
 
-# BOLT does not fully support functions that GCC has split. This does not depend on the option, so that changing it compiles nothing.
+# BOLT does not fully support functions that GCC has split. This does not depend on the option, so that changing the option recompiles nothing.
 function(coxswain_keep_functions_whole target)
   file(RELATIVE_PATH folder ${PROJECT_SOURCE_DIR} ${CMAKE_CURRENT_SOURCE_DIR})
   if(folder MATCHES "^libs/(api|common|http|registry)")
@@ -25,7 +25,7 @@ function(coxswain_lay_out target training)
   set_property(TARGET ${target} APPEND PROPERTY LINK_DEPENDS ${script} ${training})
   add_custom_command(TARGET ${target} POST_BUILD VERBATIM
     COMMAND ${Python3_EXECUTABLE} ${script} ${COXSWAIN_BOLT} $<TARGET_FILE:${target}> ${training})
-  # A failure of this step is only a warning for users, so CI has to look.
+  # A failure of this step is only a warning for users, so CI has to check the result.
   add_test(NAME layout_of_${target} COMMAND ${CMAKE_READELF} --sections $<TARGET_FILE:${target}>)
   set_tests_properties(layout_of_${target} PROPERTIES LABELS integration PASS_REGULAR_EXPRESSION "note.bolt_info")
 endfunction()

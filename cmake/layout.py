@@ -13,9 +13,9 @@ import sys
 import tempfile
 
 UNTOUCHED = re.compile(r"_Z+NK?(7rocksdb|8coxswain5store)")  # the store keeps the code that its own tests have run
-# The training runs little of this code, so counting in it would only cost time.
+# The training runs little of this code, so instrumenting it would only cost time.
 RARELY_RUN = re.compile(r"7rocksdb|4YAML|8coxswain(3api(3cel|4core|4meta|7openapi|8protobuf)|4yaml|4grpc|6client|8registry6custom)")
-# These passes only make the counting program smaller.
+# These passes only make the instrumented program smaller.
 QUICKLY = ("-use-compact-aligner=0", "-shorten-instructions=0", "-simplify-conditional-tail-calls=0")
 
 

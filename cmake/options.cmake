@@ -28,8 +28,8 @@ endif()
 
 add_compile_options(-Wall -Wextra -Wno-missing-field-initializers -fno-plt)
 if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
-  add_compile_options(-Wno-maybe-uninitialized)  # GCC 12 is wrong about std::optional at -O2
-  add_compile_options($<$<COMPILE_LANGUAGE:CXX>:-ffold-simple-inlines>)  # also with -O0, std::move is not a function to compile
+  add_compile_options(-Wno-maybe-uninitialized)  # GCC 12 gives false warnings about std::optional at -O2
+  add_compile_options($<$<COMPILE_LANGUAGE:CXX>:-ffold-simple-inlines>)  # folds calls of std::move even with -O0
   # GCC collects its garbage from 128 MiB on, which costs 5 % of its time. It may keep more if the machine has the memory.
   cmake_host_system_information(RESULT memory_mib QUERY TOTAL_PHYSICAL_MEMORY)
   cmake_host_system_information(RESULT cores QUERY NUMBER_OF_LOGICAL_CORES)
@@ -44,9 +44,9 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
     add_compile_options($<$<AND:$<CONFIG:Release>,$<NOT:$<BOOL:$<TARGET_PROPERTY:COXSWAIN_ALL_PASSES>>>>:-fno-${pass}>)
   endforeach()
   if(COXSWAIN_UNITS)
-    add_compile_options(-Wno-subobject-linkage)  # GCC takes the source files of a unit for headers
+    add_compile_options(-Wno-subobject-linkage)  # GCC treats the source files of a unity build as headers
   endif()
-  # GCC 12 is wrong about the end of std::string, and says so when <string> is in a precompiled header.
+  # GCC 12 gives false warnings about the end of std::string when <string> is in a precompiled header.
   if(NOT CMAKE_DISABLE_PRECOMPILE_HEADERS)
     add_compile_options(-Wno-array-bounds -Wno-restrict -Wno-stringop-overflow -Wno-stringop-overread)
   endif()
@@ -55,7 +55,7 @@ if(COXSWAIN_WERROR)
   add_compile_options(-Werror)
 endif()
 if(COXSWAIN_SANITIZE OR COXSWAIN_FUZZ)
-  add_compile_options(-fno-omit-frame-pointer)  # sanitizers record stacks through them
+  add_compile_options(-fno-omit-frame-pointer)  # sanitizers use frame pointers for stack traces
 endif()
 if(COXSWAIN_FUZZ)  # the fuzzer must see the branches and memory accesses of the libraries, and not only those of its targets
   set(checks -fsanitize=fuzzer-no-link,address,signed-integer-overflow,integer-divide-by-zero,float-cast-overflow,shift)

@@ -1,1 +1,1 @@
-// Empty: CMake only makes precompiled_test.h for a library with a source file that begins with it.
+// This file is empty. CMake precompiles precompiled_test.h only for a library that has a source file.

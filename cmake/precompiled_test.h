@@ -1,4 +1,4 @@
-// What libs/common/base/precompiled.h is for other files, for tests.
+// The precompiled header for tests. Other files use libs/common/base/precompiled.h.
 #pragma once
 
 #include <catch2/catch.hpp>

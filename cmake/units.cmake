@@ -1,4 +1,4 @@
-# Lets the compiler read several source files of a target together, so that it reads their headers and makes their templates only
+# Lets the compiler read several source files of a target together, so that it reads their headers and instantiates their templates only
 # once. This halves the time of a full build. cmake/units.py chooses the files, and decision 0027 explains it.
 
 # The files of `target` that may share a unit: not those that are generated, or have options of their own.
@@ -26,7 +26,7 @@ function(coxswain_plain_sources result target)
   set(${result} ${plain} PARENT_SCOPE)
 endfunction()
 
-# Call it when all targets are there. It works on those of cmake/functions.cmake.
+# Call this after all targets are defined. It handles the targets created by cmake/functions.cmake.
 function(coxswain_compile_in_units)
   set(folder ${PROJECT_BINARY_DIR}/units)
   get_property(targets GLOBAL PROPERTY COXSWAIN_TARGETS)

@@ -33,7 +33,7 @@ FUNCTION_OR_VALUE = re.compile(r"[^(={\[;]*?(?<![:\w~])(\w+)\s*[(={\[;]")
 NO_DECLARATION = ("TEST_CASE", "TEMPLATE_TEST_CASE", "template", "namespace", "static_assert", "using namespace")
 STATEMENTS = {"if", "for", "while", "switch", "catch", "return", "break", "continue", "do", "else", "try"}  # in code that is not formatted yet
 FOUND_BY_ARGUMENT = {"operator", "swap", "begin", "end", "to_string"}  # templates of other files call these by their names
-CODECS = {"to_json", "from_json"}  # these too, but a private one is an overload for a private type, which other files cannot use
+CODECS = {"to_json", "from_json"}  # these are also called by name, but a private one is an overload for a private type, which other files cannot use
 ALWAYS_PRIVATE = ("static ", "constexpr ", "inline ", "struct ", "class ", "union ", "enum ", "using ")
 
 
@@ -53,7 +53,7 @@ def declared_names(line):
 
 
 class Text:
-    """What the other files of a unit can notice of a source file or a header."""
+    """The declarations of a source file or header that can affect the other files of a unit."""
 
     def __init__(self, text):
         code = NOT_CODE.sub("", text)

@@ -17,7 +17,7 @@ def members(plan):
     return [[path for path, file in unit.items() if file] for unit in plan]
 
 
-# What it is about, whether a.cc and b.cc share a unit (or the name that must be changed for that), and the two files.
+# Each case has a description, whether a.cc and b.cc share a unit (or the name that must be changed for that), and the two files.
 PAIRS = [
     ("different names", True, source("int one() {}"), source("int two() {}")),
     ("the same function", "one", source("int one() {}"), source("int one() {}")),

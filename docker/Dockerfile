@@ -1,7 +1,7 @@
 # The images of compose.ha.yaml (control-plane) and compose.yaml (node): see docs/operations.md. Needs no BuildKit.
 #
 #   docker build -f docker/Dockerfile --target control-plane -t coxswain/coxswain:0.1.0 .
-#   --build-arg BASE=IMAGE     another base than Docker Hub's: docker/make-base makes one
+#   --build-arg BASE=IMAGE     replaces the base image from Docker Hub; docker/make-base builds one
 #   --build-arg PROGRAMS=bin   nothing is compiled: the context's bin/ has the programs
 #   --network host             where containers reach no package mirror, but this machine does
 ARG BASE=debian:bookworm-slim

@@ -20,7 +20,7 @@ x-service: &service
   read_only: true
   cap_drop: [ALL]
   security_opt: ["no-new-privileges:true"]
-  # Containers look up only each other's names. Without this, lookups of a stopped container would go to external name servers.
+  # Containers look up only each other's names. Without this, lookups of a stopped container would go to upstream resolvers.
   dns: 127.0.0.1
   depends_on:
     credentials: {condition: service_completed_successfully}

@@ -20,7 +20,7 @@ std::vector<json::Value> events_of(Session& session, const ServedKind& kind, con
   const std::string uid = object.get_string_path({"metadata", "uid"});
   if (!uid.empty() && kind.kind != "Node") options.field_selector += ",involvedObject.uid=" + uid;
   std::vector<json::Value> events;
-  // Without the right to read events, the object is shown without them.
+  // Without permission to read events, the object is shown without them.
   (void)session.api->for_each(client::kEvents, object.get_string_path({"metadata", "namespace"}), options,
                               [&](json::Value event) { events.push_back(std::move(event)); });
   return events;

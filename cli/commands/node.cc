@@ -45,7 +45,7 @@ Command node_token_command(const SharedNodeOptions& o) {
                 "for HOST"},
                {"-o,--output",
                 &o->output,
-                "words: print only the token, the server and the hash of the CA, for scripts",
+                "Output format for scripts: `-o words` prints only the token, the server URL and the CA hash",
                 {.one_of = {"words"}}}},
           .run = [o](const GlobalOptions& global) {
             const Result<void> done = print_join_line(global, *o);

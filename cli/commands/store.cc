@@ -143,7 +143,7 @@ Command snapshot_command(const Options& o) {
                       "writes may be missing. It can change the files of the state, so copy the directory\n"
                       "first. In a group with a quorum, replace the member instead.",
                       {file_of(o),
-                       data_dir_of(o, "The data directory of the api-server, which must not run"),
+                       data_dir_of(o, "The data directory of the api-server, which must be stopped"),
                        {"--backup", &o->backup,
                         "An earlier snapshot of the same store, for the objects that cannot be read. Deleted "
                         "objects may come back"}},

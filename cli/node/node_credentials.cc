@@ -142,8 +142,8 @@ Result<void> install_new_pair(const std::string& path) {
   return {};
 }
 
-// A token gets the name of an existing Node only for the key with which that node first joined. So this key
-// is kept in join.key when the kubelet gets a new one.
+// A token can claim the name of an existing Node only with the key that the node first joined with. So that
+// key is kept in join.key when the kubelet's key is rotated.
 Result<void> keep_join_key(const std::string& keys) {
   std::error_code unknown;
   if (std::filesystem::exists(keys + "join.key", unknown) ||
@@ -176,7 +176,7 @@ Result<void> renew_once(const std::string& data_dir) {
   options.data_dir = data_dir;
   options.name = joined_name(data_dir);
   if (options.name.empty())
-    return make_error(ErrorCode::kNotFound, "no node has joined with " + data_dir + ": check --data-dir");
+    return make_error(ErrorCode::kNotFound, "no node is set up in " + data_dir + ": check --data-dir");
   if (valid_for_ms(data_dir + "/pki/kubelet") <= 0 && !read_file(data_dir + "/pki/kubelet.new.crt").ok())
     return make_error(
         ErrorCode::kUnauthenticated,

@@ -1,4 +1,4 @@
-// The keys, certificates and kubeconfigs of a node that joins. Keys are made here and are never sent.
+// The keys, certificates and kubeconfigs of a node that joins. Keys are generated locally and are never sent.
 #pragma once
 
 #include <string>

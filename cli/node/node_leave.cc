@@ -124,7 +124,7 @@ Result<void> leave_cluster(const NodeOptions& options) {
   const std::string& dir = options.data_dir;
   const Result<std::string> socket = read_file(dir + kNodeMarker);
   if (!socket.ok())
-    return make_error(ErrorCode::kNotFound, "no node has joined with " + dir +
+    return make_error(ErrorCode::kNotFound, "found no node data in " + dir +
                                                 ", so nothing was removed: use sudo, or check --data-dir");
   COX_ASSIGN_OR_RETURN(const Descriptor is_ours, take_node_dir(dir));
   const std::string name = joined_name(dir);

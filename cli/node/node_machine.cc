@@ -95,7 +95,7 @@ Result<NodeMachine> find_node_machine() {
                                                   " is missing or does not start: copy all programs of "
                                                   "build/bin, and install tools/dev/packages-runtime.txt");
   }
-  // Pods cannot reach the name server of systemd-resolved.
+  // Pods cannot reach the stub resolver of systemd-resolved.
   const std::string resolved = "/run/systemd/resolve/resolv.conf";
   out.resolv_conf = "/etc/resolv.conf";
   if (read_file(out.resolv_conf).value_or("").find("127.0.0.53") != std::string::npos &&

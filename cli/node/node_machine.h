@@ -23,7 +23,7 @@ bool a_kubelet_runs();  // true if the kubelet's port is in use
 
 Result<NodeMachine> find_node_machine();  // fails when a program is missing
 
-// Makes the folder, or checks that it belongs to a node and that no other user can change it. The folder is
+// Creates the folder, or checks that it belongs to a node and that no other user can change it. The folder is
 // locked against another join or leave while the descriptor is open.
 Result<Descriptor> take_node_dir(const std::string& data_dir);
 

@@ -81,7 +81,8 @@ Result<ServerUrl> parse_server_url(std::string_view url) {
 Result<void> check_join_options(const NodeOptions& options) {
   COX_RETURN_IF_ERROR(parse_server_url(options.server));
   if (!options.ca_hash.starts_with("sha256:") || options.ca_hash.size() != 71)
-    return wrong_option("--ca-cert-hash must be sha256: and 64 digits: copy it from `coxctl node token`");
+    return wrong_option(
+        "--ca-cert-hash must be `sha256:` followed by 64 hex digits: copy it from `coxctl node token`");
   if (!api::check_dns1123_subdomain(options.name).empty() || options.name.size() > kLongestNodeName)
     return wrong_option(
         "\"" + options.name +
@@ -118,9 +119,8 @@ std::string disk_warning(const NodeOptions& options, std::uint64_t free_bytes, s
   };
   if (free_bytes >= total_bytes / 100 * 15 || std::ranges::any_of(options.kubelet_flags, sets_thresholds))
     return {};
-  return "warning: less than 15 % of the disk is free, so the kubelet may refuse pods. Make room, or run "
-         "this "
-         "command again with --kubelet-arg "
+  return "warning: less than 15 % of the disk is free, so the kubelet may refuse pods. Free disk space, or "
+         "run this command again with --kubelet-arg "
          "'eviction-hard=memory.available<100Mi,nodefs.available<1Gi,imagefs.available<1Gi'";
 }
 

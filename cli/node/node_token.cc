@@ -1,4 +1,4 @@
-// coxctl node token: makes a bootstrap token, and prints the line with which a machine joins.
+// coxctl node token: creates a bootstrap token, and prints the join command.
 #include "cli/node/node_plan.h"
 #include "libs/api/rules/join_token.h"
 #include "libs/common/base/strings.h"

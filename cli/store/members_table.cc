@@ -14,7 +14,7 @@
 namespace coxswain::cli {
 namespace {
 
-constexpr std::size_t kMostMembers = 16;  // the most members that are asked
+constexpr std::size_t kMostMembers = 16;  // the maximum number of members to query
 
 std::string number_text(const json::Value& object, std::string_view key) {
   return object.find(key) == nullptr ? "-" : std::to_string(object.get_int(key));
@@ -99,7 +99,7 @@ const MemberReport* find_staying(const StoreMembers& group, std::uint64_t id) {
   return nullptr;
 }
 
-// Shows the level of the group, and the members that keep it from rising (docs/store.md).
+// Shows the group's feature level, and the members that keep it from rising (docs/store.md).
 std::string level_text(const json::Value& status) {
   const json::Value* members = status.find("members");
   const std::int64_t level = status.get_int("level");

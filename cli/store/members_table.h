@@ -11,9 +11,9 @@
 
 namespace coxswain::cli {
 
-// The status of one member, as the first member sees it and as the member itself reports it.
+// The status of one member, as the contacted member sees it and as the member itself reports it.
 struct MemberReport {
-  json::Value record;          // from the member list of the first member: id, name, role, ...
+  json::Value record;          // from the member list of the contacted member: id, name, role, ...
   std::string endpoint;        // the URL of its api-server; "": unknown
   json::Value status;          // its answer to GET /store/v1/status; null when it did not answer
   std::string error;           // why it did not answer
@@ -33,7 +33,7 @@ client::ApiResult<StoreMembers> ask_members(client::ApiClient& api, const std::s
 
 // Connects to other members with the credentials of `config`.
 ConnectTo connector(const kubeconfig::Config& config, std::int64_t timeout_ms);
-// Short, so that a member that hangs does not delay the command.
+// The timeout is short, so that a hung member does not delay the command.
 inline constexpr std::int64_t kAskTimeoutMs = 5'000;
 
 // A table of the members, and a line for each member that is not healthy.

@@ -166,8 +166,8 @@ Result<store::SnapshotSummary> finish_saving(store::SnapshotDecoder& decoder, Pa
 void warn_of_missing_writes(const json::Value& status, const store::SnapshotHeader& header) {
   if (!status.get_bool("serving"))
     complain(
-        "Warning: this member does not serve. If it is one of a group, another member may have later "
-        "writes.\n");
+        "Warning: this member is not serving requests. If the store has other members, they may have "
+        "newer writes that this snapshot lacks.\n");
   const auto last_index = static_cast<std::uint64_t>(status.get_int("lastIndex", 0));
   if (last_index <= header.index) return;
   complain(

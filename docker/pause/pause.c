@@ -62,7 +62,7 @@ static void handle(int number) {
 }
 
 __attribute__((noreturn, used)) void run(long argc) {
-  // Else a container that sees this process could trace it, and run code outside of its own limits.
+  // Otherwise a container that sees this process could trace it, and run code outside of its own limits.
   call(kPrctl, kSetDumpable, 0, 0, 0);
   // The only argument is --ignore-signals. PID 1 gets no signal from its namespace unless it has a handler.
   if (argc < 2) {

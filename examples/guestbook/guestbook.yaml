@@ -31,7 +31,7 @@ spec:
       containers:
       - name: store
         image: coxswain/guestbook:3
-        imagePullPolicy: Never # ./dev up has built it: in a registry, anybody could own this name
+        imagePullPolicy: Never # ./dev up builds this image; a registry's image of this name is untrusted
         command: [/app/store]
         ports:
         - {name: store, containerPort: 6380}
@@ -44,7 +44,7 @@ spec:
         volumeMounts:
         - {name: data, mountPath: /data}
       volumes:
-      # The entries must outlive the pod, which every rollout replaces, so an emptyDir is not enough. `./dev up` makes this folder of the
+      # The entries must outlive the pod, which every rollout replaces, so an emptyDir is not enough. `./dev up` creates this folder on the
       # node. The store waits when it is missing, and never starts with an empty one. ../shop uses a PersistentVolumeClaim instead.
       - name: data
         hostPath:
@@ -78,9 +78,9 @@ spec:
       containers:
       - name: frontend
         image: coxswain/guestbook:3
-        imagePullPolicy: Never # ./dev up has built it: in a registry, anybody could own this name
-        # A container gets the address of the Service `store` only if that Service exists when it starts. Otherwise it ends, and is started
-        # again a little later.
+        imagePullPolicy: Never # ./dev up builds this image; a registry's image of this name is untrusted
+        # A container gets the address of the Service `store` only if that Service exists when it starts. Otherwise the container
+        # exits, and is restarted a little later.
         command: [sh, -c, ': "${STORE_SERVICE_HOST:?there is no Service called store yet}"; exec /app/frontend']
         ports:
         - {name: http, containerPort: 8080}

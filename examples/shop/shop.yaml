@@ -1,11 +1,11 @@
 # A shop: a web front end behind an Ingress, a database with a volume of its own, and a job that runs every minute.
-# README.md says what to try. All of them use the image of the guestbook example, which `./dev up` makes.
+# README.md says what to try. All of them use the image of the guestbook example, which `./dev up` builds.
 apiVersion: v1
 kind: Namespace
 metadata:
   name: shop
 ---
-# A Service without a ClusterIP: the name `db` leads to the pods of the StatefulSet, and `db-0.db` to the first one.
+# A headless Service: the name `db` resolves to the pods of the StatefulSet, and `db-0.db` to the first one.
 apiVersion: v1
 kind: Service
 metadata:
@@ -34,7 +34,7 @@ spec:
       containers:
       - name: db
         image: coxswain/guestbook:3
-        imagePullPolicy: Never # ./dev up has built it: in a registry, anybody could own this name
+        imagePullPolicy: Never # ./dev up builds this image; a registry's image of this name is untrusted
         command: [/app/store]
         ports:
         - {name: db, containerPort: 6380}
@@ -65,7 +65,7 @@ spec:
   ports:
   - {name: http, port: 80, targetPort: http}
 ---
-# Browsers and curl take every name that ends in .localhost for this machine.
+# Browsers and curl resolve every name that ends in .localhost to this machine.
 apiVersion: networking.k8s.io/v1
 kind: Ingress
 metadata:

@@ -1,11 +1,11 @@
 #!/usr/bin/env python3
-"""Snapshots of a large store under full load: whether writes pause, and what memory they take beyond the values.
+"""Measures snapshots of a large store under full load: whether writes pause, and how much extra memory is used.
 
-One api-server with so many GiB of values, 32 clients that write all the time. First `coxctl store snapshot save`, then a
-new member that has to copy the state. All values of now are in the memory of every member (docs/store.md), so what is
-measured is what comes on top of that.
+One api-server holds GIB GiB of values while 32 clients write continuously. The benchmark runs `coxctl store snapshot save`, then
+adds a member that has to copy the state. Every member keeps all current values in memory (docs/store.md), so only the memory beyond
+those values is measured.
 
-usage: big_snapshot.py BUILD_DIR [GIB] [--no-copy] [--quick]     2 GiB unless told; needs twice that of disk per member,
+usage: big_snapshot.py BUILD_DIR [GIB] [--no-copy] [--quick]     default: 2 GiB; needs twice as much disk space per member,
                                                                  and as much memory as values, per member
 """
 import contextlib

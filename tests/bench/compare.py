@@ -1,13 +1,14 @@
 #!/usr/bin/env python3
-"""Measures the api-server of BUILD_DIR and others in turn, so that changes of the machine's speed concern all of them.
+"""Measures the api-server of BUILD_DIR and others in turn, so that changes of the machine's speed affect all of them.
 
 usage: compare.py BUILD_DIR [--quick] [--rounds N] [NAME=PROGRAM...]
 
 A PROGRAM is an api-server of any version of Coxswain, or a kube-apiserver, which needs `etcd` beside it or in the PATH.
 All of them run on loopback, with directories in TMPDIR. In each round the clients of BUILD_DIR (api_bench and
 delivery_bench) work on one server for some seconds, while the others are stopped (SIGSTOP), and then on the next one.
-Prints the median of all rounds, and, for the others, the median of what this build had divided by what they had in the
-same round. Clients are administrators with a certificate. kube-apiserver runs with RBAC and its default admission plugins.
+Prints the median of all rounds. For each other server, it also prints the median ratio of this build's result to that server's
+result in the same round. Clients are administrators with a certificate. kube-apiserver runs with RBAC and its default admission
+plugins.
 """
 import argparse
 import contextlib

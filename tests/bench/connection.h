@@ -50,7 +50,7 @@ SSL_CTX* make_context(const std::string& certificate_pem, const std::string& key
                       const std::string& ca_pem);
 // The server and the user of a kubeconfig file.
 Target target_of(const std::string& kubeconfig_path);
-// The processor time that a process has used.
+// The CPU time that a process has used.
 double processor_seconds(int pid);
 std::string prepare(std::string_view method, std::string_view target, std::string_view body = {},
                     std::string_view content_type = "application/json");

@@ -1,7 +1,7 @@
-// How fast many watchers of one object learn of its changes: 1,000 TLS connections to a running server, and
-// one client that changes the object. It waits either for the answer to each change only, or for every
-// watcher to have it. Prints one Markdown row for each number. The server may be a kube-apiserver: see
-// compare.py.
+// Measures how fast the changes of one object reach many watchers, over 1,000 TLS connections to a running
+// server. One client changes the object. After each change, it waits either for the response only, or until
+// every watcher has the event. Prints one Markdown row for each number. The server may be a kube-apiserver:
+// see compare.py.
 #include <algorithm>
 #include <array>
 #include <atomic>

@@ -1,10 +1,10 @@
 #!/usr/bin/env python3
-"""How long no client can write when the leader of three api-servers is killed, or told to stop.
+"""Measures how long writes are unavailable when the leader of three api-servers is killed, or told to stop.
 
-A writer at every server writes all the time, one write after the other, each to an object of its own, and waits for as long
-as its server takes: no client's time-out is part of the result.
+Each server has one writer, which continuously sends sequential writes to its own object. Writers wait as long as their server
+takes, so client timeouts do not affect the result.
 
-usage: failover.py BUILD_DIR [ROUNDS] [--quick] [--verbose]        rounds of each kind, 40 unless told
+usage: failover.py BUILD_DIR [ROUNDS] [--quick] [--verbose]        rounds of each kind (default: 40)
 """
 import http.client
 import json
@@ -18,7 +18,7 @@ import time
 
 from processes import check, leader_of, percentile, row, three_servers, wait_until
 
-PAUSE_S = 0.002       # writers pause, to leave processor time for the servers
+PAUSE_S = 0.002       # writers pause, to leave CPU time for the servers
 PATIENCE_S = 30       # if no client can write for so long, something else is wrong
 KILLED_GOAL_S, STOPPED_GOAL_S = 1.5, 0.050
 JSON = {"Content-Type": "application/json"}

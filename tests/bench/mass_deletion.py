@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""How long the new pods of one namespace take to start while a node removes the many pods of another one.
+"""Measures how long the new pods of one namespace take to start while a node removes the many pods of another one.
 
 usage: mass_deletion.py BUILD_DIR [PODS]        needs root, dockerd, kubectl; runs on a machine of its own
 """
@@ -14,7 +14,7 @@ sys.path[:0] = [str(E2E), str(E2E.parent)]
 from checks import check, wait_until  # noqa: E402
 from cluster import Cluster  # noqa: E402
 
-# With Docker before 23, the start of a pod with a host port waits for sandboxes that end (network_turns.h).
+# With Docker before 23, the start of a pod with a host port waits for terminating sandboxes (network_turns.h).
 NEW_PODS = {"plain": [], "host-port": [{"containerPort": 80, "hostPort": 8080}]}
 
 

@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
-"""The kubelet's share of a pod start, image present: how much longer a pod takes from bound to running, as the API
-shows it, than Docker takes for the same two containers alone.
+"""Measures the kubelet's overhead in pod startup when the image is present. Compares the time from bound to running, as the API
+shows it, with the time that Docker alone needs for the same two containers.
 
 usage: pod_start.py BUILD_DIR [PODS]        needs root, dockerd, kubectl; runs on a machine of its own
 """

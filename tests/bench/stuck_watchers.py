@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""What watchers that stopped reading cost those that read: one api-server, TLS, a connection a watcher.
+"""Measures how watchers that stop reading slow down the others. Uses one api-server, and one TLS connection per watcher.
 
 usage: stuck_watchers.py BUILD_DIR [--quick]
 """

@@ -151,7 +151,7 @@ class Cluster:
             subprocess.run(["umount", "-l", member.home], check=False, capture_output=True)
 
     def died(self):
-        """Members whose process ended by itself."""
+        """Returns the members whose process exited unexpectedly."""
         return [m.slot for m in self.members
                 if m.process is not None and m.process.poll() is not None and not m.expected_exit]
 

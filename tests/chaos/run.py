@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
-"""Three real api-servers under faults, and the history of their clients checked. docs/reliability.md, "Real processes".
+"""Runs three real api-servers under faults, and checks their clients' history. See docs/reliability.md, "Real processes".
 
-Needs root: it runs in network, mount and pid namespaces of its own. One line per schedule; a failed one leaves its logs
+Needs root: it runs in network, mount and pid namespaces of its own. Prints one line per schedule. A failed schedule leaves its logs
 and its history in a folder that the line names. Exit status: 0, 1 (violations), 77 (no namespaces here).
 """
 import argparse

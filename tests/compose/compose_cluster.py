@@ -1,9 +1,9 @@
 #!/usr/bin/env python3
 """The cluster of docker/compose.yaml: made from Debian's packages and the programs of BUILD_DIR, and started as a user starts it.
 
-usage: compose_cluster.py BUILD_DIR       exits 77 (skipped) where something that it needs is not there, and says what
+usage: compose_cluster.py BUILD_DIR       exits 77 (skipped) if a prerequisite is missing, and names it
 
-As compose_ha.py, it runs on a machine of its own, once with docker-compose 1.29 and once with the compose plugin, if there are both.
+Like compose_ha.py, the test runs on a machine of its own, once with docker-compose 1.29 and once with the compose plugin, if both exist.
 COXSWAIN_COMPOSE can name the only program to use instead.
 """
 import json

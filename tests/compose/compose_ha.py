@@ -1,12 +1,12 @@
 #!/usr/bin/env python3
-"""The control plane of docker/compose.ha.yaml: made from Debian's packages and the programs of BUILD_DIR, started as
-a user starts it, and killed part by part while kubectl writes through its one address.
+"""Tests the control plane of docker/compose.ha.yaml. Builds it from Debian's packages and the programs of BUILD_DIR, starts it as a
+user would, and kills its components one by one while kubectl writes through the load balancer.
 
-usage: compose_ha.py BUILD_DIR [--short]      exits 77 (skipped) where something that it needs is not there, and says what
+usage: compose_ha.py BUILD_DIR [--short]      exits 77 (skipped) if a prerequisite is missing, and names it
 
-The base image is made on the machine as it is, which must reach Debian's packages; all the rest runs on a machine of
-its own (tests/e2e/with-dockerd), without any network. All of it once with docker-compose 1.29 and once with the compose
-plugin, if there are both. COXSWAIN_COMPOSE can name the only program to use instead. --short runs only SHORT_TESTS.
+The base image is built on the host, which must reach Debian's packages. Everything else runs in isolated namespaces
+(tests/e2e/with-dockerd), without any network. The tests run once with docker-compose 1.29 and once with the compose plugin, if both
+exist. COXSWAIN_COMPOSE can name the only program to use instead. --short runs only SHORT_TESTS.
 """
 import json
 import os

@@ -1,4 +1,4 @@
-"""One HTTPS server that plays admission webhooks, conversion webhooks and aggregated servers, as the cases tell it to."""
+"""One HTTPS server that acts as admission webhooks, conversion webhooks and aggregated servers, as the cases tell it to."""
 import base64
 import collections
 import json

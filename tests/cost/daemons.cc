@@ -95,7 +95,7 @@ Work take_host_ports(std::size_t bytes) {
           }};
 }
 
-// At a start, the pods may arrive before their nodes.
+// When the scheduler starts, the pods may arrive before their nodes.
 Work learn_nodes(std::size_t bytes) {
   std::vector<scheduler::PodPointer> pods;
   std::vector<scheduler::NodeInfo> nodes;

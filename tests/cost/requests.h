@@ -10,7 +10,7 @@
 
 namespace coxswain::cost {
 
-// The code to measure. Its input was made before.
+// The code to measure. Its input is prepared in advance.
 struct Work {
   std::size_t body_bytes = 0;  // the size of the request, and of the stored object if there is one
   std::function<void()> run;

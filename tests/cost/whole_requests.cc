@@ -57,7 +57,7 @@ constexpr std::size_t kMostStored = 1'200'000;   // the store accepts objects of
 constexpr std::size_t kMostParts = 100'000;      // the limit for lists of structs, whose defaults take memory
 constexpr std::size_t kMostContainers = 60'000;  // containers have the most defaults
 
-// An object is made with `before`, and changed to have `after` by a PUT to itself or to a subresource.
+// An object is created with `before`, and changed to have `after` by a PUT to itself or to a subresource.
 struct Change {
   std::string_view name;
   std::string collection;

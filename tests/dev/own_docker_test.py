@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
-"""What a user has in the Docker that `./dev up` has started: `./dev down` leaves it running, and only --purge-docker deletes it. Uses a real
-dockerd, on a machine of its own.
+"""Tests the user's containers and data in the Docker that `./dev up` has started. `./dev down` leaves the containers running, and
+only --purge-docker deletes them and the data. Uses a real dockerd in isolated namespaces.
 
 usage: own_docker_test.py SUPERVISOR       exits 77 (skipped) without root, dockerd or the command docker, and says so
 """
@@ -85,7 +85,7 @@ def test_beside_the_docker_of_the_user(m):
     try:
         command = ["docker", "-H", socket]
         wait_until("the user's Docker", 30, lambda: subprocess.run([*command, "info"], capture_output=True, check=True))
-        rule = "DOCKER -p tcp --dport 8080 -j DNAT --to-destination 172.17.0.2:80"  # as Docker makes it for -p 8080:80
+        rule = "DOCKER -p tcp --dport 8080 -j DNAT --to-destination 172.17.0.2:80"  # as Docker creates it for -p 8080:80
         subprocess.run(f"iptables -t nat -A {rule}", shell=True, check=True)
         said = dev(m, "cluster_down --purge")
         check("could not be started" in said and (m.home / "docker").exists(), said)

@@ -303,7 +303,7 @@ def test_containers_that_do_not_end_are_waited_for_together(m):
 
 
 def test_sandboxes_are_stopped_one_by_one(m):
-    """Docker 20.10 can deadlock when two of them end at once."""
+    """Docker 20.10 can deadlock when two sandboxes stop at the same time."""
     code = ("import importlib.machinery as i, time; r = i.SourceFileLoader('r', 'tools/dev/remove-pods').load_module()\n"
             "r.call = lambda path, method, target: (print(end='<'), time.sleep(0.05), print(end='>'))\n"
             "r.stop('socket', [{'Id': str(n), 'Names': ['/k8s_POD_']} for n in range(3)])")
@@ -467,7 +467,7 @@ def test_images_of_the_user_are_known(m):
 
 
 def test_running_containers_are_seen_while_other_processes_end(m):
-    """A process may end after its name was read from /proc. Containers that run would be taken for stopped, and lose their mounts."""
+    """A process may end after its name was read from /proc. Running containers would then be treated as stopped, and lose their mounts."""
     argument = f"{m.home}/run/docker/containerd/containerd.sock"
     check(m.run("docker_containers_run").returncode != 0, "none runs")
     with subprocess.Popen(["dockerd", "-c", "read", "-address", argument], executable="/bin/bash", stdin=subprocess.PIPE, user="nobody") as other:
@@ -737,7 +737,7 @@ def test_a_daemon_is_started_again_when_what_it_reads_has_changed(m):
 
 
 def test_the_programs_of_another_folder_are_started(m):
-    """A new release is often a new clone. Without this, the programs of the old one run on."""
+    """A new release is often a new clone. Without this, the daemons of the old clone would keep running."""
     make_cluster(m.home)
     launch = "daemon_launch scheduler; sed -n 's/^command=//p' \"$RUN/wanted/scheduler\" | head -1"
     for folder in ("old", "new"):

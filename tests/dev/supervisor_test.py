@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""coxswain-supervisor with real processes: it restarts those that stop, and may be killed itself at any time.
+"""Tests coxswain-supervisor with real processes. It restarts processes that exit, and may be killed itself at any time.
 
 usage: supervisor_test.py PROGRAM [NAME...]       NAME: part of a test's name
 """
@@ -150,7 +150,7 @@ def test_the_supervisor_may_die(f):
     wait_until("it is stopped", 30, lambda: not alive(two))
 
 
-# A server that answers each connection with its pid. SIGTERM and SIGKILL end it at once.
+# A server that answers each connection with its pid. SIGTERM and SIGKILL terminate it at once.
 SERVES = """
 import os, socket
 assert os.environ["LISTEN_PID"] == str(os.getpid()) and os.environ["LISTEN_FDS"] == "1", os.environ
@@ -269,7 +269,7 @@ def test_nothing_runs_that_cannot_be_recorded(f):
 
 
 def test_a_daemon_is_restarted_on_a_full_disk(f):
-    """Only a running api-server can delete objects, and so make room."""
+    """Only a running api-server can delete objects, and so free disk space."""
     small = Folder(f.program)
     if subprocess.run(["mount", "-t", "tmpfs", "-o", "size=256k", "small", small.dir], check=False).returncode != 0:
         print("        not tested: no right to mount a small disk")

@@ -128,7 +128,7 @@ class Cluster:
                        check=False)
         shutil.rmtree(self.home, ignore_errors=True)
 
-    # --- looking and doing ------------------------------------------------------------------------
+    # --- queries and actions ------------------------------------------------------------------------
     def environment(self):
         return dict(os.environ, KUBECONFIG=str(self.home / "kubeconfig/admin.conf"), HOME=str(self.home))
 

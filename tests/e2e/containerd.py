@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""A containerd for tests, and what flows ask it behind the back of the kubelet. docker_engine.py has the same for Docker.
+"""A containerd for tests, which flows can query directly, bypassing the kubelet. docker_engine.py has the same for Docker.
 
 usage: containerd.py COMMAND ARGS...
     Runs a command on a machine of its own (see in-own-machine) beside a containerd, whose folder is in

@@ -99,7 +99,7 @@ def test_status_logs_load_and_a_second_up(dev):
 
 
 def test_another_machine_reaches_the_extra_nodes(dev):
-    """The other machine and a stranger (192.0.2.1) are at the far end of the uplink. Neither has a route to the extra nodes."""
+    """The other machine and a host outside the cluster (192.0.2.1) are at the far end of the uplink. Neither has a route to the extra nodes."""
     kubectl, folder, stranger = kubectl_of(dev), dev.home.parent / "far", ["nsenter", "--net=/run/netns/lan"]
     run("sh", "-ec", "ip netns add lan; ip link set outside netns lan")
     run(*stranger, "sh", "-ec", """ip link add coxnodes address 02:00:c0:00:02:01 type bridge; ip link set outside mtu 1400 master coxnodes up

@@ -172,7 +172,7 @@ def test_the_idle_control_plane_is_small(dev):
     dev.run("kubectl", "delete", "namespace", "shop")
     print(f"  {mib:.1f} MiB and {percent:.2f} % of a core", flush=True)
     check(10 < mib <= 100, f"the control plane takes {mib:.1f} MiB")
-    # CI compiles meanwhile. On a busy machine, the same work takes more processor time.
+    # CI compiles meanwhile. On a busy machine, the same work takes more CPU time.
     check(percent <= (1 if os.getloadavg()[0] < 0.5 else 1.5), f"the control plane takes {percent:.2f} % of a core")
 
 

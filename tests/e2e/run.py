@@ -5,14 +5,14 @@ usage: run.py BUILD_DIR [--control-plane alone|three|etcd] [--runtime docker|con
                                        run all flows, or those named (file names in flows/, without .py)
        run.py --list
 
-The control plane: alone is one api-server with a store of its own; three are a group of three behind one port, with
-two schedulers and two controller-managers; etcd are two api-servers on three members of Debian's etcd.
+The control plane `alone` is one api-server with its own store. `three` is a group of three api-servers behind one port, with two
+schedulers and two controller-managers. `etcd` is two api-servers on three members of Debian's etcd.
 
-The runtime hidden is a containerd whose processes the kubelet cannot find. Only flows that do not look into the runtime pass with it.
+The runtime `hidden` is a containerd whose processes the kubelet cannot find. Only flows that do not look into the runtime pass with it.
 
-COXSWAIN_KUBECTL names another kubectl than the one in PATH; from 1.20 (Debian 12's kubernetes-client) on every flow
-runs. Runs inside `in-own-machine`, so it needs root and disturbs nothing. Exits 77 (skipped) without root,
-kubectl or the runtime, and says so.
+COXSWAIN_KUBECTL overrides the kubectl in PATH. All flows work with kubectl 1.20 (Debian 12's kubernetes-client) or later. The tests
+run inside `in-own-machine`, so they need root and do not affect the host. Exits 77 (skipped) with a message if root, kubectl or the
+runtime is missing.
 """
 import argparse
 import concurrent.futures

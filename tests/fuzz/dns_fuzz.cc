@@ -1,4 +1,4 @@
-// Fuzzes the messages that pods and other name servers send to the cluster's name server.
+// Fuzzes the messages that pods and upstream resolvers send to coxswain-dns.
 #include <cstddef>
 #include <cstdint>
 #include <string_view>

@@ -1,4 +1,4 @@
-// Parses any words as a command line. A line that is accepted keeps the rules of its flags.
+// Parses any words as a command line. An accepted command line must satisfy the rules of its flags.
 #include <cstdint>
 
 #include "libs/common/base/check.h"

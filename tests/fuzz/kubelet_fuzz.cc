@@ -103,7 +103,7 @@ struct Node {
         if (a.restart) memory.to_restart.insert(a.id);
         if (a.ends_pod && !memory.ending_since_ms) memory.ending_since_ms = now;
         break;
-      case ActionKind::kResizeContainer:  // the pod of a run never changes its size
+      case ActionKind::kResizeContainer:  // the fuzzer never resizes its pod
         break;
       case ActionKind::kSendTerm:
         memory.kills[a.id].stage = KillStage::kTermSent;

@@ -1,6 +1,6 @@
 // Gives kube-proxy hostile Services and EndpointSlices, and one ordinary Service, the victim. The input
 // chooses the fields of the hostile ones from values that were harmful before. Traffic to the victim must
-// reach its endpoints, no Service may lead to the endpoints of another one, and the size of the rules must
+// reach its endpoints, no Service may route to the endpoints of another one, and the size of the rules must
 // stay in proportion to the size of the objects.
 #include "services/kube-proxy/fake_kernel.h"
 #include "services/kube-proxy/proxy.h"
@@ -46,7 +46,7 @@ ServiceInput victim() {
       {make_slice(R"({"addresses":["10.244.0.2"]},{"addresses":["10.244.0.3"]})")}};
 }
 
-// Makes a hostile Service with its EndpointSlices, and adds their size to `size`.
+// Creates a hostile Service with its EndpointSlices, and adds their size to `size`.
 ServiceInput hostile(int number, Bytes& bytes, std::size_t& size) {
   const std::string name = "evil/s" + std::to_string(number);
   if (bytes.below(8) == 1) return {name, nullptr, {}};
@@ -94,7 +94,7 @@ ServiceInput hostile(int number, Bytes& bytes, std::size_t& size) {
   return {name, std::move(service), std::move(slices)};
 }
 
-// Checks that a Service leads only to endpoints of its own slices, and never to a loopback, link-local or
+// Checks that a Service routes only to endpoints of its own slices, and never to a loopback, link-local or
 // multicast address.
 void check_own_endpoints(const FakeKernel& kernel, const ServiceInput& input, Address client) {
   std::set<std::string> own;

@@ -1,6 +1,6 @@
-// Sends objects of built-in kinds through the write path of a registry. No request may end the process or get
-// a 500, and each stored object must stay readable and writable. Webhooks, admission policies, APIServices
-// and CustomResourceDefinitions get only a dry run.
+// Sends objects of built-in kinds through the write path of a registry. No request may crash the process or
+// get a 500, and each stored object must stay readable and writable. Webhooks, admission policies,
+// APIServices and CustomResourceDefinitions get only a dry run.
 //
 // An input is a JSON list: an object to create, an index into kWrites, and the body of that second write.
 #include <cstdio>

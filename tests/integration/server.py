@@ -1,4 +1,4 @@
-"""The real api-server process on loopback, and clients for it. Python's own library only.
+"""The real api-server process on loopback, and clients for it. Uses only Python's standard library.
 
 A theme is a file test_THEME.py: `from server import *`, functions test_*(s) that take a running Server, and
 `main(globals())` at its end. Run by hand: python3 tests/integration/test_THEME.py build/bin/api-server [TEST...]
@@ -35,7 +35,7 @@ def equal(got, wanted, what):
 
 
 def processor_seconds(process):
-    """Returns the processor time that the process has used so far."""
+    """Returns the CPU time that the process has used so far."""
     fields = pathlib.Path(f"/proc/{process.pid}/stat").read_text().rpartition(")")[2].split()
     return (int(fields[11]) + int(fields[12])) / os.sysconf("SC_CLK_TCK")
 

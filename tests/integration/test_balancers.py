@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""cloud-controller-manager and coxswain-ingress at a real api-server, with objects that are made to harm others."""
+"""Tests cloud-controller-manager and coxswain-ingress against a real api-server, with hostile objects."""
 import contextlib
 import itertools
 import math

@@ -38,7 +38,7 @@ def coxctl(s, *arguments, stdin=None):
 
 
 def test_whole_numbers_and_the_kind_stay_readable_for_go(s):
-    """One unreadable object would end the lists and watches of an operator for all namespaces."""
+    """One unreadable object would break the lists and watches of an operator for all namespaces."""
     root = {"type": "object", "x-kubernetes-preserve-unknown-fields": True, "properties": {"count": {"type": "integer"}}}
     define(s, {"name": "v1", "served": True, "storage": True, "schema": {"openAPIV3Schema": root}})
 
@@ -150,7 +150,7 @@ def define_free_form(s):
 
 
 def test_each_stored_object_can_be_converted(s):
-    """One that could not would end the lists and watches of the other version for all namespaces."""
+    """An object that cannot be converted would break the lists and watches of the other version for all namespaces."""
     create = define_free_form(s)
     for name, text in (("escaped", '"' + "<" * 900_000 + '"'), ("dense", "[" + ",".join("1" * 100_000) + "]" + " " * 60_000)):
         create(name, text)
@@ -158,7 +158,7 @@ def test_each_stored_object_can_be_converted(s):
         equal(s.call("DELETE", f"{V2}/{name}").status, 200, f"the deletion of {name}")
 
 
-EXPENSIVE = "[" + ",".join(['[[[[[[[["abcdefghijklmnopqrstuvwxyz"]]]]]]]]'] * 30_000) + "]"  # a user's share has room for two conversions
+EXPENSIVE = "[" + ",".join(['[[[[[[[["abcdefghijklmnopqrstuvwxyz"]]]]]]]]'] * 30_000) + "]"  # two conversions fit into a user's memory budget
 
 
 def test_a_converted_write_survives_a_conflict(s):

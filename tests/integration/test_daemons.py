@@ -200,7 +200,7 @@ def health_over_socket(path):
 
 
 def test_other_users_cannot_stop_a_daemon_with_its_health_port(s):
-    """Any local user can take that port before the daemon does, or keep it busy."""
+    """Any local user can bind the health port before the daemon does, or keep it busy."""
     for daemon in ("scheduler", "controller-manager"):  # kubelet and kube-proxy use the same code, but need root
         port, path = free_port(), str(s.home / f"{daemon}.health")
         command = arguments(s, daemon, health=f"{port},unix:{path}")

@@ -43,7 +43,7 @@ def delete(s, path):
 
 @starts_itself
 def test_a_failed_fsync_a_restart_and_a_reboot(s):
-    """The disk is a thin volume: ext4 in a sparse file, whose pool can run out of room."""
+    """The disk is a thin volume: ext4 in a sparse file, whose pool can run out of space."""
     def shell(commands):
         return subprocess.run(["bash", "-ec", commands], cwd=s.home, capture_output=True, text=True)
 
@@ -119,7 +119,7 @@ def test_disk_full_and_room_again(s):
 
 @starts_itself
 def test_full_disk_can_be_emptied(s):
-    """A client fills the store until it is refused. Deletions must work then; also when other programs have filled the rest of the
+    """A client fills the store until it is refused. Deletions must still work, even when other programs have filled the rest of the
     disk, and after a kill -9."""
     small_disk(s)
     s.start()
@@ -176,8 +176,8 @@ def test_large_objects_with_finalizers_leave_a_full_store(s):
 
 
 def test_full_store_starts_again(s):
-    """The store is full, and a client deletes the Service kubernetes. An api-server that starts then makes it again, and clients can
-    make room."""
+    """The store is full, and a client deletes the Service kubernetes. An api-server that starts then recreates the Service, and
+    clients can free space."""
     service, names = "/api/v1/namespaces/default/services/kubernetes", []
     for size in (500_000, 50_000, 5_000, 500, 50):
         while s.put_map(f"m{len(names)}", {"v": "x" * size}).status == 201:
@@ -219,7 +219,7 @@ def test_a_start_without_any_room_says_what_to_do(s):
         equal(s.put_map("kept", {}).status, 201, "a write")
         s.stop(signal.SIGKILL)
         subprocess.run(["rm", "-r", s.data / "store/reserve"], check=True)
-        subprocess.run(["fallocate", "--keep-size", "-l", "64K", s.log], check=True)  # room for the message
+        subprocess.run(["fallocate", "--keep-size", "-l", "64K", s.log], check=True)  # disk space for the message
         fill_disk(s)
         refuses_to_start(s, "Free some space")
         (s.home / "ballast").unlink()

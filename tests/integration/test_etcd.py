@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""The api-server with its store in an external etcd: a real one, restarted, cut off, shared, and refused."""
+"""Tests the api-server with a real external etcd, including restarts, partitions, a shared etcd and refusals."""
 import concurrent.futures
 
 import test_crash as crash

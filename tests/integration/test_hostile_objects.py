@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
-"""Random objects that the api-server accepts must not end a daemon, or keep it busy forever.
+"""Random objects that the api-server accepts must not crash a daemon, or keep it busy forever.
 
-The test changes the objects of one namespace, those that controllers have made, and two Nodes. Then the cluster must come to rest,
+The test changes the objects of one namespace, those that controllers have created, and two Nodes. Then the cluster must settle,
 and still run a new Deployment. SEEDS=100-200 searches longer. A seed does not repeat a run exactly, because the controllers act at
 the same time, so a failure prints the objects.
 """
@@ -161,13 +161,13 @@ class Attack:
             self.mutate(resource, path, target)
 
     def activity(self):
-        """Returns how many requests the api-server has answered, and the processor time of each daemon in ms."""
+        """Returns how many requests the api-server has answered, and the CPU time of each daemon in ms."""
         text = self.call("GET", "/metrics").body.decode()
         requests = {labels: int(count) for labels, count in re.findall(r"^apiserver_request_total(\S+) (\d+)", text, re.M)}
         return collections.Counter({**requests, **{name: int(1000 * processor_seconds(p)) for name, p in self.processes.items()}})
 
     def wait_for_rest(self):
-        """Retries with a growing delay are allowed, so rest means few requests, and not none."""
+        """Retries with a growing delay are allowed, so a settled cluster may still send a few requests."""
         for _ in range(45):
             before = self.activity()
             time.sleep(2)
@@ -228,7 +228,7 @@ def check_few_writes(s, workloads):
 
 
 def test_a_template_that_is_stored_differently_causes_no_loop(s):
-    """The controller must not take its own ReplicaSet or revision for a collision of hashes again and again."""
+    """The controller must not repeatedly mistake its own ReplicaSet or revision for a hash collision."""
     admission, epoch = "/apis/admissionregistration.k8s.io/v1", {"deletionTimestamp": "1970-01-01T00:00:00Z"}
     rule = {"apiGroups": ["apps"], "apiVersions": ["v1"], "operations": ["CREATE"], "resources": ["replicasets", "controllerrevisions"]}
     change = "[JSONPatch{op: 'add', path: (has(object.spec) ? '' : '/data') + '/spec/template/spec/hostname', value: 'changed'}]"
@@ -243,7 +243,7 @@ def test_a_template_that_is_stored_differently_causes_no_loop(s):
 
 
 def test_a_stateful_set_makes_no_pods_that_it_would_release(s):
-    """A ReplicaSet without replicas would adopt and delete each of them."""
+    """A ReplicaSet without replicas would adopt and delete each released pod."""
     s.call("POST", "/api/v1/namespaces", {"metadata": {"name": "a"}})
     equal(s.call("POST", collection("apps/v1/replicasets", "a"), {"metadata": {"name": "b"}, "spec": workload(replicas=0)}).status, 201, "made")
     selector = {"matchLabels": LABELS, "matchExpressions": [{"key": "apps.kubernetes.io/pod-index", "operator": "DoesNotExist"}]}

@@ -75,7 +75,7 @@ def test_pods_are_spread(s):
     with scheduler(s, "one", "two"):
         spread = [{"maxSkew": 1, "topologyKey": "kubernetes.io/hostname", "whenUnsatisfiable": "DoNotSchedule",
                    "labelSelector": {"matchLabels": {"app": "web"}}}]
-        # Without the constraint, all pods would get the node with more room.
+        # Without the constraint, all pods would get the node with more free capacity.
         large = [{"name": "c", "image": "i", "resources": {"requests": {"cpu": "3", "memory": "6Gi"}}}]
         create(s, "large", "/api/v1/namespaces/kube-system/pods", nodeName="two", containers=large)
         accept(s, "large", "/api/v1/namespaces/kube-system/pods")
@@ -124,7 +124,7 @@ def test_a_pod_of_higher_priority_gets_room(s):
         bound(s, "first")
         bound(s, "second")
         create(s, "third", containers=half, priorityClassName="urgent")
-        # No kubelet ends the pod, so it stays until the test deletes it.
+        # No kubelet terminates the pod, so it stays until the test deletes it.
         wait_until("the victim is being deleted", 15,
                    lambda: "deletionTimestamp" in s.call("GET", f"{PODS}/first").json()["metadata"])
         first = s.call("GET", f"{PODS}/first").json()

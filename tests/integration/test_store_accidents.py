@@ -133,7 +133,7 @@ def test_a_copy_of_the_store_below_its_volume(s):
 
 
 def test_an_old_copy_of_the_store_of_a_single_api_server(s):
-    """The copy is taken while the api-server runs, so the count of starts cannot reveal that it is old."""
+    """The copy is taken while the api-server runs, so the member's start count cannot reveal that the copy is old."""
     store, copy, newest = s.data / "store", s.home / "copy", s.home / "newest"
     s.process.send_signal(signal.SIGSTOP)
     os.waitpid(s.process.pid, os.WUNTRACED)
@@ -189,7 +189,7 @@ def test_the_log_from_before_a_restore(s):
     (store / "raft/ID").unlink()  # earlier releases wrote no such file
     refuses_to_start(s, "is not the log of this store")
     swap(lost / "raft", store / "raft")
-    # If both files are missing, an earlier release wrote the directory. If one is missing, its first start was interrupted.
+    # If both files are missing, an earlier release wrote the directory. If one is missing, the member's first start was interrupted.
     for missing in ((), ("ID", "raft/ID"), ("ID",)):
         for name in missing:
             (store / name).unlink()
@@ -366,7 +366,7 @@ def test_an_old_copy_of_a_directory_is_refused(s, group):
 
 @with_group
 def test_an_old_folder_is_refused_when_no_other_member_could_tell(s, group):
-    """The third member has been away since before the copy was taken, so only the file STORE exposes it."""
+    """The third member has been away since before the copy was taken, so only the file STORE exposes the copy."""
     witness, copied, away = group.members.values()
     store, copy, newest = copied.data / "store", copied.home / "copy", copied.home / "newest"
     put_maps(witness, "old", 5)

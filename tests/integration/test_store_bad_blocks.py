@@ -22,7 +22,7 @@ def alarm(member):
 
 
 def block_repairs(member):
-    """The repair cannot make its folder while this file exists."""
+    """The repair cannot create its folder while this file exists."""
     (member.data / "store/state.copy").touch()
 
 
@@ -65,7 +65,7 @@ def test_a_snapshot_meets_damage_on_the_only_disk(one):
 def test_a_merge_meets_damage_on_the_only_disk(one):
     launch(one)
     spoil_table(one)
-    for n in range(600):  # RocksDB merges when it has several files with the same keys
+    for n in range(600):  # RocksDB compacts when it has several files with the same keys
         name = f"big-{n % 3}"
         one.call("PUT", f"{MAPS}/{name}", {"metadata": {"name": name}, "data": {"v": os.urandom(400_000).hex()}})
         if alarm(one):
@@ -90,7 +90,7 @@ def test_a_deleted_store_is_saved_from_memory(one):
     shutil.rmtree(one.data / "store")
     wait_until("an alarm", 20, lambda: "snapshot save FILE --local" in alarm(one))
     saved = coxctl(one, "store", "snapshot", "save", "--local", one.home / "a.snap", warns=True)
-    check("this member does not serve" in saved, saved)
+    check("this member is not serving requests" in saved, saved)
     check("first" in restored_maps(one), "the snapshot has the write")
 
 

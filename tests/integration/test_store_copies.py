@@ -67,7 +67,7 @@ def test_a_founder_that_lost_its_whole_disk_makes_no_new_cluster(one):
 
 @with_members(1, 2, 3)
 def test_an_image_of_the_only_voter(one, two, three):
-    """The image is taken while the member runs, so its count of starts is right."""
+    """The image is taken while the member runs, so it has the member's current start count."""
     one.flags[-1] = f"1={one.peer}"
     launch(one)
     add(one, two, three)
@@ -185,7 +185,7 @@ def test_a_copy_of_the_only_voter_beside_its_original(one, copy):
 
 @with_members(1, 2, 3)
 def test_the_earlier_machine_of_the_only_voter_comes_back(earlier, two, moved):
-    """The member at the new address has the newest writes, so it must not take itself for the copy."""
+    """The member at the new address has the newest writes, so it must not mistake itself for the copy."""
     earlier.flags[-1] = f"1={earlier.peer}"
     earlier.flags[:0] = ["--election-timeout-ms", "300"]  # a moved member waits for 15 election time-outs
     launch(earlier)

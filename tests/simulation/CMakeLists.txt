@@ -1,4 +1,4 @@
-# Whole groups of members under faults, one seed per run; and the same with planted bugs, which must be found.
+# Simulates Raft groups under faults, with one seed per run. The simulation must also detect each planted bug.
 set(SIMULATION_SRCS accidents.cc checker.cc clients.cc clocks.cc damage.cc handshakes.cc live_copy.cc lost_logs.cc
   main.cc member.cc operator.cc releases.cc repair.cc restores.cc shrink.cc slow_watchers.cc stories.cc viewers.cc world.cc)
 coxswain_executable(simulation SRCS ${SIMULATION_SRCS} DEPS cox_store_member cox_store_faults cox_flags)

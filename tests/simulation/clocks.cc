@@ -1,6 +1,7 @@
-// A member has written while its clock was ahead. It starts again with the right time, so its new process has
-// a smaller number than the old one (libs/store/member/proposals.h). It is cut off meanwhile, and finds the
-// old number only in a copy of the state. Other accidents go on, and may end this story at any step.
+// A member writes while its clock is ahead, and restarts with the correct time. Its new process therefore has
+// a lower incarnation number than the old one (libs/store/member/proposals.h). The member is partitioned
+// meanwhile, and learns the old number only from a snapshot. Other faults continue, and may interrupt this
+// scenario at any step.
 #include <utility>
 
 #include "tests/simulation/world.h"

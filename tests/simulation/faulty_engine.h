@@ -1,4 +1,4 @@
-// An engine in memory whose reads, writes and flushes fail when they are told to.
+// An in-memory engine whose reads, writes and flushes fail on demand.
 #pragma once
 
 #include <functional>

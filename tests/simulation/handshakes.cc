@@ -262,8 +262,8 @@ void World::close_connections(raft::MemberId id) {
 
 // ---- accidents ----
 
-// Whether all other members have this machine in their member list, and have met it after its start number
-// `since_start`.
+// Whether all other members have this machine in their member list, and have exchanged handshakes with it
+// since its start count exceeded `since_start`.
 bool World::is_known_to_all(raft::MemberId id, std::uint64_t since_start) {
   const raft::Configuration& now = leader()->raft().configuration();
   const std::uint64_t data_id = member(id)->data_id();
@@ -313,8 +313,8 @@ void World::lose_disk() {
   forget(id, {});
 }
 
-// A copy is put back only after the others have met a later start: before that, they cannot recognise it as a
-// copy.
+// The disk is rolled back only after the other members have seen a higher start count of this member. Before
+// that, they cannot detect the rollback.
 void World::put_old_copy_back() {
   if (!copy_.has_value()) {
     const raft::MemberId id = any_member();
@@ -412,7 +412,8 @@ void World::remove_beside_slow_voter() {
   chief->propose(std::move(change->txn));
 }
 
-// The operator forgets --initial-cluster-state existing, so the new member begins as one of the first voters.
+// The operator forgets --initial-cluster-state existing, so the new member begins as one of the initial
+// voters.
 void World::add_with_wrong_flags() {
   Member* chief = leader();
   if (chief == nullptr || chief->busy() || forgetful_ != raft::kNoMember) return;

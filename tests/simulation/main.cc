@@ -1,4 +1,4 @@
-// Runs the simulation. Every run is one number; the same number gives the same run.
+// Runs the simulation. Each run has a seed, and the same seed gives the same run.
 #include <sys/wait.h>
 #include <unistd.h>
 

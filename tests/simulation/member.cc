@@ -144,7 +144,7 @@ void Member::start(Time time) {
   if (!started.ok()) return refuse(started.error().message);
   check_fall_back();
   if (company_.has_value()) begin_company();
-  planted_ = Damage::kNone;  // a start reads all stored data, so no damage is left undetected
+  planted_ = Damage::kNone;  // a starting member reads all stored data, so no damage is left undetected
   if (outside_.verbose()) note("starts at entry " + std::to_string(member_->applied().index));
 }
 
@@ -302,7 +302,7 @@ void Member::tick() {
 }
 
 // Like the transport, writes the rows to the disk as they arrive, whatever the member is doing. Returns false
-// if there is no room, because an earlier state copy has not been installed yet.
+// if an earlier state copy has not been installed yet.
 bool Member::receive_state(const Envelope& envelope) {
   auto copy = engine_->start_copy();
   if (!copy.ok()) return false;

@@ -80,16 +80,17 @@ class Outside {  // the interface from a machine to the simulated world
   virtual void send(Envelope envelope, std::int64_t later_us) = 0;
   virtual void state_not_sent(raft::MemberId from, raft::MemberId to) = 0;
   virtual std::int64_t disk_us(raft::MemberId id) = 0;  // how long a write takes
-  virtual void wake_at(raft::MemberId id, std::uint64_t life, std::int64_t later_us) = 0;   // wake(life)
-  virtual void flush_at(raft::MemberId id, std::uint64_t life, std::int64_t later_us) = 0;  // flush(life)
+  // These schedule a call of wake(life) or flush(life) on member `id` after `later_us` microseconds.
+  virtual void wake_at(raft::MemberId id, std::uint64_t life, std::int64_t later_us) = 0;
+  virtual void flush_at(raft::MemberId id, std::uint64_t life, std::int64_t later_us) = 0;
   // May damage rows in transit.
   virtual void damage_rows(raft::MemberId from, std::vector<store::EngineBatch>* rows) = 0;
   virtual bool spoils_copy() = 0;  // whether the disk damages a state copy that has just arrived
   virtual Knowledge knowledge(raft::MemberId id) const = 0;
   virtual bool handshakes() const = 0;      // whether members exchange handshakes
   virtual bool drops_records() const = 0;   // drop the writes that record confirmed entries; live_copy.cc
-  virtual bool tells_story() const = 0;     // see stories.cc
-  virtual bool room_is_scarce() const = 0;  // members need room now and then, and delete their logs in steps
+  virtual bool tells_story() const = 0;     // whether the run has a scripted scenario (stories.cc)
+  virtual bool room_is_scarce() const = 0;  // members run low on disk space, and delete their logs in steps
   // The member stops because its leader lacks writes that the member knows to be committed.
   virtual void found_forgetful_group(raft::MemberId id, const std::string& said) = 0;
   virtual void removed(raft::MemberId id) = 0;  // the member has learned of its removal, and exits

@@ -1,4 +1,5 @@
-// The operator's actions in the stories (stories.cc). They use the production code of the commands.
+// The operator's actions in the scripted scenarios (stories.cc). They use the production code of the
+// commands.
 #include <algorithm>
 
 #include "tests/simulation/world.h"

@@ -1,5 +1,5 @@
-// The operator restores a snapshot, several times. Each restored group is a world of its own, with all the
-// accidents of any other one. Only the snapshot, the time and the clients' revisions connect these worlds.
+// The operator restores a snapshot, several times. Each restored group is a separate World, with the usual
+// random faults. Only the snapshot, the time and the clients' revisions connect these worlds.
 #pragma once
 
 #include <cstdint>

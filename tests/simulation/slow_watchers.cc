@@ -1,5 +1,5 @@
-// Stories in which a watcher and its member run concurrently. The simulation has no threads, so it calls the
-// watcher from within the member's work, or the other way round.
+// Scenarios in which a watcher and its member run concurrently. The simulation has no threads, so it calls
+// the watcher from within the member's work, or the other way round.
 #include <exception>
 
 #include "tests/simulation/world.h"

@@ -1,7 +1,7 @@
-// Stories of operators, in which machines with different data run at the same time. Each begins with the
-// accidents of any run with handshakes, and with lost logs. When the group works again, the story follows;
-// the seed chooses its members and moments. Clients keep asking all machines, and must see one store
-// (docs/reliability.md).
+// A story is a scripted operator scenario in which machines with different data run at the same time. The run
+// first injects the usual random faults of a run with handshakes, and also loses log files. The scenario
+// starts once the group has recovered, and the seed chooses the affected members and the timing. Clients keep
+// sending requests to all machines, and must see one consistent store (docs/reliability.md).
 #include <algorithm>
 
 #include "tests/simulation/world.h"
@@ -93,8 +93,8 @@ void World::put_sole_voter_back() {
   force_alone(others.front(), revision_on_disk(others.front()));
 }
 
-// A voter is away during several changes of members. It may crash while it catches up, and then finds no
-// leader (forget_commit_of_changes()).
+// A voter is unavailable during several membership changes. It may crash while it catches up, and then finds
+// no leader (forget_commit_of_changes()).
 void World::miss_changes_of_members() {
   shape_group(5, 0);
   wait_until_everything_works("five members");
@@ -116,7 +116,7 @@ void World::miss_changes_of_members() {
 void World::lose_disk_of_lone_founder() {
   shape_group(3, 0, 1);
   if (!leader()->raft().configuration().is_voter(1)) return;  // An accident has removed member 1.
-  // The cluster with more objects goes on. The group has more at first, and may have fewer later.
+  // The cluster with more objects keeps serving. The group has more at first, and may have fewer later.
   store::Txn more;
   for (const char* key : {"more-1", "more-2", "more-3"})
     more.ops.push_back({store::Op::Type::kPut, key, key, store::kNoSplice});

@@ -1,4 +1,5 @@
-// One run: members, a network, clients and accidents under one virtual clock, all drawn from one seed.
+// One run: members, a network, clients and faults (accidents) under one virtual clock, all drawn from one
+// seed.
 #pragma once
 
 #include <functional>

@@ -30,7 +30,7 @@ build_configure() {  # build_configure DIR [cmake options...]
 build_run() {  # build_run DIR [targets...]
   local dir=$1 log status jobs=()
   shift
-  # Ninja would run three compilers on two cores. Two compilers that share a core take about 5 % more processor time.
+  # Ninja would run three compilers on two cores. Two compilers that share a core take about 5 % more CPU time.
   [ "$(nproc)" != 2 ] || jobs=(-j2)
   log=$(mktemp)
   set +e

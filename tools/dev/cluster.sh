@@ -121,7 +121,7 @@ daemon_check() {
     dockerd | node-*) ;;
     # This check fails only when a restart helps. The socket is used because other users can keep the HTTPS port busy.
     api-server | api-server-*) printf '%s\n' "$program" ask "$(health_socket "$1")" ;;
-    # Any answer is good enough: a restart does not repair the problems that these daemons report, such as a missing Docker.
+    # Any answer is good enough: a restart does not fix the problems that these daemons report, such as a missing Docker.
     *) printf '%s\n' "$program" ask --any-status "$(health_socket "$1")" ;;
   esac
 }
@@ -157,7 +157,7 @@ daemon_launch() {
   daemon_want "$1" "$BUILD_DIR/bin/$(daemon_program "$1")" "${arguments[@]}"
 }
 
-# daemon_await NAME: waits until the daemon is ready. Ends with an error when it stops again and again.
+# daemon_await NAME: waits until the daemon is ready. Exits with an error if the daemon keeps crashing.
 daemon_await() {
   local name=$1 began=$SECONDS earlier failures
   earlier=$(state_value "$name" failures) || true # the user may have removed the cause of these failures

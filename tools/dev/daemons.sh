@@ -110,7 +110,7 @@ supervisor_start() {
   fi
   mkdir -p "$RUN" "$COXSWAIN_HOME/logs"
   # At logout, a desktop kills all processes that were started in its terminals, even root's, unless they have their own systemd
-  # scope. The scope is delegated, because systemd would otherwise stop all its processes when the OOM killer ends one of them.
+  # scope. The scope is delegated, because systemd would otherwise stop all its processes when the OOM killer kills one of them.
   if "${scope[@]}" true >/dev/null 2>&1; then start=("${scope[@]}" "${start[@]}"); fi
   setsid "${start[@]}" >>"$COXSWAIN_HOME/logs/supervisor.log" 2>&1 </dev/null &
   disown

@@ -69,8 +69,9 @@ docker_start_own() {
   daemon_await dockerd
 }
 
-# docker_shims: prints the containerd shim processes for the containers of our own dockerd, one for each. They have this
-# argument, and so may programs of other users, which do not count. grep reads it from standard input, so that it does not find itself.
+# docker_shims: prints the containerd shim processes for the containers of our own dockerd, one for each. A shim has containerd's
+# socket path as an argument. Processes of other users with that argument are ignored. grep reads the path from standard input, so
+# that it does not match itself.
 # shellcheck disable=SC2062
 docker_shims() {
   local process
@@ -79,7 +80,7 @@ docker_shims() {
   done
 }
 
-# docker_containers_run: true if containers of our own dockerd run. They go on when it stops (--live-restore).
+# docker_containers_run: true if containers of our own dockerd run. They keep running when dockerd stops (--live-restore).
 docker_containers_run() { [ -n "$(docker_shims)" ]; }
 docker_containers_ended() { ! docker_containers_run; }
 
@@ -117,7 +118,7 @@ docker_api() {  # docker_api METHOD PATH [curl options...]
 
 docker_has_image() { docker_api GET "/images/$1/json" >/dev/null 2>&1; }
 
-# docker_import_image NAME CMD ROOTFS_DIR: makes an image from a folder, without a registry.
+# docker_import_image NAME CMD ROOTFS_DIR: creates an image from a folder, without a registry.
 docker_import_image() {
   local change
   change=$(printf 'CMD %s' "$2" | python3 -c 'import sys,urllib.parse;print(urllib.parse.quote(sys.stdin.read()))')

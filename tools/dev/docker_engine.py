@@ -17,7 +17,7 @@ class UnixConnection(http.client.HTTPConnection):
 
 
 class Refused(SystemExit):
-    """Docker's answer was an error. It ends a program that does not catch it."""
+    """An error response from Docker. The program exits unless it catches this exception."""
 
 
 @functools.lru_cache(maxsize=None)

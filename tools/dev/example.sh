@@ -1,8 +1,8 @@
-# The guestbook example: makes its image, applies its objects, and checks that it answers.
+# The guestbook example: builds its image, applies its objects, and checks that it answers.
 
 GUESTBOOK_IMAGE=coxswain/guestbook:3
 
-# busybox_rootfs DIR: makes a root file system that contains only Debian's static busybox.
+# busybox_rootfs DIR: creates a root file system that contains only Debian's static busybox.
 busybox_rootfs() {
   mkdir -p "$1"/{bin,etc,tmp,data,dev,proc,sys,root}
   cp /bin/busybox "$1/bin/busybox"

@@ -31,7 +31,7 @@ api_server_arguments() { # api_server_arguments NAME: prints one argument per li
   fi
 }
 
-# group_prepare N: makes the directories for N api-servers. Existing ones stay.
+# group_prepare N: creates the directories for N api-servers. Existing ones stay.
 group_prepare() {
   local wanted=$1 i
   [[ $wanted =~ ^[1-9]$ ]] || fail "--api-servers must be a number from 1 to 9, not '$wanted'"
@@ -73,8 +73,8 @@ group_join() {
   mv "$dir/member.new" "$dir/member"
 }
 
-# group_check_not_removed NAME: ends with an error when the user has removed this member with coxctl. Its daemon is stopped, because it
-# would make its folder again.
+# group_check_not_removed NAME: exits with an error when the user has removed this member with coxctl. Its daemon is stopped, because it
+# would recreate its folder.
 group_check_not_removed() {
   local role
   role=$(coxctl store member list 2>/dev/null | awk -v name="$1" '$2 == name { role = $3 } END { print role }') || true
@@ -105,7 +105,7 @@ group_leave() {
   [ -z "$id" ] || coxctl store member remove "$id"
 }
 
-# group_promote NAME: lets a member vote. Fails until the member has copied all data.
+# group_promote NAME: promotes a learner to a voter. Fails until the member has copied all data.
 group_promote() {
   local id
   id=$(member_id "$1")

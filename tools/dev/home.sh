@@ -22,18 +22,18 @@ home_foreign_entries() {
   done
 }
 
-# home_is_ours: true if ./dev has made the data directory. Its path and its files prove nothing: an api-server and a kubelet that were
+# home_is_ours: true if ./dev has created the data directory. Its path and its files prove nothing: an api-server and a kubelet that were
 # started without ./dev use /var/lib/coxswain, too, and have the same files.
 home_is_ours() { [ -f "$COXSWAIN_HOME/$HOME_MARKER" ]; }
 
-# home_adoption: prints how to continue with a cluster that ./dev made before it wrote the marker. Prints nothing for other folders.
+# home_adoption: prints how to continue with a cluster that ./dev created before it wrote the marker. Prints nothing for other folders.
 home_adoption() {
   [ -e "$COXSWAIN_HOME/kubeconfig/admin.conf" ] || return 0
   printf '. %s' "If an earlier ./dev has made this cluster, and you have started no daemon there by hand, run this, then repeat the \
 command: sudo touch $(quoted "$COXSWAIN_HOME/$HOME_MARKER")"
 }
 
-# home_check_unused: ends with an error when a daemon uses the data directory although all daemons of ./dev have stopped. For example, the
+# home_check_unused: exits with an error when a daemon uses the data directory although all daemons of ./dev have stopped. For example, the
 # user has started an api-server there by hand. Each daemon locks a file in its folder.
 home_check_unused() {
   local file
@@ -44,7 +44,7 @@ This shows its process: lslocks | grep $(quoted "$file")"
   done
 }
 
-# home_check_owner: ends with an error when another user can change the files that ./dev and the daemons read. Such a user could
+# home_check_owner: exits with an error when another user can change the files that ./dev and the daemons read. Such a user could
 # become root, because these files decide which programs run. The folders of pods, images and the store have their own owners and
 # are not searched.
 home_check_owner() {
@@ -75,7 +75,7 @@ home_prepare() {
     fail "COXSWAIN_HOME is $dir, which is not a folder; choose another path"
   elif home_is_ours; then
     [ ! -s "$dir/$HOME_MARKER" ] || return 0
-    # The user has made the marker (home_adoption). Releases without a marker applied the example at every `up`.
+    # The user has created the marker (home_adoption). Releases without a marker applied the example at every `up`.
     [ ! -e "$dir/kubeconfig/admin.conf" ] || touch "$dir/example-applied"
   elif [ -n "$(find "$dir" -mindepth 1 -maxdepth 1 ! -name lost+found -print -quit)" ]; then
     fail "COXSWAIN_HOME is $dir, which has other files in it; choose a folder that does not exist yet, such as $dir/coxswain$(home_adoption)"
@@ -85,7 +85,7 @@ home_prepare() {
   say "This folder belongs to a Coxswain cluster. './dev down --purge' removes the cluster's files from it." >"$dir/$HOME_MARKER"
 }
 
-# home_save_settings: saves the settings for later commands. Ends with an error when the disk is full, because the daemons could not be
+# home_save_settings: saves the settings for later commands. Exits with an error when the disk is full, because the daemons could not be
 # started then. The old settings stay in that case.
 home_save_settings() {
   local name new=$COXSWAIN_HOME/settings.new

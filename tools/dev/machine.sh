@@ -40,7 +40,7 @@ other_cluster() {
 }
 
 # machine_claim: makes this cluster the one that runs on this machine. There can be only one, because ports, nftables tables and the
-# network of pods exist once.
+# network of pods are shared by the whole machine.
 machine_claim() {
   local other
   if other=$(other_cluster); then
@@ -88,7 +88,7 @@ machine_release() {
 
 # --- the node -----------------------------------------------------------------------------------------------
 
-# node_name: prints the host name from the first start. With a new name the machine would become a second node, without its pods.
+# node_name: prints the host name from the cluster's first start. With a new name the machine would become a second node, without its pods.
 node_name() {
   local file=$COXSWAIN_HOME/node-name names=()
   if [ ! -s "$file" ]; then
@@ -120,7 +120,7 @@ check_node_ip() {
     "$1" "COXSWAIN_NODE_IP is $COXSWAIN_NODE_IP, but the addresses of this machine are: ${own% }. Set it to one with IPv4, or to nothing (COXSWAIN_NODE_IP=)"
 }
 
-# node_credentials: makes the certificate and the kubeconfig of the node when they are missing or the address has changed.
+# node_credentials: creates the certificate and the kubeconfig of the node when they are missing or the address has changed.
 node_credentials() {
   local arguments
   mapfile -t arguments < <(api_server_arguments api-server)
@@ -192,7 +192,7 @@ readable_kubeconfig() {
   fi
 }
 
-# home_readable COMMAND: ends with an error when the present user may not read the data directory, or other users can change it.
+# home_readable COMMAND: exits with an error when the present user may not read the data directory, or other users can change it.
 home_readable() {
   home_check_owner
   [ ! -e "$COXSWAIN_HOME" ] || [ -r "$COXSWAIN_HOME" ] ||

@@ -7,24 +7,24 @@ free_mb() {
   df -B1M --output=avail "$path" | tail -1 | tr -d ' '
 }
 
-# check_disk: ends with an error when the disk is too small for a new cluster. A cluster that exists is always started, so that
+# check_disk: exits with an error when the disk is too small for a new cluster. A cluster that exists is always started, so that
 # the user can delete objects to free space. The kubelet starts no pods with less than 1 GiB.
 check_disk() {
   local free needed=1200
   free=$(free_mb "$COXSWAIN_HOME")
   if [ -f "$(admin_conf)" ]; then
     [ "$free" -ge 1100 ] ||
-      warn "only $free MB are free on the disk of $COXSWAIN_HOME, so no pods are started. Make room until 1100 MB are free"
+      warn "only $free MB are free on the disk of $COXSWAIN_HOME, so no pods are started. Delete files until 1100 MB are free"
     return 0
   fi
   [ -x "$BUILD_DIR/bin/api-server" ] || needed=2000
   [ "$free" -ge $needed ] ||
-    fail "only $free MB are free on the disk of $COXSWAIN_HOME, and a cluster needs $needed MB. Make room, or set COXSWAIN_HOME to a folder on another disk"
+    fail "only $free MB are free on the disk of $COXSWAIN_HOME, and a cluster needs $needed MB. Free disk space, or set COXSWAIN_HOME to a folder on another disk"
   [ $needed = 1200 ] || [ "$(free_mb "$BUILD_DIR")" -ge 800 ] ||
-    fail "only $(free_mb "$BUILD_DIR") MB are free on the disk of $BUILD_DIR, and the build needs 800 MB. Make room, or set COXSWAIN_BUILD_DIR to a folder on another disk"
+    fail "only $(free_mb "$BUILD_DIR") MB are free on the disk of $BUILD_DIR, and the build needs 800 MB. Free disk space, or set COXSWAIN_BUILD_DIR to a folder on another disk"
 }
 
-# check_path: ends with an error when Docker or the supervisor could not use the path of the data directory.
+# check_path: exits with an error when Docker or the supervisor could not use the path of the data directory.
 check_path() {
   local longest=60 # containerd accepts socket paths of at most 104 characters: run/docker/containerd/containerd-debug.sock
   if [[ $COXSWAIN_HOME =~ [[:cntrl:]\"\\:,] ]]; then

@@ -101,7 +101,7 @@ node_remove() {
   say "removed $1"
 }
 
-# nodes_down: stops all extra nodes at once, because their containers have 10 s to end.
+# nodes_down: stops all extra nodes at once, because their containers have 10 s to terminate.
 nodes_down() {
   local name running=()
   for name in $(extra_nodes); do

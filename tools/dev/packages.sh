@@ -63,7 +63,7 @@ packages_install() {
     install_or_fail "$log" "${others[@]}"
     "$@" &>/dev/null &
     (install_or_fail "$log" docker.io) || status=$?
-    wait $! || true # also after a failure, so that the next attempt does not run beside the command
+    wait $! || true # even after a failure, so that the next attempt does not run beside the command
     [ "$status" = 0 ] || exit "$status"
   else
     install_or_fail "$log" "${missing[@]}"

@@ -21,7 +21,7 @@ rotation_changes() {
 
 # changed_first CHANGES PATHS_OF: reads an order of tests, and moves forward those that concern one of the files in CHANGES.
 # The function PATHS_OF prints a pattern for the paths that a test concerns. The first test keeps its place, so that the rotation
-# reaches every test, also when the same files change all the time.
+# reaches every test, even when the same files change all the time.
 changed_first() {
   local name rank=0
   while read -r name; do

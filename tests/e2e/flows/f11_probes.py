@@ -55,7 +55,7 @@ GRPC_HEALTH = """require("http2").createServer((request, answer) => {
 
 
 def test_readiness_by_grpc(c):
-    """The image has no HTTP/2 server, so the pod shares the network of one that runs on the node."""
+    """The image has no HTTP/2 server, so the pod shares the network of a server that runs on the node."""
     serving = c.home / "grpc-is-serving"
     serving.touch()
     with subprocess.Popen(["node", "-e", GRPC_HEALTH, serving]) as server:

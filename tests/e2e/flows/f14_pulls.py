@@ -133,7 +133,7 @@ def test_an_image_with_megabytes_of_labels_is_refused(c):
         wait_until("it is refused", 30, lambda: any("more than 1 MiB" in m for m in events(c, "labels", "Failed")))
         wait_until("a pause before the next pull", 30, lambda: waiting(c, "labels").get("reason") == "ImagePullBackOff")
         check("team/labels" not in c.engine.images(), "it is deleted")
-        # The image of the user stays, also when a pod asks for it.
+        # The user's image is kept, even when a pod asks for it.
         c.engine.pull(image)
         c.kubectl("delete", "pod", "labels", "-n", NS, "--now")
         c.apply(one("labels", image))
@@ -145,7 +145,7 @@ def test_an_image_with_megabytes_of_labels_is_refused(c):
 
 
 def test_a_pull_that_hangs_is_no_lost_node(c):
-    """Without a name server, Docker's lookup of a registry takes 20 s and blocks other lookups. The node must stay ready."""
+    """Without a DNS resolver, Docker's lookup of a registry takes 20 s and blocks other lookups. The node must stay ready."""
     c.kubectl("run", "lost-image", "-n", NS, "--image=registry.invalid/none:1")
     end = time.monotonic() + 25
     while time.monotonic() < end:

@@ -1,4 +1,4 @@
-"""Jobs run to completion, CronJobs make Jobs, and finished Jobs are deleted after their TTL."""
+"""Jobs run to completion, CronJobs create Jobs, and finished Jobs are deleted after their TTL."""
 from cluster import check, wait_until
 from flows.manifests import namespace
 

@@ -1,4 +1,4 @@
-"""Flow 2: containers that die come back, pods that are deleted are replaced."""
+"""Flow 2: containers that exit are restarted, and deleted pods are replaced."""
 import datetime
 
 from cluster import check, wait_until

@@ -1,4 +1,4 @@
-"""Flow 6: a pod that fits nowhere says why, and is scheduled when room appears."""
+"""Flow 6: an unschedulable pod reports the reason, and is scheduled when capacity becomes available."""
 from cluster import NODE, check, wait_until
 from flows.manifests import namespace, pod
 
@@ -23,7 +23,7 @@ def test_insufficient_memory_is_said(c):
 
 
 def test_room_appears(c):
-    """A pod that waits for room is scheduled as soon as another one leaves."""
+    """A pod that waits for capacity is scheduled as soon as another one leaves."""
     c.kubectl("delete", "pod", "huge", "-n", NS, "--force", "--grace-period=0")
     cpus = int(c.get("node", NODE)["status"]["allocatable"]["cpu"])
     half = f"""  terminationGracePeriodSeconds: 0

@@ -1,4 +1,4 @@
-"""PersistentVolumeClaims: data that outlive their pods, until somebody deletes the claim."""
+"""PersistentVolumeClaims: the data outlives its pods until the claim is deleted."""
 import json
 
 from cluster import check, wait_until

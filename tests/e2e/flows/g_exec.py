@@ -1,4 +1,4 @@
-"""Commands in containers, files in and out of them, and their ports: kubectl exec, cp, attach and port-forward."""
+"""Tests kubectl exec, cp, attach and port-forward."""
 import os
 import pty
 import re
@@ -176,7 +176,7 @@ def test_a_client_that_leaves_costs_nothing(c):
 
 
 def test_a_pod_is_removed_after_the_first_ip_netns_add(c):
-    """That command would hide containerd's earlier mounts. This test is here because CI always runs this flow with containerd."""
+    """The first `ip netns add` would hide containerd's earlier mounts. This test is here because CI always runs this flow with containerd."""
     c.apply(pod("earlier", NS, WEB))
     c.wait_ready(NS, "app=earlier", 1)
     subprocess.run("ip netns add first && ip netns delete first", shell=True, check=True)

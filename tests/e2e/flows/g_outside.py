@@ -7,7 +7,7 @@ from flows.manifests import namespace, pod
 
 NS = "outside"
 OF_NODE, OTHER = "198.18.7.1", "198.18.7.2"
-# The other machine is a name server that knows one name, and a web server that tells each client its address.
+# The other machine is a DNS server that knows one name, and a web server that tells each client its address.
 SERVERS = f"""
 import socket, threading
 def serve_names():

@@ -2,8 +2,8 @@
 """Runs one scenario with the same operator in three languages. usage: run.py BUILD_DIR [go|python|javascript...]
 
 For each Greeting, the operator applies a ConfigMap of the same name with the data {spec.to: spec.text}, and writes the status.
-Its finalizer deletes the ConfigMap. Its webhook refuses a blank text, and sets a missing spec.to. Only the holder of a Lease works.
-No kubelet restarts these processes, so a leader that loses the Lease becomes a candidate again instead of ending.
+Its finalizer deletes the ConfigMap. Its webhook refuses a blank text, and sets a missing spec.to. Only the holder of a Lease reconciles.
+No kubelet restarts these processes, so a leader that loses the Lease becomes a candidate again instead of exiting.
 """
 import pathlib
 import re
@@ -42,7 +42,7 @@ class Cluster(Server):
         equal(answer.status, 200, f"PATCH {path}: {answer.body}")
 
     def wait(self, what, predicate):
-        """Fails at once when a replica ends."""
+        """Fails at once when a replica exits."""
         def ended():
             return [name for name, process in self.replicas.items() if process.poll() is not None]
         wait_until(what, 120, lambda: ended() or predicate())

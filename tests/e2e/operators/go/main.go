@@ -35,7 +35,7 @@ const manager, finalizer = "greeting-operator", "example.com/greeting"
 
 var identity, namespace = os.Getenv("POD_NAME"), os.Getenv("POD_NAMESPACE")
 
-// onlyProtobuf ends the process when an answer is not protobuf over HTTP/2. client-go would silently accept JSON and HTTP/1.1.
+// onlyProtobuf exits the process when an answer is not protobuf over HTTP/2. client-go would silently accept JSON and HTTP/1.1.
 type onlyProtobuf struct{ next http.RoundTripper }
 
 func (o onlyProtobuf) RoundTrip(request *http.Request) (*http.Response, error) {
