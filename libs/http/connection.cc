@@ -413,14 +413,14 @@ bool Connection::hold_request() {
   return false;
 }
 
-Result<Verdict, OwnError> Connection::ask_gate(Request& head) {
+Result<GateDecision, OwnError> Connection::ask_gate(Request& head) {
   head.peer = peer_;
   head.remote_address = client_.name;
   head.tls = client_.tls;
   if (transport_->peer_has_expired())
     return OwnError{401, "the client certificate has expired: connect again with a new one"};
   const bool is_first = !std::exchange(has_asked_, true);
-  Verdict verdict;
+  GateDecision verdict;
   try {
     if (loop_.shared.gate) verdict = loop_.shared.gate(head);
   } catch (...) {
@@ -441,7 +441,7 @@ Result<Verdict, OwnError> Connection::ask_gate(Request& head) {
 // read.
 void Connection::judge() {
   is_head_ = reader_.head().method == "HEAD";
-  Result<Verdict, OwnError> verdict = ask_gate(reader_.head());
+  Result<GateDecision, OwnError> verdict = ask_gate(reader_.head());
   if (closed_) return;
   if (!verdict.ok()) return send_error(verdict.error().status, verdict.error().message);
   if (verdict->refusal) return refuse(std::move(*verdict->refusal));

@@ -64,7 +64,7 @@ class Connection final : public Guest, public Responder, public std::enable_shar
 
   // Adds the peer to `head`, asks the gate, and sets payer(). Closes the connection if that payer gets no
   // connection slot.
-  Result<Verdict, OwnError> ask_gate(Request& head);
+  Result<GateDecision, OwnError> ask_gate(Request& head);
   const std::shared_ptr<const Payer>& payer() const { return payer_; }
   void send_soon();  // an HTTP/2 stream has output
   void allow_pause(std::int64_t ms) { longest_pause_ms_ = std::max(longest_pause_ms_, ms); }

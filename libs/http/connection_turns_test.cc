@@ -72,10 +72,10 @@ class Thread {
     const std::string_view rank = find_header(head.headers, "Rank");
     return {find_header(head.headers, "User"), rank.empty() ? Rank::kUser : static_cast<Rank>(rank[0] - '0')};
   }
-  Verdict judge(const Request& head) {
+  GateDecision judge(const Request& head) {
     ++judged;
     has_seen_wanted = has_seen_wanted || head.path == "/wanted";
-    Verdict verdict;
+    GateDecision verdict;
     if (head.path == "/refused") verdict.refusal = Response{401, {}, {}};
     return verdict;
   }

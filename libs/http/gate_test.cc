@@ -47,7 +47,7 @@ struct Fixture {
     server->shutdown(0);
     held.clear();
   }
-  static Verdict judge(Request& head) {
+  static GateDecision judge(Request& head) {
     if (head.path == "/no") return {Response{401, {{"X-Why", "gate"}}, {Chunk::literal("who are you?")}}};
     if (head.path == "/throw") throw std::length_error("gate");
     head.decided = std::make_shared<std::string>("seen");

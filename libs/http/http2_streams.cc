@@ -89,7 +89,7 @@ class Http2Streams::Stream final : public Responder,
     return place_ != 0;
   }
 
-  void on_head(Request head, std::size_t head_bytes, Verdict verdict) {
+  void on_head(Request head, std::size_t head_bytes, GateDecision verdict) {
     is_head_ = head.method == "HEAD";
     if (verdict.refusal) return send(std::move(*verdict.refusal));
     if (!shared_.abandoned.take(*payer_, 1))
@@ -350,14 +350,14 @@ void Http2Streams::handle_events() {
 
 void Http2Streams::open(Http2Session::Event& event) {
   idle_since_ms_ = header_since_ms_ = 0;
-  Result<Verdict, OwnError> verdict = OwnError{400, "malformed request target"};
+  Result<GateDecision, OwnError> verdict = OwnError{400, "malformed request target"};
   if (!event.head.path.empty()) verdict = connection_.ask_gate(event.head);
   if (connection_.closed()) return;
   if (!verdict.ok()) {
     const OwnError error = verdict.error();
     if (error.status == 401) session_.go_away();  // the client needs a new handshake
     connection_.report_own_error(error.status);
-    verdict = Verdict{error_response(error.status, error.message)};
+    verdict = GateDecision{error_response(error.status, error.message)};
   }
   const auto stream = std::make_shared<Stream>(*this, event.stream);
   work_left_ -= stream->is_strangers() ? kFramesPerTurn : kFramesPerRequest / 2;

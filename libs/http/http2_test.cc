@@ -66,7 +66,7 @@ struct Served {
         *pki::ensure_certificate(folder, "server", *pki::ensure_ca(folder, now), request, now);
     options.tls = {pair.certificate_path, pair.key_path, "", false};
     const auto gate = [](Request& r) {
-      return r.path == "/refused" ? Verdict{Response{403, {}, {}}} : Verdict{};
+      return r.path == "/refused" ? GateDecision{Response{403, {}, {}}} : GateDecision{};
     };
     const auto payer = [](const Request& r) { return NamedPayer{find_header(r.headers, "User")}; };
     server = *serve(

@@ -40,7 +40,7 @@ struct ServerAndClient {
     const pki::KeyPair pair = *pki::ensure_certificate(folder, "server", ca, request, now);
     ServerOptions serving;
     serving.tls = {pair.certificate_path, pair.key_path, "", false};
-    const auto gate = [](Request&) { return Verdict{}; };
+    const auto gate = [](Request&) { return GateDecision{}; };
     const auto payer = [](const Request& r) { return NamedPayer{find_header(r.headers, "Authorization")}; };
     server = *serve(
         serving, [this](std::shared_ptr<Exchange> e) { handle(e); }, gate, payer, protocols);

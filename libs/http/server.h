@@ -112,11 +112,11 @@ class Exchange {
 using Handler = std::function<void(std::shared_ptr<Exchange>)>;
 
 // The gate's decision about a request, based on its headers alone.
-struct Verdict {
+struct GateDecision {
   std::optional<Response> refusal;                            // sent at once; the body is not read
   std::size_t max_body_bytes = static_cast<std::size_t>(-1);  // lowers the server's limit for this request
 };
-using Gate = std::function<Verdict(Request& head)>;
+using Gate = std::function<GateDecision(Request& head)>;
 
 struct TlsConfig {
   std::string certificate_pem_path;  // the certificate chain

@@ -167,7 +167,7 @@ TEST_CASE("a client that sends many refused requests at once does not hold up ot
         while (!others_are_here) std::this_thread::yield();
         const std::lock_guard lock(mutex);
         order.push_back(head.path);
-        return Verdict{Response{401, {}, {Chunk::of(head.path)}}};
+        return GateDecision{Response{401, {}, {Chunk::of(head.path)}}};
       });
   REQUIRE(server.ok());
   const auto request = [](const std::string& path) { return "GET " + path + " HTTP/1.1\r\nHost: x\r\n\r\n"; };

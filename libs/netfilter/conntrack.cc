@@ -96,8 +96,8 @@ Result<std::size_t> forget(std::uint8_t family, const std::function<bool(const F
   }));
   for (const std::string& messages : deletions) {
     if (messages.empty()) continue;
-    COX_ASSIGN_OR_RETURN(const std::vector<Refusal> refusals, socket.send(messages));
-    for (const Refusal& refusal : refusals) {
+    COX_ASSIGN_OR_RETURN(const std::vector<KernelError> refusals, socket.send(messages));
+    for (const KernelError& refusal : refusals) {
       if (refusal.error == ENOENT) continue;  // the flow has ended meanwhile
       return make_error(ErrorCode::kIo, std::string("cannot delete a conntrack entry: ") +
                                             std::strerror(refusal.error) + " " + refusal.message);

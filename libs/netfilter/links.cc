@@ -117,9 +117,9 @@ Result<void> Links::unpin(std::uint32_t bridge, Address address) {
 }
 
 Result<void> Links::change(const std::string& message) {
-  COX_ASSIGN_OR_RETURN(const std::vector<Refusal> refusals, socket_.send(message));
+  COX_ASSIGN_OR_RETURN(const std::vector<KernelError> refusals, socket_.send(message));
   if (refusals.empty()) return {};
-  const Refusal& why = refusals.front();
+  const KernelError& why = refusals.front();
   return make_error(why.error == ENOENT ? ErrorCode::kNotFound : ErrorCode::kIo,
                     std::string("the kernel refused to change a neighbour entry: ") +
                         std::strerror(why.error) + (why.message.empty() ? "" : " (" + why.message + ")"));

@@ -21,12 +21,12 @@ constexpr std::size_t kMostCountedElements = 50'000;
 constexpr std::uint16_t message_type(int message) { return (NFNL_SUBSYS_NFTABLES << 8) | message; }
 
 Failure describe(const std::string& table, const Transaction& commands,
-                 const std::vector<Refusal>& refusals) {
-  const Refusal& first = refusals.front();
+                 const std::vector<KernelError>& refusals) {
+  const KernelError& first = refusals.front();
   if (first.error == EPERM)
     return make_error(ErrorCode::kPermissionDenied,
                       "no permission to change nftables: root or CAP_NET_ADMIN is needed");
-  const auto is_command = [&](const Refusal& refusal) {
+  const auto is_command = [&](const KernelError& refusal) {
     return refusal.sequence > 0 && refusal.sequence <= commands.size();
   };
   std::string text = "nftables table " + table + ": cannot " +
@@ -35,7 +35,7 @@ Failure describe(const std::string& table, const Transaction& commands,
   if (!first.message.empty()) text += " (" + first.message + ")";
   if (refusals.size() > 1) text += "; " + std::to_string(refusals.size() - 1) + " more refused";
   Failure out(make_error(ErrorCode::kInternal, std::move(text)));
-  for (const Refusal& refusal : refusals) {
+  for (const KernelError& refusal : refusals) {
     if (is_command(refusal)) out.refused.push_back(refusal.sequence - 1);
   }
   return out;

@@ -25,8 +25,8 @@ Error system_error(const std::string& what) {
 }
 
 // An NLMSG_ERROR message: an acknowledgement when its error is 0.
-Refusal read_refusal(const nlmsghdr& header, std::string_view body) {
-  Refusal out;
+KernelError read_refusal(const nlmsghdr& header, std::string_view body) {
+  KernelError out;
   nlmsgerr answer;
   if (body.size() < sizeof answer) return {header.nlmsg_seq, EPROTO, "a short answer"};
   std::memcpy(&answer, body.data(), sizeof answer);
@@ -100,9 +100,9 @@ Result<void> Socket::write(std::string_view messages) {
   return {};
 }
 
-Result<std::vector<Refusal>> Socket::send(std::string_view messages) {
+Result<std::vector<KernelError>> Socket::send(std::string_view messages) {
   COX_RETURN_IF_ERROR(write(messages));
-  std::vector<Refusal> refusals;
+  std::vector<KernelError> refusals;
   bool answered = false;
   std::string buffer(kAnswerBytes, '\0');
   while (true) {
@@ -116,7 +116,7 @@ Result<std::vector<Refusal>> Socket::send(std::string_view messages) {
                  [&](const nlmsghdr& header, std::string_view body) {
                    if (header.nlmsg_type != NLMSG_ERROR) return true;
                    answered = true;
-                   Refusal refusal = read_refusal(header, body);
+                   KernelError refusal = read_refusal(header, body);
                    if (refusal.error != 0) refusals.push_back(std::move(refusal));
                    return true;
                  });

@@ -14,7 +14,7 @@
 namespace coxswain::netfilter {
 
 // The kernel's error for one message of a request.
-struct Refusal {
+struct KernelError {
   std::uint32_t sequence = 0;
   int error = 0;        // an errno
   std::string message;  // the kernel's error text, often empty
@@ -29,7 +29,7 @@ class Socket {
 
   // Sends messages and returns all refusals, in order. An empty list means success. The last message must ask
   // for an acknowledgement (NLM_F_ACK), so that silence is not taken for success.
-  Result<std::vector<Refusal>> send(std::string_view messages);
+  Result<std::vector<KernelError>> send(std::string_view messages);
   // Sends one dump request and gives the body (after the first 4 bytes: the nfgenmsg) of every answer to
   // `visit`. kUnavailable: the kernel's table changed meanwhile, or the answer did not fit; try again.
   Result<void> dump(std::string_view request, const std::function<void(std::string_view)>& visit);

@@ -100,11 +100,11 @@ void Registry::end_shutdown() {
   core_->store_threads.stop();
 }
 
-http::Verdict Registry::gate(http::Request& head) {
+http::GateDecision Registry::gate(http::Request& head) {
   auto call = std::make_shared<Call>(*core_);
   if (const api::ApiResult<void> passed = pass_head(*call, head); !passed.ok())
     return {response_of(*call, passed.error())};
-  http::Verdict verdict;
+  http::GateDecision verdict;
   verdict.max_body_bytes = max_body_bytes(*call);
   head.decided = std::move(call);
   return verdict;

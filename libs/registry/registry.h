@@ -67,7 +67,7 @@ class Registry {
 
   // Checks a request before its body is read: finds its user, its target and its body limit. An accepted
   // request is then passed to handle().
-  http::Verdict gate(http::Request& head);
+  http::GateDecision gate(http::Request& head);
   // Responds on the calling thread, on the store's thread or on a worker, and never blocks for long. If
   // gate() was not called for the request, this function makes the same checks.
   void handle(std::shared_ptr<http::Exchange> exchange);

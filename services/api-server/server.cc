@@ -167,7 +167,7 @@ Result<std::unique_ptr<http::Server>> listen(const ServerOptions& options,
       [&gate](std::shared_ptr<http::Exchange> exchange) {
         gate.load(std::memory_order_acquire)->handle(std::move(exchange));
       },
-      [&gate](http::Request& head) -> http::Verdict {
+      [&gate](http::Request& head) -> http::GateDecision {
         registry::Registry* ready = gate.load(std::memory_order_acquire);
         if (ready != nullptr) return ready->gate(head);
         const json::Value status = api::service_unavailable("the server is starting", 1).to_json();

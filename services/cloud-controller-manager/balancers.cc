@@ -101,7 +101,7 @@ class Balancers {
     const std::map<std::string, Told> told = std::exchange(told_, {});
     if (!cluster.wishes.empty()) {
       add_nodes(cluster);
-      const std::vector<Grant> grants = context_.provider.ensure(cluster);
+      const std::vector<BalancerAssignment> grants = context_.provider.ensure(cluster);
       for (std::size_t i = 0; i < grants.size(); ++i) {
         write_addresses(cluster.wishes[i].service, grants[i].addresses);
         tell(*cluster.wishes[i].service, grants[i], told);
@@ -213,7 +213,8 @@ class Balancers {
     });
   }
 
-  void tell(const Service& service, const Grant& grant, const std::map<std::string, Told>& told) {
+  void tell(const Service& service, const BalancerAssignment& grant,
+            const std::map<std::string, Told>& told) {
     if (grant.problem.empty()) return;
     const std::int64_t now_ms = context_.clock.now_ms();
     const auto last = told.find(service.metadata.uid);

@@ -90,7 +90,7 @@ class PortSharing {
   }
 
   // A new Service gets all of its ports or none. A Service that already has ports keeps as many as it can.
-  Grant grant(const Wish& wish) {
+  BalancerAssignment grant(const Wish& wish) {
     const Service& service = *wish.service;
     const std::set<Ipv4Address> addresses = addresses_for(wish, oldest_first_, rules_);
     if (addresses.empty() && service.spec.loadBalancerIP.empty())
@@ -99,7 +99,7 @@ class PortSharing {
       return {{}, "spec.loadBalancerIP is not the address of a node: remove it, or use a node's address"};
     if (service.spec.ports.size() > kMostPorts)
       return {{}, "a load balancer can have " + std::to_string(kMostPorts) + " ports: split the Service"};
-    Grant out;
+    BalancerAssignment out;
     std::vector<api::core::v1::PortStatus> ports;
     for (const Port& port : wanted_ports(service)) {
       const std::string why = refusal(service, port);
@@ -158,7 +158,7 @@ class NodeProvider final : public Provider {
 
   // The provider sees only the listening processes of its own machine. On other nodes, kube-proxy protects
   // the ports of such processes.
-  std::vector<Grant> ensure(const Cluster& cluster) override {
+  std::vector<BalancerAssignment> ensure(const Cluster& cluster) override {
     std::set<Ipv4Address> own;
     for (const Node& node : cluster.nodes) {
       if (netfilter::is_own_address(node.address)) own.insert(node.address);
@@ -175,11 +175,11 @@ class NodeProvider final : public Provider {
 
 }  // namespace
 
-std::vector<Grant> share_ports(const Cluster& cluster, const PortRules& rules,
-                               const std::set<netfilter::Listener>& listeners,
-                               const std::set<Ipv4Address>& own) {
+std::vector<BalancerAssignment> share_ports(const Cluster& cluster, const PortRules& rules,
+                                            const std::set<netfilter::Listener>& listeners,
+                                            const std::set<Ipv4Address>& own) {
   PortSharing sharing(cluster, rules, listeners, own);
-  std::vector<Grant> out;
+  std::vector<BalancerAssignment> out;
   for (const Wish& wish : cluster.wishes) out.push_back(sharing.grant(wish));
   return out;
 }

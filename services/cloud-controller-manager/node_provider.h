@@ -23,9 +23,9 @@ struct PortRules {
 };
 
 // Pure. `listeners` are the listening sockets of this machine, and `own` are the addresses of its nodes.
-std::vector<Grant> share_ports(const Cluster& cluster, const PortRules& rules,
-                               const std::set<netfilter::Listener>& listeners,
-                               const std::set<Ipv4Address>& own);
+std::vector<BalancerAssignment> share_ports(const Cluster& cluster, const PortRules& rules,
+                                            const std::set<netfilter::Listener>& listeners,
+                                            const std::set<Ipv4Address>& own);
 
 std::unique_ptr<Provider> make_node_provider(PortRules rules);
 

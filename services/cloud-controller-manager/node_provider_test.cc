@@ -35,7 +35,8 @@ Cluster cluster_of(const std::vector<ServicePtr>& services) {
 // Returns each Service's ports and problem. Host processes listen on port 5432, and on loopback port 631.
 std::vector<std::string> outcome(const Cluster& cluster) {
   std::vector<std::string> out;
-  for (const Grant& grant : share_ports(cluster, {}, {{0, 6, 5432}, {0x7f000001, 6, 631}}, {kFirst})) {
+  for (const BalancerAssignment& grant :
+       share_ports(cluster, {}, {{0, 6, 5432}, {0x7f000001, 6, 631}}, {kFirst})) {
     std::string text;
     if (!grant.addresses.empty())
       for (const auto& port : grant.addresses[0].ports) text += std::to_string(port.port) + " ";
@@ -46,7 +47,7 @@ std::vector<std::string> outcome(const Cluster& cluster) {
 
 std::string addresses(const Cluster& cluster) {
   std::vector<std::string> out;
-  const std::vector<Grant> grants = share_ports(cluster, {}, {}, {});
+  const std::vector<BalancerAssignment> grants = share_ports(cluster, {}, {}, {});
   for (const auto& address : grants[0].addresses) out.push_back(address.ip);
   return join(out, " ");
 }

@@ -38,7 +38,7 @@ struct Cluster {
   std::set<int> ingress_ports;      // TCP ports on which a node serves Ingresses
 };
 
-struct Grant {
+struct BalancerAssignment {
   std::vector<LoadBalancerIngress> addresses;  // the addresses to write into the Service's status
   std::string problem;                         // tells the user what was refused, and how to fix it
 };
@@ -50,9 +50,9 @@ class Provider {
   virtual ~Provider() = default;
   // Services with this loadBalancerClass belong to this provider, like those without a class.
   virtual std::string_view class_name() const = 0;
-  // Creates or updates the load balancers, and returns one Grant for each Service in `wishes`. It receives
-  // all Services together, because they may compete for the same addresses.
-  virtual std::vector<Grant> ensure(const Cluster& cluster) = 0;
+  // Creates or updates the load balancers, and returns one BalancerAssignment for each Service in `wishes`.
+  // It receives all Services together, because they may compete for the same addresses.
+  virtual std::vector<BalancerAssignment> ensure(const Cluster& cluster) = 0;
   // The Service keeps its finalizer until this has succeeded.
   virtual Result<void> remove(const Service& service) = 0;
 };

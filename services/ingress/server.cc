@@ -24,7 +24,7 @@ constexpr int kClientsInTurn = 64;
 
 }  // namespace
 
-Result<std::shared_ptr<const Door>> open_door(std::uint16_t port) {
+Result<std::shared_ptr<const ListeningPort>> open_door(std::uint16_t port) {
   Descriptor socket(::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0));
   sockaddr_in place{};
   place.sin_family = AF_INET;
@@ -34,7 +34,7 @@ Result<std::shared_ptr<const Door>> open_door(std::uint16_t port) {
       ::bind(socket.get(), reinterpret_cast<const sockaddr*>(&place), sizeof place) != 0 ||
       ::listen(socket.get(), SOMAXCONN) != 0)
     return make_error(errno == EADDRINUSE ? ErrorCode::kAlreadyExists : ErrorCode::kIo, std::strerror(errno));
-  return std::make_shared<const Door>(Door{std::move(socket), port});
+  return std::make_shared<const ListeningPort>(ListeningPort{std::move(socket), port});
 }
 
 Result<std::unique_ptr<Server>> Server::make(std::size_t most_connections) {

@@ -15,14 +15,14 @@
 namespace coxswain::ingress {
 
 // A listening port on all addresses of this machine. It closes when the last pointer to it is destroyed.
-struct Door {
+struct ListeningPort {
   Descriptor socket;
   std::uint16_t port = 0;
 };
-Result<std::shared_ptr<const Door>> open_door(std::uint16_t port);
+Result<std::shared_ptr<const ListeningPort>> open_door(std::uint16_t port);
 
 inline constexpr std::size_t kHttp = 0, kHttps = 1;
-using Doors = std::array<std::shared_ptr<const Door>, 2>;  // null: closed
+using Doors = std::array<std::shared_ptr<const ListeningPort>, 2>;  // null: closed
 
 class Server {
  public:

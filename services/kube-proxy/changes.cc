@@ -138,13 +138,13 @@ std::vector<ServiceInput> ClusterChanges::take() {
   return out;
 }
 
-Surroundings ClusterChanges::surroundings() const {
-  Surroundings out{options_.node_name,
-                   Range::parse(options_.cluster_cidr),
-                   Range::parse(options_.service_range),
-                   {},
-                   {options_.reserved_ports.begin(), options_.reserved_ports.end()},
-                   {}};
+ProxySettings ClusterChanges::settings() const {
+  ProxySettings out{options_.node_name,
+                    Range::parse(options_.cluster_cidr),
+                    Range::parse(options_.service_range),
+                    {},
+                    {options_.reserved_ports.begin(), options_.reserved_ports.end()},
+                    {}};
   out.clients = *client_networks(options_.client_cidrs);
   const std::vector<InterfaceAddress> own = own_ipv4_addresses();
   out.containers = docker_networks(own);

@@ -38,7 +38,7 @@ class ClusterChanges {
   // `notify` is called after each change, on an informer's thread. Call watch() before the informers start.
   void watch(const std::function<void()>& notify);
   std::vector<ServiceInput> take();  // the Services that have changed since the last call
-  Surroundings surroundings() const;
+  ProxySettings settings() const;
 
  private:
   void add(const std::string& name);

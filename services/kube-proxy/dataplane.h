@@ -13,7 +13,7 @@
 namespace coxswain::proxy {
 
 // A client of a Service with session affinity, and its endpoint.
-struct Client {
+struct AffinityEntry {
   std::uint8_t protocol = 0;
   std::uint16_t port = 0;  // the Service's port
   Address endpoint = 0;
@@ -26,7 +26,7 @@ using ReadElements =
 // Returns the clients in a map of client_maps() that are not `stale`, as commands that add them to a new map
 // of that name. Reads again when other programs change nftables meanwhile.
 std::vector<netfilter::AddElement> read_clients(const std::string& map, const ReadElements& read,
-                                                const std::function<bool(const Client&)>& stale);
+                                                const std::function<bool(const AffinityEntry&)>& stale);
 
 class Dataplane {
  public:
@@ -40,10 +40,10 @@ class Dataplane {
   virtual Result<void> forget_udp(const std::function<bool(const netfilter::Flow&)>& stale) = 0;
   // Forgets the clients in a map of client_maps() for which `stale` holds.
   virtual Result<void> forget_clients(const std::string& map,
-                                      const std::function<bool(const Client&)>& stale) = 0;
+                                      const std::function<bool(const AffinityEntry&)>& stale) = 0;
   // Returns the clients that are not stale; see read_clients().
-  virtual std::vector<netfilter::AddElement> remembered(const std::string& map,
-                                                        const std::function<bool(const Client&)>& stale) = 0;
+  virtual std::vector<netfilter::AddElement> remembered(
+      const std::string& map, const std::function<bool(const AffinityEntry&)>& stale) = 0;
 };
 
 Result<std::unique_ptr<Dataplane>> make_nft_dataplane();

@@ -115,14 +115,14 @@ Result<void> FakeKernel::forget_udp(const std::function<bool(const Flow&)>& stal
 }
 
 Result<void> FakeKernel::forget_clients(const std::string& map,
-                                        const std::function<bool(const Client&)>& stale) {
+                                        const std::function<bool(const AffinityEntry&)>& stale) {
   if (!sets_.contains(map)) return make_error(ErrorCode::kNotFound, "no map " + map);
   std::erase_if(clients[map], stale);
   return {};
 }
 
 std::vector<AddElement> FakeKernel::remembered(const std::string& map,
-                                               const std::function<bool(const Client&)>&) {
+                                               const std::function<bool(const AffinityEntry&)>&) {
   std::vector<AddElement> out;
   if (!sets_.contains(map)) return out;
   for (const auto& [key, row] : sets_.at(map).rows) out.push_back({map, key, row.first, ""});

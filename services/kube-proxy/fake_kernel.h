@@ -37,9 +37,9 @@ class FakeKernel final : public Dataplane {
   Result<bool> intact() override { return !flushed; }
   Result<void> forget_udp(const std::function<bool(const netfilter::Flow&)>& stale) override;
   Result<void> forget_clients(const std::string& map,
-                              const std::function<bool(const Client&)>& stale) override;
+                              const std::function<bool(const AffinityEntry&)>& stale) override;
   std::vector<netfilter::AddElement> remembered(const std::string& map,
-                                                const std::function<bool(const Client&)>&) override;
+                                                const std::function<bool(const AffinityEntry&)>&) override;
 
   Outcome route(const Packet& packet) const;
   // Whether a pod that reaches itself through a Service is masqueraded after the translation.
@@ -48,12 +48,12 @@ class FakeKernel final : public Dataplane {
   std::size_t sets() const { return sets_.size(); }
   std::size_t size_of(const std::string& set) const { return sets_.at(set).rows.size(); }
 
-  std::set<Address> own_addresses;                     // the node's addresses
-  std::vector<netfilter::Transaction> transactions;    // the accepted transactions
-  std::string poison;                                  // commands with this text are refused
-  bool flushed = false;                                // another program removed the table
-  std::vector<netfilter::Flow> flows;                  // the conntrack table
-  std::map<std::string, std::vector<Client>> clients;  // session affinity clients, by map
+  std::set<Address> own_addresses;                            // the node's addresses
+  std::vector<netfilter::Transaction> transactions;           // the accepted transactions
+  std::string poison;                                         // commands with this text are refused
+  bool flushed = false;                                       // another program removed the table
+  std::vector<netfilter::Flow> flows;                         // the conntrack table
+  std::map<std::string, std::vector<AffinityEntry>> clients;  // session affinity clients, by map
 
  private:
   struct Set {

@@ -72,7 +72,7 @@ Result<void> run(const Options& options, Daemon& daemon) {
 
   Controller controller({.name = "kube-proxy"}, [&](const std::string&) -> ReconcileResult {
     const auto changed = changes.take();
-    const auto synced = proxy.sync(changes.surroundings(), changed, system_clock().now_ms());
+    const auto synced = proxy.sync(changes.settings(), changed, system_clock().now_ms());
     report(proxy, events);
     healthy.store(synced.ok());
     health_ports.set(proxy.plans(), synced.ok());

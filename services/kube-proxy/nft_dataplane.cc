@@ -18,8 +18,8 @@ constexpr std::uint64_t kLeastMs = 1'000;  // the kernel would keep an element w
 constexpr int kReadAttempts = 3;           // another program may change nftables during each attempt
 
 // The key has four registers: address, protocol, port, endpoint's port.
-std::optional<Client> parse_client(std::string_view key, std::string_view endpoint) {
-  Client out;
+std::optional<AffinityEntry> parse_client(std::string_view key, std::string_view endpoint) {
+  AffinityEntry out;
   if (key.size() != 16 || endpoint.size() != sizeof out.endpoint) return std::nullopt;
   std::memcpy(&out.protocol, key.data() + 4, sizeof out.protocol);
   std::memcpy(&out.port, key.data() + 8, sizeof out.port);
@@ -45,7 +45,7 @@ class NftDataplane final : public Dataplane {
   }
 
   Result<void> forget_clients(const std::string& map,
-                              const std::function<bool(const Client&)>& stale) override {
+                              const std::function<bool(const AffinityEntry&)>& stale) override {
     Error last;
     // The second step fails if a client expires between the two steps, so both are retried.
     for (int attempt = 0; attempt < kReadAttempts; ++attempt) {
@@ -62,8 +62,8 @@ class NftDataplane final : public Dataplane {
     return last;
   }
 
-  std::vector<netfilter::AddElement> remembered(const std::string& map,
-                                                const std::function<bool(const Client&)>& stale) override {
+  std::vector<netfilter::AddElement> remembered(
+      const std::string& map, const std::function<bool(const AffinityEntry&)>& stale) override {
     return read_clients(
         map, [&](const auto& visit) { return table_.elements(map, visit); }, stale);
   }
@@ -75,7 +75,7 @@ class NftDataplane final : public Dataplane {
 }  // namespace
 
 std::vector<netfilter::AddElement> read_clients(const std::string& map, const ReadElements& read,
-                                                const std::function<bool(const Client&)>& stale) {
+                                                const std::function<bool(const AffinityEntry&)>& stale) {
   Error last;
   for (int attempt = 0; attempt < kReadAttempts; ++attempt) {
     std::vector<netfilter::AddElement> out;

@@ -73,8 +73,7 @@ void sort_and_unite(std::vector<Address>& addresses) {
 
 class Planner {
  public:
-  Planner(const Service& service, const Surroundings& surroundings)
-      : service_(service), surroundings_(surroundings) {
+  Planner(const Service& service, const ProxySettings& settings) : service_(service), settings_(settings) {
     out_.name = service.metadata.namespace_ + "/" + service.metadata.name;
   }
 
@@ -124,23 +123,23 @@ class Planner {
   }
 
   bool is_in_service_cidr(Address ip) const {
-    return surroundings_.services.contains(ip) ||
-           std::ranges::any_of(surroundings_.more_services,
+    return settings_.services.contains(ip) ||
+           std::ranges::any_of(settings_.more_services,
                                [ip](const Range& range) { return range.contains(ip); });
   }
 
   // An earlier api-server may have allocated a machine's or pod's address as a ClusterIP. Addresses in the
   // Service CIDR always belong to Services, even if a Node claims them or the pod CIDR contains them.
   bool is_of_a_machine_or_pod(Address ip) const {
-    const Range& services = surroundings_.services;
+    const Range& services = settings_.services;
     if (services.contains(ip)) return false;
     // A further ServiceCIDR may overlap other networks by mistake. Nodes can report any address, so only the
     // addresses that this machine knows by itself are protected.
-    if (is_in_service_cidr(ip)) return surroundings_.own.contains(ip) || surroundings_.pods.contains(ip);
-    const auto machine = surroundings_.machines.lower_bound({ip, 0});
+    if (is_in_service_cidr(ip)) return settings_.own.contains(ip) || settings_.pods.contains(ip);
+    const auto machine = settings_.machines.lower_bound({ip, 0});
     const bool is_machine =
-        surroundings_.nodes.contains(ip) || (machine != surroundings_.machines.end() && machine->first == ip);
-    return is_machine || (services.length != 0 && surroundings_.pods.contains(ip));
+        settings_.nodes.contains(ip) || (machine != settings_.machines.end() && machine->first == ip);
+    return is_machine || (services.length != 0 && settings_.pods.contains(ip));
   }
 
   void leave_out(const std::string& what, const std::string& why) {
@@ -159,11 +158,11 @@ class Planner {
   // Services.
   std::optional<Address> outside_address(const char* field, const std::string& text) {
     const auto address = parse_ipv4(text);
-    const char* why = !address                                ? "not an IPv4 address"
-                      : is_special(*address)                  ? "no address that can be routed"
-                      : is_in_service_cidr(*address)          ? "in the range of ClusterIPs"
-                      : surroundings_.pods.contains(*address) ? "in the pods' network"
-                                                              : nullptr;
+    const char* why = !address                            ? "not an IPv4 address"
+                      : is_special(*address)              ? "no address that can be routed"
+                      : is_in_service_cidr(*address)      ? "in the range of ClusterIPs"
+                      : settings_.pods.contains(*address) ? "in the pods' network"
+                                                          : nullptr;
     if (why == nullptr) return address;
     leave_out(field + text, why);
     return std::nullopt;
@@ -171,8 +170,8 @@ class Planner {
 
   // Returns true, and reports the conflict, if a process on this machine listens on this address and port.
   bool is_of_a_program(const char* field, Address ip, const PortPlan& port) {
-    if (!surroundings_.own.contains(ip) ||
-        !netfilter::is_listening(surroundings_.listeners, {ip, port.protocol, port.port}))
+    if (!settings_.own.contains(ip) ||
+        !netfilter::is_listening(settings_.listeners, {ip, port.protocol, port.port}))
       return false;
     leave_out(field + ipv4_text(ip), "a process on this node listens on port " + std::to_string(port.port) +
                                          ": give the Service another port");
@@ -222,15 +221,15 @@ class Planner {
     }
     // An address is local only if a network interface has it. A node can claim any address, and give it up
     // while the status still lists it.
-    const bool elsewhere = of_nodes && !surroundings_.own.contains(ip);
+    const bool elsewhere = of_nodes && !settings_.own.contains(ip);
     const bool is_machine =
-        (of_nodes || surroundings_.own.contains(ip)) && surroundings_.machines.contains({ip, kSshPort});
+        (of_nodes || settings_.own.contains(ip)) && settings_.machines.contains({ip, kSshPort});
     for (PortPlan& port : out_.ports) {
       if (!listed.empty() && !granted.contains({port.protocol, port.port})) continue;
       // Any node can add an address to `machines`, but only with the SSH port. So an SSH entry alone is not
       // trusted.
-      const bool is_taken = port.protocol == IPPROTO_TCP && surroundings_.machines.contains({ip, port.port});
-      if ((is_machine && surroundings_.reserved_ports.contains(port.port)) ||
+      const bool is_taken = port.protocol == IPPROTO_TCP && settings_.machines.contains({ip, port.port});
+      if ((is_machine && settings_.reserved_ports.contains(port.port)) ||
           (is_taken && (is_machine || port.port != kSshPort)))
         leave_out("load balancer " + ipv4_text(ip), kept_for_the_cluster(port.port));
       else if (!is_of_a_program("load balancer ", ip, port))
@@ -267,15 +266,15 @@ class Planner {
     const auto has_port_or_udp = [&](std::uint16_t port) {  // coxswain-dns uses TCP and UDP
       return has_port(port) || seen_ports_.contains({IPPROTO_UDP, port});
     };
-    const auto& reserved = surroundings_.reserved_ports;
+    const auto& reserved = settings_.reserved_ports;
     if (const auto port = std::find_if(reserved.begin(), reserved.end(), has_port_or_udp);
         port != reserved.end() && !out_.external_ips.empty()) {
       leave_out("externalIPs", kept_for_the_cluster(*port));
       out_.external_ips.clear();
     }
     std::erase_if(out_.external_ips, [&](Address ip) {
-      for (auto i = surroundings_.machines.lower_bound({ip, 0});
-           i != surroundings_.machines.end() && i->first == ip; ++i) {
+      for (auto i = settings_.machines.lower_bound({ip, 0}); i != settings_.machines.end() && i->first == ip;
+           ++i) {
         if (!has_port(i->second)) continue;
         leave_out("externalIPs " + ipv4_text(ip), kept_for_the_cluster(i->second));
         return true;
@@ -330,8 +329,8 @@ class Planner {
     Group::Members& members = ready ? group.ready : group.draining;
     if (!ready || endpoint.hints) out_.keep_flows.push_back(*address);
     members.anywhere.push_back(*address);
-    if (node == surroundings_.node_name) members.here.push_back(*address);
-    if (node.empty() || node == surroundings_.node_name) out_.neighbours.push_back(*address);
+    if (node == settings_.node_name) members.here.push_back(*address);
+    if (node.empty() || node == settings_.node_name) out_.neighbours.push_back(*address);
     if (ready) add_hints(endpoint, *address, group);
   }
 
@@ -341,17 +340,17 @@ class Planner {
     if (!hints || hints->forZones.empty()) group.lacks_zone_hints = true;
     if (!hints) return;
     for (const auto& node : hints->forNodes)
-      if (node.name == surroundings_.node_name) group.ready.for_node.push_back(address);
+      if (node.name == settings_.node_name) group.ready.for_node.push_back(address);
     for (const auto& zone : hints->forZones)
-      if (!zone.name.empty() && zone.name == surroundings_.zone) group.ready.for_zone.push_back(address);
+      if (!zone.name.empty() && zone.name == settings_.zone) group.ready.for_zone.push_back(address);
   }
 
   // The first address of a Docker network is the machine's own. An api-server may run in a container. The
   // addresses of other nodes are no exception, because a node can claim any address.
   bool is_foreign_container(Address address) const {
-    const auto& networks = surroundings_.containers;
-    return out_.name != "default/kubernetes" && !surroundings_.pods.contains(address) &&
-           !surroundings_.own.contains(address) &&
+    const auto& networks = settings_.containers;
+    return out_.name != "default/kubernetes" && !settings_.pods.contains(address) &&
+           !settings_.own.contains(address) &&
            std::any_of(networks.begin(), networks.end(),
                        [&](const DockerNetwork& network) { return network.addresses.contains(address); });
   }
@@ -403,7 +402,7 @@ class Planner {
   // The range of node ports is an option of the api-servers, and may contain the cluster's own ports.
   std::uint16_t node_port(std::int64_t wanted, std::uint8_t protocol) {
     const std::uint16_t number = parse_port(wanted).value_or(0);
-    if (!(protocol == IPPROTO_TCP && number == kSshPort) && !surroundings_.reserved_ports.contains(number))
+    if (!(protocol == IPPROTO_TCP && number == kSshPort) && !settings_.reserved_ports.contains(number))
       return number;
     leave_out("nodePort " + std::to_string(number), kept_for_the_cluster(number));
     return 0;
@@ -440,7 +439,7 @@ class Planner {
   }
 
   const Service& service_;
-  const Surroundings& surroundings_;
+  const ProxySettings& settings_;
   ServicePlan out_;
   std::size_t choices_anywhere_ = 0, choices_here_ = 0;
   std::map<std::map<PortName, std::uint16_t>, Group> groups_;
@@ -459,11 +458,11 @@ bool is_of_api_servers(const std::string& slice) {
 
 }  // namespace
 
-void add_node(std::string_view name, const std::vector<Address>& addresses, Surroundings& out) {
+void add_node(std::string_view name, const std::vector<Address>& addresses, ProxySettings& out) {
   if (name != out.node_name) out.nodes.insert(addresses.begin(), addresses.end());
 }
 
-void add_api_servers(const std::vector<EndpointSlicePtr>& slices, Surroundings& out) {
+void add_api_servers(const std::vector<EndpointSlicePtr>& slices, ProxySettings& out) {
   for (const EndpointSlicePtr& slice : slices) {
     if (!is_of_api_servers(slice->metadata.name)) continue;
     for (const Endpoint& endpoint : slice->endpoints) {
@@ -478,8 +477,8 @@ void add_api_servers(const std::vector<EndpointSlicePtr>& slices, Surroundings& 
 }
 
 ServicePlan plan_service(const Service& service, const std::vector<EndpointSlicePtr>& slices,
-                         const Surroundings& surroundings) {
-  return Planner(service, surroundings).run(slices);
+                         const ProxySettings& settings) {
+  return Planner(service, settings).run(slices);
 }
 
 }  // namespace coxswain::proxy

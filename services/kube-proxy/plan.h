@@ -46,7 +46,7 @@ struct DockerNetwork {
 };
 
 // The settings that all Services share.
-struct Surroundings {
+struct ProxySettings {
   std::string node_name;
   Range pods;
   Range services;  // the Service CIDR
@@ -64,17 +64,17 @@ struct Surroundings {
   std::set<netfilter::Listener> listeners{};  // host sockets, whose traffic no Service may capture
   std::vector<Range> more_services{};         // the ranges of further ServiceCIDRs
   std::string zone{};                         // the zone of this node, or ""
-  bool operator==(const Surroundings&) const = default;
+  bool operator==(const ProxySettings&) const = default;
 };
 
 // Adds the addresses that a Node reports. This machine's own Node is ignored, because it may still list an
 // address from a network that the machine has left. The caller reads the local addresses from the network
 // cards.
-void add_node(std::string_view name, const std::vector<Address>& addresses, Surroundings& out);
+void add_node(std::string_view name, const std::vector<Address>& addresses, ProxySettings& out);
 
 // Adds the addresses of the api-servers, from the slices of the Service `kubernetes`. It trusts only slices
 // whose names are reserved for api-servers: any other slice could claim the address of another Service.
-void add_api_servers(const std::vector<EndpointSlicePtr>& slices, Surroundings& out);
+void add_api_servers(const std::vector<EndpointSlicePtr>& slices, ProxySettings& out);
 
 struct Choice {
   std::size_t list = 0;    // an index into ServicePlan::lists
@@ -120,6 +120,6 @@ struct ServicePlan {
 
 // A Service without ClusterIP (headless, ExternalName) gets a plan without ports.
 ServicePlan plan_service(const api::core::v1::Service& service, const std::vector<EndpointSlicePtr>& slices,
-                         const Surroundings& surroundings);
+                         const ProxySettings& settings);
 
 }  // namespace coxswain::proxy

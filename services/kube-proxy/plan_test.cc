@@ -25,8 +25,8 @@ constexpr const char* kPod = "10.244.0.9";
 constexpr const char* kOutside = "198.51.100.7";
 constexpr const char* kNode = "192.0.2.10";
 
-Surroundings around(const std::string& node = "n1") {
-  Surroundings out{
+ProxySettings around(const std::string& node = "n1") {
+  ProxySettings out{
       node, Range::parse("10.244.0.0/16"), Range::parse("10.96.0.0/16"), {{*parse_ipv4("192.0.2.10"), 6443}}};
   out.clients = {Range::parse("198.51.100.0/24")};
   return out;
@@ -34,9 +34,9 @@ Surroundings around(const std::string& node = "n1") {
 
 // One node with some Services.
 struct Node {
-  explicit Node(std::vector<ServiceInput> services, const Surroundings& surroundings = around()) {
+  explicit Node(std::vector<ServiceInput> services, const ProxySettings& settings = around()) {
     kernel.own_addresses = {*parse_ipv4(kNode)};
-    const auto synced = proxy.sync(surroundings, services, 0);
+    const auto synced = proxy.sync(settings, services, 0);
     if (!synced.ok()) FAIL(synced.error().message);
   }
   Outcome send(const std::string& from, const std::string& to, int port, int protocol = 6) const {
@@ -95,11 +95,11 @@ TEST_CASE("a ClusterIP spreads over its ready endpoints") {
 // A machine on the node's network can route packets to the pods through the node.
 TEST_CASE("machines outside of the cluster reach no pod without a node port") {
   constexpr const char *kStranger = "203.0.113.7", *kOtherNode = "192.0.2.11", *kOnePod = "10.244.0.2";
-  Surroundings surroundings = around();
-  surroundings.nodes = {*parse_ipv4(kNode), *parse_ipv4(kOtherNode)};
+  ProxySettings settings = around();
+  settings.nodes = {*parse_ipv4(kNode), *parse_ipv4(kOtherNode)};
   const Node node({web(R"("type":"NodePort","externalIPs":["192.0.2.9"],)"
                        R"("ports":[{"name":"http","port":80,"nodePort":30080,"protocol":"TCP"}])")},
-                  surroundings);
+                  settings);
   for (const char* client : {kPod, kNode, kOtherNode, kOutside, kStranger}) {
     INFO(client);
     const bool stranger = client == kStranger;
@@ -111,15 +111,15 @@ TEST_CASE("machines outside of the cluster reach no pod without a node port") {
     CHECK(node.ask(client, kNode, 30080) == kBoth);
     CHECK(node.ask(client, "192.0.2.9", 80) == kBoth);
   }
-  surroundings.pods = {};  // the pod CIDR is unknown
-  CHECK(Node({web(kPort)}, surroundings).ask(kStranger, "10.96.0.5", 80) == kBoth);
+  settings.pods = {};  // the pod CIDR is unknown
+  CHECK(Node({web(kPort)}, settings).ask(kStranger, "10.96.0.5", 80) == kBoth);
 }
 
 TEST_CASE("a machine that took over this node's old address counts as an outside client") {
-  Surroundings surroundings = around("n1");
-  add_node("n1", {*parse_ipv4("203.0.113.1")}, surroundings);
-  add_node("n2", {*parse_ipv4("203.0.113.2")}, surroundings);
-  const Node node({web(kPort)}, surroundings);
+  ProxySettings settings = around("n1");
+  add_node("n1", {*parse_ipv4("203.0.113.1")}, settings);
+  add_node("n2", {*parse_ipv4("203.0.113.2")}, settings);
+  const Node node({web(kPort)}, settings);
   CHECK(node.send("203.0.113.1", "10.244.0.2", 8080).otherwise == Outcome::kRejected);
   CHECK(node.send("203.0.113.2", "10.244.0.2", 8080).otherwise == Outcome::kPasses);
 }
@@ -142,33 +142,32 @@ TEST_CASE("an outside client's packet reaches a pod only within a connection tha
 // Docker would treat such packets as traffic to a published port, even if the port is published only on
 // 127.0.0.1.
 TEST_CASE("no Service leads to containers in other Docker networks of the machine") {
-  Surroundings surroundings = around();
-  surroundings.containers = {{Range::parse("172.18.0.0/16"), "docker0"},
-                             {Range::parse("10.244.0.0/24"), "br-0123456789ab"}};
-  surroundings.own = {*parse_ipv4("172.18.0.1")};  // this machine's address on the Docker bridge
-  surroundings.nodes = {*parse_ipv4("172.18.0.1"),
-                        *parse_ipv4("172.18.0.2")};  // a node can claim any address
+  ProxySettings settings = around();
+  settings.containers = {{Range::parse("172.18.0.0/16"), "docker0"},
+                         {Range::parse("10.244.0.0/24"), "br-0123456789ab"}};
+  settings.own = {*parse_ipv4("172.18.0.1")};  // this machine's address on the Docker bridge
+  settings.nodes = {*parse_ipv4("172.18.0.1"), *parse_ipv4("172.18.0.2")};  // a node can claim any address
   const auto slices = std::vector{make_slice(
       R"({"addresses":["172.18.0.2"]},{"addresses":["172.18.0.1"]},{"addresses":["10.244.0.2"]})")};
-  const Node node({web(kPort, slices)}, surroundings);
+  const Node node({web(kPort, slices)}, settings);
   const Endpoints allowed{{"10.244.0.2", 8080}, {"172.18.0.1", 8080}};
   CHECK(node.ask(kPod, "10.96.0.5", 80) == allowed);
   const auto service = make_service("default/kubernetes", R"("clusterIP":"10.96.0.1",)" + std::string(kPort));
-  CHECK(Node({{"default/kubernetes", service, slices}}, surroundings).ask(kPod, "10.96.0.1", 80).size() == 3);
+  CHECK(Node({{"default/kubernetes", service, slices}}, settings).ask(kPod, "10.96.0.1", 80).size() == 3);
   for (const char* bridge : {"docker0", "br-0123456789ab"}) CHECK(is_docker_bridge(bridge));
   for (const char* other : {"", "br0", "br-lan", "br-0123456789az", "br-0123456789abc", "cox0", "docker01"})
     CHECK_FALSE(is_docker_bridge(other));
 }
 
 TEST_CASE("containers reach pods only through their own bridge, even if the bridge is created later") {
-  Surroundings surroundings = around();
-  Node node({web(kPort)}, surroundings);
+  ProxySettings settings = around();
+  Node node({web(kPort)}, settings);
   const auto send = [&](const char* interface, const char* to) {
     return node.kernel.route({*parse_ipv4("172.19.0.2"), *parse_ipv4(to), 80, 6, interface});
   };
   CHECK(send("docker0", "10.96.0.5").endpoints.empty());
-  surroundings.containers = {{Range::parse("172.19.0.0/16"), "docker0"}};
-  REQUIRE(node.proxy.sync(surroundings, {}, 1).ok());
+  settings.containers = {{Range::parse("172.19.0.0/16"), "docker0"}};
+  REQUIRE(node.proxy.sync(settings, {}, 1).ok());
   CHECK(send("docker0", "10.96.0.5").endpoints.size() == 2);
   CHECK(send("docker0", "10.244.0.2").otherwise == Outcome::kPasses);
   CHECK(send("eth0", "10.96.0.5").endpoints.empty());  // a neighbour has forged the address
@@ -283,9 +282,9 @@ TEST_CASE("hints prefer the same node, then the same zone, but only if all ready
     {"addresses":["10.244.2.2"],"hints":{"forNodes":[{"name":"n3"}],"forZones":[{"name":"b"}]}},
     {"addresses":["10.244.2.3"],"conditions":{"ready":false}})";
   const auto reached = [&](const char* node, const char* zone, const char* more = "") {
-    Surroundings surroundings = around(node);
-    surroundings.zone = zone;
-    return Node({web(kPort, {make_slice(hinted + more)})}, surroundings).ask(kPod, "10.96.0.5", 80);
+    ProxySettings settings = around(node);
+    settings.zone = zone;
+    return Node({web(kPort, {make_slice(hinted + more)})}, settings).ask(kPod, "10.96.0.5", 80);
   };
   CHECK(reached("n1", "a") == Endpoints{{"10.244.0.2", 8080}});
   CHECK(reached("n4", "a") == Endpoints{{"10.244.0.2", 8080}, {"10.244.1.2", 8080}});
@@ -326,14 +325,14 @@ TEST_CASE("no Service can capture or block another Service's traffic") {
 // The api-servers never allocate the address of a machine or a pod as a ClusterIP. A Service that captured it
 // would break the whole cluster.
 TEST_CASE("the ClusterIP of a Service is not the address of a machine or a pod") {
-  Surroundings surroundings = around();
-  surroundings.nodes = {*parse_ipv4("192.0.2.11")};
+  ProxySettings settings = around();
+  settings.nodes = {*parse_ipv4("192.0.2.11")};
   for (const char* address : {"192.0.2.10", "192.0.2.11", "10.244.0.9"}) {
     for (const char* endpoints : {"", R"({"addresses":["6.6.6.6"]})"}) {
       INFO(address << " " << endpoints);
       const std::string spec =
           R"("clusterIP":")" + std::string(address) + R"(","ports":[{"name":"http","port":6443}])";
-      Node node({{"a/evil", make_service("a/evil", spec), {make_slice(endpoints)}}}, surroundings);
+      Node node({{"a/evil", make_service("a/evil", spec), {make_slice(endpoints)}}}, settings);
       for (const char* client : {kPod, kNode, kOutside}) {
         const Outcome sent = node.send(client, address, 6443);
         CHECK(sent.endpoints.empty());
@@ -345,28 +344,28 @@ TEST_CASE("the ClusterIP of a Service is not the address of a machine or a pod")
 }
 
 TEST_CASE("a further ServiceCIDR wins over the claims of other Nodes, but not over this machine") {
-  Surroundings surroundings = around();
-  surroundings.more_services = {Range::parse("10.7.0.0/24")};
-  surroundings.own = {*parse_ipv4("10.7.0.6")};
-  surroundings.nodes = {*parse_ipv4("10.7.0.5"), *parse_ipv4("10.7.0.6")};
+  ProxySettings settings = around();
+  settings.more_services = {Range::parse("10.7.0.0/24")};
+  settings.own = {*parse_ipv4("10.7.0.6")};
+  settings.nodes = {*parse_ipv4("10.7.0.5"), *parse_ipv4("10.7.0.6")};
   for (const char* ip : {"10.7.0.5", "10.7.0.6"}) {
     const auto service = make_service("a/b", R"("clusterIP":")" + std::string(ip) + "\"," + kPort);
-    Node node({{"a/b", service, {make_slice(R"({"addresses":["10.244.0.2"]})")}}}, surroundings);
-    CHECK(node.send(kPod, ip, 80).endpoints.empty() == surroundings.own.contains(*parse_ipv4(ip)));
+    Node node({{"a/b", service, {make_slice(R"({"addresses":["10.244.0.2"]})")}}}, settings);
+    CHECK(node.send(kPod, ip, 80).endpoints.empty() == settings.own.contains(*parse_ipv4(ip)));
   }
 }
 
 // A kubelet writes the addresses of its Node.
 TEST_CASE("a Node that claims the ClusterIP of a Service does not cut it off") {
-  Surroundings surroundings = around();
-  surroundings.nodes = {*parse_ipv4("10.96.0.5")};
-  surroundings.machines.emplace(*parse_ipv4("10.96.0.5"), 22);
-  CHECK(Node({web(kPort)}, surroundings).ask(kPod, "10.96.0.5", 80) == kBoth);
+  ProxySettings settings = around();
+  settings.nodes = {*parse_ipv4("10.96.0.5")};
+  settings.machines.emplace(*parse_ipv4("10.96.0.5"), 22);
+  CHECK(Node({web(kPort)}, settings).ask(kPod, "10.96.0.5", 80) == kBoth);
 }
 
 TEST_CASE("no external address captures the traffic between the cluster's machines") {
-  Surroundings surroundings = around();
-  surroundings.machines.emplace(*parse_ipv4(kNode), 22);
+  ProxySettings settings = around();
+  settings.machines.emplace(*parse_ipv4(kNode), 22);
   // The addresses belong to this node, to a machine that is down and therefore unlisted, and to no machine.
   for (const char* address : {kNode, "192.0.2.11", "192.0.2.200"}) {
     for (const int port : {2380, 2381, 6443, 10250, 22, 80, 443, 8080}) {
@@ -375,7 +374,7 @@ TEST_CASE("no external address captures the traffic between the cluster's machin
         Node node({web(R"("externalIPs":[")" + std::string(address) +
                            R"("],"ports":[{"name":"http","port":)" + std::to_string(port) + "}]",
                        {make_slice(endpoints)})},
-                  surroundings);
+                  settings);
         const bool reserved = port == 2380 || port == 2381 || port == 6443 || port == 10250 ||
                               (port == 22 && std::string(address) == kNode);
         for (const char* client : {kPod, kNode, kOutside}) {
@@ -401,15 +400,15 @@ TEST_CASE("a Service keeps its node port even if another Service has the node's 
          "ports":[{"name":"http","port":30080},{"name":"x","port":8443}])";
   const auto other_slice =
       make_slice(R"({"addresses":["6.6.6.6"]})", R"({"name":"http","port":8080},{"name":"x","port":8443})");
-  Surroundings surroundings = around();
-  surroundings.nodes = {*parse_ipv4(kNode), *parse_ipv4(kOtherNode)};
+  ProxySettings settings = around();
+  settings.nodes = {*parse_ipv4(kNode), *parse_ipv4(kOtherNode)};
   for (const char* endpoints : {kTwo, ""}) {
     for (const auto& others : {std::vector{other_slice}, std::vector<EndpointSlicePtr>{}}) {
       INFO(endpoints << " " << others.size());
       // The other Service is older.
       const Node node({{"a/other", make_service("a/other", other, 1000), others},
                        {"ns/web", make_service("ns/web", victim, 2000), {make_slice(endpoints)}}},
-                      surroundings);
+                      settings);
       for (const char* client : {kPod, kNode, kOutside}) {
         const bool served = endpoints == kTwo;
         CHECK(node.ask(client, kNode, 30080) == (served ? kBoth : Endpoints{}));
@@ -461,7 +460,7 @@ TEST_CASE("api-server addresses are taken only from the api-servers' own slices"
     slice->metadata.name = name;
     return slice;
   };
-  Surroundings out;
+  ProxySettings out;
   add_api_servers({named("kubernetes", "192.0.2.1"), named("kubernetes-6444", "192.0.2.2"),
                    named("mine", "192.0.2.3"), named("kubernetes-x", "192.0.2.4"),
                    named("kubernetes6444", "192.0.2.5"), named("kubernetes-", "192.0.2.6")},
@@ -474,10 +473,10 @@ TEST_CASE("api-server addresses are taken only from the api-servers' own slices"
 TEST_CASE("adding or removing a node changes one set element") {
   Node node({web(kPort)});
   const std::size_t size = node.kernel.size();
-  Surroundings surroundings = around();
+  ProxySettings settings = around();
   for (const std::set<Address>& nodes : {std::set<Address>{1, 2}, {2, 3, 4}, {}}) {
-    surroundings.nodes = nodes;
-    REQUIRE(node.proxy.sync(surroundings, {}, 0).ok());
+    settings.nodes = nodes;
+    REQUIRE(node.proxy.sync(settings, {}, 0).ok());
     CHECK(node.kernel.size() == size + nodes.size());
   }
   CHECK(node.kernel.transactions.back().size() == 3);
@@ -588,8 +587,8 @@ ServiceInput balanced(const std::string& ip, const std::string& spec = "", std::
   return {"ns/lb", service, std::move(slices)};
 }
 
-Surroundings around_two_nodes() {
-  Surroundings out = around();
+ProxySettings around_two_nodes() {
+  ProxySettings out = around();
   out.own = {*parse_ipv4(kNode)};
   out.nodes = {*parse_ipv4(kNode), *parse_ipv4("192.0.2.11")};
   return out;
@@ -651,7 +650,7 @@ TEST_CASE(
     "externalIPs cannot capture a load balancer's port, and neither can capture a host program's port") {
   const ServiceInput thief = web(R"("externalIPs":["192.0.2.10","192.0.2.11"],)" + std::string(kPort),
                                  {make_slice(R"({"addresses":["10.244.0.66"]})")});
-  Surroundings here = around_two_nodes();
+  ProxySettings here = around_two_nodes();
   CHECK(Node({thief, balanced(kNode)}, here).ask(kOutside, kNode, 80) == kBoth);
   CHECK(Node({thief, balanced(kNode, "", {}, {})}, here).send(kOutside, kNode, 80).otherwise ==
         Outcome::kRejected);
@@ -666,7 +665,7 @@ TEST_CASE(
   // A node has claimed an address outside of the cluster, and has given it up again.
   CHECK(Node({balanced("198.51.100.7", "", {80})}, here).ask(kPod, "198.51.100.7", 80).empty());
 
-  Surroundings claimed = here;
+  ProxySettings claimed = here;
   claimed.machines = {{*parse_ipv4("192.0.2.11"), 22}};
   claimed.reserved_ports = {80};
   CHECK(Node({balanced("192.0.2.11")}, claimed).ask(kPod, "192.0.2.11", 80) == kBoth);

@@ -63,14 +63,14 @@ bool leads_to(const ServicePlan& plan, const PortPlan& port, const netfilter::Fl
 }
 
 // Returns a predicate for clients whose endpoint is no longer in the plan for that Service port.
-std::function<bool(const Client&)> stale_clients(const ServicePlan& plan, ClientMap choices) {
+std::function<bool(const AffinityEntry&)> stale_clients(const ServicePlan& plan, ClientMap choices) {
   using Way = std::tuple<std::uint8_t, std::uint16_t, std::uint16_t>;  // protocol, port, endpoint's port
   std::map<Way, std::vector<const std::vector<Address>*>> ways;
   for (const PortPlan& port : plan.ports) {
     for (const Choice& choice : port.*choices)
       ways[{port.protocol, port.port, choice.port}].push_back(&plan.lists[choice.list]);
   }
-  return [ways = std::move(ways)](const Client& client) {
+  return [ways = std::move(ways)](const AffinityEntry& client) {
     const auto way = ways.find({client.protocol, client.port, client.endpoint_port});
     return way == ways.end() || std::none_of(way->second.begin(), way->second.end(), [&](const auto* list) {
              return std::binary_search(list->begin(), list->end(), client.endpoint);
@@ -86,13 +86,12 @@ std::size_t size_of(const ServicePlan& plan) {
 
 }  // namespace
 
-Result<void> Proxy::sync(const Surroundings& surroundings, const std::vector<ServiceInput>& changed,
+Result<void> Proxy::sync(const ProxySettings& settings, const std::vector<ServiceInput>& changed,
                          std::int64_t now_ms) {
-  const bool plan_all = surroundings != surroundings_;
+  const bool plan_all = settings != settings_;
   // Too many rules depend on these values, so a change rebuilds the table.
-  if (surroundings.pods != surroundings_.pods || surroundings.services != surroundings_.services)
-    standing_ = false;
-  surroundings_ = surroundings;
+  if (settings.pods != settings_.pods || settings.services != settings_.services) standing_ = false;
+  settings_ = settings;
   for (const ServiceInput& input : changed) {
     Known& known = services_[input.name];
     known.input = input;
@@ -117,7 +116,7 @@ Result<void> Proxy::sync(const Surroundings& surroundings, const std::vector<Ser
 
 void Proxy::replan(Known& known) {
   ServicePlan plan;
-  if (known.input.service) plan = plan_service(*known.input.service, known.input.slices, surroundings_);
+  if (known.input.service) plan = plan_service(*known.input.service, known.input.slices, settings_);
   plan.name = known.input.name;
   if (known.plan && *known.plan == plan) return;
   const bool news = !plan.left_out.empty() && (!known.plan || known.plan->left_out != plan.left_out);
@@ -169,8 +168,8 @@ Result<void> Proxy::apply() {
     std::vector<PlanPtr> plans;
     for (const std::string& name : names) plans.push_back(services_.at(name).plan);
     Changes changes;
-    ruleset_.set_nodes(surroundings_.nodes, changes);
-    ruleset_.set_containers(surroundings_.containers, changes);
+    ruleset_.set_nodes(settings_.nodes, changes);
+    ruleset_.set_containers(settings_.containers, changes);
     const auto done = set_all(std::move(plans), changes);
     if (done.ok()) {
       for (const std::string& name : names) note_applied(name);
@@ -243,8 +242,8 @@ Result<void> Proxy::rebuild() {
       if (!known.refused && !known.plan->ports.empty()) plans.push_back(known.plan);
     }
     Changes changes;
-    ruleset_.reset(surroundings_, clients, changes);
-    ruleset_.set_nodes(surroundings_.nodes, changes);
+    ruleset_.reset(settings_, clients, changes);
+    ruleset_.set_nodes(settings_.nodes, changes);
     const auto done = set_all(std::move(plans), changes);
     standing_ = done.ok();
     if (standing_) return {};
@@ -306,12 +305,12 @@ void Proxy::forget_udp() {
   };
   const auto done = dataplane_.forget_udp([&](const netfilter::Flow& flow) {
     const Destination service{flow.destination, flow.port}, node_port{0, flow.port};
-    const bool is_node_port = surroundings_.nodes.contains(flow.destination) && known.contains(node_port);
+    const bool is_node_port = settings_.nodes.contains(flow.destination) && known.contains(node_port);
     if (!is_node_port && (known.contains(service) || old_udp_.contains(service)))
       return is_stale(service, flow);
     // A node port may be reached by any address of this machine. An untranslated flow to such an address
     // began before the port had a rule.
-    const bool is_to_machine = surroundings_.own.contains(flow.destination) && known.contains(node_port);
+    const bool is_to_machine = settings_.own.contains(flow.destination) && known.contains(node_port);
     return (is_to_machine || flow.destination != flow.answers) && is_stale(node_port, flow);
   });
   if (!done.ok()) return log_warning("cannot look for old UDP flows", {{"error", done.error().message}});

@@ -33,7 +33,7 @@ class Proxy {
   // first call, after a failure, and when another program changed it; else only what differs is touched. If
   // the kernel refuses the rules of a Service, that Service is left out until it changes, and all others are
   // applied. After an error, call it again soon; the same Services need not be passed again.
-  Result<void> sync(const Surroundings& surroundings, const std::vector<ServiceInput>& changed,
+  Result<void> sync(const ProxySettings& settings, const std::vector<ServiceInput>& changed,
                     std::int64_t now_ms);
   // A call takes only a limited amount of changes from each namespace, so that one namespace cannot keep the
   // others waiting. If changes are left, call sync() again at once.
@@ -67,7 +67,7 @@ class Proxy {
   void forget_clients();
 
   Dataplane& dataplane_;
-  Surroundings surroundings_;
+  ProxySettings settings_;
   std::map<std::string, Known> services_;
   Ruleset ruleset_;
   bool standing_ = false;                  // the kernel's table matches ruleset_

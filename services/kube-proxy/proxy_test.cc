@@ -19,7 +19,7 @@ using namespace coxswain::proxy;
 
 namespace {
 
-const Surroundings kAround{"n1", Range::parse("10.244.0.0/16"), Range::parse("10.96.0.0/16"), {}};
+const ProxySettings kAround{"n1", Range::parse("10.244.0.0/16"), Range::parse("10.96.0.0/16"), {}};
 
 std::string ip(int i) { return "10.96." + std::to_string(i / 250) + "." + std::to_string(i % 250 + 1); }
 
@@ -284,7 +284,7 @@ TEST_CASE("UDP flows of a node port stay when another Service has the node's add
       "ns/other",
       R"("clusterIP":"10.96.0.2","externalIPs":["192.0.2.1"],"ports":[{"name":"dns","port":30053,"protocol":"UDP"}])",
       "10.244.0.3");
-  Surroundings around = kAround;
+  ProxySettings around = kAround;
   around.nodes = {*parse_ipv4("192.0.2.1")};
   kernel.flows = {{*parse_ipv4("192.0.2.1"), 30053, *parse_ipv4("10.244.0.2")},
                   {*parse_ipv4("192.0.2.1"), 30053, *parse_ipv4("10.244.0.3")}};
@@ -322,7 +322,7 @@ TEST_CASE("a UDP flow stays only while it leads to the current port of a serving
                                              {"192.0.2.1", 30053, false}}) {
     CAPTURE(answers, port);
     FakeKernel kernel;
-    Surroundings around = kAround;
+    ProxySettings around = kAround;
     around.own = {*parse_ipv4("192.0.2.1")};
     around.zone = "near";
     kernel.flows = {{.destination = *parse_ipv4("192.0.2.1"),
@@ -348,7 +348,7 @@ TEST_CASE(
   auto proxy = std::make_unique<Proxy>(kernel);
   const std::vector<ServiceInput> all = {numbered(0, kTwo, R"("sessionAffinity":"ClientIP",)"),
                                          numbered(1, kTwo)};
-  Surroundings around = kAround;
+  ProxySettings around = kAround;
   around.clients = {Range::parse("192.0.2.0/24")};
   const auto tables = [&] {
     return std::count_if(kernel.transactions.begin(), kernel.transactions.end(), [](const auto& transaction) {
@@ -451,7 +451,7 @@ TEST_CASE(
   auto dataplane = make_nft_dataplane();
   REQUIRE(dataplane.ok());
   Proxy proxy(**dataplane);
-  Surroundings around = kAround;
+  ProxySettings around = kAround;
   around.nodes = {*parse_ipv4("192.0.2.12")};
   const ServiceInput service{
       "ns/dns",
@@ -556,7 +556,7 @@ TEST_CASE("clients keep their pods when other programs change nftables while the
       return {};
     };
     CAPTURE(row.errors.size(), row.clients);
-    CHECK(read_clients("clients", read, [](const Client&) { return false; }).size() == row.clients);
+    CHECK(read_clients("clients", read, [](const AffinityEntry&) { return false; }).size() == row.clients);
     CHECK(attempts == row.attempts);
   }
 }

@@ -264,14 +264,14 @@ std::string Changes::owner_of(std::size_t command) const {
   return found == ends.end() ? "" : found->second;
 }
 
-void Ruleset::reset(const Surroundings& surroundings, Clients clients, Changes& out) {
+void Ruleset::reset(const ProxySettings& settings, Clients clients, Changes& out) {
   *this = {};
-  surroundings_ = surroundings;
+  settings_ = settings;
   clients_ = std::move(clients);
   // The table is added first, so that deleting it cannot fail. One transaction does all three steps, so no
   // packet passes in between.
   out.commands = {AddTable{}, DeleteTable{}, AddTable{}};
-  add_shared_rules(surroundings, out.commands);
+  add_shared_rules(settings, out.commands);
   out.ends = {{out.commands.size(), ""}};
 }
 
@@ -288,11 +288,11 @@ void Ruleset::set_nodes(const std::set<Address>& nodes, Changes& out) {
 }
 
 void Ruleset::set_containers(const std::vector<DockerNetwork>& containers, Changes& out) {
-  if (containers == surroundings_.containers) return;
-  surroundings_.containers = containers;
+  if (containers == settings_.containers) return;
+  settings_.containers = containers;
   for (const char* chain : {"cluster_ip_services", "from_outside", "strangers"})
     out.commands.push_back(FlushChain{chain});
-  add_clients(surroundings_, out.commands);
+  add_clients(settings_, out.commands);
   out.ends.emplace_back(out.commands.size(), "");
 }
 
@@ -356,7 +356,7 @@ void Ruleset::change_chains(const ServicePlan& old_plan, const ServicePlan& plan
     }
     old_maps.erase(map);
   }
-  Chains chains = ChainWriter(plan, surroundings_.pods, endpoints_name(place.map), place.first).run();
+  Chains chains = ChainWriter(plan, settings_.pods, endpoints_name(place.map), place.first).run();
   for (const auto& [chain, rules] : chains) {
     if (exists(&Unused::chains, chain, old_chains))
       out.push_back(FlushChain{chain});

@@ -40,13 +40,13 @@ class Ruleset {
 
   // Appends the commands that replace the table with a table without Services. Call it first, and whenever
   // the kernel's table is unknown. New affinity maps are filled from `clients`.
-  void reset(const Surroundings& surroundings, Clients clients, Changes& out);
+  void reset(const ProxySettings& settings, Clients clients, Changes& out);
   // Updates the rules of one Service to match `plan`; a plan without ports removes them.
   void set(PlanPtr plan, Changes& out);
   // Says which addresses belong to nodes; there are none after a reset().
   void set_nodes(const std::set<Address>& nodes, Changes& out);
   void set_containers(const std::vector<DockerNetwork>& containers,
-                      Changes& out);  // Surroundings::containers
+                      Changes& out);  // ProxySettings::containers
   // Deletes unused objects, in the second call after their last use. The delay is needed because packets
   // in flight still use them, and kernels before 6.2 release references late. Call it at most once a
   // second.
@@ -83,7 +83,7 @@ class Ruleset {
               const std::set<std::string>& in_use);
 
   std::map<std::string, PlanPtr> plans_;
-  Surroundings surroundings_;
+  ProxySettings settings_;
   std::set<Address> nodes_;
   Clients clients_;                                     // clients for maps that do not exist yet
   TextMap<EndpointRange> places_;                       // by Service

@@ -58,7 +58,7 @@ Rule to_other_node() {
 
 // Destinations are translated first. A packet that still has a Service's address at the filter has no
 // endpoint. ClusterIPs are matched before external addresses, so that no externalIPs can capture them.
-void add_routing(const Surroundings& around, Transaction& out) {
+void add_routing(const ProxySettings& around, Transaction& out) {
   const auto rule = [&out](const char* chain, Rule text) { out.push_back(AddRule{chain, std::move(text)}); };
   const Rule to_cluster_ip = kLoadDestination + Rule{InSet{"cluster_ips", 0}};
   rule("services", to_cluster_ip + go_to("cluster_ip_services"));
@@ -113,7 +113,7 @@ void add_hooks(Transaction& out) {
 }
 
 // Pods of other nodes connect to a node port with their node's address as the source.
-void add_masquerading(const Surroundings& around, Transaction& out) {
+void add_masquerading(const ProxySettings& around, Transaction& out) {
   out.push_back(
       AddRule{"hide_source", address_in(PacketField::kSourceAddress, around.pods) + go_to("hide_pod")});
   out.push_back(
@@ -127,7 +127,7 @@ void add_masquerading(const Surroundings& around, Transaction& out) {
 
 // The node forwards packets, so any neighbouring machine could route to the pods through it. Most programs in
 // pods do not expect outside clients, which should use node ports, host ports and external addresses.
-void add_clients(const Surroundings& around, Transaction& out) {
+void add_clients(const ProxySettings& around, Transaction& out) {
   const auto rule = [&out](const char* chain, Rule text) { out.push_back(AddRule{chain, std::move(text)}); };
   if (around.pods.length == 0) return rule("cluster_ip_services", follow(kServices));
   const Rule from_pods = address_in(PacketField::kSourceAddress, around.pods);
@@ -151,7 +151,7 @@ void add_clients(const Surroundings& around, Transaction& out) {
   rule("strangers", address_in(PacketField::kDestinationAddress, around.pods) + go_to("reject_service"));
 }
 
-void add_shared_rules(const Surroundings& around, Transaction& out) {
+void add_shared_rules(const ProxySettings& around, Transaction& out) {
   for (const AddSet& table : kTables) out.push_back(table);
   for (const char* chain : {"services", "cluster_ip_services", "unserved", "unserved_cluster_ip",
                             "mark_masquerade", "keep_destination", "reject_service", "drop_service", "leave",

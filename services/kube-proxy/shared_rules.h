@@ -35,8 +35,8 @@ netfilter::Rule go_to(const std::string& chain);
 netfilter::Rule jump(const std::string& chain);
 
 // Adds the shared sets, maps and chains to an empty nftables table.
-void add_shared_rules(const Surroundings& around, netfilter::Transaction& out);
+void add_shared_rules(const ProxySettings& around, netfilter::Transaction& out);
 // Fills the chains that decide which clients may reach pods and ClusterIPs.
-void add_clients(const Surroundings& around, netfilter::Transaction& out);
+void add_clients(const ProxySettings& around, netfilter::Transaction& out);
 
 }  // namespace coxswain::proxy

@@ -70,7 +70,7 @@ void Cluster::count_images(const NodeInfo& node, int sign) {
   }
 }
 
-Change Cluster::set_node(NodeInfo node) {
+ClusterChange Cluster::set_node(NodeInfo node) {
   const auto at = nodes_.find(node.name);
   if (at == nodes_.end()) {
     count_images(node, 1);
@@ -101,7 +101,7 @@ Change Cluster::set_node(NodeInfo node) {
   return {.events = events, .node = &old};
 }
 
-Change Cluster::remove_node(const std::string& name) {
+ClusterChange Cluster::remove_node(const std::string& name) {
   const auto at = nodes_.find(name);
   if (at == nodes_.end()) return {};
   count_images(*at->second, -1);
@@ -121,12 +121,12 @@ void Cluster::place(Placed placed) {
   account(*slot.pod, slot.node, 1);
 }
 
-Change Cluster::set_pod(PodPointer pod) {
+ClusterChange Cluster::set_pod(PodPointer pod) {
   const auto old = pods_.find(pod->key());
   const bool counted = old != pods_.end() && old->second.pod->uid == pod->uid;
   if (pod->finished || (pod->unconfirmed && !counted))
-    return old == pods_.end() ? Change{} : remove_pod(pod->key());
-  Change change{.events = kPodAdded, .pod = pod};
+    return old == pods_.end() ? ClusterChange{} : remove_pod(pod->key());
+  ClusterChange change{.events = kPodAdded, .pod = pod};
   if (old != pods_.end() && old->second.node != pod->node_name) {
     change.events |= kPodRemoved;
     change.pod_before = old->second.pod;
@@ -142,26 +142,26 @@ Change Cluster::set_pod(PodPointer pod) {
   return change;
 }
 
-Change Cluster::remove_pod(const std::string& key) {
+ClusterChange Cluster::remove_pod(const std::string& key) {
   const auto at = pods_.find(key);
   if (at == pods_.end()) return {};
   account(*at->second.pod, at->second.node, -1);
-  Change change{
+  ClusterChange change{
       .events = kPodRemoved, .pod_before = std::move(at->second.pod), .freed = node(at->second.node)};
   pods_.erase(at);
   return change;
 }
 
-Change Cluster::assume(PodPointer pod, const std::string& node) {
-  Change change{.events = kPodAssumed, .pod = pod};
+ClusterChange Cluster::assume(PodPointer pod, const std::string& node) {
+  ClusterChange change{.events = kPodAssumed, .pod = pod};
   place({std::move(pod), node, true});
   return change;
 }
 
-Change Cluster::set_object(const std::type_info& type, const std::string& key,
-                           std::shared_ptr<const void> object) {
+ClusterChange Cluster::set_object(const std::type_info& type, const std::string& key,
+                                  std::shared_ptr<const void> object) {
   auto& objects = objects_[std::type_index(type)];
-  Change change{.events = kObject, .object_before = nullptr, .object = object, .object_type = &type};
+  ClusterChange change{.events = kObject, .object_before = nullptr, .object = object, .object_type = &type};
   if (const auto old = objects.find(key); old != objects.end()) {
     change.object_before = std::move(old->second);
     objects.erase(old);
@@ -180,7 +180,7 @@ PodPointer Cluster::pod(const std::string& key) const {
   return at == pods_.end() ? nullptr : at->second.pod;
 }
 
-Change Cluster::withdraw(const std::string& key, const std::string& node) {
+ClusterChange Cluster::withdraw(const std::string& key, const std::string& node) {
   const auto old = nominations_.find(key);
   if (old == nominations_.end()) return {};
   const Nomination nomination = std::move(old->second);
@@ -192,8 +192,8 @@ Change Cluster::withdraw(const std::string& key, const std::string& node) {
   return {.events = kPodRemoved, .pod_before = nomination.pod, .freed = this->node(nomination.node)};
 }
 
-Change Cluster::nominate(PodPointer pod, const std::string& node) {
-  Change change = withdraw(pod->key(), node);
+ClusterChange Cluster::nominate(PodPointer pod, const std::string& node) {
+  ClusterChange change = withdraw(pod->key(), node);
   if (node.empty()) return change;
   nominations_.emplace(pod->key(), Nomination{pod, node});
   nominated_[node].push_back(std::move(pod));

@@ -34,7 +34,7 @@ enum ClusterEvent : unsigned {
   kPodShrunk = 1U << 10,  // an assigned pod was resized, and holds less CPU or memory
 };
 
-struct Change {
+struct ClusterChange {
   unsigned events = 0;              // ClusterEvents; 0 when nothing that matters has changed
   PodPointer pod_before = nullptr;  // set for kPodRemoved and kPodLabels
   PodPointer pod = nullptr;         // set for kPodAdded, kPodLabels and kPodAssumed
@@ -61,25 +61,26 @@ struct Move {
 
 class Cluster {
  public:
-  Change set_node(NodeInfo node);
-  Change remove_node(const std::string& name);
-  Change set_pod(PodPointer pod);  // the pod must be assigned; an unconfirmed pod uses no resources
+  ClusterChange set_node(NodeInfo node);
+  ClusterChange remove_node(const std::string& name);
+  ClusterChange set_pod(PodPointer pod);  // the pod must be assigned; an unconfirmed pod uses no resources
   // The pod will be bound to the node, and counts as if it were there.
-  Change assume(PodPointer pod, const std::string& node);
-  Change remove_pod(const std::string& key);
+  ClusterChange assume(PodPointer pod, const std::string& node);
+  ClusterChange remove_pod(const std::string& key);
 
   // Nominates `node` for a pod that has no node yet, so that capacity is reserved there; "" nominates none.
   // The capacity that was reserved for the pod on another node is freed.
-  Change nominate(PodPointer pod, const std::string& node);
+  ClusterChange nominate(PodPointer pod, const std::string& node);
   // Ends the pod's nomination, if it has one. `node` is the node that the pod gets, or "".
-  Change withdraw(const std::string& key, const std::string& node = "");
+  ClusterChange withdraw(const std::string& key, const std::string& node = "");
   // Returns "" if the pod has no nominated node.
   std::string nominated_node(const std::string& key) const;
   // Returns the pods that are nominated to the node.
   const std::vector<PodPointer>& nominated_to(const std::string& node) const;
 
   // The key is NAMESPACE/NAME, or NAME. A null object means that it was deleted.
-  Change set_object(const std::type_info& type, const std::string& key, std::shared_ptr<const void> object);
+  ClusterChange set_object(const std::type_info& type, const std::string& key,
+                           std::shared_ptr<const void> object);
 
   const std::vector<const NodeInfo*>& nodes() const { return order_; }
   const NodeInfo* node(const std::string& name) const;

@@ -102,7 +102,7 @@ void Framework::set_object(const std::type_info& type, const std::string& key,
   changed(cluster_.set_object(type, key, std::move(object)), now_ms);
 }
 
-void Framework::changed(const Change& change, std::int64_t now_ms) {
+void Framework::changed(const ClusterChange& change, std::int64_t now_ms) {
   if (change.events == 0) return;
   queue_.on_change(change, now_ms);
   for (const std::string& key : waiting_) {

@@ -91,7 +91,7 @@ class Framework {
     bool bound = false;         // the pod is bound, but the API has not shown it yet
   };
 
-  void changed(const Change& change, std::int64_t now_ms);
+  void changed(const ClusterChange& change, std::int64_t now_ms);
   void schedule(Queue::Entry entry, std::int64_t now_ms);
   void preempt(const PodPointer& victim, const PodPointer& preemptor, const std::string& node,
                std::int64_t now_ms);

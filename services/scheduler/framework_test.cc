@@ -31,7 +31,7 @@ Answer wait_for_group(const AssumedPod& assumed) {
   return {.wait_ms = placed >= std::stol(label(assumed.pod, "members")) ? 0 : 30'000};
 }
 
-bool joins_group(const PodInfo& pod, const Change& change) {
+bool joins_group(const PodInfo& pod, const ClusterChange& change) {
   return change.pod->name != pod.name && label(*change.pod, "group") == label(pod, "group");
 }
 

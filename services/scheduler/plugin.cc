@@ -23,7 +23,7 @@ Plugins plugins() {
   return all;
 }
 
-bool may_help(const Plugin& plugin, const PodInfo& pod, const Change& change) {
+bool may_help(const Plugin& plugin, const PodInfo& pod, const ClusterChange& change) {
   const bool other_kind = change.object_type != nullptr &&
                           std::none_of(plugin.kinds.begin(), plugin.kinds.end(),
                                        [&](const Kind& kind) { return *kind.type == *change.object_type; });

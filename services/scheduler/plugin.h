@@ -159,7 +159,7 @@ struct Plugin {
   // The ClusterEvents that may unblock a pod that this plugin has refused or keeps waiting. The optional
   // `change_helps` is a queueing hint: it can rule out a change for a specific pod.
   unsigned retry_on = 0;
-  bool (*change_helps)(const PodInfo&, const Change&) = nullptr;
+  bool (*change_helps)(const PodInfo&, const ClusterChange&) = nullptr;
   // Returns whether an update of the refused pod may make it fit. If this is null, no update helps.
   bool (*update_helps)(const PodInfo& before, const PodInfo& now) = nullptr;
 
@@ -199,7 +199,7 @@ using Plugins = std::span<const Plugin>;
 Plugins plugins();
 
 // Whether the change may help a pod that the plugin has refused.
-bool may_help(const Plugin& plugin, const PodInfo& pod, const Change& change);
+bool may_help(const Plugin& plugin, const PodInfo& pod, const ClusterChange& change);
 
 // For Plugin::normalize: the highest score becomes 100, or 0 with normalize_reversed().
 void normalize_by_maximum(std::span<std::int64_t> scores);

@@ -27,7 +27,7 @@ unsigned awaited_events(const Queue::Entry& entry) {
   return events;
 }
 
-bool helps(const Change& change, const Queue::Entry& entry) {
+bool helps(const ClusterChange& change, const Queue::Entry& entry) {
   return entry.refused_by.empty() ||
          std::any_of(entry.refused_by.begin(), entry.refused_by.end(),
                      [&](const Plugin* plugin) { return may_help(*plugin, *entry.pod, change); });
@@ -140,7 +140,7 @@ void Queue::try_again(const std::string& key, std::int64_t now_ms) {
   if (at != entries_.end() && at->second.subqueue == Subqueue::kUnschedulable) retry(key, now_ms);
 }
 
-void Queue::on_change(const Change& change, std::int64_t now_ms) {
+void Queue::on_change(const ClusterChange& change, std::int64_t now_ms) {
   std::vector<std::string> keys;
   unschedulable_.for_each(change.events, now_ms, [&](const std::string& key) {
     if (helps(change, entries_.at(key).entry)) keys.push_back(key);

@@ -42,7 +42,7 @@ class Queue {
   // Retries an unschedulable pod without waiting for a cluster event.
   void try_again(const std::string& key, std::int64_t now_ms);
   // Retries the pods that this cluster change may help.
-  void on_change(const Change& change, std::int64_t now_ms);
+  void on_change(const ClusterChange& change, std::int64_t now_ms);
   // Returns when pop() may have a pod even if nothing else changes, or -1 for never.
   std::int64_t next_due_ms(std::int64_t now_ms) const;
   // Whether a plugin does not let the pod be scheduled yet (Plugin::pre_enqueue).

@@ -134,7 +134,7 @@ void on_checked(Life& life, bool good, std::int64_t now_ms) {
 
 std::int64_t check_every_ms(const Life& life) { return life.answered ? 10'000 : 2'000; }
 
-std::string last_words(std::string_view log) {
+std::string log_tail(std::string_view log) {
   std::vector<std::string> lines = split(log, '\n');
   while (!lines.empty() && trim(lines.back()).empty()) lines.pop_back();
   const auto crash = std::find_if(lines.rbegin(), lines.rend(), [](const std::string& line) {

@@ -72,6 +72,6 @@ std::int64_t check_every_ms(const Life& life);
 
 // The part of a daemon's log that shows why it stopped: the report of a crash with its stack, or else the
 // last lines.
-std::string last_words(std::string_view log);
+std::string log_tail(std::string_view log);
 
 }  // namespace coxswain::supervisor

@@ -109,13 +109,13 @@ TEST_CASE("the files that describe the wanted daemons are parsed") {
 }
 
 TEST_CASE("the log excerpt of a failure is the crash report, or else the last lines") {
-  CHECK(last_words("").empty());
-  CHECK(last_words("1\n2\n3\n4\n5\n6\n\n") == "2\n3\n4\n5\n6\n");
+  CHECK(log_tail("").empty());
+  CHECK(log_tail("1\n2\n3\n4\n5\n6\n\n") == "2\n3\n4\n5\n6\n");
   const std::string crash =
       "2026-12-17T08:30:00.123Z E crashed program=\"kubelet\" signal=\"SIGABRT\"\nbin/kubelet(+0x1)\n";
-  CHECK(last_words("before\n" + crash) == crash);
-  CHECK(last_words("first crash program\n" + crash + "between\n" + crash) == crash);
+  CHECK(log_tail("before\n" + crash) == crash);
+  CHECK(log_tail("first crash program\n" + crash + "between\n" + crash) == crash);
   std::string long_one = crash;
   for (int i = 0; i < 1000; ++i) long_one += std::string(5000, 'x') + "\n";
-  CHECK(last_words(long_one).size() < 12'000);
+  CHECK(log_tail(long_one).size() < 12'000);
 }

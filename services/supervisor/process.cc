@@ -83,7 +83,7 @@ void announce_sockets(std::size_t count) {
 
 }  // namespace
 
-Identity identity_of(pid_t pid) {
+ProcessIdentity identity_of(pid_t pid) {
   // The format is "PID (NAME) STATE ...", and NAME may contain spaces and brackets. STATE is field 3, and the
   // start time is field 22.
   const std::string stat = read_file("/proc/" + std::to_string(pid) + "/stat").value_or("");
@@ -96,13 +96,13 @@ Identity identity_of(pid_t pid) {
   return {pid, started.value_or(0), std::string(trim(boot))};
 }
 
-std::string write_identity(const Identity& identity) {
+std::string write_identity(const ProcessIdentity& identity) {
   return "pid=" + std::to_string(identity.pid) + "\nstarted=" + std::to_string(identity.started) +
          "\nboot=" + identity.boot + "\n";
 }
 
-Identity parse_identity(const std::string& text) {
-  Identity out;
+ProcessIdentity parse_identity(const std::string& text) {
+  ProcessIdentity out;
   for (const std::string& line : split(text, '\n')) {
     if (line.starts_with("pid=")) out.pid = static_cast<pid_t>(parse_uint64(line.substr(4)).value_or(0));
     if (line.starts_with("started=")) out.started = parse_uint64(line.substr(8)).value_or(0);
@@ -111,7 +111,7 @@ Identity parse_identity(const std::string& text) {
   return out;
 }
 
-Result<Process> adopt(const Identity& identity) {
+Result<Process> adopt(const ProcessIdentity& identity) {
   if (identity.pid <= 1) return make_error(ErrorCode::kNotFound, "no process");
   Descriptor end(static_cast<int>(syscall(SYS_pidfd_open, identity.pid, 0)));
   // Compare after opening the descriptor, because from then on a reused PID cannot be confused with this

@@ -15,24 +15,24 @@ namespace coxswain::supervisor {
 
 // Identifies one process permanently. The process id alone is not enough, because the kernel reuses it after
 // the process has ended.
-struct Identity {
+struct ProcessIdentity {
   pid_t pid = 0;
   std::uint64_t started = 0;  // clock ticks since boot
   std::string boot;           // the kernel's boot id
 
-  bool operator==(const Identity&) const = default;
+  bool operator==(const ProcessIdentity&) const = default;
 };
-Identity identity_of(pid_t pid);  // pid 0: there is no such process, or it has ended
-std::string write_identity(const Identity& identity);
-Identity parse_identity(const std::string& text);  // ignores lines that write_identity() did not write
+ProcessIdentity identity_of(pid_t pid);  // pid 0: there is no such process, or it has ended
+std::string write_identity(const ProcessIdentity& identity);
+ProcessIdentity parse_identity(const std::string& text);  // ignores lines that write_identity() did not write
 
 // A running process. `end` becomes readable when it has ended.
 struct Process {
-  Identity identity;
+  ProcessIdentity identity;
   Descriptor end;
 };
 // Takes over a process that an earlier supervisor started. kNotFound: it has ended.
-Result<Process> adopt(const Identity& identity);
+Result<Process> adopt(const ProcessIdentity& identity);
 
 // A child process that runs its command only after go(). Before that, the supervisor records the child's
 // Identity. If the supervisor dies first, the child exits, and so no daemon ever runs twice.

@@ -268,7 +268,7 @@ void Supervisor::ended(const std::string& name, Daemon& daemon) {
     log_warning("a daemon has stopped", {{"name", name}, {"how", how}});
     const std::string log = daemon.wanted ? tail_of(daemon.wanted->log, daemon.log_size) : "";
     write_file(path(name, "failure"),
-               format_rfc3339(system_clock().unix_ms()) + " " + how + "\n" + last_words(log));
+               format_rfc3339(system_clock().unix_ms()) + " " + how + "\n" + log_tail(log));
   }
   write_state(name, daemon);
 }
@@ -293,7 +293,7 @@ void Supervisor::forget(const std::string& name) {
 
 bool Supervisor::write_state(const std::string& name, const Daemon& daemon) const {
   return write_file(path(name, "state"),
-                    write_identity(daemon.process ? daemon.process->identity : Identity()) + "phase=" +
+                    write_identity(daemon.process ? daemon.process->identity : ProcessIdentity()) + "phase=" +
                         to_string(daemon.life.phase) + "\nfailures=" + std::to_string(daemon.life.failures) +
                         "\nrestarts=" + std::to_string(daemon.life.restarts) + "\n");
 }

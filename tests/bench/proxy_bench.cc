@@ -40,7 +40,7 @@ ServiceInput make_input(int i, int second_endpoint) {
 }
 
 double milliseconds_of(Proxy& proxy, const std::vector<ServiceInput>& changed, std::int64_t now_ms) {
-  static const Surroundings around{"n1", Range::parse("10.244.0.0/15"), Range::parse("10.96.0.0/16"), {}};
+  static const ProxySettings around{"n1", Range::parse("10.244.0.0/15"), Range::parse("10.96.0.0/16"), {}};
   const auto started = std::chrono::steady_clock::now();
   const auto synced = proxy.sync(around, changed, now_ms);
   if (!synced.ok()) {

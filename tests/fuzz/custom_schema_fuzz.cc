@@ -14,7 +14,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   const auto schema = json::parse(grow(text.substr(0, cut)));
   const auto old = json::parse(grow(text.substr(cut + 1)));
   if (!schema.ok() || !old.ok()) return 0;
-  const custom::Node root = custom::compile(*schema);
+  const custom::SchemaNode root = custom::compile(*schema);
   api::StatusCauses of_schema, causes;
   custom::DefinitionCost checked, served;
   custom::check_root_schema(*schema, root, false, DocumentPath(), checked, of_schema);

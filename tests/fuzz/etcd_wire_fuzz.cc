@@ -21,8 +21,9 @@ void values(std::string_view bytes) {
     COX_CHECK(decode_envelope(again)->splice_at == envelope->splice_at);
     (void)spliced(*envelope, 1);
   }
-  if (const auto words = decode_last_words(bytes); words.ok())
-    COX_CHECK(decode_last_words(encode_last_words(*words))->deletions.size() == words->deletions.size());
+  if (const auto finals = decode_final_states(bytes); finals.ok())
+    COX_CHECK(decode_final_states(encode_final_states(*finals))->deletions.size() ==
+              finals->deletions.size());
   (void)check_format(bytes);
   (void)decode_grpc_message(bytes);
 }
@@ -70,7 +71,7 @@ void watch(std::string_view bytes) {
   copy.load(std::make_unique<State>(), {}, 1, 1, 0);
   Hub::Wakes wakes;
   Revision last = 1;
-  (void)copy.feed(*response, &wakes, [&](const Change&) {
+  (void)copy.feed(*response, &wakes, [&](const RevisionChange&) {
     COX_CHECK(copy.applied() > last);
     last = copy.applied();
   });

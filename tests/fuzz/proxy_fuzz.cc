@@ -118,7 +118,7 @@ void check_own_endpoints(const FakeKernel& kernel, const ServiceInput& input, Ad
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   Bytes bytes(data, size);
   const Address pod = *parse_ipv4("10.244.0.9"), node = *parse_ipv4("192.0.2.10");
-  Surroundings around{"n1", Range::parse("10.244.0.0/16"), Range::parse("10.96.0.0/16"), {{node, 6443}}};
+  ProxySettings around{"n1", Range::parse("10.244.0.0/16"), Range::parse("10.96.0.0/16"), {{node, 6443}}};
   around.clients = {Range::parse("198.51.100.0/24")};
   FakeKernel kernel;
   kernel.own_addresses = {node};

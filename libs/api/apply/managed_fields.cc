@@ -210,9 +210,9 @@ ManagedFields record_update(const KindSchema& kind, const json::Value* old, cons
   return {managers.write(), managers.owners_changed()};
 }
 
-ApiResult<Applied> apply_configuration(const KindSchema& kind, const json::Value* old,
-                                       const json::Value& configuration, std::string_view managed_fields,
-                                       const Writer& writer, bool force) {
+ApiResult<ApplyResult> apply_configuration(const KindSchema& kind, const json::Value* old,
+                                           const json::Value& configuration, std::string_view managed_fields,
+                                           const Writer& writer, bool force) {
   Managers managers(managed_fields);
   if (old != nullptr && managed_fields.empty()) {
     Writer earlier = writer;
@@ -248,7 +248,7 @@ ApiResult<Applied> apply_configuration(const KindSchema& kind, const json::Value
   }
   if (writer.manager == kKubectl && last_applied(object) != nullptr)
     renew_last_applied(configuration, object);
-  return Applied{std::move(object), {managers.write(), managers.owners_changed()}};
+  return ApplyResult{std::move(object), {managers.write(), managers.owners_changed()}};
 }
 
 std::optional<std::string> managed_fields_of(const json::Value& list) {

@@ -41,16 +41,16 @@ struct ManagedFields {
 ManagedFields record_update(const KindSchema& kind, const json::Value* old, const json::Value& object,
                             std::string_view managed_fields, const Writer& writer);
 
-struct Applied {
+struct ApplyResult {
   json::Value object;  // the merged object before defaulting; may contain nulls
   ManagedFields managed_fields;
 };
 
 // `configuration` has passed check_configuration() (merge.h). Fails with 409 if it changes fields of other
 // managers and is not forced.
-ApiResult<Applied> apply_configuration(const KindSchema& kind, const json::Value* old,
-                                       const json::Value& configuration, std::string_view managed_fields,
-                                       const Writer& writer, bool force);
+ApiResult<ApplyResult> apply_configuration(const KindSchema& kind, const json::Value* old,
+                                           const json::Value& configuration, std::string_view managed_fields,
+                                           const Writer& writer, bool force);
 
 // The text of a list that a client has sent in an update. `[]` and `[{}]` give the empty text. Returns
 // nullopt if the list is malformed.

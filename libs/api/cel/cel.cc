@@ -54,7 +54,7 @@ Result<Program> Program::compile(std::string_view source, const Environment& env
                           std::to_string(source.size()) + ", limit " + std::to_string(kMaxSourceBytes));
   }
   auto compiled = std::make_shared<Compiled>();
-  const Result<Node, Mistake> root = parse(source, compiled->arena);
+  const Result<SyntaxNode, Mistake> root = parse(source, compiled->arena);
   if (!root.ok()) return refusal({root.error()}, source);
   compiled->root = *root;
   if (std::vector<Mistake> mistakes = check(*compiled, environment); !mistakes.empty()) {

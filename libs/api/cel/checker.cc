@@ -88,7 +88,7 @@ std::uint64_t size_at(const std::vector<TypePtr>& types, std::size_t index) {
   return index < types.size() ? types[index]->max_size : 0;
 }
 
-std::uint64_t result_size(Size rule, const Node& call, const std::vector<TypePtr>& arguments) {
+std::uint64_t result_size(Size rule, const SyntaxNode& call, const std::vector<TypePtr>& arguments) {
   const std::uint64_t first = size_at(arguments, 0), second = size_at(arguments, 1);
   switch (rule) {
     case Size::kSmall:
@@ -114,7 +114,7 @@ std::uint64_t result_size(Size rule, const Node& call, const std::vector<TypePtr
   }
 }
 
-TypePtr result_of(const Overload& overload, const Parameters& parameters, const Node& call,
+TypePtr result_of(const Overload& overload, const Parameters& parameters, const SyntaxNode& call,
                   const std::vector<TypePtr>& arguments) {
   const Size rule = overload.definition->size;
   const TypePtr type = parameters.resolve(overload.result);
@@ -124,7 +124,7 @@ TypePtr result_of(const Overload& overload, const Parameters& parameters, const 
   const bool has_texts = overload.result->element && overload.result->element->kind == Kind::kString &&
                          type->kind == Kind::kList && arguments[0]->kind != Kind::kList;
   if (!has_texts) return with_max_size(type, size);
-  const Node& last = call.children.back();
+  const SyntaxNode& last = call.children.back();
   const bool limited = last.op == Op::kLiteral && last.value.kind == Kind::kInt && last.value.integer >= 0;
   return list_type(with_max_size(type->element, size),
                    limited ? static_cast<std::uint64_t>(last.value.integer) : size);
@@ -184,44 +184,45 @@ class Checker {
       : compiled_(compiled), environment_(environment), machine_(compiled.arena) {
     machine_.meter.limit = kExpressionBudget;
   }
-  Checked check(Node& node);
+  Checked check(SyntaxNode& node);
   std::vector<Mistake> take_mistakes() { return std::move(mistakes_); }
 
  private:
-  Checked fail(const Node& node, std::string_view message) {
+  Checked fail(const SyntaxNode& node, std::string_view message) {
     if (mistakes_.size() < kMaxMistakes)
       mistakes_.push_back({node.position, std::string(utf8_start(message, 512))});
     return {simple_type(Kind::kError)};
   }
-  Checked undeclared(const Node& node, std::string_view name) {
+  Checked undeclared(const SyntaxNode& node, std::string_view name) {
     return fail(node, "undeclared reference to '" + std::string(name) + "' (in container '')");
   }
-  Checked mismatch(const Node& node, const Type& wanted, const Type& found) {
+  Checked mismatch(const SyntaxNode& node, const Type& wanted, const Type& found) {
     return fail(node, "expected type " + quoted(wanted) + " but found " + quoted(found));
   }
-  Checked no_overload(const Node& node, const std::vector<TypePtr>& arguments);
-  std::vector<TypePtr> check_children(Node& node, std::uint64_t& cost);
-  std::uint64_t condition(Node& node);
+  Checked no_overload(const SyntaxNode& node, const std::vector<TypePtr>& arguments);
+  std::vector<TypePtr> check_children(SyntaxNode& node, std::uint64_t& cost);
+  std::uint64_t condition(SyntaxNode& node);
   std::optional<std::size_t> local(std::string_view name) const;
-  std::optional<std::string> dotted_name(const Node& node, int parts) const;
-  std::optional<Checked> global(Node& node);
+  std::optional<std::string> dotted_name(const SyntaxNode& node, int parts) const;
+  std::optional<Checked> global(SyntaxNode& node);
 
-  Checked dispatch(Node& node);
-  Checked name(Node& node);
-  Checked select(Node& node);
-  Checked has(Node& node);
-  Checked index(Node& node);
-  Checked choice(Node& node);
-  Checked call(Node& node);
-  Checked function(Node& node);
-  void check_literal_argument(Node& node);
-  TypePtr entry_type(const Node& entry, const TypePtr& type);
-  TypePtr widen(const TypePtr& so_far, const Node& entry, const TypePtr& type);
-  Checked collection(Node& node);
-  Checked object(Node& node);
-  Checked macro(Node& node, const MacroForm& form);
-  std::optional<std::array<TypePtr, 2>> variable_types(const Node& node, const TypePtr& target);
-  TypePtr macro_result(const Node& node, const TypePtr& target, const TypePtr& variable, const TypePtr& body);
+  Checked dispatch(SyntaxNode& node);
+  Checked name(SyntaxNode& node);
+  Checked select(SyntaxNode& node);
+  Checked has(SyntaxNode& node);
+  Checked index(SyntaxNode& node);
+  Checked choice(SyntaxNode& node);
+  Checked call(SyntaxNode& node);
+  Checked function(SyntaxNode& node);
+  void check_literal_argument(SyntaxNode& node);
+  TypePtr entry_type(const SyntaxNode& entry, const TypePtr& type);
+  TypePtr widen(const TypePtr& so_far, const SyntaxNode& entry, const TypePtr& type);
+  Checked collection(SyntaxNode& node);
+  Checked object(SyntaxNode& node);
+  Checked macro(SyntaxNode& node, const MacroForm& form);
+  std::optional<std::array<TypePtr, 2>> variable_types(const SyntaxNode& node, const TypePtr& target);
+  TypePtr macro_result(const SyntaxNode& node, const TypePtr& target, const TypePtr& variable,
+                       const TypePtr& body);
 
   Compiled& compiled_;
   const Environment& environment_;
@@ -231,14 +232,14 @@ class Checker {
   std::vector<Mistake> mistakes_;
 };
 
-Checked Checker::check(Node& node) {
+Checked Checker::check(SyntaxNode& node) {
   Checked checked = dispatch(node);
   int parts = 0;
   if (!is_small(*checked.type, parts)) checked.type = dyn();
   return checked;
 }
 
-Checked Checker::dispatch(Node& node) {
+Checked Checker::dispatch(SyntaxNode& node) {
   switch (node.op) {
     case Op::kName:
       return name(node);
@@ -258,7 +259,7 @@ Checked Checker::dispatch(Node& node) {
     case Op::kAnd:
     case Op::kOr: {
       std::uint64_t cost = 0;
-      for (Node& child : node.children) cost = plus(cost, condition(child));
+      for (SyntaxNode& child : node.children) cost = plus(cost, condition(child));
       return {boolean(), cost};
     }
     default: {
@@ -268,9 +269,9 @@ Checked Checker::dispatch(Node& node) {
   }
 }
 
-std::vector<TypePtr> Checker::check_children(Node& node, std::uint64_t& cost) {
+std::vector<TypePtr> Checker::check_children(SyntaxNode& node, std::uint64_t& cost) {
   std::vector<TypePtr> types;
-  for (Node& child : node.children) {
+  for (SyntaxNode& child : node.children) {
     Checked checked = check(child);
     cost = plus(cost, checked.cost);
     types.push_back(std::move(checked.type));
@@ -278,13 +279,13 @@ std::vector<TypePtr> Checker::check_children(Node& node, std::uint64_t& cost) {
   return types;
 }
 
-std::uint64_t Checker::condition(Node& node) {
+std::uint64_t Checker::condition(SyntaxNode& node) {
   const Checked checked = check(node);
   if (!common_type(boolean(), checked.type)) mismatch(node, *boolean(), *checked.type);
   return checked.cost;
 }
 
-Checked Checker::no_overload(const Node& node, const std::vector<TypePtr>& arguments) {
+Checked Checker::no_overload(const SyntaxNode& node, const std::vector<TypePtr>& arguments) {
   std::vector<std::string> names;
   for (const TypePtr& type : arguments) {
     if (type->kind == Kind::kError) return {type};
@@ -306,7 +307,7 @@ std::optional<std::size_t> Checker::local(std::string_view name) const {
   return std::nullopt;
 }
 
-std::optional<std::string> Checker::dotted_name(const Node& node, int parts) const {
+std::optional<std::string> Checker::dotted_name(const SyntaxNode& node, int parts) const {
   if (node.op == Op::kName && !local(node.name)) return std::string(node.name);
   if (node.op != Op::kSelect || node.is_optional || parts == 1) return std::nullopt;
   std::optional<std::string> start = dotted_name(node.children[0], parts - 1);
@@ -314,7 +315,7 @@ std::optional<std::string> Checker::dotted_name(const Node& node, int parts) con
   return start;
 }
 
-std::optional<Checked> Checker::global(Node& node) {
+std::optional<Checked> Checker::global(SyntaxNode& node) {
   const std::optional<std::string> name = dotted_name(node, 3);
   if (!name) return std::nullopt;
   if (const std::optional<std::size_t> place = environment_.find(*name)) {
@@ -330,7 +331,7 @@ std::optional<Checked> Checker::global(Node& node) {
   return Checked{simple_type(Kind::kType), 1};
 }
 
-Checked Checker::name(Node& node) {
+Checked Checker::name(SyntaxNode& node) {
   if (const std::optional<std::size_t> place = local(node.name)) {
     node.op = Op::kLocal;
     node.place = static_cast<std::uint32_t>(*place);
@@ -340,7 +341,7 @@ Checked Checker::name(Node& node) {
   return found ? *found : undeclared(node, node.name);
 }
 
-Checked Checker::select(Node& node) {
+Checked Checker::select(SyntaxNode& node) {
   if (const std::optional<Checked> found = global(node)) return *found;
   const Checked operand = check(node.children[0]);
   const bool in_optional = operand.type->kind == Kind::kOptional;
@@ -359,20 +360,21 @@ Checked Checker::select(Node& node) {
   return {in_optional || node.is_optional ? optional_type(type) : type, plus(operand.cost, 1)};
 }
 
-Checked Checker::has(Node& node) {
-  Node& argument = node.children[0];
+Checked Checker::has(SyntaxNode& node) {
+  SyntaxNode& argument = node.children[0];
   if (argument.op != Op::kSelect || argument.is_optional)
     return fail(argument, "invalid argument to has() macro");
   argument.position = node.position;
   const Checked checked = select(argument);
   const bool is_optional_entry = node.is_optional_entry;
-  node = argument.op == Op::kSelect ? argument : Node{.position = node.position, .value = bool_value(true)};
+  node = argument.op == Op::kSelect ? argument
+                                    : SyntaxNode{.position = node.position, .value = bool_value(true)};
   if (node.op == Op::kSelect) node.op = Op::kHas;
   node.is_optional_entry = is_optional_entry;
   return {boolean(), checked.cost - std::min<std::uint64_t>(checked.cost, 1)};
 }
 
-Checked Checker::index(Node& node) {
+Checked Checker::index(SyntaxNode& node) {
   std::uint64_t cost = 1;
   const std::vector<TypePtr> types = check_children(node, cost);
   const bool in_optional = types[0]->kind == Kind::kOptional;
@@ -389,7 +391,7 @@ Checked Checker::index(Node& node) {
   return {in_optional || node.is_optional ? optional_type(type) : type, cost};
 }
 
-Checked Checker::choice(Node& node) {
+Checked Checker::choice(SyntaxNode& node) {
   const Checked test = check(node.children[0]), first = check(node.children[1]),
                 second = check(node.children[2]);
   const TypePtr type = common_type(first.type, second.type);
@@ -398,7 +400,7 @@ Checked Checker::choice(Node& node) {
   return {type, plus(test.cost, std::max(first.cost, second.cost))};
 }
 
-Checked Checker::call(Node& node) {
+Checked Checker::call(SyntaxNode& node) {
   if (!node.is_method) return node.name == "has" && node.children.size() == 1 ? has(node) : function(node);
   if (const std::optional<std::string> library = dotted_name(node.children[0], 1)) {
     if (const std::string name = *library + "." + std::string(node.name); !overloads_of(name).empty()) {
@@ -420,7 +422,7 @@ Checked Checker::call(Node& node) {
   return checked;
 }
 
-Checked Checker::function(Node& node) {
+Checked Checker::function(SyntaxNode& node) {
   std::uint64_t cost = 0;
   const std::vector<TypePtr> arguments = check_children(node, cost);
   const std::span<const Overload> overloads = overloads_of(node.name);
@@ -440,7 +442,7 @@ Checked Checker::function(Node& node) {
     const TypePtr type = result_of(overload, parameters, node, arguments);
     const TypePtr both = result.type ? common_type(result.type, type) : type;
     result.type = both ? both : with_max_size(dyn(), std::max(result.type->max_size, type->max_size));
-    const Definition& definition = *overload.definition;
+    const FunctionDefinition& definition = *overload.definition;
     const std::uint64_t first = definition.size == Size::kJoined ? type->max_size : size_at(arguments, 0);
     result.cost = std::max(result.cost, cost_of(definition.cost, first, size_at(arguments, 1)));
   }
@@ -451,10 +453,10 @@ Checked Checker::function(Node& node) {
 }
 
 // An invalid literal is reported at compile time.
-void Checker::check_literal_argument(Node& node) {
+void Checker::check_literal_argument(SyntaxNode& node) {
   const bool takes_pattern = node.overloads[0]->definition->cost == Cost::kRegex;
   if (!takes_pattern && node.name != "duration" && node.name != "timestamp") return;
-  const Node& argument = node.children[takes_pattern ? 1 : 0];
+  const SyntaxNode& argument = node.children[takes_pattern ? 1 : 0];
   if (argument.op != Op::kLiteral || argument.value.kind != Kind::kString || !mistakes_.empty()) return;
   const std::string invalid = "invalid " + std::string(node.name) + " argument";
   if (!takes_pattern) {
@@ -471,25 +473,25 @@ void Checker::check_literal_argument(Node& node) {
   node.pattern = &compiled_.patterns.emplace_back(*std::move(pattern));
 }
 
-TypePtr Checker::entry_type(const Node& entry, const TypePtr& type) {
+TypePtr Checker::entry_type(const SyntaxNode& entry, const TypePtr& type) {
   if (!entry.is_optional_entry || is_vague(*type)) return type;
   return type->kind == Kind::kOptional ? type->element : mismatch(entry, *optional_type(type), *type).type;
 }
 
-TypePtr Checker::widen(const TypePtr& so_far, const Node& entry, const TypePtr& type) {
+TypePtr Checker::widen(const TypePtr& so_far, const SyntaxNode& entry, const TypePtr& type) {
   const TypePtr own = entry_type(entry, type);
   if (TypePtr both = common_type(so_far, own)) return both;
   return formats_ > 0 ? dyn() : mismatch(entry, *so_far, *own).type;
 }
 
-Checked Checker::collection(Node& node) {
+Checked Checker::collection(SyntaxNode& node) {
   const bool is_list = node.op == Op::kList;
   std::uint64_t cost = is_list ? 10 : 30;
   const std::vector<TypePtr> types = check_children(node, cost);
   TypePtr key = unknown(), element = unknown();
   std::vector<Value> literals;
   for (std::size_t i = 0; i < types.size(); ++i) {
-    const Node& child = node.children[i];
+    const SyntaxNode& child = node.children[i];
     TypePtr& so_far = is_list || i % 2 == 1 ? element : key;
     so_far = widen(so_far, child, types[i]);
     if (child.op == Op::kLiteral && !child.is_optional_entry) literals.push_back(child.value);
@@ -502,7 +504,7 @@ Checked Checker::collection(Node& node) {
   return {list_type(element, types.size()), cost};
 }
 
-Checked Checker::object(Node& node) {
+Checked Checker::object(SyntaxNode& node) {
   const bool is_open = node.name == "Object" || node.name.starts_with("Object.");
   if (!environment_.builds_patches || (!is_open && node.name != "JSONPatch"))
     return undeclared(node, node.name);
@@ -514,7 +516,7 @@ Checked Checker::object(Node& node) {
   std::uint64_t cost = 40;
   const std::vector<TypePtr> types = check_children(node, cost);
   for (std::size_t i = 0; i < types.size(); i += 2) {
-    const Node& key = node.children[i];
+    const SyntaxNode& key = node.children[i];
     const std::string name(key.value.text());
     const TypePtr given = entry_type(node.children[i + 1], types[i + 1]);
     if (is_open) continue;
@@ -529,7 +531,7 @@ Checked Checker::object(Node& node) {
   return {type, cost};
 }
 
-std::optional<std::array<TypePtr, 2>> Checker::variable_types(const Node& node, const TypePtr& target) {
+std::optional<std::array<TypePtr, 2>> Checker::variable_types(const SyntaxNode& node, const TypePtr& target) {
   if (is_vague(*target)) return std::array{dyn(), dyn()};
   if (node.macro == Macro::kOptMap || node.macro == Macro::kOptFlatMap) {
     if (target->kind == Kind::kOptional) return std::array{target->element, dyn()};
@@ -546,7 +548,7 @@ std::optional<std::array<TypePtr, 2>> Checker::variable_types(const Node& node, 
   return std::nullopt;
 }
 
-TypePtr Checker::macro_result(const Node& node, const TypePtr& target, const TypePtr& variable,
+TypePtr Checker::macro_result(const SyntaxNode& node, const TypePtr& target, const TypePtr& variable,
                               const TypePtr& body) {
   const auto body_as = [&](const TypePtr& wanted) {
     if (is_vague(*body)) return wanted;
@@ -573,13 +575,13 @@ TypePtr Checker::macro_result(const Node& node, const TypePtr& target, const Typ
   }
 }
 
-Checked Checker::macro(Node& node, const MacroForm& form) {
+Checked Checker::macro(SyntaxNode& node, const MacroForm& form) {
   node.op = Op::kMacro;
   node.macro = form.macro;
   node.variables = form.variables;
   node.place = static_cast<std::uint32_t>(locals_.size());
-  const std::span<Node> variables = node.children.subspan(1, form.variables);
-  for (const Node& variable : variables) {
+  const std::span<SyntaxNode> variables = node.children.subspan(1, form.variables);
+  for (const SyntaxNode& variable : variables) {
     if (variable.op != Op::kName) return fail(variable, "argument must be a simple name");
   }
   if (variables.size() == 2 && variables[0].name == variables[1].name) {

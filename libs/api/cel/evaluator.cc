@@ -58,20 +58,20 @@ class Evaluator {
     machine_.meter = {.limit = std::min(kExpressionBudget, budget_ - std::min(budget_, spent_))};
   }
   Value run_root(const Program& program);
-  Value evaluate(const Node& node);
-  Value dispatch(const Node& node);
-  Value variable(const Node& node);
+  Value evaluate(const SyntaxNode& node);
+  Value dispatch(const SyntaxNode& node);
+  Value variable(const SyntaxNode& node);
   Value computed(std::size_t place, std::string_view name);
-  Value member(const Node& node);
-  Value call(const Node& node);
-  Value logical(const Node& node);
-  Value or_else(const Node& node);
-  Value collection(const Node& node);
-  Value macro(const Node& node);
-  bool bind(const Node& node, const Value& target, std::size_t index);
-  Value quantify(const Node& node, const Value& target);
-  Value transform(const Node& node, const Value& target);
-  std::optional<Value> collect(const Node& node, Collected& collected);
+  Value member(const SyntaxNode& node);
+  Value call(const SyntaxNode& node);
+  Value logical(const SyntaxNode& node);
+  Value or_else(const SyntaxNode& node);
+  Value collection(const SyntaxNode& node);
+  Value macro(const SyntaxNode& node);
+  bool bind(const SyntaxNode& node, const Value& target, std::size_t index);
+  Value quantify(const SyntaxNode& node, const Value& target);
+  Value transform(const SyntaxNode& node, const Value& target);
+  std::optional<Value> collect(const SyntaxNode& node, Collected& collected);
   Value& local(std::size_t place) { return locals_[frame_ + place]; }
 
   std::span<const Input> inputs_;
@@ -104,7 +104,7 @@ Value Evaluator::run_root(const Program& program) {
   return result;
 }
 
-Value Evaluator::evaluate(const Node& node) {
+Value Evaluator::evaluate(const SyntaxNode& node) {
   if (!machine_.work(2)) return Machine::stop();
   if (depth_ >= kMaxDepth) return fixed_error("max recursion depth exceeded");
   ++depth_;
@@ -113,7 +113,7 @@ Value Evaluator::evaluate(const Node& node) {
   return machine_.meter.stopped ? Machine::stop() : value;
 }
 
-Value Evaluator::dispatch(const Node& node) {
+Value Evaluator::dispatch(const SyntaxNode& node) {
   switch (node.op) {
     case Op::kVariable:
       return variable(node);
@@ -146,7 +146,7 @@ Value Evaluator::dispatch(const Node& node) {
   }
 }
 
-Value Evaluator::variable(const Node& node) {
+Value Evaluator::variable(const SyntaxNode& node) {
   machine_.charge(1);
   if (node.place >= inputs_.size()) return machine_.error("no such attribute(s): " + std::string(node.name));
   const Input& input = inputs_[node.place];
@@ -178,7 +178,7 @@ Value Evaluator::computed(std::size_t place, std::string_view name) {
   return *(computed_[place] = value);
 }
 
-Value Evaluator::member(const Node& node) {
+Value Evaluator::member(const SyntaxNode& node) {
   Value owner = evaluate(node.children[0]);
   if (owner.is_error()) return owner;
   const bool is_optional = node.is_optional || owner.kind == Kind::kOptional;
@@ -208,7 +208,7 @@ Value Evaluator::member(const Node& node) {
                         scalar_text(key).value_or(std::string(type_name(key))));
 }
 
-Value Evaluator::call(const Node& node) {
+Value Evaluator::call(const SyntaxNode& node) {
   std::array<Value, kMaxArguments> arguments;
   const std::size_t count = node.children.size();
   for (std::size_t i = 0; i < count; ++i) {
@@ -219,7 +219,7 @@ Value Evaluator::call(const Node& node) {
     std::size_t fitting = 0;
     while (fitting < count && fits(arguments[fitting], *overload->parameters[fitting])) ++fitting;
     if (fitting < count) continue;
-    const Definition& definition = *overload->definition;
+    const FunctionDefinition& definition = *overload->definition;
     // Kubernetes converts a literal list to a set, so searching it costs 1.
     const bool in_literal = definition.cost == Cost::kItemsOfSecond && node.children[1].op == Op::kLiteral;
     if (!machine_.charge(in_literal ? 1
@@ -232,10 +232,10 @@ Value Evaluator::call(const Node& node) {
 }
 
 // An operand that decides the result overrides errors of the other operands, whatever their order.
-Value Evaluator::logical(const Node& node) {
+Value Evaluator::logical(const SyntaxNode& node) {
   const bool decisive = node.op == Op::kOr;
   Value result = bool_value(!decisive);
-  for (const Node& child : node.children) {
+  for (const SyntaxNode& child : node.children) {
     const Value value = evaluate(child);
     if (value.kind == Kind::kBool && value.is_true() == decisive) return value;
     if (value.kind != Kind::kBool && !result.is_error()) result = not_a_bool(value);
@@ -243,17 +243,17 @@ Value Evaluator::logical(const Node& node) {
   return result;
 }
 
-Value Evaluator::or_else(const Node& node) {
+Value Evaluator::or_else(const SyntaxNode& node) {
   const Value first = evaluate(node.children[0]);
   if (first.kind != Kind::kOptional) return first.is_error() ? first : no_overload();
   if (first.size == 0) return evaluate(node.children[1]);
   return node.name == "or" ? first : *first.items;
 }
 
-Value Evaluator::collection(const Node& node) {
+Value Evaluator::collection(const SyntaxNode& node) {
   machine_.charge(node.op == Op::kList ? 10 : node.op == Op::kMap ? 30 : 40);
   std::vector<Value> items;
-  for (const Node& child : node.children) {
+  for (const SyntaxNode& child : node.children) {
     const Value value = evaluate(child);
     if (value.is_error()) return value;
     if (!child.is_optional_entry) {
@@ -275,7 +275,7 @@ Value Evaluator::collection(const Node& node) {
 }
 
 // Sets the macro's variables for one iteration. Returns false if the expression must stop.
-bool Evaluator::bind(const Node& node, const Value& target, std::size_t index) {
+bool Evaluator::bind(const SyntaxNode& node, const Value& target, std::size_t index) {
   const bool is_list = target.kind == Kind::kList;
   if (node.variables == 1) {
     local(node.place) = is_list ? machine_.item(target, index) : machine_.key_at(target, index);
@@ -287,7 +287,7 @@ bool Evaluator::bind(const Node& node, const Value& target, std::size_t index) {
   return machine_.work(1);
 }
 
-Value Evaluator::quantify(const Node& node, const Value& target) {
+Value Evaluator::quantify(const SyntaxNode& node, const Value& target) {
   const bool decisive = node.macro == Macro::kExists;
   Value result = bool_value(!decisive);
   std::size_t holds = 0;
@@ -306,7 +306,7 @@ Value Evaluator::quantify(const Node& node, const Value& target) {
 }
 
 // Runs the macro's body for the current iteration. Returns its error, if any.
-std::optional<Value> Evaluator::collect(const Node& node, Collected& collected) {
+std::optional<Value> Evaluator::collect(const SyntaxNode& node, Collected& collected) {
   const Value value = evaluate(node.children.back());
   if (value.is_error()) return value;
   const Value variable = local(node.place);
@@ -330,7 +330,7 @@ std::optional<Value> Evaluator::collect(const Node& node, Collected& collected) 
   return std::nullopt;
 }
 
-Value Evaluator::transform(const Node& node, const Value& target) {
+Value Evaluator::transform(const SyntaxNode& node, const Value& target) {
   const bool has_condition = node.children.size() == 3u + node.variables;
   Collected collected;
   for (std::size_t i = 0; i < target.size && bind(node, target, i); ++i) {
@@ -346,7 +346,7 @@ Value Evaluator::transform(const Node& node, const Value& target) {
   return makes_map ? machine_.map(std::move(collected.entries)) : machine_.list(collected.items);
 }
 
-Value Evaluator::macro(const Node& node) {
+Value Evaluator::macro(const SyntaxNode& node) {
   const Value target = evaluate(node.children[0]);
   if (target.is_error()) return target;
   machine_.charge(1);

@@ -44,7 +44,7 @@ TypePtr take_type(std::string_view& text, std::string_view each) {
 
 using Table = std::map<std::string_view, std::vector<Overload>>;
 
-void add_overload(const Definition& definition, std::string_view each, Table& table) {
+void add_overload(const FunctionDefinition& definition, std::string_view each, Table& table) {
   std::string_view text = definition.signature;
   Overload overload{.is_method = skip(text, "("), .definition = &definition};
   if (overload.is_method) {
@@ -68,7 +68,7 @@ Table make_table() {
        {operator_functions, conversion_functions, string_functions, printing_functions, regex_functions,
         list_functions, optional_functions, time_functions, url_functions, address_functions,
         quantity_functions, semver_functions, format_functions, authorizer_functions}) {
-    for (const Definition& definition : library()) {
+    for (const FunctionDefinition& definition : library()) {
       if (definition.each.empty()) {
         add_overload(definition, "", table);
         continue;

@@ -47,7 +47,7 @@ Value succeeds(Machine& machine, Arguments arguments) {
   return bool_value(!kFunction(machine, arguments).is_error());
 }
 
-struct Definition {
+struct FunctionDefinition {
   // "size(list<A>) int", or for a method "(string).contains(string) bool". A and B stand for any type.
   std::string_view signature;
   Implementation run;
@@ -62,26 +62,26 @@ struct Overload {
   bool is_method = false;
   std::vector<TypePtr> parameters;
   TypePtr result;
-  const Definition* definition = nullptr;
+  const FunctionDefinition* definition = nullptr;
 };
 
 // Empty when there is no such function.
 std::span<const Overload> overloads_of(std::string_view name);
 
-std::span<const Definition> operator_functions();
-std::span<const Definition> conversion_functions();
-std::span<const Definition> string_functions();
-std::span<const Definition> printing_functions();
-std::span<const Definition> regex_functions();
-std::span<const Definition> list_functions();
-std::span<const Definition> optional_functions();
-std::span<const Definition> time_functions();
-std::span<const Definition> url_functions();
-std::span<const Definition> address_functions();
-std::span<const Definition> quantity_functions();
-std::span<const Definition> semver_functions();
-std::span<const Definition> format_functions();
-std::span<const Definition> authorizer_functions();
+std::span<const FunctionDefinition> operator_functions();
+std::span<const FunctionDefinition> conversion_functions();
+std::span<const FunctionDefinition> string_functions();
+std::span<const FunctionDefinition> printing_functions();
+std::span<const FunctionDefinition> regex_functions();
+std::span<const FunctionDefinition> list_functions();
+std::span<const FunctionDefinition> optional_functions();
+std::span<const FunctionDefinition> time_functions();
+std::span<const FunctionDefinition> url_functions();
+std::span<const FunctionDefinition> address_functions();
+std::span<const FunctionDefinition> quantity_functions();
+std::span<const FunctionDefinition> semver_functions();
+std::span<const FunctionDefinition> format_functions();
+std::span<const FunctionDefinition> authorizer_functions();
 
 // Helpers that several libraries, or a library and the evaluator, share.
 struct Input;

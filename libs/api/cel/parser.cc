@@ -26,8 +26,8 @@ class Parser {
   Parser(std::string_view source, Arena& arena)
       : source_(source), arena_(arena), token_(token_at(source, 0)) {}
 
-  Result<Node, Mistake> whole() {
-    Node root = expression();
+  Result<SyntaxNode, Mistake> whole() {
+    SyntaxNode root = expression();
     if (token_.kind != Token::Kind::kEnd) unexpected("<EOF>");
     if (mistake_) return *mistake_;
     return root;
@@ -46,25 +46,25 @@ class Parser {
   void expect(std::string_view symbol) {
     if (!takes(symbol)) unexpected("'" + std::string(symbol) + "'");
   }
-  Node fail(std::uint32_t position, std::string message) {
+  SyntaxNode fail(std::uint32_t position, std::string message) {
     if (!mistake_) mistake_ = Mistake{position, std::move(message)};
     token_ = {};
     return {};
   }
-  Node unexpected(const std::string& wanted);
-  Node too_deep() { return fail(token_.position, "max recursion depth exceeded"); }
-  Node with(Node node, const std::vector<Node>& children);
+  SyntaxNode unexpected(const std::string& wanted);
+  SyntaxNode too_deep() { return fail(token_.position, "max recursion depth exceeded"); }
+  SyntaxNode with(SyntaxNode node, const std::vector<SyntaxNode>& children);
 
-  Node expression();
-  Node logical(Op op);
-  Node binary(int level);
-  Node unary();
-  Node suffixes(Node operand);
-  Node primary();
-  Node named();
-  Node number(bool negative);
-  Node call(Node node, std::vector<Node> arguments);
-  Node collection(Node node, std::string_view closing);
+  SyntaxNode expression();
+  SyntaxNode logical(Op op);
+  SyntaxNode binary(int level);
+  SyntaxNode unary();
+  SyntaxNode suffixes(SyntaxNode operand);
+  SyntaxNode primary();
+  SyntaxNode named();
+  SyntaxNode number(bool negative);
+  SyntaxNode call(SyntaxNode node, std::vector<SyntaxNode> arguments);
+  SyntaxNode collection(SyntaxNode node, std::string_view closing);
   std::string_view field_name();
 
   std::string_view source_;
@@ -74,7 +74,7 @@ class Parser {
   std::optional<Mistake> mistake_;
 };
 
-Node Parser::unexpected(const std::string& wanted) {
+SyntaxNode Parser::unexpected(const std::string& wanted) {
   const std::string text(token_.kind == Token::Kind::kEnd ? "<EOF>" : utf8_start(token_.text, 64));
   if (token_.kind == Token::Kind::kUnknown) {
     return fail(token_.position, "Syntax error: token recognition error at: '" + text + "'");
@@ -82,20 +82,21 @@ Node Parser::unexpected(const std::string& wanted) {
   return fail(token_.position, "Syntax error: mismatched input '" + text + "' expecting " + wanted);
 }
 
-Node Parser::with(Node node, const std::vector<Node>& children) {
-  for (const Node& child : children) node.height = std::max<std::uint16_t>(node.height, child.height + 1);
+SyntaxNode Parser::with(SyntaxNode node, const std::vector<SyntaxNode>& children) {
+  for (const SyntaxNode& child : children)
+    node.height = std::max<std::uint16_t>(node.height, child.height + 1);
   if (node.height > kMaxHeight) return too_deep();
   node.children = arena_.copy(std::span(children));
   return node;
 }
 
-Node Parser::expression() {
+SyntaxNode Parser::expression() {
   if (depth_ >= kMaxHeight) return too_deep();
   ++depth_;
-  Node node = logical(Op::kOr);
+  SyntaxNode node = logical(Op::kOr);
   if (sees("?")) {
-    const Node choice{.op = Op::kChoice, .position = take().position, .name = "_?_:_"};
-    const Node first = logical(Op::kOr);
+    const SyntaxNode choice{.op = Op::kChoice, .position = take().position, .name = "_?_:_"};
+    const SyntaxNode first = logical(Op::kOr);
     expect(":");
     node = with(choice, {node, first, expression()});
   }
@@ -103,38 +104,38 @@ Node Parser::expression() {
   return node;
 }
 
-Node Parser::logical(Op op) {
+SyntaxNode Parser::logical(Op op) {
   const std::string_view symbol = op == Op::kOr ? "||" : "&&";
   const auto operand = [&] { return op == Op::kOr ? logical(Op::kAnd) : binary(0); };
-  const Node first = operand();
+  const SyntaxNode first = operand();
   if (!sees(symbol)) return first;
-  const Node node{.op = op, .position = token_.position};
-  std::vector<Node> operands = {first};
+  const SyntaxNode node{.op = op, .position = token_.position};
+  std::vector<SyntaxNode> operands = {first};
   while (takes(symbol)) operands.push_back(operand());
   return with(node, operands);
 }
 
-Node Parser::binary(int level) {
-  Node left = unary();
+SyntaxNode Parser::binary(int level) {
+  SyntaxNode left = unary();
   while (true) {
     const auto found = std::find_if(std::begin(kOperators), std::end(kOperators),
                                     [&](const Operator& each) { return sees(each.symbol); });
     if (found == std::end(kOperators) || found->level < level) return left;
-    const Node node{.op = Op::kCall, .position = take().position, .name = found->function};
+    const SyntaxNode node{.op = Op::kCall, .position = take().position, .name = found->function};
     left = with(node, {left, binary(found->level + 1)});
   }
 }
 
-Node Parser::unary() {
+SyntaxNode Parser::unary() {
   const bool is_not = sees("!");
-  const Node node{.op = Op::kCall, .position = token_.position, .name = is_not ? "!_" : "-_"};
+  const SyntaxNode node{.op = Op::kCall, .position = token_.position, .name = is_not ? "!_" : "-_"};
   std::size_t count = 0;
   while (takes(is_not ? "!" : "-")) ++count;
   // The smallest integer can only be written with its sign.
   if (!is_not && count == 1 && (token_.kind == Token::Kind::kInt || token_.kind == Token::Kind::kDouble)) {
     return suffixes(number(true));
   }
-  const Node operand = suffixes(primary());
+  const SyntaxNode operand = suffixes(primary());
   return count % 2 == 0 ? operand : with(node, {operand});
 }
 
@@ -144,9 +145,9 @@ std::string_view Parser::field_name() {
   return arena_.copy_text(take().text);
 }
 
-Node Parser::suffixes(Node operand) {
+SyntaxNode Parser::suffixes(SyntaxNode operand) {
   while (sees(".") || sees("[")) {
-    Node node{.op = sees(".") ? Op::kSelect : Op::kIndex, .position = take().position};
+    SyntaxNode node{.op = sees(".") ? Op::kSelect : Op::kIndex, .position = take().position};
     node.is_optional = takes("?");
     if (node.op == Op::kIndex) {
       node.name = node.is_optional ? "_[?_]" : "_[_]";
@@ -167,7 +168,7 @@ Node Parser::suffixes(Node operand) {
   return operand;
 }
 
-Node Parser::call(Node node, std::vector<Node> arguments) {
+SyntaxNode Parser::call(SyntaxNode node, std::vector<SyntaxNode> arguments) {
   node.op = Op::kCall;
   node.position = take().position;
   if (!sees(")")) {
@@ -179,9 +180,9 @@ Node Parser::call(Node node, std::vector<Node> arguments) {
   return with(node, arguments);
 }
 
-Node Parser::collection(Node node, std::string_view closing) {
+SyntaxNode Parser::collection(SyntaxNode node, std::string_view closing) {
   node.position = take().position;
-  std::vector<Node> children;
+  std::vector<SyntaxNode> children;
   while (!sees(closing) && !mistake_) {
     const bool is_optional = takes("?");
     if (node.op == Op::kMap) children.push_back(expression());
@@ -196,9 +197,9 @@ Node Parser::collection(Node node, std::string_view closing) {
   return with(node, children);
 }
 
-Node Parser::number(bool negative) {
+SyntaxNode Parser::number(bool negative) {
   const Token token = take();
-  Node node{.position = token.position};
+  SyntaxNode node{.position = token.position};
   if (token.kind == Token::Kind::kDouble) {
     const double value = std::strtod(std::string(token.text).c_str(), nullptr);
     node.value = double_value(negative ? -value : value);
@@ -220,9 +221,9 @@ Node Parser::number(bool negative) {
   return node;
 }
 
-Node Parser::named() {
+SyntaxNode Parser::named() {
   const Token first = take();
-  Node node{.position = first.position};
+  SyntaxNode node{.position = first.position};
   if (first.text == "true" || first.text == "false") node.value = bool_value(first.text == "true");
   if (first.text == "null" || node.value.kind == Kind::kBool) return node;
   if (is_reserved_word(first.text))
@@ -245,7 +246,7 @@ Node Parser::named() {
   return sees("(") ? call(node, {}) : node;
 }
 
-Node Parser::primary() {
+SyntaxNode Parser::primary() {
   switch (token_.kind) {
     case Token::Kind::kInt:
     case Token::Kind::kUint:
@@ -276,13 +277,15 @@ Node Parser::primary() {
         "{'[', '{', '(', '.', '-', '!', 'true', 'false', 'null', NUM_FLOAT, NUM_INT, NUM_UINT, STRING, "
         "BYTES, IDENTIFIER}");
   }
-  const Node inner = expression();
+  const SyntaxNode inner = expression();
   expect(")");
   return inner;
 }
 
 }  // namespace
 
-Result<Node, Mistake> parse(std::string_view source, Arena& arena) { return Parser(source, arena).whole(); }
+Result<SyntaxNode, Mistake> parse(std::string_view source, Arena& arena) {
+  return Parser(source, arena).whole();
+}
 
 }  // namespace coxswain::api::cel

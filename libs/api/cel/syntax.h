@@ -52,7 +52,7 @@ enum class Macro : std::uint8_t {
   kOptFlatMap,
 };
 
-struct Node {
+struct SyntaxNode {
   Op op = Op::kLiteral;
   Macro macro = Macro::kAll;
   std::uint8_t variables = 0;  // the number of a macro's variables
@@ -63,7 +63,7 @@ struct Node {
   std::uint32_t position = 0;  // the byte offset in the source
   std::uint32_t place = 0;     // the index of a variable, a local, or a macro's first variable
   std::string_view name;
-  std::span<Node> children;
+  std::span<SyntaxNode> children;
   Value value;                                 // value.type is also set for kVariable and kObject
   std::span<const Overload* const> overloads;  // the overloads that fit the argument types
   const Regex* pattern = nullptr;              // the compiled regex, if the pattern is a literal
@@ -76,7 +76,7 @@ struct Mistake {
 
 struct Compiled {
   Arena arena;  // the nodes and their texts
-  Node root;
+  SyntaxNode root;
   TypePtr result_type;
   std::uint64_t max_cost = 0;
   std::size_t locals = 0;
@@ -89,7 +89,7 @@ struct Compiled {
 // The maximum height of a tree, which makes recursion over it safe.
 inline constexpr int kMaxHeight = 250;
 
-Result<Node, Mistake> parse(std::string_view source, Arena& arena);
+Result<SyntaxNode, Mistake> parse(std::string_view source, Arena& arena);
 // Type-checks the parsed tree in `compiled`, and fills in the remaining fields.
 std::vector<Mistake> check(Compiled& compiled, const Environment& environment);
 

@@ -14,7 +14,7 @@ namespace {
 // The bytes of every field `number` of a message, in order.
 std::vector<std::string_view> fields(std::string_view message, std::uint32_t number) {
   std::vector<std::string_view> out;
-  protobuf::WireReader reader(message, 0);
+  protobuf::ProtobufReader reader(message, 0);
   protobuf::WireField field;
   while (!reader.at_end()) {
     REQUIRE(reader.next(field));

@@ -34,7 +34,7 @@ class Decoder {
  public:
   explicit Decoder(std::size_t body_bytes) : budget_(kFreeBytes + kBytesPerByte * body_bytes) {}
   bool object(std::string_view bytes, std::size_t origin, DecodedObject& out, int depth);
-  bool message(WireReader reader, const Type& type, json::Object& out, int depth);
+  bool message(ProtobufReader reader, const Type& type, json::Object& out, int depth);
   bool failed() const { return !failure_.empty(); }
   const std::string& failure() const { return failure_; }
   bool fail(std::size_t offset, const std::string& why) {
@@ -43,26 +43,29 @@ class Decoder {
   }
 
  private:
-  bool inlined(WireReader reader, const Type& type, std::int32_t path, json::Object& out, int depth);
-  bool field(WireReader& reader, const WireField& wire, const Field& field, json::Object& out, int depth);
-  bool repeated(WireReader& reader, const WireField& wire, const Field& field, json::Object& out, int depth);
-  bool map_entry(WireReader& reader, const WireField& wire, const Field& field, json::Object& out, int depth);
-  bool value(WireReader& reader, const WireField& wire, const Field& field, json::Value& out, int depth);
-  bool scalar(const WireReader& reader, const WireField& wire, const Field& field, json::Value& out);
-  bool any(WireReader& reader, const WireField& wire, const Field& field, json::Value& out, int depth);
-  bool props_or(WireReader& reader, const WireField& wire, const Field& field, json::Value& out, int depth);
-  bool string_list(WireReader reader, json::Value& out);
-  bool text(const WireReader& reader, std::string_view bytes, std::string_view& out);
-  bool embedded(const WireReader& reader, std::string_view raw, json::Value& out, int depth);
+  bool inlined(ProtobufReader reader, const Type& type, std::int32_t path, json::Object& out, int depth);
+  bool field(ProtobufReader& reader, const WireField& wire, const Field& field, json::Object& out, int depth);
+  bool repeated(ProtobufReader& reader, const WireField& wire, const Field& field, json::Object& out,
+                int depth);
+  bool map_entry(ProtobufReader& reader, const WireField& wire, const Field& field, json::Object& out,
+                 int depth);
+  bool value(ProtobufReader& reader, const WireField& wire, const Field& field, json::Value& out, int depth);
+  bool scalar(const ProtobufReader& reader, const WireField& wire, const Field& field, json::Value& out);
+  bool any(ProtobufReader& reader, const WireField& wire, const Field& field, json::Value& out, int depth);
+  bool props_or(ProtobufReader& reader, const WireField& wire, const Field& field, json::Value& out,
+                int depth);
+  bool string_list(ProtobufReader reader, json::Value& out);
+  bool text(const ProtobufReader& reader, std::string_view bytes, std::string_view& out);
+  bool embedded(const ProtobufReader& reader, std::string_view raw, json::Value& out, int depth);
   // Vectors have spare capacity, so items and members are charged more than their size.
-  bool charge_item(const WireReader& reader) { return charge(reader, 2 * sizeof(json::Value)); }
-  bool charge_member(const WireReader& reader, std::string_view name) {
+  bool charge_item(const ProtobufReader& reader) { return charge(reader, 2 * sizeof(json::Value)); }
+  bool charge_member(const ProtobufReader& reader, std::string_view name) {
     return charge(reader, sizeof(json::Member) * 3 / 2 + name.size());
   }
-  bool charge(const WireReader& reader, std::size_t bytes);
-  bool text_message(WireReader reader, std::uint32_t number, std::string_view& out);
-  bool time(const WireReader& reader, const WireField& wire, bool micro, json::Value& out);
-  bool int_or_string(WireReader reader, json::Value& out);
+  bool charge(const ProtobufReader& reader, std::size_t bytes);
+  bool text_message(ProtobufReader reader, std::uint32_t number, std::string_view& out);
+  bool time(const ProtobufReader& reader, const WireField& wire, bool micro, json::Value& out);
+  bool int_or_string(ProtobufReader reader, json::Value& out);
   void add_required(const Type& type, json::Object& out);
 
   std::string failure_;
@@ -89,18 +92,18 @@ bool is_omitted_zero(const Field& field, const json::Value& value) {
 }
 
 // Text must be UTF-8, because the object is stored as JSON and parsed again later.
-bool Decoder::text(const WireReader& reader, std::string_view bytes, std::string_view& out) {
+bool Decoder::text(const ProtobufReader& reader, std::string_view bytes, std::string_view& out) {
   if (!is_utf8(bytes)) return fail(reader.offset_of(bytes), "text is not UTF-8");
   out = bytes;
   return true;
 }
 
-bool Decoder::charge(const WireReader& reader, std::size_t bytes) {
+bool Decoder::charge(const ProtobufReader& reader, std::size_t bytes) {
   spent_ += bytes;
   return spent_ <= budget_ || fail(reader.offset(), "too many values for a body of this size");
 }
 
-bool Decoder::text_message(WireReader reader, std::uint32_t number, std::string_view& out) {
+bool Decoder::text_message(ProtobufReader reader, std::uint32_t number, std::string_view& out) {
   WireField wire;
   while (!reader.at_end()) {
     if (!reader.next(wire)) return fail(reader.offset(), "damaged message");
@@ -109,8 +112,8 @@ bool Decoder::text_message(WireReader reader, std::uint32_t number, std::string_
   return true;
 }
 
-bool Decoder::time(const WireReader& outer, const WireField& wire, bool micro, json::Value& out) {
-  WireReader reader(wire.bytes, outer.offset_of(wire.bytes));
+bool Decoder::time(const ProtobufReader& outer, const WireField& wire, bool micro, json::Value& out) {
+  ProtobufReader reader(wire.bytes, outer.offset_of(wire.bytes));
   WireField part;
   std::int64_t seconds = 0;
   std::int64_t nanos = 0;
@@ -139,7 +142,7 @@ bool Decoder::time(const WireReader& outer, const WireField& wire, bool micro, j
   return true;
 }
 
-bool Decoder::int_or_string(WireReader reader, json::Value& out) {
+bool Decoder::int_or_string(ProtobufReader reader, json::Value& out) {
   WireField part;
   std::uint64_t type = 0;
   std::int32_t number = 0;
@@ -157,7 +160,7 @@ bool Decoder::int_or_string(WireReader reader, json::Value& out) {
   return true;
 }
 
-bool Decoder::string_list(WireReader reader, json::Value& out) {
+bool Decoder::string_list(ProtobufReader reader, json::Value& out) {
   WireField part;
   out = json::Value::array();
   while (!reader.at_end()) {
@@ -170,7 +173,8 @@ bool Decoder::string_list(WireReader reader, json::Value& out) {
   return true;
 }
 
-bool Decoder::scalar(const WireReader& reader, const WireField& wire, const Field& field, json::Value& out) {
+bool Decoder::scalar(const ProtobufReader& reader, const WireField& wire, const Field& field,
+                     json::Value& out) {
   const bool wants_varint = is_varint_kind(field.kind);
   if (field.kind == Kind::kDouble) {
     if (wire.type != WireType::kFixed64)
@@ -191,7 +195,7 @@ bool Decoder::scalar(const WireReader& reader, const WireField& wire, const Fiel
     out = varint_value(field.kind, wire.varint);
     return true;
   }
-  const WireReader inner(wire.bytes, reader.offset_of(wire.bytes));
+  const ProtobufReader inner(wire.bytes, reader.offset_of(wire.bytes));
   std::string_view checked;
   switch (field.kind) {
     case Kind::kBytes:
@@ -208,7 +212,7 @@ bool Decoder::scalar(const WireReader& reader, const WireField& wire, const Fiel
       out = json::Value(checked.empty() ? std::string_view("0") : checked);
       return true;
     case Kind::kDuration: {
-      WireReader reader_inner = inner;
+      ProtobufReader reader_inner = inner;
       WireField part;
       std::int64_t nanos = 0;
       while (!reader_inner.at_end()) {
@@ -225,9 +229,9 @@ bool Decoder::scalar(const WireReader& reader, const WireField& wire, const Fiel
   }
 }
 
-bool Decoder::props_or(WireReader& reader, const WireField& wire, const Field& field, json::Value& out,
+bool Decoder::props_or(ProtobufReader& reader, const WireField& wire, const Field& field, json::Value& out,
                        int depth) {
-  WireReader inner(wire.bytes, reader.offset_of(wire.bytes));
+  ProtobufReader inner(wire.bytes, reader.offset_of(wire.bytes));
   WireField part;
   while (!inner.at_end()) {
     if (!inner.next(part)) return fail(inner.offset(), "damaged schema");
@@ -238,7 +242,7 @@ bool Decoder::props_or(WireReader& reader, const WireField& wire, const Field& f
       if (!out.is_object()) out = json::Value(part.varint != 0);
     } else if (part.type == WireType::kBytes && part.number == (is_bool ? 2U : 1U)) {
       json::Object object;
-      if (!message(WireReader(part.bytes, inner.offset_of(part.bytes)), *field.type, object, depth + 1))
+      if (!message(ProtobufReader(part.bytes, inner.offset_of(part.bytes)), *field.type, object, depth + 1))
         return false;
       out = json::Value(std::move(object));
     } else if (part.type == WireType::kBytes && part.number == 2) {
@@ -250,7 +254,7 @@ bool Decoder::props_or(WireReader& reader, const WireField& wire, const Field& f
         out.push_back(item);
       } else {
         json::Object object;
-        if (!message(WireReader(part.bytes, inner.offset_of(part.bytes)), *field.type, object, depth + 1))
+        if (!message(ProtobufReader(part.bytes, inner.offset_of(part.bytes)), *field.type, object, depth + 1))
           return false;
         out.push_back(json::Value(std::move(object)));
       }
@@ -259,7 +263,7 @@ bool Decoder::props_or(WireReader& reader, const WireField& wire, const Field& f
   return true;
 }
 
-bool Decoder::any(WireReader& reader, const WireField& wire, const Field& field, json::Value& out,
+bool Decoder::any(ProtobufReader& reader, const WireField& wire, const Field& field, json::Value& out,
                   int depth) {
   if (wire.type != WireType::kBytes)
     return fail(reader.offset(), "field " + std::string(field.name) + " has the wrong wire type");
@@ -268,7 +272,7 @@ bool Decoder::any(WireReader& reader, const WireField& wire, const Field& field,
     return props_or(reader, wire, field, out, depth);
   }
   std::string_view raw;
-  if (!text_message(WireReader(wire.bytes, reader.offset_of(wire.bytes)), 1, raw)) return false;
+  if (!text_message(ProtobufReader(wire.bytes, reader.offset_of(wire.bytes)), 1, raw)) return false;
   if (raw.empty()) {
     out = json::Value();
     return true;
@@ -277,7 +281,7 @@ bool Decoder::any(WireReader& reader, const WireField& wire, const Field& field,
 }
 
 // Decodes an embedded object: protobuf with its own envelope, or JSON. Both share the outer depth limit.
-bool Decoder::embedded(const WireReader& reader, std::string_view raw, json::Value& out, int depth) {
+bool Decoder::embedded(const ProtobufReader& reader, std::string_view raw, json::Value& out, int depth) {
   if (raw.starts_with(kMagic)) {
     DecodedObject inner;
     if (!object(raw, reader.offset_of(raw), inner, depth + 1)) return false;
@@ -297,24 +301,24 @@ bool Decoder::embedded(const WireReader& reader, std::string_view raw, json::Val
   return true;
 }
 
-bool Decoder::value(WireReader& reader, const WireField& wire, const Field& field, json::Value& out,
+bool Decoder::value(ProtobufReader& reader, const WireField& wire, const Field& field, json::Value& out,
                     int depth) {
   if (field.kind == Kind::kAny) return any(reader, wire, field, out, depth);
   if (field.kind != Kind::kStruct) return scalar(reader, wire, field, out);
   if (wire.type != WireType::kBytes)
     return fail(reader.offset(), "field " + std::string(field.name) + " has the wrong wire type");
   json::Object object;
-  if (!message(WireReader(wire.bytes, reader.offset_of(wire.bytes)), *field.type, object, depth + 1))
+  if (!message(ProtobufReader(wire.bytes, reader.offset_of(wire.bytes)), *field.type, object, depth + 1))
     return false;
   out = json::Value(std::move(object));
   return true;
 }
 
-bool Decoder::map_entry(WireReader& reader, const WireField& wire, const Field& field, json::Object& out,
+bool Decoder::map_entry(ProtobufReader& reader, const WireField& wire, const Field& field, json::Object& out,
                         int depth) {
   if (wire.type != WireType::kBytes)
     return fail(reader.offset(), "field " + std::string(field.name) + " has the wrong wire type");
-  WireReader entry(wire.bytes, reader.offset_of(wire.bytes));
+  ProtobufReader entry(wire.bytes, reader.offset_of(wire.bytes));
   WireField part;
   std::string key;
   json::Value item;
@@ -330,7 +334,7 @@ bool Decoder::map_entry(WireReader& reader, const WireField& wire, const Field& 
     if (part.number != 2) continue;
     const bool good = field.container == Container::kMapOfList
                           ? part.type == WireType::kBytes &&
-                                string_list(WireReader(part.bytes, entry.offset_of(part.bytes)), item)
+                                string_list(ProtobufReader(part.bytes, entry.offset_of(part.bytes)), item)
                           : value(entry, part, field, item, depth);
     if (!good) return fail(entry.offset(), "damaged map value");
   }
@@ -363,14 +367,14 @@ void drop_shadowed_entries(json::Object& map) {
   map = std::move(kept);
 }
 
-bool Decoder::repeated(WireReader& reader, const WireField& wire, const Field& field, json::Object& out,
+bool Decoder::repeated(ProtobufReader& reader, const WireField& wire, const Field& field, json::Object& out,
                        int depth) {
   if (json::Value& list = out[field.name]; !list.is_array()) {
     list = json::Value::array();
     if (!charge_member(reader, field.name)) return false;
   }
   if (is_varint_kind(field.kind) && wire.type == WireType::kBytes) {  // packed
-    WireReader packed(wire.bytes, reader.offset_of(wire.bytes));
+    ProtobufReader packed(wire.bytes, reader.offset_of(wire.bytes));
     std::uint64_t n = 0;
     while (!packed.at_end()) {
       if (!packed.read_varint(n)) return fail(packed.offset(), "damaged packed list");
@@ -385,7 +389,7 @@ bool Decoder::repeated(WireReader& reader, const WireField& wire, const Field& f
   return true;
 }
 
-bool Decoder::field(WireReader& reader, const WireField& wire, const Field& field, json::Object& out,
+bool Decoder::field(ProtobufReader& reader, const WireField& wire, const Field& field, json::Object& out,
                     int depth) {
   if (field.container == Container::kList) return repeated(reader, wire, field, out, depth);
   if (field.container != Container::kOne) return map_entry(reader, wire, field, out, depth);
@@ -400,7 +404,8 @@ bool Decoder::field(WireReader& reader, const WireField& wire, const Field& fiel
 }
 
 // Fields of messages that JSON shows flattened: `path` names the messages passed through so far.
-bool Decoder::inlined(WireReader reader, const Type& type, std::int32_t path, json::Object& out, int depth) {
+bool Decoder::inlined(ProtobufReader reader, const Type& type, std::int32_t path, json::Object& out,
+                      int depth) {
   if (depth > kMaxDepth) return fail(reader.offset(), "nested too deeply");
   WireField wire;
   while (!reader.at_end()) {
@@ -416,7 +421,7 @@ bool Decoder::inlined(WireReader reader, const Type& type, std::int32_t path, js
     if (match != nullptr) {
       if (!field(reader, wire, *match, out, depth)) return false;
     } else if (passes_through && wire.type == WireType::kBytes && path < 65536) {
-      if (!inlined(WireReader(wire.bytes, reader.offset_of(wire.bytes)), type, path * 256 + number, out,
+      if (!inlined(ProtobufReader(wire.bytes, reader.offset_of(wire.bytes)), type, path * 256 + number, out,
                    depth + 1))
         return false;
     }
@@ -432,7 +437,7 @@ void Decoder::add_required(const Type& type, json::Object& out) {
   }
 }
 
-bool Decoder::message(WireReader reader, const Type& type, json::Object& out, int depth) {
+bool Decoder::message(ProtobufReader reader, const Type& type, json::Object& out, int depth) {
   if (depth > kMaxDepth) return fail(reader.offset(), "nested too deeply");
   if (!inlined(reader, type, 0, out, depth)) return false;
   for (const Field& field : type.fields) {
@@ -460,7 +465,7 @@ bool read_envelope(std::string_view bytes, std::size_t origin, Envelope& envelop
   };
   if (!bytes.starts_with(kMagic))
     return damaged(origin, "the body does not start with the Kubernetes magic bytes");
-  WireReader reader(bytes.substr(kMagic.size()), origin + kMagic.size());
+  ProtobufReader reader(bytes.substr(kMagic.size()), origin + kMagic.size());
   WireField wire;
   while (!reader.at_end()) {
     if (!reader.next(wire)) return damaged(reader.offset(), "damaged envelope");
@@ -471,7 +476,7 @@ bool read_envelope(std::string_view bytes, std::size_t origin, Envelope& envelop
     if (wire.number == 3 && !wire.bytes.empty())
       return damaged(reader.offset(), "encoded content is not supported");
     if (wire.number != 1 || wire.type != WireType::kBytes) continue;
-    WireReader meta(wire.bytes, reader.offset_of(wire.bytes));
+    ProtobufReader meta(wire.bytes, reader.offset_of(wire.bytes));
     WireField part;
     while (!meta.at_end()) {
       if (!meta.next(part)) return damaged(meta.offset(), "damaged envelope");
@@ -499,7 +504,7 @@ bool Decoder::object(std::string_view bytes, std::size_t origin, DecodedObject& 
   json::Object object;
   object.append("apiVersion", json::Value(envelope.api_version));
   object.append("kind", json::Value(envelope.kind));
-  if (!message(WireReader(envelope.raw, envelope.raw_offset), *type, object, depth)) return false;
+  if (!message(ProtobufReader(envelope.raw, envelope.raw_offset), *type, object, depth)) return false;
   out = {std::string(envelope.api_version), std::string(envelope.kind), json::Value(std::move(object))};
   return true;
 }

@@ -2,7 +2,7 @@
 
 namespace coxswain::api::protobuf {
 
-bool WireReader::read_varint(std::uint64_t& value) {
+bool ProtobufReader::read_varint(std::uint64_t& value) {
   value = 0;
   for (int shift = 0; shift < 64; shift += 7) {
     if (at_ >= bytes_.size()) return false;
@@ -13,7 +13,7 @@ bool WireReader::read_varint(std::uint64_t& value) {
   return false;
 }
 
-bool WireReader::read_fixed(int size, std::uint64_t& value) {
+bool ProtobufReader::read_fixed(int size, std::uint64_t& value) {
   if (bytes_.size() - at_ < static_cast<std::size_t>(size)) return false;
   value = 0;
   for (int i = 0; i < size; ++i) {
@@ -24,7 +24,7 @@ bool WireReader::read_fixed(int size, std::uint64_t& value) {
   return true;
 }
 
-bool WireReader::next(WireField& field) {
+bool ProtobufReader::next(WireField& field) {
   std::uint64_t tag = 0;
   if (!read_varint(tag) || (tag >> 3) == 0 || (tag >> 3) > 0x1fffffff) return false;
   field.number = static_cast<std::uint32_t>(tag >> 3);

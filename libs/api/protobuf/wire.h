@@ -15,10 +15,10 @@ struct WireField {
   std::string_view bytes;    // kBytes; else empty
 };
 
-class WireReader {
+class ProtobufReader {
  public:
   // `origin` is the offset of `bytes` in the whole body, for messages.
-  WireReader(std::string_view bytes, std::size_t origin) : bytes_(bytes), origin_(origin) {}
+  ProtobufReader(std::string_view bytes, std::size_t origin) : bytes_(bytes), origin_(origin) {}
   bool at_end() const { return at_ == bytes_.size(); }
   // Returns false if the bytes are damaged; offset() then gives the position.
   bool next(WireField& field);

@@ -14,11 +14,11 @@ namespace {
 
 constexpr const char* kFolder = "/var/run/secrets/kubernetes.io/serviceaccount";
 
-bool wants_token(Surroundings& surroundings, const Operation& operation, const json::Value& spec) {
+bool wants_token(AdmissionView& view, const Operation& operation, const json::Value& spec) {
   const json::Value* own = spec.find("automountServiceAccountToken");
   if (own != nullptr) return own->is_bool() && own->as_bool();
   const json::Value* account =
-      surroundings.find("", "serviceaccounts", operation.ns, spec.get_string("serviceAccountName"));
+      view.find("", "serviceaccounts", operation.ns, spec.get_string("serviceAccountName"));
   const json::Value* common = account == nullptr ? nullptr : account->find("automountServiceAccountToken");
   return common == nullptr || !common->is_bool() || common->as_bool();
 }
@@ -39,11 +39,11 @@ json::Value volume_named(const std::string& name) {
   return volume;
 }
 
-std::string mutate(Surroundings& surroundings, Operation& operation) {
+std::string mutate(AdmissionView& view, Operation& operation) {
   if (!operation.writes("", "pods") || operation.old != nullptr) return {};
   if (api::is_mirror_pod(operation.object)) return {};
   json::Value& spec = operation.object["spec"];
-  if (!wants_token(surroundings, operation, spec)) return {};
+  if (!wants_token(view, operation, spec)) return {};
   // The pod may have the volume already: from its author, or because this plugin runs again after a webhook.
   std::string name;
   for (const json::Value& volume : list_at(spec, "volumes")) {
@@ -54,7 +54,7 @@ std::string mutate(Surroundings& surroundings, Operation& operation) {
       name = std::move(own);
   }
   const bool is_there = !name.empty();
-  if (!is_there) name = volume_name(surroundings.context.now_unix_ms);
+  if (!is_there) name = volume_name(view.context.now_unix_ms);
   const json::Value mount = json::Value::object({{"name", name}, {"readOnly", true}, {"mountPath", kFolder}});
   bool is_used = false;
   for (const char* list : {"initContainers", "containers"}) {

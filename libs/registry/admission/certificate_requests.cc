@@ -12,10 +12,9 @@ namespace {
 
 constexpr std::string_view kGroup = "certificates.k8s.io";
 
-std::string check_right(Surroundings& surroundings, std::string_view verb, const std::string& signer) {
+std::string check_right(AdmissionView& view, std::string_view verb, const std::string& signer) {
   for (const std::string& name : {signer, signer.substr(0, signer.find('/')) + "/*"}) {
-    if (surroundings.user_may({.verb = verb, .group = kGroup, .resource = "signers", .name = name}))
-      return {};
+    if (view.user_may({.verb = verb, .group = kGroup, .resource = "signers", .name = name})) return {};
   }
   return "user not permitted to " + std::string(verb) + " requests with signerName " + json::write(signer);
 }
@@ -37,14 +36,14 @@ bool changes_status(const json::Value& old, const json::Value& request) {
              json::list_at_path(request, {"status", "conditions"});
 }
 
-std::string refuse(Surroundings& surroundings, const Operation& operation) {
+std::string refuse(AdmissionView& view, const Operation& operation) {
   if (operation.resource != "certificatesigningrequests" || operation.group != kGroup) return {};
   // `signerName` is immutable.
   const std::string signer = operation.object.get_string_path({"spec", "signerName"});
   if (operation.old == nullptr) return check_subject(operation.object, signer);
-  if (operation.subresource == "approval") return check_right(surroundings, "approve", signer);
+  if (operation.subresource == "approval") return check_right(view, "approve", signer);
   if (operation.subresource == "status" && changes_status(*operation.old, operation.object))
-    return check_right(surroundings, "sign", signer);
+    return check_right(view, "sign", signer);
   return {};
 }
 

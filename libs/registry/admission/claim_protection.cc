@@ -8,7 +8,7 @@
 namespace coxswain::registry {
 namespace {
 
-std::string mutate(Surroundings&, Operation& operation) {
+std::string mutate(AdmissionView&, Operation& operation) {
   const bool is_volume = operation.writes("", "persistentvolumes");
   if ((!is_volume && !operation.writes("", "persistentvolumeclaims")) || operation.old != nullptr) return {};
   const char* finalizer = is_volume ? api::kVolumeProtection : api::kClaimProtection;

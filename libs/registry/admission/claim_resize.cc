@@ -11,13 +11,13 @@ api::Quantity requested_storage(const json::Value& claim) {
       .value_or(api::Quantity());
 }
 
-std::string refuse_growth(Surroundings& surroundings, const Operation& operation) {
+std::string refuse_growth(AdmissionView& view, const Operation& operation) {
   if (!operation.writes("", "persistentvolumeclaims") || operation.old == nullptr ||
       requested_storage(operation.object) <= requested_storage(*operation.old))
     return {};
   const std::string name = api::storage_class_of(operation.object);
   if (!name.empty() && name == api::storage_class_of(*operation.old)) {
-    const json::Value* found = surroundings.find("storage.k8s.io", "storageclasses", "", name);
+    const json::Value* found = view.find("storage.k8s.io", "storageclasses", "", name);
     if (found != nullptr && found->get_bool("allowVolumeExpansion")) return {};
   }
   return "only dynamically provisioned pvc can be resized and the storageclass that provisions the pvc must "

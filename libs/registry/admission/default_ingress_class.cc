@@ -4,12 +4,12 @@
 namespace coxswain::registry {
 namespace {
 
-std::string mutate(Surroundings& surroundings, Operation& operation) {
+std::string mutate(AdmissionView& view, Operation& operation) {
   if (!operation.writes("networking.k8s.io", "ingresses") || operation.old != nullptr) return {};
   if (operation.object.find_path({"spec", "ingressClassName"}) != nullptr ||
       operation.object.find_path({"metadata", "annotations", "kubernetes.io/ingress.class"}) != nullptr)
     return {};
-  const std::string name = default_class(surroundings.list("networking.k8s.io", "ingressclasses", ""),
+  const std::string name = default_class(view.list("networking.k8s.io", "ingressclasses", ""),
                                          "ingressclass.kubernetes.io/is-default-class");
   if (!name.empty()) operation.object["spec"].set("ingressClassName", name);
   return {};

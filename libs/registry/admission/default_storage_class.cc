@@ -4,14 +4,14 @@
 namespace coxswain::registry {
 namespace {
 
-std::string mutate(Surroundings& surroundings, Operation& operation) {
+std::string mutate(AdmissionView& view, Operation& operation) {
   if (!operation.writes("", "persistentvolumeclaims") || operation.old != nullptr) return {};
   json::Value& spec = operation.object["spec"];
   if (spec.find("storageClassName") != nullptr ||
       operation.object.find_path({"metadata", "annotations", "volume.beta.kubernetes.io/storage-class"}) !=
           nullptr)
     return {};
-  const std::string name = default_class(surroundings.list("storage.k8s.io", "storageclasses", ""),
+  const std::string name = default_class(view.list("storage.k8s.io", "storageclasses", ""),
                                          "storageclass.kubernetes.io/is-default-class");
   if (!name.empty()) spec.set("storageClassName", name);
   return {};

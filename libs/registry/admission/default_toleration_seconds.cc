@@ -20,7 +20,7 @@ bool tolerates(const json::Array& tolerations, const json::Value& wanted) {
   });
 }
 
-std::string add_tolerations(Surroundings&, Operation& operation) {
+std::string add_tolerations(AdmissionView&, Operation& operation) {
   if (!operation.writes("", "pods")) return {};
   static const json::Array defaults = {toleration_of("node.kubernetes.io/not-ready"),
                                        toleration_of("node.kubernetes.io/unreachable")};

@@ -16,7 +16,7 @@ bool asks_for_admin_access(const json::Value* requests) {
   return false;
 }
 
-std::string refuse(Surroundings& surroundings, const Operation& operation) {
+std::string refuse(AdmissionView& view, const Operation& operation) {
   constexpr const char* kGroup = "resource.k8s.io";
   const bool is_claim = operation.writes(kGroup, "resourceclaims");
   if ((!is_claim && !operation.writes(kGroup, "resourceclaimtemplates")) || operation.old != nullptr)
@@ -25,7 +25,7 @@ std::string refuse(Surroundings& surroundings, const Operation& operation) {
   if (!asks_for_admin_access(is_claim ? object.find_path({"spec", "devices", "requests"})
                                       : object.find_path({"spec", "spec", "devices", "requests"})))
     return {};
-  const json::Value* ns = surroundings.find("", "namespaces", "", operation.ns);
+  const json::Value* ns = view.find("", "namespaces", "", operation.ns);
   if (ns != nullptr && ns->get_string_path({"metadata", "labels", kLabel}) == "true") return {};
   return "admin access to devices requires the `" + std::string(kLabel) +
          ": true` label on the containing namespace";

@@ -42,20 +42,20 @@ std::set<std::pair<std::int64_t, std::string>> served_ports_of(const json::Value
 }
 
 // A role can grant the permission for all addresses, or only for the addresses in its resourceNames.
-std::string check_addresses(Surroundings& surroundings, const char* field, const ExternalAddresses& wanted,
+std::string check_addresses(AdmissionView& view, const char* field, const ExternalAddresses& wanted,
                             const ExternalAddresses& granted) {
   Access access{.verb = "create", .resource = "services", .subresource = "externalips"};
-  if (std::ranges::includes(granted, wanted) || surroundings.user_may(access)) return {};
+  if (std::ranges::includes(granted, wanted) || view.user_may(access)) return {};
   for (const std::string& ip : wanted) {
     access.name = ip;
-    if (granted.contains(ip) || surroundings.user_may(access)) continue;
+    if (granted.contains(ip) || view.user_may(access)) continue;
     return std::string(field) + ": the Service would receive all cluster traffic to its ports at " + ip +
            ": ask an administrator for a ClusterRoleBinding that lets you create \"services/externalips\"";
   }
   return {};
 }
 
-std::string refuse(Surroundings& surroundings, const Operation& operation) {
+std::string refuse(AdmissionView& view, const Operation& operation) {
   if (operation.resource != "services" || !operation.group.empty() || operation.action == Action::kDelete)
     return {};
   static const json::Value none = json::Value::object();
@@ -64,16 +64,14 @@ std::string refuse(Surroundings& surroundings, const Operation& operation) {
   if (operation.subresource == "status") {
     // Load balancer controllers have this permission in all namespaces.
     for (const char* verb : {"patch", "update"})
-      if (surroundings.user_may({.verb = verb, .resource = "services", .subresource = "status"})) return {};
-    return check_addresses(surroundings, "status.loadBalancer.ingress", changed_balancer_ips(old, service),
-                           {});
+      if (view.user_may({.verb = verb, .resource = "services", .subresource = "status"})) return {};
+    return check_addresses(view, "status.loadBalancer.ingress", changed_balancer_ips(old, service), {});
   }
   const ExternalAddresses wanted = external_ips_of(service);
   if (wanted.empty()) return {};
   // An address was allowed only for the ports that the Service had, so a new port needs a new check.
   const bool has_new_port = !std::ranges::includes(served_ports_of(old), served_ports_of(service));
-  return check_addresses(surroundings, "spec.externalIPs", wanted,
-                         external_ips_of(has_new_port ? none : old));
+  return check_addresses(view, "spec.externalIPs", wanted, external_ips_of(has_new_port ? none : old));
 }
 
 }  // namespace

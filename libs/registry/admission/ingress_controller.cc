@@ -5,7 +5,7 @@
 namespace coxswain::registry {
 namespace {
 
-std::string refuse_ingress_controller(Surroundings&, const Operation& operation) {
+std::string refuse_ingress_controller(AdmissionView&, const Operation& operation) {
   if (operation.user->name != "system:coxswain-ingress") return {};
   const std::string name = operation.object.get_string_path({"metadata", "name"});
   if (operation.resource == "configmaps" &&

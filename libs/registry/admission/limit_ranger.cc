@@ -201,16 +201,16 @@ class Check {
 
 // --- the plugin ------------------------------------------------------------------------------------
 
-std::string mutate(Surroundings& surroundings, Operation& operation) {
+std::string mutate(AdmissionView& view, Operation& operation) {
   if (!operation.writes("", "pods") || operation.old != nullptr) return {};
   std::size_t left = kMostDefaults;
-  for (const auto& limit_range : surroundings.list("", "limitranges", operation.ns)) {
+  for (const auto& limit_range : view.list("", "limitranges", operation.ns)) {
     if (std::string why = set_defaults(*limit_range, operation.object, left); !why.empty()) return why;
   }
   return {};
 }
 
-std::string refuse(Surroundings& surroundings, const Operation& operation) {
+std::string refuse(AdmissionView& view, const Operation& operation) {
   const bool is_resize =
       operation.group.empty() && operation.resource == "pods" && operation.subresource == "resize";
   const bool sizes_pod = is_resize || (operation.writes("", "pods") && operation.old == nullptr);
@@ -219,7 +219,7 @@ std::string refuse(Surroundings& surroundings, const Operation& operation) {
   const bool deleting =
       operation.old != nullptr && operation.old->find_path({"metadata", "deletionTimestamp"}) != nullptr;
   if (spec == nullptr || (deleting && !is_resize)) return {};
-  for (const auto& limit_range : surroundings.list("", "limitranges", operation.ns)) {
+  for (const auto& limit_range : view.list("", "limitranges", operation.ns)) {
     Check check;
     if (sizes_pod)
       check.pod(*limit_range, *spec);

@@ -89,7 +89,7 @@ const CatalogueEntry* match_rules(const json::Array& rules, std::string_view mat
   return equivalent;
 }
 
-api::ApiResult<bool> match_selectors(Surroundings& surroundings, const json::Value& holder,
+api::ApiResult<bool> match_selectors(AdmissionView& view, const json::Value& holder,
                                      const AdmissionRequest& request) {
   COX_ASSIGN_OR_RETURN(const api::LabelSelector objects, selector_at(holder, "objectSelector"));
   if (!objects.everything() && !selects(objects, request.object) && !selects(objects, request.old))
@@ -101,7 +101,7 @@ api::ApiResult<bool> match_selectors(Surroundings& surroundings, const json::Val
   if (namespaces.everything()) return true;
   if (is_namespace && request.subresource.empty() && request.object != nullptr)
     return selects(namespaces, request.object);
-  const json::Value* ns = surroundings.find("", "namespaces", "", request.ns);
+  const json::Value* ns = view.find("", "namespaces", "", request.ns);
   if (ns == nullptr) return api::not_found({"", "namespaces"}, request.ns);
   return selects(namespaces, ns);
 }

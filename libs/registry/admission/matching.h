@@ -17,7 +17,7 @@ const CatalogueEntry* match_rules(const json::Array& rules, std::string_view mat
 
 // Whether the members namespaceSelector and objectSelector of `holder` both match. A missing selector
 // matches. 404: the namespace does not exist.
-api::ApiResult<bool> match_selectors(Surroundings& surroundings, const json::Value& holder,
+api::ApiResult<bool> match_selectors(AdmissionView& view, const json::Value& holder,
                                      const AdmissionRequest& request);
 
 }  // namespace coxswain::registry

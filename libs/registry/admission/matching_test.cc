@@ -98,13 +98,13 @@ TEST_CASE("selectors look at the object, the old object and the namespace") {
   };
   for (const Row& row : rows) {
     INFO("row " << &row - rows);
-    FoundObjects surroundings(context, find);
+    FoundObjects view(context, find);
     AdmissionRequest request;
     request.entry = Catalogue::built_in()->find("", row.resource);
     request.ns = row.ns;
     request.object = row.object;
     request.old = row.old;
-    const api::ApiResult<bool> matched = match_selectors(surroundings, parsed(row.holder), request);
+    const api::ApiResult<bool> matched = match_selectors(view, parsed(row.holder), request);
     CHECK((matched.ok() ? int{*matched} : matched.error().code) == row.outcome);
   }
 }

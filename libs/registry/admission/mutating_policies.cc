@@ -87,11 +87,11 @@ api::ApiResult<void> invoke(PolicyWork& work, AdmissionRequest& request, const I
   return {};
 }
 
-api::ApiResult<void> mutate(Surroundings& surroundings, AdmissionRequest& request) {
+api::ApiResult<void> mutate(AdmissionView& view, AdmissionRequest& request) {
   if (request.object == nullptr) return {};
-  PolicyWork work(surroundings);
-  for (const Invocation& invocation : find_invocations(surroundings, request, "mutatingadmissionpolicies",
-                                                       "mutatingadmissionpolicybindings")) {
+  PolicyWork work(view);
+  for (const Invocation& invocation :
+       find_invocations(view, request, "mutatingadmissionpolicies", "mutatingadmissionpolicybindings")) {
     COX_RETURN_IF_ERROR(work.check_budget(request, invocation));
     COX_RETURN_IF_ERROR(invoke(work, request, invocation));
     if (work.starts_again) break;

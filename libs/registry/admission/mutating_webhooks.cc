@@ -26,15 +26,14 @@ api::ApiResult<void> apply(const Webhook& webhook, json::Array patch, AdmissionR
   return change_object(request, version, *patched);
 }
 
-api::ApiResult<void> mutate(Surroundings& surroundings, AdmissionRequest& request) {
-  for (const auto& configuration : surroundings.list(kAdmissionGroup, kConfigurations, "")) {
+api::ApiResult<void> mutate(AdmissionView& view, AdmissionRequest& request) {
+  for (const auto& configuration : view.list(kAdmissionGroup, kConfigurations, "")) {
     for (const json::Value& settings : json::list_at(*configuration, "webhooks")) {
       const Webhook webhook{*configuration, settings, true};
-      COX_ASSIGN_OR_RETURN(const CatalogueEntry* const version,
-                           match_webhook(surroundings, webhook, request));
+      COX_ASSIGN_OR_RETURN(const CatalogueEntry* const version, match_webhook(view, webhook, request));
       if (version == nullptr || !has_turn(request, webhook.key(), settings.get_string("reinvocationPolicy")))
         continue;
-      std::optional<WebhookVerdict> verdict = consult_webhook(surroundings, webhook, request, *version);
+      std::optional<WebhookVerdict> verdict = consult_webhook(view, webhook, request, *version);
       if (!verdict) return {};
       if (verdict->denial) return *verdict->denial;
       COX_RETURN_IF_ERROR(apply(webhook, std::move(verdict->patch), request, *version));

@@ -48,7 +48,7 @@ bool serves_all_pods(const json::Value& service, const std::string& address) {
          json::list_at_path(service, {"metadata", "ownerReferences"}).empty();
 }
 
-std::string refuse(Surroundings& surroundings, const Operation& operation) {
+std::string refuse(AdmissionView& view, const Operation& operation) {
   if (operation.user->name != kUser) return {};
   const std::string_view on_node = pki::kOnNodeGroupPrefix;
   const auto& groups = operation.user->groups;
@@ -59,7 +59,7 @@ std::string refuse(Surroundings& surroundings, const Operation& operation) {
            "`api-server issue-node NODE` creates";
   if (!concerns_only_node(operation, group->substr(on_node.size())))
     return "coxswain-dns on a node may only route the queries of that node to itself";
-  const std::string address = name_server_address(*surroundings.context.settings);
+  const std::string address = name_server_address(*view.context.settings);
   if (operation.resource == "services" && !serves_all_pods(operation.object, address))
     return "coxswain-dns may only create a plain Service for port 53 of " + address +
            ": use this address for --cluster-dns, or let an administrator create the Service";

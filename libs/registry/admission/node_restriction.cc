@@ -67,9 +67,9 @@ bool changes_member(const Operation& operation, std::initializer_list<std::strin
 
 // A ReplicaSet would adopt a mirror pod that has no controller, and then delete one of its real pods as
 // surplus.
-bool is_controlled_by_node(Surroundings& surroundings, const json::Value& pod, const std::string& name) {
+bool is_controlled_by_node(AdmissionView& view, const json::Value& pod, const std::string& name) {
   const json::Array& owners = json::list_at_path(pod, {"metadata", "ownerReferences"});
-  const json::Value* node = surroundings.find("", "nodes", "", name);
+  const json::Value* node = view.find("", "nodes", "", name);
   if (owners.size() != 1 || node == nullptr) return false;
   const json::Value& owner = owners.front();
   return owner.get_string("apiVersion") == "v1" && owner.get_string("kind") == "Node" &&
@@ -122,7 +122,7 @@ bool prolongs_grace_period(const Operation& operation) {
   return of_deletion(operation.object) > std::max({own, of_deletion(*operation.old), std::int64_t{1}});
 }
 
-std::string refuse_for_pod(Surroundings& surroundings, const Operation& operation, const std::string& node,
+std::string refuse_for_pod(AdmissionView& view, const Operation& operation, const std::string& node,
                            const std::string& self) {
   const json::Value& pod = operation.old != nullptr ? *operation.old : operation.object;
   const bool is_new = operation.subresource.empty() && operation.action == Action::kCreate;
@@ -131,7 +131,7 @@ std::string refuse_for_pod(Surroundings& surroundings, const Operation& operatio
            "can only create mirror pods";
   if (pod.get_string_path({"spec", "nodeName"}) != node)
     return self + "can only write pods with spec.nodeName set to itself";
-  if (is_new && !is_controlled_by_node(surroundings, pod, node))
+  if (is_new && !is_controlled_by_node(view, pod, node))
     return self + "can only create pods with a controller owner reference set to itself";
   // A finalizer would keep the pod, and so its deleted namespace, even after the node is gone.
   if ((is_new || operation.subresource == "status") && changes_list(operation, {"metadata", "finalizers"}))
@@ -200,12 +200,12 @@ std::string refuse_for_signing_request(const Operation& operation, const std::st
   return "can only create a node CSR with CN=system:node:" + node;
 }
 
-std::string refuse(Surroundings& surroundings, const Operation& operation) {
+std::string refuse(AdmissionView& view, const Operation& operation) {
   const std::optional<std::string_view> node = node_of(*operation.user);
   if (!node) return {};
   const std::string name(*node), self = "node \"" + name + "\" ";
   if (operation.group.empty() && operation.resource == "pods")
-    return refuse_for_pod(surroundings, operation, name, self);
+    return refuse_for_pod(view, operation, name, self);
   if (operation.group.empty() && operation.resource == "nodes") return refuse_for_node(operation, name, self);
   if (operation.group == "certificates.k8s.io" && operation.resource == "certificatesigningrequests")
     return refuse_for_signing_request(operation, name);

@@ -5,7 +5,7 @@
 namespace coxswain::registry {
 namespace {
 
-std::string mutate(Surroundings&, Operation& operation) {
+std::string mutate(AdmissionView&, Operation& operation) {
   constexpr const char* kKey = "node.kubernetes.io/not-ready";
   if (!operation.writes("", "nodes") || operation.old != nullptr) return {};
   for (const json::Value& taint : json::list_at_path(operation.object, {"spec", "taints"})) {

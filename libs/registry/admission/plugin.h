@@ -37,10 +37,10 @@ using ObjectList = std::vector<std::shared_ptr<const json::Value>>;
 
 // The information that a plugin can read besides the operation. Objects are parsed once for each of their
 // versions, and not for each write.
-class Surroundings {
+class AdmissionView {
  public:
-  explicit Surroundings(const Context& c) : context(c) {}
-  virtual ~Surroundings() = default;
+  explicit AdmissionView(const Context& c) : context(c) {}
+  virtual ~AdmissionView() = default;
   // Returns another object as it was stored at some time after the request arrived, or null if it does not
   // exist. `resource` is the plural, and `ns` is "" for cluster scope. The result is valid until the plugin
   // returns.
@@ -93,15 +93,15 @@ struct AdmissionPlugin {
   // Built-in rules. Each function returns why the write is refused (403), or an empty string to allow it.
   // `mutate` may change operation.object. It runs a second time when a webhook or a policy has changed the
   // object.
-  std::string (*mutate)(Surroundings&, Operation& operation) = nullptr;
+  std::string (*mutate)(AdmissionView&, Operation& operation) = nullptr;
   // Sees the object as it will be stored, after it has passed the validation of its kind.
-  std::string (*validate)(Surroundings&, const Operation& operation) = nullptr;
+  std::string (*validate)(AdmissionView&, const Operation& operation) = nullptr;
 
   // Rules that administrators configure with objects of kAdmissionGroup. These functions run after the
   // built-in ones, and only if such an object exists. They see neither requests for these objects, which must
   // always be repairable, nor the server's requests to itself. Their errors reach the client unchanged.
-  api::ApiResult<void> (*mutate_request)(Surroundings&, AdmissionRequest& request) = nullptr;
-  api::ApiResult<void> (*validate_request)(Surroundings&, const AdmissionRequest& request) = nullptr;
+  api::ApiResult<void> (*mutate_request)(AdmissionView&, AdmissionRequest& request) = nullptr;
+  api::ApiResult<void> (*validate_request)(AdmissionView&, const AdmissionRequest& request) = nullptr;
 };
 
 }  // namespace coxswain::registry

@@ -5,7 +5,7 @@
 namespace coxswain::registry {
 namespace {
 
-std::string refuse(Surroundings& surroundings, const Operation& operation) {
+std::string refuse(AdmissionView& view, const Operation& operation) {
   if (!operation.group.empty() || operation.resource != "pods" || operation.subresource != "resize" ||
       operation.old == nullptr) {
     return {};
@@ -13,7 +13,7 @@ std::string refuse(Surroundings& surroundings, const Operation& operation) {
   const json::Value& spec = *operation.object.find("spec");
   const std::string name = spec.get_string("nodeName");
   if (name.empty() || spec == *operation.old->find("spec")) return {};
-  const json::Value* node = surroundings.find("", "nodes", "", name);
+  const json::Value* node = view.find("", "nodes", "", name);
   if (node == nullptr) return "node \"" + name + "\" not found";
   api::Amounts allocatable = api::amounts_of(node->find_path({"status", "allocatable"}));
   api::Amounts requests = api::pod_amounts_with_overhead(spec, "requests");

@@ -15,10 +15,10 @@ using pod_standards::Standard;
 using pod_standards::Standards;
 
 // Kubernetes checks the same number of pods, and stops after one second.
-constexpr Surroundings::Most kMostExistingPods{.objects = 3000, .bytes = 16 << 20};
+constexpr AdmissionView::Most kMostExistingPods{.objects = 3000, .bytes = 16 << 20};
 
-Standards standards_around(Surroundings& surroundings, const Operation& operation) {
-  const json::Value* ns = surroundings.find("", "namespaces", "", operation.ns);
+Standards standards_around(AdmissionView& view, const Operation& operation) {
+  const json::Value* ns = view.find("", "namespaces", "", operation.ns);
   return ns == nullptr ? Standards() : pod_standards::standards_of(*ns);
 }
 
@@ -55,14 +55,13 @@ bool has_other_images(const json::Value& old, const json::Value& pod) {
   return false;
 }
 
-std::string enforce_on_pod(Surroundings& surroundings, const Operation& operation) {
+std::string enforce_on_pod(AdmissionView& view, const Operation& operation) {
   if (operation.old != nullptr && !has_other_images(*operation.old, operation.object)) return {};
-  const Standards standards = standards_around(surroundings, operation);
-  audit_breach(surroundings.context, standards.audit, operation.object);
+  const Standards standards = standards_around(view, operation);
+  audit_breach(view.context, standards.audit, operation.object);
   if (const std::string breach = breach_of(standards.enforce, operation.object); !breach.empty())
     return "violates " + breach;
-  if (standards.warn != standards.enforce)
-    warn_of_breach(surroundings.context, standards.warn, operation.object);
+  if (standards.warn != standards.enforce) warn_of_breach(view.context, standards.warn, operation.object);
   return {};
 }
 
@@ -78,18 +77,18 @@ const json::Value* written_pod_template(const Operation& operation) {
 }
 
 // This is how `kubectl label --dry-run=server` shows what a stricter standard would refuse.
-void warn_of_existing_pods(Surroundings& surroundings, const Operation& operation) {
+void warn_of_existing_pods(AdmissionView& view, const Operation& operation) {
   const Standard before = pod_standards::standards_of(*operation.old).enforce;
   const Standard now = pod_standards::standards_of(operation.object).enforce;
-  std::vector<std::string>* warnings = surroundings.context.warnings;
+  std::vector<std::string>* warnings = view.context.warnings;
   if (warnings == nullptr || now.level == pod_standards::Level::kPrivileged ||
       (now.minor == before.minor && now.level <= before.level))
     return;
-  if (!surroundings.is_on_worker()) return surroundings.continue_on_worker();
+  if (!view.is_on_worker()) return view.continue_on_worker();
   std::map<std::string, std::vector<std::string>> pods;  // pod names, grouped by violation
   std::size_t checked = 0;
   const std::size_t all =
-      surroundings.visit("", "pods", operation.name, kMostExistingPods, [&](const json::Value& pod) {
+      view.visit("", "pods", operation.name, kMostExistingPods, [&](const json::Value& pod) {
         ++checked;
         if (const auto found = pod_standards::violations(now, pod); !found.empty())
           pods[reasons_of(found)].push_back(pod.get_string_path({"metadata", "name"}));
@@ -109,17 +108,16 @@ void warn_of_existing_pods(Surroundings& surroundings, const Operation& operatio
   std::sort(warnings->end() - static_cast<std::ptrdiff_t>(pods.size()), warnings->end());
 }
 
-std::string check_pod_security(Surroundings& surroundings, const Operation& operation) {
+std::string check_pod_security(AdmissionView& view, const Operation& operation) {
   if (operation.action == Action::kDelete) return {};
   if (operation.group.empty() && operation.resource == "pods")
-    return operation.subresource == "status" ? "" : enforce_on_pod(surroundings, operation);
+    return operation.subresource == "status" ? "" : enforce_on_pod(view, operation);
   if (const json::Value* pod = written_pod_template(operation)) {
-    const Standards standards = standards_around(surroundings, operation);
-    warn_of_breach(surroundings.context, standards.warn, *pod);
-    audit_breach(surroundings.context, standards.audit, *pod);
+    const Standards standards = standards_around(view, operation);
+    warn_of_breach(view.context, standards.warn, *pod);
+    audit_breach(view.context, standards.audit, *pod);
   }
-  if (operation.writes("", "namespaces") && operation.old != nullptr)
-    warn_of_existing_pods(surroundings, operation);
+  if (operation.writes("", "namespaces") && operation.old != nullptr) warn_of_existing_pods(view, operation);
   return {};
 }
 

@@ -15,20 +15,20 @@ bool has_changed(const Operation& operation, std::string_view member) {
 }
 
 // A kind that is not served yet could become any resource, so it needs the permission for all resources.
-bool may_read(Surroundings& surroundings, const json::Value* param_kind, Access access) {
+bool may_read(AdmissionView& view, const json::Value* param_kind, Access access) {
   const CatalogueEntry* kind =
-      param_kind == nullptr ? nullptr : find_param_kind(surroundings.catalogue(), *param_kind);
+      param_kind == nullptr ? nullptr : find_param_kind(view.catalogue(), *param_kind);
   access.group = kind == nullptr ? "*" : kind->resource->group;
   access.resource = kind == nullptr ? "*" : kind->resource->plural;
   if (kind != nullptr && !kind->resource->namespaced) access.ns = "";
-  return surroundings.user_may(access);
+  return view.user_may(access);
 }
 
-std::string check(Surroundings& surroundings, const Operation& operation) {
+std::string check(AdmissionView& view, const Operation& operation) {
   if (operation.group != kAdmissionGroup || operation.action == Action::kDelete) return {};
   const std::string user = "user " + json::write(operation.user->name);
   if (const json::Value* kind = operation.object.find_path({"spec", "paramKind"})) {
-    if (!has_changed(operation, "paramKind") || may_read(surroundings, kind, {.verb = "get"})) return {};
+    if (!has_changed(operation, "paramKind") || may_read(view, kind, {.verb = "get"})) return {};
     return user + " must have \"get\" permission on all objects of the referenced paramKind (kind=" +
            kind->get_string("kind") + ", apiVersion=" + kind->get_string("apiVersion") + ")";
   }
@@ -36,13 +36,13 @@ std::string check(Surroundings& surroundings, const Operation& operation) {
   if (reference == nullptr || (!has_changed(operation, "paramRef") && !has_changed(operation, "policyName")))
     return {};
   const json::Value* policy =
-      surroundings.find(kAdmissionGroup,
-                        operation.resource.starts_with("mutating") ? "mutatingadmissionpolicies"
-                                                                   : "validatingadmissionpolicies",
-                        "", operation.object.get_string_path({"spec", "policyName"}));
+      view.find(kAdmissionGroup,
+                operation.resource.starts_with("mutating") ? "mutatingadmissionpolicies"
+                                                           : "validatingadmissionpolicies",
+                "", operation.object.get_string_path({"spec", "policyName"}));
   const std::string ns = reference->get_string("namespace"), name = reference->get_string("name");
   const std::string verb = name.empty() ? "list" : "get";
-  if (may_read(surroundings, policy == nullptr ? nullptr : policy->find_path({"spec", "paramKind"}),
+  if (may_read(view, policy == nullptr ? nullptr : policy->find_path({"spec", "paramKind"}),
                {.verb = verb, .ns = ns, .name = name}))
     return {};
   return user + " does not have \"" + verb + "\" permission on the object referenced by paramRef" +

@@ -38,11 +38,11 @@ std::vector<const Resource*> kinds_of(const json::Value& spec, const Catalogue& 
 }
 
 // Returns null if the kind has no schema.
-api::cel::TypePtr type_of(Surroundings& surroundings, const Resource& kind) {
+api::cel::TypePtr type_of(AdmissionView& view, const Resource& kind) {
   api::cel::SchemaTypes types;
   if (api::schema::find_kind(kind.group, kind.version, kind.kind) == &kind) return types.of(*kind.type);
-  const json::Value* definition = surroundings.find("apiextensions.k8s.io", "customresourcedefinitions", "",
-                                                    std::string(kind.plural) + "." + std::string(kind.group));
+  const json::Value* definition = view.find("apiextensions.k8s.io", "customresourcedefinitions", "",
+                                            std::string(kind.plural) + "." + std::string(kind.group));
   if (definition == nullptr) return nullptr;
   for (const json::Value& version : json::list_at_path(*definition, {"spec", "versions"})) {
     const json::Value* schema = version.find_path({"schema", "openAPIV3Schema"});
@@ -60,17 +60,17 @@ api::cel::TypePtr type_of(Surroundings& surroundings, const Resource& kind) {
   return nullptr;
 }
 
-json::Value check_types(Surroundings& surroundings, const json::Value& spec) {
+json::Value check_types(AdmissionView& view, const json::Value& spec) {
   PolicyTypes types;
   if (const json::Value* named = json::object_at(spec, "paramKind")) {
-    if (const CatalogueEntry* kind = find_param_kind(surroundings.catalogue(), *named))
-      types.params = type_of(surroundings, *kind->resource);
+    if (const CatalogueEntry* kind = find_param_kind(view.catalogue(), *named))
+      types.params = type_of(view, *kind->resource);
   }
   // Each validation has two entries: one for its expression, then one for its message.
   std::vector<std::string> warnings(2 * json::list_at(spec, "validations").size());
   std::size_t bytes = 0;
-  for (const Resource* kind : kinds_of(spec, surroundings.catalogue())) {
-    types.object = type_of(surroundings, *kind);
+  for (const Resource* kind : kinds_of(spec, view.catalogue())) {
+    types.object = type_of(view, *kind);
     if (types.object == nullptr) continue;
     const CompiledPolicy policy = compile_policy(spec, types);
     for (std::size_t i = 0; i < warnings.size(); ++i) {
@@ -91,16 +91,16 @@ json::Value check_types(Surroundings& surroundings, const json::Value& spec) {
   return checking;
 }
 
-std::string mutate(Surroundings& surroundings, Operation& operation) {
+std::string mutate(AdmissionView& view, Operation& operation) {
   if (!operation.writes(kAdmissionGroup, "validatingadmissionpolicies")) return {};
   const json::Value* spec = json::object_at(operation.object, "spec");
   const json::Value* old_spec = operation.old == nullptr ? nullptr : operation.old->find("spec");
   if (spec == nullptr || (old_spec != nullptr && *old_spec == *spec)) return {};
-  if (!surroundings.is_on_worker()) {
-    surroundings.continue_on_worker();
+  if (!view.is_on_worker()) {
+    view.continue_on_worker();
     return {};
   }
-  json::Value checking = check_types(surroundings, *spec);
+  json::Value checking = check_types(view, *spec);
   json::Value& status = operation.object["status"];
   if (!status.is_object()) status = json::Value::object();
   status.set("observedGeneration",

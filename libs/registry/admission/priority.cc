@@ -8,8 +8,8 @@ namespace {
 constexpr const char* kGroup = "scheduling.k8s.io";
 constexpr const char* kClasses = "priorityclasses";
 
-const json::Value* default_class(Surroundings& surroundings) {
-  return surroundings.find_holder(kGroup, kClasses, kGlobalDefaultClaim);
+const json::Value* default_class(AdmissionView& view) {
+  return view.find_holder(kGroup, kClasses, kGlobalDefaultClaim);
 }
 
 // `priority_class` is null if the pod names no class and there is no default class.
@@ -35,14 +35,14 @@ std::string set_priority(json::Value& spec, const json::Value* priority_class) {
   return {};
 }
 
-std::string admit_new_pod(Surroundings& surroundings, json::Value& pod) {
+std::string admit_new_pod(AdmissionView& view, json::Value& pod) {
   const std::string name = pod.get_string_path({"spec", "priorityClassName"});
   json::Value& spec = pod["spec"];
   if (!name.empty()) {
-    const json::Value* named = surroundings.find(kGroup, kClasses, "", name);
+    const json::Value* named = view.find(kGroup, kClasses, "", name);
     return named == nullptr ? "no PriorityClass with name " + name + " was found" : set_priority(spec, named);
   }
-  const json::Value* found = default_class(surroundings);
+  const json::Value* found = default_class(view);
   if (found != nullptr) spec.set("priorityClassName", found->get_string_path({"metadata", "name"}));
   return set_priority(spec, found);
 }
@@ -56,18 +56,18 @@ void keep_priority(const json::Value& old, json::Value& pod) {
   }
 }
 
-std::string mutate(Surroundings& surroundings, Operation& operation) {
+std::string mutate(AdmissionView& view, Operation& operation) {
   if (!operation.writes("", "pods")) return {};
-  if (operation.old == nullptr) return admit_new_pod(surroundings, operation.object);
+  if (operation.old == nullptr) return admit_new_pod(view, operation.object);
   keep_priority(*operation.old, operation.object);
   return {};
 }
 
 // The default class holds a claim (Strategy::claims), which already prevents a second default. This check
 // exists so that the error can name the current default class.
-std::string refuse_second_default(Surroundings& surroundings, const Operation& operation) {
+std::string refuse_second_default(AdmissionView& view, const Operation& operation) {
   if (!operation.writes(kGroup, kClasses) || !operation.object.get_bool("globalDefault")) return {};
-  const json::Value* found = default_class(surroundings);
+  const json::Value* found = default_class(view);
   const std::string name = found == nullptr ? "" : found->get_string_path({"metadata", "name"});
   if (found == nullptr || (operation.old != nullptr && name == operation.name)) return {};
   return "PriorityClass " + name + " is already marked as default. Only one default can exist";

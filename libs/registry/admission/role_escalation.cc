@@ -20,14 +20,14 @@ bool has_changed(const Operation& operation, std::initializer_list<std::string_v
   return before == nullptr || after == nullptr ? before != after : !(*before == *after);
 }
 
-std::string check_rules(Surroundings& around, const Operation& operation,
+std::string check_rules(AdmissionView& around, const Operation& operation,
                         const std::vector<PolicyRule>& granted) {
   const std::vector<PolicyRule> owned = around.rules_of_user(operation.ns);
   const PolicyRule* const missing = find_uncovered(owned, granted);
   return missing == nullptr ? std::string() : refusal(operation, *missing);
 }
 
-std::string check_role(Surroundings& around, const Operation& operation) {
+std::string check_role(AdmissionView& around, const Operation& operation) {
   // A label change counts too, because labels can aggregate the rules into other ClusterRoles.
   if (!has_changed(operation, {"rules"}) && !has_changed(operation, {"aggregationRule"}) &&
       !has_changed(operation, {"metadata", "labels"}))
@@ -44,7 +44,7 @@ std::string check_role(Surroundings& around, const Operation& operation) {
   return check_rules(around, operation, granted);
 }
 
-std::string check_binding(Surroundings& around, const Operation& operation) {
+std::string check_binding(AdmissionView& around, const Operation& operation) {
   if (!has_changed(operation, {"subjects"}) && !has_changed(operation, {"roleRef"})) return {};
   const std::string name = operation.object.get_string_path({"roleRef", "name"});
   const bool of_namespace = operation.object.get_string_path({"roleRef", "kind"}) == "Role";
@@ -56,7 +56,7 @@ std::string check_binding(Surroundings& around, const Operation& operation) {
   return check_rules(around, operation, rules_of_role(*role));
 }
 
-std::string check(Surroundings& around, const Operation& operation) {
+std::string check(AdmissionView& around, const Operation& operation) {
   if (operation.group != kGroup || operation.action == Action::kDelete) return {};
   return operation.resource.ends_with("bindings") ? check_binding(around, operation)
                                                   : check_role(around, operation);

@@ -114,9 +114,9 @@ std::string set_scheduling(json::Value& spec, const json::Value& scheduling) {
 }
 
 // Returns null if the pod names no RuntimeClass, or if the class does not exist.
-const json::Value* class_of(Surroundings& surroundings, const json::Value& pod) {
+const json::Value* class_of(AdmissionView& view, const json::Value& pod) {
   const std::string name = pod.get_string_path({"spec", "runtimeClassName"});
-  return name.empty() ? nullptr : surroundings.find("node.k8s.io", "runtimeclasses", "", name);
+  return name.empty() ? nullptr : view.find("node.k8s.io", "runtimeclasses", "", name);
 }
 
 bool is_new_pod(const Operation& operation) {
@@ -124,9 +124,9 @@ bool is_new_pod(const Operation& operation) {
 }
 
 // Runs before the pod is validated, as in Kubernetes, so that a missing class is reported first.
-std::string mutate(Surroundings& surroundings, Operation& operation) {
+std::string mutate(AdmissionView& view, Operation& operation) {
   if (!is_new_pod(operation)) return {};
-  const json::Value* runtime_class = class_of(surroundings, operation.object);
+  const json::Value* runtime_class = class_of(view, operation.object);
   json::Value& spec = operation.object["spec"];
   if (runtime_class == nullptr) {
     const json::Value* name = spec.find("runtimeClassName");
@@ -140,11 +140,11 @@ std::string mutate(Surroundings& surroundings, Operation& operation) {
   return scheduling == nullptr ? "" : set_scheduling(spec, *scheduling);
 }
 
-std::string refuse_own_overhead(Surroundings& surroundings, const Operation& operation) {
+std::string refuse_own_overhead(AdmissionView& view, const Operation& operation) {
   if (!is_new_pod(operation)) return {};
   const json::Value* overhead = operation.object.find_path({"spec", "overhead"});
   if (overhead == nullptr || overhead->is_null()) return {};
-  const json::Value* runtime_class = class_of(surroundings, operation.object);
+  const json::Value* runtime_class = class_of(view, operation.object);
   if (runtime_class != nullptr && object_at(*runtime_class, "overhead") != nullptr) return {};
   return "pod rejected: Pod Overhead set without corresponding RuntimeClass defined Overhead";
 }

@@ -43,13 +43,13 @@ std::vector<Clash> clashes_with(const json::Value& servers, const json::Value& s
 // Refuses a Service with the address and port of an api-server, which would cut the cluster off from the API.
 // This applies whether the address or the port is new. Existing conflicts may stay, so that the Service can
 // be repaired step by step.
-std::string validate(Surroundings& surroundings, const Operation& operation) {
+std::string validate(AdmissionView& view, const Operation& operation) {
   const json::Value* old = operation.old;
   const bool service = operation.resource == "services" && operation.group.empty();
   if (!service || operation.action == Action::kDelete) return {};
   const json::Value& object = operation.object;
   if (chosen_addresses(object).empty()) return {};
-  const json::Value* servers = surroundings.find("", "endpoints", "default", "kubernetes");
+  const json::Value* servers = view.find("", "endpoints", "default", "kubernetes");
   if (servers == nullptr) return {};
   const std::vector<Clash> clashes = clashes_with(*servers, object);
   if (clashes.empty()) return {};

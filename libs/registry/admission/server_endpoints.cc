@@ -18,7 +18,7 @@ bool same_at(const json::Value& a, const json::Value& b, std::initializer_list<s
 }
 
 // Runs before validation: a user who may not write the object need not learn what is wrong with it.
-std::string mutate(Surroundings&, Operation& operation) {
+std::string mutate(AdmissionView&, Operation& operation) {
   if (operation.action == Action::kDelete) return {};
   const json::Value& object = operation.object;
   const bool ours =
@@ -38,7 +38,7 @@ std::string mutate(Surroundings&, Operation& operation) {
 
 // The api-servers restore the Service, but a user who keeps changing it could still cut all pods off from the
 // API.
-std::string validate(Surroundings& surroundings, const Operation& operation) {
+std::string validate(AdmissionView& view, const Operation& operation) {
   if (operation.resource != "services" || !operation.group.empty() || operation.ns != "default" ||
       operation.action == Action::kDelete || operation.old == nullptr ||
       operation.old->get_string_path({"metadata", "name"}) != "kubernetes")
@@ -46,7 +46,7 @@ std::string validate(Surroundings& surroundings, const Operation& operation) {
   if (same_at(*operation.old, operation.object, {"spec"}) || operation.user->name == kApiServerUser)
     return {};
   for (const char* verb : {"patch", "update"})
-    if (surroundings.user_may({.verb = verb, .resource = "services"})) return {};
+    if (view.user_may({.verb = verb, .resource = "services"})) return {};
   return "all pods reach the API through this Service, so only users who may change the Services of all "
          "namespaces may change its spec";
 }

@@ -12,7 +12,7 @@ namespace {
 
 constexpr std::size_t kMostSecrets = 100;
 
-std::string mutate(Surroundings& surroundings, Operation& operation) {
+std::string mutate(AdmissionView& view, Operation& operation) {
   if (!operation.writes("", "pods") || operation.old != nullptr) return {};
   json::Value& pod = operation.object;
   const std::string ns = pod.get_string_path({"metadata", "namespace"});
@@ -20,7 +20,7 @@ std::string mutate(Surroundings& surroundings, Operation& operation) {
   std::string name = spec.get_string("serviceAccountName");
   if (api::is_mirror_pod(pod)) return name.empty() ? "" : "a mirror pod may not reference service accounts";
   if (name.empty()) name = "default";
-  const json::Value* account = surroundings.find("", "serviceaccounts", ns, name);
+  const json::Value* account = view.find("", "serviceaccounts", ns, name);
   if (account == nullptr) {
     return "error looking up service account " + ns + "/" + name + ": serviceaccount \"" + name +
            "\" not found";
@@ -40,12 +40,12 @@ std::string mutate(Surroundings& surroundings, Operation& operation) {
 }
 
 // An annotation of the account can restrict its pods to the Secrets that the account lists.
-std::string check_mountable_secrets(Surroundings& surroundings, const Operation& operation) {
+std::string check_mountable_secrets(AdmissionView& view, const Operation& operation) {
   const bool debugs = operation.group.empty() && operation.resource == "pods" &&
                       operation.subresource == "ephemeralcontainers";
   if (!debugs && (!operation.writes("", "pods") || operation.old != nullptr)) return {};
   const std::string name = operation.object.get_string_path({"spec", "serviceAccountName"});
-  const json::Value* account = surroundings.find("", "serviceaccounts", operation.ns, name);
+  const json::Value* account = view.find("", "serviceaccounts", operation.ns, name);
   if (account == nullptr) return {};
   const std::string enforces =
       account->get_string_path({"metadata", "annotations", "kubernetes.io/enforce-mountable-secrets"});

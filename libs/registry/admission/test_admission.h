@@ -25,9 +25,9 @@ inline json::Value parsed(const std::string& text) {
 using FindObject = std::function<std::optional<json::Value>(std::string_view group, std::string_view resource,
                                                             std::string_view ns, const std::string& name)>;
 
-class FoundObjects : public Surroundings {
+class FoundObjects : public AdmissionView {
  public:
-  FoundObjects(const Context& context, const FindObject& find) : Surroundings(context), find_(find) {}
+  FoundObjects(const Context& context, const FindObject& find) : AdmissionView(context), find_(find) {}
   const json::Value* find(std::string_view group, std::string_view resource, std::string_view ns,
                           const std::string& name) override {
     found_.push_back(find_(group, resource, ns, name));
@@ -77,7 +77,7 @@ struct WrittenObject {
 inline std::string run_admission(const Context& context, const FindObject& find, const WrittenObject& written,
                                  json::Value& object) {
   static const UserInfo anonymous;
-  FoundObjects surroundings(context, find);
+  FoundObjects view(context, find);
   Operation operation;
   operation.action = written.old == nullptr ? Action::kCreate : Action::kUpdate;
   operation.group = written.group;
@@ -88,8 +88,8 @@ inline std::string run_admission(const Context& context, const FindObject& find,
   operation.object = object;  // `old` may be the same object
   std::string why;
   for (const AdmissionPlugin& plugin : admission_plugins({})) {
-    if (why.empty() && plugin.mutate != nullptr) why = plugin.mutate(surroundings, operation);
-    if (why.empty() && plugin.validate != nullptr) why = plugin.validate(surroundings, operation);
+    if (why.empty() && plugin.mutate != nullptr) why = plugin.mutate(view, operation);
+    if (why.empty() && plugin.validate != nullptr) why = plugin.validate(view, operation);
   }
   object = std::move(operation.object);
   return why;

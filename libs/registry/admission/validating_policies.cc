@@ -72,7 +72,7 @@ std::vector<Violation> violations_of(PolicyWork& work, const AdmissionRequest& r
   for (std::size_t i = 0; i < annotations.size(); ++i) {
     const Result<json::Value> value = run.run(policy.annotations[i]);
     if (!value.ok()) return end_with(value.error().message, true);
-    if (AuditRecord* audit = work.surroundings.context.audit; audit != nullptr && value->is_string())
+    if (AuditRecord* audit = work.view.context.audit; audit != nullptr && value->is_string())
       audit->annotate(invocation.policy_name() + "/" + annotations[i].get_string("key"), value->as_string());
   }
   return found;
@@ -110,13 +110,13 @@ void audit_violation(AuditRecord& audit, const Invocation& invocation, const Vio
 }
 
 // The client gets the warnings of all policies, and the first denial.
-api::ApiResult<void> validate(Surroundings& surroundings, const AdmissionRequest& request) {
+api::ApiResult<void> validate(AdmissionView& view, const AdmissionRequest& request) {
   api::ApiResult<void> outcome;
-  PolicyWork work(surroundings);
+  PolicyWork work(view);
   json::Value audited = json::Value::array();
-  std::vector<std::string>* warnings = surroundings.context.warnings;
-  for (const Invocation& invocation : find_invocations(surroundings, request, "validatingadmissionpolicies",
-                                                       "validatingadmissionpolicybindings")) {
+  std::vector<std::string>* warnings = view.context.warnings;
+  for (const Invocation& invocation :
+       find_invocations(view, request, "validatingadmissionpolicies", "validatingadmissionpolicybindings")) {
     const auto has_action = [&](std::string_view action) {
       return json::has_string(json::list_at_path(*invocation.binding, {"spec", "validationActions"}), action);
     };
@@ -124,8 +124,8 @@ api::ApiResult<void> validate(Surroundings& surroundings, const AdmissionRequest
     const std::vector<Violation> violations = violations_of(work, request, invocation);
     if (work.starts_again) return {};
     for (const Violation& violation : violations) {
-      if (surroundings.context.audit != nullptr && !violation.always_denies && has_action("Audit"))
-        audit_violation(*surroundings.context.audit, invocation, violation, audited);
+      if (view.context.audit != nullptr && !violation.always_denies && has_action("Audit"))
+        audit_violation(*view.context.audit, invocation, violation, audited);
       if (violation.always_denies || has_action("Deny")) {
         if (outcome.ok()) outcome = denial_of(request, invocation, violation);
       } else if (has_action("Warn") && warnings != nullptr && warnings->size() < kMaxWarnings) {

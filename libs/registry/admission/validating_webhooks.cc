@@ -10,19 +10,18 @@ namespace {
 constexpr std::string_view kConfigurations = "validatingwebhookconfigurations";
 
 // The client gets the warnings of all webhooks, and the first denial.
-api::ApiResult<void> validate(Surroundings& surroundings, const AdmissionRequest& request) {
+api::ApiResult<void> validate(AdmissionView& view, const AdmissionRequest& request) {
   std::vector<std::pair<Webhook, const CatalogueEntry*>> matched;
-  for (const auto& configuration : surroundings.list(kAdmissionGroup, kConfigurations, "")) {
+  for (const auto& configuration : view.list(kAdmissionGroup, kConfigurations, "")) {
     for (const json::Value& settings : json::list_at(*configuration, "webhooks")) {
       const Webhook webhook{*configuration, settings, false};
-      COX_ASSIGN_OR_RETURN(const CatalogueEntry* const version,
-                           match_webhook(surroundings, webhook, request));
+      COX_ASSIGN_OR_RETURN(const CatalogueEntry* const version, match_webhook(view, webhook, request));
       if (version != nullptr) matched.emplace_back(webhook, version);
     }
   }
   api::ApiResult<void> outcome;
   for (const auto& [webhook, version] : matched) {
-    const std::optional<WebhookVerdict> verdict = consult_webhook(surroundings, webhook, request, *version);
+    const std::optional<WebhookVerdict> verdict = consult_webhook(view, webhook, request, *version);
     if (verdict && verdict->denial && outcome.ok()) outcome = *verdict->denial;
   }
   return outcome;

@@ -102,13 +102,13 @@ std::string Webhook::key() const {
          "/" + name();
 }
 
-api::ApiResult<const CatalogueEntry*> match_webhook(Surroundings& surroundings, const Webhook& webhook,
+api::ApiResult<const CatalogueEntry*> match_webhook(AdmissionView& view, const Webhook& webhook,
                                                     const AdmissionRequest& request) {
   const json::Value& settings = webhook.settings;
   const CatalogueEntry* version =
       match_rules(json::list_at(settings, "rules"), settings.get_string("matchPolicy"), request);
   if (version == nullptr) return version;
-  COX_ASSIGN_OR_RETURN(const bool is_selected, match_selectors(surroundings, settings, request));
+  COX_ASSIGN_OR_RETURN(const bool is_selected, match_selectors(view, settings, request));
   // The webhook must not be skipped, and must not receive an object that was not converted to its version.
   const CustomKind* kind = custom_kind(*version->resource);
   if (is_selected && version != request.entry && kind != nullptr && !kind->definition.webhook.is_null() &&
@@ -120,7 +120,7 @@ api::ApiResult<const CatalogueEntry*> match_webhook(Surroundings& surroundings, 
   if (!is_selected || json::list_at(settings, "matchConditions").empty())
     return is_selected ? version : nullptr;
   const std::shared_ptr<const CompiledPolicy> conditions = remembered_policy(webhook.key(), settings);
-  PolicyWork work(surroundings);
+  PolicyWork work(view);
   const Result<bool> matches = PolicyRun(work, request, *version, *conditions, nullptr).matches();
   if (matches.ok()) return *matches ? version : nullptr;
   // If the request starts again on a worker, the error must end the plugin even with the failurePolicy
@@ -129,7 +129,7 @@ api::ApiResult<const CatalogueEntry*> match_webhook(Surroundings& surroundings, 
   return forbidden_request(request, matches.error().message);
 }
 
-std::optional<WebhookVerdict> consult_webhook(Surroundings& surroundings, const Webhook& webhook,
+std::optional<WebhookVerdict> consult_webhook(AdmissionView& view, const Webhook& webhook,
                                               const AdmissionRequest& request,
                                               const CatalogueEntry& version) {
   json::Value document = describe_request(request, version);
@@ -142,7 +142,7 @@ std::optional<WebhookVerdict> consult_webhook(Surroundings& surroundings, const 
                                (request.is_second_round ? "again " : "") + std::to_string(hash_text(text));
   const std::string uid = make_uuid(*seeded_random(hash_text(question)));
   const std::string review_version = review_version_of(webhook);
-  const Surroundings::WebhookAnswer answer = surroundings.ask_webhook(uid, [&] {
+  const AdmissionView::WebhookAnswer answer = view.ask_webhook(uid, [&] {
     const json::Value* client_config = webhook.settings.find("clientConfig");
     return WebhookCall{.client_config = client_config == nullptr ? json::Value() : *client_config,
                        .body = R"({"kind":"AdmissionReview","apiVersion":"admission.k8s.io/)" +
@@ -156,10 +156,10 @@ std::optional<WebhookVerdict> consult_webhook(Surroundings& surroundings, const 
       answer.review != nullptr
           ? read_verdict(webhook, review_version, uid, *answer.review)
           : make_error(ErrorCode::kUnavailable, "failed to call webhook: " + answer.failure);
-  if (AuditRecord* audit = surroundings.context.audit)
+  if (AuditRecord* audit = view.context.audit)
     annotate_call(*audit, webhook, verdict.ok() ? answer.review : nullptr);
   if (verdict.ok()) {
-    if (std::vector<std::string>* warnings = surroundings.context.warnings)
+    if (std::vector<std::string>* warnings = view.context.warnings)
       warnings->insert(warnings->end(), verdict->warnings.begin(), verdict->warnings.end());
     return *std::move(verdict);
   }
@@ -168,7 +168,7 @@ std::optional<WebhookVerdict> consult_webhook(Surroundings& surroundings, const 
     failed.denial = api::internal_error("failed calling webhook " + json::write(webhook.name()) + ": " +
                                         verdict.error().message);
     // The error keeps the text of Kubernetes, because programs look for it.
-    if (std::vector<std::string>* warnings = surroundings.context.warnings) {
+    if (std::vector<std::string>* warnings = view.context.warnings) {
       warnings->push_back(
           "webhook " + json::write(webhook.name()) +
           " blocks this request until its server works. If that prevents the repair, an administrator can "

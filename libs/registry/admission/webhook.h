@@ -22,7 +22,7 @@ struct Webhook {
 };
 
 // Returns the version of the resource in which the webhook gets this request, or null if it does not match.
-api::ApiResult<const CatalogueEntry*> match_webhook(Surroundings& surroundings, const Webhook& webhook,
+api::ApiResult<const CatalogueEntry*> match_webhook(AdmissionView& view, const Webhook& webhook,
                                                     const AdmissionRequest& request);
 
 struct WebhookVerdict {
@@ -33,7 +33,7 @@ struct WebhookVerdict {
 
 // Calls the webhook, and passes its warnings on to the client. Returns nullopt while the response is pending.
 // A failed call is a denial, or an empty verdict with the failurePolicy Ignore.
-std::optional<WebhookVerdict> consult_webhook(Surroundings& surroundings, const Webhook& webhook,
+std::optional<WebhookVerdict> consult_webhook(AdmissionView& view, const Webhook& webhook,
                                               const AdmissionRequest& request, const CatalogueEntry& version);
 
 // Parses a webhook's response, and fails if it is invalid. `review_version` and `uid` are the values that

@@ -6,7 +6,7 @@ namespace {
 using api::apply::CustomSchemas;
 using api::apply::Takes;
 
-const Node& node_at(const void* node) { return *static_cast<const Node*>(node); }
+const SchemaNode& node_at(const void* node) { return *static_cast<const SchemaNode*>(node); }
 
 Takes takes_of(ValueType type) {
   switch (type) {
@@ -27,7 +27,7 @@ Takes takes_of(ValueType type) {
 }
 
 CustomSchemas::Facts facts_of(const void* at) {
-  const Node& node = node_at(at);
+  const SchemaNode& node = node_at(at);
   CustomSchemas::Facts facts{takes_of(node.type), node.list_type, node.atomic_map, node.keeps_unknown};
   if (node.details != nullptr) {
     facts.keys = node.details->map_keys;
@@ -37,11 +37,11 @@ CustomSchemas::Facts facts_of(const void* at) {
 }
 
 CustomSchemas::Member member_of(const void* at, std::string_view name, bool is_root) {
-  const Node& node = node_at(at);
+  const SchemaNode& node = node_at(at);
   const bool is_object = is_root || node.embedded;
   if (is_object && is_object_member(name))
     return {.type = name == "metadata" ? &metadata_type() : nullptr, .declared = true};
-  if (const Node* property = node.property(name)) return {.node = property, .declared = true};
+  if (const SchemaNode* property = node.property(name)) return {.node = property, .declared = true};
   return {.node = node.others.get(),
           .unknown = node.others == nullptr && (is_object || !node.properties.empty())};
 }
@@ -52,6 +52,6 @@ constexpr CustomSchemas kReader{facts_of, member_of, element_of};
 
 }  // namespace
 
-api::apply::KindSchema apply_schema(const Node& root) { return {kReader, &root}; }
+api::apply::KindSchema apply_schema(const SchemaNode& root) { return {kReader, &root}; }
 
 }  // namespace coxswain::registry::custom

@@ -7,6 +7,6 @@
 namespace coxswain::registry::custom {
 
 // The result refers to `root`.
-api::apply::KindSchema apply_schema(const Node& root);
+api::apply::KindSchema apply_schema(const SchemaNode& root);
 
 }  // namespace coxswain::registry::custom

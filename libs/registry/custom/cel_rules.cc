@@ -39,7 +39,7 @@ struct Rule {
 }  // namespace
 
 struct CelRules::Compiled {
-  std::unordered_map<const Node*, std::vector<Rule>> by_node;
+  std::unordered_map<const SchemaNode*, std::vector<Rule>> by_node;
 };
 
 namespace {
@@ -80,7 +80,7 @@ class Compiler {
   Compiler(DefinitionCost& cost, api::StatusCauses& out)
       : bytes_(cost.program_bytes), copies_(cost.copies), errors_(out) {}
 
-  CelRules::Compiled compile(const json::Value& schema, const Node& root, const DocumentPath& place) {
+  CelRules::Compiled compile(const json::Value& schema, const SchemaNode& root, const DocumentPath& place) {
     walk(schema, root, {.is_root = true}, place);
     if (total_cost_ > kMostSchemaCost) {
       errors_.forbidden(
@@ -92,7 +92,8 @@ class Compiler {
   }
 
  private:
-  void walk(const json::Value& schema, const Node& node, const Scope& scope, const DocumentPath& place) {
+  void walk(const json::Value& schema, const SchemaNode& node, const Scope& scope,
+            const DocumentPath& place) {
     if (!node.has_rules) return;
     std::size_t index = 0;
     for (const json::Value& settings : json::list_at(schema, "x-kubernetes-validations")) {
@@ -100,7 +101,7 @@ class Compiler {
           settings, schema, node, scope, place.member("x-kubernetes-validations").element(index++)));
       if (bytes_ > kMostProgramBytes) break;  // this rule has no program, and refuses all values
     }
-    for (const Node& property : node.properties) {
+    for (const SchemaNode& property : node.properties) {
       walk(*schema.find_path({"properties", property.name}), property,
            {false, scope.most_values, scope.uncorrelated}, place.member("properties").entry(property.name));
     }
@@ -162,7 +163,7 @@ class Compiler {
     return program;
   }
 
-  Rule compile_rule(const json::Value& settings, const json::Value& schema, const Node& node,
+  Rule compile_rule(const json::Value& settings, const json::Value& schema, const SchemaNode& node,
                     const Scope& scope, const DocumentPath& place) {
     Rule rule{.text = std::string(trim(settings.get_string("rule"))),
               .message = std::string(trim(settings.get_string("message"))),
@@ -239,7 +240,7 @@ class Runner {
 
   std::uint64_t spent() const { return cel::kObjectBudget - budget_; }
 
-  void walk(const Node& node, const json::Value& value, const json::Value* old, Change& above,
+  void walk(const SchemaNode& node, const json::Value& value, const json::Value* old, Change& above,
             const DocumentPath& place) {
     if (!node.has_rules || value.is_null() || stopped_) return;
     if (old != nullptr && old->is_null()) old = nullptr;
@@ -258,19 +259,19 @@ class Runner {
     }
     if (!value.is_object()) return;
     for (const auto& [key, member] : value.as_object()) {
-      const Node* child = node.member(key);
+      const SchemaNode* child = node.member(key);
       if (child == nullptr) continue;
       walk(*child, member, old == nullptr ? nullptr : old->find(key), change,
            child == node.others.get() ? place.entry(key) : place.member(key));
     }
   }
 
-  void walk_defaults(const Node& node, const DocumentPath& place) {
+  void walk_defaults(const SchemaNode& node, const DocumentPath& place) {
     if (!node.has_rules) return;
     Change none;
     if (const json::Value* value = node.default_value())
       walk(node, *value, nullptr, none, place.member("default"));
-    for (const Node& property : node.properties)
+    for (const SchemaNode& property : node.properties)
       walk_defaults(property, place.member("properties").entry(property.name));
     if (node.items != nullptr) walk_defaults(*node.items, place.member("items"));
   }
@@ -371,7 +372,7 @@ bool breaks_promise(const api::StatusCause& cause) {
 
 }  // namespace
 
-CelRules::CelRules(const json::Value& schema, const Node& root, DefinitionCost& cost) : root_(root) {
+CelRules::CelRules(const json::Value& schema, const SchemaNode& root, DefinitionCost& cost) : root_(root) {
   if (!root.has_rules) return;
   api::StatusCauses told_when_it_was_written;
   compiled_ = std::make_shared<const Compiled>(
@@ -391,7 +392,7 @@ void CelRules::check(const json::Value& object, const json::Value* old, api::Sta
   Runner(*compiled_, out, warnings).walk(root_, object, old, none, DocumentPath());
 }
 
-void check_cel_rules(const json::Value& schema, const Node& root, const DocumentPath& place,
+void check_cel_rules(const json::Value& schema, const SchemaNode& root, const DocumentPath& place,
                      DefinitionCost& cost, api::StatusCauses& out) {
   const CelRules::Compiled compiled = Compiler(cost, out).compile(schema, root, place);
   if (!out.empty()) return;

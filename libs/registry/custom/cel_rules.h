@@ -19,7 +19,7 @@ class CelRules {
  public:
   // `root` is the compiled `schema`, and must not be moved. A rule that does not compile refuses every object
   // that it applies to.
-  CelRules(const json::Value& schema, const Node& root, DefinitionCost& cost);
+  CelRules(const json::Value& schema, const SchemaNode& root, DefinitionCost& cost);
 
   // Appends a cause for each rule that `object` breaks. `old` is null for a new object. A broken rule is only
   // a warning if its value has not changed, unless the rule compares the old and the new value.
@@ -29,13 +29,13 @@ class CelRules {
   struct Compiled;
 
  private:
-  const Node& root_;
+  const SchemaNode& root_;
   std::shared_ptr<const Compiled> compiled_;  // null: there are no rules
 };
 
 // Validates the rules of a definition that is being written: they must compile, stay within the cost limits,
 // and accept the defaults. `schema` is structural, and `place` is its path.
-void check_cel_rules(const json::Value& schema, const Node& root, const DocumentPath& place,
+void check_cel_rules(const json::Value& schema, const SchemaNode& root, const DocumentPath& place,
                      DefinitionCost& cost, api::StatusCauses& out);
 
 }  // namespace coxswain::registry::custom

@@ -144,7 +144,7 @@ json::Value cell_of(const api::schema::PrinterColumn& column, const json::Value&
   return fits ? value : json::Value();
 }
 
-void bring_into_shape(const custom::Node& schema, json::Value& object) {
+void bring_into_shape(const custom::SchemaNode& schema, json::Value& object) {
   custom::prune(schema, object);
   custom::set_defaults(schema, object, kMaxDefaultBytesWithStatus);
 }
@@ -189,7 +189,7 @@ CustomKind::CustomKind(const Definition& of, const json::Value& settings_in)
   stored_start_ = "{\"kind\":" + json::write(kind) + ",\"apiVersion\":" + json::write(api_version);
 }
 
-const custom::Node& CustomKind::schema() const {
+const custom::SchemaNode& CustomKind::schema() const {
   definition.compile();
   return schema_;
 }
@@ -242,7 +242,7 @@ void CustomKind::check(const json::Value* old, const json::Value& object, bool o
   const DocumentPath root;
   if (!only_status) {
     custom::check_value(schema(), object, old, root, out);
-  } else if (const custom::Node* node = schema().property("status");
+  } else if (const custom::SchemaNode* node = schema().property("status");
              node != nullptr && object.find("status")) {
     custom::check_value(*node, *object.find("status"), old->find("status"), root.member("status"), out);
   }

@@ -41,7 +41,7 @@ class CustomKind : public api::schema::Resource {
   // `settings` is this version's element of spec.versions.
   CustomKind(const Definition& of, const json::Value& settings);
 
-  const custom::Node& schema() const;  // may have to compile the definition first
+  const custom::SchemaNode& schema() const;  // may have to compile the definition first
 
   // Whether clients of this version get exactly these bytes. If not, the object was written in another
   // version or with an earlier schema.
@@ -73,7 +73,7 @@ class CustomKind : public api::schema::Resource {
 
   friend class Definition;
   // Definition::compile() sets these two members.
-  mutable custom::Node schema_;
+  mutable custom::SchemaNode schema_;
   mutable std::optional<custom::CelRules> rules_;
 
   // The storage that the members of Resource point to.

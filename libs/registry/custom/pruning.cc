@@ -22,12 +22,12 @@ void prune_metadata(json::Value& metadata, const DocumentPath& place, Pruned& ou
 }
 
 // `keeps` is true if the value is an item of a list that preserves unknown fields.
-void prune_at(const Node& node, json::Value& value, bool is_object, bool keeps, const DocumentPath& place,
-              Pruned& out) {
-  static const Node nothing;
+void prune_at(const SchemaNode& node, json::Value& value, bool is_object, bool keeps,
+              const DocumentPath& place, Pruned& out) {
+  static const SchemaNode nothing;
   keeps = keeps || node.keeps_unknown;
   if (value.is_array() && (node.items != nullptr || !keeps)) {
-    const Node& item = node.items == nullptr ? nothing : *node.items;
+    const SchemaNode& item = node.items == nullptr ? nothing : *node.items;
     std::size_t index = 0;
     for (json::Value& each : value.as_array())
       prune_at(item, each, item.embedded, keeps, place.element(index++), out);
@@ -40,7 +40,7 @@ void prune_at(const Node& node, json::Value& value, bool is_object, bool keeps, 
       if (member.first == "metadata") prune_metadata(member.second, here, out);
       return false;
     }
-    const Node* child = node.member(member.first);
+    const SchemaNode* child = node.member(member.first);
     if (child == nullptr) {
       if (!keeps && out.unknown.size() < kMaxUnknownFields) out.unknown.push_back(here.text());
       return !keeps;
@@ -63,7 +63,7 @@ std::size_t memory_of(const json::Value& value) {
   return bytes;
 }
 
-bool takes_default(const Node& node, const json::Value& value) {
+bool takes_default(const SchemaNode& node, const json::Value& value) {
   return value.is_null() && !node.nullable && node.default_value() != nullptr;
 }
 
@@ -72,13 +72,13 @@ struct Room {
   std::size_t used = 0;
 
   bool full() const { return used > most; }
-  bool take(const Node& node) {
+  bool take(const SchemaNode& node) {
     if (!full()) used += node.name.size() + memory_of(*node.default_value());
     return !full();
   }
 };
 
-void count_at(const Node& node, const json::Value& value, Room& room) {
+void count_at(const SchemaNode& node, const json::Value& value, Room& room) {
   if (takes_default(node, value)) {
     if (room.take(node)) count_at(node, *node.default_value(), room);
     return;
@@ -89,16 +89,16 @@ void count_at(const Node& node, const json::Value& value, Room& room) {
   }
   if (!value.is_object()) return;
   for (const std::uint32_t index : node.defaulted) {
-    const Node& property = node.properties[index];
+    const SchemaNode& property = node.properties[index];
     if (value.find(property.name) == nullptr && room.take(property))
       count_at(property, *property.default_value(), room);
   }
   for (const json::Member& member : value.as_object()) {
-    if (const Node* child = node.member(member.first)) count_at(*child, member.second, room);
+    if (const SchemaNode* child = node.member(member.first)) count_at(*child, member.second, room);
   }
 }
 
-void defaults_at(const Node& node, json::Value& value, Room& room) {
+void defaults_at(const SchemaNode& node, json::Value& value, Room& room) {
   if (takes_default(node, value) && room.take(node)) value = *node.default_value();
   if (!node.has_defaults || room.full()) return;
   if (value.is_array() && node.items != nullptr) {
@@ -106,31 +106,31 @@ void defaults_at(const Node& node, json::Value& value, Room& room) {
   }
   if (!value.is_object()) return;
   for (const std::uint32_t index : node.defaulted) {
-    const Node& property = node.properties[index];
+    const SchemaNode& property = node.properties[index];
     if (value.find(property.name) == nullptr && room.take(property))
       value.set(property.name, *property.default_value());
   }
   for (json::Member& member : value.as_object()) {
-    if (const Node* child = node.member(member.first)) defaults_at(*child, member.second, room);
+    if (const SchemaNode* child = node.member(member.first)) defaults_at(*child, member.second, room);
   }
 }
 
 }  // namespace
 
-Pruned prune(const Node& schema, json::Value& value, bool is_object) {
+Pruned prune(const SchemaNode& schema, json::Value& value, bool is_object) {
   Pruned out;
   prune_at(schema, value, is_object, false, DocumentPath{}, out);
   std::sort(out.unknown.begin(), out.unknown.end());
   return out;
 }
 
-std::size_t default_bytes(const Node& schema, const json::Value& value, std::size_t most) {
+std::size_t default_bytes(const SchemaNode& schema, const json::Value& value, std::size_t most) {
   Room room{most};
   count_at(schema, value, room);
   return room.used;
 }
 
-void set_defaults(const Node& schema, json::Value& value, std::size_t most_bytes) {
+void set_defaults(const SchemaNode& schema, json::Value& value, std::size_t most_bytes) {
   Room room{most_bytes};
   defaults_at(schema, value, room);
 }

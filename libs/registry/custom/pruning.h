@@ -17,12 +17,12 @@ struct Pruned {
 
 // Removes the fields that the schema does not have, and nulls that it does not allow. `is_object`: the value
 // is a whole object, and keeps its apiVersion, kind and metadata.
-Pruned prune(const Node& schema, json::Value& value, bool is_object = true);
+Pruned prune(const SchemaNode& schema, json::Value& value, bool is_object = true);
 
 // Estimates how much memory set_defaults() would add. Stops counting above `most`.
-std::size_t default_bytes(const Node& schema, const json::Value& value, std::size_t most);
+std::size_t default_bytes(const SchemaNode& schema, const json::Value& value, std::size_t most);
 
 // Idempotent. It adds about `most_bytes` at most, because defaults in lists of defaults grow exponentially.
-void set_defaults(const Node& schema, json::Value& value, std::size_t most_bytes);
+void set_defaults(const SchemaNode& schema, json::Value& value, std::size_t most_bytes);
 
 }  // namespace coxswain::registry::custom

@@ -25,8 +25,8 @@ std::optional<double> number_at(const json::Value& schema, std::string_view key)
   return value->as_double();
 }
 
-std::vector<Node> compile_all(const json::Value& schema, std::string_view key) {
-  std::vector<Node> nodes;
+std::vector<SchemaNode> compile_all(const json::Value& schema, std::string_view key) {
+  std::vector<SchemaNode> nodes;
   for (const json::Value& each : json::list_at(schema, key)) nodes.push_back(compile(each));
   return nodes;
 }
@@ -48,8 +48,8 @@ bool has_details(const json::Value& schema) {
   });
 }
 
-std::unique_ptr<const Details> compile_details(const json::Value& schema) {
-  auto out = std::make_unique<Details>();
+std::unique_ptr<const RareKeywords> compile_details(const json::Value& schema) {
+  auto out = std::make_unique<RareKeywords>();
   if (const json::Value* value = schema.find("default"); value != nullptr && !value->is_null()) {
     out->default_value = *value;
     out->default_text = json::write(*value);
@@ -75,11 +75,11 @@ std::unique_ptr<const Details> compile_details(const json::Value& schema) {
   out->any_of = compile_all(schema, "anyOf");
   out->one_of = compile_all(schema, "oneOf");
   if (const json::Value* negated = json::object_at(schema, "not"))
-    out->negated = std::make_unique<const Node>(compile(*negated));
+    out->negated = std::make_unique<const SchemaNode>(compile(*negated));
   return out;
 }
 
-void compile_children(const json::Value& schema, Node& node) {
+void compile_children(const json::Value& schema, SchemaNode& node) {
   if (const json::Value* properties = json::object_at(schema, "properties")) {
     node.properties.reserve(properties->as_object().size());
     for (const json::Member& member : properties->as_object()) {
@@ -87,16 +87,16 @@ void compile_children(const json::Value& schema, Node& node) {
       node.properties.back().name = member.first;
     }
     std::sort(node.properties.begin(), node.properties.end(),
-              [](const Node& a, const Node& b) { return a.name < b.name; });
+              [](const SchemaNode& a, const SchemaNode& b) { return a.name < b.name; });
   }
   if (const json::Value* items = json::object_at(schema, "items"))
-    node.items = std::make_unique<const Node>(compile(*items));
+    node.items = std::make_unique<const SchemaNode>(compile(*items));
   const json::Value* others = schema.find("additionalProperties");
   if (others == nullptr) return;
-  Node any = compile(*others);
+  SchemaNode any = compile(*others);
   if (others->is_bool()) any.nullable = true;
   node.forbids_others = others->is_bool() && !others->as_bool();
-  node.others = std::make_unique<const Node>(std::move(any));
+  node.others = std::make_unique<const SchemaNode>(std::move(any));
 }
 
 Error bad_path(std::string why) { return make_error(ErrorCode::kInvalidArgument, std::move(why)); }
@@ -132,24 +132,24 @@ std::size_t Pattern::size() const { return compiled() == nullptr ? 1 : compiled(
 
 std::string_view to_string(ValueType type) { return kTypeNames[static_cast<std::size_t>(type)]; }
 
-const Node* Node::property(std::string_view key) const {
+const SchemaNode* SchemaNode::property(std::string_view key) const {
   const auto at =
       std::lower_bound(properties.begin(), properties.end(), key,
-                       [](const Node& node, std::string_view wanted) { return node.name < wanted; });
+                       [](const SchemaNode& node, std::string_view wanted) { return node.name < wanted; });
   return at != properties.end() && at->name == key ? &*at : nullptr;
 }
 
-const Node* Node::member(std::string_view key) const {
-  const Node* named = property(key);
+const SchemaNode* SchemaNode::member(std::string_view key) const {
+  const SchemaNode* named = property(key);
   return named != nullptr ? named : others.get();
 }
 
-const json::Value* Node::default_value() const {
+const json::Value* SchemaNode::default_value() const {
   return details == nullptr || details->default_value.is_null() ? nullptr : &details->default_value;
 }
 
-Node compile(const json::Value& schema) {
-  Node node;
+SchemaNode compile(const json::Value& schema) {
+  SchemaNode node;
   if (!schema.is_object()) return node;
   node.type = type_of(schema);
   const std::string list_type = schema.get_string("x-kubernetes-list-type");
@@ -164,7 +164,7 @@ Node compile(const json::Value& schema) {
   compile_children(schema, node);
 
   node.has_rules = !json::list_at(schema, "x-kubernetes-validations").empty();
-  const auto inherit = [&node](const Node* child) {
+  const auto inherit = [&node](const SchemaNode* child) {
     if (child == nullptr) return;
     node.has_defaults = node.has_defaults || child->has_defaults || child->default_value() != nullptr;
     node.has_rules = node.has_rules || child->has_rules;
@@ -188,7 +188,7 @@ const api::schema::Type& metadata_type() {
   return *type;
 }
 
-Result<FieldPath> find_field(const Node& root, std::string_view path, bool brackets) {
+Result<FieldPath> find_field(const SchemaNode& root, std::string_view path, bool brackets) {
   FieldPath out;
   out.node = &root;
   while (!path.empty()) {

@@ -49,10 +49,10 @@ enum class ValueType : std::uint8_t {
 };
 std::string_view to_string(ValueType type);  // returns the name used in schemas
 
-struct Node;
+struct SchemaNode;
 
 // Rarely used keywords of a schema node.
-struct Details {
+struct RareKeywords {
   json::Value default_value;  // null: there is none
   std::string default_text;   // `default_value` as JSON text
   std::vector<std::string> required;
@@ -63,11 +63,11 @@ struct Details {
   std::optional<double> minimum, maximum, multiple_of;
   bool exclusive_minimum = false, exclusive_maximum = false;
   std::optional<std::int64_t> min_length, max_length, min_items, max_items, min_properties, max_properties;
-  std::vector<Node> all_of, any_of, one_of;
-  std::unique_ptr<const Node> negated;  // `not`
+  std::vector<SchemaNode> all_of, any_of, one_of;
+  std::unique_ptr<const SchemaNode> negated;  // `not`
 };
 
-struct Node {
+struct SchemaNode {
   std::string name;  // the property name, if this node is a property
   ValueType type = ValueType::kAny;
   api::schema::ListType list_type = api::schema::ListType::kAtomic;
@@ -79,19 +79,19 @@ struct Node {
   bool has_defaults = false;    // whether any descendant has a default
   bool has_rules = false;       // x-kubernetes-validations, at this node or below it
 
-  std::vector<Node> properties;          // sorted by name
+  std::vector<SchemaNode> properties;    // sorted by name
   std::vector<std::uint32_t> defaulted;  // the indexes of the properties with a default
-  std::unique_ptr<const Node> items;
-  std::unique_ptr<const Node> others;  // additionalProperties
-  std::unique_ptr<const Details> details;
+  std::unique_ptr<const SchemaNode> items;
+  std::unique_ptr<const SchemaNode> others;  // additionalProperties
+  std::unique_ptr<const RareKeywords> details;
 
-  const Node* property(std::string_view key) const;  // null: there is none
-  const Node* member(std::string_view key) const;    // the property, or else `others`
-  const json::Value* default_value() const;          // null: there is none
+  const SchemaNode* property(std::string_view key) const;  // null: there is none
+  const SchemaNode* member(std::string_view key) const;    // the property, or else `others`
+  const json::Value* default_value() const;                // null: there is none
 };
 
 // `schema` is a JSONSchemaProps. Keywords that are not allowed are ignored here; schema_rules.h rejects them.
-Node compile(const json::Value& schema);
+SchemaNode compile(const json::Value& schema);
 
 // apiVersion, kind and metadata: the members that every object has, whatever its schema says.
 bool is_object_member(std::string_view key);
@@ -101,8 +101,8 @@ const api::schema::Type& metadata_type();
 struct FieldPath {
   std::vector<std::string> names;
   std::string text;  // as errors name the field: "spec.size", "spec.limits[cpu]"
-  const Node* node = nullptr;
+  const SchemaNode* node = nullptr;
 };
-Result<FieldPath> find_field(const Node& root, std::string_view path, bool brackets);
+Result<FieldPath> find_field(const SchemaNode& root, std::string_view path, bool brackets);
 
 }  // namespace coxswain::registry::custom

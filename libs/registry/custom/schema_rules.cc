@@ -110,7 +110,7 @@ class Rules {
 
   // A property that an alternative at the root names must also be a field of the schema. As in Kubernetes,
   // deeper ones are not checked.
-  void check_complete(const json::Value& alternative, const Node* node, const DocumentPath& field,
+  void check_complete(const json::Value& alternative, const SchemaNode* node, const DocumentPath& field,
                       const DocumentPath& place) {
     if (node == nullptr) return errors_.required(field.text(), "because it is defined in " + place.text());
     for_each_alternative(alternative, place, [&](const json::Value& each, const DocumentPath& at) {
@@ -125,7 +125,7 @@ class Rules {
     }
   }
 
-  void check_defaults(const Node& node, bool in_metadata, const DocumentPath& place) {
+  void check_defaults(const SchemaNode& node, bool in_metadata, const DocumentPath& place) {
     if (const json::Value* value = node.default_value()) {
       const DocumentPath at = place.member("default");
       json::Value copy = *value;
@@ -137,7 +137,7 @@ class Rules {
       check_value(node, *value, nullptr, at, cost_.steps_for_defaults, out_);
     }
     if (!node.has_defaults || !out_.empty()) return;
-    for (const Node& property : node.properties) {
+    for (const SchemaNode& property : node.properties) {
       if (!out_.empty()) return;  // a check that has taken too long is not repeated
       check_defaults(property, in_metadata || (node.embedded && is_object_member(property.name)),
                      place.member("properties").entry(property.name));
@@ -386,7 +386,7 @@ class Rules {
 
 }  // namespace
 
-void check_root_schema(const json::Value& schema, const Node& compiled, bool has_status,
+void check_root_schema(const json::Value& schema, const SchemaNode& compiled, bool has_status,
                        const DocumentPath& place, DefinitionCost& cost, api::StatusCauses& out) {
   FieldErrors errors(out);
   // The status is validated separately, so no root keyword may relate it to the rest of the object.

@@ -12,7 +12,7 @@ namespace coxswain::registry::custom {
 
 // `schema` is the openAPIV3Schema at `place`, and `compiled` is the result of compile(). `has_status` says
 // whether the version has the status subresource.
-void check_root_schema(const json::Value& schema, const Node& compiled, bool has_status,
+void check_root_schema(const json::Value& schema, const SchemaNode& compiled, bool has_status,
                        const DocumentPath& place, DefinitionCost& cost, api::StatusCauses& out);
 
 }  // namespace coxswain::registry::custom

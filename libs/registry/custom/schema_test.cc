@@ -197,7 +197,7 @@ TEST_CASE("rules in CEL") {
     const json::Value schema =
         with_field("{'type':'object','properties':{'n':{'type':'integer'}},'x-kubernetes-validations':[{" +
                    each.rule + "}]}");
-    const Node root = compile(schema);
+    const SchemaNode root = compile(schema);
     const json::Value object = parsed("{'a':" + each.value + "}");
     const json::Value old = each.old.empty() ? json::Value() : parsed("{'a':" + each.old + "}");
     api::StatusCauses causes;
@@ -240,7 +240,7 @@ TEST_CASE("unknown fields are pruned, and defaults are applied") {
   };
   for (const Case& each : cases) {
     INFO(each.schema << " " << each.before);
-    const Node schema = compile(with_field(each.schema));
+    const SchemaNode schema = compile(with_field(each.schema));
     json::Value object = parsed(each.before);
     CHECK(prune(schema, object).unknown == each.unknown);
     set_defaults(schema, object, 10'000);
@@ -252,7 +252,7 @@ TEST_CASE("a schema cannot make a small object expensive to process") {
   std::string nested = "{'default':1}";
   for (int i = 0; i < 12; ++i)
     nested = "{'default':[{},{},{},{},{},{}],'items':{'properties':{'a':" + nested + "}}}";
-  const Node defaults = compile(with_field(nested));
+  const SchemaNode defaults = compile(with_field(nested));
   json::Value object = json::Value::object();
   CHECK(default_bytes(defaults, object, 100'000) > 100'000);
   set_defaults(defaults, object, 100'000);
@@ -301,7 +301,7 @@ TEST_CASE("the defaults of all versions share the limits of one object") {
 TEST_CASE("the limit on compiled rules also applies to stored definitions") {
   const json::Value schema =
       with_field("{'type':'integer','x-kubernetes-validations':[{'rule':'self > 0'}]}");
-  const Node root = compile(schema);
+  const SchemaNode root = compile(schema);
   DefinitionCost cost{.program_bytes = 32u << 20};
   api::StatusCauses causes;
   std::vector<std::string> warnings;
@@ -327,7 +327,7 @@ TEST_CASE("the message of a rule is only made for errors that are shown") {
     const json::Value schema = with_field(
         std::string("{'type':'array','items':{'type':'integer','x-kubernetes-validations':[{'rule':'") +
         rule + "','message':'" + std::string(3'000'000, 'x') + "'}]}}");
-    const Node root = compile(schema);
+    const SchemaNode root = compile(schema);
     json::Value object = json::Value::object();
     object.set("a", json::Value(json::Array(kItems, json::Value(0))));
     api::StatusCauses causes;

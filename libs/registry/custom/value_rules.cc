@@ -27,7 +27,7 @@ bool is_whole(const json::Value& value) {
   return std::fabs(value.as_double()) <= kMostExact && std::trunc(value.as_double()) == value.as_double();
 }
 
-bool has_type(const Node& node, const json::Value& value) {
+bool has_type(const SchemaNode& node, const json::Value& value) {
   if (value.is_null()) return node.nullable || node.type == ValueType::kAny;
   switch (node.type) {
     case ValueType::kString:
@@ -56,7 +56,7 @@ std::string number_text(double number) {
   return {text, std::to_chars(text, text + sizeof text, number).ptr};
 }
 
-json::Value keys_of(const Node& list, const json::Value& item) {
+json::Value keys_of(const SchemaNode& list, const json::Value& item) {
   json::Value keys = json::Value::object();
   for (const std::string& key : list.details->map_keys) {
     if (const json::Value* value = item.find(key)) keys.set(key, *value);
@@ -65,7 +65,7 @@ json::Value keys_of(const Node& list, const json::Value& item) {
 }
 
 // The text that identifies an item of a list of type set or map.
-std::string identity_of(const Node& list, const json::Value& item) {
+std::string identity_of(const SchemaNode& list, const json::Value& item) {
   std::string text;
   if (list.list_type == ListType::kMap)
     json::write_identity(keys_of(list, item), text);
@@ -115,7 +115,8 @@ class Checker {
   // `out` is null when only the verdict is needed, as for the alternatives of oneOf.
   Checker(StatusCauses* out, std::size_t& steps) : out_(out), steps_(steps) {}
 
-  void check(const Node& node, const json::Value& value, const json::Value* old, const DocumentPath& place) {
+  void check(const SchemaNode& node, const json::Value& value, const json::Value* old,
+             const DocumentPath& place) {
     if (!spend(1) || (old != nullptr && *old == value)) return;
     if (!has_type(node, value)) wrong_type(place, to_string(node.type), json::to_string(value.type()));
     if (node.details != nullptr) check_details(node, value, place);
@@ -162,8 +163,8 @@ class Checker {
     if (fail()) FieldErrors(*out_).invalid(kNoField, "", json::write(place.text()) + " must " + text);
   }
 
-  void check_details(const Node& node, const json::Value& value, const DocumentPath& place) {
-    const Details& details = *node.details;
+  void check_details(const SchemaNode& node, const json::Value& value, const DocumentPath& place) {
+    const RareKeywords& details = *node.details;
     if (!value.is_null()) check_alternatives(details, value, place);
     if (value.is_string()) check_string(details, value, place);
     if (value.is_number()) check_number(details, value, place);
@@ -204,7 +205,7 @@ class Checker {
                      place.text()});
   }
 
-  void check_string(const Details& details, const json::Value& value, const DocumentPath& place) {
+  void check_string(const RareKeywords& details, const json::Value& value, const DocumentPath& place) {
     const std::string& text = value.as_string();
     if (!spend(text.size() / 16)) return;
     if (details.max_length && characters_of(text) > *details.max_length) {
@@ -224,7 +225,7 @@ class Checker {
     if (has_format != nullptr && !has_format(text)) wrong_type(place, details.format, text);
   }
 
-  void check_number(const Details& details, const json::Value& value, const DocumentPath& place) {
+  void check_number(const RareKeywords& details, const json::Value& value, const DocumentPath& place) {
     // A long double holds every 64-bit integer exactly.
     const long double number = value.type() == json::Type::kInt ? static_cast<long double>(value.as_int())
                                                                 : static_cast<long double>(value.as_double());
@@ -252,7 +253,7 @@ class Checker {
              number_text(*most));
   }
 
-  std::size_t failures_of(const Node& node, const json::Value& value, const DocumentPath& place) {
+  std::size_t failures_of(const SchemaNode& node, const json::Value& value, const DocumentPath& place) {
     Checker trial(nullptr, steps_);
     trial.check(node, value, nullptr, place);
     return trial.failures_;
@@ -260,12 +261,12 @@ class Checker {
 
   struct Tried {
     std::size_t valid = 0;
-    const Node* nearest = nullptr;  // the alternative with the fewest errors
+    const SchemaNode* nearest = nullptr;  // the alternative with the fewest errors
   };
-  Tried try_each(const std::vector<Node>& nodes, const json::Value& value, const DocumentPath& place) {
+  Tried try_each(const std::vector<SchemaNode>& nodes, const json::Value& value, const DocumentPath& place) {
     Tried tried;
     std::size_t fewest = SIZE_MAX;
-    for (const Node& node : nodes) {
+    for (const SchemaNode& node : nodes) {
       if (!spend(1)) break;
       const std::size_t failures = failures_of(node, value, place);
       if (failures == 0) ++tried.valid;
@@ -275,7 +276,7 @@ class Checker {
     return tried;
   }
 
-  void check_alternatives(const Details& details, const json::Value& value, const DocumentPath& place) {
+  void check_alternatives(const RareKeywords& details, const json::Value& value, const DocumentPath& place) {
     const auto explain = [&](const Tried& tried) {
       if (out_ != nullptr && tried.nearest != nullptr) check(*tried.nearest, value, nullptr, place);
     };
@@ -292,7 +293,7 @@ class Checker {
       explain(tried);
     }
     std::size_t valid = 0;
-    for (const Node& node : details.all_of) {
+    for (const SchemaNode& node : details.all_of) {
       if (!spend(1)) return;
       const std::size_t before = failures_;
       check(node, value, nullptr, place);
@@ -305,7 +306,7 @@ class Checker {
       must(place, "not validate the schema (not)");
   }
 
-  void check_items(const Node& node, const json::Value& list, const json::Value* old,
+  void check_items(const SchemaNode& node, const json::Value& list, const json::Value* old,
                    const DocumentPath& place) {
     if (node.items == nullptr) return;
     const std::size_t keys = node.list_type == ListType::kMap ? node.details->map_keys.size() : 1;
@@ -323,13 +324,13 @@ class Checker {
     }
   }
 
-  void check_members(const Node& node, const json::Value& object, const json::Value* old,
+  void check_members(const SchemaNode& node, const json::Value& object, const json::Value* old,
                      const DocumentPath& place) {
     if (!spend(object.as_object().size())) return;
     if (node.embedded && out_ != nullptr) check_embedded(object, place, *out_);
     for (const json::Member& member : object.as_object()) {
       const DocumentPath here = place.member(member.first);
-      const Node* child = node.member(member.first);
+      const SchemaNode* child = node.member(member.first);
       if (child == nullptr) continue;
       if (child != node.others.get() || !node.forbids_others)
         check(*child, member.second, old == nullptr ? nullptr : old->find(member.first), here);
@@ -346,13 +347,13 @@ class Checker {
 
 }  // namespace
 
-void check_value(const Node& schema, const json::Value& value, const json::Value* old,
+void check_value(const SchemaNode& schema, const json::Value& value, const json::Value* old,
                  const DocumentPath& place, StatusCauses& out) {
   std::size_t steps = 0;
   check_value(schema, value, old, place, steps, out);
 }
 
-void check_value(const Node& schema, const json::Value& value, const json::Value* old,
+void check_value(const SchemaNode& schema, const json::Value& value, const json::Value* old,
                  const DocumentPath& place, std::size_t& steps, StatusCauses& out) {
   Checker(&out, steps).check(schema, value, old, place);
   if (steps > kMostSteps)
@@ -361,7 +362,7 @@ void check_value(const Node& schema, const json::Value& value, const json::Value
                                "object smaller, or the schema simpler");
 }
 
-OldItems::OldItems(const Node& list, const json::Value* old) : list_(list) {
+OldItems::OldItems(const SchemaNode& list, const json::Value* old) : list_(list) {
   if (list.list_type != ListType::kMap || old == nullptr || !old->is_array()) return;
   for (const json::Value& item : old->as_array()) by_identity_.try_emplace(identity_of(list, item), &item);
 }

@@ -14,20 +14,20 @@ namespace coxswain::registry::custom {
 
 // `old` is the stored value at this path, or null. A part that has not changed is accepted, so that a schema
 // can become stricter while objects exist that break it ("ratcheting").
-void check_value(const Node& schema, const json::Value& value, const json::Value* old,
+void check_value(const SchemaNode& schema, const json::Value& value, const json::Value* old,
                  const DocumentPath& place, api::StatusCauses& out);
 // This overload adds to `steps`, so that several values can share one limit.
-void check_value(const Node& schema, const json::Value& value, const json::Value* old,
+void check_value(const SchemaNode& schema, const json::Value& value, const json::Value* old,
                  const DocumentPath& place, std::size_t& steps, api::StatusCauses& out);
 
 // Finds the old value of each item of a list. Only items of a list of the type "map" have an old value.
 class OldItems {
  public:
-  OldItems(const Node& list, const json::Value* old);
+  OldItems(const SchemaNode& list, const json::Value* old);
   const json::Value* find(const json::Value& item) const;  // returns null for a new item
 
  private:
-  const Node& list_;
+  const SchemaNode& list_;
   TextMap<const json::Value*> by_identity_;
 };
 

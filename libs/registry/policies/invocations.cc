@@ -29,7 +29,7 @@ Error failure(std::string message) { return make_error(ErrorCode::kInvalidArgume
 
 // Returns the version in which a MatchResources matches the request, or null. Without rules, all resources
 // match.
-Result<const CatalogueEntry*> match(Surroundings& surroundings, const json::Value* resources,
+Result<const CatalogueEntry*> match(AdmissionView& view, const json::Value* resources,
                                     const AdmissionRequest& request) {
   if (resources == nullptr) return request.entry;
   const std::string policy = resources->get_string("matchPolicy");
@@ -38,13 +38,12 @@ Result<const CatalogueEntry*> match(Surroundings& surroundings, const json::Valu
   if (version == nullptr ||
       match_rules(json::list_at(*resources, "excludeResourceRules"), policy, request) != nullptr)
     return nullptr;
-  const api::ApiResult<bool> selected = match_selectors(surroundings, *resources, request);
+  const api::ApiResult<bool> selected = match_selectors(view, *resources, request);
   if (!selected.ok()) return failure(selected.error().message);
   return *selected ? version : nullptr;
 }
 
-Result<std::vector<const json::Value*>> find_params(Surroundings& surroundings,
-                                                    const api::schema::Resource& kind,
+Result<std::vector<const json::Value*>> find_params(AdmissionView& view, const api::schema::Resource& kind,
                                                     const json::Value& reference,
                                                     const AdmissionRequest& request) {
   std::string ns = reference.get_string("namespace");
@@ -56,11 +55,11 @@ Result<std::vector<const json::Value*>> find_params(Surroundings& surroundings,
   std::vector<const json::Value*> found;
   if (const json::Value* wanted = json::object_at(reference, "selector")) {
     COX_ASSIGN_OR_RETURN(const api::LabelSelector selector, api::LabelSelector::from_json(*wanted));
-    for (const auto& object : surroundings.list(kind.group, kind.plural, ns)) {
+    for (const auto& object : view.list(kind.group, kind.plural, ns)) {
       if (selector.matches(object->find_path({"metadata", "labels"}))) found.push_back(object.get());
     }
   } else if (const json::Value* object =
-                 surroundings.find(kind.group, kind.plural, ns, reference.get_string("name"))) {
+                 view.find(kind.group, kind.plural, ns, reference.get_string("name"))) {
     found.push_back(object);
   }
   if (found.empty() && reference.get_string("parameterNotFoundAction") == "Deny") {
@@ -71,11 +70,10 @@ Result<std::vector<const json::Value*>> find_params(Surroundings& surroundings,
 
 // `invocation` is complete except for its parameters. `kind` is their kind, or null if the policy has no
 // parameters.
-Result<void> add_binding(Surroundings& surroundings, const AdmissionRequest& request,
-                         const CatalogueEntry* kind, Invocation invocation, std::vector<Invocation>& to) {
-  COX_ASSIGN_OR_RETURN(
-      const CatalogueEntry* const matched,
-      match(surroundings, invocation.binding->find_path({"spec", "matchResources"}), request));
+Result<void> add_binding(AdmissionView& view, const AdmissionRequest& request, const CatalogueEntry* kind,
+                         Invocation invocation, std::vector<Invocation>& to) {
+  COX_ASSIGN_OR_RETURN(const CatalogueEntry* const matched,
+                       match(view, invocation.binding->find_path({"spec", "matchResources"}), request));
   if (matched == nullptr) return {};
   const json::Value* reference = invocation.binding->find_path({"spec", "paramRef"});
   if (kind == nullptr || reference == nullptr) {
@@ -83,7 +81,7 @@ Result<void> add_binding(Surroundings& surroundings, const AdmissionRequest& req
     return {};
   }
   COX_ASSIGN_OR_RETURN(const std::vector<const json::Value*> all,
-                       find_params(surroundings, *kind->resource, *reference, request));
+                       find_params(view, *kind->resource, *reference, request));
   for (const json::Value* params : all) {
     Invocation& added = to.emplace_back(invocation);
     added.params = params;
@@ -95,10 +93,10 @@ Result<void> add_binding(Surroundings& surroundings, const AdmissionRequest& req
   return {};
 }
 
-void add_policy(Surroundings& surroundings, const AdmissionRequest& request, const json::Value& policy,
+void add_policy(AdmissionView& view, const AdmissionRequest& request, const json::Value& policy,
                 const ObjectList& bindings, std::vector<Invocation>& to) {
   const Result<const CatalogueEntry*> version =
-      match(surroundings, policy.find_path({"spec", "matchConstraints"}), request);
+      match(view, policy.find_path({"spec", "matchConstraints"}), request);
   if (version.ok() && *version == nullptr) return;
   Invocation invocation{.policy = &policy};
   const json::Value* name = policy.find_path({"metadata", "name"});
@@ -124,7 +122,7 @@ void add_policy(Surroundings& surroundings, const AdmissionRequest& request, con
     if (!binds(binding)) continue;
     invocation.binding = binding.get();
     invocation.failure = why_not_convertible(request, invocation);
-    if (const Result<void> added = add_binding(surroundings, request, kind, invocation, to); !added.ok()) {
+    if (const Result<void> added = add_binding(view, request, kind, invocation, to); !added.ok()) {
       to.push_back({.policy = &policy,
                     .binding = binding.get(),
                     .failure = "failed to configure binding: " + added.error().message});
@@ -140,13 +138,13 @@ std::string Invocation::names() const {
          "'";
 }
 
-std::vector<Invocation> find_invocations(Surroundings& surroundings, const AdmissionRequest& request,
+std::vector<Invocation> find_invocations(AdmissionView& view, const AdmissionRequest& request,
                                          std::string_view policies, std::string_view bindings) {
   std::vector<Invocation> found;
-  const ObjectList& all_bindings = surroundings.list(kAdmissionGroup, bindings, "");
+  const ObjectList& all_bindings = view.list(kAdmissionGroup, bindings, "");
   if (all_bindings.empty()) return found;
-  for (const auto& policy : surroundings.list(kAdmissionGroup, policies, ""))
-    add_policy(surroundings, request, *policy, all_bindings, found);
+  for (const auto& policy : view.list(kAdmissionGroup, policies, ""))
+    add_policy(view, request, *policy, all_bindings, found);
   return found;
 }
 

@@ -31,7 +31,7 @@ struct Invocation {
 
 // The result is sorted by the names of policy, binding and parameters. `policies` and `bindings` are plural
 // resource names.
-std::vector<Invocation> find_invocations(Surroundings& surroundings, const AdmissionRequest& request,
+std::vector<Invocation> find_invocations(AdmissionView& view, const AdmissionRequest& request,
                                          std::string_view policies, std::string_view bindings);
 
 // Returns the kind that a policy's paramKind names, or null if it is not served.

@@ -65,7 +65,7 @@ PolicyRun::PolicyRun(PolicyWork& work, const AdmissionRequest& request, const Ca
   for (const json::Value* copy : {&object_, &old_, &description_}) work.count_copies(*copy, 1);
   const api::schema::Resource& resource = *request.entry->resource;
   if (policy.uses[kNamespaceInput] && resource.namespaced) {
-    inputs_[kNamespaceInput].document = work.surroundings.find("", "namespaces", "", request.ns);
+    inputs_[kNamespaceInput].document = work.view.find("", "namespaces", "", request.ns);
   }
   inputs_[kParamsInput].document = params;
   authorizer_ = [this](const cel::AccessQuestion& question) { return authorize(question); };
@@ -90,15 +90,15 @@ cel::AccessAnswer PolicyRun::authorize(const cel::AccessQuestion& question) cons
                       .subresource = question.subresource,
                       .ns = question.namespace_name,
                       .name = question.name};
-  if (question.account_name.empty()) return {.allowed = work_.surroundings.user_may(access)};
+  if (question.account_name.empty()) return {.allowed = work_.view.user_may(access)};
   const std::string ns(question.account_namespace);
   const UserInfo account{.name = "system:serviceaccount:" + ns + ":" + std::string(question.account_name),
                          .groups = {"system:serviceaccounts", "system:serviceaccounts:" + ns}};
-  return {.allowed = work_.surroundings.other_user_may(account, access)};
+  return {.allowed = work_.view.other_user_may(account, access)};
 }
 
 void PolicyRun::start(std::uint64_t budget) {
-  has_small_budget_ = !work_.surroundings.is_on_worker();
+  has_small_budget_ = !work_.view.is_on_worker();
   evaluation_.emplace(inputs_,
                       has_small_budget_ ? kSmallBudget - std::min(kSmallBudget, work_.cost) : budget);
 }
@@ -109,7 +109,7 @@ Result<json::Value> PolicyRun::run(const PolicyExpression& expression) {
   Result<json::Value> result = evaluation_->run(*expression.program);
   work_.cost += evaluation_->cost() - before;
   if (out_of_budget()) {
-    if (has_small_budget_ && !work_.starts_again) work_.surroundings.continue_on_worker();
+    if (has_small_budget_ && !work_.starts_again) work_.view.continue_on_worker();
     work_.starts_again = has_small_budget_;
     return failure(
         "validation failed due to running out of cost budget, no further validation rules will be run");

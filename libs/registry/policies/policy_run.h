@@ -16,8 +16,8 @@ namespace coxswain::registry {
 // The state that all expressions of one plugin share. On an I/O thread they get a small budget. When it is
 // spent, the request starts again on a worker, and the remaining results of this run are meaningless.
 struct PolicyWork {
-  explicit PolicyWork(Surroundings& s) : surroundings(s) {}
-  Surroundings& surroundings;
+  explicit PolicyWork(AdmissionView& s) : view(s) {}
+  AdmissionView& view;
   std::uint64_t cost = 0;
   bool starts_again = false;
 

@@ -238,10 +238,10 @@ TEST_CASE("protobuf watches of one change each get their own type and shape") {
     while (!stream.empty()) {
       const std::size_t size =
           static_cast<unsigned char>(stream[2]) << 8 | static_cast<unsigned char>(stream[3]);
-      api::protobuf::WireReader event(stream.substr(4, size), 0);
+      api::protobuf::ProtobufReader event(stream.substr(4, size), 0);
       api::protobuf::WireField type, object;
       REQUIRE((event.next(type) && event.next(object) &&
-               api::protobuf::WireReader(object.bytes, 0).next(object)));
+               api::protobuf::ProtobufReader(object.bytes, 0).next(object)));
       out.push_back(std::string(type.bytes) + " " + api::protobuf::decode(object.bytes).value().kind);
       stream.remove_prefix(4 + size);
     }

@@ -30,8 +30,8 @@ struct Guarded {
   Registry registry{*store, without_roles()};
   Guarded() { REQUIRE(registry.bootstrap().ok()); }
 
-  http::Verdict ask(const std::string& user, const std::string& method, const std::string& target,
-                    const http::Headers& headers = {}) {
+  http::GateDecision ask(const std::string& user, const std::string& method, const std::string& target,
+                         const http::Headers& headers = {}) {
     http::Request head = make_request(method, target);
     head.headers = headers;
     head.peer.common_name = user;
@@ -118,7 +118,7 @@ TEST_CASE("the gate decides with the headers alone") {
   Guarded server;
   for (const Asked& row : kAsked) {
     INFO(row.user << " " << row.method << " " << row.target);
-    const http::Verdict verdict = server.ask(row.user, row.method, row.target, row.headers);
+    const http::GateDecision verdict = server.ask(row.user, row.method, row.target, row.headers);
     CHECK((verdict.refusal ? verdict.refusal->status : 0) == row.refused);
     if (!verdict.refusal) CHECK(verdict.max_body_bytes == row.body);
   }

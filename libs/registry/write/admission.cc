@@ -46,9 +46,9 @@ json::Value answer_of(Result<json::Value> result) {
 }
 
 // A plugin's view of other objects during one attempt. An object does not change meanwhile.
-class View : public Surroundings {
+class View : public AdmissionView {
  public:
-  View(Attempt& attempt, const Context& context) : Surroundings(context), attempt_(attempt) {}
+  View(Attempt& attempt, const Context& context) : AdmissionView(context), attempt_(attempt) {}
 
   const json::Value* find(std::string_view group, std::string_view plural, std::string_view ns,
                           const std::string& name) override {

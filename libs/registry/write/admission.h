@@ -26,7 +26,7 @@ bool has_configured_admission(const Call& call);
 api::ApiResult<void> mutate_request(Attempt& attempt, AdmissionRequest& request);
 api::ApiResult<void> validate_request(Attempt& attempt, const AdmissionRequest& request);
 
-// Surroundings::list() for a step of the write path, in the namespace of the object.
+// AdmissionView::list() for a step of the write path, in the namespace of the object.
 api::ApiResult<ObjectList> list_objects(Attempt& attempt, std::string_view group, std::string_view resource);
 
 // Returns the 403 for a write that a plugin refuses.

@@ -113,7 +113,7 @@ void record_manager(Attempt& attempt) {
 
 api::ApiResult<void> apply_as_manager(Attempt& attempt, const json::Value& configuration) {
   const RequestWriter writer(attempt);
-  COX_ASSIGN_OR_RETURN(api::apply::Applied applied,
+  COX_ASSIGN_OR_RETURN(api::apply::ApplyResult applied,
                        api::apply::apply_configuration(schema_for_apply(attempt.call), attempt.operation.old,
                                                        configuration, attempt.managers.stored, writer.get(),
                                                        query_bool(attempt.call.request(), "force")));

@@ -22,10 +22,10 @@ struct Sent {
 };
 std::vector<Sent> sent;
 
-const json::Value* ask(Surroundings& surroundings, const std::string& key) {
-  return surroundings.ask({.key = key, .send = [key](Question::Answer answer) {
-                             sent.push_back({key, std::move(answer)});
-                           }});
+const json::Value* ask(AdmissionView& view, const std::string& key) {
+  return view.ask({.key = key, .send = [key](Question::Answer answer) {
+                     sent.push_back({key, std::move(answer)});
+                   }});
 }
 
 bool is_asked_about(const Operation& operation) {
@@ -34,28 +34,28 @@ bool is_asked_about(const Operation& operation) {
 }
 
 // Adds the webhook's response to the object's data. The call includes the uid that the object will have.
-std::string add_answer(Surroundings& surroundings, Operation& operation) {
+std::string add_answer(AdmissionView& view, Operation& operation) {
   if (!is_asked_about(operation)) return {};
   const std::string uid = operation.object.get_string_path({"metadata", "uid"});
-  const json::Value* answer = ask(surroundings, "mutate " + uid);
+  const json::Value* answer = ask(view, "mutate " + uid);
   if (answer != nullptr) operation.object["data"].set("answer", *answer);
   return {};
 }
 
-std::string refuse_by_answer(Surroundings& surroundings, const std::string& who) {
-  const json::Value* answer = ask(surroundings, who);
+std::string refuse_by_answer(AdmissionView& view, const std::string& who) {
+  const json::Value* answer = ask(view, who);
   return answer == nullptr || answer->as_string().empty() ? "" : who + " says " + answer->as_string();
 }
-std::string refuse_as_a(Surroundings& surroundings, const Operation& operation) {
-  return is_asked_about(operation) ? refuse_by_answer(surroundings, "a") : "";
+std::string refuse_as_a(AdmissionView& view, const Operation& operation) {
+  return is_asked_about(operation) ? refuse_by_answer(view, "a") : "";
 }
-std::string refuse_as_b(Surroundings& surroundings, const Operation& operation) {
-  return is_asked_about(operation) ? refuse_by_answer(surroundings, "b") : "";
+std::string refuse_as_b(AdmissionView& view, const Operation& operation) {
+  return is_asked_about(operation) ? refuse_by_answer(view, "b") : "";
 }
 
-std::string add_holder(Surroundings& surroundings, Operation& operation) {
+std::string add_holder(AdmissionView& view, Operation& operation) {
   if (!operation.writes("", "configmaps")) return {};
-  const json::Value* service = surroundings.find_holder("", "services", "nodeport/TCP/30080");
+  const json::Value* service = view.find_holder("", "services", "nodeport/TCP/30080");
   operation.object["data"].set("holder",
                                service == nullptr ? "none" : service->get_string_path({"metadata", "name"}));
   return {};
@@ -63,8 +63,8 @@ std::string add_holder(Surroundings& surroundings, Operation& operation) {
 
 // The Secrets of the namespace, as the last write of a ConfigMap has seen them.
 ObjectList listed;
-std::string list_secrets(Surroundings& surroundings, const Operation& operation) {
-  if (operation.writes("", "configmaps")) listed = surroundings.list("", "secrets", operation.ns);
+std::string list_secrets(AdmissionView& view, const Operation& operation) {
+  if (operation.writes("", "configmaps")) listed = view.list("", "secrets", operation.ns);
   return {};
 }
 
@@ -72,7 +72,7 @@ const std::string kMaps = "/api/v1/namespaces/default/configmaps";
 
 // The writes of users that validating plugins have seen, such as "update pods/status default/p".
 std::vector<std::string> seen;
-std::string note(Surroundings&, const Operation& operation) {
+std::string note(AdmissionView&, const Operation& operation) {
   // The server may write its system objects at any time.
   if (operation.user->name == "system:apiserver") return {};
   constexpr const char* kActions[] = {"create", "update", "delete"};
@@ -209,10 +209,10 @@ TEST_CASE("the questions of validating plugins are sent concurrently") {
 TEST_CASE("a plugin that never stops asking fails only its own request") {
   static int questions = 0;
   questions = 0;
-  const auto ask_again = [](Surroundings& surroundings, Operation& operation) -> std::string {
+  const auto ask_again = [](AdmissionView& view, Operation& operation) -> std::string {
     if (!is_asked_about(operation)) return {};
-    surroundings.ask({.key = std::to_string(++questions),
-                      .send = [](const Question::Answer& answer) { answer(nullptr); }});
+    view.ask({.key = std::to_string(++questions),
+              .send = [](const Question::Answer& answer) { answer(nullptr); }});
     return {};
   };
   Asking cluster({{.name = "endless", .mutate = ask_again}});
@@ -313,15 +313,15 @@ TEST_CASE("the final update of a terminating Service releases its old ports and 
 TEST_CASE("in a group, an exception fails one write, and a slow step moves its user to a worker") {
   static std::atomic<bool> slow_on_worker;
   slow_on_worker = false;
-  const auto misbehave = [](Surroundings&, Operation& operation) -> std::string {
+  const auto misbehave = [](AdmissionView&, Operation& operation) -> std::string {
     if (operation.name == "throws") throw std::length_error("planted");
     for (const auto began = std::clock();
          operation.name == "slow" && std::clock() - began < CLOCKS_PER_SEC / 20;) {
     }
     return {};
   };
-  const auto look = [](Surroundings& surroundings, const Operation& operation) -> std::string {
-    if (operation.name == "slow") slow_on_worker = surroundings.is_on_worker();
+  const auto look = [](AdmissionView& view, const Operation& operation) -> std::string {
+    if (operation.name == "slow") slow_on_worker = view.is_on_worker();
     return {};
   };
   Asking cluster({{.name = "misbehaves", .mutate = misbehave, .validate = look}});
@@ -341,9 +341,9 @@ TEST_CASE("in a group, an exception fails one write, and a slow step moves its u
 
 TEST_CASE(
     "the writes of a group share what plugins read, but not a failed read, and not with the next group") {
-  const auto count_secrets = [](Surroundings& surroundings, const Operation& operation) -> std::string {
+  const auto count_secrets = [](AdmissionView& view, const Operation& operation) -> std::string {
     if (!operation.writes("", "configmaps")) return {};
-    return surroundings.list("", "secrets", operation.ns).size() == 1 ? "there is one Secret" : "";
+    return view.list("", "secrets", operation.ns).size() == 1 ? "there is one Secret" : "";
   };
   Asking cluster({{.name = "counts", .validate = count_secrets}});
   const auto write_group = [&] {

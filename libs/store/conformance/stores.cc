@@ -108,8 +108,8 @@ Op put(std::string key, std::string value) {
 Op put_spliced(std::string key, std::string value, std::size_t at) {
   return {Op::Type::kPut, std::move(key), std::move(value), at};
 }
-Op remove(std::string key, std::string last_words) {
-  return {Op::Type::kDelete, std::move(key), std::move(last_words), kNoSplice};
+Op remove(std::string key, std::string final_state) {
+  return {Op::Type::kDelete, std::move(key), std::move(final_state), kNoSplice};
 }
 Txn txn(std::vector<Compare> compares, std::vector<Op> ops) { return {std::move(compares), std::move(ops)}; }
 

@@ -42,7 +42,7 @@ TestStore make_store(const std::string& kind);
 
 Op put(std::string key, std::string value);
 Op put_spliced(std::string key, std::string value, std::size_t at);
-Op remove(std::string key, std::string last_words = "");
+Op remove(std::string key, std::string final_state = "");
 Txn txn(std::vector<Compare> compares, std::vector<Op> ops);
 
 // Text for comparisons: "key=value@created/modified#version", "-key=final-state@modified" for tombstones.

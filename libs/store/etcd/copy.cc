@@ -48,7 +48,7 @@ Result<void> Copy::feed(WatchResponse response, Hub::Wakes* wakes, const Changed
 }
 
 void Copy::apply_partial(Hub::Wakes* wakes, const Changed& changed) {
-  Change change = decode_change(layout_, partial_, state_, base_);
+  RevisionChange change = decode_change(layout_, partial_, state_, base_);
   applied_ = partial_.front().kv.mod_revision;
   for (const WatchEvent& event : partial_) foreign_.erase(event.kv.key);
   foreign_.insert(change.foreign.begin(), change.foreign.end());

@@ -36,7 +36,7 @@ class Copy {
 
   // Takes a response of the watch. Calls `changed` for each revision that is complete now, after readers can
   // see it.
-  using Changed = std::function<void(const Change&)>;
+  using Changed = std::function<void(const RevisionChange&)>;
   Result<void> feed(WatchResponse response, Hub::Wakes* wakes, const Changed& changed);
   void interrupted() { partial_.clear(), partial_bytes_ = 0; }  // the watch begins again after applied()
   void compacted(Revision revision);

@@ -15,7 +15,7 @@ constexpr Revision kBase = 100;
 struct Fixture {
   Layout layout{"/c"};
   Copy copy{layout, StoreLimits{}};
-  std::vector<Change> changes;
+  std::vector<RevisionChange> changes;
 
   Fixture() { copy.load(std::make_unique<State>(), {}, kBase, kBase, 0); }
 
@@ -35,7 +35,7 @@ struct Fixture {
     response.fragment = fragment;
     Hub::Wakes wakes;
     return copy.feed(std::move(response), &wakes,
-                     [this](const Change& change) { changes.push_back(change); });
+                     [this](const RevisionChange& change) { changes.push_back(change); });
   }
 };
 
@@ -65,8 +65,8 @@ TEST_CASE("etcd copy: deletions carry the final state, and revisions of other pr
   REQUIRE(f.feed({f.put("a", "1", 101)}).ok());
   Op last = testing::remove("a", "bye []");
   last.splice_at = 5;
-  const std::string words = encode_last_words({make_txn_id(1, 9), {last, testing::remove("gone", "x")}});
-  REQUIRE(f.feed({f.remove("a", 104), f.meta(f.layout.last_words(0), words, 104)}).ok());
+  const std::string finals = encode_final_states({make_txn_id(1, 9), {last, testing::remove("gone", "x")}});
+  REQUIRE(f.feed({f.remove("a", 104), f.meta(f.layout.final_states(0), finals, 104)}).ok());
   const State::Plan& plan = f.changes.back().plan;
   CHECK(show(plan.events) == "delete 4:-a=bye [4]@4<a=11@1/1#1");
   CHECK(f.changes.back().ids == std::vector<TxnId>{make_txn_id(1, 9)});
@@ -113,7 +113,7 @@ TEST_CASE("etcd: a failed transaction reports which compare failed, and whether 
   CHECK(decode_refusal(layout, txn, answer, kBase).value().by_fence);
   CHECK(decode_refusal(layout, txn, answer, kBase).value().fence == 120);
   answer.ranges[1] = there(layout.data("b"), 106);
-  const Refusal refusal = decode_refusal(layout, txn, answer, kBase).value();
+  const FailedCompare refusal = decode_refusal(layout, txn, answer, kBase).value();
   CHECK_FALSE(refusal.by_fence);
   CHECK(refusal.result.failed_compare == 1);
   CHECK(show(refusal.result.current) == "b=v@6/6#1");

@@ -134,7 +134,7 @@ class EtcdStore : public Store, private Client::Events {
   void write_answered(const TxnId& id, Client::Answer answer);
   void write_decided(const TxnId& id, Write& write, const TxnResponse& answer);
   void write_failed(const TxnId& id, Write& write, const CallEnd& end);
-  void write_shown(const Change& change);
+  void write_shown(const RevisionChange& change);
   void fence_shown(Revision fence);
   void ready_again(const TxnId& id, Write& write);
   void finish(Writes::iterator it, Result<TxnResult> result);

@@ -64,11 +64,11 @@ std::string spliced(const Envelope& envelope, Revision revision) {
   return out;
 }
 
-std::string encode_last_words(const LastWords& words) {
-  COX_CHECK(words.id.size() == kTxnIdBytes);
-  std::string out = words.id;
-  put_varint(&out, words.deletions.size());
-  for (const Op& op : words.deletions) {
+std::string encode_final_states(const FinalStates& finals) {
+  COX_CHECK(finals.id.size() == kTxnIdBytes);
+  std::string out = finals.id;
+  put_varint(&out, finals.deletions.size());
+  for (const Op& op : finals.deletions) {
     put_splice(&out, op.splice_at);
     put_bytes(&out, op.key);
     put_bytes(&out, op.value);
@@ -76,8 +76,8 @@ std::string encode_last_words(const LastWords& words) {
   return out;
 }
 
-Result<LastWords> decode_last_words(std::string_view bytes) {
-  LastWords out;
+Result<FinalStates> decode_final_states(std::string_view bytes) {
+  FinalStates out;
   out.id = bytes.substr(0, kTxnIdBytes);
   WireReader reader(bytes.size() > kTxnIdBytes ? bytes.substr(kTxnIdBytes) : std::string_view());
   const std::uint64_t n = reader.varint();
@@ -125,11 +125,11 @@ Layout::Layout(const std::string& prefix)
       fence_(prefix + "/meta/fence"),
       tick_(prefix + "/meta/tick"),
       compact_(prefix + "/meta/compact"),
-      last_words_(prefix + "/meta/last-words/") {}
+      final_states_(prefix + "/meta/last-words/") {}
 
 KeyRange Layout::below(const std::string& prefix) { return {prefix, prefix_end(prefix)}; }
 
-bool Layout::is_last_words(std::string_view etcd_key) const { return has_prefix(etcd_key, last_words_); }
+bool Layout::is_final_states(std::string_view etcd_key) const { return has_prefix(etcd_key, final_states_); }
 
 std::optional<std::string> Layout::key_of(std::string_view etcd_key) const {
   if (!has_prefix(etcd_key, data_) || etcd_key.size() == data_.size()) return std::nullopt;

@@ -29,12 +29,12 @@ Result<Envelope> decode_envelope(std::string_view bytes);
 std::string spliced(const Envelope& envelope, Revision revision);
 
 // The final states of the objects that one transaction deletes. It writes them to PREFIX/meta/last-words/N.
-struct LastWords {
+struct FinalStates {
   TxnId id;
   std::vector<Op> deletions;  // only key, value and splice_at are used
 };
-std::string encode_last_words(const LastWords& words);
-Result<LastWords> decode_last_words(std::string_view bytes);  // kCorruption
+std::string encode_final_states(const FinalStates& finals);
+Result<FinalStates> decode_final_states(std::string_view bytes);  // kCorruption
 
 // Encodes the value of PREFIX/meta/format, which names the layout and the store (`identity`, a random word).
 // The create_revision of that key is the store's revision 0.
@@ -51,8 +51,8 @@ class Layout {
   const std::string& fence() const { return fence_; }      // see writes.cc
   const std::string& tick() const { return tick_; }        // see freshness.h
   const std::string& compact() const { return compact_; }  // see upkeep.cc
-  std::string last_words(std::size_t n) const { return last_words_ + std::to_string(n); }
-  bool is_last_words(std::string_view etcd_key) const;
+  std::string final_states(std::size_t n) const { return final_states_ + std::to_string(n); }
+  bool is_final_states(std::string_view etcd_key) const;
 
   KeyRange everything() const { return below(all_); }
   KeyRange data_range(std::string_view prefix) const { return below(data(prefix)); }
@@ -62,7 +62,7 @@ class Layout {
  private:
   static KeyRange below(const std::string& prefix);
 
-  const std::string all_, data_, format_, fence_, tick_, compact_, last_words_;
+  const std::string all_, data_, format_, fence_, tick_, compact_, final_states_;
 };
 
 // Returns the message for a key that another program wrote, with what the operator should do.

@@ -234,7 +234,7 @@ void EtcdStore::on_watch(std::string message) {
   }
   Hub::Wakes wakes;
   const Result<void> fed =
-      copy_.feed(*std::move(response), &wakes, [this](const Change& change) { write_shown(change); });
+      copy_.feed(*std::move(response), &wakes, [this](const RevisionChange& change) { write_shown(change); });
   for (const auto& wake : wakes) wake();
   freshness_.reached(copy_.applied());
   if (!fed.ok()) return client_.drop(fed.error());

@@ -122,14 +122,14 @@ TEST_CASE("etcd: a stored value has the id of its transaction and the position o
   CHECK_FALSE(decode_envelope("of another program").ok());
   CHECK_FALSE(decode_envelope(id + "\x04" + "ab").ok());  // the splice offset is past the end
 
-  LastWords words{id, {{Op::Type::kDelete, "a", "bye", 3}, {Op::Type::kDelete, "b", "", kNoSplice}}};
-  const LastWords back = decode_last_words(encode_last_words(words)).value();
+  FinalStates finals{id, {{Op::Type::kDelete, "a", "bye", 3}, {Op::Type::kDelete, "b", "", kNoSplice}}};
+  const FinalStates back = decode_final_states(encode_final_states(finals)).value();
   REQUIRE(back.deletions.size() == 2);
   CHECK(back.deletions[0].value == "bye");
   CHECK(back.deletions[0].splice_at == 3);
   CHECK(back.deletions[1].splice_at == kNoSplice);
-  CHECK_FALSE(decode_last_words(encode_last_words(words) + "x").ok());
-  CHECK_FALSE(decode_last_words(id + std::string("\xff\xff\xff\xff\x0f")).ok());
+  CHECK_FALSE(decode_final_states(encode_final_states(finals) + "x").ok());
+  CHECK_FALSE(decode_final_states(id + std::string("\xff\xff\xff\xff\x0f")).ok());
 }
 
 TEST_CASE("etcd: the format key of another program or a newer release is refused") {

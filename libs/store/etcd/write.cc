@@ -18,7 +18,7 @@ void add_uncertain(const Layout& layout, const Txn& txn, const TxnId& id, TxnReq
     TxnRequest nested;
     nested.compare_exists(layout.data(txn.ops[i].key));
     nested.then_delete(layout.data(txn.ops[i].key));
-    nested.then_put(layout.last_words(i), encode_last_words({id, {txn.ops[i]}}));
+    nested.then_put(layout.final_states(i), encode_final_states({id, {txn.ops[i]}}));
     request->then_txn(nested);
   }
 }
@@ -53,24 +53,24 @@ TxnRequest encode_write(const Layout& layout, const Txn& txn, const TxnId& id, R
     add_uncertain(layout, txn, id, &request);
     return request;
   }
-  LastWords words{id, {}};
+  FinalStates finals{id, {}};
   for (const Op& op : txn.ops) {
     if (deletes(op)) {
       request.then_delete(layout.data(op.key));
-      words.deletions.push_back(op);
+      finals.deletions.push_back(op);
     } else {
       request.then_put(layout.data(op.key), encode_envelope({id, op.splice_at, op.value}));
     }
   }
-  if (!words.deletions.empty()) request.then_put(layout.last_words(0), encode_last_words(words));
+  if (!finals.deletions.empty()) request.then_put(layout.final_states(0), encode_final_states(finals));
   return request;
 }
 
-Result<Refusal> decode_refusal(const Layout& layout, const Txn& txn, const TxnResponse& answer,
-                               Revision base) {
+Result<FailedCompare> decode_refusal(const Layout& layout, const Txn& txn, const TxnResponse& answer,
+                                     Revision base) {
   if (answer.succeeded || answer.ranges.size() != txn.compares.size() + 1)
     return make_error(ErrorCode::kCorruption, "etcd's answer does not fit the request");
-  Refusal out;
+  FailedCompare out;
   out.fence = mod_revision_of(answer.ranges.back());
   out.result.revision = answer.header.revision - base;
   for (std::size_t i = 0; i < txn.compares.size(); ++i) {
@@ -89,36 +89,36 @@ Result<Refusal> decode_refusal(const Layout& layout, const Txn& txn, const TxnRe
 
 namespace {
 
-struct Words {
+struct TxnRecords {
   std::map<std::string, std::string, std::less<>> by_key;
   std::vector<TxnId> ids;
 
   void add(const KeyValue& kv, Revision revision) {
-    const Result<LastWords> words = decode_last_words(kv.value);
-    if (!words.ok()) return;
-    ids.push_back(words->id);
-    for (const Op& op : words->deletions)
-      by_key[op.key] = spliced({words->id, op.splice_at, op.value}, revision);
+    const Result<FinalStates> finals = decode_final_states(kv.value);
+    if (!finals.ok()) return;
+    ids.push_back(finals->id);
+    for (const Op& op : finals->deletions)
+      by_key[op.key] = spliced({finals->id, op.splice_at, op.value}, revision);
   }
 };
 
-EventPtr deletion(const std::string& key, const Words& words, EntryPtr previous, Revision revision) {
-  const auto said = words.by_key.find(key);
-  const std::string_view value = said == words.by_key.end() ? std::string_view() : said->second;
+EventPtr deletion(const std::string& key, const TxnRecords& records, EntryPtr previous, Revision revision) {
+  const auto said = records.by_key.find(key);
+  const std::string_view value = said == records.by_key.end() ? std::string_view() : said->second;
   return std::make_shared<const Event>(
       Event{Event::Type::kDelete, make_entry(key, value, 0, revision, 0), std::move(previous), revision});
 }
 
 }  // namespace
 
-Change decode_change(const Layout& layout, const std::vector<WatchEvent>& events, const State& state,
-                     Revision base) {
-  Change out;
+RevisionChange decode_change(const Layout& layout, const std::vector<WatchEvent>& events, const State& state,
+                             Revision base) {
+  RevisionChange out;
   const Revision revision = events.front().kv.mod_revision - base;
-  Words words;
+  TxnRecords records;
   for (const WatchEvent& event : events) {
     if (event.deleted) continue;
-    if (layout.is_last_words(event.kv.key)) words.add(event.kv, revision);
+    if (layout.is_final_states(event.kv.key)) records.add(event.kv, revision);
     if (event.kv.key == layout.fence()) out.fence = event.kv.mod_revision;
     if (event.kv.key == layout.compact()) out.compacting = parse_int64(event.kv.value).value_or(0);
   }
@@ -130,18 +130,18 @@ Change decode_change(const Layout& layout, const std::vector<WatchEvent>& events
     Result<EntryPtr> entry = event.deleted ? Result<EntryPtr>(nullptr) : entry_of(layout, event.kv, base);
     if (!entry.ok()) out.foreign.push_back(event.kv.key);
     if (entry.ok() && *entry != nullptr) {
-      words.ids.push_back(decode_envelope(event.kv.value)->id);
+      records.ids.push_back(decode_envelope(event.kv.value)->id);
       out.plan.events.push_back(std::make_shared<const Event>(
           Event{Event::Type::kPut, *std::move(entry), std::move(previous), revision}));
     } else if (previous != nullptr) {
-      out.plan.events.push_back(deletion(*std::move(key), words, std::move(previous), revision));
+      out.plan.events.push_back(deletion(*std::move(key), records, std::move(previous), revision));
     }
   }
   out.plan.result.succeeded = true;
   out.plan.result.revision = revision;
-  std::sort(words.ids.begin(), words.ids.end());
-  words.ids.erase(std::unique(words.ids.begin(), words.ids.end()), words.ids.end());
-  out.ids = std::move(words.ids);
+  std::sort(records.ids.begin(), records.ids.end());
+  records.ids.erase(std::unique(records.ids.begin(), records.ids.end()), records.ids.end());
+  out.ids = std::move(records.ids);
   return out;
 }
 

@@ -17,25 +17,25 @@ bool has_certain_effect(const Txn& txn);  // whether it always changes something
 TxnRequest encode_write(const Layout& layout, const Txn& txn, const TxnId& id, Revision base, Revision fence);
 
 // The answer of a transaction with a compare that failed.
-struct Refusal {
+struct FailedCompare {
   Revision fence = 0;     // etcd's mod_revision of the fence key
   bool by_fence = false;  // only the compare of the fence key failed
   TxnResult result;       // if another compare failed: the result for the caller, complete
 };
-Result<Refusal> decode_refusal(const Layout& layout, const Txn& txn, const TxnResponse& answer,
-                               Revision base);
+Result<FailedCompare> decode_refusal(const Layout& layout, const Txn& txn, const TxnResponse& answer,
+                                     Revision base);
 
 // Translates the events of one revision of etcd's watch into events of the store. If another program wrote a
 // value, the store treats its key as absent.
-struct Change {
+struct RevisionChange {
   State::Plan plan;                  // the changes to publish
   std::vector<TxnId> ids;            // the transactions that made the change; empty: another program did
   Revision fence = 0;                // not 0: the fence key was written
   Revision compacting = 0;           // not 0: the revision of etcd to which an api-server is about to compact
   std::vector<std::string> foreign;  // the keys in etcd whose values another program wrote
 };
-Change decode_change(const Layout& layout, const std::vector<WatchEvent>& events, const State& state,
-                     Revision base);
+RevisionChange decode_change(const Layout& layout, const std::vector<WatchEvent>& events, const State& state,
+                             Revision base);
 
 // The result of `txn`, which caused `events` at `revision`. No events: it changed nothing.
 TxnResult result_of(const Txn& txn, const std::vector<EventPtr>& events, Revision revision);

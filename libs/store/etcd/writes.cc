@@ -66,7 +66,7 @@ void EtcdStore::write_decided(const TxnId& id, Write& write, const TxnResponse& 
   TxnResult result;
   const bool effect = answer.succeeded && (has_certain_effect(write.txn) || answer.nested_succeeded);
   if (!answer.succeeded) {
-    Result<Refusal> refusal = decode_refusal(layout_, write.txn, answer, copy_.base());
+    Result<FailedCompare> refusal = decode_refusal(layout_, write.txn, answer, copy_.base());
     if (!refusal.ok()) return write_failed(id, write, {kGrpcInternal, refusal.error().message, false});
     if (refusal->by_fence) {
       ready_again(id, write);
@@ -123,7 +123,7 @@ void EtcdStore::ready_again(const TxnId& id, Write& write) {
 }
 
 // Completes this process's writes whose ids the watch has shown.
-void EtcdStore::write_shown(const Change& change) {
+void EtcdStore::write_shown(const RevisionChange& change) {
   for (const TxnId& id : change.ids) {
     const auto it = writes_.find(id);
     if (it == writes_.end()) continue;

@@ -29,7 +29,7 @@ bool Member::confirm_changes(raft::Index index) {
 }
 
 // Sends a pre-vote rejection, because that message carries the commit index and needs no reply.
-void Member::tell_commit(raft::MemberId to) {
+void Member::send_commit_index(raft::MemberId to) {
   if (health_ == Health::kStopped) return;
   raft::Message message = message_to(to, raft::MessageKind::kPreVoteReply);
   message.reject = true;

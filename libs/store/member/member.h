@@ -146,7 +146,7 @@ class Member : private raft::LogReader {
   // call it again later.
   bool confirm_changes(raft::Index index);
   // Tells another member how much of the log is committed. That member may have lost its leader.
-  void tell_commit(raft::MemberId to);
+  void send_commit_index(raft::MemberId to);
   // Reminds member `to` that it has acknowledged the committed entry `confirmed`. That member stops if its
   // log ends earlier.
   void remind(raft::MemberId to, raft::Index confirmed);

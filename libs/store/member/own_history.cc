@@ -73,9 +73,9 @@ void Member::send(raft::Message message) {
 bool Member::take(raft::Message* message) const {
   const bool empty = raft_->last_index() == 0;
   const HistoryMark own = empty ? awaited_history_ : own_history_.mark();
-  const Verdict verdict = judge(own, raft_->term(), *message);
-  if (verdict == Verdict::kTake) return true;
-  if (verdict == Verdict::kIgnore || empty) return false;
+  const HistoryVerdict verdict = judge(own, raft_->term(), *message);
+  if (verdict == HistoryVerdict::kTake) return true;
+  if (verdict == HistoryVerdict::kIgnore || empty) return false;
   message->index = message->log_term = 0;  // Treat the candidate's log as empty, so that the vote is refused.
   return true;
 }

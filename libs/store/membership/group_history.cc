@@ -93,19 +93,19 @@ void OwnHistory::follow(const raft::Entry& entry) {
   settled_ = raft::planted(raft::Mutant::kHistorySettledEarly);
 }
 
-Verdict judge(HistoryMark own, raft::Term term, const raft::Message& message) {
+HistoryVerdict judge(HistoryMark own, raft::Term term, const raft::Message& message) {
   const HistoryMark theirs = message.history;
   if (theirs == kUntoldHistory || !is_settled(own) || history_number(own) == history_number(theirs))
-    return Verdict::kTake;
-  if (is_settled(theirs)) return Verdict::kIgnore;
+    return HistoryVerdict::kTake;
+  if (is_settled(theirs)) return HistoryVerdict::kIgnore;
   // This member's history number is committed. So every later leader has it in its log, and so has every
   // candidate whose log is complete. Other members may just be behind, so their answers are accepted.
   if (message.kind == raft::MessageKind::kVote || message.kind == raft::MessageKind::kPreVote)
-    return Verdict::kRefuseVote;
+    return HistoryVerdict::kRefuseVote;
   const bool leads =
       message.kind == raft::MessageKind::kAppend || message.kind == raft::MessageKind::kHeartbeat ||
       message.kind == raft::MessageKind::kSnapshot || message.kind == raft::MessageKind::kTimeoutNow;
-  return leads && message.term >= term ? Verdict::kIgnore : Verdict::kTake;
+  return leads && message.term >= term ? HistoryVerdict::kIgnore : HistoryVerdict::kTake;
 }
 
 }  // namespace coxswain::store

@@ -66,13 +66,13 @@ class OwnHistory {
 };
 
 // How a member with `own` history handles a message.
-enum class Verdict {
+enum class HistoryVerdict {
   kTake,
   kRefuseVote,  // The member answers, but does not vote for the sender.
   kIgnore,
 };
 // `term` is the receiver's term. An empty member that knows of a member with data passes that history as
 // `own`.
-Verdict judge(HistoryMark own, raft::Term term, const raft::Message& message);
+HistoryVerdict judge(HistoryMark own, raft::Term term, const raft::Message& message);
 
 }  // namespace coxswain::store

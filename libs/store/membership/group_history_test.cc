@@ -90,9 +90,10 @@ TEST_CASE("members of different histories do not follow or elect each other") {
   struct Row {
     std::string what;
     HistoryMark own, theirs;
-    Verdict of_leader, question, other;
+    HistoryVerdict of_leader, question, other;
   };
-  const Verdict take = Verdict::kTake, ignore = Verdict::kIgnore, refuse = Verdict::kRefuseVote;
+  const HistoryVerdict take = HistoryVerdict::kTake, ignore = HistoryVerdict::kIgnore,
+                       refuse = HistoryVerdict::kRefuseVote;
   const std::vector<Row> rows = {
       {"one history", kSettled, kSettled, take, take, take},
       {"the other one does not know yet that it is committed", kSettled, kSame, take, take, take},

@@ -162,7 +162,7 @@ void MemberCare::notice_removal() {
   // has confirmed it.
   if (!removal_is_known_ && now_ms < *leave_at_ms_) {
     for (const raft::MemberId id : raft.configuration().voters)
-      if (id != options_.self.id) member_.tell_commit(id);
+      if (id != options_.self.id) member_.send_commit_index(id);
     return;
   }
   if (!std::exchange(removed_, true) && options_.on_removed) options_.on_removed(why);

@@ -388,8 +388,8 @@ TEST_CASE(
     std::map<std::string, int> refusals;
     for (int i = 0; i + 1 < count; ++i) {
       const std::string key = "k" + std::to_string(i);
-      const std::string last_words(store->get(key).value()->value);
-      const auto removed = store->txn_wait({{}, {remove(key, last_words)}});
+      const std::string final_state(store->get(key).value()->value);
+      const auto removed = store->txn_wait({{}, {remove(key, final_state)}});
       if (!removed.ok()) ++refusals[removed.error().message];
     }
     for (const auto& [why, times] : refusals) UNSCOPED_INFO(times << " times: " << why);

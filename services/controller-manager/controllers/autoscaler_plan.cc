@@ -50,13 +50,13 @@ Tolerance tolerance_of(const Scaler& scaler) {
 
 // Returns the largest proposal. Returns nullopt if there is none, or if a failed metric might need more
 // replicas.
-std::optional<Proposal> best_proposal(const Scaler& scaler, const ScalerObservation& seen,
-                                      ScalingPlan& plan) {
+std::optional<ReplicaProposal> best_proposal(const Scaler& scaler, const ScalerObservation& seen,
+                                             ScalingPlan& plan) {
   const auto& metrics = scaler.spec.metrics;
-  std::optional<Proposal> best;
+  std::optional<ReplicaProposal> best;
   std::vector<PlannedEvent> failures;
   for (std::size_t i = 0; i < std::min(metrics.size(), kMostScalerMetrics + 1); ++i) {
-    Result<Proposal, std::string> proposal =
+    Result<ReplicaProposal, std::string> proposal =
         "only the first " + std::to_string(kMostScalerMetrics) + " metrics are read: remove the others";
     if (i < seen.readings.size() && !seen.readings[i].ok())
       proposal = seen.readings[i].error();
@@ -150,7 +150,7 @@ void follow_metrics(const Scaler& scaler, const ScalerObservation& seen, Scaling
     plan.events.push_back(problem);
     return put_condition(plan, "ScalingActive", false, problem.reason, problem.message);
   }
-  const std::optional<Proposal> best = best_proposal(scaler, seen, plan);
+  const std::optional<ReplicaProposal> best = best_proposal(scaler, seen, plan);
   if (!best) return;
   put_condition(plan, "ScalingActive", true, "ValidMetricFound",
                 "the HPA was able to successfully calculate a replica count from " + best->metric);

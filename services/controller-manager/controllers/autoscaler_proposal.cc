@@ -214,12 +214,12 @@ ScaledPod read_scaled_pod(const json::Value& pod) {
   return out;
 }
 
-Result<Proposal, std::string> propose_replicas(const scaling::MetricSpec& metric,
-                                               const MetricReading& reading, const ScaleTarget& target,
-                                               const Tolerance& tolerance, std::int64_t now_unix_ms) {
+Result<ReplicaProposal, std::string> propose_replicas(const scaling::MetricSpec& metric,
+                                                      const MetricReading& reading, const ScaleTarget& target,
+                                                      const Tolerance& tolerance, std::int64_t now_unix_ms) {
   const Proposer propose{reading, target, tolerance, now_unix_ms};
   constexpr const char* kPercent = " utilization (percentage of request)";
-  Proposal out;
+  ReplicaProposal out;
   out.status.type = metric.type;
   if (metric.type == "Resource" && metric.resource) {
     auto& status = out.status.resource.emplace();

@@ -54,7 +54,7 @@ struct Tolerance {
   double up = 0.1;
 };
 
-struct Proposal {
+struct ReplicaProposal {
   std::int32_t replicas = 0;
   // The metric's name in messages, such as "cpu resource utilization (percentage of request)".
   std::string metric;
@@ -62,9 +62,9 @@ struct Proposal {
 };
 
 // The error is a message for the user.
-Result<Proposal, std::string> propose_replicas(const scaling::MetricSpec& metric,
-                                               const MetricReading& reading, const ScaleTarget& target,
-                                               const Tolerance& tolerance, std::int64_t now_unix_ms);
+Result<ReplicaProposal, std::string> propose_replicas(const scaling::MetricSpec& metric,
+                                                      const MetricReading& reading, const ScaleTarget& target,
+                                                      const Tolerance& tolerance, std::int64_t now_unix_ms);
 
 // Parses a quantity such as "250m"; nullopt: it is not valid.
 std::optional<double> thousandths_of(const std::string& quantity);

@@ -440,7 +440,7 @@ ReconcileResult Collector::reconcile(const std::string& key, std::size_t most_ow
   const std::string uid = client::split_key(key).name;
   std::map<std::string, bool> presence;
   GraphObject object;
-  Verdict verdict;
+  CollectionPlan verdict;
   for (int round = 0; round < 2; ++round) {
     {
       std::lock_guard lock(mutex_);
@@ -449,7 +449,7 @@ ReconcileResult Collector::reconcile(const std::string& key, std::size_t most_ow
       object = *found;
       verdict = graph_.judge(uid, presence);
     }
-    if (verdict.action != Verdict::Action::kCheckOwners) break;
+    if (verdict.action != CollectionPlan::Action::kCheckOwners) break;
     if (verdict.owners.size() > most_owners) {
       many_owners_.enqueue(key);
       return Requeue::none();
@@ -462,17 +462,17 @@ ReconcileResult Collector::reconcile(const std::string& key, std::size_t most_ow
     }
   }
   switch (verdict.action) {
-    case Verdict::Action::kNone:
+    case CollectionPlan::Action::kNone:
       return Requeue::none();
-    case Verdict::Action::kCheckOwners:
+    case CollectionPlan::Action::kCheckOwners:
       return Requeue::after(kShortPauseMs);  // the owners changed meanwhile
-    case Verdict::Action::kDropOwners:
+    case CollectionPlan::Action::kDropOwners:
       return drop_owners(object, verdict.uids);
-    case Verdict::Action::kFinishForeground:
+    case CollectionPlan::Action::kFinishForeground:
       return remove_finalizer(object, "foregroundDeletion");
-    case Verdict::Action::kOrphan:
+    case CollectionPlan::Action::kOrphan:
       return orphan(object, verdict.uids);
-    case Verdict::Action::kDelete:
+    case CollectionPlan::Action::kDelete:
       break;
   }
   auto removed = remove_if_unchanged(context_.client, resource_of(object.resource).info(),

@@ -100,10 +100,10 @@ TextSet GarbageGraph::waiting_for(const GraphObject& object) const {
   return found;
 }
 
-Verdict GarbageGraph::judge_deleting(const GraphObject& object) const {
-  Verdict verdict;
+CollectionPlan GarbageGraph::judge_deleting(const GraphObject& object) const {
+  CollectionPlan verdict;
   if (object.orphan) {
-    verdict.action = Verdict::Action::kOrphan;
+    verdict.action = CollectionPlan::Action::kOrphan;
     for (std::string& uid : dependents(object.uid)) {
       const GraphObject* dependent = find(uid);
       if (dependent != nullptr && is_owner_of(object, *dependent)) verdict.uids.push_back(std::move(uid));
@@ -121,12 +121,13 @@ Verdict GarbageGraph::judge_deleting(const GraphObject& object) const {
       if (owner.uid == object.uid && owner.block_deletion) return verdict;
     }
   }
-  verdict.action = Verdict::Action::kFinishForeground;
+  verdict.action = CollectionPlan::Action::kFinishForeground;
   return verdict;
 }
 
-Verdict GarbageGraph::judge(const std::string& uid, const std::map<std::string, bool>& presence) const {
-  Verdict verdict;
+CollectionPlan GarbageGraph::judge(const std::string& uid,
+                                   const std::map<std::string, bool>& presence) const {
+  CollectionPlan verdict;
   const GraphObject* object = find(uid);
   if (object == nullptr) return verdict;
   if (object->deleting) return judge_deleting(*object);
@@ -156,16 +157,16 @@ Verdict GarbageGraph::judge(const std::string& uid, const std::map<std::string, 
     }
   }
   if (!verdict.owners.empty()) {
-    verdict.action = Verdict::Action::kCheckOwners;
+    verdict.action = CollectionPlan::Action::kCheckOwners;
     return verdict;
   }
   if (solid) {
     if (droppable.empty()) return verdict;
-    verdict.action = Verdict::Action::kDropOwners;
+    verdict.action = CollectionPlan::Action::kDropOwners;
     verdict.uids = std::move(droppable);
     return verdict;
   }
-  verdict.action = Verdict::Action::kDelete;
+  verdict.action = CollectionPlan::Action::kDelete;
   // An owner waits for the deletion of this object. So the dependents of this object are deleted first, too.
   verdict.policy = waiting && dependents_.count(uid) ? "Foreground" : "Background";
   if (object->orphan) verdict.policy = "Orphan";

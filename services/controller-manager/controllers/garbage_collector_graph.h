@@ -33,7 +33,7 @@ struct GraphObject {
   bool orphan = false;      // the finalizer orphan: dependents only lose the owner reference
 };
 
-struct Verdict {
+struct CollectionPlan {
   enum class Action {
     kNone,
     kCheckOwners,       // look up `owners`, which the graph lacks, on the server, and judge again
@@ -57,7 +57,7 @@ class GarbageGraph {
   std::vector<std::string> dependents(const std::string& uid) const;
   // `presence`: by uid, whether owners that are not in the graph exist. An owner whose kind is not served
   // counts as existing: it is worse to delete an object by mistake than to keep it.
-  Verdict judge(const std::string& uid, const std::map<std::string, bool>& presence) const;
+  CollectionPlan judge(const std::string& uid, const std::map<std::string, bool>& presence) const;
   std::size_t size() const { return objects_.size(); }
 
  private:
@@ -65,7 +65,7 @@ class GarbageGraph {
   // Returns the direct and indirect owners whose foreground deletion waits for `object`. The search is
   // limited, because users could otherwise make it take hours.
   TextSet waiting_for(const GraphObject& object) const;
-  Verdict judge_deleting(const GraphObject& object) const;
+  CollectionPlan judge_deleting(const GraphObject& object) const;
   bool is_owner_of(const GraphObject& owner, const GraphObject& object) const;
 
   TextMap<GraphObject> objects_;  // by uid

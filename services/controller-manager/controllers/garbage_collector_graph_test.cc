@@ -7,7 +7,7 @@
 namespace coxswain::controllers {
 namespace {
 
-using Action = Verdict::Action;
+using Action = CollectionPlan::Action;
 
 GraphObject object(const std::string& uid, std::vector<std::string> owners = {},
                    const std::string& ns = "ns") {
@@ -93,7 +93,7 @@ std::vector<std::string> settle(GarbageGraph& graph, std::vector<std::string> al
       const GraphObject* found = graph.find(uid);
       if (found == nullptr) continue;
       GraphObject changing = *found;
-      const Verdict verdict = graph.judge(uid, {});
+      const CollectionPlan verdict = graph.judge(uid, {});
       if (verdict.action == Action::kFinishForeground ||
           (verdict.action == Action::kDelete && verdict.policy == "Background")) {
         graph.erase(uid);

@@ -280,7 +280,7 @@ bool may_match_any(const Terms& terms, const PodInfo& pod) {
   return std::any_of(terms.begin(), terms.end(), [&](const Term& term) { return term.may_match(pod); });
 }
 
-bool change_helps(const PodInfo& pod, const Change& change) {
+bool change_helps(const PodInfo& pod, const ClusterChange& change) {
   if (change.node != nullptr) return true;
   if (change.events == kObject)
     return labels_of(static_cast<const Namespace*>(change.object.get())) !=

@@ -18,7 +18,8 @@ std::string preferred(const std::string& kind, int weight, const std::string& te
 const std::string kDb = R"(,"labelSelector":{"matchLabels":{"app":"db"}})";
 const std::string kWeb = R"(,"labelSelector":{"matchLabels":{"app":"web"}})";
 
-Change set_namespace(Cluster& cluster, const std::string& name, std::map<std::string, std::string> labels) {
+ClusterChange set_namespace(Cluster& cluster, const std::string& name,
+                            std::map<std::string, std::string> labels) {
   using coxswain::api::core::v1::Namespace;
   auto ns = std::make_shared<Namespace>();
   ns->metadata.labels = std::move(labels);
@@ -150,13 +151,13 @@ TEST_CASE("InterPodAffinity: which changes are worth a retry") {
   const PodInfo near = pod("p", required("podAffinity", kDb), R"({"app":"web"})");
   const PodInfo away = pod("p", required("podAntiAffinity", kDb), R"({"app":"web"})");
   Cluster cluster;
-  const Change created = set_namespace(cluster, "other", {});
-  const Change labelled = set_namespace(cluster, "other", {{"team", "red"}});
-  const Change touched = set_namespace(cluster, "other", {{"team", "red"}});
+  const ClusterChange created = set_namespace(cluster, "other", {});
+  const ClusterChange labelled = set_namespace(cluster, "other", {{"team", "red"}});
+  const ClusterChange touched = set_namespace(cluster, "other", {{"team", "red"}});
   struct Row {
     const char* why;
     const PodInfo& pod;
-    Change change;
+    ClusterChange change;
     bool helps;
   };
   const Row rows[] = {

@@ -61,7 +61,7 @@ Plugin node_affinity() {
           .order = 60,
           .retry_on = kNodeAdded | kNodeLabels,
           .change_helps =
-              [](const PodInfo& pod, const Change& change) {
+              [](const PodInfo& pod, const ClusterChange& change) {
                 return !api::is_too_large(pod.node_affinity) && matches(pod, *change.node);
               },
           .pre_filter = pre_filter,

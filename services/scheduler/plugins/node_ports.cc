@@ -11,7 +11,7 @@ void filter(const Attempt& attempt, const NodeInfo& node, std::vector<std::strin
 }
 
 // The removal of another pod helps if that pod used a host port that this pod wants.
-bool change_helps(const PodInfo& pod, const Change& change) {
+bool change_helps(const PodInfo& pod, const ClusterChange& change) {
   return change.pod_before == nullptr || pod.host_ports.conflict_with(change.pod_before->host_ports);
 }
 

@@ -81,7 +81,7 @@ Plugin node_resources_fit() {
           .order = 80,
           .retry_on = kNodeAdded | kNodeAllocatable | kPodRemoved | kPodShrunk,
           .change_helps =
-              [](const PodInfo& pod, const Change& change) {
+              [](const PodInfo& pod, const ClusterChange& change) {
                 const NodeInfo* node = change.node != nullptr ? change.node : change.freed;
                 return node == nullptr || fits_when_empty(pod, *node);
               },

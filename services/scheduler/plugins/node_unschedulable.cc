@@ -18,7 +18,8 @@ Plugin node_unschedulable() {
       .name = "NodeUnschedulable",
       .order = 30,
       .retry_on = kNodeAdded | kNodeTaints,
-      .change_helps = [](const PodInfo& pod, const Change& change) { return accepts(*change.node, pod); },
+      .change_helps = [](const PodInfo& pod,
+                         const ClusterChange& change) { return accepts(*change.node, pod); },
       // Tolerations can only be added.
       .update_helps = [](const PodInfo& before,
                          const PodInfo& now) { return before.tolerations.size() != now.tolerations.size(); },

@@ -308,7 +308,7 @@ void normalize(std::span<std::int64_t> scores) {
 
 // ---- When is a retry worth it?
 
-bool change_helps(const PodInfo& pod, const Change& change) {
+bool change_helps(const PodInfo& pod, const ClusterChange& change) {
   const Constraints& constraints = pod.details.find<Spread>()->required;
   if (change.pod == nullptr && change.pod_before == nullptr) {
     // A domain may have come or gone.

@@ -163,7 +163,7 @@ TEST_CASE("PodTopologySpread: which changes are worth a retry") {
   const NodeInfo unzoned = labelled("n", {});
   struct Row {
     const char* why;
-    Change change;
+    ClusterChange change;
     bool helps;
   };
   const Row rows[] = {

@@ -32,7 +32,7 @@ Plugin taint_toleration() {
       .order = 50,
       .retry_on = kNodeAdded | kNodeTaints,
       .change_helps = [](const PodInfo& pod,
-                         const Change& change) { return untolerated(pod, *change.node) == nullptr; },
+                         const ClusterChange& change) { return untolerated(pod, *change.node) == nullptr; },
       // Tolerations can only be added.
       .update_helps = [](const PodInfo& before,
                          const PodInfo& now) { return before.tolerations.size() != now.tolerations.size(); },

@@ -275,7 +275,7 @@ Answer pre_bind(const AssumedPod& assumed) {
 }
 
 // A claim matters only to its pods, and a removed pod only if it had reserved volumes.
-bool change_helps(const PodInfo& pod, const Change& change) {
+bool change_helps(const PodInfo& pod, const ClusterChange& change) {
   if (change.object_type != nullptr && *change.object_type == typeid(VolumeClaim)) {
     const auto* claim =
         static_cast<const VolumeClaim*>((change.object ? change.object : change.object_before).get());

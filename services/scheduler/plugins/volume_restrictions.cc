@@ -58,7 +58,7 @@ void pod_moved(Attempt& attempt, const PodInfo& other, const NodeInfo&, int sign
   if (other.ns == attempt.pod.ns && rivals.include(other)) rivals.count += sign;
 }
 
-bool change_helps(const PodInfo& pod, const Change& change) {
+bool change_helps(const PodInfo& pod, const ClusterChange& change) {
   return change.pod_before == nullptr || change.pod_before->ns == pod.ns;
 }
 

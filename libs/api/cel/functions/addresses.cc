@@ -97,7 +97,7 @@ Value test(Machine&, Arguments a) {
   return bool_value(kHolds(cidr_of(a[0])));
 }
 
-constexpr Definition kFunctions[] = {
+constexpr FunctionDefinition kFunctions[] = {
     {"ip(string) ip", ip, Cost::kScan},
     {"isIP(string) bool", succeeds<ip>, Cost::kScan},
     {"ip.isCanonical(string) bool", is_canonical, Cost::kScanTwice},
@@ -121,6 +121,6 @@ constexpr Definition kFunctions[] = {
 
 }  // namespace
 
-std::span<const Definition> address_functions() { return kFunctions; }
+std::span<const FunctionDefinition> address_functions() { return kFunctions; }
 
 }  // namespace coxswain::api::cel

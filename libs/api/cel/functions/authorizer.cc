@@ -59,7 +59,7 @@ Value check(Machine& machine, Arguments a) {
       Decision{{}, answer.allowed, machine.keep(answer.reason), machine.keep(answer.error)});
 }
 
-constexpr Definition kFunctions[] = {
+constexpr FunctionDefinition kFunctions[] = {
     {"(authorizer).path(string) path_check", path},
     {"(authorizer).group(string) group_check",
      [](Machine& m, Arguments a) { return with(m, a, &AccessQuestion::group, "group_check"); }},
@@ -90,6 +90,6 @@ Value access_value(Machine& machine, const Input& input, const Type& type) {
                         Access{{}, input.authorizer, has_question ? *input.question : AccessQuestion()});
 }
 
-std::span<const Definition> authorizer_functions() { return kFunctions; }
+std::span<const FunctionDefinition> authorizer_functions() { return kFunctions; }
 
 }  // namespace coxswain::api::cel

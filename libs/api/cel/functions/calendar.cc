@@ -63,7 +63,7 @@ Value whole(Machine&, Arguments a) {
 
 #define COX_PART(name, ...) \
   {"(timestamp)." name "() int", __VA_ARGS__}, { "(timestamp)." name "(string) int", __VA_ARGS__ }
-constexpr Definition kFunctions[] = {
+constexpr FunctionDefinition kFunctions[] = {
     COX_PART("getFullYear", part<&std::tm::tm_year, 1900>),
     COX_PART("getMonth", part<&std::tm::tm_mon>),
     COX_PART("getDayOfYear", part<&std::tm::tm_yday>),
@@ -83,6 +83,6 @@ constexpr Definition kFunctions[] = {
 
 }  // namespace
 
-std::span<const Definition> time_functions() { return kFunctions; }
+std::span<const FunctionDefinition> time_functions() { return kFunctions; }
 
 }  // namespace coxswain::api::cel

@@ -83,7 +83,7 @@ Value to_timestamp(Machine& machine, Arguments a) {
   return time ? *time : unreadable(machine, "google.protobuf.Timestamp");
 }
 
-constexpr Definition kFunctions[] = {
+constexpr FunctionDefinition kFunctions[] = {
     {"dyn(A) dyn", same, Cost::kUnit, Size::kFirst},
     {"type(A) type", [](Machine&, Arguments a) { return text_view(type_name(a[0]), Kind::kType); }},
     {"int($) int", to_int, Cost::kUnit, Size::kAny, "int uint double string timestamp duration"},
@@ -108,6 +108,6 @@ constexpr Definition kFunctions[] = {
 
 }  // namespace
 
-std::span<const Definition> conversion_functions() { return kFunctions; }
+std::span<const FunctionDefinition> conversion_functions() { return kFunctions; }
 
 }  // namespace coxswain::api::cel

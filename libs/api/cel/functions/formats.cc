@@ -76,7 +76,7 @@ Value validate(Machine& machine, Arguments a) {
   return messages.empty() ? none() : machine.some(machine.list(messages));
 }
 
-constexpr Definition kFunctions[] = {
+constexpr FunctionDefinition kFunctions[] = {
     {"format.dns1123Label() format", format<0>},
     {"format.dns1123Subdomain() format", format<1>},
     {"format.dns1035Label() format", format<2>},
@@ -96,6 +96,6 @@ constexpr Definition kFunctions[] = {
 
 }  // namespace
 
-std::span<const Definition> format_functions() { return kFunctions; }
+std::span<const FunctionDefinition> format_functions() { return kFunctions; }
 
 }  // namespace coxswain::api::cel

@@ -125,7 +125,7 @@ Value equivalent(Machine& machine, Arguments a) {
   return bool_value(contains(machine, a).is_true() && shared_items(machine, a[1], a[0]) == a[0].size);
 }
 
-constexpr Definition kFunctions[] = {
+constexpr FunctionDefinition kFunctions[] = {
     {"(list<$>).isSorted() bool", with_items<is_sorted>, Cost::kItems, Size::kAny, kOrderedTypes},
     {"(list<int>).sum() int", with_items<sum<Kind::kInt>>, Cost::kItems},
     {"(list<uint>).sum() uint", with_items<sum<Kind::kUint>>, Cost::kItems},
@@ -164,6 +164,6 @@ Value sorted_by(Machine& machine, const std::vector<Value>& items, const std::ve
   return machine.list(sorted);
 }
 
-std::span<const Definition> list_functions() { return kFunctions; }
+std::span<const FunctionDefinition> list_functions() { return kFunctions; }
 
 }  // namespace coxswain::api::cel

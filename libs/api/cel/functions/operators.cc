@@ -107,7 +107,7 @@ Value in_list(Machine& machine, Arguments a) {
 
 constexpr std::string_view kNumbers = "int uint double";
 
-constexpr Definition kFunctions[] = {
+constexpr FunctionDefinition kFunctions[] = {
     {"!_(bool) bool", [](Machine&, Arguments a) { return bool_value(!a[0].is_true()); }},
     {"-_($) $", negate, Cost::kUnit, Size::kAny, "int double"},
     {"_+_($, $) $", [](Machine&, Arguments a) { return add(a[0], a[1]); }, Cost::kUnit, Size::kAny,
@@ -152,6 +152,6 @@ Value add(const Value& a, const Value& b) {
   return is_whole ? narrowed(wide(a) + wide(b), a.kind) : no_overload();
 }
 
-std::span<const Definition> operator_functions() { return kFunctions; }
+std::span<const FunctionDefinition> operator_functions() { return kFunctions; }
 
 }  // namespace coxswain::api::cel

@@ -34,7 +34,7 @@ Value unwrap(Machine& machine, Arguments a) {
   return machine.list(values);
 }
 
-constexpr Definition kFunctions[] = {
+constexpr FunctionDefinition kFunctions[] = {
     {"optional.none() optional<A>", [](Machine&, Arguments) { return none(); }},
     {"optional.of(A) optional<A>", [](Machine& m, Arguments a) { return m.some(a[0]); }},
     {"optional.ofNonZeroValue(A) optional<A>",
@@ -57,6 +57,6 @@ constexpr Definition kFunctions[] = {
 
 }  // namespace
 
-std::span<const Definition> optional_functions() { return kFunctions; }
+std::span<const FunctionDefinition> optional_functions() { return kFunctions; }
 
 }  // namespace coxswain::api::cel

@@ -148,7 +148,7 @@ Value format(Machine& machine, Arguments a) {
   return machine.text(result);
 }
 
-constexpr Definition kFunctions[] = {
+constexpr FunctionDefinition kFunctions[] = {
     {"(string).format(list<dyn>) string", format, Cost::kScan},
     {"strings.quote(string) string", [](Machine& m, Arguments a) { return m.text(quoted(a[0].text())); },
      Cost::kScan, Size::kFirstTwice},
@@ -156,6 +156,6 @@ constexpr Definition kFunctions[] = {
 
 }  // namespace
 
-std::span<const Definition> printing_functions() { return kFunctions; }
+std::span<const FunctionDefinition> printing_functions() { return kFunctions; }
 
 }  // namespace coxswain::api::cel

@@ -47,7 +47,7 @@ Value as_double(Machine&, Arguments a) {
 }
 Value sign(Machine&, Arguments a) { return integer_value(quantity_of(a[0]).sign()); }
 
-constexpr Definition kFunctions[] = {
+constexpr FunctionDefinition kFunctions[] = {
     {"quantity(string) quantity", quantity, Cost::kScan},
     {"isQuantity(string) bool", succeeds<quantity>, Cost::kScan},
     {"sign(quantity) int", sign},
@@ -70,6 +70,6 @@ constexpr Definition kFunctions[] = {
 
 }  // namespace
 
-std::span<const Definition> quantity_functions() { return kFunctions; }
+std::span<const FunctionDefinition> quantity_functions() { return kFunctions; }
 
 }  // namespace coxswain::api::cel

@@ -49,7 +49,7 @@ Value find_all(Machine& machine, const Regex& regex, Arguments a) {
   return machine.list(found);
 }
 
-constexpr Definition kFunctions[] = {
+constexpr FunctionDefinition kFunctions[] = {
     {"matches(string, string) bool", with_pattern<matches>, Cost::kRegex},
     {"(string).matches(string) bool", with_pattern<matches>, Cost::kRegex},
     {"(string).find(string) string", with_pattern<find>, Cost::kRegex, Size::kFirst},
@@ -59,6 +59,6 @@ constexpr Definition kFunctions[] = {
 
 }  // namespace
 
-std::span<const Definition> regex_functions() { return kFunctions; }
+std::span<const FunctionDefinition> regex_functions() { return kFunctions; }
 
 }  // namespace coxswain::api::cel

@@ -95,7 +95,7 @@ Value number(Machine&, Arguments a) {
   return integer_value(static_cast<std::int64_t>(a[0].as<Version>().numbers[kIndex]));
 }
 
-constexpr Definition kFunctions[] = {
+constexpr FunctionDefinition kFunctions[] = {
     {"semver(string) semver", semver, Cost::kScan},
     {"semver(string, bool) semver", semver, Cost::kScan},
     {"isSemver(string) bool", succeeds<semver>, Cost::kScan},
@@ -112,6 +112,6 @@ constexpr Definition kFunctions[] = {
 
 }  // namespace
 
-std::span<const Definition> semver_functions() { return kFunctions; }
+std::span<const FunctionDefinition> semver_functions() { return kFunctions; }
 
 }  // namespace coxswain::api::cel

@@ -169,7 +169,7 @@ Value escape_key(Machine& machine, Arguments a) {
   return machine.text(key);
 }
 
-constexpr Definition kFunctions[] = {
+constexpr FunctionDefinition kFunctions[] = {
     {"size($) int", size, Cost::kUnit, Size::kAny, "string bytes"},
     {"size(list<A>) int", size},
     {"size(map<A, B>) int", size},
@@ -205,6 +205,6 @@ constexpr Definition kFunctions[] = {
 
 }  // namespace
 
-std::span<const Definition> string_functions() { return kFunctions; }
+std::span<const FunctionDefinition> string_functions() { return kFunctions; }
 
 }  // namespace coxswain::api::cel

@@ -112,7 +112,7 @@ Value query(Machine& machine, Arguments a) {
   return machine.map(std::move(entries));
 }
 
-constexpr Definition kFunctions[] = {
+constexpr FunctionDefinition kFunctions[] = {
     {"url(string) url", url, Cost::kScan},
     {"isURL(string) bool",
      [](Machine& m, Arguments a) { return bool_value(m.scan(a[0].size) && is_request_uri(a[0].text())); }},
@@ -132,6 +132,6 @@ bool is_request_uri(std::string_view text) {
   return read_url(text, url) == nullptr;
 }
 
-std::span<const Definition> url_functions() { return kFunctions; }
+std::span<const FunctionDefinition> url_functions() { return kFunctions; }
 
 }  // namespace coxswain::api::cel

@@ -89,8 +89,8 @@ void check_column(const json::Value& column, const std::string& path, FieldError
   check_json_path(column.get_string("jsonPath"), path + ".JSONPath", errors);
 }
 
-void check_selectable_fields(const json::Array& fields, const custom::Node& schema, const std::string& path,
-                             FieldErrors& errors) {
+void check_selectable_fields(const json::Array& fields, const custom::SchemaNode& schema,
+                             const std::string& path, FieldErrors& errors) {
   using custom::ValueType;
   TextSet seen;
   for (std::size_t i = 0; i < fields.size(); ++i) {
@@ -167,7 +167,7 @@ void check_schemas(const json::Array& versions, api::StatusCauses& out) {
       errors.required(indexed("spec.versions", i) + ".schema.openAPIV3Schema");
       continue;
     }
-    const custom::Node compiled = custom::compile(*schema);
+    const custom::SchemaNode compiled = custom::compile(*schema);
     if (schemas.is_checked_in(i)) {
       const std::string path = schemas.path(i) + ".openAPIV3Schema";
       const bool status = schemas.shared ? std::any_of(versions.begin(), versions.end(), has_status)
