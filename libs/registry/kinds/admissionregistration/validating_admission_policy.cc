@@ -45,7 +45,7 @@ void validate_audit_annotations(const json::Value& policy, const CompiledPolicy&
   }
 }
 
-void validate_policy(const Context& context, const json::Value& policy, Causes& out) {
+void validate_policy(const Context&, const json::Value& policy, Causes& out) {
   FieldErrors errors(out);
   const json::Value& spec = spec_of_policy(policy);
   const CompiledPolicy compiled = validate_policy_spec(spec, false, errors);
@@ -55,9 +55,6 @@ void validate_policy(const Context& context, const json::Value& policy, Causes& 
   }
   validate_validations(list_at(spec, "validations"), compiled, errors);
   validate_audit_annotations(policy, compiled, errors);
-  if (!compiled.annotations.empty() && context.warnings != nullptr)
-    context.warnings->push_back(
-        "spec.auditAnnotations: their values are not recorded, because Coxswain has no audit log yet");
 }
 
 void validate_status(const Context&, const json::Value&, const json::Value& policy, Causes& out) {

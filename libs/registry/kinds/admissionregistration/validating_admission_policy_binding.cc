@@ -6,7 +6,7 @@
 namespace coxswain::registry {
 namespace {
 
-void validate_binding(const Context& context, const json::Value& binding, Causes& out) {
+void validate_binding(const Context&, const json::Value& binding, Causes& out) {
   FieldErrors errors(out);
   const json::Value& spec = spec_of_policy(binding);
   validate_policy_binding_spec(spec, false, errors);
@@ -23,8 +23,6 @@ void validate_binding(const Context& context, const json::Value& binding, Causes
                    "must not contain both Deny and Warn (repeating the same validation failure information "
                    "in the API response and headers serves no purpose)");
   }
-  if (seen.contains("Audit") && context.warnings != nullptr)
-    context.warnings->push_back(path + ": Audit has no effect, because Coxswain has no audit log yet");
 }
 
 }  // namespace
