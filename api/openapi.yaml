@@ -916,7 +916,7 @@ components:
         name: {type: string, x-required: true, x-protobuf: 2, description: "Its name."}
         apiVersion: {type: string, x-protobuf: 3, description: "Its group and version."}
     io.k8s.api.autoscaling.v1.HorizontalPodAutoscaler:
-      description: "Changes the number of pods with their load. This older form knows processor time only."
+      description: "Changes the number of pods with their load. This older form knows CPU usage only."
       x-resource:
         {group: autoscaling, version: v1, kind: HorizontalPodAutoscaler, plural: horizontalpodautoscalers, singular: horizontalpodautoscaler, scope: Namespaced, short: [hpa], categories: [all],
          verbs: [create, delete, deletecollection, get, list, patch, update, watch], subresources: [status], served: true,
@@ -942,7 +942,7 @@ components:
         scaleTargetRef: {$ref: "#/components/schemas/io.k8s.api.autoscaling.v1.CrossVersionObjectReference", x-required: true, x-protobuf: 1, description: "What is scaled, for example a Deployment."}
         minReplicas: {type: integer, format: int32, x-pointer: true, x-protobuf: 2, description: "Fewest pods. 1 if left out."}
         maxReplicas: {type: integer, format: int32, x-required: true, x-protobuf: 3, description: "Most pods."}
-        targetCPUUtilizationPercentage: {type: integer, format: int32, x-pointer: true, x-protobuf: 4, description: "Processor time that pods should use on average, in percent of what they request. 80 if there is no other metric."}
+        targetCPUUtilizationPercentage: {type: integer, format: int32, x-pointer: true, x-protobuf: 4, description: "CPU usage that pods should use on average, in percent of what they request. 80 if there is no other metric."}
     io.k8s.api.autoscaling.v1.HorizontalPodAutoscalerStatus:
       description: "What was last observed of a HorizontalPodAutoscaler."
       type: object
@@ -951,7 +951,7 @@ components:
         lastScaleTime: {type: string, format: date-time, x-pointer: true, x-protobuf: 2, description: "When the number of pods last changed."}
         currentReplicas: {type: integer, format: int32, x-required: true, x-protobuf: 3, description: "How many pods there are."}
         desiredReplicas: {type: integer, format: int32, x-required: true, x-protobuf: 4, description: "How many pods there should be."}
-        currentCPUUtilizationPercentage: {type: integer, format: int32, x-pointer: true, x-protobuf: 5, description: "Processor time that pods use on average, in percent of what they request."}
+        currentCPUUtilizationPercentage: {type: integer, format: int32, x-pointer: true, x-protobuf: 5, description: "CPU usage that pods use on average, in percent of what they request."}
     io.k8s.api.autoscaling.v1.Scale:
       description: "The number of replicas of any kind that has one."
       type: object
@@ -1066,7 +1066,7 @@ components:
         scaleTargetRef: {$ref: "#/components/schemas/io.k8s.api.autoscaling.v2.CrossVersionObjectReference", x-required: true, x-protobuf: 1, description: "What is scaled, for example a Deployment."}
         minReplicas: {type: integer, format: int32, x-pointer: true, x-protobuf: 2, description: "Fewest pods. 1 if left out."}
         maxReplicas: {type: integer, format: int32, x-required: true, x-protobuf: 3, description: "Most pods."}
-        metrics: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.autoscaling.v2.MetricSpec"}, x-protobuf: 4, description: "Measurements that the number of pods follows. The one that wants most pods wins. Processor time at 80 percent if left out."}
+        metrics: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.autoscaling.v2.MetricSpec"}, x-protobuf: 4, description: "Measurements that the number of pods follows. The one that wants most pods wins. CPU usage at 80 percent if left out."}
         behavior: {$ref: "#/components/schemas/io.k8s.api.autoscaling.v2.HorizontalPodAutoscalerBehavior", x-pointer: true, x-protobuf: 5, description: "How fast the number of pods may change."}
     io.k8s.api.autoscaling.v2.HorizontalPodAutoscalerStatus:
       description: "What was last observed of a HorizontalPodAutoscaler."
@@ -1093,8 +1093,8 @@ components:
         type: {$ref: "#/components/schemas/io.k8s.api.autoscaling.v2.MetricSourceType", x-required: true, x-protobuf: 1, description: "Which of the other fields is set: Resource, ContainerResource, Pods, Object or External."}
         object: {$ref: "#/components/schemas/io.k8s.api.autoscaling.v2.ObjectMetricSource", x-pointer: true, x-protobuf: 2, description: "A number that describes another object, for example requests per second of an Ingress."}
         pods: {$ref: "#/components/schemas/io.k8s.api.autoscaling.v2.PodsMetricSource", x-pointer: true, x-protobuf: 3, description: "A number that each pod has, as an average."}
-        resource: {$ref: "#/components/schemas/io.k8s.api.autoscaling.v2.ResourceMetricSource", x-pointer: true, x-protobuf: 4, description: "Processor time or memory of the pods."}
-        containerResource: {$ref: "#/components/schemas/io.k8s.api.autoscaling.v2.ContainerResourceMetricSource", x-pointer: true, x-protobuf: 7, description: "Processor time or memory of one container in each pod."}
+        resource: {$ref: "#/components/schemas/io.k8s.api.autoscaling.v2.ResourceMetricSource", x-pointer: true, x-protobuf: 4, description: "CPU usage or memory of the pods."}
+        containerResource: {$ref: "#/components/schemas/io.k8s.api.autoscaling.v2.ContainerResourceMetricSource", x-pointer: true, x-protobuf: 7, description: "CPU usage or memory of one container in each pod."}
         external: {$ref: "#/components/schemas/io.k8s.api.autoscaling.v2.ExternalMetricSource", x-pointer: true, x-protobuf: 5, description: "A number that comes from outside of the cluster."}
     io.k8s.api.autoscaling.v2.MetricStatus:
       description: "One measurement, and its last value."
@@ -1103,8 +1103,8 @@ components:
         type: {$ref: "#/components/schemas/io.k8s.api.autoscaling.v2.MetricSourceType", x-required: true, x-protobuf: 1, description: "Which of the other fields is set: Resource, ContainerResource, Pods, Object or External."}
         object: {$ref: "#/components/schemas/io.k8s.api.autoscaling.v2.ObjectMetricStatus", x-pointer: true, x-protobuf: 2, description: "A number that describes another object."}
         pods: {$ref: "#/components/schemas/io.k8s.api.autoscaling.v2.PodsMetricStatus", x-pointer: true, x-protobuf: 3, description: "A number that each pod has, as an average."}
-        resource: {$ref: "#/components/schemas/io.k8s.api.autoscaling.v2.ResourceMetricStatus", x-pointer: true, x-protobuf: 4, description: "Processor time or memory of the pods."}
-        containerResource: {$ref: "#/components/schemas/io.k8s.api.autoscaling.v2.ContainerResourceMetricStatus", x-pointer: true, x-protobuf: 7, description: "Processor time or memory of one container in each pod."}
+        resource: {$ref: "#/components/schemas/io.k8s.api.autoscaling.v2.ResourceMetricStatus", x-pointer: true, x-protobuf: 4, description: "CPU usage or memory of the pods."}
+        containerResource: {$ref: "#/components/schemas/io.k8s.api.autoscaling.v2.ContainerResourceMetricStatus", x-pointer: true, x-protobuf: 7, description: "CPU usage or memory of one container in each pod."}
         external: {$ref: "#/components/schemas/io.k8s.api.autoscaling.v2.ExternalMetricStatus", x-pointer: true, x-protobuf: 5, description: "A number that comes from outside of the cluster."}
     io.k8s.api.autoscaling.v2.MetricTarget:
       description: "The wanted value of a metric."
@@ -1654,7 +1654,7 @@ components:
         ports: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.ContainerPort"}, x-kubernetes-patch-strategy: merge, x-kubernetes-patch-merge-key: containerPort, x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [containerPort, protocol], x-protobuf: 6, description: "Ports the container listens on. Mostly information: others are reachable too."}
         envFrom: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.EnvFromSource"}, x-protobuf: 19, description: "Sources whose keys all become environment variables. `env` wins, and later sources win."}
         env: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.EnvVar"}, x-kubernetes-patch-strategy: merge, x-kubernetes-patch-merge-key: name, x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [name], x-protobuf: 7, description: "Environment variables."}
-        resources: {$ref: "#/components/schemas/io.k8s.api.core.v1.ResourceRequirements", x-protobuf: 8, description: "Processor, memory and other resources it needs and may use."}
+        resources: {$ref: "#/components/schemas/io.k8s.api.core.v1.ResourceRequirements", x-protobuf: 8, description: "CPU, memory and other resources it needs and may use."}
         resizePolicy: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.ContainerResizePolicy"}, x-protobuf: 23, x-feature-gate: InPlacePodVerticalScaling, description: "Whether changing a resource restarts the container."}
         restartPolicy: {$ref: "#/components/schemas/io.k8s.api.core.v1.ContainerRestartPolicy", x-pointer: true, x-protobuf: 24, description: "For init containers, Always makes it a sidecar. Otherwise when to restart this container."}
         restartPolicyRules: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.ContainerRestartRule"}, x-protobuf: 25, x-feature-gate: ContainerRestartRules, description: "Rules by exit code that come before restartPolicy."}
@@ -3164,7 +3164,7 @@ components:
       description: "What is needed and what may be used."
       type: object
       properties:
-        limits: {type: object, additionalProperties: {type: string, format: quantity}, x-protobuf: 1, description: "The most that may be used. Above the memory limit the container is killed, above the processor limit slowed."}
+        limits: {type: object, additionalProperties: {type: string, format: quantity}, x-protobuf: 1, description: "The most that may be used. Above the memory limit the container is killed, above the CPU limit slowed."}
         requests: {type: object, additionalProperties: {type: string, format: quantity}, x-protobuf: 2, description: "The least that is set aside; the scheduler counts these. The limits if left out."}
         claims: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.ResourceClaim"}, x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [name], x-protobuf: 3, x-feature-gate: DynamicResourceAllocation, description: "Device claims of the pod that are used here."}
     io.k8s.api.core.v1.ResourceResizeRestartPolicy:

@@ -15,8 +15,7 @@ constexpr std::string_view kKubectlFlags =
     "--match-server-version --password --profile --profile-output --request-timeout --server -s "
     "--tls-server-name --token --user --username --v -v --vmodule --warnings-as-errors";
 constexpr std::string_view kKubectlCommands =
-    "annotate api-versions attach auth autoscale certificate cluster-info config cordon cp create debug "
-    "diff "
+    "annotate attach auth autoscale certificate cluster-info config cordon cp create debug diff "
     "drain edit events exec expose kustomize label options patch plugin port-forward proxy replace "
     "rollout run set taint uncordon wait ";
 

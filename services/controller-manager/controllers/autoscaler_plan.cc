@@ -81,6 +81,7 @@ std::optional<ReplicaProposal> best_proposal(const Scaler& scaler, const ScalerO
 }
 
 // Applies the stabilization windows: scales up or down only as far as all recent recommendations agree.
+// Without spec.behavior, the highest recent recommendation applies, as in Kubernetes.
 std::int64_t stabilized(const Scaler& scaler, std::int64_t replicas, std::int64_t recommended,
                         std::int64_t now_ms, std::vector<ScalingHistory::Entry>& recommendations) {
   const auto window_ms = [&](bool up, std::int32_t usual) {
