@@ -7,7 +7,7 @@ coxswain_folder(kubelet_core core TEST kubelet_core_test TEST_DEPS cox_api_patch
 # The other folders form only two libraries, because large units compile faster (decision 0062).
 coxswain_folder(kubelet_runtime network runtime/cri runtime/docker runtime/host
   DEPS cox_files cox_grpc cox_http_client cox_kubelet_core cox_netfilter cox_pause_binary PRIVATE_DEPS cox_http_server cox_log OpenSSL::Crypto)
-coxswain_folder(kubelet node pods policies server volumes
+coxswain_folder(kubelet node pods policies server volumes EXCEPT pods/fake_pod_api.cc pods/test_node.cc
   DEPS cox_client cox_controllers cox_kubelet_runtime PRIVATE_DEPS cox_http_server cox_log cox_threads OpenSSL::Crypto)
 
 coxswain_executable(kubelet SRCS main.cc DEPS cox_kubelet cox_log)
@@ -24,7 +24,7 @@ coxswain_test(kubelet_cri_parts_test SRCS ${cri_tests} DEPS cox_kubelet_runtime)
 file(GLOB network_tests CONFIGURE_DEPENDS node/*_test.cc network/*_test.cc)
 coxswain_test(kubelet_network_test SRCS ${network_tests} DEPS cox_kubelet TIMEOUT 300)
 coxswain_test_library(runtime_contract SRCS runtime/runtime_contract.cc DEPS cox_base)
-file(GLOB pods_tests CONFIGURE_DEPENDS runtime/fake_*.cc pods/*_test.cc server/*_test.cc)
+file(GLOB pods_tests CONFIGURE_DEPENDS runtime/fake_*.cc pods/fake_pod_api.cc pods/test_node.cc pods/*_test.cc server/*_test.cc)
 coxswain_test(kubelet_pods_test SRCS ${pods_tests}
   DEPS cox_runtime_contract cox_kubelet cox_grpc_testing cox_http_client cox_pki TIMEOUT 300)
 file(GLOB docker_tests CONFIGURE_DEPENDS runtime/docker/*_test.cc runtime/host/*_test.cc)
@@ -32,5 +32,5 @@ list(FILTER docker_tests EXCLUDE REGEX "/docker_test\\.cc$")
 coxswain_test(kubelet_docker_parts_test SRCS ${docker_tests} DEPS cox_kubelet_runtime cox_files)
 coxswain_test(kubelet_containerd_test SRCS runtime/cri/containerd_test.cc DEPS cox_runtime_contract cox_kubelet_runtime LABELS containerd TIMEOUT 300
               WRAPPER ${PROJECT_SOURCE_DIR}/tests/e2e/containerd.py)
-coxswain_test(kubelet_docker_test SRCS runtime/docker/docker_test.cc DEPS cox_runtime_contract cox_kubelet LABELS docker TIMEOUT 300
+coxswain_test(kubelet_docker_test SRCS runtime/docker/docker_test.cc pods/fake_pod_api.cc DEPS cox_runtime_contract cox_kubelet LABELS docker TIMEOUT 300
               WRAPPER ${PROJECT_SOURCE_DIR}/tests/e2e/with-dockerd)
