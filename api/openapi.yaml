@@ -57,46 +57,46 @@ components:
     io.k8s.api.admission.v1.PatchType:
       {type: string, x-values: [JSONPatch]}
     io.k8s.api.admissionregistration.v1.ApplyConfiguration:
-      description: "A change that is merged into the object, as by server-side apply."
+      description: "A mutation that is merged into the object as in server-side apply."
       type: object
       properties:
-        expression: {type: string, x-protobuf: 1, description: "CEL that gives an Object, such as `Object{spec: Object.spec{replicas: 2}}`. It may not set atomic lists, maps or structs."}
+        expression: {type: string, x-protobuf: 1, description: "CEL expression that returns an Object, such as `Object{spec: Object.spec{replicas: 2}}`. It may not set atomic lists, maps or structs."}
     io.k8s.api.admissionregistration.v1.AuditAnnotation:
-      description: "A note for the audit log of a request."
+      description: "An annotation that a policy adds to the audit event of a request."
       type: object
       properties:
-        key: {type: string, x-required: true, x-protobuf: 1, description: "The key of the note, after the name of the policy and a slash."}
-        valueExpression: {type: string, x-required: true, x-protobuf: 2, description: "CEL that gives the value as a string, or null for no note."}
+        key: {type: string, x-required: true, x-protobuf: 1, description: "Key of the audit annotation. It is prefixed with the policy name and a slash."}
+        valueExpression: {type: string, x-required: true, x-protobuf: 2, description: "CEL expression that returns the annotation's value as a string, or null to omit the annotation."}
     io.k8s.api.admissionregistration.v1.ExpressionWarning:
-      description: "A mistake that type checking has found in an expression."
+      description: "A problem that type checking found in a CEL expression."
       type: object
       properties:
         fieldRef: {type: string, x-required: true, x-protobuf: 2, description: "The path of the expression, such as spec.validations[0].expression."}
-        warning: {type: string, x-required: true, x-protobuf: 3, description: "What is wrong, for each kind that was checked."}
+        warning: {type: string, x-required: true, x-protobuf: 3, description: "The type errors of the expression, for each kind that was checked."}
     io.k8s.api.admissionregistration.v1.FailurePolicyType:
       {type: string, x-values: [Ignore, Fail]}
     io.k8s.api.admissionregistration.v1.JSONPatch:
-      description: "A change that is made of the operations of a JSON patch."
+      description: "A mutation expressed as JSON patch operations."
       type: object
       properties:
-        expression: {type: string, x-protobuf: 1, description: "CEL that gives a list such as `[JSONPatch{op: 'add', path: '/spec/replicas', value: 2}]`."}
+        expression: {type: string, x-protobuf: 1, description: "CEL expression that returns a list such as `[JSONPatch{op: 'add', path: '/spec/replicas', value: 2}]`."}
     io.k8s.api.admissionregistration.v1.MatchCondition:
       description: "An expression that decides whether a webhook or a policy applies."
       type: object
       properties:
-        name: {type: string, x-required: true, x-protobuf: 1, description: "A qualified name, which no other condition of the list has."}
-        expression: {type: string, x-required: true, x-protobuf: 2, description: "CEL that gives a bool. It can use object, oldObject, request and authorizer."}
+        name: {type: string, x-required: true, x-protobuf: 1, description: "Qualified name of the match condition, unique in the list."}
+        expression: {type: string, x-required: true, x-protobuf: 2, description: "CEL expression that returns a bool. It can use object, oldObject, request and authorizer."}
     io.k8s.api.admissionregistration.v1.MatchPolicyType:
       {type: string, x-values: [Exact, Equivalent]}
     io.k8s.api.admissionregistration.v1.MatchResources:
-      description: "Which requests a policy or a binding is for. All parts must match."
+      description: "Selects the requests that a policy or binding applies to. All criteria must match."
       type: object
       x-kubernetes-map-type: atomic
       properties:
-        namespaceSelector: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.LabelSelector", x-pointer: true, x-protobuf: 1, description: "Selects by the labels of the object's namespace. The default selects all."}
-        objectSelector: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.LabelSelector", x-pointer: true, x-protobuf: 2, description: "Selects by the labels of the new or the old object. The default selects all."}
-        resourceRules: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.NamedRuleWithOperations"}, x-protobuf: 3, description: "The operations and resources. One of the rules must match."}
-        excludeResourceRules: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.NamedRuleWithOperations"}, x-protobuf: 4, description: "Requests that match one of these rules are left out."}
+        namespaceSelector: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.LabelSelector", x-pointer: true, x-protobuf: 1, description: "Selects requests by the labels of the object's namespace. By default, all namespaces match."}
+        objectSelector: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.LabelSelector", x-pointer: true, x-protobuf: 2, description: "Selects requests by the labels of the new or the old object. By default, all objects match."}
+        resourceRules: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.NamedRuleWithOperations"}, x-protobuf: 3, description: "Operations and resources to match. A request must match at least one rule."}
+        excludeResourceRules: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.NamedRuleWithOperations"}, x-protobuf: 4, description: "Operations and resources to exclude. A request that matches any of these rules is skipped."}
         matchPolicy: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.MatchPolicyType", x-pointer: true, x-protobuf: 7, description: "Equivalent (the default): rules also match other versions of their resources. Exact: they do not."}
     io.k8s.api.admissionregistration.v1.MutatingAdmissionPolicy:
       description: "Changes objects with CEL before they are stored. It needs a binding to have an effect."
@@ -129,40 +129,40 @@ components:
         apiVersion: {type: string, description: "Group and version of this object's schema, for example apps/v1."}
         kind: {type: string, description: "Which kind of object this is."}
         metadata: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta", x-protobuf: 1, description: "Name, labels and other metadata."}
-        spec: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.MutatingAdmissionPolicyBindingSpec", x-protobuf: 2, description: "The policy, its parameters, and the requests."}
+        spec: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.MutatingAdmissionPolicyBindingSpec", x-protobuf: 2, description: "The policy to bind, its parameters, and the requests that it applies to."}
     io.k8s.api.admissionregistration.v1.MutatingAdmissionPolicyBindingSpec:
       description: "Which mutating policy runs for which requests."
       type: object
       properties:
-        policyName: {type: string, x-protobuf: 1, description: "The name of the policy. The binding has no effect while that does not exist."}
-        paramRef: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.ParamRef", x-pointer: true, x-protobuf: 2, description: "The objects that the policy gets as `params`. It runs once for each of them."}
-        matchResources: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.MatchResources", x-pointer: true, x-protobuf: 3, description: "Narrows the requests that the policy is for. Without it, the binding is for all of them."}
+        policyName: {type: string, x-protobuf: 1, description: "Name of the policy to bind. The binding has no effect while the policy does not exist."}
+        paramRef: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.ParamRef", x-pointer: true, x-protobuf: 2, description: "Objects passed to the policy as `params`. The policy runs once for each object."}
+        matchResources: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.MatchResources", x-pointer: true, x-protobuf: 3, description: "Restricts the binding to some of the requests that the policy matches. If unset, it applies to all of them."}
     io.k8s.api.admissionregistration.v1.MutatingAdmissionPolicySpec:
-      description: "The changes of a mutating policy, and when they are made."
+      description: "The mutations of a policy, and the requests that they apply to."
       type: object
       properties:
-        paramKind: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.ParamKind", x-pointer: true, x-protobuf: 1, description: "The kind of the objects that expressions see as `params`. Each binding chooses some of them."}
-        matchConstraints: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.MatchResources", x-pointer: true, x-protobuf: 2, description: "The requests that the policy is for. Required."}
-        variables: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.Variable"}, x-protobuf: 3, description: "Named expressions, which later ones use as `variables.NAME`. Each is computed when it is first used."}
-        mutations: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.Mutation"}, x-protobuf: 4, description: "The changes, which are made one after the other. At least one."}
+        paramKind: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.ParamKind", x-pointer: true, x-protobuf: 1, description: "Kind of the objects that expressions see as `params`. Each binding selects objects of this kind."}
+        matchConstraints: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.MatchResources", x-pointer: true, x-protobuf: 2, description: "The requests that the policy applies to. Required."}
+        variables: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.Variable"}, x-protobuf: 3, description: "Named expressions that later expressions can use as `variables.NAME`. Each is evaluated on first use."}
+        mutations: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.Mutation"}, x-protobuf: 4, description: "Mutations to apply to the object, in order. At least one is required."}
         failurePolicy: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.FailurePolicyType", x-pointer: true, x-protobuf: 5, description: "What happens when an expression fails or the policy is configured wrongly: Fail (the default) or Ignore."}
         matchConditions: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.MatchCondition"}, x-kubernetes-patch-strategy: merge, x-kubernetes-patch-merge-key: name, x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [name], x-protobuf: 6, description: "Up to 64 expressions that must all be true for the policy to apply."}
-        reinvocationPolicy: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.ReinvocationPolicyType", x-protobuf: 7, description: "IfNeeded: the policy runs once more when others have changed the object after it. Never: it does not. Required."}
+        reinvocationPolicy: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.ReinvocationPolicyType", x-protobuf: 7, description: "Whether the policy runs once more if a later admission step changes the object: IfNeeded or Never. Required."}
     io.k8s.api.admissionregistration.v1.MutatingWebhook:
-      description: "A server that may change objects before they are stored."
+      description: "An admission webhook that may change objects before they are stored."
       type: object
       properties:
-        name: {type: string, x-required: true, x-protobuf: 1, description: "A name with at least three parts, such as check.example.com. Messages name the webhook by it."}
+        name: {type: string, x-required: true, x-protobuf: 1, description: "Name of the webhook, shown in messages. It needs at least three segments, as in check.example.com."}
         clientConfig: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.WebhookClientConfig", x-required: true, x-protobuf: 2, description: "How to reach the webhook."}
-        rules: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.RuleWithOperations"}, x-protobuf: 3, description: "The operations and resources. One of the rules must match."}
-        failurePolicy: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.FailurePolicyType", x-pointer: true, x-protobuf: 4, description: "What happens when the call fails: Fail (the default) or Ignore."}
+        rules: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.RuleWithOperations"}, x-protobuf: 3, description: "Operations and resources to match. A request must match at least one rule."}
+        failurePolicy: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.FailurePolicyType", x-pointer: true, x-protobuf: 4, description: "What happens when the webhook call fails: Fail (the default) or Ignore."}
         matchPolicy: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.MatchPolicyType", x-pointer: true, x-protobuf: 9, description: "Equivalent (the default): rules also match other versions of their resources. Exact: they do not."}
-        namespaceSelector: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.LabelSelector", x-pointer: true, x-protobuf: 5, description: "Selects by the labels of the object's namespace. The default selects all."}
-        objectSelector: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.LabelSelector", x-pointer: true, x-protobuf: 11, description: "Selects by the labels of the new or the old object. The default selects all."}
-        sideEffects: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.SideEffectClass", x-required: true, x-pointer: true, x-protobuf: 6, description: "None, or NoneOnDryRun when the webhook changes other things, but not in a dry run."}
-        timeoutSeconds: {type: integer, format: int32, x-pointer: true, x-protobuf: 7, description: "How long a call may take: 1 to 30 seconds. The default is 10."}
-        admissionReviewVersions: {type: array, items: {type: string}, x-required: true, x-protobuf: 8, description: "The versions of AdmissionReview that the webhook reads. The first one that the server knows is used."}
-        reinvocationPolicy: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.ReinvocationPolicyType", x-pointer: true, x-protobuf: 10, description: "IfNeeded: it is called once more when others have changed the object after it. Never (the default): it is not."}
+        namespaceSelector: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.LabelSelector", x-pointer: true, x-protobuf: 5, description: "Selects requests by the labels of the object's namespace. By default, all namespaces match."}
+        objectSelector: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.LabelSelector", x-pointer: true, x-protobuf: 11, description: "Selects requests by the labels of the new or the old object. By default, all objects match."}
+        sideEffects: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.SideEffectClass", x-required: true, x-pointer: true, x-protobuf: 6, description: "Side effects of the webhook: None, or NoneOnDryRun if it has side effects but skips them in a dry run."}
+        timeoutSeconds: {type: integer, format: int32, x-pointer: true, x-protobuf: 7, description: "Timeout of a webhook call, from 1 to 30 seconds. Defaults to 10."}
+        admissionReviewVersions: {type: array, items: {type: string}, x-required: true, x-protobuf: 8, description: "AdmissionReview versions that the webhook accepts. The API server uses the first one that it supports."}
+        reinvocationPolicy: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.ReinvocationPolicyType", x-pointer: true, x-protobuf: 10, description: "Whether to call the webhook once more if a later admission step changes the object: IfNeeded or Never (the default)."}
         matchConditions: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.MatchCondition"}, x-kubernetes-patch-strategy: merge, x-kubernetes-patch-merge-key: name, x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [name], x-protobuf: 12, description: "Up to 64 expressions that must all be true for the webhook to be called."}
     io.k8s.api.admissionregistration.v1.MutatingWebhookConfiguration:
       description: "Webhooks that may change objects before they are stored."
@@ -180,23 +180,23 @@ components:
         metadata: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta", x-protobuf: 1, description: "Name, labels and other metadata."}
         webhooks: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.MutatingWebhook"}, x-kubernetes-patch-strategy: merge, x-kubernetes-patch-merge-key: name, x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [name], x-protobuf: 2, description: "The webhooks, which are called one after the other."}
     io.k8s.api.admissionregistration.v1.Mutation:
-      description: "One change of an object."
+      description: "A change that a mutating policy applies to an object."
       type: object
       properties:
-        patchType: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.PatchType", x-required: true, x-protobuf: 2, description: "ApplyConfiguration or JSONPatch: which of the other two fields is set."}
-        applyConfiguration: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.ApplyConfiguration", x-pointer: true, x-protobuf: 3, description: "The change as a part of an object."}
-        jsonPatch: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.JSONPatch", x-pointer: true, x-protobuf: 4, description: "The change as a JSON patch."}
+        patchType: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.PatchType", x-required: true, x-protobuf: 2, description: "Type of the mutation: ApplyConfiguration or JSONPatch. The matching field must be set."}
+        applyConfiguration: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.ApplyConfiguration", x-pointer: true, x-protobuf: 3, description: "The mutation as a partial object, which is merged into the object of the request."}
+        jsonPatch: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.JSONPatch", x-pointer: true, x-protobuf: 4, description: "The mutation as a JSON patch."}
     io.k8s.api.admissionregistration.v1.NamedRuleWithOperations:
-      description: "Operations on resources, perhaps only on objects with certain names."
+      description: "Matches requests by operation, resource and, optionally, object name."
       type: object
       x-kubernetes-map-type: atomic
       properties:
-        resourceNames: {type: array, items: {type: string}, x-protobuf: 1, description: "The names of the objects. Empty: all."}
-        operations: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.OperationType"}, x-protobuf: 1, x-protobuf-inline: [2], description: "CREATE, UPDATE, DELETE, CONNECT, or * for all."}
-        apiGroups: {type: array, items: {type: string}, x-protobuf: 1, x-protobuf-inline: [2, 2], description: "The API groups, or * for all."}
-        apiVersions: {type: array, items: {type: string}, x-protobuf: 2, x-protobuf-inline: [2, 2], description: "The API versions, or * for all."}
-        resources: {type: array, items: {type: string}, x-protobuf: 3, x-protobuf-inline: [2, 2], description: "Resources and subresources, such as pods, pods/log, * or */scale."}
-        scope: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.ScopeType", x-pointer: true, x-protobuf: 4, x-protobuf-inline: [2, 2], description: "Cluster, Namespaced, or * (the default) for both."}
+        resourceNames: {type: array, items: {type: string}, x-protobuf: 1, description: "Object names that the rule matches. If empty, all names match."}
+        operations: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.OperationType"}, x-protobuf: 1, x-protobuf-inline: [2], description: "Operations that the rule matches: CREATE, UPDATE, DELETE, CONNECT, or * for all."}
+        apiGroups: {type: array, items: {type: string}, x-protobuf: 1, x-protobuf-inline: [2, 2], description: "API groups that the rule matches, or * for all."}
+        apiVersions: {type: array, items: {type: string}, x-protobuf: 2, x-protobuf-inline: [2, 2], description: "API versions that the rule matches, or * for all."}
+        resources: {type: array, items: {type: string}, x-protobuf: 3, x-protobuf-inline: [2, 2], description: "Resources and subresources that the rule matches, such as pods, pods/log, * or */scale."}
+        scope: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.ScopeType", x-pointer: true, x-protobuf: 4, x-protobuf-inline: [2, 2], description: "Scope of the resources that the rule matches: Cluster, Namespaced, or * (the default) for both."}
     io.k8s.api.admissionregistration.v1.OperationType:
       {type: string, x-values: ["*", CREATE, UPDATE, DELETE, CONNECT]}
     io.k8s.api.admissionregistration.v1.ParamKind:
@@ -204,17 +204,17 @@ components:
       type: object
       x-kubernetes-map-type: atomic
       properties:
-        apiVersion: {type: string, x-protobuf: 1, description: "The group and version, such as v1 or example.com/v1."}
-        kind: {type: string, x-protobuf: 2, description: "The kind, such as ConfigMap."}
+        apiVersion: {type: string, x-protobuf: 1, description: "API group and version of the parameter objects, such as v1 or example.com/v1."}
+        kind: {type: string, x-protobuf: 2, description: "Kind of the parameter objects, such as ConfigMap."}
     io.k8s.api.admissionregistration.v1.ParamRef:
-      description: "Which objects are the parameters of a policy."
+      description: "Selects the parameter objects of a policy."
       type: object
       x-kubernetes-map-type: atomic
       properties:
-        name: {type: string, x-protobuf: 1, description: "The name of one object. Set either this or selector."}
-        namespace: {type: string, x-protobuf: 2, description: "The namespace of the objects. Empty: that of the request."}
-        selector: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.LabelSelector", x-pointer: true, x-protobuf: 3, description: "Selects the objects by their labels. Set either this or name."}
-        parameterNotFoundAction: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.ParameterNotFoundActionType", x-pointer: true, x-protobuf: 4, description: "What happens without such an object: Allow, or Deny, which counts as a failure of the policy. Required."}
+        name: {type: string, x-protobuf: 1, description: "Name of a single parameter object. Set either name or selector."}
+        namespace: {type: string, x-protobuf: 2, description: "Namespace of the parameter objects. Defaults to the namespace of the request."}
+        selector: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.LabelSelector", x-pointer: true, x-protobuf: 3, description: "Label selector for the parameter objects. Set either selector or name."}
+        parameterNotFoundAction: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.ParameterNotFoundActionType", x-pointer: true, x-protobuf: 4, description: "Action if no parameter object is found: Allow, or Deny, which counts as a failure of the policy. Required."}
     io.k8s.api.admissionregistration.v1.ParameterNotFoundActionType:
       {type: string, x-values: [Allow, Deny]}
     io.k8s.api.admissionregistration.v1.PatchType:
@@ -229,14 +229,14 @@ components:
         resources: {type: array, items: {type: string}, x-protobuf: 3}
         scope: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.ScopeType", x-pointer: true, x-protobuf: 4}
     io.k8s.api.admissionregistration.v1.RuleWithOperations:
-      description: "Operations on resources."
+      description: "Matches requests by operation and resource."
       type: object
       properties:
-        operations: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.OperationType"}, x-protobuf: 1, description: "CREATE, UPDATE, DELETE, CONNECT, or * for all."}
-        apiGroups: {type: array, items: {type: string}, x-protobuf: 1, x-protobuf-inline: [2], description: "The API groups, or * for all."}
-        apiVersions: {type: array, items: {type: string}, x-protobuf: 2, x-protobuf-inline: [2], description: "The API versions, or * for all."}
-        resources: {type: array, items: {type: string}, x-protobuf: 3, x-protobuf-inline: [2], description: "Resources and subresources, such as pods, pods/log, * or */scale."}
-        scope: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.ScopeType", x-pointer: true, x-protobuf: 4, x-protobuf-inline: [2], description: "Cluster, Namespaced, or * (the default) for both."}
+        operations: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.OperationType"}, x-protobuf: 1, description: "Operations that the rule matches: CREATE, UPDATE, DELETE, CONNECT, or * for all."}
+        apiGroups: {type: array, items: {type: string}, x-protobuf: 1, x-protobuf-inline: [2], description: "API groups that the rule matches, or * for all."}
+        apiVersions: {type: array, items: {type: string}, x-protobuf: 2, x-protobuf-inline: [2], description: "API versions that the rule matches, or * for all."}
+        resources: {type: array, items: {type: string}, x-protobuf: 3, x-protobuf-inline: [2], description: "Resources and subresources that the rule matches, such as pods, pods/log, * or */scale."}
+        scope: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.ScopeType", x-pointer: true, x-protobuf: 4, x-protobuf-inline: [2], description: "Scope of the resources that the rule matches: Cluster, Namespaced, or * (the default) for both."}
     io.k8s.api.admissionregistration.v1.ScopeType:
       {type: string, x-values: [Cluster, Namespaced, "*"]}
     io.k8s.api.admissionregistration.v1.ServiceReference:
@@ -245,15 +245,15 @@ components:
       properties:
         namespace: {type: string, x-required: true, x-protobuf: 1, description: "The namespace of the Service."}
         name: {type: string, x-required: true, x-protobuf: 2, description: "The name of the Service."}
-        path: {type: string, x-pointer: true, x-protobuf: 3, description: "The path of the requests."}
+        path: {type: string, x-pointer: true, x-protobuf: 3, description: "URL path at which the webhook is called."}
         port: {type: integer, format: int32, x-pointer: true, x-protobuf: 4, description: "The port of the Service. The default is 443."}
     io.k8s.api.admissionregistration.v1.SideEffectClass:
       {type: string, x-values: [Unknown, None, Some, NoneOnDryRun]}
     io.k8s.api.admissionregistration.v1.TypeChecking:
-      description: "The result of checking the expressions against the schemas of their kinds."
+      description: "Result of type checking a policy's expressions against the schemas of the kinds that it matches."
       type: object
       properties:
-        expressionWarnings: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.ExpressionWarning"}, x-protobuf: 1, description: "The mistakes. They do not keep the policy from running."}
+        expressionWarnings: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.ExpressionWarning"}, x-protobuf: 1, description: "Warnings from type checking. They do not prevent the policy from running."}
     io.k8s.api.admissionregistration.v1.ValidatingAdmissionPolicy:
       description: "Checks requests with CEL. It needs a binding to have an effect."
       x-resource:
@@ -270,7 +270,7 @@ components:
         kind: {type: string, description: "Which kind of object this is."}
         metadata: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta", x-protobuf: 1, description: "Name, labels and other metadata."}
         spec: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.ValidatingAdmissionPolicySpec", x-protobuf: 2, description: "What the policy checks, and in which requests."}
-        status: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.ValidatingAdmissionPolicyStatus", x-protobuf: 3, description: "What the server has found out about the policy."}
+        status: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.ValidatingAdmissionPolicyStatus", x-protobuf: 3, description: "Observed state of the policy, including the result of type checking."}
     io.k8s.api.admissionregistration.v1.ValidatingAdmissionPolicyBinding:
       description: "Puts a ValidatingAdmissionPolicy into effect, with its parameters."
       x-resource:
@@ -286,47 +286,47 @@ components:
         apiVersion: {type: string, description: "Group and version of this object's schema, for example apps/v1."}
         kind: {type: string, description: "Which kind of object this is."}
         metadata: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta", x-protobuf: 1, description: "Name, labels and other metadata."}
-        spec: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.ValidatingAdmissionPolicyBindingSpec", x-required: true, x-protobuf: 2, description: "The policy, its parameters, the requests, and the actions."}
+        spec: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.ValidatingAdmissionPolicyBindingSpec", x-required: true, x-protobuf: 2, description: "The policy to bind, its parameters, the requests that it applies to, and the validation actions."}
     io.k8s.api.admissionregistration.v1.ValidatingAdmissionPolicyBindingSpec:
       description: "Which validating policy runs for which requests."
       type: object
       properties:
-        policyName: {type: string, x-required: true, x-protobuf: 1, description: "The name of the policy. The binding has no effect while that does not exist."}
-        paramRef: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.ParamRef", x-pointer: true, x-protobuf: 2, description: "The objects that the policy gets as `params`. It runs once for each of them."}
-        matchResources: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.MatchResources", x-pointer: true, x-protobuf: 3, description: "Narrows the requests that the policy is for. Without it, the binding is for all of them."}
-        validationActions: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.ValidationAction"}, x-required: true, x-kubernetes-list-type: set, x-protobuf: 4, description: "What happens when a validation fails: Deny, Warn or Audit. Not both Deny and Warn."}
+        policyName: {type: string, x-required: true, x-protobuf: 1, description: "Name of the policy to bind. The binding has no effect while the policy does not exist."}
+        paramRef: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.ParamRef", x-pointer: true, x-protobuf: 2, description: "Objects passed to the policy as `params`. The policy runs once for each object."}
+        matchResources: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.MatchResources", x-pointer: true, x-protobuf: 3, description: "Restricts the binding to some of the requests that the policy matches. If unset, it applies to all of them."}
+        validationActions: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.ValidationAction"}, x-required: true, x-kubernetes-list-type: set, x-protobuf: 4, description: "Actions when a validation fails: Deny, Warn or Audit. Deny and Warn cannot be combined."}
     io.k8s.api.admissionregistration.v1.ValidatingAdmissionPolicySpec:
-      description: "The checks of a validating policy, and when they are made."
+      description: "The validations of a policy, and the requests that they apply to."
       type: object
       properties:
-        paramKind: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.ParamKind", x-pointer: true, x-protobuf: 1, description: "The kind of the objects that expressions see as `params`. Each binding chooses some of them."}
-        matchConstraints: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.MatchResources", x-pointer: true, x-protobuf: 2, description: "The requests that the policy is for. Required."}
-        validations: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.Validation"}, x-protobuf: 3, description: "The checks. There must be at least one, or an audit annotation."}
+        paramKind: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.ParamKind", x-pointer: true, x-protobuf: 1, description: "Kind of the objects that expressions see as `params`. Each binding selects objects of this kind."}
+        matchConstraints: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.MatchResources", x-pointer: true, x-protobuf: 2, description: "The requests that the policy applies to. Required."}
+        validations: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.Validation"}, x-protobuf: 3, description: "CEL checks that a request must pass. A policy needs at least one validation or audit annotation."}
         failurePolicy: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.FailurePolicyType", x-pointer: true, x-protobuf: 4, description: "What happens when an expression fails or the policy is configured wrongly: Fail (the default) or Ignore."}
-        auditAnnotations: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.AuditAnnotation"}, x-protobuf: 5, description: "Notes for the audit log."}
+        auditAnnotations: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.AuditAnnotation"}, x-protobuf: 5, description: "Annotations that the policy adds to the audit event of a request."}
         matchConditions: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.MatchCondition"}, x-kubernetes-patch-strategy: merge, x-kubernetes-patch-merge-key: name, x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [name], x-protobuf: 6, description: "Up to 64 expressions that must all be true for the policy to apply."}
-        variables: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.Variable"}, x-kubernetes-patch-strategy: merge, x-kubernetes-patch-merge-key: name, x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [name], x-protobuf: 7, description: "Named expressions, which later ones use as `variables.NAME`. Each is computed when it is first used."}
+        variables: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.Variable"}, x-kubernetes-patch-strategy: merge, x-kubernetes-patch-merge-key: name, x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [name], x-protobuf: 7, description: "Named expressions that later expressions can use as `variables.NAME`. Each is evaluated on first use."}
     io.k8s.api.admissionregistration.v1.ValidatingAdmissionPolicyStatus:
-      description: "What the server has found out about a validating policy."
+      description: "Observed state of a ValidatingAdmissionPolicy."
       type: object
       properties:
-        observedGeneration: {type: integer, format: int64, x-protobuf: 1, description: "The generation that was checked."}
+        observedGeneration: {type: integer, format: int64, x-protobuf: 1, description: "Generation of the policy that was last type checked."}
         typeChecking: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.TypeChecking", x-pointer: true, x-protobuf: 2, description: "The result of type checking."}
-        conditions: {type: array, items: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.Condition"}, x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [type], x-protobuf: 3, description: "Observations about the policy."}
+        conditions: {type: array, items: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.Condition"}, x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [type], x-protobuf: 3, description: "Current conditions of the policy."}
     io.k8s.api.admissionregistration.v1.ValidatingWebhook:
-      description: "A server that may deny requests."
+      description: "An admission webhook that may deny requests."
       type: object
       properties:
-        name: {type: string, x-required: true, x-protobuf: 1, description: "A name with at least three parts, such as check.example.com. Messages name the webhook by it."}
+        name: {type: string, x-required: true, x-protobuf: 1, description: "Name of the webhook, shown in messages. It needs at least three segments, as in check.example.com."}
         clientConfig: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.WebhookClientConfig", x-required: true, x-protobuf: 2, description: "How to reach the webhook."}
-        rules: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.RuleWithOperations"}, x-protobuf: 3, description: "The operations and resources. One of the rules must match."}
-        failurePolicy: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.FailurePolicyType", x-pointer: true, x-protobuf: 4, description: "What happens when the call fails: Fail (the default) or Ignore."}
+        rules: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.RuleWithOperations"}, x-protobuf: 3, description: "Operations and resources to match. A request must match at least one rule."}
+        failurePolicy: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.FailurePolicyType", x-pointer: true, x-protobuf: 4, description: "What happens when the webhook call fails: Fail (the default) or Ignore."}
         matchPolicy: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.MatchPolicyType", x-pointer: true, x-protobuf: 9, description: "Equivalent (the default): rules also match other versions of their resources. Exact: they do not."}
-        namespaceSelector: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.LabelSelector", x-pointer: true, x-protobuf: 5, description: "Selects by the labels of the object's namespace. The default selects all."}
-        objectSelector: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.LabelSelector", x-pointer: true, x-protobuf: 10, description: "Selects by the labels of the new or the old object. The default selects all."}
-        sideEffects: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.SideEffectClass", x-required: true, x-pointer: true, x-protobuf: 6, description: "None, or NoneOnDryRun when the webhook changes other things, but not in a dry run."}
-        timeoutSeconds: {type: integer, format: int32, x-pointer: true, x-protobuf: 7, description: "How long a call may take: 1 to 30 seconds. The default is 10."}
-        admissionReviewVersions: {type: array, items: {type: string}, x-required: true, x-protobuf: 8, description: "The versions of AdmissionReview that the webhook reads. The first one that the server knows is used."}
+        namespaceSelector: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.LabelSelector", x-pointer: true, x-protobuf: 5, description: "Selects requests by the labels of the object's namespace. By default, all namespaces match."}
+        objectSelector: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.LabelSelector", x-pointer: true, x-protobuf: 10, description: "Selects requests by the labels of the new or the old object. By default, all objects match."}
+        sideEffects: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.SideEffectClass", x-required: true, x-pointer: true, x-protobuf: 6, description: "Side effects of the webhook: None, or NoneOnDryRun if it has side effects but skips them in a dry run."}
+        timeoutSeconds: {type: integer, format: int32, x-pointer: true, x-protobuf: 7, description: "Timeout of a webhook call, from 1 to 30 seconds. Defaults to 10."}
+        admissionReviewVersions: {type: array, items: {type: string}, x-required: true, x-protobuf: 8, description: "AdmissionReview versions that the webhook accepts. The API server uses the first one that it supports."}
         matchConditions: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.MatchCondition"}, x-kubernetes-patch-strategy: merge, x-kubernetes-patch-merge-key: name, x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [name], x-protobuf: 11, description: "Up to 64 expressions that must all be true for the webhook to be called."}
     io.k8s.api.admissionregistration.v1.ValidatingWebhookConfiguration:
       description: "Webhooks that may deny requests."
@@ -342,15 +342,15 @@ components:
         apiVersion: {type: string, description: "Group and version of this object's schema, for example apps/v1."}
         kind: {type: string, description: "Which kind of object this is."}
         metadata: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta", x-protobuf: 1, description: "Name, labels and other metadata."}
-        webhooks: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.ValidatingWebhook"}, x-kubernetes-patch-strategy: merge, x-kubernetes-patch-merge-key: name, x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [name], x-protobuf: 2, description: "The webhooks, which are called at the same time."}
+        webhooks: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.ValidatingWebhook"}, x-kubernetes-patch-strategy: merge, x-kubernetes-patch-merge-key: name, x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [name], x-protobuf: 2, description: "The webhooks, which are called in parallel."}
     io.k8s.api.admissionregistration.v1.Validation:
-      description: "One check of a request."
+      description: "A CEL check that a request must pass."
       type: object
       properties:
-        expression: {type: string, x-required: true, x-protobuf: 1, description: "CEL that must be true. It can use object, oldObject, request, params, namespaceObject, variables and authorizer."}
-        message: {type: string, x-protobuf: 2, description: "What the client is told when the check fails, in one line."}
-        reason: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.StatusReason", x-pointer: true, x-protobuf: 3, description: "The reason of the answer: Invalid (the default), Forbidden or RequestEntityTooLarge."}
-        messageExpression: {type: string, x-protobuf: 4, description: "CEL that gives the message. When it fails, the field message is used."}
+        expression: {type: string, x-required: true, x-protobuf: 1, description: "CEL expression that must be true. It can use object, oldObject, request, params, namespaceObject, variables and authorizer."}
+        message: {type: string, x-protobuf: 2, description: "Single-line message returned to the client when the validation fails."}
+        reason: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.StatusReason", x-pointer: true, x-protobuf: 3, description: "Status reason returned when the validation fails: Invalid (the default), Forbidden or RequestEntityTooLarge."}
+        messageExpression: {type: string, x-protobuf: 4, description: "CEL expression that returns the failure message. If it cannot be evaluated, `message` is used."}
     io.k8s.api.admissionregistration.v1.ValidationAction:
       {type: string, x-values: [Deny, Warn, Audit]}
     io.k8s.api.admissionregistration.v1.Variable:
@@ -358,15 +358,15 @@ components:
       type: object
       x-kubernetes-map-type: atomic
       properties:
-        name: {type: string, x-required: true, x-protobuf: 1, description: "A CEL identifier. Other expressions use it as `variables.NAME`."}
-        expression: {type: string, x-required: true, x-protobuf: 2, description: "CEL that gives the value. It can use the variables before it."}
+        name: {type: string, x-required: true, x-protobuf: 1, description: "Name of the variable, which must be a CEL identifier. Other expressions use it as `variables.NAME`."}
+        expression: {type: string, x-required: true, x-protobuf: 2, description: "CEL expression that computes the variable's value. It can use variables defined earlier in the list."}
     io.k8s.api.admissionregistration.v1.WebhookClientConfig:
       description: "How to reach a webhook. Set either url or service."
       type: object
       properties:
-        url: {type: string, x-pointer: true, x-protobuf: 3, description: "The address of the webhook, which starts with https://."}
+        url: {type: string, x-pointer: true, x-protobuf: 3, description: "URL of the webhook. It must start with https://."}
         service: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.ServiceReference", x-pointer: true, x-protobuf: 1, description: "The Service of the webhook."}
-        caBundle: {type: string, format: byte, x-protobuf: 2, description: "The certificates, in PEM, of the authorities that the webhook's certificate is checked with."}
+        caBundle: {type: string, format: byte, x-protobuf: 2, description: "PEM-encoded CA certificates used to verify the webhook's serving certificate."}
     io.k8s.api.apidiscovery.v2.APIGroupDiscovery:
       type: object
       properties:
@@ -406,7 +406,7 @@ components:
     io.k8s.api.apidiscovery.v2.ResourceScope:
       {type: string, x-values: [Cluster, Namespaced]}
     io.k8s.api.apps.v1.ControllerRevision:
-      description: "A past state of a workload's template, kept so that it can be rolled back to."
+      description: "A snapshot of a workload's template, kept for rollbacks."
       x-resource:
         {group: apps, version: v1, kind: ControllerRevision, plural: controllerrevisions, singular: controllerrevision, scope: Namespaced,
          verbs: [create, delete, deletecollection, get, list, patch, update, watch], subresources: [], served: true,
@@ -420,10 +420,10 @@ components:
         apiVersion: {type: string, description: "Group and version of this object's schema, for example apps/v1."}
         kind: {type: string, description: "Which kind of object this is."}
         metadata: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta", x-protobuf: 1, description: "Name, labels and other data about the object."}
-        data: {x-any: raw-extension, x-protobuf: 2, description: "The saved state."}
+        data: {x-any: raw-extension, x-protobuf: 2, description: "The workload state saved in this revision."}
         revision: {type: integer, format: int64, x-required: true, x-protobuf: 3, description: "Number of the revision; larger is newer."}
     io.k8s.api.apps.v1.DaemonSet:
-      description: "Runs one pod on every node, or on every node that fits."
+      description: "Runs one pod on every eligible node."
       x-resource:
         {group: apps, version: v1, kind: DaemonSet, plural: daemonsets, singular: daemonset, scope: Namespaced, short: [ds], categories: [all],
          verbs: [create, delete, deletecollection, get, list, patch, update, watch], subresources: [status], served: true,
@@ -444,46 +444,46 @@ components:
         apiVersion: {type: string, description: "Group and version of this object's schema, for example apps/v1."}
         kind: {type: string, description: "Which kind of object this is."}
         metadata: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta", x-protobuf: 1, description: "Name, labels and other data about the object."}
-        spec: {$ref: "#/components/schemas/io.k8s.api.apps.v1.DaemonSetSpec", x-protobuf: 2, description: "What the user wants."}
-        status: {$ref: "#/components/schemas/io.k8s.api.apps.v1.DaemonSetStatus", x-protobuf: 3, description: "What was last observed."}
+        spec: {$ref: "#/components/schemas/io.k8s.api.apps.v1.DaemonSetSpec", x-protobuf: 2, description: "Desired state of the DaemonSet."}
+        status: {$ref: "#/components/schemas/io.k8s.api.apps.v1.DaemonSetStatus", x-protobuf: 3, description: "Last observed state of the DaemonSet."}
     io.k8s.api.apps.v1.DaemonSetCondition:
-      description: "One aspect of a DaemonSet's state."
+      description: "A condition of a DaemonSet."
       type: object
       properties:
-        type: {type: string, x-required: true, x-protobuf: 1, description: "Name of the condition."}
-        status: {$ref: "#/components/schemas/io.k8s.api.core.v1.ConditionStatus", x-required: true, x-protobuf: 2, description: "True, False or Unknown."}
-        lastTransitionTime: {type: string, format: date-time, x-protobuf: 3, description: "When the status last changed."}
-        reason: {type: string, x-protobuf: 4, description: "One CamelCase word for programs that says why."}
-        message: {type: string, x-protobuf: 5, description: "Explanation for people."}
+        type: {type: string, x-required: true, x-protobuf: 1, description: "Type of the condition."}
+        status: {$ref: "#/components/schemas/io.k8s.api.core.v1.ConditionStatus", x-required: true, x-protobuf: 2, description: "Status of the condition: True, False or Unknown."}
+        lastTransitionTime: {type: string, format: date-time, x-protobuf: 3, description: "When the condition's status last changed."}
+        reason: {type: string, x-protobuf: 4, description: "Machine-readable reason for the condition's status, in CamelCase."}
+        message: {type: string, x-protobuf: 5, description: "Human-readable details about the condition."}
     io.k8s.api.apps.v1.DaemonSetSpec:
-      description: "What a DaemonSet should do."
+      description: "Desired state of a DaemonSet."
       type: object
       properties:
-        selector: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.LabelSelector", x-required: true, x-pointer: true, x-protobuf: 1, description: "Which pods belong to it. Must match the labels of the template, and cannot change."}
-        template: {$ref: "#/components/schemas/io.k8s.api.core.v1.PodTemplateSpec", x-required: true, x-protobuf: 2, description: "The pod that runs on each node. Its nodeSelector and affinity choose the nodes."}
+        selector: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.LabelSelector", x-required: true, x-pointer: true, x-protobuf: 1, description: "Label selector for the pods of the DaemonSet. It must match the template's labels and is immutable."}
+        template: {$ref: "#/components/schemas/io.k8s.api.core.v1.PodTemplateSpec", x-required: true, x-protobuf: 2, description: "Template of the pod that runs on each node. Its nodeSelector and affinity select the nodes."}
         updateStrategy: {$ref: "#/components/schemas/io.k8s.api.apps.v1.DaemonSetUpdateStrategy", x-protobuf: 3, description: "How the pods are replaced when the template changes."}
         minReadySeconds: {type: integer, format: int32, x-protobuf: 4, description: "Seconds that a new pod must be ready before it counts as available."}
-        revisionHistoryLimit: {type: integer, format: int32, x-pointer: true, x-protobuf: 6, description: "How many old revisions are kept for a rollback. 10 if left out."}
+        revisionHistoryLimit: {type: integer, format: int32, x-pointer: true, x-protobuf: 6, description: "How many old revisions are kept for a rollback. Defaults to 10."}
     io.k8s.api.apps.v1.DaemonSetStatus:
-      description: "What was last observed of a DaemonSet."
+      description: "Last observed state of a DaemonSet."
       type: object
       properties:
-        currentNumberScheduled: {type: integer, format: int32, x-required: true, x-protobuf: 1, description: "Nodes that run the pod and should."}
-        numberMisscheduled: {type: integer, format: int32, x-required: true, x-protobuf: 2, description: "Nodes that run the pod and should not."}
-        desiredNumberScheduled: {type: integer, format: int32, x-required: true, x-protobuf: 3, description: "Nodes that should run the pod."}
-        numberReady: {type: integer, format: int32, x-required: true, x-protobuf: 4, description: "Nodes whose pod is ready."}
-        observedGeneration: {type: integer, format: int64, x-protobuf: 5, description: "Generation of the spec that this status is about."}
-        updatedNumberScheduled: {type: integer, format: int32, x-protobuf: 6, description: "Nodes whose pod was made from the current template."}
-        numberAvailable: {type: integer, format: int32, x-protobuf: 7, description: "Nodes whose pod has been ready for minReadySeconds."}
-        numberUnavailable: {type: integer, format: int32, x-protobuf: 8, description: "Nodes that should have an available pod, and have none."}
-        collisionCount: {type: integer, format: int32, x-pointer: true, x-protobuf: 9, description: "How often the name of a new ControllerRevision was taken; part of the next name's hash."}
-        conditions: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.apps.v1.DaemonSetCondition"}, x-kubernetes-patch-strategy: merge, x-kubernetes-patch-merge-key: type, x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [type], x-protobuf: 10, description: "Latest observations."}
+        currentNumberScheduled: {type: integer, format: int32, x-required: true, x-protobuf: 1, description: "Number of eligible nodes that are running the daemon pod."}
+        numberMisscheduled: {type: integer, format: int32, x-required: true, x-protobuf: 2, description: "Number of nodes that are running the daemon pod although they are not eligible."}
+        desiredNumberScheduled: {type: integer, format: int32, x-required: true, x-protobuf: 3, description: "Number of nodes that should run the daemon pod."}
+        numberReady: {type: integer, format: int32, x-required: true, x-protobuf: 4, description: "Number of nodes whose daemon pod is ready."}
+        observedGeneration: {type: integer, format: int64, x-protobuf: 5, description: "Generation of the spec that this status reflects."}
+        updatedNumberScheduled: {type: integer, format: int32, x-protobuf: 6, description: "Number of nodes whose daemon pod was created from the current template."}
+        numberAvailable: {type: integer, format: int32, x-protobuf: 7, description: "Number of nodes whose daemon pod has been ready for at least minReadySeconds."}
+        numberUnavailable: {type: integer, format: int32, x-protobuf: 8, description: "Number of eligible nodes without an available daemon pod."}
+        collisionCount: {type: integer, format: int32, x-pointer: true, x-protobuf: 9, description: "Number of ControllerRevision name collisions. It is included in the hash for the next name."}
+        conditions: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.apps.v1.DaemonSetCondition"}, x-kubernetes-patch-strategy: merge, x-kubernetes-patch-merge-key: type, x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [type], x-protobuf: 10, description: "Current conditions of the DaemonSet."}
     io.k8s.api.apps.v1.DaemonSetUpdateStrategy:
       description: "How the pods of a DaemonSet are replaced."
       type: object
       properties:
-        type: {$ref: "#/components/schemas/io.k8s.api.apps.v1.DaemonSetUpdateStrategyType", x-protobuf: 1, description: "RollingUpdate (the default), or OnDelete: a pod is replaced only after someone has deleted it."}
-        rollingUpdate: {$ref: "#/components/schemas/io.k8s.api.apps.v1.RollingUpdateDaemonSet", x-pointer: true, x-protobuf: 2, description: "Limits for RollingUpdate."}
+        type: {$ref: "#/components/schemas/io.k8s.api.apps.v1.DaemonSetUpdateStrategyType", x-protobuf: 1, description: "Update strategy: RollingUpdate (the default), or OnDelete, which replaces a pod only after it is deleted."}
+        rollingUpdate: {$ref: "#/components/schemas/io.k8s.api.apps.v1.RollingUpdateDaemonSet", x-pointer: true, x-protobuf: 2, description: "Settings of the RollingUpdate strategy."}
     io.k8s.api.apps.v1.DaemonSetUpdateStrategyType:
       {type: string, x-values: [RollingUpdate, OnDelete]}
     io.k8s.api.apps.v1.Deployment:
@@ -505,51 +505,51 @@ components:
         apiVersion: {type: string, description: "Group and version of this object's schema, for example apps/v1."}
         kind: {type: string, description: "Which kind of object this is."}
         metadata: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta", x-protobuf: 1, description: "Name, labels and other data about the object."}
-        spec: {$ref: "#/components/schemas/io.k8s.api.apps.v1.DeploymentSpec", x-protobuf: 2, description: "What is wanted."}
-        status: {$ref: "#/components/schemas/io.k8s.api.apps.v1.DeploymentStatus", x-protobuf: 3, description: "What was last observed."}
+        spec: {$ref: "#/components/schemas/io.k8s.api.apps.v1.DeploymentSpec", x-protobuf: 2, description: "Desired state of the Deployment."}
+        status: {$ref: "#/components/schemas/io.k8s.api.apps.v1.DeploymentStatus", x-protobuf: 3, description: "Last observed state of the Deployment."}
     io.k8s.api.apps.v1.DeploymentCondition:
-      description: "One aspect of a Deployment's state."
+      description: "A condition of a Deployment."
       type: object
       properties:
-        type: {$ref: "#/components/schemas/io.k8s.api.apps.v1.DeploymentConditionType", x-required: true, x-protobuf: 1, description: "Available, Progressing or ReplicaFailure."}
-        status: {$ref: "#/components/schemas/io.k8s.api.core.v1.ConditionStatus", x-required: true, x-protobuf: 2, description: "True, False or Unknown."}
-        lastUpdateTime: {type: string, format: date-time, x-protobuf: 6, description: "When the condition was last written."}
-        lastTransitionTime: {type: string, format: date-time, x-protobuf: 7, description: "When the status last changed."}
-        reason: {type: string, x-protobuf: 4, description: "One CamelCase word for programs that says why."}
-        message: {type: string, x-protobuf: 5, description: "Explanation for people."}
+        type: {$ref: "#/components/schemas/io.k8s.api.apps.v1.DeploymentConditionType", x-required: true, x-protobuf: 1, description: "Type of the condition: Available, Progressing or ReplicaFailure."}
+        status: {$ref: "#/components/schemas/io.k8s.api.core.v1.ConditionStatus", x-required: true, x-protobuf: 2, description: "Status of the condition: True, False or Unknown."}
+        lastUpdateTime: {type: string, format: date-time, x-protobuf: 6, description: "When the condition was last updated."}
+        lastTransitionTime: {type: string, format: date-time, x-protobuf: 7, description: "When the condition's status last changed."}
+        reason: {type: string, x-protobuf: 4, description: "Machine-readable reason for the condition's status, in CamelCase."}
+        message: {type: string, x-protobuf: 5, description: "Human-readable details about the condition."}
     io.k8s.api.apps.v1.DeploymentConditionType:
       {type: string, x-values: [Available, Progressing, ReplicaFailure]}
     io.k8s.api.apps.v1.DeploymentSpec:
-      description: "What a Deployment should look like."
+      description: "Desired state of a Deployment."
       type: object
       properties:
-        replicas: {type: integer, format: int32, x-pointer: true, x-protobuf: 1, description: "How many pods to run. 1 if left out."}
-        selector: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.LabelSelector", x-required: true, x-pointer: true, x-protobuf: 2, description: "Which pods belong to this Deployment; must match the template's labels and cannot change."}
-        template: {$ref: "#/components/schemas/io.k8s.api.core.v1.PodTemplateSpec", x-required: true, x-protobuf: 3, description: "Template of its pods. Only restartPolicy Always is allowed in it."}
+        replicas: {type: integer, format: int32, x-pointer: true, x-protobuf: 1, description: "Desired number of pods. Defaults to 1."}
+        selector: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.LabelSelector", x-required: true, x-pointer: true, x-protobuf: 2, description: "Label selector for the pods of the Deployment. It must match the template's labels and is immutable."}
+        template: {$ref: "#/components/schemas/io.k8s.api.core.v1.PodTemplateSpec", x-required: true, x-protobuf: 3, description: "Template for the pods of the Deployment. Its restartPolicy must be Always."}
         strategy: {$ref: "#/components/schemas/io.k8s.api.apps.v1.DeploymentStrategy", x-kubernetes-patch-strategy: retainKeys, x-protobuf: 4, description: "How old pods are replaced by new ones."}
-        minReadySeconds: {type: integer, format: int32, x-protobuf: 5, description: "Seconds a new pod must stay ready before it counts as available. 0 if left out."}
-        revisionHistoryLimit: {type: integer, format: int32, x-pointer: true, x-protobuf: 6, description: "How many old ReplicaSets to keep for rollbacks. 10 if left out."}
+        minReadySeconds: {type: integer, format: int32, x-protobuf: 5, description: "Seconds a new pod must stay ready before it counts as available. Defaults to 0."}
+        revisionHistoryLimit: {type: integer, format: int32, x-pointer: true, x-protobuf: 6, description: "How many old ReplicaSets to keep for rollbacks. Defaults to 10."}
         paused: {type: boolean, x-protobuf: 7, description: "While true, a changed template is not rolled out."}
-        progressDeadlineSeconds: {type: integer, format: int32, x-pointer: true, x-protobuf: 9, description: "Seconds without progress after which the rollout is reported as failed. 600 if left out."}
+        progressDeadlineSeconds: {type: integer, format: int32, x-pointer: true, x-protobuf: 9, description: "Seconds without progress after which the rollout is reported as failed. Defaults to 600."}
     io.k8s.api.apps.v1.DeploymentStatus:
-      description: "What was last observed of a Deployment."
+      description: "Last observed state of a Deployment."
       type: object
       properties:
-        observedGeneration: {type: integer, format: int64, x-protobuf: 1, description: "Generation of the spec that this status is about."}
-        replicas: {type: integer, format: int32, x-protobuf: 2, description: "Pods that exist, old and new, without those that are terminating."}
-        updatedReplicas: {type: integer, format: int32, x-protobuf: 3, description: "Pods made from the current template."}
-        readyReplicas: {type: integer, format: int32, x-protobuf: 7, description: "Pods that are ready."}
-        availableReplicas: {type: integer, format: int32, x-protobuf: 4, description: "Pods that have been ready for minReadySeconds."}
-        unavailableReplicas: {type: integer, format: int32, x-protobuf: 5, description: "Pods still missing until the wanted number is available."}
-        terminatingReplicas: {type: integer, format: int32, x-pointer: true, x-protobuf: 9, description: "Pods that are being deleted."}
-        conditions: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.apps.v1.DeploymentCondition"}, x-kubernetes-patch-strategy: merge, x-kubernetes-patch-merge-key: type, x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [type], x-protobuf: 6, description: "Latest observations: Available, Progressing, ReplicaFailure."}
-        collisionCount: {type: integer, format: int32, x-pointer: true, x-protobuf: 8, description: "How often the name of a new ReplicaSet was taken; part of the next name's hash."}
+        observedGeneration: {type: integer, format: int64, x-protobuf: 1, description: "Generation of the spec that this status reflects."}
+        replicas: {type: integer, format: int32, x-protobuf: 2, description: "Number of pods of all revisions, excluding terminating pods."}
+        updatedReplicas: {type: integer, format: int32, x-protobuf: 3, description: "Number of pods created from the current template."}
+        readyReplicas: {type: integer, format: int32, x-protobuf: 7, description: "Number of ready pods."}
+        availableReplicas: {type: integer, format: int32, x-protobuf: 4, description: "Number of pods that have been ready for at least minReadySeconds."}
+        unavailableReplicas: {type: integer, format: int32, x-protobuf: 5, description: "Number of pods that must still become available to reach the desired number of replicas."}
+        terminatingReplicas: {type: integer, format: int32, x-pointer: true, x-protobuf: 9, description: "Number of terminating pods."}
+        conditions: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.apps.v1.DeploymentCondition"}, x-kubernetes-patch-strategy: merge, x-kubernetes-patch-merge-key: type, x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [type], x-protobuf: 6, description: "Current conditions of the Deployment: Available, Progressing and ReplicaFailure."}
+        collisionCount: {type: integer, format: int32, x-pointer: true, x-protobuf: 8, description: "Number of ReplicaSet name collisions. It is included in the hash for the next name."}
     io.k8s.api.apps.v1.DeploymentStrategy:
       description: "How old pods are replaced by new ones."
       type: object
       properties:
         type: {$ref: "#/components/schemas/io.k8s.api.apps.v1.DeploymentStrategyType", x-protobuf: 1, description: "RollingUpdate replaces pods step by step (the default); Recreate stops all old ones first."}
-        rollingUpdate: {$ref: "#/components/schemas/io.k8s.api.apps.v1.RollingUpdateDeployment", x-pointer: true, x-protobuf: 2, description: "Settings of RollingUpdate."}
+        rollingUpdate: {$ref: "#/components/schemas/io.k8s.api.apps.v1.RollingUpdateDeployment", x-pointer: true, x-protobuf: 2, description: "Settings of the RollingUpdate strategy."}
     io.k8s.api.apps.v1.DeploymentStrategyType:
       {type: string, x-values: [Recreate, RollingUpdate]}
     io.k8s.api.apps.v1.PersistentVolumeClaimRetentionPolicyType:
@@ -557,7 +557,7 @@ components:
     io.k8s.api.apps.v1.PodManagementPolicyType:
       {type: string, x-values: [OrderedReady, Parallel]}
     io.k8s.api.apps.v1.ReplicaSet:
-      description: "Keeps a number of identical pods running. Usually made by a Deployment."
+      description: "Keeps a number of identical pods running. Usually created by a Deployment."
       x-resource:
         {group: apps, version: v1, kind: ReplicaSet, plural: replicasets, singular: replicaset, scope: Namespaced, short: [rs], categories: [all],
          verbs: [create, delete, deletecollection, get, list, patch, update, watch], subresources: [scale, status], served: true,
@@ -576,58 +576,58 @@ components:
         apiVersion: {type: string, description: "Group and version of this object's schema, for example apps/v1."}
         kind: {type: string, description: "Which kind of object this is."}
         metadata: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta", x-protobuf: 1, description: "Name, labels and other data about the object."}
-        spec: {$ref: "#/components/schemas/io.k8s.api.apps.v1.ReplicaSetSpec", x-protobuf: 2, description: "What is wanted."}
-        status: {$ref: "#/components/schemas/io.k8s.api.apps.v1.ReplicaSetStatus", x-protobuf: 3, description: "What was last observed."}
+        spec: {$ref: "#/components/schemas/io.k8s.api.apps.v1.ReplicaSetSpec", x-protobuf: 2, description: "Desired state of the ReplicaSet."}
+        status: {$ref: "#/components/schemas/io.k8s.api.apps.v1.ReplicaSetStatus", x-protobuf: 3, description: "Last observed state of the ReplicaSet."}
     io.k8s.api.apps.v1.ReplicaSetCondition:
-      description: "One aspect of a ReplicaSet's state."
+      description: "A condition of a ReplicaSet."
       type: object
       properties:
-        type: {$ref: "#/components/schemas/io.k8s.api.apps.v1.ReplicaSetConditionType", x-required: true, x-protobuf: 1, description: "Name of the aspect."}
-        status: {$ref: "#/components/schemas/io.k8s.api.core.v1.ConditionStatus", x-required: true, x-protobuf: 2, description: "True, False or Unknown."}
-        lastTransitionTime: {type: string, format: date-time, x-protobuf: 3, description: "When the status last changed."}
-        reason: {type: string, x-protobuf: 4, description: "One CamelCase word for programs that says why."}
-        message: {type: string, x-protobuf: 5, description: "Explanation for people."}
+        type: {$ref: "#/components/schemas/io.k8s.api.apps.v1.ReplicaSetConditionType", x-required: true, x-protobuf: 1, description: "Type of the condition."}
+        status: {$ref: "#/components/schemas/io.k8s.api.core.v1.ConditionStatus", x-required: true, x-protobuf: 2, description: "Status of the condition: True, False or Unknown."}
+        lastTransitionTime: {type: string, format: date-time, x-protobuf: 3, description: "When the condition's status last changed."}
+        reason: {type: string, x-protobuf: 4, description: "Machine-readable reason for the condition's status, in CamelCase."}
+        message: {type: string, x-protobuf: 5, description: "Human-readable details about the condition."}
     io.k8s.api.apps.v1.ReplicaSetConditionType:
       {type: string, x-values: [ReplicaFailure]}
     io.k8s.api.apps.v1.ReplicaSetSpec:
-      description: "What a ReplicaSet should look like."
+      description: "Desired state of a ReplicaSet."
       type: object
       properties:
-        replicas: {type: integer, format: int32, x-pointer: true, x-protobuf: 1, description: "How many pods to run. 1 if left out."}
+        replicas: {type: integer, format: int32, x-pointer: true, x-protobuf: 1, description: "Desired number of pods. Defaults to 1."}
         minReadySeconds: {type: integer, format: int32, x-protobuf: 4, description: "Seconds a pod must stay ready before it counts as available."}
-        selector: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.LabelSelector", x-required: true, x-pointer: true, x-protobuf: 2, description: "Which pods belong to this set; must match the template's labels and cannot change."}
-        template: {$ref: "#/components/schemas/io.k8s.api.core.v1.PodTemplateSpec", x-protobuf: 3, description: "Template of its pods."}
+        selector: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.LabelSelector", x-required: true, x-pointer: true, x-protobuf: 2, description: "Label selector for the pods of the ReplicaSet. It must match the template's labels and is immutable."}
+        template: {$ref: "#/components/schemas/io.k8s.api.core.v1.PodTemplateSpec", x-protobuf: 3, description: "Template for the pods of the ReplicaSet."}
     io.k8s.api.apps.v1.ReplicaSetStatus:
-      description: "What was last observed of a ReplicaSet."
+      description: "Last observed state of a ReplicaSet."
       type: object
       properties:
-        replicas: {type: integer, format: int32, x-required: true, x-protobuf: 1, description: "Pods that exist, without those that are terminating."}
-        fullyLabeledReplicas: {type: integer, format: int32, x-protobuf: 2, description: "Pods that have all labels of the template."}
-        readyReplicas: {type: integer, format: int32, x-protobuf: 4, description: "Pods that are ready."}
-        availableReplicas: {type: integer, format: int32, x-protobuf: 5, description: "Pods that have been ready for minReadySeconds."}
-        terminatingReplicas: {type: integer, format: int32, x-pointer: true, x-protobuf: 7, description: "Pods that are being deleted."}
-        observedGeneration: {type: integer, format: int64, x-protobuf: 3, description: "Generation of the spec that this status is about."}
-        conditions: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.apps.v1.ReplicaSetCondition"}, x-kubernetes-patch-strategy: merge, x-kubernetes-patch-merge-key: type, x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [type], x-protobuf: 6, description: "Latest observations, such as ReplicaFailure."}
+        replicas: {type: integer, format: int32, x-required: true, x-protobuf: 1, description: "Number of pods of the ReplicaSet, excluding terminating pods."}
+        fullyLabeledReplicas: {type: integer, format: int32, x-protobuf: 2, description: "Number of pods that have all the labels of the template."}
+        readyReplicas: {type: integer, format: int32, x-protobuf: 4, description: "Number of ready pods."}
+        availableReplicas: {type: integer, format: int32, x-protobuf: 5, description: "Number of pods that have been ready for at least minReadySeconds."}
+        terminatingReplicas: {type: integer, format: int32, x-pointer: true, x-protobuf: 7, description: "Number of terminating pods."}
+        observedGeneration: {type: integer, format: int64, x-protobuf: 3, description: "Generation of the spec that this status reflects."}
+        conditions: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.apps.v1.ReplicaSetCondition"}, x-kubernetes-patch-strategy: merge, x-kubernetes-patch-merge-key: type, x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [type], x-protobuf: 6, description: "Current conditions of the ReplicaSet, such as ReplicaFailure."}
     io.k8s.api.apps.v1.RollingUpdateDaemonSet:
-      description: "How many nodes may change at a time."
+      description: "Limits how many nodes a DaemonSet's rolling update affects at a time."
       type: object
       properties:
-        maxUnavailable: {type: string, format: int-or-string, x-pointer: true, x-protobuf: 1, description: "Nodes that may be without an available pod, as a number or percentage. 1 if left out."}
-        maxSurge: {type: string, format: int-or-string, x-pointer: true, x-protobuf: 2, description: "Nodes that may run the old and the new pod at the same time, as a number or percentage. 0 if left out."}
+        maxUnavailable: {type: string, format: int-or-string, x-pointer: true, x-protobuf: 1, description: "Maximum number or percentage of nodes without an available daemon pod during an update. Defaults to 1."}
+        maxSurge: {type: string, format: int-or-string, x-pointer: true, x-protobuf: 2, description: "Maximum number or percentage of nodes that run both the old and the new pod during an update. Defaults to 0."}
     io.k8s.api.apps.v1.RollingUpdateDeployment:
-      description: "How many pods may be missing or added during a rolling update."
+      description: "Limits the number of unavailable and extra pods during a rolling update."
       type: object
       properties:
-        maxUnavailable: {type: string, format: int-or-string, x-pointer: true, x-protobuf: 1, description: "How many pods may be missing during the update: a number, or a percentage rounded down. 25% if left out."}
-        maxSurge: {type: string, format: int-or-string, x-pointer: true, x-protobuf: 2, description: "How many pods there may be above the wanted number: a number, or a percentage rounded up. 25% if left out."}
+        maxUnavailable: {type: string, format: int-or-string, x-pointer: true, x-protobuf: 1, description: "Maximum number or percentage (rounded down) of unavailable pods during an update. Defaults to 25%."}
+        maxSurge: {type: string, format: int-or-string, x-pointer: true, x-protobuf: 2, description: "Maximum number or percentage (rounded up) of pods above the desired number during an update. Defaults to 25%."}
     io.k8s.api.apps.v1.RollingUpdateStatefulSetStrategy:
       description: "Which pods are updated, and how many at a time."
       type: object
       properties:
-        partition: {type: integer, format: int32, x-pointer: true, x-protobuf: 1, description: "Pods with a lower number keep the old template. 0 if left out: all are updated."}
-        maxUnavailable: {type: string, format: int-or-string, x-pointer: true, x-protobuf: 2, x-feature-gate: MaxUnavailableStatefulSet, description: "Pods that may be unavailable during the update, as a number or percentage. 1 if left out."}
+        partition: {type: integer, format: int32, x-pointer: true, x-protobuf: 1, description: "Pods with an ordinal below this value keep the old template. Defaults to 0, which updates all pods."}
+        maxUnavailable: {type: string, format: int-or-string, x-pointer: true, x-protobuf: 2, x-feature-gate: MaxUnavailableStatefulSet, description: "Maximum number or percentage of unavailable pods during an update. Defaults to 1."}
     io.k8s.api.apps.v1.StatefulSet:
-      description: "Runs pods that keep their name, their host name and their volumes, for example databases."
+      description: "Runs pods with stable names, hostnames and volumes, for example for databases."
       x-resource:
         {group: apps, version: v1, kind: StatefulSet, plural: statefulsets, singular: statefulset, scope: Namespaced, short: [sts], categories: [all],
          verbs: [create, delete, deletecollection, get, list, patch, update, watch], subresources: [scale, status], served: true,
@@ -642,63 +642,63 @@ components:
         apiVersion: {type: string, description: "Group and version of this object's schema, for example apps/v1."}
         kind: {type: string, description: "Which kind of object this is."}
         metadata: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta", x-protobuf: 1, description: "Name, labels and other data about the object."}
-        spec: {$ref: "#/components/schemas/io.k8s.api.apps.v1.StatefulSetSpec", x-protobuf: 2, description: "What the user wants."}
-        status: {$ref: "#/components/schemas/io.k8s.api.apps.v1.StatefulSetStatus", x-protobuf: 3, description: "What was last observed."}
+        spec: {$ref: "#/components/schemas/io.k8s.api.apps.v1.StatefulSetSpec", x-protobuf: 2, description: "Desired state of the StatefulSet."}
+        status: {$ref: "#/components/schemas/io.k8s.api.apps.v1.StatefulSetStatus", x-protobuf: 3, description: "Last observed state of the StatefulSet."}
     io.k8s.api.apps.v1.StatefulSetCondition:
-      description: "One aspect of a StatefulSet's state."
+      description: "A condition of a StatefulSet."
       type: object
       properties:
-        type: {type: string, x-required: true, x-protobuf: 1, description: "Name of the condition."}
-        status: {$ref: "#/components/schemas/io.k8s.api.core.v1.ConditionStatus", x-required: true, x-protobuf: 2, description: "True, False or Unknown."}
-        lastTransitionTime: {type: string, format: date-time, x-protobuf: 3, description: "When the status last changed."}
-        reason: {type: string, x-protobuf: 4, description: "One CamelCase word for programs that says why."}
-        message: {type: string, x-protobuf: 5, description: "Explanation for people."}
+        type: {type: string, x-required: true, x-protobuf: 1, description: "Type of the condition."}
+        status: {$ref: "#/components/schemas/io.k8s.api.core.v1.ConditionStatus", x-required: true, x-protobuf: 2, description: "Status of the condition: True, False or Unknown."}
+        lastTransitionTime: {type: string, format: date-time, x-protobuf: 3, description: "When the condition's status last changed."}
+        reason: {type: string, x-protobuf: 4, description: "Machine-readable reason for the condition's status, in CamelCase."}
+        message: {type: string, x-protobuf: 5, description: "Human-readable details about the condition."}
     io.k8s.api.apps.v1.StatefulSetOrdinals:
       description: "How the pods of a StatefulSet are numbered."
       type: object
       properties:
-        start: {type: integer, format: int32, x-keeps-zero: true, x-protobuf: 1, description: "Number of the first pod. 0 if left out."}
+        start: {type: integer, format: int32, x-keeps-zero: true, x-protobuf: 1, description: "Ordinal of the first pod. Defaults to 0."}
     io.k8s.api.apps.v1.StatefulSetPersistentVolumeClaimRetentionPolicy:
-      description: "When the claims of a StatefulSet are deleted."
+      description: "Controls when the PersistentVolumeClaims of a StatefulSet are deleted."
       type: object
       properties:
-        whenDeleted: {$ref: "#/components/schemas/io.k8s.api.apps.v1.PersistentVolumeClaimRetentionPolicyType", x-protobuf: 1, description: "What happens to them when the StatefulSet is deleted: Retain (the default) or Delete."}
-        whenScaled: {$ref: "#/components/schemas/io.k8s.api.apps.v1.PersistentVolumeClaimRetentionPolicyType", x-protobuf: 2, description: "What happens to those of pods that a smaller number of replicas removes: Retain (the default) or Delete."}
+        whenDeleted: {$ref: "#/components/schemas/io.k8s.api.apps.v1.PersistentVolumeClaimRetentionPolicyType", x-protobuf: 1, description: "What happens to the PersistentVolumeClaims when the StatefulSet is deleted: Retain (the default) or Delete."}
+        whenScaled: {$ref: "#/components/schemas/io.k8s.api.apps.v1.PersistentVolumeClaimRetentionPolicyType", x-protobuf: 2, description: "What happens to the PersistentVolumeClaims of pods removed by a scale-down: Retain (the default) or Delete."}
     io.k8s.api.apps.v1.StatefulSetSpec:
-      description: "What a StatefulSet should do."
+      description: "Desired state of a StatefulSet."
       type: object
       properties:
-        replicas: {type: integer, format: int32, x-pointer: true, x-protobuf: 1, description: "How many pods should run. 1 if left out."}
-        selector: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.LabelSelector", x-required: true, x-pointer: true, x-protobuf: 2, description: "Which pods belong to it. Must match the labels of the template, and cannot change."}
-        template: {$ref: "#/components/schemas/io.k8s.api.core.v1.PodTemplateSpec", x-required: true, x-protobuf: 3, description: "The pods to run."}
-        volumeClaimTemplates: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.PersistentVolumeClaim"}, x-protobuf: 4, description: "Claims that each pod gets for itself. They replace volumes of the template with the same name."}
-        serviceName: {type: string, x-keeps-zero: true, x-protobuf: 5, description: "Headless Service that gives the pods their DNS names. Cannot change."}
+        replicas: {type: integer, format: int32, x-pointer: true, x-protobuf: 1, description: "Desired number of pods. Defaults to 1."}
+        selector: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.LabelSelector", x-required: true, x-pointer: true, x-protobuf: 2, description: "Label selector for the pods of the StatefulSet. It must match the template's labels and is immutable."}
+        template: {$ref: "#/components/schemas/io.k8s.api.core.v1.PodTemplateSpec", x-required: true, x-protobuf: 3, description: "Template for the pods of the StatefulSet."}
+        volumeClaimTemplates: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.PersistentVolumeClaim"}, x-protobuf: 4, description: "Templates for each pod's own PersistentVolumeClaims. A claim replaces a pod template volume of the same name."}
+        serviceName: {type: string, x-keeps-zero: true, x-protobuf: 5, description: "Headless Service that gives the pods their DNS names. Immutable."}
         podManagementPolicy: {$ref: "#/components/schemas/io.k8s.api.apps.v1.PodManagementPolicyType", x-protobuf: 6, description: "OrderedReady (the default): pods start and stop one after the other. Parallel: all at once."}
         updateStrategy: {$ref: "#/components/schemas/io.k8s.api.apps.v1.StatefulSetUpdateStrategy", x-protobuf: 7, description: "How the pods are replaced when the template changes."}
-        revisionHistoryLimit: {type: integer, format: int32, x-pointer: true, x-protobuf: 8, description: "How many old revisions are kept for a rollback. 10 if left out."}
+        revisionHistoryLimit: {type: integer, format: int32, x-pointer: true, x-protobuf: 8, description: "How many old revisions are kept for a rollback. Defaults to 10."}
         minReadySeconds: {type: integer, format: int32, x-protobuf: 9, description: "Seconds that a new pod must be ready before it counts as available."}
-        persistentVolumeClaimRetentionPolicy: {$ref: "#/components/schemas/io.k8s.api.apps.v1.StatefulSetPersistentVolumeClaimRetentionPolicy", x-pointer: true, x-protobuf: 10, description: "When claims made from volumeClaimTemplates are deleted."}
+        persistentVolumeClaimRetentionPolicy: {$ref: "#/components/schemas/io.k8s.api.apps.v1.StatefulSetPersistentVolumeClaimRetentionPolicy", x-pointer: true, x-protobuf: 10, description: "Controls when the PersistentVolumeClaims created from volumeClaimTemplates are deleted."}
         ordinals: {$ref: "#/components/schemas/io.k8s.api.apps.v1.StatefulSetOrdinals", x-pointer: true, x-protobuf: 11, description: "How the pods are numbered."}
     io.k8s.api.apps.v1.StatefulSetStatus:
-      description: "What was last observed of a StatefulSet."
+      description: "Last observed state of a StatefulSet."
       type: object
       properties:
-        observedGeneration: {type: integer, format: int64, x-protobuf: 1, description: "Generation of the spec that this status is about."}
-        replicas: {type: integer, format: int32, x-required: true, x-protobuf: 2, description: "Pods that exist."}
-        readyReplicas: {type: integer, format: int32, x-protobuf: 3, description: "Pods that are ready."}
-        currentReplicas: {type: integer, format: int32, x-protobuf: 4, description: "Pods of the revision currentRevision."}
-        updatedReplicas: {type: integer, format: int32, x-protobuf: 5, description: "Pods of the revision updateRevision."}
-        currentRevision: {type: string, x-protobuf: 6, description: "Name of the revision from which pods were made before the update that is under way."}
+        observedGeneration: {type: integer, format: int64, x-protobuf: 1, description: "Generation of the spec that this status reflects."}
+        replicas: {type: integer, format: int32, x-required: true, x-protobuf: 2, description: "Number of existing pods of the StatefulSet."}
+        readyReplicas: {type: integer, format: int32, x-protobuf: 3, description: "Number of ready pods."}
+        currentReplicas: {type: integer, format: int32, x-protobuf: 4, description: "Number of pods at currentRevision."}
+        updatedReplicas: {type: integer, format: int32, x-protobuf: 5, description: "Number of pods at updateRevision."}
+        currentRevision: {type: string, x-protobuf: 6, description: "Name of the revision from which pods were created before the ongoing update."}
         updateRevision: {type: string, x-protobuf: 7, description: "Name of the revision to which pods are updated."}
-        collisionCount: {type: integer, format: int32, x-pointer: true, x-protobuf: 9, description: "How often the name of a new ControllerRevision was taken; part of the next name's hash."}
-        conditions: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.apps.v1.StatefulSetCondition"}, x-kubernetes-patch-strategy: merge, x-kubernetes-patch-merge-key: type, x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [type], x-protobuf: 10, description: "Latest observations."}
-        availableReplicas: {type: integer, format: int32, x-keeps-zero: true, x-protobuf: 11, description: "Pods that have been ready for minReadySeconds."}
+        collisionCount: {type: integer, format: int32, x-pointer: true, x-protobuf: 9, description: "Number of ControllerRevision name collisions. It is included in the hash for the next name."}
+        conditions: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.apps.v1.StatefulSetCondition"}, x-kubernetes-patch-strategy: merge, x-kubernetes-patch-merge-key: type, x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [type], x-protobuf: 10, description: "Current conditions of the StatefulSet."}
+        availableReplicas: {type: integer, format: int32, x-keeps-zero: true, x-protobuf: 11, description: "Number of pods that have been ready for at least minReadySeconds."}
     io.k8s.api.apps.v1.StatefulSetUpdateStrategy:
       description: "How the pods of a StatefulSet are replaced."
       type: object
       properties:
-        type: {$ref: "#/components/schemas/io.k8s.api.apps.v1.StatefulSetUpdateStrategyType", x-protobuf: 1, description: "RollingUpdate (the default), or OnDelete: a pod is replaced only after someone has deleted it."}
-        rollingUpdate: {$ref: "#/components/schemas/io.k8s.api.apps.v1.RollingUpdateStatefulSetStrategy", x-pointer: true, x-protobuf: 2, description: "Limits for RollingUpdate."}
+        type: {$ref: "#/components/schemas/io.k8s.api.apps.v1.StatefulSetUpdateStrategyType", x-protobuf: 1, description: "Update strategy: RollingUpdate (the default), or OnDelete, which replaces a pod only after it is deleted."}
+        rollingUpdate: {$ref: "#/components/schemas/io.k8s.api.apps.v1.RollingUpdateStatefulSetStrategy", x-pointer: true, x-protobuf: 2, description: "Settings of the RollingUpdate strategy."}
     io.k8s.api.apps.v1.StatefulSetUpdateStrategyType:
       {type: string, x-values: [RollingUpdate, OnDelete]}
     io.k8s.api.authentication.v1.BoundObjectReference:
@@ -709,7 +709,7 @@ components:
         name: {type: string, x-protobuf: 3}
         uid: {type: string, x-protobuf: 4}
     io.k8s.api.authentication.v1.SelfSubjectReview:
-      description: "Tells a client the user name and the groups that it has for the server."
+      description: "Returns the username and groups with which the API server authenticated the caller."
       x-resource:
         {group: authentication.k8s.io, version: v1, kind: SelfSubjectReview, plural: selfsubjectreviews, singular: selfsubjectreview, scope: Cluster,
          verbs: [create], subresources: [], served: true}
@@ -718,12 +718,12 @@ components:
         apiVersion: {type: string, description: "Group and version of this object's schema, for example apps/v1."}
         kind: {type: string, description: "Which kind of object this is."}
         metadata: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta", x-protobuf: 1, description: "Name, labels and other data about the object."}
-        status: {$ref: "#/components/schemas/io.k8s.api.authentication.v1.SelfSubjectReviewStatus", x-protobuf: 2, description: "The answer."}
+        status: {$ref: "#/components/schemas/io.k8s.api.authentication.v1.SelfSubjectReviewStatus", x-protobuf: 2, description: "Result of the review, set by the API server."}
     io.k8s.api.authentication.v1.SelfSubjectReviewStatus:
-      description: "Who the caller is."
+      description: "The authenticated identity of the caller."
       type: object
       properties:
-        userInfo: {$ref: "#/components/schemas/io.k8s.api.authentication.v1.UserInfo", x-protobuf: 1, description: "The caller."}
+        userInfo: {$ref: "#/components/schemas/io.k8s.api.authentication.v1.UserInfo", x-protobuf: 1, description: "Username, groups and other attributes of the caller."}
     io.k8s.api.authentication.v1.TokenRequest:
       type: object
       properties:
@@ -753,21 +753,21 @@ components:
         apiVersion: {type: string, description: "Group and version of this object's schema, for example apps/v1."}
         kind: {type: string, description: "Which kind of object this is."}
         metadata: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta", x-protobuf: 1, description: "Name, labels and other data about the object."}
-        spec: {$ref: "#/components/schemas/io.k8s.api.authentication.v1.TokenReviewSpec", x-required: true, x-protobuf: 2, description: "What is asked."}
-        status: {$ref: "#/components/schemas/io.k8s.api.authentication.v1.TokenReviewStatus", x-protobuf: 3, description: "The answer."}
+        spec: {$ref: "#/components/schemas/io.k8s.api.authentication.v1.TokenReviewSpec", x-required: true, x-protobuf: 2, description: "The token to authenticate, and the accepted audiences."}
+        status: {$ref: "#/components/schemas/io.k8s.api.authentication.v1.TokenReviewStatus", x-protobuf: 3, description: "Result of the review, set by the API server."}
     io.k8s.api.authentication.v1.TokenReviewSpec:
       description: "The token to check."
       type: object
       properties:
-        token: {type: string, x-required: true, x-protobuf: 1, description: "The token."}
-        audiences: {type: array, items: {type: string}, x-protobuf: 2, description: "The token must be meant for one of these services. If left out, for the API server."}
+        token: {type: string, x-required: true, x-protobuf: 1, description: "The bearer token to authenticate."}
+        audiences: {type: array, items: {type: string}, x-protobuf: 2, description: "Accepted audiences. The token must be valid for at least one. Defaults to the API server's audience."}
     io.k8s.api.authentication.v1.TokenReviewStatus:
-      description: "What the token says."
+      description: "Result of authenticating a token."
       type: object
       properties:
         authenticated: {type: boolean, x-protobuf: 1, description: "Whether the token is valid."}
-        user: {$ref: "#/components/schemas/io.k8s.api.authentication.v1.UserInfo", x-protobuf: 2, description: "The user of the token."}
-        audiences: {type: array, items: {type: string}, x-protobuf: 4, description: "Which of the audiences in the spec the token is meant for."}
+        user: {$ref: "#/components/schemas/io.k8s.api.authentication.v1.UserInfo", x-protobuf: 2, description: "The user that the token belongs to."}
+        audiences: {type: array, items: {type: string}, x-protobuf: 4, description: "The audiences from spec.audiences for which the token is valid."}
         error: {type: string, x-protobuf: 3, description: "Why the token could not be checked."}
     io.k8s.api.authentication.v1.UserInfo:
       description: "An authenticated user."
@@ -776,21 +776,21 @@ components:
         username: {type: string, x-protobuf: 1, description: "Name of the user."}
         uid: {type: string, x-protobuf: 2, description: "Identifier that tells users of the same name apart."}
         groups: {type: array, items: {type: string}, x-protobuf: 3, description: "Groups the user is in."}
-        extra: {type: object, additionalProperties: {type: array, items: {type: string}}, x-protobuf: 4, description: "More facts from the authenticator."}
+        extra: {type: object, additionalProperties: {type: array, items: {type: string}}, x-protobuf: 4, description: "Additional user attributes from the authenticator."}
     io.k8s.api.authorization.v1.FieldSelectorAttributes:
       description: "A field selector of a request."
       type: object
       properties:
-        rawSelector: {type: string, x-protobuf: 1, description: "The selector as text, as in a query."}
-        requirements: {type: array, items: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.FieldSelectorRequirement"}, x-protobuf: 2, description: "The selector as a list. All must match."}
+        rawSelector: {type: string, x-protobuf: 1, description: "The selector as a string, as in a URL query parameter."}
+        requirements: {type: array, items: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.FieldSelectorRequirement"}, x-protobuf: 2, description: "The selector as a list of requirements, all of which must match."}
     io.k8s.api.authorization.v1.LabelSelectorAttributes:
       description: "A label selector of a request."
       type: object
       properties:
-        rawSelector: {type: string, x-protobuf: 1, description: "The selector as text, as in a query."}
-        requirements: {type: array, items: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.LabelSelectorRequirement"}, x-protobuf: 2, description: "The selector as a list. All must match."}
+        rawSelector: {type: string, x-protobuf: 1, description: "The selector as a string, as in a URL query parameter."}
+        requirements: {type: array, items: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.LabelSelectorRequirement"}, x-protobuf: 2, description: "The selector as a list of requirements, all of which must match."}
     io.k8s.api.authorization.v1.LocalSubjectAccessReview:
-      description: "Asks whether a user may do something in one namespace."
+      description: "Checks whether a user is authorized to perform an action in one namespace."
       x-resource:
         {group: authorization.k8s.io, version: v1, kind: LocalSubjectAccessReview, plural: localsubjectaccessreviews, singular: localsubjectaccessreview, scope: Namespaced,
          verbs: [create], subresources: [], served: true}
@@ -799,43 +799,43 @@ components:
         apiVersion: {type: string, description: "Group and version of this object's schema, for example apps/v1."}
         kind: {type: string, description: "Which kind of object this is."}
         metadata: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta", x-protobuf: 1, description: "Name, labels and other data about the object."}
-        spec: {$ref: "#/components/schemas/io.k8s.api.authorization.v1.SubjectAccessReviewSpec", x-required: true, x-protobuf: 2, description: "What is asked."}
-        status: {$ref: "#/components/schemas/io.k8s.api.authorization.v1.SubjectAccessReviewStatus", x-protobuf: 3, description: "The answer."}
+        spec: {$ref: "#/components/schemas/io.k8s.api.authorization.v1.SubjectAccessReviewSpec", x-required: true, x-protobuf: 2, description: "The user and the action to authorize."}
+        status: {$ref: "#/components/schemas/io.k8s.api.authorization.v1.SubjectAccessReviewStatus", x-protobuf: 3, description: "Result of the review, set by the API server."}
     io.k8s.api.authorization.v1.NonResourceAttributes:
-      description: "A request for a path that is not a resource."
+      description: "Attributes of a request for a non-resource URL."
       type: object
       properties:
-        path: {type: string, x-protobuf: 1, description: "The path, for example /healthz."}
-        verb: {type: string, x-protobuf: 2, description: "The method in lower case, for example get."}
+        path: {type: string, x-protobuf: 1, description: "URL path of the request, for example /healthz."}
+        verb: {type: string, x-protobuf: 2, description: "HTTP method of the request in lower case, for example get."}
     io.k8s.api.authorization.v1.NonResourceRule:
-      description: "What a user may do with paths that are not resources."
+      description: "Actions that the user may perform on non-resource URLs."
       type: object
       properties:
-        verbs: {type: array, items: {type: string}, x-required: true, x-protobuf: 1, description: "Methods in lower case. * means all."}
-        nonResourceURLs: {type: array, items: {type: string}, x-protobuf: 2, description: "Paths. A * at the end stands for any text."}
+        verbs: {type: array, items: {type: string}, x-required: true, x-protobuf: 1, description: "Allowed HTTP methods, in lower case. * means all."}
+        nonResourceURLs: {type: array, items: {type: string}, x-protobuf: 2, description: "URL paths that the rule applies to. A trailing * matches any suffix."}
     io.k8s.api.authorization.v1.ResourceAttributes:
-      description: "A request for a resource."
+      description: "Attributes of a request for an API resource."
       type: object
       properties:
-        namespace: {type: string, x-protobuf: 1, description: "Its namespace. Empty: all namespaces, or none if the resource has none."}
-        verb: {type: string, x-protobuf: 2, description: "What is done, for example get, list or create. * means all."}
-        group: {type: string, x-protobuf: 3, description: "The API group. * means all."}
+        namespace: {type: string, x-protobuf: 1, description: "Namespace of the request. Empty means all namespaces, or that the resource is cluster-scoped."}
+        verb: {type: string, x-protobuf: 2, description: "API verb of the request, for example get, list or create. * means all."}
+        group: {type: string, x-protobuf: 3, description: "API group of the requested resource. * means all."}
         version: {type: string, x-protobuf: 4, description: "The version of the API group. * means all."}
         resource: {type: string, x-protobuf: 5, description: "The resource, for example pods. * means all."}
         subresource: {type: string, x-protobuf: 6, description: "The subresource, for example log."}
-        name: {type: string, x-protobuf: 7, description: "The name of the object. Empty: all objects."}
-        fieldSelector: {$ref: "#/components/schemas/io.k8s.api.authorization.v1.FieldSelectorAttributes", x-pointer: true, x-protobuf: 8, description: "The request is limited to objects with these fields."}
-        labelSelector: {$ref: "#/components/schemas/io.k8s.api.authorization.v1.LabelSelectorAttributes", x-pointer: true, x-protobuf: 9, description: "The request is limited to objects with these labels."}
+        name: {type: string, x-protobuf: 7, description: "Name of the requested object. Empty means all objects."}
+        fieldSelector: {$ref: "#/components/schemas/io.k8s.api.authorization.v1.FieldSelectorAttributes", x-pointer: true, x-protobuf: 8, description: "Field selector that restricts the request."}
+        labelSelector: {$ref: "#/components/schemas/io.k8s.api.authorization.v1.LabelSelectorAttributes", x-pointer: true, x-protobuf: 9, description: "Label selector that restricts the request."}
     io.k8s.api.authorization.v1.ResourceRule:
-      description: "What a user may do with resources."
+      description: "Actions that the user may perform on API resources."
       type: object
       properties:
-        verbs: {type: array, items: {type: string}, x-required: true, x-protobuf: 1, description: "What may be done, for example get, list or create. * means all."}
-        apiGroups: {type: array, items: {type: string}, x-protobuf: 2, description: "The API groups. * means all."}
-        resources: {type: array, items: {type: string}, x-protobuf: 3, description: "The resources, for example pods or pods/log. * means all."}
-        resourceNames: {type: array, items: {type: string}, x-protobuf: 4, description: "Names of objects. Empty: all objects."}
+        verbs: {type: array, items: {type: string}, x-required: true, x-protobuf: 1, description: "Allowed API verbs, for example get, list or create. * means all."}
+        apiGroups: {type: array, items: {type: string}, x-protobuf: 2, description: "API groups that the rule applies to. * means all."}
+        resources: {type: array, items: {type: string}, x-protobuf: 3, description: "Resources that the rule applies to, for example pods or pods/log. * means all."}
+        resourceNames: {type: array, items: {type: string}, x-protobuf: 4, description: "Names of the objects that the rule applies to. Empty means all objects."}
     io.k8s.api.authorization.v1.SelfSubjectAccessReview:
-      description: "Asks whether you may do something."
+      description: "Checks whether the caller is authorized to perform an action."
       x-resource:
         {group: authorization.k8s.io, version: v1, kind: SelfSubjectAccessReview, plural: selfsubjectaccessreviews, singular: selfsubjectaccessreview, scope: Cluster,
          verbs: [create], subresources: [], served: true}
@@ -844,16 +844,16 @@ components:
         apiVersion: {type: string, description: "Group and version of this object's schema, for example apps/v1."}
         kind: {type: string, description: "Which kind of object this is."}
         metadata: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta", x-protobuf: 1, description: "Name, labels and other data about the object."}
-        spec: {$ref: "#/components/schemas/io.k8s.api.authorization.v1.SelfSubjectAccessReviewSpec", x-required: true, x-protobuf: 2, description: "What is asked."}
-        status: {$ref: "#/components/schemas/io.k8s.api.authorization.v1.SubjectAccessReviewStatus", x-protobuf: 3, description: "The answer."}
+        spec: {$ref: "#/components/schemas/io.k8s.api.authorization.v1.SelfSubjectAccessReviewSpec", x-required: true, x-protobuf: 2, description: "The action to authorize for the caller."}
+        status: {$ref: "#/components/schemas/io.k8s.api.authorization.v1.SubjectAccessReviewStatus", x-protobuf: 3, description: "Result of the review, set by the API server."}
     io.k8s.api.authorization.v1.SelfSubjectAccessReviewSpec:
-      description: "What you would like to do: one of the two."
+      description: "The action to authorize. Set either resourceAttributes or nonResourceAttributes."
       type: object
       properties:
-        resourceAttributes: {$ref: "#/components/schemas/io.k8s.api.authorization.v1.ResourceAttributes", x-pointer: true, x-protobuf: 1, description: "A request for a resource."}
-        nonResourceAttributes: {$ref: "#/components/schemas/io.k8s.api.authorization.v1.NonResourceAttributes", x-pointer: true, x-protobuf: 2, description: "A request for another path."}
+        resourceAttributes: {$ref: "#/components/schemas/io.k8s.api.authorization.v1.ResourceAttributes", x-pointer: true, x-protobuf: 1, description: "The request to authorize, if it is for an API resource."}
+        nonResourceAttributes: {$ref: "#/components/schemas/io.k8s.api.authorization.v1.NonResourceAttributes", x-pointer: true, x-protobuf: 2, description: "The request to authorize, if it is for a non-resource URL."}
     io.k8s.api.authorization.v1.SelfSubjectRulesReview:
-      description: "Asks for all that you may do in a namespace."
+      description: "Lists the caller's permissions in a namespace."
       x-resource:
         {group: authorization.k8s.io, version: v1, kind: SelfSubjectRulesReview, plural: selfsubjectrulesreviews, singular: selfsubjectrulesreview, scope: Cluster,
          verbs: [create], subresources: [], served: true}
@@ -862,15 +862,15 @@ components:
         apiVersion: {type: string, description: "Group and version of this object's schema, for example apps/v1."}
         kind: {type: string, description: "Which kind of object this is."}
         metadata: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta", x-protobuf: 1, description: "Name, labels and other data about the object."}
-        spec: {$ref: "#/components/schemas/io.k8s.api.authorization.v1.SelfSubjectRulesReviewSpec", x-required: true, x-protobuf: 2, description: "What is asked."}
-        status: {$ref: "#/components/schemas/io.k8s.api.authorization.v1.SubjectRulesReviewStatus", x-protobuf: 3, description: "The answer."}
+        spec: {$ref: "#/components/schemas/io.k8s.api.authorization.v1.SelfSubjectRulesReviewSpec", x-required: true, x-protobuf: 2, description: "Selects the namespace for which the caller's permissions are listed."}
+        status: {$ref: "#/components/schemas/io.k8s.api.authorization.v1.SubjectRulesReviewStatus", x-protobuf: 3, description: "Result of the review, set by the API server."}
     io.k8s.api.authorization.v1.SelfSubjectRulesReviewSpec:
-      description: "Where you would like to do something."
+      description: "Selects the namespace for which the caller's permissions are listed."
       type: object
       properties:
-        namespace: {type: string, x-protobuf: 1, description: "The namespace."}
+        namespace: {type: string, x-protobuf: 1, description: "Namespace for which the caller's permissions are listed."}
     io.k8s.api.authorization.v1.SubjectAccessReview:
-      description: "Asks whether a user may do something."
+      description: "Checks whether a user is authorized to perform an action."
       x-resource:
         {group: authorization.k8s.io, version: v1, kind: SubjectAccessReview, plural: subjectaccessreviews, singular: subjectaccessreview, scope: Cluster,
          verbs: [create], subresources: [], served: true}
@@ -879,44 +879,44 @@ components:
         apiVersion: {type: string, description: "Group and version of this object's schema, for example apps/v1."}
         kind: {type: string, description: "Which kind of object this is."}
         metadata: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta", x-protobuf: 1, description: "Name, labels and other data about the object."}
-        spec: {$ref: "#/components/schemas/io.k8s.api.authorization.v1.SubjectAccessReviewSpec", x-required: true, x-protobuf: 2, description: "What is asked."}
-        status: {$ref: "#/components/schemas/io.k8s.api.authorization.v1.SubjectAccessReviewStatus", x-protobuf: 3, description: "The answer."}
+        spec: {$ref: "#/components/schemas/io.k8s.api.authorization.v1.SubjectAccessReviewSpec", x-required: true, x-protobuf: 2, description: "The user and the action to authorize."}
+        status: {$ref: "#/components/schemas/io.k8s.api.authorization.v1.SubjectAccessReviewStatus", x-protobuf: 3, description: "Result of the review, set by the API server."}
     io.k8s.api.authorization.v1.SubjectAccessReviewSpec:
-      description: "Who would like to do what."
+      description: "The user and the action to authorize."
       type: object
       properties:
-        resourceAttributes: {$ref: "#/components/schemas/io.k8s.api.authorization.v1.ResourceAttributes", x-pointer: true, x-protobuf: 1, description: "A request for a resource."}
-        nonResourceAttributes: {$ref: "#/components/schemas/io.k8s.api.authorization.v1.NonResourceAttributes", x-pointer: true, x-protobuf: 2, description: "A request for another path."}
+        resourceAttributes: {$ref: "#/components/schemas/io.k8s.api.authorization.v1.ResourceAttributes", x-pointer: true, x-protobuf: 1, description: "The request to authorize, if it is for an API resource."}
+        nonResourceAttributes: {$ref: "#/components/schemas/io.k8s.api.authorization.v1.NonResourceAttributes", x-pointer: true, x-protobuf: 2, description: "The request to authorize, if it is for a non-resource URL."}
         user: {type: string, x-protobuf: 3, description: "Name of the user."}
         groups: {type: array, items: {type: string}, x-protobuf: 4, description: "Groups the user is in."}
-        extra: {type: object, additionalProperties: {type: array, items: {type: string}}, x-protobuf: 5, description: "More facts about the user."}
+        extra: {type: object, additionalProperties: {type: array, items: {type: string}}, x-protobuf: 5, description: "Additional attributes of the user."}
         uid: {type: string, x-protobuf: 6, description: "Identifier of the user."}
     io.k8s.api.authorization.v1.SubjectAccessReviewStatus:
-      description: "Whether the request is allowed."
+      description: "Result of an authorization check."
       type: object
       properties:
-        allowed: {type: boolean, x-required: true, x-protobuf: 1, description: "Whether it is allowed."}
-        denied: {type: boolean, x-protobuf: 4, description: "Whether it is refused for certain. If neither is true, no rule allows it."}
-        reason: {type: string, x-protobuf: 2, description: "Why it is allowed or refused."}
-        evaluationError: {type: string, x-protobuf: 3, description: "Rules that could not be checked."}
+        allowed: {type: boolean, x-required: true, x-protobuf: 1, description: "Whether the action is allowed."}
+        denied: {type: boolean, x-protobuf: 4, description: "Whether the action is explicitly denied. If both allowed and denied are false, no rule allows the action."}
+        reason: {type: string, x-protobuf: 2, description: "Why the action is allowed or denied."}
+        evaluationError: {type: string, x-protobuf: 3, description: "Error message about authorization rules that could not be evaluated."}
     io.k8s.api.authorization.v1.SubjectRulesReviewStatus:
-      description: "All that a user may do in a namespace."
+      description: "The permissions of a user in a namespace."
       type: object
       properties:
-        resourceRules: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.authorization.v1.ResourceRule"}, x-required: true, x-protobuf: 1, description: "What the user may do with resources."}
-        nonResourceRules: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.authorization.v1.NonResourceRule"}, x-required: true, x-protobuf: 2, description: "What the user may do with other paths."}
-        incomplete: {type: boolean, x-required: true, x-protobuf: 3, description: "Whether rules may be missing."}
-        evaluationError: {type: string, x-protobuf: 4, description: "Why rules may be missing."}
+        resourceRules: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.authorization.v1.ResourceRule"}, x-required: true, x-protobuf: 1, description: "Actions that the user may perform on API resources."}
+        nonResourceRules: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.authorization.v1.NonResourceRule"}, x-required: true, x-protobuf: 2, description: "Actions that the user may perform on non-resource URLs."}
+        incomplete: {type: boolean, x-required: true, x-protobuf: 3, description: "True if the returned lists of rules may be incomplete."}
+        evaluationError: {type: string, x-protobuf: 4, description: "Error message that explains why the lists of rules may be incomplete."}
     io.k8s.api.autoscaling.v1.CrossVersionObjectReference:
-      description: "Names an object of the same namespace."
+      description: "Reference to an object in the same namespace."
       type: object
       x-kubernetes-map-type: atomic
       properties:
-        kind: {type: string, x-required: true, x-protobuf: 1, description: "Its kind."}
-        name: {type: string, x-required: true, x-protobuf: 2, description: "Its name."}
-        apiVersion: {type: string, x-protobuf: 3, description: "Its group and version."}
+        kind: {type: string, x-required: true, x-protobuf: 1, description: "Kind of the referenced object."}
+        name: {type: string, x-required: true, x-protobuf: 2, description: "Name of the referenced object."}
+        apiVersion: {type: string, x-protobuf: 3, description: "API group and version of the referenced object."}
     io.k8s.api.autoscaling.v1.HorizontalPodAutoscaler:
-      description: "Changes the number of pods with their load. This older form knows CPU usage only."
+      description: "Scales a workload according to the load of its pods. This older API version supports only CPU usage."
       x-resource:
         {group: autoscaling, version: v1, kind: HorizontalPodAutoscaler, plural: horizontalpodautoscalers, singular: horizontalpodautoscaler, scope: Namespaced, short: [hpa], categories: [all],
          verbs: [create, delete, deletecollection, get, list, patch, update, watch], subresources: [status], served: true,
@@ -933,97 +933,97 @@ components:
         apiVersion: {type: string, description: "Group and version of this object's schema, for example apps/v1."}
         kind: {type: string, description: "Which kind of object this is."}
         metadata: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta", x-protobuf: 1, description: "Name, labels and other data about the object."}
-        spec: {$ref: "#/components/schemas/io.k8s.api.autoscaling.v1.HorizontalPodAutoscalerSpec", x-required: true, x-protobuf: 2, description: "What the user wants."}
-        status: {$ref: "#/components/schemas/io.k8s.api.autoscaling.v1.HorizontalPodAutoscalerStatus", x-protobuf: 3, description: "What was last observed."}
+        spec: {$ref: "#/components/schemas/io.k8s.api.autoscaling.v1.HorizontalPodAutoscalerSpec", x-required: true, x-protobuf: 2, description: "Desired state of the HorizontalPodAutoscaler."}
+        status: {$ref: "#/components/schemas/io.k8s.api.autoscaling.v1.HorizontalPodAutoscalerStatus", x-protobuf: 3, description: "Last observed state of the HorizontalPodAutoscaler."}
     io.k8s.api.autoscaling.v1.HorizontalPodAutoscalerSpec:
-      description: "What a HorizontalPodAutoscaler should do."
+      description: "Desired state of a HorizontalPodAutoscaler."
       type: object
       properties:
-        scaleTargetRef: {$ref: "#/components/schemas/io.k8s.api.autoscaling.v1.CrossVersionObjectReference", x-required: true, x-protobuf: 1, description: "What is scaled, for example a Deployment."}
-        minReplicas: {type: integer, format: int32, x-pointer: true, x-protobuf: 2, description: "Fewest pods. 1 if left out."}
-        maxReplicas: {type: integer, format: int32, x-required: true, x-protobuf: 3, description: "Most pods."}
-        targetCPUUtilizationPercentage: {type: integer, format: int32, x-pointer: true, x-protobuf: 4, description: "CPU usage that pods should use on average, in percent of what they request. 80 if there is no other metric."}
+        scaleTargetRef: {$ref: "#/components/schemas/io.k8s.api.autoscaling.v1.CrossVersionObjectReference", x-required: true, x-protobuf: 1, description: "The workload to scale, for example a Deployment."}
+        minReplicas: {type: integer, format: int32, x-pointer: true, x-protobuf: 2, description: "Minimum number of replicas. Defaults to 1."}
+        maxReplicas: {type: integer, format: int32, x-required: true, x-protobuf: 3, description: "Maximum number of replicas."}
+        targetCPUUtilizationPercentage: {type: integer, format: int32, x-pointer: true, x-protobuf: 4, description: "Target average CPU usage of the pods, as a percentage of their requests. Defaults to 80 if there is no other metric."}
     io.k8s.api.autoscaling.v1.HorizontalPodAutoscalerStatus:
-      description: "What was last observed of a HorizontalPodAutoscaler."
+      description: "Last observed state of a HorizontalPodAutoscaler."
       type: object
       properties:
-        observedGeneration: {type: integer, format: int64, x-pointer: true, x-protobuf: 1, description: "Generation of the spec that this status is about."}
-        lastScaleTime: {type: string, format: date-time, x-pointer: true, x-protobuf: 2, description: "When the number of pods last changed."}
-        currentReplicas: {type: integer, format: int32, x-required: true, x-protobuf: 3, description: "How many pods there are."}
-        desiredReplicas: {type: integer, format: int32, x-required: true, x-protobuf: 4, description: "How many pods there should be."}
-        currentCPUUtilizationPercentage: {type: integer, format: int32, x-pointer: true, x-protobuf: 5, description: "CPU usage that pods use on average, in percent of what they request."}
+        observedGeneration: {type: integer, format: int64, x-pointer: true, x-protobuf: 1, description: "Generation of the spec that this status reflects."}
+        lastScaleTime: {type: string, format: date-time, x-pointer: true, x-protobuf: 2, description: "When the autoscaler last changed the number of replicas."}
+        currentReplicas: {type: integer, format: int32, x-required: true, x-protobuf: 3, description: "Current number of replicas of the scaled workload."}
+        desiredReplicas: {type: integer, format: int32, x-required: true, x-protobuf: 4, description: "Desired number of replicas, as computed by the autoscaler."}
+        currentCPUUtilizationPercentage: {type: integer, format: int32, x-pointer: true, x-protobuf: 5, description: "Current average CPU usage of the pods, as a percentage of their requests."}
     io.k8s.api.autoscaling.v1.Scale:
-      description: "The number of replicas of any kind that has one."
+      description: "The scale subresource, which reads and sets the number of replicas of a workload."
       type: object
       properties:
         apiVersion: {type: string, description: "Group and version of this object's schema, for example apps/v1."}
         kind: {type: string, description: "Which kind of object this is."}
         metadata: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta", x-protobuf: 1, description: "Name, labels and other data about the object."}
-        spec: {$ref: "#/components/schemas/io.k8s.api.autoscaling.v1.ScaleSpec", x-protobuf: 2, description: "What is wanted."}
-        status: {$ref: "#/components/schemas/io.k8s.api.autoscaling.v1.ScaleStatus", x-protobuf: 3, description: "What was last observed."}
+        spec: {$ref: "#/components/schemas/io.k8s.api.autoscaling.v1.ScaleSpec", x-protobuf: 2, description: "Desired scale of the workload."}
+        status: {$ref: "#/components/schemas/io.k8s.api.autoscaling.v1.ScaleStatus", x-protobuf: 3, description: "Last observed scale of the workload."}
     io.k8s.api.autoscaling.v1.ScaleSpec:
-      description: "What is wanted."
+      description: "Desired scale of the workload."
       type: object
       properties:
-        replicas: {type: integer, format: int32, default: 0, x-protobuf: 1, description: "How many replicas."}
+        replicas: {type: integer, format: int32, default: 0, x-protobuf: 1, description: "Desired number of replicas."}
     io.k8s.api.autoscaling.v1.ScaleStatus:
-      description: "What was last observed."
+      description: "Last observed scale of the workload."
       type: object
       properties:
-        replicas: {type: integer, format: int32, x-required: true, x-protobuf: 1, description: "How many replicas there are."}
-        selector: {type: string, x-protobuf: 2, description: "Selects the pods, as text."}
+        replicas: {type: integer, format: int32, x-required: true, x-protobuf: 1, description: "Current number of replicas."}
+        selector: {type: string, x-protobuf: 2, description: "Label selector for the workload's pods, as a string."}
     io.k8s.api.autoscaling.v2.ContainerResourceMetricSource:
-      description: "What one container of each pod should use of a resource."
+      description: "Scales on the resource usage of one container in each pod."
       type: object
       properties:
-        name: {$ref: "#/components/schemas/io.k8s.api.core.v1.ResourceName", x-required: true, x-protobuf: 1, description: "The resource, for example cpu."}
-        target: {$ref: "#/components/schemas/io.k8s.api.autoscaling.v2.MetricTarget", x-required: true, x-protobuf: 2, description: "How much."}
+        name: {$ref: "#/components/schemas/io.k8s.api.core.v1.ResourceName", x-required: true, x-protobuf: 1, description: "Name of the resource, for example cpu."}
+        target: {$ref: "#/components/schemas/io.k8s.api.autoscaling.v2.MetricTarget", x-required: true, x-protobuf: 2, description: "Target usage of the resource."}
         container: {type: string, x-required: true, x-protobuf: 3, description: "Name of the container."}
     io.k8s.api.autoscaling.v2.ContainerResourceMetricStatus:
-      description: "What one container of each pod uses of a resource."
+      description: "Current resource usage of one container in each pod."
       type: object
       properties:
-        name: {$ref: "#/components/schemas/io.k8s.api.core.v1.ResourceName", x-required: true, x-protobuf: 1, description: "The resource, for example cpu."}
-        current: {$ref: "#/components/schemas/io.k8s.api.autoscaling.v2.MetricValueStatus", x-required: true, x-protobuf: 2, description: "How much."}
+        name: {$ref: "#/components/schemas/io.k8s.api.core.v1.ResourceName", x-required: true, x-protobuf: 1, description: "Name of the resource, for example cpu."}
+        current: {$ref: "#/components/schemas/io.k8s.api.autoscaling.v2.MetricValueStatus", x-required: true, x-protobuf: 2, description: "Current usage of the resource."}
         container: {type: string, x-required: true, x-protobuf: 3, description: "Name of the container."}
     io.k8s.api.autoscaling.v2.CrossVersionObjectReference:
-      description: "Names an object of the same namespace."
+      description: "Reference to an object in the same namespace."
       type: object
       properties:
-        kind: {type: string, x-required: true, x-protobuf: 1, description: "Its kind."}
-        name: {type: string, x-required: true, x-protobuf: 2, description: "Its name."}
-        apiVersion: {type: string, x-protobuf: 3, description: "Its group and version."}
+        kind: {type: string, x-required: true, x-protobuf: 1, description: "Kind of the referenced object."}
+        name: {type: string, x-required: true, x-protobuf: 2, description: "Name of the referenced object."}
+        apiVersion: {type: string, x-protobuf: 3, description: "API group and version of the referenced object."}
     io.k8s.api.autoscaling.v2.ExternalMetricSource:
-      description: "A number that comes from outside of the cluster."
+      description: "Scales on a metric from outside the cluster."
       type: object
       properties:
-        metric: {$ref: "#/components/schemas/io.k8s.api.autoscaling.v2.MetricIdentifier", x-required: true, x-protobuf: 1, description: "Which number."}
-        target: {$ref: "#/components/schemas/io.k8s.api.autoscaling.v2.MetricTarget", x-required: true, x-protobuf: 2, description: "Its wanted value."}
+        metric: {$ref: "#/components/schemas/io.k8s.api.autoscaling.v2.MetricIdentifier", x-required: true, x-protobuf: 1, description: "Name and label selector of the metric."}
+        target: {$ref: "#/components/schemas/io.k8s.api.autoscaling.v2.MetricTarget", x-required: true, x-protobuf: 2, description: "Target value of the metric."}
     io.k8s.api.autoscaling.v2.ExternalMetricStatus:
-      description: "A number that comes from outside of the cluster."
+      description: "Current value of a metric from outside the cluster."
       type: object
       properties:
-        metric: {$ref: "#/components/schemas/io.k8s.api.autoscaling.v2.MetricIdentifier", x-required: true, x-protobuf: 1, description: "Which number."}
-        current: {$ref: "#/components/schemas/io.k8s.api.autoscaling.v2.MetricValueStatus", x-required: true, x-protobuf: 2, description: "Its value now."}
+        metric: {$ref: "#/components/schemas/io.k8s.api.autoscaling.v2.MetricIdentifier", x-required: true, x-protobuf: 1, description: "Name and label selector of the metric."}
+        current: {$ref: "#/components/schemas/io.k8s.api.autoscaling.v2.MetricValueStatus", x-required: true, x-protobuf: 2, description: "Current value of the metric."}
     io.k8s.api.autoscaling.v2.HPAScalingPolicy:
       description: "How many pods may be added or removed in a period."
       type: object
       properties:
-        type: {$ref: "#/components/schemas/io.k8s.api.autoscaling.v2.HPAScalingPolicyType", x-required: true, x-protobuf: 1, description: "Pods: value is a number of pods. Percent: value is a percentage of those that there are."}
-        value: {type: integer, format: int32, x-required: true, x-protobuf: 2, description: "How many."}
-        periodSeconds: {type: integer, format: int32, x-required: true, x-protobuf: 3, description: "The period, at most 1,800 seconds."}
+        type: {$ref: "#/components/schemas/io.k8s.api.autoscaling.v2.HPAScalingPolicyType", x-required: true, x-protobuf: 1, description: "Unit of the policy's value: Pods for a number of pods, or Percent for a percentage of the current replicas."}
+        value: {type: integer, format: int32, x-required: true, x-protobuf: 2, description: "Maximum number or percentage of pods to add or remove in one period."}
+        periodSeconds: {type: integer, format: int32, x-required: true, x-protobuf: 3, description: "Length of the period that the scaling limit applies to, at most 1,800 seconds."}
     io.k8s.api.autoscaling.v2.HPAScalingPolicyType:
       {type: string, x-values: [Pods, Percent]}
     io.k8s.api.autoscaling.v2.HPAScalingRules:
       description: "How fast the number of pods may change in one direction."
       type: object
       properties:
-        stabilizationWindowSeconds: {type: integer, format: int32, x-pointer: true, x-protobuf: 3, description: "The most careful result of these last seconds counts. At most 3,600."}
-        selectPolicy: {$ref: "#/components/schemas/io.k8s.api.autoscaling.v2.ScalingPolicySelect", x-pointer: true, x-protobuf: 1, description: "Which of the policies counts: Max (the default) allows the largest change, Min the smallest, Disabled none."}
-        policies: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.autoscaling.v2.HPAScalingPolicy"}, x-keeps-zero: true, x-protobuf: 2, description: "Limits for periods."}
-        tolerance: {type: string, format: quantity, x-pointer: true, x-protobuf: 4, x-feature-gate: HPAConfigurableTolerance, description: "Smaller differences from the target change nothing, for example 0.05 for 5 percent."}
+        stabilizationWindowSeconds: {type: integer, format: int32, x-pointer: true, x-protobuf: 3, description: "Length of the window in which the most conservative recent recommendation is used. At most 3,600 seconds."}
+        selectPolicy: {$ref: "#/components/schemas/io.k8s.api.autoscaling.v2.ScalingPolicySelect", x-pointer: true, x-protobuf: 1, description: "Which scaling policy applies: Max (the default) allows the largest change, Min the smallest, and Disabled no change."}
+        policies: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.autoscaling.v2.HPAScalingPolicy"}, x-keeps-zero: true, x-protobuf: 2, description: "Policies that limit how many pods may be added or removed per period."}
+        tolerance: {type: string, format: quantity, x-pointer: true, x-protobuf: 4, x-feature-gate: HPAConfigurableTolerance, description: "Deviation from the metric's target below which no scaling occurs, for example 0.05 for 5 percent."}
     io.k8s.api.autoscaling.v2.HorizontalPodAutoscaler:
-      description: "Changes the number of pods with their load."
+      description: "Scales a workload according to the load of its pods."
       x-resource:
         {group: autoscaling, version: v2, kind: HorizontalPodAutoscaler, plural: horizontalpodautoscalers, singular: horizontalpodautoscaler, scope: Namespaced, short: [hpa], categories: [all],
          verbs: [create, delete, deletecollection, get, list, patch, update, watch], subresources: [status], served: true,
@@ -1040,127 +1040,127 @@ components:
         apiVersion: {type: string, description: "Group and version of this object's schema, for example apps/v1."}
         kind: {type: string, description: "Which kind of object this is."}
         metadata: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta", x-protobuf: 1, description: "Name, labels and other data about the object."}
-        spec: {$ref: "#/components/schemas/io.k8s.api.autoscaling.v2.HorizontalPodAutoscalerSpec", x-required: true, x-protobuf: 2, description: "What the user wants."}
-        status: {$ref: "#/components/schemas/io.k8s.api.autoscaling.v2.HorizontalPodAutoscalerStatus", x-protobuf: 3, description: "What was last observed."}
+        spec: {$ref: "#/components/schemas/io.k8s.api.autoscaling.v2.HorizontalPodAutoscalerSpec", x-required: true, x-protobuf: 2, description: "Desired state of the HorizontalPodAutoscaler."}
+        status: {$ref: "#/components/schemas/io.k8s.api.autoscaling.v2.HorizontalPodAutoscalerStatus", x-protobuf: 3, description: "Last observed state of the HorizontalPodAutoscaler."}
     io.k8s.api.autoscaling.v2.HorizontalPodAutoscalerBehavior:
       description: "How fast the number of pods may change."
       type: object
       properties:
-        scaleUp: {$ref: "#/components/schemas/io.k8s.api.autoscaling.v2.HPAScalingRules", x-pointer: true, x-protobuf: 1, description: "Rules for more pods."}
-        scaleDown: {$ref: "#/components/schemas/io.k8s.api.autoscaling.v2.HPAScalingRules", x-pointer: true, x-protobuf: 2, description: "Rules for fewer pods."}
+        scaleUp: {$ref: "#/components/schemas/io.k8s.api.autoscaling.v2.HPAScalingRules", x-pointer: true, x-protobuf: 1, description: "Rules for scaling up."}
+        scaleDown: {$ref: "#/components/schemas/io.k8s.api.autoscaling.v2.HPAScalingRules", x-pointer: true, x-protobuf: 2, description: "Rules for scaling down."}
     io.k8s.api.autoscaling.v2.HorizontalPodAutoscalerCondition:
-      description: "One aspect of a HorizontalPodAutoscaler's state."
+      description: "A condition of a HorizontalPodAutoscaler."
       type: object
       properties:
-        type: {$ref: "#/components/schemas/io.k8s.api.autoscaling.v2.HorizontalPodAutoscalerConditionType", x-required: true, x-protobuf: 1, description: "AbleToScale, ScalingActive or ScalingLimited."}
-        status: {$ref: "#/components/schemas/io.k8s.api.core.v1.ConditionStatus", x-required: true, x-protobuf: 2, description: "True, False or Unknown."}
-        lastTransitionTime: {type: string, format: date-time, x-protobuf: 3, description: "When the status last changed."}
-        reason: {type: string, x-protobuf: 4, description: "One CamelCase word for programs that says why."}
-        message: {type: string, x-protobuf: 5, description: "Explanation for people."}
+        type: {$ref: "#/components/schemas/io.k8s.api.autoscaling.v2.HorizontalPodAutoscalerConditionType", x-required: true, x-protobuf: 1, description: "Type of the condition: AbleToScale, ScalingActive or ScalingLimited."}
+        status: {$ref: "#/components/schemas/io.k8s.api.core.v1.ConditionStatus", x-required: true, x-protobuf: 2, description: "Status of the condition: True, False or Unknown."}
+        lastTransitionTime: {type: string, format: date-time, x-protobuf: 3, description: "When the condition's status last changed."}
+        reason: {type: string, x-protobuf: 4, description: "Machine-readable reason for the condition's status, in CamelCase."}
+        message: {type: string, x-protobuf: 5, description: "Human-readable details about the condition."}
     io.k8s.api.autoscaling.v2.HorizontalPodAutoscalerConditionType:
       {type: string, x-values: [ScalingActive, AbleToScale, ScalingLimited, ScaledToZero]}
     io.k8s.api.autoscaling.v2.HorizontalPodAutoscalerSpec:
-      description: "What a HorizontalPodAutoscaler should do."
+      description: "Desired state of a HorizontalPodAutoscaler."
       type: object
       properties:
-        scaleTargetRef: {$ref: "#/components/schemas/io.k8s.api.autoscaling.v2.CrossVersionObjectReference", x-required: true, x-protobuf: 1, description: "What is scaled, for example a Deployment."}
-        minReplicas: {type: integer, format: int32, x-pointer: true, x-protobuf: 2, description: "Fewest pods. 1 if left out."}
-        maxReplicas: {type: integer, format: int32, x-required: true, x-protobuf: 3, description: "Most pods."}
-        metrics: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.autoscaling.v2.MetricSpec"}, x-protobuf: 4, description: "Measurements that the number of pods follows. The one that wants most pods wins. CPU usage at 80 percent if left out."}
+        scaleTargetRef: {$ref: "#/components/schemas/io.k8s.api.autoscaling.v2.CrossVersionObjectReference", x-required: true, x-protobuf: 1, description: "The workload to scale, for example a Deployment."}
+        minReplicas: {type: integer, format: int32, x-pointer: true, x-protobuf: 2, description: "Minimum number of replicas. Defaults to 1."}
+        maxReplicas: {type: integer, format: int32, x-required: true, x-protobuf: 3, description: "Maximum number of replicas."}
+        metrics: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.autoscaling.v2.MetricSpec"}, x-protobuf: 4, description: "Metrics to scale on. The highest resulting replica count is used. Defaults to 80 percent CPU utilization."}
         behavior: {$ref: "#/components/schemas/io.k8s.api.autoscaling.v2.HorizontalPodAutoscalerBehavior", x-pointer: true, x-protobuf: 5, description: "How fast the number of pods may change."}
     io.k8s.api.autoscaling.v2.HorizontalPodAutoscalerStatus:
-      description: "What was last observed of a HorizontalPodAutoscaler."
+      description: "Last observed state of a HorizontalPodAutoscaler."
       type: object
       properties:
-        observedGeneration: {type: integer, format: int64, x-pointer: true, x-protobuf: 1, description: "Generation of the spec that this status is about."}
-        lastScaleTime: {type: string, format: date-time, x-pointer: true, x-protobuf: 2, description: "When the number of pods last changed."}
-        currentReplicas: {type: integer, format: int32, x-protobuf: 3, description: "How many pods there are."}
-        desiredReplicas: {type: integer, format: int32, x-required: true, x-protobuf: 4, description: "How many pods there should be."}
-        currentMetrics: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.autoscaling.v2.MetricStatus"}, x-keeps-zero: true, x-protobuf: 5, description: "Last values of the metrics."}
-        conditions: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.autoscaling.v2.HorizontalPodAutoscalerCondition"}, x-kubernetes-patch-strategy: merge, x-kubernetes-patch-merge-key: type, x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [type], x-protobuf: 6, description: "Latest observations: AbleToScale, ScalingActive, ScalingLimited."}
+        observedGeneration: {type: integer, format: int64, x-pointer: true, x-protobuf: 1, description: "Generation of the spec that this status reflects."}
+        lastScaleTime: {type: string, format: date-time, x-pointer: true, x-protobuf: 2, description: "When the autoscaler last changed the number of replicas."}
+        currentReplicas: {type: integer, format: int32, x-protobuf: 3, description: "Current number of replicas of the scaled workload."}
+        desiredReplicas: {type: integer, format: int32, x-required: true, x-protobuf: 4, description: "Desired number of replicas, as computed by the autoscaler."}
+        currentMetrics: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.autoscaling.v2.MetricStatus"}, x-keeps-zero: true, x-protobuf: 5, description: "Last observed values of the autoscaler's metrics."}
+        conditions: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.autoscaling.v2.HorizontalPodAutoscalerCondition"}, x-kubernetes-patch-strategy: merge, x-kubernetes-patch-merge-key: type, x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [type], x-protobuf: 6, description: "Current conditions of the autoscaler: AbleToScale, ScalingActive and ScalingLimited."}
     io.k8s.api.autoscaling.v2.MetricIdentifier:
-      description: "Names a metric."
+      description: "Identifies a metric by name and, optionally, by labels."
       type: object
       properties:
-        name: {type: string, x-required: true, x-protobuf: 1, description: "Its name."}
-        selector: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.LabelSelector", x-pointer: true, x-protobuf: 2, description: "Labels that narrow it down."}
+        name: {type: string, x-required: true, x-protobuf: 1, description: "Name of the metric."}
+        selector: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.LabelSelector", x-pointer: true, x-protobuf: 2, description: "Label selector that restricts which series of the metric are used."}
     io.k8s.api.autoscaling.v2.MetricSourceType:
       {type: string, x-values: [Object, Pods, Resource, ContainerResource, External]}
     io.k8s.api.autoscaling.v2.MetricSpec:
-      description: "One measurement, and the value that it should have."
+      description: "A metric to scale on, and its target value."
       type: object
       properties:
-        type: {$ref: "#/components/schemas/io.k8s.api.autoscaling.v2.MetricSourceType", x-required: true, x-protobuf: 1, description: "Which of the other fields is set: Resource, ContainerResource, Pods, Object or External."}
-        object: {$ref: "#/components/schemas/io.k8s.api.autoscaling.v2.ObjectMetricSource", x-pointer: true, x-protobuf: 2, description: "A number that describes another object, for example requests per second of an Ingress."}
-        pods: {$ref: "#/components/schemas/io.k8s.api.autoscaling.v2.PodsMetricSource", x-pointer: true, x-protobuf: 3, description: "A number that each pod has, as an average."}
-        resource: {$ref: "#/components/schemas/io.k8s.api.autoscaling.v2.ResourceMetricSource", x-pointer: true, x-protobuf: 4, description: "CPU usage or memory of the pods."}
-        containerResource: {$ref: "#/components/schemas/io.k8s.api.autoscaling.v2.ContainerResourceMetricSource", x-pointer: true, x-protobuf: 7, description: "CPU usage or memory of one container in each pod."}
-        external: {$ref: "#/components/schemas/io.k8s.api.autoscaling.v2.ExternalMetricSource", x-pointer: true, x-protobuf: 5, description: "A number that comes from outside of the cluster."}
+        type: {$ref: "#/components/schemas/io.k8s.api.autoscaling.v2.MetricSourceType", x-required: true, x-protobuf: 1, description: "Type of the metric source: Resource, ContainerResource, Pods, Object or External. The matching field is set."}
+        object: {$ref: "#/components/schemas/io.k8s.api.autoscaling.v2.ObjectMetricSource", x-pointer: true, x-protobuf: 2, description: "Scales on a metric of a single object, for example the requests per second of an Ingress."}
+        pods: {$ref: "#/components/schemas/io.k8s.api.autoscaling.v2.PodsMetricSource", x-pointer: true, x-protobuf: 3, description: "Scales on a per-pod metric, averaged over the pods."}
+        resource: {$ref: "#/components/schemas/io.k8s.api.autoscaling.v2.ResourceMetricSource", x-pointer: true, x-protobuf: 4, description: "Scales on the CPU or memory usage of the pods."}
+        containerResource: {$ref: "#/components/schemas/io.k8s.api.autoscaling.v2.ContainerResourceMetricSource", x-pointer: true, x-protobuf: 7, description: "Scales on the CPU or memory usage of one container in each pod."}
+        external: {$ref: "#/components/schemas/io.k8s.api.autoscaling.v2.ExternalMetricSource", x-pointer: true, x-protobuf: 5, description: "Scales on a metric from outside the cluster."}
     io.k8s.api.autoscaling.v2.MetricStatus:
-      description: "One measurement, and its last value."
+      description: "A metric of an autoscaler, and its last observed value."
       type: object
       properties:
-        type: {$ref: "#/components/schemas/io.k8s.api.autoscaling.v2.MetricSourceType", x-required: true, x-protobuf: 1, description: "Which of the other fields is set: Resource, ContainerResource, Pods, Object or External."}
-        object: {$ref: "#/components/schemas/io.k8s.api.autoscaling.v2.ObjectMetricStatus", x-pointer: true, x-protobuf: 2, description: "A number that describes another object."}
-        pods: {$ref: "#/components/schemas/io.k8s.api.autoscaling.v2.PodsMetricStatus", x-pointer: true, x-protobuf: 3, description: "A number that each pod has, as an average."}
-        resource: {$ref: "#/components/schemas/io.k8s.api.autoscaling.v2.ResourceMetricStatus", x-pointer: true, x-protobuf: 4, description: "CPU usage or memory of the pods."}
-        containerResource: {$ref: "#/components/schemas/io.k8s.api.autoscaling.v2.ContainerResourceMetricStatus", x-pointer: true, x-protobuf: 7, description: "CPU usage or memory of one container in each pod."}
-        external: {$ref: "#/components/schemas/io.k8s.api.autoscaling.v2.ExternalMetricStatus", x-pointer: true, x-protobuf: 5, description: "A number that comes from outside of the cluster."}
+        type: {$ref: "#/components/schemas/io.k8s.api.autoscaling.v2.MetricSourceType", x-required: true, x-protobuf: 1, description: "Type of the metric source: Resource, ContainerResource, Pods, Object or External. The matching field is set."}
+        object: {$ref: "#/components/schemas/io.k8s.api.autoscaling.v2.ObjectMetricStatus", x-pointer: true, x-protobuf: 2, description: "Current value of a metric of a single object."}
+        pods: {$ref: "#/components/schemas/io.k8s.api.autoscaling.v2.PodsMetricStatus", x-pointer: true, x-protobuf: 3, description: "Current value of a per-pod metric, averaged over the pods."}
+        resource: {$ref: "#/components/schemas/io.k8s.api.autoscaling.v2.ResourceMetricStatus", x-pointer: true, x-protobuf: 4, description: "Current CPU or memory usage of the pods."}
+        containerResource: {$ref: "#/components/schemas/io.k8s.api.autoscaling.v2.ContainerResourceMetricStatus", x-pointer: true, x-protobuf: 7, description: "Current CPU or memory usage of one container in each pod."}
+        external: {$ref: "#/components/schemas/io.k8s.api.autoscaling.v2.ExternalMetricStatus", x-pointer: true, x-protobuf: 5, description: "Current value of a metric from outside the cluster."}
     io.k8s.api.autoscaling.v2.MetricTarget:
-      description: "The wanted value of a metric."
+      description: "The target value of a metric."
       type: object
       properties:
-        type: {$ref: "#/components/schemas/io.k8s.api.autoscaling.v2.MetricTargetType", x-required: true, x-protobuf: 1, description: "Which of the other fields is set: Utilization, Value or AverageValue."}
-        value: {type: string, format: quantity, x-pointer: true, x-protobuf: 2, description: "The value itself."}
-        averageValue: {type: string, format: quantity, x-pointer: true, x-protobuf: 3, description: "The value divided by the number of pods."}
-        averageUtilization: {type: integer, format: int32, x-pointer: true, x-protobuf: 4, description: "Percentage of what the pods request, on average."}
+        type: {$ref: "#/components/schemas/io.k8s.api.autoscaling.v2.MetricTargetType", x-required: true, x-protobuf: 1, description: "Type of the target: Utilization, Value or AverageValue. The matching field must be set."}
+        value: {type: string, format: quantity, x-pointer: true, x-protobuf: 2, description: "Target value of the metric."}
+        averageValue: {type: string, format: quantity, x-pointer: true, x-protobuf: 3, description: "Target value of the metric, averaged over the pods."}
+        averageUtilization: {type: integer, format: int32, x-pointer: true, x-protobuf: 4, description: "Target average resource usage of the pods, as a percentage of their requests."}
     io.k8s.api.autoscaling.v2.MetricTargetType:
       {type: string, x-values: [Utilization, Value, AverageValue]}
     io.k8s.api.autoscaling.v2.MetricValueStatus:
-      description: "The last value of a metric."
+      description: "The last observed value of a metric."
       type: object
       properties:
-        value: {type: string, format: quantity, x-pointer: true, x-protobuf: 1, description: "The value itself."}
-        averageValue: {type: string, format: quantity, x-pointer: true, x-protobuf: 2, description: "The value divided by the number of pods."}
-        averageUtilization: {type: integer, format: int32, x-pointer: true, x-protobuf: 3, description: "Percentage of what the pods request, on average."}
+        value: {type: string, format: quantity, x-pointer: true, x-protobuf: 1, description: "Current value of the metric."}
+        averageValue: {type: string, format: quantity, x-pointer: true, x-protobuf: 2, description: "Current value of the metric, averaged over the pods."}
+        averageUtilization: {type: integer, format: int32, x-pointer: true, x-protobuf: 3, description: "Current average resource usage of the pods, as a percentage of their requests."}
     io.k8s.api.autoscaling.v2.ObjectMetricSource:
-      description: "A number that describes another object."
+      description: "Scales on a metric of a single object, for example the requests per second of an Ingress."
       type: object
       properties:
-        describedObject: {$ref: "#/components/schemas/io.k8s.api.autoscaling.v2.CrossVersionObjectReference", x-required: true, x-protobuf: 1, description: "The object."}
-        target: {$ref: "#/components/schemas/io.k8s.api.autoscaling.v2.MetricTarget", x-required: true, x-protobuf: 2, description: "Wanted value."}
-        metric: {$ref: "#/components/schemas/io.k8s.api.autoscaling.v2.MetricIdentifier", x-required: true, x-protobuf: 3, description: "Which number."}
+        describedObject: {$ref: "#/components/schemas/io.k8s.api.autoscaling.v2.CrossVersionObjectReference", x-required: true, x-protobuf: 1, description: "The object that the metric describes."}
+        target: {$ref: "#/components/schemas/io.k8s.api.autoscaling.v2.MetricTarget", x-required: true, x-protobuf: 2, description: "Target value of the metric."}
+        metric: {$ref: "#/components/schemas/io.k8s.api.autoscaling.v2.MetricIdentifier", x-required: true, x-protobuf: 3, description: "Name and label selector of the metric."}
     io.k8s.api.autoscaling.v2.ObjectMetricStatus:
-      description: "A number that describes another object."
+      description: "Current value of a metric of a single object."
       type: object
       properties:
-        metric: {$ref: "#/components/schemas/io.k8s.api.autoscaling.v2.MetricIdentifier", x-required: true, x-protobuf: 1, description: "Which number."}
-        current: {$ref: "#/components/schemas/io.k8s.api.autoscaling.v2.MetricValueStatus", x-required: true, x-protobuf: 2, description: "Its value now."}
-        describedObject: {$ref: "#/components/schemas/io.k8s.api.autoscaling.v2.CrossVersionObjectReference", x-required: true, x-protobuf: 3, description: "The object."}
+        metric: {$ref: "#/components/schemas/io.k8s.api.autoscaling.v2.MetricIdentifier", x-required: true, x-protobuf: 1, description: "Name and label selector of the metric."}
+        current: {$ref: "#/components/schemas/io.k8s.api.autoscaling.v2.MetricValueStatus", x-required: true, x-protobuf: 2, description: "Current value of the metric."}
+        describedObject: {$ref: "#/components/schemas/io.k8s.api.autoscaling.v2.CrossVersionObjectReference", x-required: true, x-protobuf: 3, description: "The object that the metric describes."}
     io.k8s.api.autoscaling.v2.PodsMetricSource:
-      description: "A number that each pod has."
+      description: "Scales on a per-pod metric, averaged over the pods."
       type: object
       properties:
-        metric: {$ref: "#/components/schemas/io.k8s.api.autoscaling.v2.MetricIdentifier", x-required: true, x-protobuf: 1, description: "Which number."}
-        target: {$ref: "#/components/schemas/io.k8s.api.autoscaling.v2.MetricTarget", x-required: true, x-protobuf: 2, description: "Wanted average."}
+        metric: {$ref: "#/components/schemas/io.k8s.api.autoscaling.v2.MetricIdentifier", x-required: true, x-protobuf: 1, description: "Name and label selector of the metric."}
+        target: {$ref: "#/components/schemas/io.k8s.api.autoscaling.v2.MetricTarget", x-required: true, x-protobuf: 2, description: "Target value of the metric, averaged over the pods."}
     io.k8s.api.autoscaling.v2.PodsMetricStatus:
-      description: "A number that each pod has."
+      description: "Current value of a per-pod metric, averaged over the pods."
       type: object
       properties:
-        metric: {$ref: "#/components/schemas/io.k8s.api.autoscaling.v2.MetricIdentifier", x-required: true, x-protobuf: 1, description: "Which number."}
-        current: {$ref: "#/components/schemas/io.k8s.api.autoscaling.v2.MetricValueStatus", x-required: true, x-protobuf: 2, description: "Its average now."}
+        metric: {$ref: "#/components/schemas/io.k8s.api.autoscaling.v2.MetricIdentifier", x-required: true, x-protobuf: 1, description: "Name and label selector of the metric."}
+        current: {$ref: "#/components/schemas/io.k8s.api.autoscaling.v2.MetricValueStatus", x-required: true, x-protobuf: 2, description: "Current value of the metric, averaged over the pods."}
     io.k8s.api.autoscaling.v2.ResourceMetricSource:
-      description: "What the pods should use of a resource."
+      description: "Scales on the pods' usage of a resource, such as CPU."
       type: object
       properties:
-        name: {$ref: "#/components/schemas/io.k8s.api.core.v1.ResourceName", x-required: true, x-protobuf: 1, description: "The resource, for example cpu."}
-        target: {$ref: "#/components/schemas/io.k8s.api.autoscaling.v2.MetricTarget", x-required: true, x-protobuf: 2, description: "How much."}
+        name: {$ref: "#/components/schemas/io.k8s.api.core.v1.ResourceName", x-required: true, x-protobuf: 1, description: "Name of the resource, for example cpu."}
+        target: {$ref: "#/components/schemas/io.k8s.api.autoscaling.v2.MetricTarget", x-required: true, x-protobuf: 2, description: "Target usage of the resource."}
     io.k8s.api.autoscaling.v2.ResourceMetricStatus:
-      description: "What the pods use of a resource."
+      description: "The pods' current usage of a resource, such as CPU."
       type: object
       properties:
-        name: {$ref: "#/components/schemas/io.k8s.api.core.v1.ResourceName", x-required: true, x-protobuf: 1, description: "The resource, for example cpu."}
-        current: {$ref: "#/components/schemas/io.k8s.api.autoscaling.v2.MetricValueStatus", x-required: true, x-protobuf: 2, description: "How much."}
+        name: {$ref: "#/components/schemas/io.k8s.api.core.v1.ResourceName", x-required: true, x-protobuf: 1, description: "Name of the resource, for example cpu."}
+        current: {$ref: "#/components/schemas/io.k8s.api.autoscaling.v2.MetricValueStatus", x-required: true, x-protobuf: 2, description: "Current usage of the resource."}
     io.k8s.api.autoscaling.v2.ScalingPolicySelect:
       {type: string, x-values: [Max, Min, Disabled]}
     io.k8s.api.batch.v1.CompletionMode:
@@ -1168,7 +1168,7 @@ components:
     io.k8s.api.batch.v1.ConcurrencyPolicy:
       {type: string, x-values: [Allow, Forbid, Replace]}
     io.k8s.api.batch.v1.CronJob:
-      description: "Makes Jobs at the times of a schedule."
+      description: "Creates Jobs on a repeating schedule."
       x-resource:
         {group: batch, version: v1, kind: CronJob, plural: cronjobs, singular: cronjob, scope: Namespaced, short: [cj], categories: [all],
          verbs: [create, delete, deletecollection, get, list, patch, update, watch], subresources: [status], served: true,
@@ -1188,26 +1188,26 @@ components:
         apiVersion: {type: string, description: "Group and version of this object's schema, for example apps/v1."}
         kind: {type: string, description: "Which kind of object this is."}
         metadata: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta", x-protobuf: 1, description: "Name, labels and other data about the object."}
-        spec: {$ref: "#/components/schemas/io.k8s.api.batch.v1.CronJobSpec", x-required: true, x-protobuf: 2, description: "What the user wants."}
-        status: {$ref: "#/components/schemas/io.k8s.api.batch.v1.CronJobStatus", x-protobuf: 3, description: "What was last observed."}
+        spec: {$ref: "#/components/schemas/io.k8s.api.batch.v1.CronJobSpec", x-required: true, x-protobuf: 2, description: "Desired state of the CronJob."}
+        status: {$ref: "#/components/schemas/io.k8s.api.batch.v1.CronJobStatus", x-protobuf: 3, description: "Last observed state of the CronJob."}
     io.k8s.api.batch.v1.CronJobSpec:
-      description: "What a CronJob should do."
+      description: "Desired state of a CronJob."
       type: object
       properties:
-        schedule: {type: string, x-required: true, x-protobuf: 1, description: "When Jobs start: minute, hour, day of the month, month, day of the week, as in a crontab. Also @hourly, @daily and the like."}
-        timeZone: {type: string, x-pointer: true, x-protobuf: 8, description: "Time zone of the schedule, for example Europe/Berlin. That of the controller if left out."}
-        startingDeadlineSeconds: {type: integer, format: int64, x-pointer: true, x-protobuf: 2, description: "A Job that could not start for so many seconds is left out."}
-        concurrencyPolicy: {$ref: "#/components/schemas/io.k8s.api.batch.v1.ConcurrencyPolicy", x-protobuf: 3, description: "What happens when the last Job still runs: Allow both (the default), Forbid the new one, or Replace the old one."}
-        suspend: {type: boolean, x-pointer: true, x-protobuf: 4, description: "True: no more Jobs are made. Those that run go on."}
-        jobTemplate: {$ref: "#/components/schemas/io.k8s.api.batch.v1.JobTemplateSpec", x-required: true, x-protobuf: 5, description: "The Jobs to make."}
-        successfulJobsHistoryLimit: {type: integer, format: int32, x-pointer: true, x-protobuf: 6, description: "How many successful Jobs are kept. 3 if left out."}
-        failedJobsHistoryLimit: {type: integer, format: int32, x-pointer: true, x-protobuf: 7, description: "How many failed Jobs are kept. 1 if left out."}
+        schedule: {type: string, x-required: true, x-protobuf: 1, description: "Schedule in cron format (minute, hour, day of month, month, day of week), or a macro such as @hourly or @daily."}
+        timeZone: {type: string, x-pointer: true, x-protobuf: 8, description: "Time zone of the schedule, for example Europe/Berlin. Defaults to the controller's time zone."}
+        startingDeadlineSeconds: {type: integer, format: int64, x-pointer: true, x-protobuf: 2, description: "Seconds after its scheduled time within which a Job must start. Otherwise that run is skipped."}
+        concurrencyPolicy: {$ref: "#/components/schemas/io.k8s.api.batch.v1.ConcurrencyPolicy", x-protobuf: 3, description: "What to do if the previous Job is still running: Allow both (the default), Forbid the new one, or Replace the old one."}
+        suspend: {type: boolean, x-pointer: true, x-protobuf: 4, description: "If true, no new Jobs are created. Running Jobs continue."}
+        jobTemplate: {$ref: "#/components/schemas/io.k8s.api.batch.v1.JobTemplateSpec", x-required: true, x-protobuf: 5, description: "Template for the Jobs that a CronJob creates."}
+        successfulJobsHistoryLimit: {type: integer, format: int32, x-pointer: true, x-protobuf: 6, description: "How many successful Jobs are kept. Defaults to 3."}
+        failedJobsHistoryLimit: {type: integer, format: int32, x-pointer: true, x-protobuf: 7, description: "How many failed Jobs are kept. Defaults to 1."}
     io.k8s.api.batch.v1.CronJobStatus:
-      description: "What was last observed of a CronJob."
+      description: "Last observed state of a CronJob."
       type: object
       properties:
-        active: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.ObjectReference"}, x-protobuf: 1, description: "Jobs that run."}
-        lastScheduleTime: {type: string, format: date-time, x-pointer: true, x-protobuf: 4, description: "When a Job was last made."}
+        active: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.ObjectReference"}, x-protobuf: 1, description: "References to the CronJob's running Jobs."}
+        lastScheduleTime: {type: string, format: date-time, x-pointer: true, x-protobuf: 4, description: "When a Job was last scheduled."}
         lastSuccessfulTime: {type: string, format: date-time, x-pointer: true, x-protobuf: 5, description: "When a Job was last successful."}
     io.k8s.api.batch.v1.Job:
       description: "Runs pods until enough of them have succeeded."
@@ -1229,111 +1229,111 @@ components:
         apiVersion: {type: string, description: "Group and version of this object's schema, for example apps/v1."}
         kind: {type: string, description: "Which kind of object this is."}
         metadata: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta", x-protobuf: 1, description: "Name, labels and other data about the object."}
-        spec: {$ref: "#/components/schemas/io.k8s.api.batch.v1.JobSpec", x-protobuf: 2, description: "What the user wants."}
-        status: {$ref: "#/components/schemas/io.k8s.api.batch.v1.JobStatus", x-protobuf: 3, description: "What was last observed."}
+        spec: {$ref: "#/components/schemas/io.k8s.api.batch.v1.JobSpec", x-protobuf: 2, description: "Desired state of the Job."}
+        status: {$ref: "#/components/schemas/io.k8s.api.batch.v1.JobStatus", x-protobuf: 3, description: "Last observed state of the Job."}
     io.k8s.api.batch.v1.JobCondition:
-      description: "One aspect of a Job's state."
+      description: "A condition of a Job."
       type: object
       properties:
-        type: {$ref: "#/components/schemas/io.k8s.api.batch.v1.JobConditionType", x-required: true, x-protobuf: 1, description: "Suspended, Complete, Failed, FailureTarget or SuccessCriteriaMet."}
-        status: {$ref: "#/components/schemas/io.k8s.api.core.v1.ConditionStatus", x-required: true, x-protobuf: 2, description: "True, False or Unknown."}
+        type: {$ref: "#/components/schemas/io.k8s.api.batch.v1.JobConditionType", x-required: true, x-protobuf: 1, description: "Type of the condition: Suspended, Complete, Failed, FailureTarget or SuccessCriteriaMet."}
+        status: {$ref: "#/components/schemas/io.k8s.api.core.v1.ConditionStatus", x-required: true, x-protobuf: 2, description: "Status of the condition: True, False or Unknown."}
         lastProbeTime: {type: string, format: date-time, x-protobuf: 3, description: "When the condition was last checked."}
-        lastTransitionTime: {type: string, format: date-time, x-protobuf: 4, description: "When the status last changed."}
-        reason: {type: string, x-protobuf: 5, description: "One CamelCase word for programs that says why."}
-        message: {type: string, x-protobuf: 6, description: "Explanation for people."}
+        lastTransitionTime: {type: string, format: date-time, x-protobuf: 4, description: "When the condition's status last changed."}
+        reason: {type: string, x-protobuf: 5, description: "Machine-readable reason for the condition's status, in CamelCase."}
+        message: {type: string, x-protobuf: 6, description: "Human-readable details about the condition."}
     io.k8s.api.batch.v1.JobConditionType:
       {type: string, x-values: [Suspended, Complete, Failed, FailureTarget, SuccessCriteriaMet]}
     io.k8s.api.batch.v1.JobSpec:
-      description: "What a Job should do."
+      description: "Desired state of a Job."
       type: object
       properties:
-        parallelism: {type: integer, format: int32, x-pointer: true, x-protobuf: 1, description: "Most pods that run at the same time. 1 if left out."}
-        completions: {type: integer, format: int32, x-pointer: true, x-protobuf: 2, description: "How many pods must succeed. If left out while parallelism is set, one success is enough, and ends the Job."}
-        activeDeadlineSeconds: {type: integer, format: int64, x-pointer: true, x-protobuf: 3, description: "The Job fails after so many seconds, and its pods are ended."}
-        podFailurePolicy: {$ref: "#/components/schemas/io.k8s.api.batch.v1.PodFailurePolicy", x-pointer: true, x-protobuf: 11, description: "What to do with a pod that has failed, by exit code or condition. Otherwise it counts towards backoffLimit."}
-        successPolicy: {$ref: "#/components/schemas/io.k8s.api.batch.v1.SuccessPolicy", x-pointer: true, x-protobuf: 16, description: "When an Indexed Job has succeeded before all its indexes have."}
-        backoffLimit: {type: integer, format: int32, x-pointer: true, x-protobuf: 7, description: "How many pods may fail before the Job fails. 6 if left out."}
+        parallelism: {type: integer, format: int32, x-pointer: true, x-protobuf: 1, description: "Maximum number of pods that run at the same time. Defaults to 1."}
+        completions: {type: integer, format: int32, x-pointer: true, x-protobuf: 2, description: "Number of pods that must succeed. If unset while parallelism is set, one successful pod completes the Job."}
+        activeDeadlineSeconds: {type: integer, format: int64, x-pointer: true, x-protobuf: 3, description: "Seconds that the Job may be active before it fails and its pods are terminated."}
+        podFailurePolicy: {$ref: "#/components/schemas/io.k8s.api.batch.v1.PodFailurePolicy", x-pointer: true, x-protobuf: 11, description: "Handles failed pods by exit code or condition. Failures that match no rule count towards backoffLimit."}
+        successPolicy: {$ref: "#/components/schemas/io.k8s.api.batch.v1.SuccessPolicy", x-pointer: true, x-protobuf: 16, description: "Rules that let an Indexed Job succeed before all of its indexes have succeeded."}
+        backoffLimit: {type: integer, format: int32, x-pointer: true, x-protobuf: 7, description: "How many pods may fail before the Job fails. Defaults to 6."}
         backoffLimitPerIndex: {type: integer, format: int32, x-pointer: true, x-protobuf: 12, description: "How many pods of each index may fail before this index fails. For Indexed Jobs."}
         maxFailedIndexes: {type: integer, format: int32, x-pointer: true, x-protobuf: 13, description: "How many indexes may fail before the Job fails."}
-        selector: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.LabelSelector", x-pointer: true, x-protobuf: 4, description: "Which pods belong to the Job. Made by the server, unless manualSelector is true."}
-        manualSelector: {type: boolean, x-pointer: true, x-protobuf: 5, description: "True: the user sets selector and the labels of the template."}
-        template: {$ref: "#/components/schemas/io.k8s.api.core.v1.PodTemplateSpec", x-required: true, x-protobuf: 6, description: "The pods to run. Their restartPolicy is Never or OnFailure."}
-        ttlSecondsAfterFinished: {type: integer, format: int32, x-pointer: true, x-protobuf: 8, description: "The Job is deleted so many seconds after its end. Never if left out."}
-        completionMode: {$ref: "#/components/schemas/io.k8s.api.batch.v1.CompletionMode", x-pointer: true, x-protobuf: 9, description: "NonIndexed (the default), or Indexed: each pod has a number from 0 to completions - 1, and each number must succeed."}
-        suspend: {type: boolean, x-pointer: true, x-protobuf: 10, description: "True: no pods run. Changing it to true ends those that do."}
-        podReplacementPolicy: {$ref: "#/components/schemas/io.k8s.api.batch.v1.PodReplacementPolicy", x-pointer: true, x-protobuf: 14, description: "When a pod is replaced: TerminatingOrFailed, or Failed: only when it has ended."}
-        managedBy: {type: string, x-pointer: true, x-protobuf: 15, description: "Another controller that runs this Job, as domain/name. The cluster's own one if left out."}
+        selector: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.LabelSelector", x-pointer: true, x-protobuf: 4, description: "Label selector for the pods of the Job. The API server generates it unless manualSelector is true."}
+        manualSelector: {type: boolean, x-pointer: true, x-protobuf: 5, description: "If true, the user sets the selector and the template's labels, and the API server does not generate them."}
+        template: {$ref: "#/components/schemas/io.k8s.api.core.v1.PodTemplateSpec", x-required: true, x-protobuf: 6, description: "Template for the pods of the Job. Its restartPolicy must be Never or OnFailure."}
+        ttlSecondsAfterFinished: {type: integer, format: int32, x-pointer: true, x-protobuf: 8, description: "Seconds after which a finished Job is deleted. If unset, the Job is kept."}
+        completionMode: {$ref: "#/components/schemas/io.k8s.api.batch.v1.CompletionMode", x-pointer: true, x-protobuf: 9, description: "NonIndexed (the default), or Indexed: each pod has an index from 0 to completions - 1, and every index must succeed."}
+        suspend: {type: boolean, x-pointer: true, x-protobuf: 10, description: "If true, the Job runs no pods. Suspending a Job terminates its active pods."}
+        podReplacementPolicy: {$ref: "#/components/schemas/io.k8s.api.batch.v1.PodReplacementPolicy", x-pointer: true, x-protobuf: 14, description: "When to create a replacement pod: TerminatingOrFailed, or Failed to wait until the old pod has terminated."}
+        managedBy: {type: string, x-pointer: true, x-protobuf: 15, description: "Controller that manages this Job, as domain/name. Defaults to the built-in Job controller."}
     io.k8s.api.batch.v1.JobStatus:
-      description: "What was last observed of a Job."
+      description: "Last observed state of a Job."
       type: object
       properties:
-        conditions: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.batch.v1.JobCondition"}, x-kubernetes-patch-strategy: merge, x-kubernetes-patch-merge-key: type, x-protobuf: 1, description: "Latest observations. Complete or Failed: the Job has ended."}
+        conditions: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.batch.v1.JobCondition"}, x-kubernetes-patch-strategy: merge, x-kubernetes-patch-merge-key: type, x-protobuf: 1, description: "Current conditions of the Job. Complete or Failed means that the Job has finished."}
         startTime: {type: string, format: date-time, x-pointer: true, x-protobuf: 2, description: "When the Job started, or was resumed."}
         completionTime: {type: string, format: date-time, x-pointer: true, x-protobuf: 3, description: "When the Job succeeded."}
-        active: {type: integer, format: int32, x-protobuf: 4, description: "Pods that wait or run."}
-        succeeded: {type: integer, format: int32, x-protobuf: 5, description: "Pods that have succeeded."}
-        failed: {type: integer, format: int32, x-protobuf: 6, description: "Pods that have failed."}
-        terminating: {type: integer, format: int32, x-pointer: true, x-protobuf: 11, description: "Pods that are being deleted."}
+        active: {type: integer, format: int32, x-protobuf: 4, description: "Number of pending or running pods."}
+        succeeded: {type: integer, format: int32, x-protobuf: 5, description: "Number of pods that have succeeded."}
+        failed: {type: integer, format: int32, x-protobuf: 6, description: "Number of pods that have failed."}
+        terminating: {type: integer, format: int32, x-pointer: true, x-protobuf: 11, description: "Number of terminating pods."}
         completedIndexes: {type: string, x-protobuf: 7, description: "Indexes that have succeeded, for example 1,3-5."}
         failedIndexes: {type: string, x-pointer: true, x-protobuf: 10, description: "Indexes that have failed, for example 1,3-5."}
-        uncountedTerminatedPods: {$ref: "#/components/schemas/io.k8s.api.batch.v1.UncountedTerminatedPods", x-pointer: true, x-protobuf: 8, description: "Pods that have ended, and are not counted yet."}
-        ready: {type: integer, format: int32, x-pointer: true, x-protobuf: 9, description: "Pods that are ready."}
+        uncountedTerminatedPods: {$ref: "#/components/schemas/io.k8s.api.batch.v1.UncountedTerminatedPods", x-pointer: true, x-protobuf: 8, description: "Terminated pods that are not yet counted in the Job's status."}
+        ready: {type: integer, format: int32, x-pointer: true, x-protobuf: 9, description: "Number of ready pods."}
     io.k8s.api.batch.v1.JobTemplateSpec:
-      description: "Jobs to make."
+      description: "Template for the Jobs that a CronJob creates."
       type: object
       properties:
         metadata: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta", x-protobuf: 1, description: "Labels and annotations of the Jobs."}
-        spec: {$ref: "#/components/schemas/io.k8s.api.batch.v1.JobSpec", x-protobuf: 2, description: "What the Jobs should do."}
+        spec: {$ref: "#/components/schemas/io.k8s.api.batch.v1.JobSpec", x-protobuf: 2, description: "Spec of the Jobs created from this template."}
     io.k8s.api.batch.v1.PodFailurePolicy:
       description: "What to do with pods that have failed."
       type: object
       properties:
-        rules: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.batch.v1.PodFailurePolicyRule"}, x-required: true, x-protobuf: 1, description: "The first rule that fits counts. At most 20."}
+        rules: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.batch.v1.PodFailurePolicyRule"}, x-required: true, x-protobuf: 1, description: "Rules for failed pods, at most 20. The first matching rule applies."}
     io.k8s.api.batch.v1.PodFailurePolicyAction:
       {type: string, x-values: [FailJob, FailIndex, Ignore, Count]}
     io.k8s.api.batch.v1.PodFailurePolicyOnExitCodesOperator:
       {type: string, x-values: [In, NotIn]}
     io.k8s.api.batch.v1.PodFailurePolicyOnExitCodesRequirement:
-      description: "Fits a pod by the exit codes of its containers."
+      description: "Matches a failed pod by the exit codes of its containers."
       type: object
       properties:
-        containerName: {type: string, x-pointer: true, x-protobuf: 1, description: "Only this container. All if left out."}
-        operator: {$ref: "#/components/schemas/io.k8s.api.batch.v1.PodFailurePolicyOnExitCodesOperator", x-required: true, x-protobuf: 2, description: "In, or NotIn: the exit code is not 0 and not listed."}
-        values: {type: array, items: {type: integer, format: int32}, x-required: true, x-kubernetes-list-type: set, x-protobuf: 3, description: "Exit codes in order, at most 255."}
+        containerName: {type: string, x-pointer: true, x-protobuf: 1, description: "Name of the container whose exit code is checked. If unset, all containers are checked."}
+        operator: {$ref: "#/components/schemas/io.k8s.api.batch.v1.PodFailurePolicyOnExitCodesOperator", x-required: true, x-protobuf: 2, description: "How exit codes are matched: In matches the listed codes, and NotIn matches all other codes except 0."}
+        values: {type: array, items: {type: integer, format: int32}, x-required: true, x-kubernetes-list-type: set, x-protobuf: 3, description: "Exit codes to compare with, in ascending order. The list has at most 255 entries."}
     io.k8s.api.batch.v1.PodFailurePolicyOnPodConditionsPattern:
-      description: "Fits a pod by a condition."
+      description: "Matches a failed pod by one of its conditions."
       type: object
       properties:
-        type: {$ref: "#/components/schemas/io.k8s.api.core.v1.PodConditionType", x-required: true, x-protobuf: 1, description: "Type of the condition."}
-        status: {$ref: "#/components/schemas/io.k8s.api.core.v1.ConditionStatus", x-protobuf: 2, description: "Its status. True if left out."}
+        type: {$ref: "#/components/schemas/io.k8s.api.core.v1.PodConditionType", x-required: true, x-protobuf: 1, description: "Type of the pod condition to match."}
+        status: {$ref: "#/components/schemas/io.k8s.api.core.v1.ConditionStatus", x-protobuf: 2, description: "Status that the pod condition must have. Defaults to True."}
     io.k8s.api.batch.v1.PodFailurePolicyRule:
-      description: "What to do with a pod that fits."
+      description: "A rule that matches failed pods and specifies the action to take."
       type: object
       properties:
-        action: {$ref: "#/components/schemas/io.k8s.api.batch.v1.PodFailurePolicyAction", x-required: true, x-protobuf: 1, description: "FailJob, FailIndex, Ignore (the pod does not count) or Count (it counts towards backoffLimit)."}
-        onExitCodes: {$ref: "#/components/schemas/io.k8s.api.batch.v1.PodFailurePolicyOnExitCodesRequirement", x-pointer: true, x-protobuf: 2, description: "Exit codes that fit."}
-        onPodConditions: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.batch.v1.PodFailurePolicyOnPodConditionsPattern"}, x-protobuf: 3, description: "Conditions of which one must fit."}
+        action: {$ref: "#/components/schemas/io.k8s.api.batch.v1.PodFailurePolicyAction", x-required: true, x-protobuf: 1, description: "Action when the rule matches: FailJob, FailIndex, Ignore (not counted) or Count (counted towards backoffLimit)."}
+        onExitCodes: {$ref: "#/components/schemas/io.k8s.api.batch.v1.PodFailurePolicyOnExitCodesRequirement", x-pointer: true, x-protobuf: 2, description: "Matches a failed pod by the exit codes of its containers."}
+        onPodConditions: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.batch.v1.PodFailurePolicyOnPodConditionsPattern"}, x-protobuf: 3, description: "Pod conditions to match. The rule applies if at least one matches."}
     io.k8s.api.batch.v1.PodReplacementPolicy:
       {type: string, x-values: [TerminatingOrFailed, Failed]}
     io.k8s.api.batch.v1.SuccessPolicy:
-      description: "When an Indexed Job has succeeded early."
+      description: "Rules that let an Indexed Job succeed before all of its indexes have succeeded."
       type: object
       properties:
-        rules: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.batch.v1.SuccessPolicyRule"}, x-required: true, x-protobuf: 1, description: "One of them must be met. At most 20."}
+        rules: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.batch.v1.SuccessPolicyRule"}, x-required: true, x-protobuf: 1, description: "Success rules, at most 20. The Job succeeds when any of them is met."}
     io.k8s.api.batch.v1.SuccessPolicyRule:
-      description: "Indexes that must have succeeded."
+      description: "Specifies which indexes, or how many, must succeed for the Job to succeed."
       type: object
       properties:
-        succeededIndexes: {type: string, x-pointer: true, x-protobuf: 1, description: "Which indexes, for example 1,3-5. All if left out."}
-        succeededCount: {type: integer, format: int32, x-pointer: true, x-protobuf: 2, description: "How many of them. All if left out."}
+        succeededIndexes: {type: string, x-pointer: true, x-protobuf: 1, description: "Indexes that count for this success rule, for example 1,3-5. Defaults to all indexes."}
+        succeededCount: {type: integer, format: int32, x-pointer: true, x-protobuf: 2, description: "Number of indexes that must succeed. If unset, all indexes in succeededIndexes must succeed."}
     io.k8s.api.batch.v1.UncountedTerminatedPods:
-      description: "Pods that have ended, and are not counted yet."
+      description: "Terminated pods that are not yet counted in the Job's status."
       type: object
       properties:
-        succeeded: {type: array, items: {type: string}, x-kubernetes-list-type: set, x-protobuf: 1, description: "Their uids, if they have succeeded."}
-        failed: {type: array, items: {type: string}, x-kubernetes-list-type: set, x-protobuf: 2, description: "Their uids, if they have failed."}
+        succeeded: {type: array, items: {type: string}, x-kubernetes-list-type: set, x-protobuf: 1, description: "UIDs of succeeded pods that are not yet counted in the Job's status."}
+        failed: {type: array, items: {type: string}, x-kubernetes-list-type: set, x-protobuf: 2, description: "UIDs of failed pods that are not yet counted in the Job's status."}
     io.k8s.api.certificates.v1.CertificateSigningRequest:
-      description: "Asks for a certificate. Someone approves it, and a signer makes it."
+      description: "A request for a certificate. Once the request is approved, a signer issues the certificate."
       x-resource:
         {group: certificates.k8s.io, version: v1, kind: CertificateSigningRequest, plural: certificatesigningrequests, singular: certificatesigningrequest, scope: Cluster, short: [csr],
          verbs: [create, delete, deletecollection, get, list, patch, update, watch], subresources: [approval, status], served: true,
@@ -1350,36 +1350,36 @@ components:
         apiVersion: {type: string, description: "Group and version of this object's schema, for example apps/v1."}
         kind: {type: string, description: "Which kind of object this is."}
         metadata: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta", x-protobuf: 1, description: "Name, labels and other data about the object."}
-        spec: {$ref: "#/components/schemas/io.k8s.api.certificates.v1.CertificateSigningRequestSpec", x-required: true, x-protobuf: 2, description: "What is asked for. Cannot change."}
-        status: {$ref: "#/components/schemas/io.k8s.api.certificates.v1.CertificateSigningRequestStatus", x-protobuf: 3, description: "Whether it is approved, and the certificate."}
+        spec: {$ref: "#/components/schemas/io.k8s.api.certificates.v1.CertificateSigningRequestSpec", x-required: true, x-protobuf: 2, description: "The requested certificate and the requesting user. Immutable."}
+        status: {$ref: "#/components/schemas/io.k8s.api.certificates.v1.CertificateSigningRequestStatus", x-protobuf: 3, description: "Approval state of the request, and the issued certificate."}
     io.k8s.api.certificates.v1.CertificateSigningRequestCondition:
-      description: "One aspect of a request's state."
+      description: "A condition of a CertificateSigningRequest."
       type: object
       properties:
-        type: {$ref: "#/components/schemas/io.k8s.api.certificates.v1.RequestConditionType", x-required: true, x-protobuf: 1, description: "Approved, Denied or Failed. Cannot be removed."}
-        status: {$ref: "#/components/schemas/io.k8s.api.core.v1.ConditionStatus", x-required: true, x-protobuf: 6, description: "True, False or Unknown."}
-        reason: {type: string, x-protobuf: 2, description: "One CamelCase word for programs that says why."}
-        message: {type: string, x-protobuf: 3, description: "Explanation for people."}
-        lastUpdateTime: {type: string, format: date-time, x-protobuf: 4, description: "When the condition was last written."}
-        lastTransitionTime: {type: string, format: date-time, x-protobuf: 5, description: "When the status last changed."}
+        type: {$ref: "#/components/schemas/io.k8s.api.certificates.v1.RequestConditionType", x-required: true, x-protobuf: 1, description: "Type of the condition: Approved, Denied or Failed. These conditions cannot be removed."}
+        status: {$ref: "#/components/schemas/io.k8s.api.core.v1.ConditionStatus", x-required: true, x-protobuf: 6, description: "Status of the condition: True, False or Unknown."}
+        reason: {type: string, x-protobuf: 2, description: "Machine-readable reason for the condition's status, in CamelCase."}
+        message: {type: string, x-protobuf: 3, description: "Human-readable details about the condition."}
+        lastUpdateTime: {type: string, format: date-time, x-protobuf: 4, description: "When the condition was last updated."}
+        lastTransitionTime: {type: string, format: date-time, x-protobuf: 5, description: "When the condition's status last changed."}
     io.k8s.api.certificates.v1.CertificateSigningRequestSpec:
-      description: "A certificate that someone wants."
+      description: "The requested certificate and the requesting user."
       type: object
       properties:
-        request: {type: string, format: byte, x-required: true, x-protobuf: 1, description: "The request in PEM, as `openssl req` makes it."}
-        signerName: {type: string, x-required: true, x-protobuf: 7, description: "Who makes the certificate, for example kubernetes.io/kube-apiserver-client."}
-        expirationSeconds: {type: integer, format: int32, x-pointer: true, x-protobuf: 8, description: "How long it should be valid. At least 600. The signer may choose another time."}
-        usages: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.certificates.v1.KeyUsage"}, x-protobuf: 5, description: "What it is for, for example client auth."}
-        username: {type: string, x-protobuf: 2, description: "User who asks. Set by the server."}
-        uid: {type: string, x-protobuf: 3, description: "Uid of this user. Set by the server."}
-        groups: {type: array, items: {type: string}, x-protobuf: 4, description: "Groups of this user. Set by the server."}
-        extra: {type: object, additionalProperties: {type: array, items: {type: string}}, x-protobuf: 6, description: "More about this user. Set by the server."}
+        request: {type: string, format: byte, x-required: true, x-protobuf: 1, description: "PEM-encoded certificate signing request, as created by `openssl req`."}
+        signerName: {type: string, x-required: true, x-protobuf: 7, description: "Signer that should issue the certificate, for example kubernetes.io/kube-apiserver-client."}
+        expirationSeconds: {type: integer, format: int32, x-pointer: true, x-protobuf: 8, description: "Requested lifetime of the certificate, at least 600 seconds. The signer may choose a different lifetime."}
+        usages: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.certificates.v1.KeyUsage"}, x-protobuf: 5, description: "Requested key usages of the certificate, for example client auth."}
+        username: {type: string, x-protobuf: 2, description: "Name of the requesting user. Set by the API server."}
+        uid: {type: string, x-protobuf: 3, description: "UID of the requesting user. Set by the API server."}
+        groups: {type: array, items: {type: string}, x-protobuf: 4, description: "Groups of the requesting user. Set by the API server."}
+        extra: {type: object, additionalProperties: {type: array, items: {type: string}}, x-protobuf: 6, description: "Additional attributes of the requesting user. Set by the API server."}
     io.k8s.api.certificates.v1.CertificateSigningRequestStatus:
-      description: "The answer to a request."
+      description: "Approval state of the request, and the issued certificate."
       type: object
       properties:
-        conditions: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.certificates.v1.CertificateSigningRequestCondition"}, x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [type], x-protobuf: 1, description: "Whether it is approved, denied or has failed."}
-        certificate: {type: string, format: byte, x-protobuf: 2, description: "The certificate in PEM."}
+        conditions: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.certificates.v1.CertificateSigningRequestCondition"}, x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [type], x-protobuf: 1, description: "Conditions that show whether the request was approved, was denied or has failed."}
+        certificate: {type: string, format: byte, x-protobuf: 2, description: "The issued certificate, PEM-encoded."}
     io.k8s.api.certificates.v1.KeyUsage:
       {type: string, x-values: [signing, "digital signature", "content commitment", "key encipherment", "key agreement", "data encipherment", "cert sign", "crl sign", "encipher only", "decipher only", any, "server auth", "client auth", "code signing", "email protection", s/mime, "ipsec end system", "ipsec tunnel", "ipsec user", timestamping, "ocsp signing", "microsoft sgc", "netscape sgc"]}
     io.k8s.api.certificates.v1.RequestConditionType:
@@ -1387,7 +1387,7 @@ components:
     io.k8s.api.coordination.v1.CoordinatedLeaseStrategy:
       {type: string, x-values: [OldestEmulationVersion]}
     io.k8s.api.coordination.v1.Lease:
-      description: "Says which process has a task, such as the leader of several. The process renews the Lease as long as it runs."
+      description: "A time-limited lock, used for example in leader election. The holder renews the Lease as long as it runs."
       x-resource:
         {group: coordination.k8s.io, version: v1, kind: Lease, plural: leases, singular: lease, scope: Namespaced,
          verbs: [create, delete, deletecollection, get, list, patch, update, watch], subresources: [], served: true,
@@ -1405,41 +1405,41 @@ components:
       description: "The holder of a lease, and its duration."
       type: object
       properties:
-        holderIdentity: {type: string, x-pointer: true, x-protobuf: 1, description: "The holder."}
-        leaseDurationSeconds: {type: integer, format: int32, x-pointer: true, x-protobuf: 2, description: "Seconds after renewTime for which others must wait."}
-        acquireTime: {type: string, format: date-time-micro, x-pointer: true, x-protobuf: 3, description: "When the holder got it."}
-        renewTime: {type: string, format: date-time-micro, x-pointer: true, x-protobuf: 4, description: "When the holder last renewed it."}
-        leaseTransitions: {type: integer, format: int32, x-pointer: true, x-protobuf: 5, description: "How often the holder changed."}
-        strategy: {$ref: "#/components/schemas/io.k8s.api.coordination.v1.CoordinatedLeaseStrategy", x-pointer: true, x-protobuf: 6, x-feature-gate: CoordinatedLeaderElection, description: "How the holder is chosen, when that is coordinated."}
+        holderIdentity: {type: string, x-pointer: true, x-protobuf: 1, description: "Identity of the current holder of the Lease."}
+        leaseDurationSeconds: {type: integer, format: int32, x-pointer: true, x-protobuf: 2, description: "Seconds after renewTime that other candidates must wait before they can acquire the Lease."}
+        acquireTime: {type: string, format: date-time-micro, x-pointer: true, x-protobuf: 3, description: "When the current holder acquired the Lease."}
+        renewTime: {type: string, format: date-time-micro, x-pointer: true, x-protobuf: 4, description: "When the holder last renewed the Lease."}
+        leaseTransitions: {type: integer, format: int32, x-pointer: true, x-protobuf: 5, description: "Number of times that the Lease has changed holders."}
+        strategy: {$ref: "#/components/schemas/io.k8s.api.coordination.v1.CoordinatedLeaseStrategy", x-pointer: true, x-protobuf: 6, x-feature-gate: CoordinatedLeaderElection, description: "Strategy by which coordinated leader election chooses the holder."}
         preferredHolder: {type: string, x-pointer: true, x-protobuf: 7, x-feature-gate: CoordinatedLeaderElection, description: "The candidate that should get the Lease next."}
     io.k8s.api.core.v1.AWSElasticBlockStoreVolumeSource:
       description: "AWS EBS disk."
       type: object
       properties:
         volumeID: {type: string, x-required: true, x-protobuf: 1, description: "Identifier of the disk."}
-        fsType: {type: string, x-protobuf: 2, description: "File system to mount, such as ext4."}
+        fsType: {type: string, x-protobuf: 2, description: "File system type of the volume, such as ext4."}
         partition: {type: integer, format: int32, x-protobuf: 3, description: "Partition number; 0 for the whole disk."}
-        readOnly: {type: boolean, x-protobuf: 4, description: "True mounts it read-only."}
+        readOnly: {type: boolean, x-protobuf: 4, description: "If true, the volume is mounted read-only."}
     io.k8s.api.core.v1.Affinity:
-      description: "Rules for the choice of a node for a pod."
+      description: "Affinity rules that influence which node a pod is scheduled on."
       type: object
       properties:
-        nodeAffinity: {$ref: "#/components/schemas/io.k8s.api.core.v1.NodeAffinity", x-pointer: true, x-protobuf: 1, description: "Which nodes it needs or prefers."}
-        podAffinity: {$ref: "#/components/schemas/io.k8s.api.core.v1.PodAffinity", x-pointer: true, x-protobuf: 2, description: "Which pods it wants to be near."}
-        podAntiAffinity: {$ref: "#/components/schemas/io.k8s.api.core.v1.PodAntiAffinity", x-pointer: true, x-protobuf: 3, description: "Which pods it wants to keep away from."}
+        nodeAffinity: {$ref: "#/components/schemas/io.k8s.api.core.v1.NodeAffinity", x-pointer: true, x-protobuf: 1, description: "Nodes that the pod requires or prefers."}
+        podAffinity: {$ref: "#/components/schemas/io.k8s.api.core.v1.PodAffinity", x-pointer: true, x-protobuf: 2, description: "Rules that schedule the pod in the same topology domain, such as a node or zone, as certain other pods."}
+        podAntiAffinity: {$ref: "#/components/schemas/io.k8s.api.core.v1.PodAntiAffinity", x-pointer: true, x-protobuf: 3, description: "Rules that keep the pod out of the topology domains, such as nodes or zones, of certain other pods."}
     io.k8s.api.core.v1.AppArmorProfile:
       description: "AppArmor profile."
       type: object
       properties:
-        type: {$ref: "#/components/schemas/io.k8s.api.core.v1.AppArmorProfileType", x-required: true, x-protobuf: 1, description: "RuntimeDefault, Unconfined or Localhost."}
-        localhostProfile: {type: string, x-pointer: true, x-protobuf: 2, description: "Profile loaded on the node, for Localhost."}
+        type: {$ref: "#/components/schemas/io.k8s.api.core.v1.AppArmorProfileType", x-required: true, x-protobuf: 1, description: "Type of the AppArmor profile: RuntimeDefault, Unconfined or Localhost."}
+        localhostProfile: {type: string, x-pointer: true, x-protobuf: 2, description: "Name of an AppArmor profile loaded on the node. Used when type is Localhost."}
     io.k8s.api.core.v1.AppArmorProfileType:
       {type: string, x-values: [Unconfined, RuntimeDefault, Localhost]}
     io.k8s.api.core.v1.AttachedVolume:
       description: "A volume attached to a node."
       type: object
       properties:
-        name: {type: string, x-required: true, x-protobuf: 1, description: "The volume."}
+        name: {type: string, x-required: true, x-protobuf: 1, description: "Name of the attached volume."}
         devicePath: {type: string, x-required: true, x-protobuf: 2, description: "Path of the device."}
     io.k8s.api.core.v1.AzureDataDiskCachingMode:
       {type: string, x-values: [None, ReadOnly, ReadWrite]}
@@ -1450,127 +1450,127 @@ components:
       type: object
       properties:
         diskName: {type: string, x-required: true, x-protobuf: 1, description: "Name of the disk."}
-        diskURI: {type: string, x-required: true, x-protobuf: 2, description: "Its URI."}
+        diskURI: {type: string, x-required: true, x-protobuf: 2, description: "URI of the Azure data disk."}
         cachingMode: {$ref: "#/components/schemas/io.k8s.api.core.v1.AzureDataDiskCachingMode", x-pointer: true, default: "ReadWrite", x-protobuf: 3, description: "Host caching: None, ReadOnly or ReadWrite."}
-        fsType: {type: string, x-pointer: true, default: "ext4", x-protobuf: 4, description: "File system to mount, such as ext4."}
-        readOnly: {type: boolean, x-pointer: true, default: false, x-protobuf: 5, description: "True mounts it read-only."}
-        kind: {$ref: "#/components/schemas/io.k8s.api.core.v1.AzureDataDiskKind", x-pointer: true, default: "Shared", x-protobuf: 6, description: "Shared, Dedicated or Managed."}
+        fsType: {type: string, x-pointer: true, default: "ext4", x-protobuf: 4, description: "File system type of the volume, such as ext4."}
+        readOnly: {type: boolean, x-pointer: true, default: false, x-protobuf: 5, description: "If true, the volume is mounted read-only."}
+        kind: {$ref: "#/components/schemas/io.k8s.api.core.v1.AzureDataDiskKind", x-pointer: true, default: "Shared", x-protobuf: 6, description: "Kind of the Azure data disk: Shared, Dedicated or Managed."}
     io.k8s.api.core.v1.AzureFilePersistentVolumeSource:
       description: "Azure file share."
       type: object
       properties:
-        secretName: {type: string, x-required: true, x-protobuf: 1, description: "Secret with the storage account."}
+        secretName: {type: string, x-required: true, x-protobuf: 1, description: "Name of the Secret with the credentials of the Azure storage account."}
         shareName: {type: string, x-required: true, x-protobuf: 2, description: "Name of the share."}
-        readOnly: {type: boolean, x-protobuf: 3, description: "True mounts it read-only."}
-        secretNamespace: {type: string, x-pointer: true, x-protobuf: 4, description: "Namespace of the Secret; that of the claim if left out."}
+        readOnly: {type: boolean, x-protobuf: 3, description: "If true, the volume is mounted read-only."}
+        secretNamespace: {type: string, x-pointer: true, x-protobuf: 4, description: "Namespace of the Secret. Defaults to the namespace of the PersistentVolumeClaim."}
     io.k8s.api.core.v1.AzureFileVolumeSource:
       description: "Azure file share."
       type: object
       properties:
-        secretName: {type: string, x-required: true, x-protobuf: 1, description: "Secret with the storage account."}
+        secretName: {type: string, x-required: true, x-protobuf: 1, description: "Name of the Secret with the credentials of the Azure storage account."}
         shareName: {type: string, x-required: true, x-protobuf: 2, description: "Name of the share."}
-        readOnly: {type: boolean, x-protobuf: 3, description: "True mounts it read-only."}
+        readOnly: {type: boolean, x-protobuf: 3, description: "If true, the volume is mounted read-only."}
     io.k8s.api.core.v1.Binding:
-      description: "Puts a pod on a node."
+      description: "Binds a pod to a node."
       type: object
       properties:
         apiVersion: {type: string, description: "Group and version of this object's schema, for example apps/v1."}
         kind: {type: string, description: "Which kind of object this is."}
         metadata: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta", x-protobuf: 1, description: "Name of the pod."}
-        target: {$ref: "#/components/schemas/io.k8s.api.core.v1.ObjectReference", x-required: true, x-protobuf: 2, description: "The node."}
+        target: {$ref: "#/components/schemas/io.k8s.api.core.v1.ObjectReference", x-required: true, x-protobuf: 2, description: "The node to bind the pod to."}
     io.k8s.api.core.v1.CSIPersistentVolumeSource:
       description: "Volume of a CSI driver."
       type: object
       properties:
-        driver: {type: string, x-required: true, x-protobuf: 1, description: "Name of the driver."}
-        volumeHandle: {type: string, x-required: true, x-protobuf: 2, description: "Name that the driver has given to the volume. Cannot change."}
-        readOnly: {type: boolean, x-protobuf: 3, description: "True mounts it read-only."}
-        fsType: {type: string, x-protobuf: 4, description: "File system to mount, such as ext4."}
-        volumeAttributes: {type: object, additionalProperties: {type: string}, x-protobuf: 5, description: "What the driver needs to know of the volume."}
+        driver: {type: string, x-required: true, x-protobuf: 1, description: "Name of the CSI driver."}
+        volumeHandle: {type: string, x-required: true, x-protobuf: 2, description: "ID that the CSI driver assigned to the volume. Immutable."}
+        readOnly: {type: boolean, x-protobuf: 3, description: "If true, the volume is mounted read-only."}
+        fsType: {type: string, x-protobuf: 4, description: "File system type of the volume, such as ext4."}
+        volumeAttributes: {type: object, additionalProperties: {type: string}, x-protobuf: 5, description: "Driver-specific attributes of the volume, passed to the CSI driver."}
         controllerPublishSecretRef: {$ref: "#/components/schemas/io.k8s.api.core.v1.SecretReference", x-pointer: true, x-protobuf: 6, description: "Secret for attaching and detaching the volume."}
-        nodeStageSecretRef: {$ref: "#/components/schemas/io.k8s.api.core.v1.SecretReference", x-pointer: true, x-protobuf: 7, description: "Secret for preparing the volume on a node."}
+        nodeStageSecretRef: {$ref: "#/components/schemas/io.k8s.api.core.v1.SecretReference", x-pointer: true, x-protobuf: 7, description: "Secret for staging the volume on a node."}
         nodePublishSecretRef: {$ref: "#/components/schemas/io.k8s.api.core.v1.SecretReference", x-pointer: true, x-protobuf: 8, description: "Secret for mounting the volume into a pod."}
-        controllerExpandSecretRef: {$ref: "#/components/schemas/io.k8s.api.core.v1.SecretReference", x-pointer: true, x-protobuf: 9, description: "Secret for making the volume larger."}
-        nodeExpandSecretRef: {$ref: "#/components/schemas/io.k8s.api.core.v1.SecretReference", x-pointer: true, x-protobuf: 10, description: "Secret for making the file system larger on a node."}
+        controllerExpandSecretRef: {$ref: "#/components/schemas/io.k8s.api.core.v1.SecretReference", x-pointer: true, x-protobuf: 9, description: "Secret for expanding the volume."}
+        nodeExpandSecretRef: {$ref: "#/components/schemas/io.k8s.api.core.v1.SecretReference", x-pointer: true, x-protobuf: 10, description: "Secret for expanding the volume's file system on a node."}
     io.k8s.api.core.v1.CSIVolumeSource:
-      description: "Storage of a CSI driver made for one pod."
+      description: "An ephemeral volume that a CSI driver creates for one pod."
       type: object
       properties:
-        driver: {type: string, x-required: true, x-protobuf: 1, description: "Name of the driver."}
-        readOnly: {type: boolean, x-pointer: true, x-protobuf: 2, description: "True mounts it read-only."}
-        fsType: {type: string, x-pointer: true, x-protobuf: 3, description: "File system to mount."}
-        volumeAttributes: {type: object, additionalProperties: {type: string}, x-protobuf: 4, description: "Settings the driver understands."}
-        nodePublishSecretRef: {$ref: "#/components/schemas/io.k8s.api.core.v1.LocalObjectReference", x-pointer: true, x-protobuf: 5, description: "Secret handed to the driver."}
+        driver: {type: string, x-required: true, x-protobuf: 1, description: "Name of the CSI driver."}
+        readOnly: {type: boolean, x-pointer: true, x-protobuf: 2, description: "If true, the volume is mounted read-only."}
+        fsType: {type: string, x-pointer: true, x-protobuf: 3, description: "File system type of the volume."}
+        volumeAttributes: {type: object, additionalProperties: {type: string}, x-protobuf: 4, description: "Driver-specific attributes of the volume, passed to the CSI driver."}
+        nodePublishSecretRef: {$ref: "#/components/schemas/io.k8s.api.core.v1.LocalObjectReference", x-pointer: true, x-protobuf: 5, description: "Secret passed to the CSI driver when it mounts the volume."}
     io.k8s.api.core.v1.Capabilities:
-      description: "Linux capabilities to change."
+      description: "Linux capabilities to add to or drop from a container."
       type: object
       properties:
         add: {type: array, items: {type: string}, x-protobuf: 1, description: "Capabilities to add."}
-        drop: {type: array, items: {type: string}, x-protobuf: 2, description: "Capabilities to take away; ALL takes all."}
+        drop: {type: array, items: {type: string}, x-protobuf: 2, description: "Capabilities to drop. ALL drops every capability."}
     io.k8s.api.core.v1.CephFSPersistentVolumeSource:
       description: "Ceph file system."
       type: object
       properties:
         monitors: {type: array, items: {type: string}, x-required: true, x-protobuf: 1, description: "Addresses of the Ceph monitors."}
-        path: {type: string, x-protobuf: 2, description: "Directory to mount; `/` if left out."}
+        path: {type: string, x-protobuf: 2, description: "Directory to mount. Defaults to `/`."}
         user: {type: string, x-protobuf: 3, description: "Ceph user."}
-        secretFile: {type: string, x-protobuf: 4, description: "Path of the key ring."}
-        secretRef: {$ref: "#/components/schemas/io.k8s.api.core.v1.SecretReference", x-pointer: true, x-protobuf: 5, description: "Secret with the key."}
-        readOnly: {type: boolean, x-protobuf: 6, description: "True mounts it read-only."}
+        secretFile: {type: string, x-protobuf: 4, description: "Path of the Ceph keyring file."}
+        secretRef: {$ref: "#/components/schemas/io.k8s.api.core.v1.SecretReference", x-pointer: true, x-protobuf: 5, description: "Secret with the Ceph user's key."}
+        readOnly: {type: boolean, x-protobuf: 6, description: "If true, the volume is mounted read-only."}
     io.k8s.api.core.v1.CephFSVolumeSource:
       description: "CephFS volume."
       type: object
       properties:
         monitors: {type: array, items: {type: string}, x-required: true, x-protobuf: 1, description: "Addresses of the Ceph monitors."}
-        path: {type: string, x-protobuf: 2, description: "Directory to mount; `/` if left out."}
+        path: {type: string, x-protobuf: 2, description: "Directory to mount. Defaults to `/`."}
         user: {type: string, x-protobuf: 3, description: "Ceph user."}
-        secretFile: {type: string, x-protobuf: 4, description: "Path of the key ring."}
-        secretRef: {$ref: "#/components/schemas/io.k8s.api.core.v1.LocalObjectReference", x-pointer: true, x-protobuf: 5, description: "Secret with the key."}
-        readOnly: {type: boolean, x-protobuf: 6, description: "True mounts it read-only."}
+        secretFile: {type: string, x-protobuf: 4, description: "Path of the Ceph keyring file."}
+        secretRef: {$ref: "#/components/schemas/io.k8s.api.core.v1.LocalObjectReference", x-pointer: true, x-protobuf: 5, description: "Secret with the Ceph user's key."}
+        readOnly: {type: boolean, x-protobuf: 6, description: "If true, the volume is mounted read-only."}
     io.k8s.api.core.v1.CinderPersistentVolumeSource:
       description: "OpenStack Cinder volume."
       type: object
       properties:
         volumeID: {type: string, x-required: true, x-protobuf: 1, description: "Identifier of the disk."}
-        fsType: {type: string, x-protobuf: 2, description: "File system to mount, such as ext4."}
-        readOnly: {type: boolean, x-protobuf: 3, description: "True mounts it read-only."}
-        secretRef: {$ref: "#/components/schemas/io.k8s.api.core.v1.SecretReference", x-pointer: true, x-protobuf: 4, description: "Secret with credentials."}
+        fsType: {type: string, x-protobuf: 2, description: "File system type of the volume, such as ext4."}
+        readOnly: {type: boolean, x-protobuf: 3, description: "If true, the volume is mounted read-only."}
+        secretRef: {$ref: "#/components/schemas/io.k8s.api.core.v1.SecretReference", x-pointer: true, x-protobuf: 4, description: "Secret with the OpenStack credentials."}
     io.k8s.api.core.v1.CinderVolumeSource:
       description: "OpenStack Cinder disk."
       type: object
       properties:
         volumeID: {type: string, x-required: true, x-protobuf: 1, description: "Identifier of the disk."}
-        fsType: {type: string, x-protobuf: 2, description: "File system to mount, such as ext4."}
-        readOnly: {type: boolean, x-protobuf: 3, description: "True mounts it read-only."}
-        secretRef: {$ref: "#/components/schemas/io.k8s.api.core.v1.LocalObjectReference", x-pointer: true, x-protobuf: 4, description: "Secret with credentials."}
+        fsType: {type: string, x-protobuf: 2, description: "File system type of the volume, such as ext4."}
+        readOnly: {type: boolean, x-protobuf: 3, description: "If true, the volume is mounted read-only."}
+        secretRef: {$ref: "#/components/schemas/io.k8s.api.core.v1.LocalObjectReference", x-pointer: true, x-protobuf: 4, description: "Secret with the OpenStack credentials."}
     io.k8s.api.core.v1.ClaimResourceStatus:
       {type: string, x-values: [ControllerResizeInProgress, ControllerResizeInfeasible, NodeResizePending, NodeResizeInProgress, NodeResizeInfeasible]}
     io.k8s.api.core.v1.ClientIPConfig:
-      description: "Settings of ClientIP affinity."
+      description: "Settings of ClientIP session affinity."
       type: object
       properties:
-        timeoutSeconds: {type: integer, format: int32, x-pointer: true, x-protobuf: 1, description: "Seconds without traffic after which the client is forgotten. 10800 if left out."}
+        timeoutSeconds: {type: integer, format: int32, x-pointer: true, x-protobuf: 1, description: "Seconds without traffic after which a client's session affinity expires. Defaults to 10800."}
     io.k8s.api.core.v1.ClusterTrustBundleProjection:
-      description: "Trusted certificates in one file."
+      description: "Projects the certificates of ClusterTrustBundles into one file."
       type: object
       properties:
-        name: {type: string, x-pointer: true, x-protobuf: 1, description: "One bundle by name; excludes signerName."}
-        signerName: {type: string, x-pointer: true, x-protobuf: 2, description: "All bundles of this signer; excludes name."}
-        labelSelector: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.LabelSelector", x-pointer: true, x-protobuf: 3, description: "Which of the signer's bundles."}
-        optional: {type: boolean, x-pointer: true, x-protobuf: 5, description: "True if the pod may start without them."}
-        path: {type: string, x-required: true, x-protobuf: 4, description: "File path below the mount point."}
+        name: {type: string, x-pointer: true, x-protobuf: 1, description: "Name of a single ClusterTrustBundle. Cannot be combined with signerName."}
+        signerName: {type: string, x-pointer: true, x-protobuf: 2, description: "Selects the ClusterTrustBundles of this signer. Cannot be combined with name."}
+        labelSelector: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.LabelSelector", x-pointer: true, x-protobuf: 3, description: "Label selector that filters the ClusterTrustBundles of signerName."}
+        optional: {type: boolean, x-pointer: true, x-protobuf: 5, description: "If true, the pod can start even if the ClusterTrustBundles are missing."}
+        path: {type: string, x-required: true, x-protobuf: 4, description: "Path of the file, relative to the mount point."}
     io.k8s.api.core.v1.ComponentCondition:
-      description: "One aspect of a component's state."
+      description: "A condition of a component."
       type: object
       properties:
-        type: {$ref: "#/components/schemas/io.k8s.api.core.v1.ComponentConditionType", x-required: true, x-protobuf: 1, description: "Name of the aspect."}
-        status: {$ref: "#/components/schemas/io.k8s.api.core.v1.ConditionStatus", x-required: true, x-protobuf: 2, description: "True, False or Unknown."}
-        message: {type: string, x-protobuf: 3, description: "Explanation for people."}
+        type: {$ref: "#/components/schemas/io.k8s.api.core.v1.ComponentConditionType", x-required: true, x-protobuf: 1, description: "Type of the condition."}
+        status: {$ref: "#/components/schemas/io.k8s.api.core.v1.ConditionStatus", x-required: true, x-protobuf: 2, description: "Status of the condition: True, False or Unknown."}
+        message: {type: string, x-protobuf: 3, description: "Human-readable details about the condition."}
         error: {type: string, x-protobuf: 4, description: "The error of the health check, if there was one."}
     io.k8s.api.core.v1.ComponentConditionType:
       {type: string, x-values: [Healthy]}
     io.k8s.api.core.v1.ComponentStatus:
-      description: "Whether a part of the control plane works. Deprecated since Kubernetes 1.19."
+      description: "Health of a control plane component. Deprecated since Kubernetes 1.19."
       x-resource:
         {group: "", version: v1, kind: ComponentStatus, plural: componentstatuses, singular: componentstatus, scope: Cluster, short: [cs],
          verbs: [get, list], subresources: [], served: true,
@@ -1588,7 +1588,7 @@ components:
     io.k8s.api.core.v1.ConditionStatus:
       {type: string, x-values: ["True", "False", Unknown]}
     io.k8s.api.core.v1.ConfigMap:
-      description: "Settings as keys and values."
+      description: "Stores configuration data as key-value pairs."
       x-resource:
         {group: "", version: v1, kind: ConfigMap, plural: configmaps, singular: configmap, scope: Namespaced, short: [cm],
          verbs: [create, delete, deletecollection, get, list, patch, update, watch], subresources: [], served: true,
@@ -1601,23 +1601,23 @@ components:
         apiVersion: {type: string, description: "Group and version of this object's schema, for example apps/v1."}
         kind: {type: string, description: "Which kind of object this is."}
         metadata: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta", x-protobuf: 1, description: "Name, labels and other data about the object."}
-        immutable: {type: boolean, x-pointer: true, x-protobuf: 4, description: "True: keys and values can never be changed again."}
+        immutable: {type: boolean, x-pointer: true, x-protobuf: 4, description: "If true, the data of the ConfigMap can never be changed again."}
         data: {type: object, additionalProperties: {type: string}, x-protobuf: 2, description: "Text values by key."}
-        binaryData: {type: object, additionalProperties: {type: string, format: byte}, x-protobuf: 3, description: "Binary values by key, in base64. A key may not be in data too."}
+        binaryData: {type: object, additionalProperties: {type: string, format: byte}, x-protobuf: 3, description: "Base64-encoded binary values by key. A key must not also appear in `data`."}
     io.k8s.api.core.v1.ConfigMapEnvSource:
-      description: "Names a ConfigMap."
+      description: "A ConfigMap whose keys become environment variables."
       type: object
       properties:
         name: {type: string, default: "", x-protobuf: 1, x-protobuf-inline: [1], description: "Name of the ConfigMap."}
-        optional: {type: boolean, x-pointer: true, x-protobuf: 2, description: "True if it may be missing."}
+        optional: {type: boolean, x-pointer: true, x-protobuf: 2, description: "True if the ConfigMap may be missing."}
     io.k8s.api.core.v1.ConfigMapKeySelector:
       description: "One key of a ConfigMap."
       type: object
       x-kubernetes-map-type: atomic
       properties:
         name: {type: string, default: "", x-protobuf: 1, x-protobuf-inline: [1], description: "Name of the ConfigMap."}
-        key: {type: string, x-required: true, x-protobuf: 2, description: "The key."}
-        optional: {type: boolean, x-pointer: true, x-protobuf: 3, description: "True if it may be missing."}
+        key: {type: string, x-required: true, x-protobuf: 2, description: "The ConfigMap key whose value is used."}
+        optional: {type: boolean, x-pointer: true, x-protobuf: 3, description: "True if the ConfigMap or the key may be missing."}
     io.k8s.api.core.v1.ConfigMapNodeConfigSource:
       description: "No longer used."
       type: object
@@ -1628,205 +1628,205 @@ components:
         resourceVersion: {type: string, x-protobuf: 4, description: "No longer used."}
         kubeletConfigKey: {type: string, x-required: true, x-protobuf: 5, description: "No longer used."}
     io.k8s.api.core.v1.ConfigMapProjection:
-      description: "Keys of a ConfigMap as files."
+      description: "Projects the keys of a ConfigMap into a volume as files."
       type: object
       properties:
         name: {type: string, default: "", x-protobuf: 1, x-protobuf-inline: [1], description: "Name of the ConfigMap."}
-        items: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.KeyToPath"}, x-protobuf: 2, description: "Which keys become files, and where. All of them if empty."}
+        items: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.KeyToPath"}, x-protobuf: 2, description: "Maps ConfigMap keys to file paths. If empty, every key becomes a file of the same name."}
         optional: {type: boolean, x-pointer: true, x-protobuf: 4, description: "True if the ConfigMap or its keys may be missing."}
     io.k8s.api.core.v1.ConfigMapVolumeSource:
-      description: "Files made from a ConfigMap."
+      description: "A volume that exposes the keys of a ConfigMap as files."
       type: object
       properties:
         name: {type: string, default: "", x-protobuf: 1, x-protobuf-inline: [1], description: "Name of the ConfigMap."}
-        items: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.KeyToPath"}, x-protobuf: 2, description: "Which keys become files, and where. All keys, under their own names, if empty."}
-        defaultMode: {type: integer, format: int32, x-pointer: true, x-protobuf: 3, description: "Permission bits of the files. 0644 if left out."}
+        items: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.KeyToPath"}, x-protobuf: 2, description: "Maps ConfigMap keys to file paths. If empty, every key becomes a file of the same name."}
+        defaultMode: {type: integer, format: int32, x-pointer: true, x-protobuf: 3, description: "Permission bits of the files. Defaults to 0644."}
         optional: {type: boolean, x-pointer: true, x-protobuf: 4, description: "True if the ConfigMap or its keys may be missing."}
     io.k8s.api.core.v1.Container:
       description: "One container of a pod."
       type: object
       properties:
-        name: {type: string, x-required: true, x-protobuf: 1, description: "Name, unique in the pod. Cannot change."}
+        name: {type: string, x-required: true, x-protobuf: 1, description: "Name of the container, unique in the pod. Immutable."}
         image: {type: string, x-protobuf: 2, description: "Image to run."}
-        command: {type: array, items: {type: string}, x-protobuf: 3, description: "Program and first arguments, instead of the image's entry point. $(NAME) is replaced by environment variables."}
-        args: {type: array, items: {type: string}, x-protobuf: 4, description: "Arguments, instead of the image's. $(NAME) is replaced by environment variables."}
-        workingDir: {type: string, x-protobuf: 5, description: "Working directory; the image's if left out."}
-        ports: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.ContainerPort"}, x-kubernetes-patch-strategy: merge, x-kubernetes-patch-merge-key: containerPort, x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [containerPort, protocol], x-protobuf: 6, description: "Ports the container listens on. Mostly information: others are reachable too."}
-        envFrom: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.EnvFromSource"}, x-protobuf: 19, description: "Sources whose keys all become environment variables. `env` wins, and later sources win."}
+        command: {type: array, items: {type: string}, x-protobuf: 3, description: "Command that overrides the image's entrypoint. $(NAME) expands to the value of an environment variable."}
+        args: {type: array, items: {type: string}, x-protobuf: 4, description: "Arguments that override the image's default arguments. $(NAME) expands to the value of an environment variable."}
+        workingDir: {type: string, x-protobuf: 5, description: "Working directory of the container. Defaults to the image's working directory."}
+        ports: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.ContainerPort"}, x-kubernetes-patch-strategy: merge, x-kubernetes-patch-merge-key: containerPort, x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [containerPort, protocol], x-protobuf: 6, description: "Ports that the container listens on. The list is mostly informational: unlisted ports are reachable too."}
+        envFrom: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.EnvFromSource"}, x-protobuf: 19, description: "Sources whose keys become environment variables. Later sources override earlier ones, and `env` overrides all."}
         env: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.EnvVar"}, x-kubernetes-patch-strategy: merge, x-kubernetes-patch-merge-key: name, x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [name], x-protobuf: 7, description: "Environment variables."}
-        resources: {$ref: "#/components/schemas/io.k8s.api.core.v1.ResourceRequirements", x-protobuf: 8, description: "CPU, memory and other resources it needs and may use."}
-        resizePolicy: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.ContainerResizePolicy"}, x-protobuf: 23, x-feature-gate: InPlacePodVerticalScaling, description: "Whether changing a resource restarts the container."}
-        restartPolicy: {$ref: "#/components/schemas/io.k8s.api.core.v1.ContainerRestartPolicy", x-pointer: true, x-protobuf: 24, description: "For init containers, Always makes it a sidecar. Otherwise when to restart this container."}
-        restartPolicyRules: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.ContainerRestartRule"}, x-protobuf: 25, x-feature-gate: ContainerRestartRules, description: "Rules by exit code that come before restartPolicy."}
-        volumeMounts: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.VolumeMount"}, x-kubernetes-patch-strategy: merge, x-kubernetes-patch-merge-key: mountPath, x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [mountPath], x-protobuf: 9, description: "Where the pod's volumes appear in its file system."}
-        volumeDevices: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.VolumeDevice"}, x-kubernetes-patch-strategy: merge, x-kubernetes-patch-merge-key: devicePath, x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [devicePath], x-protobuf: 21, description: "Where block volumes appear as devices."}
-        livenessProbe: {$ref: "#/components/schemas/io.k8s.api.core.v1.Probe", x-pointer: true, x-protobuf: 10, description: "Check that restarts the container when it fails."}
-        readinessProbe: {$ref: "#/components/schemas/io.k8s.api.core.v1.Probe", x-pointer: true, x-protobuf: 11, description: "Check that takes the pod out of Services while it fails."}
-        startupProbe: {$ref: "#/components/schemas/io.k8s.api.core.v1.Probe", x-pointer: true, x-protobuf: 22, description: "Check that must succeed once before the other probes begin."}
-        lifecycle: {$ref: "#/components/schemas/io.k8s.api.core.v1.Lifecycle", x-pointer: true, x-protobuf: 12, description: "What to run after its start and before its stop."}
-        terminationMessagePath: {type: string, x-protobuf: 13, description: "File the container may leave a last message in. /dev/termination-log if left out."}
-        terminationMessagePolicy: {$ref: "#/components/schemas/io.k8s.api.core.v1.TerminationMessagePolicy", x-protobuf: 20, description: "Where the last message comes from: File (the default), or FallbackToLogsOnError for the end of the log."}
-        imagePullPolicy: {$ref: "#/components/schemas/io.k8s.api.core.v1.PullPolicy", x-protobuf: 14, description: "When to pull the image: Always, IfNotPresent or Never. Always for the tag latest, else IfNotPresent."}
-        securityContext: {$ref: "#/components/schemas/io.k8s.api.core.v1.SecurityContext", x-pointer: true, x-protobuf: 15, description: "Security settings; they win over the pod's."}
-        stdin: {type: boolean, x-protobuf: 16, description: "Keep standard input open."}
-        stdinOnce: {type: boolean, x-protobuf: 17, description: "Close standard input after the first client that attached leaves."}
-        tty: {type: boolean, x-protobuf: 18, description: "Give it a terminal."}
+        resources: {$ref: "#/components/schemas/io.k8s.api.core.v1.ResourceRequirements", x-protobuf: 8, description: "Requests and limits of the container for CPU, memory and other resources."}
+        resizePolicy: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.ContainerResizePolicy"}, x-protobuf: 23, x-feature-gate: InPlacePodVerticalScaling, description: "Whether resizing a resource restarts the container."}
+        restartPolicy: {$ref: "#/components/schemas/io.k8s.api.core.v1.ContainerRestartPolicy", x-pointer: true, x-protobuf: 24, description: "Restart policy of this container. An init container with Always runs as a sidecar."}
+        restartPolicyRules: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.ContainerRestartRule"}, x-protobuf: 25, x-feature-gate: ContainerRestartRules, description: "Restart rules based on the exit code. They take precedence over restartPolicy."}
+        volumeMounts: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.VolumeMount"}, x-kubernetes-patch-strategy: merge, x-kubernetes-patch-merge-key: mountPath, x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [mountPath], x-protobuf: 9, description: "Volumes of the pod to mount in the container."}
+        volumeDevices: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.VolumeDevice"}, x-kubernetes-patch-strategy: merge, x-kubernetes-patch-merge-key: devicePath, x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [devicePath], x-protobuf: 21, description: "Raw block volumes to expose as devices in the container."}
+        livenessProbe: {$ref: "#/components/schemas/io.k8s.api.core.v1.Probe", x-pointer: true, x-protobuf: 10, description: "Periodic health check. The container is restarted when this probe fails."}
+        readinessProbe: {$ref: "#/components/schemas/io.k8s.api.core.v1.Probe", x-pointer: true, x-protobuf: 11, description: "Periodic readiness check. While this probe fails, the pod receives no traffic from Services."}
+        startupProbe: {$ref: "#/components/schemas/io.k8s.api.core.v1.Probe", x-pointer: true, x-protobuf: 22, description: "Probe that must succeed once before the liveness and readiness probes begin."}
+        lifecycle: {$ref: "#/components/schemas/io.k8s.api.core.v1.Lifecycle", x-pointer: true, x-protobuf: 12, description: "Hooks that run after the container starts and before it stops."}
+        terminationMessagePath: {type: string, x-protobuf: 13, description: "File to which the container can write its termination message. Defaults to /dev/termination-log."}
+        terminationMessagePolicy: {$ref: "#/components/schemas/io.k8s.api.core.v1.TerminationMessagePolicy", x-protobuf: 20, description: "Source of the termination message: File (the default), or FallbackToLogsOnError to fall back to the end of the log."}
+        imagePullPolicy: {$ref: "#/components/schemas/io.k8s.api.core.v1.PullPolicy", x-protobuf: 14, description: "When to pull the image: Always, IfNotPresent or Never. Defaults to Always for the tag latest, otherwise IfNotPresent."}
+        securityContext: {$ref: "#/components/schemas/io.k8s.api.core.v1.SecurityContext", x-pointer: true, x-protobuf: 15, description: "Security settings of the container. They override the pod's security context."}
+        stdin: {type: boolean, x-protobuf: 16, description: "If true, the container's standard input is kept open."}
+        stdinOnce: {type: boolean, x-protobuf: 17, description: "If true, standard input is closed after the first attached client disconnects."}
+        tty: {type: boolean, x-protobuf: 18, description: "If true, a TTY is allocated for the container."}
     io.k8s.api.core.v1.ContainerExtendedResourceRequest:
-      description: "Which request serves a container's resource."
+      description: "Maps an extended resource of a container to a request in a ResourceClaim."
       type: object
       properties:
-        containerName: {type: string, x-required: true, x-protobuf: 1, description: "The container."}
-        resourceName: {type: string, x-required: true, x-protobuf: 2, description: "The resource."}
-        requestName: {type: string, x-required: true, x-protobuf: 3, description: "The request of the claim."}
+        containerName: {type: string, x-required: true, x-protobuf: 1, description: "Name of the container that requests the extended resource."}
+        resourceName: {type: string, x-required: true, x-protobuf: 2, description: "Name of the extended resource."}
+        requestName: {type: string, x-required: true, x-protobuf: 3, description: "Name of the ResourceClaim request that provides the extended resource."}
     io.k8s.api.core.v1.ContainerImage:
-      description: "An image a node has."
+      description: "A container image stored on a node."
       type: object
       properties:
-        names: {type: array, items: {type: string}, x-keeps-zero: true, x-protobuf: 1, description: "Its names."}
-        sizeBytes: {type: integer, format: int64, x-protobuf: 2, description: "Its size."}
+        names: {type: array, items: {type: string}, x-keeps-zero: true, x-protobuf: 1, description: "Names of the image."}
+        sizeBytes: {type: integer, format: int64, x-protobuf: 2, description: "Size of the image in bytes."}
     io.k8s.api.core.v1.ContainerPort:
       description: "A port the container listens on."
       type: object
       properties:
-        name: {type: string, x-protobuf: 1, description: "Name that Services and probes may use instead of the number."}
-        hostPort: {type: integer, format: int32, x-protobuf: 2, description: "Port of the node that leads here; rarely needed."}
-        containerPort: {type: integer, format: int32, x-required: true, x-protobuf: 3, description: "The number, 1 to 65535."}
-        protocol: {$ref: "#/components/schemas/io.k8s.api.core.v1.Protocol", default: "TCP", x-protobuf: 4, description: "TCP (the default), UDP or SCTP."}
+        name: {type: string, x-protobuf: 1, description: "Name of the port, which Services and probes can use instead of its number."}
+        hostPort: {type: integer, format: int32, x-protobuf: 2, description: "Port on the node that is forwarded to this container port. Rarely needed."}
+        containerPort: {type: integer, format: int32, x-required: true, x-protobuf: 3, description: "Port number that the container listens on, from 1 to 65535."}
+        protocol: {$ref: "#/components/schemas/io.k8s.api.core.v1.Protocol", default: "TCP", x-protobuf: 4, description: "Protocol of the port: TCP (the default), UDP or SCTP."}
         hostIP: {type: string, x-protobuf: 5, description: "Address of the node that hostPort binds to."}
     io.k8s.api.core.v1.ContainerResizePolicy:
-      description: "What happens when one resource changes."
+      description: "Specifies whether a container restarts when one of its resources is resized."
       type: object
       properties:
-        resourceName: {$ref: "#/components/schemas/io.k8s.api.core.v1.ResourceName", x-required: true, x-protobuf: 1, description: "cpu or memory."}
-        restartPolicy: {$ref: "#/components/schemas/io.k8s.api.core.v1.ResourceResizeRestartPolicy", x-required: true, x-protobuf: 2, description: "NotRequired or RestartContainer."}
+        resourceName: {$ref: "#/components/schemas/io.k8s.api.core.v1.ResourceName", x-required: true, x-protobuf: 1, description: "Resource that the resize policy applies to: cpu or memory."}
+        restartPolicy: {$ref: "#/components/schemas/io.k8s.api.core.v1.ResourceResizeRestartPolicy", x-required: true, x-protobuf: 2, description: "Whether resizing the resource restarts the container: NotRequired or RestartContainer."}
     io.k8s.api.core.v1.ContainerRestartPolicy:
       {type: string, x-values: [Always, Never, OnFailure]}
     io.k8s.api.core.v1.ContainerRestartRule:
-      description: "What happens after certain exits."
+      description: "A rule that specifies the action to take when a container exits with certain codes."
       type: object
       properties:
-        action: {$ref: "#/components/schemas/io.k8s.api.core.v1.ContainerRestartRuleAction", x-required: true, x-protobuf: 1, description: "What to do, such as Restart."}
-        exitCodes: {$ref: "#/components/schemas/io.k8s.api.core.v1.ContainerRestartRuleOnExitCodes", x-pointer: true, x-protobuf: 2, description: "Which exits."}
+        action: {$ref: "#/components/schemas/io.k8s.api.core.v1.ContainerRestartRuleAction", x-required: true, x-protobuf: 1, description: "Action to take when the restart rule matches, such as Restart."}
+        exitCodes: {$ref: "#/components/schemas/io.k8s.api.core.v1.ContainerRestartRuleOnExitCodes", x-pointer: true, x-protobuf: 2, description: "Container exit codes that a restart rule matches."}
     io.k8s.api.core.v1.ContainerRestartRuleAction:
       {type: string, x-values: [Restart, RestartAllContainers]}
     io.k8s.api.core.v1.ContainerRestartRuleOnExitCodes:
-      description: "A set of exit codes."
+      description: "Container exit codes that a restart rule matches."
       type: object
       properties:
-        operator: {$ref: "#/components/schemas/io.k8s.api.core.v1.ContainerRestartRuleOnExitCodesOperator", x-required: true, x-protobuf: 1, description: "In or NotIn."}
-        values: {type: array, items: {type: integer, format: int32}, x-kubernetes-list-type: set, x-protobuf: 2, description: "The codes."}
+        operator: {$ref: "#/components/schemas/io.k8s.api.core.v1.ContainerRestartRuleOnExitCodesOperator", x-required: true, x-protobuf: 1, description: "How the container's exit code is compared with `values`: In or NotIn."}
+        values: {type: array, items: {type: integer, format: int32}, x-kubernetes-list-type: set, x-protobuf: 2, description: "Exit codes to compare the container's exit code with."}
     io.k8s.api.core.v1.ContainerRestartRuleOnExitCodesOperator:
       {type: string, x-values: [In, NotIn]}
     io.k8s.api.core.v1.ContainerState:
-      description: "State of a container. Exactly one member is set."
+      description: "State of a container. Exactly one of waiting, running and terminated is set."
       type: object
       properties:
-        waiting: {$ref: "#/components/schemas/io.k8s.api.core.v1.ContainerStateWaiting", x-pointer: true, x-protobuf: 1, description: "It has not started yet."}
-        running: {$ref: "#/components/schemas/io.k8s.api.core.v1.ContainerStateRunning", x-pointer: true, x-protobuf: 2, description: "It runs."}
-        terminated: {$ref: "#/components/schemas/io.k8s.api.core.v1.ContainerStateTerminated", x-pointer: true, x-protobuf: 3, description: "It has ended."}
+        waiting: {$ref: "#/components/schemas/io.k8s.api.core.v1.ContainerStateWaiting", x-pointer: true, x-protobuf: 1, description: "Set while the container is waiting to start."}
+        running: {$ref: "#/components/schemas/io.k8s.api.core.v1.ContainerStateRunning", x-pointer: true, x-protobuf: 2, description: "Set while the container is running."}
+        terminated: {$ref: "#/components/schemas/io.k8s.api.core.v1.ContainerStateTerminated", x-pointer: true, x-protobuf: 3, description: "Set when the container has terminated."}
     io.k8s.api.core.v1.ContainerStateRunning:
-      description: "A container that runs."
+      description: "State of a running container."
       type: object
       properties:
-        startedAt: {type: string, format: date-time, x-protobuf: 1, description: "Since when."}
+        startedAt: {type: string, format: date-time, x-protobuf: 1, description: "When the container started."}
     io.k8s.api.core.v1.ContainerStateTerminated:
-      description: "How a container ended."
+      description: "State of a terminated container."
       type: object
       properties:
-        exitCode: {type: integer, format: int32, x-required: true, x-protobuf: 1, description: "Exit code of its first process."}
-        signal: {type: integer, format: int32, x-protobuf: 2, description: "Signal that ended it."}
-        reason: {type: string, x-protobuf: 3, description: "One word, such as Completed, Error or OOMKilled."}
-        message: {type: string, x-protobuf: 4, description: "Last message the container left."}
-        startedAt: {type: string, format: date-time, x-protobuf: 5, description: "When it started."}
-        finishedAt: {type: string, format: date-time, x-protobuf: 6, description: "When it ended."}
-        containerID: {type: string, x-protobuf: 7, description: "Identifier at the runtime, as runtime://id."}
+        exitCode: {type: integer, format: int32, x-required: true, x-protobuf: 1, description: "Exit code of the container's main process."}
+        signal: {type: integer, format: int32, x-protobuf: 2, description: "Signal that terminated the container."}
+        reason: {type: string, x-protobuf: 3, description: "Short reason why the container terminated, such as Completed, Error or OOMKilled."}
+        message: {type: string, x-protobuf: 4, description: "Termination message of the container."}
+        startedAt: {type: string, format: date-time, x-protobuf: 5, description: "When the container started."}
+        finishedAt: {type: string, format: date-time, x-protobuf: 6, description: "When the container terminated."}
+        containerID: {type: string, x-protobuf: 7, description: "ID of the container in the container runtime, as runtime://id."}
     io.k8s.api.core.v1.ContainerStateWaiting:
       description: "Why a container has not started."
       type: object
       properties:
-        reason: {type: string, x-protobuf: 1, description: "One word, such as ImagePullBackOff."}
-        message: {type: string, x-protobuf: 2, description: "Explanation for people."}
+        reason: {type: string, x-protobuf: 1, description: "Short reason why the container is waiting, such as ImagePullBackOff."}
+        message: {type: string, x-protobuf: 2, description: "Human-readable explanation of why the container is waiting."}
     io.k8s.api.core.v1.ContainerStatus:
-      description: "What was last observed of a container."
+      description: "Last observed state of a container."
       type: object
       properties:
         name: {type: string, x-required: true, x-protobuf: 1, description: "Name of the container."}
-        state: {$ref: "#/components/schemas/io.k8s.api.core.v1.ContainerState", x-protobuf: 2, description: "Its present state."}
-        lastState: {$ref: "#/components/schemas/io.k8s.api.core.v1.ContainerState", x-protobuf: 3, description: "How its previous run ended."}
+        state: {$ref: "#/components/schemas/io.k8s.api.core.v1.ContainerState", x-protobuf: 2, description: "Current state of the container."}
+        lastState: {$ref: "#/components/schemas/io.k8s.api.core.v1.ContainerState", x-protobuf: 3, description: "Final state of the container's previous run."}
         ready: {type: boolean, x-required: true, x-protobuf: 4, description: "True while the readiness probe, if any, succeeds."}
-        restartCount: {type: integer, format: int32, x-required: true, x-protobuf: 5, description: "How often it was started again."}
-        image: {type: string, x-required: true, x-protobuf: 6, description: "Image it runs."}
-        imageID: {type: string, x-required: true, x-protobuf: 7, description: "Identifier of that image."}
-        containerID: {type: string, x-protobuf: 8, description: "Identifier at the runtime, as runtime://id."}
+        restartCount: {type: integer, format: int32, x-required: true, x-protobuf: 5, description: "Number of times that the container has restarted."}
+        image: {type: string, x-required: true, x-protobuf: 6, description: "Name of the image that the container runs."}
+        imageID: {type: string, x-required: true, x-protobuf: 7, description: "ID of the image that the container runs."}
+        containerID: {type: string, x-protobuf: 8, description: "ID of the container in the container runtime, as runtime://id."}
         started: {type: boolean, x-pointer: true, x-protobuf: 9, description: "True once the startup probe has succeeded."}
-        allocatedResources: {type: object, additionalProperties: {type: string, format: quantity}, x-protobuf: 10, description: "Requests the node has set aside for it."}
-        resources: {$ref: "#/components/schemas/io.k8s.api.core.v1.ResourceRequirements", x-pointer: true, x-protobuf: 11, x-feature-gate: InPlacePodVerticalScaling, description: "Requests and limits in force."}
-        volumeMounts: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.VolumeMountStatus"}, x-kubernetes-patch-strategy: merge, x-kubernetes-patch-merge-key: mountPath, x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [mountPath], x-protobuf: 12, description: "State of its volume mounts."}
-        user: {$ref: "#/components/schemas/io.k8s.api.core.v1.ContainerUser", x-pointer: true, x-protobuf: 13, x-feature-gate: SupplementalGroupsPolicy, description: "User its first process started as."}
-        allocatedResourcesStatus: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.ResourceStatus"}, x-kubernetes-patch-strategy: merge, x-kubernetes-patch-merge-key: name, x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [name], x-protobuf: 14, x-feature-gate: ResourceHealthStatus, description: "Health of its devices."}
-        stopSignal: {type: string, x-pointer: true, x-protobuf: 15, x-feature-gate: ContainerStopSignals, description: "Signal that asks it to stop."}
+        allocatedResources: {type: object, additionalProperties: {type: string, format: quantity}, x-protobuf: 10, description: "Resource requests that the node has allocated to the container."}
+        resources: {$ref: "#/components/schemas/io.k8s.api.core.v1.ResourceRequirements", x-pointer: true, x-protobuf: 11, x-feature-gate: InPlacePodVerticalScaling, description: "Resource requests and limits currently applied to the container."}
+        volumeMounts: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.VolumeMountStatus"}, x-kubernetes-patch-strategy: merge, x-kubernetes-patch-merge-key: mountPath, x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [mountPath], x-protobuf: 12, description: "Status of the container's volume mounts."}
+        user: {$ref: "#/components/schemas/io.k8s.api.core.v1.ContainerUser", x-pointer: true, x-protobuf: 13, x-feature-gate: SupplementalGroupsPolicy, description: "User identity with which the container's main process started."}
+        allocatedResourcesStatus: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.ResourceStatus"}, x-kubernetes-patch-strategy: merge, x-kubernetes-patch-merge-key: name, x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [name], x-protobuf: 14, x-feature-gate: ResourceHealthStatus, description: "Health of the devices allocated to the container."}
+        stopSignal: {type: string, x-pointer: true, x-protobuf: 15, x-feature-gate: ContainerStopSignals, description: "Signal that is sent to stop the container."}
     io.k8s.api.core.v1.ContainerUser:
       description: "User of a container."
       type: object
       properties:
-        linux: {$ref: "#/components/schemas/io.k8s.api.core.v1.LinuxContainerUser", x-pointer: true, x-protobuf: 1, description: "On Linux."}
+        linux: {$ref: "#/components/schemas/io.k8s.api.core.v1.LinuxContainerUser", x-pointer: true, x-protobuf: 1, description: "Linux user and group IDs of the container."}
     io.k8s.api.core.v1.DNSPolicy:
       {type: string, x-values: [ClusterFirstWithHostNet, ClusterFirst, Default, None]}
     io.k8s.api.core.v1.DaemonEndpoint:
-      description: "One port."
+      description: "The endpoint of a daemon on a node."
       type: object
       properties:
-        Port: {type: integer, format: int32, x-required: true, x-protobuf: 1, description: "Its number."}
+        Port: {type: integer, format: int32, x-required: true, x-protobuf: 1, description: "Port number that the daemon listens on."}
     io.k8s.api.core.v1.DownwardAPIProjection:
-      description: "Facts about the pod as files."
+      description: "Projects information about the pod into a volume as files."
       type: object
       properties:
-        items: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.DownwardAPIVolumeFile"}, x-protobuf: 1, description: "The files."}
+        items: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.DownwardAPIVolumeFile"}, x-protobuf: 1, description: "Files to create, each with a pod field or a container's resource request or limit."}
     io.k8s.api.core.v1.DownwardAPIVolumeFile:
-      description: "One file with one fact about the pod."
+      description: "A file that contains a pod field or a container's resource request or limit."
       type: object
       properties:
-        path: {type: string, x-required: true, x-protobuf: 1, description: "File path below the mount point, without `..`."}
-        fieldRef: {$ref: "#/components/schemas/io.k8s.api.core.v1.ObjectFieldSelector", x-pointer: true, x-protobuf: 2, description: "Field of the pod: name, namespace, uid, labels or annotations."}
-        resourceFieldRef: {$ref: "#/components/schemas/io.k8s.api.core.v1.ResourceFieldSelector", x-pointer: true, x-protobuf: 3, description: "Resource limit or request of a container."}
-        mode: {type: integer, format: int32, x-pointer: true, x-protobuf: 4, description: "Permission bits of this file; the volume's defaultMode if left out."}
+        path: {type: string, x-required: true, x-protobuf: 1, description: "Path of the file, relative to the mount point. It must not contain `..`."}
+        fieldRef: {$ref: "#/components/schemas/io.k8s.api.core.v1.ObjectFieldSelector", x-pointer: true, x-protobuf: 2, description: "Pod field to write to the file: name, namespace, uid, labels or annotations."}
+        resourceFieldRef: {$ref: "#/components/schemas/io.k8s.api.core.v1.ResourceFieldSelector", x-pointer: true, x-protobuf: 3, description: "Resource limit or request of a container to write to the file."}
+        mode: {type: integer, format: int32, x-pointer: true, x-protobuf: 4, description: "Permission bits of this file. Defaults to the volume's defaultMode."}
     io.k8s.api.core.v1.DownwardAPIVolumeSource:
-      description: "Files that tell the containers about their pod."
+      description: "A volume that exposes information about the pod as files."
       type: object
       properties:
-        items: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.DownwardAPIVolumeFile"}, x-protobuf: 1, description: "The files."}
-        defaultMode: {type: integer, format: int32, x-pointer: true, x-protobuf: 2, description: "Permission bits of the files. 0644 if left out."}
+        items: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.DownwardAPIVolumeFile"}, x-protobuf: 1, description: "Files to create, each with a pod field or a container's resource request or limit."}
+        defaultMode: {type: integer, format: int32, x-pointer: true, x-protobuf: 2, description: "Permission bits of the files. Defaults to 0644."}
     io.k8s.api.core.v1.EmptyDirVolumeSource:
       description: "Directory that lives as long as its pod."
       type: object
       properties:
-        medium: {$ref: "#/components/schemas/io.k8s.api.core.v1.StorageMedium", x-protobuf: 1, description: "Empty for the node's disk, Memory for RAM."}
-        sizeLimit: {type: string, format: quantity, x-pointer: true, x-protobuf: 2, description: "Size above which the pod is evicted, or for Memory the size of the file system."}
+        medium: {$ref: "#/components/schemas/io.k8s.api.core.v1.StorageMedium", x-protobuf: 1, description: "Storage medium of the volume: empty for the node's disk, or Memory for RAM."}
+        sizeLimit: {type: string, format: quantity, x-pointer: true, x-protobuf: 2, description: "Volume usage above which the pod is evicted. With the medium Memory, it is the size of the file system."}
     io.k8s.api.core.v1.EndpointAddress:
-      description: "One address."
+      description: "The address of one endpoint of a Service."
       type: object
       x-kubernetes-map-type: atomic
       properties:
-        ip: {type: string, x-required: true, x-protobuf: 1, description: "The address."}
-        hostname: {type: string, x-protobuf: 3, description: "Host name for DNS."}
-        nodeName: {type: string, x-pointer: true, x-protobuf: 4, description: "Node it is on."}
-        targetRef: {$ref: "#/components/schemas/io.k8s.api.core.v1.ObjectReference", x-pointer: true, x-protobuf: 2, description: "Object it belongs to, usually a pod."}
+        ip: {type: string, x-required: true, x-protobuf: 1, description: "IP address of the endpoint."}
+        hostname: {type: string, x-protobuf: 3, description: "Hostname of the endpoint, used in DNS records."}
+        nodeName: {type: string, x-pointer: true, x-protobuf: 4, description: "Name of the node that hosts the endpoint."}
+        targetRef: {$ref: "#/components/schemas/io.k8s.api.core.v1.ObjectReference", x-pointer: true, x-protobuf: 2, description: "The object that backs the endpoint, usually a pod."}
     io.k8s.api.core.v1.EndpointPort:
-      description: "One port."
+      description: "A port of a Service's endpoints."
       type: object
       x-kubernetes-map-type: atomic
       properties:
         name: {type: string, x-protobuf: 1, description: "Name of the Service's port."}
-        port: {type: integer, format: int32, x-required: true, x-protobuf: 2, description: "Its number."}
-        protocol: {$ref: "#/components/schemas/io.k8s.api.core.v1.Protocol", x-protobuf: 3, description: "TCP, UDP or SCTP."}
+        port: {type: integer, format: int32, x-required: true, x-protobuf: 2, description: "Port number that the endpoints listen on."}
+        protocol: {$ref: "#/components/schemas/io.k8s.api.core.v1.Protocol", x-protobuf: 3, description: "Protocol of the port: TCP, UDP or SCTP."}
         appProtocol: {type: string, x-pointer: true, x-protobuf: 4, description: "Protocol of the application, such as https. For information only."}
     io.k8s.api.core.v1.EndpointSubset:
       description: "Addresses that share the same ports."
       type: object
       properties:
-        addresses: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.EndpointAddress"}, x-protobuf: 1, description: "Addresses that are ready."}
-        notReadyAddresses: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.EndpointAddress"}, x-protobuf: 2, description: "Addresses that are not."}
-        ports: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.EndpointPort"}, x-protobuf: 3, description: "Ports of all of them."}
+        addresses: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.EndpointAddress"}, x-protobuf: 1, description: "Addresses of the endpoints that are ready."}
+        notReadyAddresses: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.EndpointAddress"}, x-protobuf: 2, description: "Addresses of the endpoints that are not ready."}
+        ports: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.EndpointPort"}, x-protobuf: 3, description: "Ports shared by all addresses in this subset."}
     io.k8s.api.core.v1.Endpoints:
       description: "Addresses behind a Service, all in one object. EndpointSlice is the newer form."
       x-resource:
@@ -1846,55 +1846,55 @@ components:
       description: "All keys of a ConfigMap or Secret as environment variables."
       type: object
       properties:
-        prefix: {type: string, x-protobuf: 1, description: "Text put before each name."}
-        configMapRef: {$ref: "#/components/schemas/io.k8s.api.core.v1.ConfigMapEnvSource", x-pointer: true, x-protobuf: 2, description: "The ConfigMap."}
-        secretRef: {$ref: "#/components/schemas/io.k8s.api.core.v1.SecretEnvSource", x-pointer: true, x-protobuf: 3, description: "The Secret."}
+        prefix: {type: string, x-protobuf: 1, description: "Prefix added to the name of each environment variable."}
+        configMapRef: {$ref: "#/components/schemas/io.k8s.api.core.v1.ConfigMapEnvSource", x-pointer: true, x-protobuf: 2, description: "A ConfigMap whose keys become environment variables."}
+        secretRef: {$ref: "#/components/schemas/io.k8s.api.core.v1.SecretEnvSource", x-pointer: true, x-protobuf: 3, description: "A Secret whose keys become environment variables."}
     io.k8s.api.core.v1.EnvVar:
       description: "One environment variable."
       type: object
       properties:
         name: {type: string, x-required: true, x-protobuf: 1, description: "Name of the variable."}
-        value: {type: string, x-protobuf: 2, description: "Its value. $(NAME) is replaced by variables defined before; $$ stands for $."}
+        value: {type: string, x-protobuf: 2, description: "Value of the variable. $(NAME) expands to a variable defined earlier, and $$ is a literal $."}
         valueFrom: {$ref: "#/components/schemas/io.k8s.api.core.v1.EnvVarSource", x-pointer: true, x-protobuf: 3, description: "Where the value comes from, instead of `value`."}
     io.k8s.api.core.v1.EnvVarSource:
-      description: "Where a variable's value comes from. Exactly one is set."
+      description: "Source of an environment variable's value. Exactly one field must be set."
       type: object
       properties:
-        fieldRef: {$ref: "#/components/schemas/io.k8s.api.core.v1.ObjectFieldSelector", x-pointer: true, x-protobuf: 1, description: "Field of the pod, such as metadata.name, spec.nodeName or status.podIP."}
-        resourceFieldRef: {$ref: "#/components/schemas/io.k8s.api.core.v1.ResourceFieldSelector", x-pointer: true, x-protobuf: 2, description: "Resource limit or request of the container."}
-        configMapKeyRef: {$ref: "#/components/schemas/io.k8s.api.core.v1.ConfigMapKeySelector", x-pointer: true, x-protobuf: 3, description: "Key of a ConfigMap."}
-        secretKeyRef: {$ref: "#/components/schemas/io.k8s.api.core.v1.SecretKeySelector", x-pointer: true, x-protobuf: 4, description: "Key of a Secret."}
-        fileKeyRef: {$ref: "#/components/schemas/io.k8s.api.core.v1.FileKeySelector", x-pointer: true, x-protobuf: 5, x-feature-gate: EnvFiles, description: "Key in a file of a volume."}
+        fieldRef: {$ref: "#/components/schemas/io.k8s.api.core.v1.ObjectFieldSelector", x-pointer: true, x-protobuf: 1, description: "Takes the value from a pod field, such as metadata.name, spec.nodeName or status.podIP."}
+        resourceFieldRef: {$ref: "#/components/schemas/io.k8s.api.core.v1.ResourceFieldSelector", x-pointer: true, x-protobuf: 2, description: "Takes the value from a resource limit or request of the container."}
+        configMapKeyRef: {$ref: "#/components/schemas/io.k8s.api.core.v1.ConfigMapKeySelector", x-pointer: true, x-protobuf: 3, description: "Takes the value from a key of a ConfigMap."}
+        secretKeyRef: {$ref: "#/components/schemas/io.k8s.api.core.v1.SecretKeySelector", x-pointer: true, x-protobuf: 4, description: "Takes the value from a key of a Secret."}
+        fileKeyRef: {$ref: "#/components/schemas/io.k8s.api.core.v1.FileKeySelector", x-pointer: true, x-protobuf: 5, x-feature-gate: EnvFiles, description: "Takes the value from a key in an env file on a volume."}
     io.k8s.api.core.v1.EphemeralContainer:
       description: "Container added to a running pod for debugging. It is never restarted."
       type: object
       properties:
-        name: {type: string, x-required: true, x-protobuf: 1, x-protobuf-inline: [1], description: "Name, unique in the pod."}
+        name: {type: string, x-required: true, x-protobuf: 1, x-protobuf-inline: [1], description: "Name of the ephemeral container, unique in the pod."}
         image: {type: string, x-protobuf: 2, x-protobuf-inline: [1], description: "Image to run."}
-        command: {type: array, items: {type: string}, x-protobuf: 3, x-protobuf-inline: [1], description: "Program and first arguments, instead of the image's entry point."}
-        args: {type: array, items: {type: string}, x-protobuf: 4, x-protobuf-inline: [1], description: "Arguments, instead of the image's."}
-        workingDir: {type: string, x-protobuf: 5, x-protobuf-inline: [1], description: "Working directory; the image's if left out."}
-        ports: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.ContainerPort"}, x-kubernetes-patch-strategy: merge, x-kubernetes-patch-merge-key: containerPort, x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [containerPort, protocol], x-protobuf: 6, x-protobuf-inline: [1], description: "Not allowed here."}
+        command: {type: array, items: {type: string}, x-protobuf: 3, x-protobuf-inline: [1], description: "Command that overrides the image's entrypoint."}
+        args: {type: array, items: {type: string}, x-protobuf: 4, x-protobuf-inline: [1], description: "Arguments that override the image's default arguments."}
+        workingDir: {type: string, x-protobuf: 5, x-protobuf-inline: [1], description: "Working directory of the container. Defaults to the image's working directory."}
+        ports: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.ContainerPort"}, x-kubernetes-patch-strategy: merge, x-kubernetes-patch-merge-key: containerPort, x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [containerPort, protocol], x-protobuf: 6, x-protobuf-inline: [1], description: "Not allowed for ephemeral containers."}
         envFrom: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.EnvFromSource"}, x-protobuf: 19, x-protobuf-inline: [1], description: "Sources whose keys all become environment variables."}
         env: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.EnvVar"}, x-kubernetes-patch-strategy: merge, x-kubernetes-patch-merge-key: name, x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [name], x-protobuf: 7, x-protobuf-inline: [1], description: "Environment variables."}
-        resources: {$ref: "#/components/schemas/io.k8s.api.core.v1.ResourceRequirements", x-protobuf: 8, x-protobuf-inline: [1], description: "Not allowed here; it uses what the pod has left."}
-        resizePolicy: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.ContainerResizePolicy"}, x-protobuf: 23, x-protobuf-inline: [1], x-feature-gate: InPlacePodVerticalScaling, description: "Whether changing a resource restarts the container."}
-        restartPolicy: {$ref: "#/components/schemas/io.k8s.api.core.v1.ContainerRestartPolicy", x-pointer: true, x-protobuf: 24, x-protobuf-inline: [1], description: "Not allowed here."}
-        restartPolicyRules: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.ContainerRestartRule"}, x-protobuf: 25, x-protobuf-inline: [1], x-feature-gate: ContainerRestartRules, description: "Not allowed here."}
-        volumeMounts: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.VolumeMount"}, x-kubernetes-patch-strategy: merge, x-kubernetes-patch-merge-key: mountPath, x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [mountPath], x-protobuf: 9, x-protobuf-inline: [1], description: "Where the pod's volumes appear in its file system."}
-        volumeDevices: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.VolumeDevice"}, x-kubernetes-patch-strategy: merge, x-kubernetes-patch-merge-key: devicePath, x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [devicePath], x-protobuf: 21, x-protobuf-inline: [1], description: "Where block volumes appear as devices."}
-        livenessProbe: {$ref: "#/components/schemas/io.k8s.api.core.v1.Probe", x-pointer: true, x-protobuf: 10, x-protobuf-inline: [1], description: "Not allowed here."}
-        readinessProbe: {$ref: "#/components/schemas/io.k8s.api.core.v1.Probe", x-pointer: true, x-protobuf: 11, x-protobuf-inline: [1], description: "Not allowed here."}
-        startupProbe: {$ref: "#/components/schemas/io.k8s.api.core.v1.Probe", x-pointer: true, x-protobuf: 22, x-protobuf-inline: [1], description: "Not allowed here."}
-        lifecycle: {$ref: "#/components/schemas/io.k8s.api.core.v1.Lifecycle", x-pointer: true, x-protobuf: 12, x-protobuf-inline: [1], description: "Not allowed here."}
-        terminationMessagePath: {type: string, x-protobuf: 13, x-protobuf-inline: [1], description: "File the container may leave a last message in."}
-        terminationMessagePolicy: {$ref: "#/components/schemas/io.k8s.api.core.v1.TerminationMessagePolicy", x-protobuf: 20, x-protobuf-inline: [1], description: "Where the last message comes from."}
+        resources: {$ref: "#/components/schemas/io.k8s.api.core.v1.ResourceRequirements", x-protobuf: 8, x-protobuf-inline: [1], description: "Not allowed for ephemeral containers, which use the pod's spare resources."}
+        resizePolicy: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.ContainerResizePolicy"}, x-protobuf: 23, x-protobuf-inline: [1], x-feature-gate: InPlacePodVerticalScaling, description: "Whether resizing a resource restarts the container."}
+        restartPolicy: {$ref: "#/components/schemas/io.k8s.api.core.v1.ContainerRestartPolicy", x-pointer: true, x-protobuf: 24, x-protobuf-inline: [1], description: "Not allowed for ephemeral containers."}
+        restartPolicyRules: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.ContainerRestartRule"}, x-protobuf: 25, x-protobuf-inline: [1], x-feature-gate: ContainerRestartRules, description: "Not allowed for ephemeral containers."}
+        volumeMounts: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.VolumeMount"}, x-kubernetes-patch-strategy: merge, x-kubernetes-patch-merge-key: mountPath, x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [mountPath], x-protobuf: 9, x-protobuf-inline: [1], description: "Volumes of the pod to mount in the container."}
+        volumeDevices: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.VolumeDevice"}, x-kubernetes-patch-strategy: merge, x-kubernetes-patch-merge-key: devicePath, x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [devicePath], x-protobuf: 21, x-protobuf-inline: [1], description: "Raw block volumes to expose as devices in the container."}
+        livenessProbe: {$ref: "#/components/schemas/io.k8s.api.core.v1.Probe", x-pointer: true, x-protobuf: 10, x-protobuf-inline: [1], description: "Not allowed for ephemeral containers."}
+        readinessProbe: {$ref: "#/components/schemas/io.k8s.api.core.v1.Probe", x-pointer: true, x-protobuf: 11, x-protobuf-inline: [1], description: "Not allowed for ephemeral containers."}
+        startupProbe: {$ref: "#/components/schemas/io.k8s.api.core.v1.Probe", x-pointer: true, x-protobuf: 22, x-protobuf-inline: [1], description: "Not allowed for ephemeral containers."}
+        lifecycle: {$ref: "#/components/schemas/io.k8s.api.core.v1.Lifecycle", x-pointer: true, x-protobuf: 12, x-protobuf-inline: [1], description: "Not allowed for ephemeral containers."}
+        terminationMessagePath: {type: string, x-protobuf: 13, x-protobuf-inline: [1], description: "File to which the container can write its termination message."}
+        terminationMessagePolicy: {$ref: "#/components/schemas/io.k8s.api.core.v1.TerminationMessagePolicy", x-protobuf: 20, x-protobuf-inline: [1], description: "Source of the container's termination message."}
         imagePullPolicy: {$ref: "#/components/schemas/io.k8s.api.core.v1.PullPolicy", x-protobuf: 14, x-protobuf-inline: [1], description: "When to pull the image: Always, IfNotPresent or Never."}
-        securityContext: {$ref: "#/components/schemas/io.k8s.api.core.v1.SecurityContext", x-pointer: true, x-protobuf: 15, x-protobuf-inline: [1], description: "Security settings; they win over the pod's."}
-        stdin: {type: boolean, x-protobuf: 16, x-protobuf-inline: [1], description: "Keep standard input open."}
-        stdinOnce: {type: boolean, x-protobuf: 17, x-protobuf-inline: [1], description: "Close standard input after the first client that attached leaves."}
-        tty: {type: boolean, x-protobuf: 18, x-protobuf-inline: [1], description: "Give it a terminal."}
-        targetContainerName: {type: string, x-protobuf: 2, description: "Container whose processes it can see."}
+        securityContext: {$ref: "#/components/schemas/io.k8s.api.core.v1.SecurityContext", x-pointer: true, x-protobuf: 15, x-protobuf-inline: [1], description: "Security settings of the container. They override the pod's security context."}
+        stdin: {type: boolean, x-protobuf: 16, x-protobuf-inline: [1], description: "If true, the container's standard input is kept open."}
+        stdinOnce: {type: boolean, x-protobuf: 17, x-protobuf-inline: [1], description: "If true, standard input is closed after the first attached client disconnects."}
+        tty: {type: boolean, x-protobuf: 18, x-protobuf-inline: [1], description: "If true, a TTY is allocated for the container."}
+        targetContainerName: {type: string, x-protobuf: 2, description: "Name of the container whose processes the ephemeral container can see."}
     io.k8s.api.core.v1.EphemeralContainerCommon:
       type: object
       properties:
