@@ -1927,9 +1927,9 @@ components:
       description: "PersistentVolumeClaim that is created and deleted with the pod."
       type: object
       properties:
-        volumeClaimTemplate: {$ref: "#/components/schemas/io.k8s.api.core.v1.PersistentVolumeClaimTemplate", x-pointer: true, x-protobuf: 1, description: "Template of the claim, whose name is POD-VOLUME."}
+        volumeClaimTemplate: {$ref: "#/components/schemas/io.k8s.api.core.v1.PersistentVolumeClaimTemplate", x-pointer: true, x-protobuf: 1, description: "Template of the claim. The claim is named after the pod and the volume: POD-VOLUME."}
     io.k8s.api.core.v1.Event:
-      description: "Something that happened to an object. Kept for a limited time."
+      description: "Report of something that happened to an object. Events expire after a limited time."
       x-resource:
         {group: "", version: v1, kind: Event, plural: events, singular: event, scope: Namespaced, short: [ev],
          verbs: [create, delete, deletecollection, get, list, patch, update, watch], subresources: [], served: true,
@@ -1950,37 +1950,37 @@ components:
         apiVersion: {type: string, description: "Group and version of this object's schema, for example apps/v1."}
         kind: {type: string, description: "Which kind of object this is."}
         metadata: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta", x-required: true, x-protobuf: 1, description: "Name, labels and other data about the object."}
-        involvedObject: {$ref: "#/components/schemas/io.k8s.api.core.v1.ObjectReference", x-required: true, x-protobuf: 2, description: "The object it happened to."}
+        involvedObject: {$ref: "#/components/schemas/io.k8s.api.core.v1.ObjectReference", x-required: true, x-protobuf: 2, description: "Object that the event concerns."}
         reason: {type: string, x-protobuf: 3, description: "One CamelCase word that says what happened."}
-        message: {type: string, x-protobuf: 4, description: "Explanation for people."}
-        source: {$ref: "#/components/schemas/io.k8s.api.core.v1.EventSource", x-protobuf: 5, description: "Who reported it."}
-        firstTimestamp: {type: string, format: date-time, x-protobuf: 6, description: "When it first happened."}
-        lastTimestamp: {type: string, format: date-time, x-protobuf: 7, description: "When it last happened."}
-        count: {type: integer, format: int32, x-protobuf: 8, description: "How often it happened."}
-        type: {type: string, x-protobuf: 9, description: "Normal or Warning."}
-        eventTime: {type: string, format: date-time-micro, x-protobuf: 10, description: "When it first happened, to the microsecond."}
-        series: {$ref: "#/components/schemas/io.k8s.api.core.v1.EventSeries", x-pointer: true, x-protobuf: 11, description: "Set for an event that happens again and again."}
-        action: {type: string, x-protobuf: 12, description: "What was done or failed."}
-        related: {$ref: "#/components/schemas/io.k8s.api.core.v1.ObjectReference", x-pointer: true, x-protobuf: 13, description: "Another object that has to do with it."}
-        reportingComponent: {type: string, x-protobuf: 14, description: "Controller that reported it."}
-        reportingInstance: {type: string, x-protobuf: 15, description: "Instance of that controller."}
+        message: {type: string, x-protobuf: 4, description: "Human-readable details of the event."}
+        source: {$ref: "#/components/schemas/io.k8s.api.core.v1.EventSource", x-protobuf: 5, description: "Component and node that reported the event."}
+        firstTimestamp: {type: string, format: date-time, x-protobuf: 6, description: "When the event first occurred."}
+        lastTimestamp: {type: string, format: date-time, x-protobuf: 7, description: "When the event last occurred."}
+        count: {type: integer, format: int32, x-protobuf: 8, description: "How many times the event has occurred so far."}
+        type: {type: string, x-protobuf: 9, description: "Severity of the event: Normal or Warning."}
+        eventTime: {type: string, format: date-time-micro, x-protobuf: 10, description: "When the event first occurred, to the microsecond."}
+        series: {$ref: "#/components/schemas/io.k8s.api.core.v1.EventSeries", x-pointer: true, x-protobuf: 11, description: "Count and latest time of a recurring event. Unset for a single occurrence."}
+        action: {type: string, x-protobuf: 12, description: "Action that the reporting component took or failed to take."}
+        related: {$ref: "#/components/schemas/io.k8s.api.core.v1.ObjectReference", x-pointer: true, x-protobuf: 13, description: "Second object that is involved in the event."}
+        reportingComponent: {type: string, x-protobuf: 14, description: "Controller that reported the event."}
+        reportingInstance: {type: string, x-protobuf: 15, description: "Instance of the controller that reported the event."}
     io.k8s.api.core.v1.EventSeries:
-      description: "An event that happens again and again."
+      description: "Count and latest time of a recurring event. Unset for a single occurrence."
       type: object
       properties:
-        count: {type: integer, format: int32, x-protobuf: 1, description: "How often so far."}
-        lastObservedTime: {type: string, format: date-time-micro, x-protobuf: 2, description: "When it last happened."}
+        count: {type: integer, format: int32, x-protobuf: 1, description: "How many times the event has occurred so far."}
+        lastObservedTime: {type: string, format: date-time-micro, x-protobuf: 2, description: "When the event last occurred."}
     io.k8s.api.core.v1.EventSource:
-      description: "Who reported an event."
+      description: "Component and node that reported the event."
       type: object
       properties:
-        component: {type: string, x-protobuf: 1, description: "The component."}
-        host: {type: string, x-protobuf: 2, description: "The node it ran on."}
+        component: {type: string, x-protobuf: 1, description: "Component that reported the event."}
+        host: {type: string, x-protobuf: 2, description: "Node on which the reporting component ran."}
     io.k8s.api.core.v1.ExecAction:
       description: "A command to run in the container."
       type: object
       properties:
-        command: {type: array, items: {type: string}, x-protobuf: 1, description: "Program and arguments; no shell unless you name one."}
+        command: {type: array, items: {type: string}, x-protobuf: 1, description: "Executable and its arguments. They are run directly, without a shell."}
     io.k8s.api.core.v1.FCVolumeSource:
       description: "Fibre Channel disk."
       type: object
@@ -1988,17 +1988,17 @@ components:
         targetWWNs: {type: array, items: {type: string}, x-protobuf: 1, description: "World-wide names of the targets."}
         lun: {type: integer, format: int32, x-pointer: true, x-protobuf: 2, description: "Logical unit number."}
         fsType: {type: string, x-protobuf: 3, description: "File system to mount, such as ext4."}
-        readOnly: {type: boolean, x-protobuf: 4, description: "True mounts it read-only."}
-        wwids: {type: array, items: {type: string}, x-protobuf: 5, description: "World-wide identifiers, instead of targets and lun."}
+        readOnly: {type: boolean, x-protobuf: 4, description: "Whether to mount the volume read-only."}
+        wwids: {type: array, items: {type: string}, x-protobuf: 5, description: "World-wide identifiers of the volume, as an alternative to targetWWNs and lun."}
     io.k8s.api.core.v1.FileKeySelector:
       description: "One key of an environment file."
       type: object
       x-kubernetes-map-type: atomic
       properties:
-        volumeName: {type: string, x-required: true, x-protobuf: 1, description: "Volume the file is in."}
-        path: {type: string, x-required: true, x-protobuf: 2, description: "File in the volume."}
-        key: {type: string, x-required: true, x-protobuf: 3, description: "The key."}
-        optional: {type: boolean, x-pointer: true, default: false, x-protobuf: 4, description: "True if it may be missing."}
+        volumeName: {type: string, x-required: true, x-protobuf: 1, description: "Name of the volume that contains the environment file."}
+        path: {type: string, x-required: true, x-protobuf: 2, description: "Path of the environment file within the volume."}
+        key: {type: string, x-required: true, x-protobuf: 3, description: "Key to read from the environment file."}
+        optional: {type: boolean, x-pointer: true, default: false, x-protobuf: 4, description: "Whether the file or the key may be missing."}
     io.k8s.api.core.v1.FinalizerName:
       {type: string, x-values: [kubernetes]}
     io.k8s.api.core.v1.FlexPersistentVolumeSource:
@@ -2008,7 +2008,7 @@ components:
         driver: {type: string, x-required: true, x-protobuf: 1, description: "Name of the driver."}
         fsType: {type: string, x-protobuf: 2, description: "File system to mount, such as ext4."}
         secretRef: {$ref: "#/components/schemas/io.k8s.api.core.v1.SecretReference", x-pointer: true, x-protobuf: 3, description: "Secret handed to the driver."}
-        readOnly: {type: boolean, x-protobuf: 4, description: "True mounts it read-only."}
+        readOnly: {type: boolean, x-protobuf: 4, description: "Whether to mount the volume read-only."}
         options: {type: object, additionalProperties: {type: string}, x-protobuf: 5, description: "Settings for the driver."}
     io.k8s.api.core.v1.FlexVolumeSource:
       description: "Volume of an exec-based driver."
@@ -2017,14 +2017,14 @@ components:
         driver: {type: string, x-required: true, x-protobuf: 1, description: "Name of the driver."}
         fsType: {type: string, x-protobuf: 2, description: "File system to mount, such as ext4."}
         secretRef: {$ref: "#/components/schemas/io.k8s.api.core.v1.LocalObjectReference", x-pointer: true, x-protobuf: 3, description: "Secret handed to the driver."}
-        readOnly: {type: boolean, x-protobuf: 4, description: "True mounts it read-only."}
+        readOnly: {type: boolean, x-protobuf: 4, description: "Whether to mount the volume read-only."}
         options: {type: object, additionalProperties: {type: string}, x-protobuf: 5, description: "Settings for the driver."}
     io.k8s.api.core.v1.FlockerVolumeSource:
       description: "Flocker dataset."
       type: object
       properties:
-        datasetName: {type: string, x-protobuf: 1, description: "Its name."}
-        datasetUUID: {type: string, x-protobuf: 2, description: "Its identifier."}
+        datasetName: {type: string, x-protobuf: 1, description: "Name of the Flocker dataset."}
+        datasetUUID: {type: string, x-protobuf: 2, description: "UUID of the Flocker dataset."}
     io.k8s.api.core.v1.GCEPersistentDiskVolumeSource:
       description: "Google Compute Engine disk."
       type: object
@@ -2032,18 +2032,18 @@ components:
         pdName: {type: string, x-required: true, x-protobuf: 1, description: "Name of the disk."}
         fsType: {type: string, x-protobuf: 2, description: "File system to mount, such as ext4."}
         partition: {type: integer, format: int32, x-protobuf: 3, description: "Partition number; 0 for the whole disk."}
-        readOnly: {type: boolean, x-protobuf: 4, description: "True mounts it read-only."}
+        readOnly: {type: boolean, x-protobuf: 4, description: "Whether to mount the volume read-only."}
     io.k8s.api.core.v1.GRPCAction:
       description: "A gRPC health request."
       type: object
       properties:
-        port: {type: integer, format: int32, x-required: true, x-protobuf: 1, description: "Number of the port."}
-        service: {type: string, x-pointer: true, default: "", x-protobuf: 2, description: "Service to ask about; empty for the server as a whole."}
+        port: {type: integer, format: int32, x-required: true, x-protobuf: 1, description: "Port on which the gRPC server listens."}
+        service: {type: string, x-pointer: true, default: "", x-protobuf: 2, description: "gRPC service whose health is checked. If empty, the server as a whole is checked."}
     io.k8s.api.core.v1.GitRepoVolumeSource:
       description: "A git repository to clone."
       type: object
       properties:
-        repository: {type: string, x-required: true, x-protobuf: 1, description: "Its URL."}
+        repository: {type: string, x-required: true, x-protobuf: 1, description: "URL of the git repository."}
         revision: {type: string, x-protobuf: 2, description: "Commit to check out."}
         directory: {type: string, x-protobuf: 3, description: "Directory to clone into."}
     io.k8s.api.core.v1.GlusterfsPersistentVolumeSource:
@@ -2052,49 +2052,49 @@ components:
       properties:
         endpoints: {type: string, x-required: true, x-protobuf: 1, description: "Endpoints object that lists the servers."}
         path: {type: string, x-required: true, x-protobuf: 2, description: "Name of the volume."}
-        readOnly: {type: boolean, x-protobuf: 3, description: "True mounts it read-only."}
-        endpointsNamespace: {type: string, x-pointer: true, x-protobuf: 4, description: "Namespace of the Endpoints; that of the claim if left out."}
+        readOnly: {type: boolean, x-protobuf: 3, description: "Whether to mount the volume read-only."}
+        endpointsNamespace: {type: string, x-pointer: true, x-protobuf: 4, description: "Namespace of the Endpoints object. Defaults to the namespace of the claim."}
     io.k8s.api.core.v1.GlusterfsVolumeSource:
       description: "GlusterFS volume."
       type: object
       properties:
         endpoints: {type: string, x-required: true, x-protobuf: 1, description: "Endpoints object that lists the servers."}
         path: {type: string, x-required: true, x-protobuf: 2, description: "Name of the volume."}
-        readOnly: {type: boolean, x-protobuf: 3, description: "True mounts it read-only."}
+        readOnly: {type: boolean, x-protobuf: 3, description: "Whether to mount the volume read-only."}
     io.k8s.api.core.v1.HTTPGetAction:
-      description: "An HTTP request."
+      description: "An HTTP GET request."
       type: object
       properties:
-        path: {type: string, x-protobuf: 1, description: "Path to ask for."}
+        path: {type: string, x-protobuf: 1, description: "URL path of the request."}
         port: {type: string, format: int-or-string, x-required: true, x-protobuf: 2, description: "Number or name of the port."}
-        host: {type: string, x-protobuf: 3, description: "Host to connect to; the pod's address if left out."}
-        scheme: {$ref: "#/components/schemas/io.k8s.api.core.v1.URIScheme", x-protobuf: 4, description: "HTTP (the default) or HTTPS, whose certificate is not checked."}
+        host: {type: string, x-protobuf: 3, description: "Host to connect to. Defaults to the pod's IP address."}
+        scheme: {$ref: "#/components/schemas/io.k8s.api.core.v1.URIScheme", x-protobuf: 4, description: "URL scheme: HTTP (the default) or HTTPS. The server's certificate is not verified."}
         httpHeaders: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.HTTPHeader"}, x-protobuf: 5, description: "Headers to send."}
     io.k8s.api.core.v1.HTTPHeader:
-      description: "One header."
+      description: "A header of an HTTP request."
       type: object
       properties:
-        name: {type: string, x-required: true, x-protobuf: 1, description: "Its name."}
-        value: {type: string, x-required: true, x-protobuf: 2, description: "Its value."}
+        name: {type: string, x-required: true, x-protobuf: 1, description: "Name of the HTTP header."}
+        value: {type: string, x-required: true, x-protobuf: 2, description: "Value of the HTTP header."}
     io.k8s.api.core.v1.HostAlias:
-      description: "One line of the hosts file."
+      description: "An entry in the pod's /etc/hosts file."
       type: object
       properties:
-        ip: {type: string, x-required: true, x-protobuf: 1, description: "The address."}
-        hostnames: {type: array, items: {type: string}, x-protobuf: 2, description: "Names for it."}
+        ip: {type: string, x-required: true, x-protobuf: 1, description: "IP address that the host names resolve to."}
+        hostnames: {type: array, items: {type: string}, x-protobuf: 2, description: "Host names that resolve to the IP address of this entry."}
     io.k8s.api.core.v1.HostIP:
-      description: "An address of the node."
+      description: "An IP address of the pod's node."
       type: object
       properties:
-        ip: {type: string, x-required: true, x-protobuf: 1, description: "The address."}
+        ip: {type: string, x-required: true, x-protobuf: 1, description: "An IP address of the pod's node."}
     io.k8s.api.core.v1.HostPathType:
       {type: string, x-values: ["", DirectoryOrCreate, Directory, FileOrCreate, File, Socket, CharDevice, BlockDevice]}
     io.k8s.api.core.v1.HostPathVolumeSource:
-      description: "File or directory of the node."
+      description: "File or directory on the node."
       type: object
       properties:
         path: {type: string, x-required: true, x-protobuf: 1, description: "Path on the node."}
-        type: {$ref: "#/components/schemas/io.k8s.api.core.v1.HostPathType", x-pointer: true, x-protobuf: 2, description: "What must be there: empty (no check), Directory, DirectoryOrCreate, File, FileOrCreate, Socket, CharDevice or BlockDevice."}
+        type: {$ref: "#/components/schemas/io.k8s.api.core.v1.HostPathType", x-pointer: true, x-protobuf: 2, description: "File type that the path must have: empty (no check), Directory, DirectoryOrCreate, File, FileOrCreate, Socket, CharDevice or BlockDevice."}
     io.k8s.api.core.v1.IPFamily:
       {type: string, x-values: [IPv4, IPv6, ""]}
     io.k8s.api.core.v1.IPFamilyPolicy:
@@ -2106,14 +2106,14 @@ components:
         targetPortal: {type: string, x-required: true, x-protobuf: 1, description: "Address and port of the target."}
         iqn: {type: string, x-required: true, x-protobuf: 2, description: "Qualified name of the target."}
         lun: {type: integer, format: int32, x-required: true, x-protobuf: 3, description: "Logical unit number."}
-        iscsiInterface: {type: string, default: "default", x-protobuf: 4, description: "Transport to use."}
+        iscsiInterface: {type: string, default: "default", x-protobuf: 4, description: "Name of the iSCSI interface, which selects the transport."}
         fsType: {type: string, x-protobuf: 5, description: "File system to mount, such as ext4."}
-        readOnly: {type: boolean, x-protobuf: 6, description: "True mounts it read-only."}
-        portals: {type: array, items: {type: string}, x-protobuf: 7, description: "More addresses of the target."}
+        readOnly: {type: boolean, x-protobuf: 6, description: "Whether to mount the volume read-only."}
+        portals: {type: array, items: {type: string}, x-protobuf: 7, description: "Additional portal addresses of the iSCSI target."}
         chapAuthDiscovery: {type: boolean, x-protobuf: 8, description: "Authenticate with CHAP during discovery."}
         chapAuthSession: {type: boolean, x-protobuf: 11, description: "Authenticate with CHAP for the session."}
         secretRef: {$ref: "#/components/schemas/io.k8s.api.core.v1.SecretReference", x-pointer: true, x-protobuf: 10, description: "Secret with the CHAP credentials."}
-        initiatorName: {type: string, x-pointer: true, x-protobuf: 12, description: "Qualified name of this side."}
+        initiatorName: {type: string, x-pointer: true, x-protobuf: 12, description: "Qualified name (IQN) of the iSCSI initiator."}
     io.k8s.api.core.v1.ISCSIVolumeSource:
       description: "Disk reached over iSCSI."
       type: object
@@ -2121,47 +2121,47 @@ components:
         targetPortal: {type: string, x-required: true, x-protobuf: 1, description: "Address and port of the target."}
         iqn: {type: string, x-required: true, x-protobuf: 2, description: "Qualified name of the target."}
         lun: {type: integer, format: int32, x-required: true, x-protobuf: 3, description: "Logical unit number."}
-        iscsiInterface: {type: string, default: "default", x-protobuf: 4, description: "Transport to use."}
+        iscsiInterface: {type: string, default: "default", x-protobuf: 4, description: "Name of the iSCSI interface, which selects the transport."}
         fsType: {type: string, x-protobuf: 5, description: "File system to mount, such as ext4."}
-        readOnly: {type: boolean, x-protobuf: 6, description: "True mounts it read-only."}
-        portals: {type: array, items: {type: string}, x-protobuf: 7, description: "More addresses of the target."}
+        readOnly: {type: boolean, x-protobuf: 6, description: "Whether to mount the volume read-only."}
+        portals: {type: array, items: {type: string}, x-protobuf: 7, description: "Additional portal addresses of the iSCSI target."}
         chapAuthDiscovery: {type: boolean, x-protobuf: 8, description: "Authenticate with CHAP during discovery."}
         chapAuthSession: {type: boolean, x-protobuf: 11, description: "Authenticate with CHAP for the session."}
         secretRef: {$ref: "#/components/schemas/io.k8s.api.core.v1.LocalObjectReference", x-pointer: true, x-protobuf: 10, description: "Secret with the CHAP credentials."}
-        initiatorName: {type: string, x-pointer: true, x-protobuf: 12, description: "Qualified name of this side."}
+        initiatorName: {type: string, x-pointer: true, x-protobuf: 12, description: "Qualified name (IQN) of the iSCSI initiator."}
     io.k8s.api.core.v1.ImageVolumeSource:
       description: "Contents of an image as a volume."
       type: object
       properties:
-        reference: {type: string, x-protobuf: 1, description: "The image."}
-        pullPolicy: {$ref: "#/components/schemas/io.k8s.api.core.v1.PullPolicy", x-protobuf: 2, description: "When to pull it: Always, IfNotPresent or Never."}
+        reference: {type: string, x-protobuf: 1, description: "Name of the image to mount."}
+        pullPolicy: {$ref: "#/components/schemas/io.k8s.api.core.v1.PullPolicy", x-protobuf: 2, description: "When to pull the image: Always, IfNotPresent or Never."}
     io.k8s.api.core.v1.ImageVolumeStatus:
-      description: "About an image volume."
+      description: "Status of an image volume."
       type: object
       properties:
-        imageRef: {type: string, x-required: true, x-protobuf: 1, description: "The image by digest."}
+        imageRef: {type: string, x-required: true, x-protobuf: 1, description: "Reference to the mounted image by digest."}
     io.k8s.api.core.v1.KeyToPath:
-      description: "Puts one key into one file."
+      description: "Writes the value of one key to a file in the volume."
       type: object
       properties:
-        key: {type: string, x-required: true, x-protobuf: 1, description: "Key to take."}
-        path: {type: string, x-required: true, x-protobuf: 2, description: "File path below the mount point, without `..`."}
-        mode: {type: integer, format: int32, x-pointer: true, x-protobuf: 3, description: "Permission bits of this file; the volume's defaultMode if left out."}
+        key: {type: string, x-required: true, x-protobuf: 1, description: "Key whose value becomes the content of the file."}
+        path: {type: string, x-required: true, x-protobuf: 2, description: "Path of the file, relative to the mount point. Must not contain `..`."}
+        mode: {type: integer, format: int32, x-pointer: true, x-protobuf: 3, description: "Permission bits of the file. Defaults to the volume's defaultMode."}
     io.k8s.api.core.v1.Lifecycle:
-      description: "Hooks in a container's life."
+      description: "Lifecycle hooks and stop signal of a container."
       type: object
       properties:
-        postStart: {$ref: "#/components/schemas/io.k8s.api.core.v1.LifecycleHandler", x-pointer: true, x-protobuf: 1, description: "Runs right after the start, together with the container; a failure kills it."}
-        preStop: {$ref: "#/components/schemas/io.k8s.api.core.v1.LifecycleHandler", x-pointer: true, x-protobuf: 2, description: "Runs before the stop signal, within the grace period."}
-        stopSignal: {type: string, x-pointer: true, x-protobuf: 3, description: "Signal that asks the container to stop; the image's, or SIGTERM, if left out."}
+        postStart: {$ref: "#/components/schemas/io.k8s.api.core.v1.LifecycleHandler", x-pointer: true, x-protobuf: 1, description: "Hook that runs alongside the container right after it starts. If the hook fails, the container is killed."}
+        preStop: {$ref: "#/components/schemas/io.k8s.api.core.v1.LifecycleHandler", x-pointer: true, x-protobuf: 2, description: "Hook that runs before the container receives the stop signal, within the grace period."}
+        stopSignal: {type: string, x-pointer: true, x-protobuf: 3, description: "Signal that stops the container. Defaults to the image's stop signal, or else SIGTERM."}
     io.k8s.api.core.v1.LifecycleHandler:
-      description: "What a hook does. Exactly one is set."
+      description: "Action of a lifecycle hook. Exactly one field must be set."
       type: object
       properties:
         exec: {$ref: "#/components/schemas/io.k8s.api.core.v1.ExecAction", x-pointer: true, x-protobuf: 1, description: "Run a command in the container."}
-        httpGet: {$ref: "#/components/schemas/io.k8s.api.core.v1.HTTPGetAction", x-pointer: true, x-protobuf: 2, description: "Make an HTTP request."}
-        tcpSocket: {$ref: "#/components/schemas/io.k8s.api.core.v1.TCPSocketAction", x-pointer: true, x-protobuf: 3, description: "Not supported any more."}
-        sleep: {$ref: "#/components/schemas/io.k8s.api.core.v1.SleepAction", x-pointer: true, x-protobuf: 4, description: "Wait."}
+        httpGet: {$ref: "#/components/schemas/io.k8s.api.core.v1.HTTPGetAction", x-pointer: true, x-protobuf: 2, description: "Send an HTTP GET request."}
+        tcpSocket: {$ref: "#/components/schemas/io.k8s.api.core.v1.TCPSocketAction", x-pointer: true, x-protobuf: 3, description: "TCP connections are no longer supported as lifecycle hooks."}
+        sleep: {$ref: "#/components/schemas/io.k8s.api.core.v1.SleepAction", x-pointer: true, x-protobuf: 4, description: "Wait for a fixed number of seconds."}
     io.k8s.api.core.v1.LimitRange:
       description: "Defaults and limits for what the pods and claims of a namespace may request."
       x-resource:
@@ -2175,64 +2175,64 @@ components:
         apiVersion: {type: string, description: "Group and version of this object's schema, for example apps/v1."}
         kind: {type: string, description: "Which kind of object this is."}
         metadata: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta", x-protobuf: 1, description: "Name, labels and other data about the object."}
-        spec: {$ref: "#/components/schemas/io.k8s.api.core.v1.LimitRangeSpec", x-protobuf: 2, description: "What the user wants."}
+        spec: {$ref: "#/components/schemas/io.k8s.api.core.v1.LimitRangeSpec", x-protobuf: 2, description: "Resource defaults and limits that the LimitRange enforces."}
     io.k8s.api.core.v1.LimitRangeItem:
       description: "Defaults and limits for one type of object."
       type: object
       properties:
-        type: {$ref: "#/components/schemas/io.k8s.api.core.v1.LimitType", x-required: true, x-protobuf: 1, description: "Pod, Container or PersistentVolumeClaim."}
-        max: {type: object, additionalProperties: {type: string, format: quantity}, x-protobuf: 2, description: "Most that one of them may have, for each resource."}
-        min: {type: object, additionalProperties: {type: string, format: quantity}, x-protobuf: 3, description: "Least that one of them must have, for each resource."}
-        default: {type: object, additionalProperties: {type: string, format: quantity}, x-protobuf: 4, description: "Limits that a container has if it has none."}
-        defaultRequest: {type: object, additionalProperties: {type: string, format: quantity}, x-protobuf: 5, description: "Requests that a container has if it has none."}
-        maxLimitRequestRatio: {type: object, additionalProperties: {type: string, format: quantity}, x-protobuf: 6, description: "How many times its request a limit may be, for each resource."}
+        type: {$ref: "#/components/schemas/io.k8s.api.core.v1.LimitType", x-required: true, x-protobuf: 1, description: "Type of object that the limits apply to: Pod, Container or PersistentVolumeClaim."}
+        max: {type: object, additionalProperties: {type: string, format: quantity}, x-protobuf: 2, description: "Maximum amount of each resource for a single pod, container or claim."}
+        min: {type: object, additionalProperties: {type: string, format: quantity}, x-protobuf: 3, description: "Minimum amount of each resource for a single pod, container or claim."}
+        default: {type: object, additionalProperties: {type: string, format: quantity}, x-protobuf: 4, description: "Default resource limits for containers that do not set their own."}
+        defaultRequest: {type: object, additionalProperties: {type: string, format: quantity}, x-protobuf: 5, description: "Default resource requests for containers that do not set their own."}
+        maxLimitRequestRatio: {type: object, additionalProperties: {type: string, format: quantity}, x-protobuf: 6, description: "Highest allowed ratio of limit to request, for each resource."}
     io.k8s.api.core.v1.LimitRangeSpec:
-      description: "Defaults and limits."
+      description: "Resource defaults and limits that the LimitRange enforces."
       type: object
       properties:
-        limits: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.LimitRangeItem"}, x-required: true, x-protobuf: 1, description: "One item for each type of object."}
+        limits: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.LimitRangeItem"}, x-required: true, x-protobuf: 1, description: "Resource defaults and limits, with one item for each type of object."}
     io.k8s.api.core.v1.LimitType:
       {type: string, x-values: [Pod, Container, PersistentVolumeClaim]}
     io.k8s.api.core.v1.LinuxContainerUser:
       description: "User of a container on Linux."
       type: object
       properties:
-        uid: {type: integer, format: int64, x-required: true, x-protobuf: 1, description: "User id of the first process."}
-        gid: {type: integer, format: int64, x-required: true, x-protobuf: 2, description: "Group id of the first process."}
-        supplementalGroups: {type: array, items: {type: integer, format: int64}, x-protobuf: 3, description: "Its other group ids."}
+        uid: {type: integer, format: int64, x-required: true, x-protobuf: 1, description: "User ID of the container's main process."}
+        gid: {type: integer, format: int64, x-required: true, x-protobuf: 2, description: "Group ID of the container's main process."}
+        supplementalGroups: {type: array, items: {type: integer, format: int64}, x-protobuf: 3, description: "Supplementary group IDs of the container's main process."}
     io.k8s.api.core.v1.LoadBalancerIPMode:
       {type: string, x-values: [VIP, Proxy]}
     io.k8s.api.core.v1.LoadBalancerIngress:
       description: "One entry point of a load balancer."
       type: object
       properties:
-        ip: {type: string, x-protobuf: 1, description: "Its address."}
-        hostname: {type: string, x-protobuf: 2, description: "Its name."}
-        ipMode: {$ref: "#/components/schemas/io.k8s.api.core.v1.LoadBalancerIPMode", x-pointer: true, x-protobuf: 3, description: "VIP or Proxy: whether traffic arrives with the load balancer's address as destination."}
-        ports: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.PortStatus"}, x-protobuf: 4, description: "State of its ports."}
+        ip: {type: string, x-protobuf: 1, description: "IP address of the load balancer."}
+        hostname: {type: string, x-protobuf: 2, description: "DNS name of the load balancer."}
+        ipMode: {$ref: "#/components/schemas/io.k8s.api.core.v1.LoadBalancerIPMode", x-pointer: true, x-protobuf: 3, description: "Whether traffic reaches nodes with the load balancer's IP as its destination (VIP) or not (Proxy)."}
+        ports: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.PortStatus"}, x-protobuf: 4, description: "Status of each port of the load balancer."}
     io.k8s.api.core.v1.LoadBalancerStatus:
-      description: "State of a load balancer."
+      description: "Status of the Service's load balancer."
       type: object
       properties:
-        ingress: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.LoadBalancerIngress"}, x-protobuf: 1, description: "Where traffic is to be sent."}
+        ingress: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.LoadBalancerIngress"}, x-protobuf: 1, description: "Addresses at which the load balancer accepts traffic."}
     io.k8s.api.core.v1.LocalObjectReference:
-      description: "Names an object in the same namespace."
+      description: "Reference to an object in the same namespace."
       type: object
       x-kubernetes-map-type: atomic
       properties:
         name: {type: string, default: "", x-protobuf: 1, description: "Name of the object."}
     io.k8s.api.core.v1.LocalVolumeSource:
-      description: "Disk or folder of one node."
+      description: "Disk or directory that is local to one node."
       type: object
       properties:
-        path: {type: string, x-required: true, x-protobuf: 1, description: "Its path on the node."}
-        fsType: {type: string, x-pointer: true, x-protobuf: 2, description: "File system to make on a disk, such as ext4."}
+        path: {type: string, x-required: true, x-protobuf: 1, description: "Path of the disk or directory on the node."}
+        fsType: {type: string, x-pointer: true, x-protobuf: 2, description: "File system to create if the path is a disk, such as ext4."}
     io.k8s.api.core.v1.ModifyVolumeStatus:
-      description: "How far a change of a volume's class has come."
+      description: "Progress of a change to the volume's VolumeAttributesClass."
       type: object
       properties:
         targetVolumeAttributesClassName: {type: string, x-protobuf: 1, description: "The VolumeAttributesClass that the volume should get."}
-        status: {$ref: "#/components/schemas/io.k8s.api.core.v1.PersistentVolumeClaimModifyVolumeStatus", x-required: true, x-protobuf: 2, description: "Pending, InProgress, or Infeasible when the storage refuses it."}
+        status: {$ref: "#/components/schemas/io.k8s.api.core.v1.PersistentVolumeClaimModifyVolumeStatus", x-required: true, x-protobuf: 2, description: "State of the change: Pending, InProgress, or Infeasible if the storage driver rejects it."}
     io.k8s.api.core.v1.MountPropagationMode:
       {type: string, x-values: [None, HostToContainer, Bidirectional]}
     io.k8s.api.core.v1.NFSVolumeSource:
@@ -2240,10 +2240,10 @@ components:
       type: object
       properties:
         server: {type: string, x-required: true, x-protobuf: 1, description: "Host name or address of the server."}
-        path: {type: string, x-required: true, x-protobuf: 2, description: "Directory it exports."}
-        readOnly: {type: boolean, x-protobuf: 3, description: "True mounts it read-only."}
+        path: {type: string, x-required: true, x-protobuf: 2, description: "Directory that the NFS server exports."}
+        readOnly: {type: boolean, x-protobuf: 3, description: "Whether to mount the volume read-only."}
     io.k8s.api.core.v1.Namespace:
-      description: "Keeps the objects of different users or programs apart: names are unique within a namespace. Deleting it deletes everything in it."
+      description: "Separates the objects of different users or applications. Names are unique within a namespace. Deleting a namespace deletes all its objects."
       x-resource:
         {group: "", version: v1, kind: Namespace, plural: namespaces, singular: namespace, scope: Cluster, short: [ns],
          verbs: [create, delete, get, list, patch, update, watch], subresources: [finalize, status], served: true,
@@ -2257,32 +2257,32 @@ components:
         apiVersion: {type: string, description: "Group and version of this object's schema, for example apps/v1."}
         kind: {type: string, description: "Which kind of object this is."}
         metadata: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta", x-protobuf: 1, description: "Name, labels and other data about the object."}
-        spec: {$ref: "#/components/schemas/io.k8s.api.core.v1.NamespaceSpec", x-protobuf: 2, description: "What is wanted."}
-        status: {$ref: "#/components/schemas/io.k8s.api.core.v1.NamespaceStatus", x-protobuf: 3, description: "What was last observed."}
+        spec: {$ref: "#/components/schemas/io.k8s.api.core.v1.NamespaceSpec", x-protobuf: 2, description: "Desired state of the namespace."}
+        status: {$ref: "#/components/schemas/io.k8s.api.core.v1.NamespaceStatus", x-protobuf: 3, description: "Last observed state of the namespace."}
     io.k8s.api.core.v1.NamespaceCondition:
-      description: "One aspect of a namespace's state."
+      description: "A status condition of a namespace."
       type: object
       properties:
-        type: {$ref: "#/components/schemas/io.k8s.api.core.v1.NamespaceConditionType", x-required: true, x-protobuf: 1, description: "Name of the aspect."}
-        status: {$ref: "#/components/schemas/io.k8s.api.core.v1.ConditionStatus", x-required: true, x-protobuf: 2, description: "True, False or Unknown."}
+        type: {$ref: "#/components/schemas/io.k8s.api.core.v1.NamespaceConditionType", x-required: true, x-protobuf: 1, description: "Type of the condition, such as NamespaceContentRemaining."}
+        status: {$ref: "#/components/schemas/io.k8s.api.core.v1.ConditionStatus", x-required: true, x-protobuf: 2, description: "Whether the condition holds: True, False or Unknown."}
         lastTransitionTime: {type: string, format: date-time, x-protobuf: 4, description: "When the status last changed."}
-        reason: {type: string, x-protobuf: 5, description: "One CamelCase word for programs that says why."}
-        message: {type: string, x-protobuf: 6, description: "Explanation for people."}
+        reason: {type: string, x-protobuf: 5, description: "Machine-readable reason for the condition's status, as one CamelCase word."}
+        message: {type: string, x-protobuf: 6, description: "Human-readable explanation of the condition's status."}
     io.k8s.api.core.v1.NamespaceConditionType:
       {type: string, x-values: [NamespaceDeletionDiscoveryFailure, NamespaceDeletionContentFailure, NamespaceDeletionGroupVersionParsingFailure, NamespaceContentRemaining, NamespaceFinalizersRemaining]}
     io.k8s.api.core.v1.NamespacePhase:
       {type: string, x-values: [Active, Terminating]}
     io.k8s.api.core.v1.NamespaceSpec:
-      description: "What a namespace should look like."
+      description: "Desired state of the namespace."
       type: object
       properties:
-        finalizers: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.FinalizerName"}, x-protobuf: 1, description: "Finalizers: a deleted namespace stays until this list is empty."}
+        finalizers: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.FinalizerName"}, x-protobuf: 1, description: "Finalizers that must all be removed before the deletion of the namespace completes."}
     io.k8s.api.core.v1.NamespaceStatus:
-      description: "What was last observed of a namespace."
+      description: "Last observed state of the namespace."
       type: object
       properties:
-        phase: {$ref: "#/components/schemas/io.k8s.api.core.v1.NamespacePhase", x-protobuf: 1, description: "Active, or Terminating while it is being emptied."}
-        conditions: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.NamespaceCondition"}, x-kubernetes-patch-strategy: merge, x-kubernetes-patch-merge-key: type, x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [type], x-protobuf: 2, description: "Latest observations: why its deletion is not complete."}
+        phase: {$ref: "#/components/schemas/io.k8s.api.core.v1.NamespacePhase", x-protobuf: 1, description: "Phase of the namespace: Active, or Terminating while its objects are being deleted."}
+        conditions: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.NamespaceCondition"}, x-kubernetes-patch-strategy: merge, x-kubernetes-patch-merge-key: type, x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [type], x-protobuf: 2, description: "Conditions that explain why the deletion of the namespace has not completed."}
     io.k8s.api.core.v1.Node:
       description: "A machine that runs pods."
       x-resource:
@@ -2305,39 +2305,39 @@ components:
         apiVersion: {type: string, description: "Group and version of this object's schema, for example apps/v1."}
         kind: {type: string, description: "Which kind of object this is."}
         metadata: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta", x-protobuf: 1, description: "Name, labels and other data about the object."}
-        spec: {$ref: "#/components/schemas/io.k8s.api.core.v1.NodeSpec", x-protobuf: 2, description: "What is wanted."}
-        status: {$ref: "#/components/schemas/io.k8s.api.core.v1.NodeStatus", x-protobuf: 3, description: "What was last observed."}
+        spec: {$ref: "#/components/schemas/io.k8s.api.core.v1.NodeSpec", x-protobuf: 2, description: "Desired state of the node."}
+        status: {$ref: "#/components/schemas/io.k8s.api.core.v1.NodeStatus", x-protobuf: 3, description: "Last observed state of the node."}
     io.k8s.api.core.v1.NodeAddress:
-      description: "One way to reach a node."
+      description: "An IP address or host name of the node."
       type: object
       properties:
-        type: {$ref: "#/components/schemas/io.k8s.api.core.v1.NodeAddressType", x-required: true, x-protobuf: 1, description: "Hostname, InternalIP, ExternalIP, InternalDNS or ExternalDNS."}
-        address: {type: string, x-required: true, x-protobuf: 2, description: "The address or name."}
+        type: {$ref: "#/components/schemas/io.k8s.api.core.v1.NodeAddressType", x-required: true, x-protobuf: 1, description: "Type of the address: Hostname, InternalIP, ExternalIP, InternalDNS or ExternalDNS."}
+        address: {type: string, x-required: true, x-protobuf: 2, description: "An IP address or host name of the node."}
     io.k8s.api.core.v1.NodeAddressType:
       {type: string, x-values: [Hostname, InternalIP, ExternalIP, InternalDNS, ExternalDNS]}
     io.k8s.api.core.v1.NodeAffinity:
       description: "Which nodes a pod needs or prefers."
       type: object
       properties:
-        requiredDuringSchedulingIgnoredDuringExecution: {$ref: "#/components/schemas/io.k8s.api.core.v1.NodeSelector", x-pointer: true, x-protobuf: 1, description: "What the node must fulfil when the pod is placed; later changes of the node do not matter."}
-        preferredDuringSchedulingIgnoredDuringExecution: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.PreferredSchedulingTerm"}, x-protobuf: 2, description: "Preferences with weights. The node with the highest sum is preferred."}
+        requiredDuringSchedulingIgnoredDuringExecution: {$ref: "#/components/schemas/io.k8s.api.core.v1.NodeSelector", x-pointer: true, x-protobuf: 1, description: "Requirements that a node must meet when the pod is scheduled. Later changes to the node are ignored."}
+        preferredDuringSchedulingIgnoredDuringExecution: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.PreferredSchedulingTerm"}, x-protobuf: 2, description: "Weighted node preferences. The scheduler favors the node with the highest sum of matching weights."}
     io.k8s.api.core.v1.NodeAllocatableResourceClaimStatus:
-      description: "Node resources taken through a claim."
+      description: "Node resources that are allocated through a ResourceClaim."
       type: object
       properties:
-        resourceClaimName: {type: string, x-required: true, x-protobuf: 1, description: "The claim."}
-        containers: {type: array, items: {type: string}, x-kubernetes-list-type: set, x-protobuf: 2, description: "Containers that use it."}
-        resources: {type: object, additionalProperties: {type: string, format: quantity}, x-required: true, x-protobuf: 3, description: "How much it takes."}
+        resourceClaimName: {type: string, x-required: true, x-protobuf: 1, description: "Name of the ResourceClaim."}
+        containers: {type: array, items: {type: string}, x-kubernetes-list-type: set, x-protobuf: 2, description: "Names of the containers that use the claim."}
+        resources: {type: object, additionalProperties: {type: string, format: quantity}, x-required: true, x-protobuf: 3, description: "Amount of each node resource that is allocated to the claim."}
     io.k8s.api.core.v1.NodeCondition:
-      description: "One aspect of a node's state."
+      description: "A status condition of a node."
       type: object
       properties:
-        type: {$ref: "#/components/schemas/io.k8s.api.core.v1.NodeConditionType", x-required: true, x-protobuf: 1, description: "Name of the aspect, such as Ready."}
-        status: {$ref: "#/components/schemas/io.k8s.api.core.v1.ConditionStatus", x-required: true, x-protobuf: 2, description: "True, False or Unknown."}
-        lastHeartbeatTime: {type: string, format: date-time, x-protobuf: 3, description: "When it was last reported."}
+        type: {$ref: "#/components/schemas/io.k8s.api.core.v1.NodeConditionType", x-required: true, x-protobuf: 1, description: "Type of the condition, such as Ready."}
+        status: {$ref: "#/components/schemas/io.k8s.api.core.v1.ConditionStatus", x-required: true, x-protobuf: 2, description: "Whether the condition holds: True, False or Unknown."}
+        lastHeartbeatTime: {type: string, format: date-time, x-protobuf: 3, description: "When the condition was last reported."}
         lastTransitionTime: {type: string, format: date-time, x-protobuf: 4, description: "When the status last changed."}
-        reason: {type: string, x-protobuf: 5, description: "One CamelCase word for programs that says why."}
-        message: {type: string, x-protobuf: 6, description: "Explanation for people."}
+        reason: {type: string, x-protobuf: 5, description: "Machine-readable reason for the condition's status, as one CamelCase word."}
+        message: {type: string, x-protobuf: 6, description: "Human-readable explanation of the condition's status."}
     io.k8s.api.core.v1.NodeConditionType:
       {type: string, x-values: [Ready, MemoryPressure, DiskPressure, PIDPressure, NetworkUnavailable]}
     io.k8s.api.core.v1.NodeConfigSource:
@@ -2354,122 +2354,122 @@ components:
         lastKnownGood: {$ref: "#/components/schemas/io.k8s.api.core.v1.NodeConfigSource", x-pointer: true, x-protobuf: 3, description: "No longer used."}
         error: {type: string, x-protobuf: 4, description: "No longer used."}
     io.k8s.api.core.v1.NodeDaemonEndpoints:
-      description: "Ports of a node's daemons."
+      description: "Ports on which the node's daemons listen."
       type: object
       properties:
-        kubeletEndpoint: {$ref: "#/components/schemas/io.k8s.api.core.v1.DaemonEndpoint", x-protobuf: 1, description: "The kubelet's."}
+        kubeletEndpoint: {$ref: "#/components/schemas/io.k8s.api.core.v1.DaemonEndpoint", x-protobuf: 1, description: "Port on which the kubelet listens."}
     io.k8s.api.core.v1.NodeFeatures:
-      description: "What a node's runtime can do."
+      description: "Features that the node's container runtime supports."
       type: object
       properties:
-        supplementalGroupsPolicy: {type: boolean, x-pointer: true, x-protobuf: 1, description: "Honours supplementalGroupsPolicy."}
+        supplementalGroupsPolicy: {type: boolean, x-pointer: true, x-protobuf: 1, description: "Whether the container runtime supports a pod's supplementalGroupsPolicy."}
     io.k8s.api.core.v1.NodeInclusionPolicy:
       {type: string, x-values: [Ignore, Honor]}
     io.k8s.api.core.v1.NodePhase:
       {type: string, x-values: [Pending, Running, Terminated]}
     io.k8s.api.core.v1.NodeRuntimeHandler:
-      description: "A runtime a node offers."
+      description: "A container runtime handler that is available on a node."
       type: object
       properties:
-        name: {type: string, x-keeps-zero: true, x-protobuf: 1, description: "Its name; empty for the default one."}
-        features: {$ref: "#/components/schemas/io.k8s.api.core.v1.NodeRuntimeHandlerFeatures", x-pointer: true, x-protobuf: 2, description: "What it can do."}
+        name: {type: string, x-keeps-zero: true, x-protobuf: 1, description: "Name of the runtime handler. The default handler has an empty name."}
+        features: {$ref: "#/components/schemas/io.k8s.api.core.v1.NodeRuntimeHandlerFeatures", x-pointer: true, x-protobuf: 2, description: "Features that the runtime handler supports."}
     io.k8s.api.core.v1.NodeRuntimeHandlerFeatures:
-      description: "What a runtime can do."
+      description: "Features that the runtime handler supports."
       type: object
       properties:
-        recursiveReadOnlyMounts: {type: boolean, x-pointer: true, x-protobuf: 1, description: "Read-only mounts that cover mounts below."}
-        userNamespaces: {type: boolean, x-pointer: true, x-protobuf: 2, description: "User namespaces."}
+        recursiveReadOnlyMounts: {type: boolean, x-pointer: true, x-protobuf: 1, description: "Whether the runtime handler supports recursive read-only mounts."}
+        userNamespaces: {type: boolean, x-pointer: true, x-protobuf: 2, description: "Whether the runtime handler supports user namespaces."}
     io.k8s.api.core.v1.NodeSelector:
-      description: "Selects nodes: one of the terms must hold."
+      description: "Selects the nodes that match at least one of a list of terms."
       type: object
       x-kubernetes-map-type: atomic
       properties:
-        nodeSelectorTerms: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.NodeSelectorTerm"}, x-required: true, x-protobuf: 1, description: "The terms."}
+        nodeSelectorTerms: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.NodeSelectorTerm"}, x-required: true, x-protobuf: 1, description: "Selector terms. A node must match at least one of them."}
     io.k8s.api.core.v1.NodeSelectorOperator:
       {type: string, x-values: [In, NotIn, Exists, DoesNotExist, Gt, Lt]}
     io.k8s.api.core.v1.NodeSelectorRequirement:
-      description: "One condition on a node."
+      description: "A requirement on a label or field of a node."
       type: object
       properties:
-        key: {type: string, x-required: true, x-protobuf: 1, description: "Label or field it looks at."}
-        operator: {$ref: "#/components/schemas/io.k8s.api.core.v1.NodeSelectorOperator", x-required: true, x-protobuf: 2, description: "In, NotIn, Exists, DoesNotExist, Gt or Lt."}
-        values: {type: array, items: {type: string}, x-protobuf: 3, description: "Values to compare with; one whole number for Gt and Lt, none for Exists and DoesNotExist."}
+        key: {type: string, x-required: true, x-protobuf: 1, description: "Label key or field name that the requirement tests."}
+        operator: {$ref: "#/components/schemas/io.k8s.api.core.v1.NodeSelectorOperator", x-required: true, x-protobuf: 2, description: "How the label or field is tested: In, NotIn, Exists, DoesNotExist, Gt or Lt."}
+        values: {type: array, items: {type: string}, x-protobuf: 3, description: "Values to compare with. Gt and Lt take one integer. Exists and DoesNotExist take no values."}
     io.k8s.api.core.v1.NodeSelectorTerm:
-      description: "Conditions of which all must hold. An empty term selects nothing."
+      description: "Selects the nodes that meet all of its requirements. An empty term selects no nodes."
       type: object
       x-kubernetes-map-type: atomic
       properties:
-        matchExpressions: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.NodeSelectorRequirement"}, x-protobuf: 1, description: "Conditions on the node's labels."}
-        matchFields: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.NodeSelectorRequirement"}, x-protobuf: 2, description: "Conditions on the node's fields; only metadata.name."}
+        matchExpressions: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.NodeSelectorRequirement"}, x-protobuf: 1, description: "Requirements on the node's labels."}
+        matchFields: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.NodeSelectorRequirement"}, x-protobuf: 2, description: "Requirements on the node's fields. Only metadata.name is supported."}
     io.k8s.api.core.v1.NodeSpec:
-      description: "How a node is to be used."
+      description: "Desired state of the node."
       type: object
       properties:
-        podCIDR: {type: string, x-protobuf: 1, description: "Network its pods get their addresses from."}
-        podCIDRs: {type: array, items: {type: string}, x-kubernetes-patch-strategy: merge, x-kubernetes-list-type: set, x-protobuf: 7, description: "Networks its pods get their addresses from, one per family; the first equals podCIDR."}
+        podCIDR: {type: string, x-protobuf: 1, description: "IP range from which pods on the node get their addresses."}
+        podCIDRs: {type: array, items: {type: string}, x-kubernetes-patch-strategy: merge, x-kubernetes-list-type: set, x-protobuf: 7, description: "IP ranges for pods on the node, one per IP family. The first equals podCIDR."}
         providerID: {type: string, x-protobuf: 3, description: "Identifier of the machine at its cloud provider."}
-        unschedulable: {type: boolean, x-protobuf: 4, description: "True keeps new pods away (cordon)."}
-        taints: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.Taint"}, x-protobuf: 5, description: "Taints: they keep pods away that do not tolerate them."}
+        unschedulable: {type: boolean, x-protobuf: 4, description: "Whether the node is cordoned, so that no new pods are scheduled to it."}
+        taints: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.Taint"}, x-protobuf: 5, description: "Taints of the node, which repel pods that do not tolerate them."}
         configSource: {$ref: "#/components/schemas/io.k8s.api.core.v1.NodeConfigSource", x-pointer: true, x-protobuf: 6, description: "No longer used."}
         externalID: {type: string, x-protobuf: 2, description: "No longer used."}
     io.k8s.api.core.v1.NodeStatus:
-      description: "What was last observed of a node."
+      description: "Last observed state of the node."
       type: object
       properties:
-        capacity: {type: object, additionalProperties: {type: string, format: quantity}, x-protobuf: 1, description: "Resources it has."}
-        allocatable: {type: object, additionalProperties: {type: string, format: quantity}, x-protobuf: 2, description: "Resources pods may use."}
+        capacity: {type: object, additionalProperties: {type: string, format: quantity}, x-protobuf: 1, description: "Total amount of each resource on the node."}
+        allocatable: {type: object, additionalProperties: {type: string, format: quantity}, x-protobuf: 2, description: "Amount of each resource on the node that pods may use."}
         phase: {$ref: "#/components/schemas/io.k8s.api.core.v1.NodePhase", x-protobuf: 3, description: "No longer used."}
-        conditions: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.NodeCondition"}, x-kubernetes-patch-strategy: merge, x-kubernetes-patch-merge-key: type, x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [type], x-protobuf: 4, description: "Latest observations: Ready, MemoryPressure, DiskPressure, PIDPressure, NetworkUnavailable."}
-        addresses: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.NodeAddress"}, x-kubernetes-patch-strategy: merge, x-kubernetes-patch-merge-key: type, x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [type], x-protobuf: 5, description: "How to reach it."}
-        daemonEndpoints: {$ref: "#/components/schemas/io.k8s.api.core.v1.NodeDaemonEndpoints", x-protobuf: 6, description: "Ports of its daemons."}
-        nodeInfo: {$ref: "#/components/schemas/io.k8s.api.core.v1.NodeSystemInfo", x-protobuf: 7, description: "Versions and identifiers."}
-        images: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.ContainerImage"}, x-protobuf: 8, description: "Images it has."}
-        volumesInUse: {type: array, items: {type: string}, x-protobuf: 9, description: "Volumes its pods use."}
-        volumesAttached: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.AttachedVolume"}, x-protobuf: 10, description: "Volumes attached to it."}
+        conditions: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.NodeCondition"}, x-kubernetes-patch-strategy: merge, x-kubernetes-patch-merge-key: type, x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [type], x-protobuf: 4, description: "Conditions of the node: Ready, MemoryPressure, DiskPressure, PIDPressure and NetworkUnavailable."}
+        addresses: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.NodeAddress"}, x-kubernetes-patch-strategy: merge, x-kubernetes-patch-merge-key: type, x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [type], x-protobuf: 5, description: "IP addresses and host names of the node."}
+        daemonEndpoints: {$ref: "#/components/schemas/io.k8s.api.core.v1.NodeDaemonEndpoints", x-protobuf: 6, description: "Ports on which the node's daemons listen."}
+        nodeInfo: {$ref: "#/components/schemas/io.k8s.api.core.v1.NodeSystemInfo", x-protobuf: 7, description: "Software versions and machine identifiers of the node."}
+        images: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.ContainerImage"}, x-protobuf: 8, description: "Container images that are stored on the node."}
+        volumesInUse: {type: array, items: {type: string}, x-protobuf: 9, description: "Volumes that pods on the node are using."}
+        volumesAttached: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.AttachedVolume"}, x-protobuf: 10, description: "Volumes that are attached to the node."}
         config: {$ref: "#/components/schemas/io.k8s.api.core.v1.NodeConfigStatus", x-pointer: true, x-protobuf: 11, description: "No longer used."}
-        runtimeHandlers: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.NodeRuntimeHandler"}, x-protobuf: 12, description: "Runtimes it offers."}
-        features: {$ref: "#/components/schemas/io.k8s.api.core.v1.NodeFeatures", x-pointer: true, x-protobuf: 13, x-feature-gate: SupplementalGroupsPolicy, description: "What its runtime can do."}
-        declaredFeatures: {type: array, items: {type: string}, x-protobuf: 14, x-feature-gate: NodeDeclaredFeatures, description: "Features its kubelet declares."}
+        runtimeHandlers: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.NodeRuntimeHandler"}, x-protobuf: 12, description: "Container runtime handlers that are available on the node."}
+        features: {$ref: "#/components/schemas/io.k8s.api.core.v1.NodeFeatures", x-pointer: true, x-protobuf: 13, x-feature-gate: SupplementalGroupsPolicy, description: "Features that the node's container runtime supports."}
+        declaredFeatures: {type: array, items: {type: string}, x-protobuf: 14, x-feature-gate: NodeDeclaredFeatures, description: "Features that the node's kubelet declares support for."}
     io.k8s.api.core.v1.NodeSwapStatus:
-      description: "Swap space of a node."
+      description: "Swap space of the node."
       type: object
       properties:
-        capacity: {type: integer, format: int64, x-pointer: true, x-protobuf: 1, description: "Bytes."}
+        capacity: {type: integer, format: int64, x-pointer: true, x-protobuf: 1, description: "Size of the node's swap space in bytes."}
     io.k8s.api.core.v1.NodeSystemInfo:
-      description: "Versions and identifiers of a node."
+      description: "Software versions and machine identifiers of the node."
       type: object
       properties:
         machineID: {type: string, x-required: true, x-protobuf: 1, description: "Identifier from /etc/machine-id."}
-        systemUUID: {type: string, x-required: true, x-protobuf: 2, description: "Identifier from the firmware."}
-        bootID: {type: string, x-required: true, x-protobuf: 3, description: "Changes with every boot."}
-        kernelVersion: {type: string, x-required: true, x-protobuf: 4, description: "Kernel."}
-        osImage: {type: string, x-required: true, x-protobuf: 5, description: "Operating system."}
+        systemUUID: {type: string, x-required: true, x-protobuf: 2, description: "UUID of the machine, as reported by its firmware."}
+        bootID: {type: string, x-required: true, x-protobuf: 3, description: "Identifier that changes every time the node boots."}
+        kernelVersion: {type: string, x-required: true, x-protobuf: 4, description: "Version of the node's kernel."}
+        osImage: {type: string, x-required: true, x-protobuf: 5, description: "Name of the node's operating system distribution."}
         containerRuntimeVersion: {type: string, x-required: true, x-protobuf: 6, description: "Container runtime, as name://version."}
-        kubeletVersion: {type: string, x-required: true, x-protobuf: 7, description: "Kubelet."}
+        kubeletVersion: {type: string, x-required: true, x-protobuf: 7, description: "Version of the node's kubelet."}
         kubeProxyVersion: {type: string, x-required: true, x-protobuf: 8, description: "No longer used."}
-        operatingSystem: {type: string, x-required: true, x-protobuf: 9, description: "linux or windows."}
-        architecture: {type: string, x-required: true, x-protobuf: 10, description: "Processor architecture, such as amd64."}
-        swap: {$ref: "#/components/schemas/io.k8s.api.core.v1.NodeSwapStatus", x-pointer: true, x-protobuf: 11, description: "Swap space."}
+        operatingSystem: {type: string, x-required: true, x-protobuf: 9, description: "Name of the operating system: linux or windows."}
+        architecture: {type: string, x-required: true, x-protobuf: 10, description: "CPU architecture of the node, such as amd64."}
+        swap: {$ref: "#/components/schemas/io.k8s.api.core.v1.NodeSwapStatus", x-pointer: true, x-protobuf: 11, description: "Swap space of the node."}
     io.k8s.api.core.v1.OSName:
       {type: string, x-values: [linux, windows]}
     io.k8s.api.core.v1.ObjectFieldSelector:
-      description: "Names a field of the pod."
+      description: "Selects a field of the pod."
       type: object
       x-kubernetes-map-type: atomic
       properties:
-        apiVersion: {type: string, x-protobuf: 1, description: "Version the path is written for. v1 if left out."}
+        apiVersion: {type: string, x-protobuf: 1, description: "API version that fieldPath refers to. Defaults to v1."}
         fieldPath: {type: string, x-required: true, x-protobuf: 2, description: "Path of the field, such as metadata.name."}
     io.k8s.api.core.v1.ObjectReference:
-      description: "Names any object, or a part of one."
+      description: "Reference to an object of any kind, or to a part of one."
       type: object
       x-kubernetes-map-type: atomic
       properties:
-        kind: {type: string, x-protobuf: 1, description: "Its kind."}
-        namespace: {type: string, x-protobuf: 2, description: "Its namespace."}
-        name: {type: string, x-protobuf: 3, description: "Its name."}
-        uid: {type: string, x-protobuf: 4, description: "Its uid."}
-        apiVersion: {type: string, x-protobuf: 5, description: "Its group and version."}
-        resourceVersion: {type: string, x-protobuf: 6, description: "Its version at that moment."}
+        kind: {type: string, x-protobuf: 1, description: "Kind of the referenced object."}
+        namespace: {type: string, x-protobuf: 2, description: "Namespace of the referenced object."}
+        name: {type: string, x-protobuf: 3, description: "Name of the referenced object."}
+        uid: {type: string, x-protobuf: 4, description: "UID of the referenced object."}
+        apiVersion: {type: string, x-protobuf: 5, description: "API group and version of the referenced object."}
+        resourceVersion: {type: string, x-protobuf: 6, description: "Resource version that the object had when the reference was created."}
         fieldPath: {type: string, x-protobuf: 7, description: "Part of the object, such as spec.containers{web}."}
     io.k8s.api.core.v1.PersistentVolume:
       description: "Storage of the cluster that a PersistentVolumeClaim can be bound to."
@@ -2493,12 +2493,12 @@ components:
         apiVersion: {type: string, description: "Group and version of this object's schema, for example apps/v1."}
         kind: {type: string, description: "Which kind of object this is."}
         metadata: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta", x-protobuf: 1, description: "Name, labels and other data about the object."}
-        spec: {$ref: "#/components/schemas/io.k8s.api.core.v1.PersistentVolumeSpec", x-protobuf: 2, description: "What the user wants."}
-        status: {$ref: "#/components/schemas/io.k8s.api.core.v1.PersistentVolumeStatus", x-protobuf: 3, description: "What was last observed."}
+        spec: {$ref: "#/components/schemas/io.k8s.api.core.v1.PersistentVolumeSpec", x-protobuf: 2, description: "Desired state of the PersistentVolume."}
+        status: {$ref: "#/components/schemas/io.k8s.api.core.v1.PersistentVolumeStatus", x-protobuf: 3, description: "Last observed state of the PersistentVolume."}
     io.k8s.api.core.v1.PersistentVolumeAccessMode:
       {type: string, x-values: [ReadWriteOnce, ReadOnlyMany, ReadWriteMany, ReadWriteOncePod]}
     io.k8s.api.core.v1.PersistentVolumeClaim:
-      description: "Asks for storage. It is bound to a PersistentVolume, and pods mount it."
+      description: "A request for storage. The claim is bound to a PersistentVolume, which pods mount through the claim."
       x-resource:
         {group: "", version: v1, kind: PersistentVolumeClaim, plural: persistentvolumeclaims, singular: persistentvolumeclaim, scope: Namespaced, short: [pvc],
          verbs: [create, delete, deletecollection, get, list, patch, update, watch], subresources: [status], served: true,
@@ -2517,18 +2517,18 @@ components:
         apiVersion: {type: string, description: "Group and version of this object's schema, for example apps/v1."}
         kind: {type: string, description: "Which kind of object this is."}
         metadata: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta", x-protobuf: 1, description: "Name, labels and other data about the object."}
-        spec: {$ref: "#/components/schemas/io.k8s.api.core.v1.PersistentVolumeClaimSpec", x-protobuf: 2, description: "What the user wants."}
-        status: {$ref: "#/components/schemas/io.k8s.api.core.v1.PersistentVolumeClaimStatus", x-protobuf: 3, description: "What was last observed."}
+        spec: {$ref: "#/components/schemas/io.k8s.api.core.v1.PersistentVolumeClaimSpec", x-protobuf: 2, description: "Storage that the claim requests."}
+        status: {$ref: "#/components/schemas/io.k8s.api.core.v1.PersistentVolumeClaimStatus", x-protobuf: 3, description: "Last observed state of the claim."}
     io.k8s.api.core.v1.PersistentVolumeClaimCondition:
-      description: "One aspect of a claim's state."
+      description: "A status condition of a PersistentVolumeClaim."
       type: object
       properties:
         type: {$ref: "#/components/schemas/io.k8s.api.core.v1.PersistentVolumeClaimConditionType", x-required: true, x-protobuf: 1, description: "Name of the condition, for example FileSystemResizePending."}
-        status: {$ref: "#/components/schemas/io.k8s.api.core.v1.ConditionStatus", x-required: true, x-protobuf: 2, description: "True, False or Unknown."}
+        status: {$ref: "#/components/schemas/io.k8s.api.core.v1.ConditionStatus", x-required: true, x-protobuf: 2, description: "Whether the condition holds: True, False or Unknown."}
         lastProbeTime: {type: string, format: date-time, x-protobuf: 3, description: "When the condition was last checked."}
         lastTransitionTime: {type: string, format: date-time, x-protobuf: 4, description: "When the status last changed."}
-        reason: {type: string, x-protobuf: 5, description: "One CamelCase word for programs that says why."}
-        message: {type: string, x-protobuf: 6, description: "Explanation for people."}
+        reason: {type: string, x-protobuf: 5, description: "Machine-readable reason for the condition's status, as one CamelCase word."}
+        message: {type: string, x-protobuf: 6, description: "Human-readable explanation of the condition's status."}
     io.k8s.api.core.v1.PersistentVolumeClaimConditionType:
       {type: string, x-values: [Resizing, FileSystemResizePending, ControllerResizeError, NodeResizeError, ModifyVolumeError, ModifyingVolume, Unused]}
     io.k8s.api.core.v1.PersistentVolumeClaimModifyVolumeStatus:
@@ -2536,42 +2536,42 @@ components:
     io.k8s.api.core.v1.PersistentVolumeClaimPhase:
       {type: string, x-values: [Pending, Bound, Lost]}
     io.k8s.api.core.v1.PersistentVolumeClaimSpec:
-      description: "What storage is asked for."
+      description: "Storage that the claim requests."
       type: object
       properties:
-        accessModes: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.PersistentVolumeAccessMode"}, x-protobuf: 1, description: "How it is mounted: ReadWriteOnce, ReadOnlyMany, ReadWriteMany, ReadWriteOncePod."}
-        selector: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.LabelSelector", x-pointer: true, x-protobuf: 4, description: "Which volumes are considered."}
-        resources: {$ref: "#/components/schemas/io.k8s.api.core.v1.VolumeResourceRequirements", x-protobuf: 2, description: "Least and most amount of storage."}
+        accessModes: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.PersistentVolumeAccessMode"}, x-protobuf: 1, description: "Access modes that the volume must support: ReadWriteOnce, ReadOnlyMany, ReadWriteMany or ReadWriteOncePod."}
+        selector: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.LabelSelector", x-pointer: true, x-protobuf: 4, description: "Label selector that restricts which PersistentVolumes the claim can be bound to."}
+        resources: {$ref: "#/components/schemas/io.k8s.api.core.v1.VolumeResourceRequirements", x-protobuf: 2, description: "Minimum and maximum amount of storage for the claim."}
         volumeName: {type: string, x-protobuf: 3, description: "Volume the claim is bound to."}
-        storageClassName: {type: string, x-pointer: true, x-protobuf: 5, description: "StorageClass that provides it."}
-        volumeMode: {$ref: "#/components/schemas/io.k8s.api.core.v1.PersistentVolumeMode", x-pointer: true, x-protobuf: 6, description: "Filesystem (the default) or Block."}
-        dataSource: {$ref: "#/components/schemas/io.k8s.api.core.v1.TypedLocalObjectReference", x-pointer: true, x-protobuf: 7, description: "Object the new volume is filled from; dataSourceRef is the newer form."}
-        dataSourceRef: {$ref: "#/components/schemas/io.k8s.api.core.v1.TypedObjectReference", x-pointer: true, x-protobuf: 8, description: "Object the new volume is filled from."}
+        storageClassName: {type: string, x-pointer: true, x-protobuf: 5, description: "Name of the StorageClass that provides the volume."}
+        volumeMode: {$ref: "#/components/schemas/io.k8s.api.core.v1.PersistentVolumeMode", x-pointer: true, x-protobuf: 6, description: "How pods use the volume: Filesystem (the default) or Block."}
+        dataSource: {$ref: "#/components/schemas/io.k8s.api.core.v1.TypedLocalObjectReference", x-pointer: true, x-protobuf: 7, description: "Object that the new volume is populated from. dataSourceRef is the newer form of this field."}
+        dataSourceRef: {$ref: "#/components/schemas/io.k8s.api.core.v1.TypedObjectReference", x-pointer: true, x-protobuf: 8, description: "Object that the new volume is populated from."}
         volumeAttributesClassName: {type: string, x-pointer: true, x-protobuf: 9, x-feature-gate: VolumeAttributesClass, description: "VolumeAttributesClass with driver settings."}
     io.k8s.api.core.v1.PersistentVolumeClaimStatus:
-      description: "What was last observed of a claim."
+      description: "Last observed state of the claim."
       type: object
       properties:
-        phase: {$ref: "#/components/schemas/io.k8s.api.core.v1.PersistentVolumeClaimPhase", x-protobuf: 1, description: "Pending, Bound, or Lost when its volume no longer exists."}
+        phase: {$ref: "#/components/schemas/io.k8s.api.core.v1.PersistentVolumeClaimPhase", x-protobuf: 1, description: "Phase of the claim: Pending, Bound, or Lost if its volume no longer exists."}
         accessModes: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.PersistentVolumeAccessMode"}, x-protobuf: 2, description: "How the bound volume can be mounted."}
         capacity: {type: object, additionalProperties: {type: string, format: quantity}, x-protobuf: 3, description: "How large the bound volume is."}
-        conditions: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.PersistentVolumeClaimCondition"}, x-kubernetes-patch-strategy: merge, x-kubernetes-patch-merge-key: type, x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [type], x-protobuf: 4, description: "Latest observations."}
-        allocatedResources: {type: object, additionalProperties: {type: string, format: quantity}, x-protobuf: 5, description: "What the storage has set aside for the claim, also while the volume still grows."}
-        allocatedResourceStatuses: {type: object, additionalProperties: {$ref: "#/components/schemas/io.k8s.api.core.v1.ClaimResourceStatus"}, x-protobuf: 7, description: "How far a change of size has come, for each resource."}
+        conditions: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.PersistentVolumeClaimCondition"}, x-kubernetes-patch-strategy: merge, x-kubernetes-patch-merge-key: type, x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [type], x-protobuf: 4, description: "Status conditions of the claim."}
+        allocatedResources: {type: object, additionalProperties: {type: string, format: quantity}, x-protobuf: 5, description: "Storage that is allocated to the claim, including an expansion that is still in progress."}
+        allocatedResourceStatuses: {type: object, additionalProperties: {$ref: "#/components/schemas/io.k8s.api.core.v1.ClaimResourceStatus"}, x-protobuf: 7, description: "Progress of a volume resize, for each resource."}
         currentVolumeAttributesClassName: {type: string, x-pointer: true, x-protobuf: 8, x-feature-gate: VolumeAttributesClass, description: "The VolumeAttributesClass that the volume has now."}
-        modifyVolumeStatus: {$ref: "#/components/schemas/io.k8s.api.core.v1.ModifyVolumeStatus", x-pointer: true, x-protobuf: 9, x-feature-gate: VolumeAttributesClass, description: "How far a change of the VolumeAttributesClass has come."}
+        modifyVolumeStatus: {$ref: "#/components/schemas/io.k8s.api.core.v1.ModifyVolumeStatus", x-pointer: true, x-protobuf: 9, x-feature-gate: VolumeAttributesClass, description: "Progress of a change to the volume's VolumeAttributesClass."}
     io.k8s.api.core.v1.PersistentVolumeClaimTemplate:
       description: "Template of a PersistentVolumeClaim."
       type: object
       properties:
         metadata: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta", x-protobuf: 1, description: "Labels and annotations of the claim."}
-        spec: {$ref: "#/components/schemas/io.k8s.api.core.v1.PersistentVolumeClaimSpec", x-required: true, x-protobuf: 2, description: "What the claim asks for."}
+        spec: {$ref: "#/components/schemas/io.k8s.api.core.v1.PersistentVolumeClaimSpec", x-required: true, x-protobuf: 2, description: "Storage that the claim requests."}
     io.k8s.api.core.v1.PersistentVolumeClaimVolumeSource:
       description: "Storage of a PersistentVolumeClaim."
       type: object
       properties:
-        claimName: {type: string, x-required: true, x-protobuf: 1, description: "Claim of the pod's namespace."}
-        readOnly: {type: boolean, x-protobuf: 2, description: "True mounts it read-only everywhere in the pod."}
+        claimName: {type: string, x-required: true, x-protobuf: 1, description: "Name of a PersistentVolumeClaim in the pod's namespace."}
+        readOnly: {type: boolean, x-protobuf: 2, description: "Whether all mounts of this volume in the pod are read-only."}
     io.k8s.api.core.v1.PersistentVolumeMode:
       {type: string, x-values: [Block, Filesystem]}
     io.k8s.api.core.v1.PersistentVolumePhase:
@@ -2604,13 +2604,13 @@ components:
         storageos: {$ref: "#/components/schemas/io.k8s.api.core.v1.StorageOSPersistentVolumeSource", x-pointer: true, x-protobuf: 21}
         csi: {$ref: "#/components/schemas/io.k8s.api.core.v1.CSIPersistentVolumeSource", x-pointer: true, x-protobuf: 22}
     io.k8s.api.core.v1.PersistentVolumeSpec:
-      description: "What a PersistentVolume is, and who may use it. Exactly one kind of storage is set."
+      description: "Storage and binding settings of a PersistentVolume. Exactly one volume source must be set."
       type: object
       properties:
-        capacity: {type: object, additionalProperties: {type: string, format: quantity}, x-protobuf: 1, description: "Its size, as the resource storage."}
+        capacity: {type: object, additionalProperties: {type: string, format: quantity}, x-protobuf: 1, description: "Size of the volume, under the resource name `storage`."}
         gcePersistentDisk: {$ref: "#/components/schemas/io.k8s.api.core.v1.GCEPersistentDiskVolumeSource", x-pointer: true, x-protobuf: 1, x-protobuf-inline: [2], description: "Google Compute Engine disk."}
         awsElasticBlockStore: {$ref: "#/components/schemas/io.k8s.api.core.v1.AWSElasticBlockStoreVolumeSource", x-pointer: true, x-protobuf: 2, x-protobuf-inline: [2], description: "AWS Elastic Block Store disk."}
-        hostPath: {$ref: "#/components/schemas/io.k8s.api.core.v1.HostPathVolumeSource", x-pointer: true, x-protobuf: 3, x-protobuf-inline: [2], description: "Folder of the node. For tests with a single node."}
+        hostPath: {$ref: "#/components/schemas/io.k8s.api.core.v1.HostPathVolumeSource", x-pointer: true, x-protobuf: 3, x-protobuf-inline: [2], description: "Directory on the node. Intended for tests on single-node clusters."}
         glusterfs: {$ref: "#/components/schemas/io.k8s.api.core.v1.GlusterfsPersistentVolumeSource", x-pointer: true, x-protobuf: 4, x-protobuf-inline: [2], description: "Gluster volume."}
         nfs: {$ref: "#/components/schemas/io.k8s.api.core.v1.NFSVolumeSource", x-pointer: true, x-protobuf: 5, x-protobuf-inline: [2], description: "NFS share."}
         rbd: {$ref: "#/components/schemas/io.k8s.api.core.v1.RBDPersistentVolumeSource", x-pointer: true, x-protobuf: 6, x-protobuf-inline: [2], description: "Ceph block device."}
@@ -2627,24 +2627,24 @@ components:
         photonPersistentDisk: {$ref: "#/components/schemas/io.k8s.api.core.v1.PhotonPersistentDiskVolumeSource", x-pointer: true, x-protobuf: 17, x-protobuf-inline: [2], description: "Photon disk. No longer supported."}
         portworxVolume: {$ref: "#/components/schemas/io.k8s.api.core.v1.PortworxVolumeSource", x-pointer: true, x-protobuf: 18, x-protobuf-inline: [2], description: "Portworx volume."}
         scaleIO: {$ref: "#/components/schemas/io.k8s.api.core.v1.ScaleIOPersistentVolumeSource", x-pointer: true, x-protobuf: 19, x-protobuf-inline: [2], description: "ScaleIO volume. No longer supported."}
-        local: {$ref: "#/components/schemas/io.k8s.api.core.v1.LocalVolumeSource", x-pointer: true, x-protobuf: 20, x-protobuf-inline: [2], description: "Disk or folder of one node. Needs nodeAffinity."}
+        local: {$ref: "#/components/schemas/io.k8s.api.core.v1.LocalVolumeSource", x-pointer: true, x-protobuf: 20, x-protobuf-inline: [2], description: "Disk or directory that is local to one node. Requires nodeAffinity."}
         storageos: {$ref: "#/components/schemas/io.k8s.api.core.v1.StorageOSPersistentVolumeSource", x-pointer: true, x-protobuf: 21, x-protobuf-inline: [2], description: "StorageOS volume. No longer supported."}
         csi: {$ref: "#/components/schemas/io.k8s.api.core.v1.CSIPersistentVolumeSource", x-pointer: true, x-protobuf: 22, x-protobuf-inline: [2], description: "Volume of a CSI driver."}
-        accessModes: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.PersistentVolumeAccessMode"}, x-protobuf: 3, description: "How it can be mounted: ReadWriteOnce (by one node), ReadOnlyMany, ReadWriteMany, ReadWriteOncePod (by one pod)."}
-        claimRef: {$ref: "#/components/schemas/io.k8s.api.core.v1.ObjectReference", x-pointer: true, x-protobuf: 4, description: "The claim that it is bound to, or kept for."}
-        persistentVolumeReclaimPolicy: {$ref: "#/components/schemas/io.k8s.api.core.v1.PersistentVolumeReclaimPolicy", x-protobuf: 5, description: "What happens to it when its claim is gone: Retain (the default), Delete or Recycle."}
-        storageClassName: {type: string, x-protobuf: 6, description: "Its StorageClass. Only claims of this class are bound to it."}
-        mountOptions: {type: array, items: {type: string}, x-protobuf: 7, description: "Options for mounting it, for example ro."}
-        volumeMode: {$ref: "#/components/schemas/io.k8s.api.core.v1.PersistentVolumeMode", x-pointer: true, x-protobuf: 8, description: "Filesystem (the default), or Block for pods that use it as a device."}
-        nodeAffinity: {$ref: "#/components/schemas/io.k8s.api.core.v1.VolumeNodeAffinity", x-pointer: true, x-protobuf: 9, description: "Nodes that can reach it."}
-        volumeAttributesClassName: {type: string, x-pointer: true, x-protobuf: 10, x-feature-gate: VolumeAttributesClass, description: "Its VolumeAttributesClass."}
+        accessModes: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.PersistentVolumeAccessMode"}, x-protobuf: 3, description: "How the volume can be mounted: ReadWriteOnce (by one node), ReadOnlyMany, ReadWriteMany or ReadWriteOncePod (by one pod)."}
+        claimRef: {$ref: "#/components/schemas/io.k8s.api.core.v1.ObjectReference", x-pointer: true, x-protobuf: 4, description: "PersistentVolumeClaim that the volume is bound to or reserved for."}
+        persistentVolumeReclaimPolicy: {$ref: "#/components/schemas/io.k8s.api.core.v1.PersistentVolumeReclaimPolicy", x-protobuf: 5, description: "What happens to the volume after its claim is deleted: Retain (the default), Delete or Recycle."}
+        storageClassName: {type: string, x-protobuf: 6, description: "StorageClass of the volume. Only claims of the same class can be bound to the volume."}
+        mountOptions: {type: array, items: {type: string}, x-protobuf: 7, description: "Mount options of the volume, such as ro."}
+        volumeMode: {$ref: "#/components/schemas/io.k8s.api.core.v1.PersistentVolumeMode", x-pointer: true, x-protobuf: 8, description: "How pods use the volume: Filesystem (the default), or Block for a raw block device."}
+        nodeAffinity: {$ref: "#/components/schemas/io.k8s.api.core.v1.VolumeNodeAffinity", x-pointer: true, x-protobuf: 9, description: "Selects the nodes that can access the volume."}
+        volumeAttributesClassName: {type: string, x-pointer: true, x-protobuf: 10, x-feature-gate: VolumeAttributesClass, description: "Name of the volume's VolumeAttributesClass."}
     io.k8s.api.core.v1.PersistentVolumeStatus:
-      description: "What was last observed of a PersistentVolume."
+      description: "Last observed state of the PersistentVolume."
       type: object
       properties:
-        phase: {$ref: "#/components/schemas/io.k8s.api.core.v1.PersistentVolumePhase", x-protobuf: 1, description: "Pending, Available, Bound, Released when its claim is gone, or Failed."}
-        message: {type: string, x-protobuf: 2, description: "Explanation for people."}
-        reason: {type: string, x-protobuf: 3, description: "One CamelCase word for programs that says why it failed."}
+        phase: {$ref: "#/components/schemas/io.k8s.api.core.v1.PersistentVolumePhase", x-protobuf: 1, description: "Phase of the volume: Pending, Available, Bound, Released (its claim was deleted) or Failed."}
+        message: {type: string, x-protobuf: 2, description: "Human-readable explanation of the volume's phase."}
+        reason: {type: string, x-protobuf: 3, description: "Machine-readable reason why the volume failed, as one CamelCase word."}
         lastPhaseTransitionTime: {type: string, format: date-time, x-pointer: true, x-protobuf: 4, description: "When the phase last changed."}
     io.k8s.api.core.v1.PhotonPersistentDiskVolumeSource:
       description: "Photon disk."
@@ -2673,30 +2673,30 @@ components:
         apiVersion: {type: string, description: "Group and version of this object's schema, for example apps/v1."}
         kind: {type: string, description: "Which kind of object this is."}
         metadata: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta", x-protobuf: 1, description: "Name, labels and other data about the object."}
-        spec: {$ref: "#/components/schemas/io.k8s.api.core.v1.PodSpec", x-protobuf: 2, description: "What is wanted."}
-        status: {$ref: "#/components/schemas/io.k8s.api.core.v1.PodStatus", x-protobuf: 3, description: "What was last observed."}
+        spec: {$ref: "#/components/schemas/io.k8s.api.core.v1.PodSpec", x-protobuf: 2, description: "Desired state of the pod."}
+        status: {$ref: "#/components/schemas/io.k8s.api.core.v1.PodStatus", x-protobuf: 3, description: "Last observed state of the pod."}
     io.k8s.api.core.v1.PodAffinity:
-      description: "Which pods a pod wants to be near."
+      description: "Rules that schedule a pod into the same topology domain as certain other pods."
       type: object
       properties:
-        requiredDuringSchedulingIgnoredDuringExecution: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.PodAffinityTerm"}, x-protobuf: 1, description: "What must hold when the pod is placed."}
-        preferredDuringSchedulingIgnoredDuringExecution: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.WeightedPodAffinityTerm"}, x-protobuf: 2, description: "Preferences with weights. The node with the highest sum is preferred."}
+        requiredDuringSchedulingIgnoredDuringExecution: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.PodAffinityTerm"}, x-protobuf: 1, description: "Pod affinity terms that must all be satisfied when the pod is scheduled."}
+        preferredDuringSchedulingIgnoredDuringExecution: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.WeightedPodAffinityTerm"}, x-protobuf: 2, description: "Weighted affinity terms. The scheduler favors the node with the highest sum of matching weights."}
     io.k8s.api.core.v1.PodAffinityTerm:
-      description: "A set of pods, and how near counts as near."
+      description: "Selects a set of pods, and the topology domain (such as a node or zone) to share with them or to avoid."
       type: object
       properties:
-        labelSelector: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.LabelSelector", x-pointer: true, x-protobuf: 1, description: "Which pods, by label."}
-        namespaces: {type: array, items: {type: string}, x-protobuf: 2, description: "Namespaces they are in; the pod's own if this and namespaceSelector are left out."}
-        topologyKey: {type: string, x-required: true, x-protobuf: 3, description: "Nodes with the same value of this label count as one place."}
-        namespaceSelector: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.LabelSelector", x-pointer: true, x-protobuf: 4, description: "Namespaces they are in, by label; empty selects all."}
-        matchLabelKeys: {type: array, items: {type: string}, x-protobuf: 5, description: "Labels in which they must equal the pod."}
-        mismatchLabelKeys: {type: array, items: {type: string}, x-protobuf: 6, description: "Labels in which they must differ from the pod."}
+        labelSelector: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.LabelSelector", x-pointer: true, x-protobuf: 1, description: "Label selector for the pods that the term refers to."}
+        namespaces: {type: array, items: {type: string}, x-protobuf: 2, description: "Namespaces in which pods are selected. Defaults to the pod's own namespace unless namespaceSelector is set."}
+        topologyKey: {type: string, x-required: true, x-protobuf: 3, description: "Key of a node label. Nodes with the same value for this label form one topology domain."}
+        namespaceSelector: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.LabelSelector", x-pointer: true, x-protobuf: 4, description: "Label selector for the namespaces in which pods are selected. An empty selector matches all namespaces."}
+        matchLabelKeys: {type: array, items: {type: string}, x-protobuf: 5, description: "Label keys for which the selected pods must have the same value as this pod."}
+        mismatchLabelKeys: {type: array, items: {type: string}, x-protobuf: 6, description: "Label keys for which the selected pods must not have the same value as this pod."}
     io.k8s.api.core.v1.PodAntiAffinity:
-      description: "Which pods a pod wants to keep away from."
+      description: "Rules that keep a pod out of the topology domains of certain other pods."
       type: object
       properties:
-        requiredDuringSchedulingIgnoredDuringExecution: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.PodAffinityTerm"}, x-protobuf: 1, description: "What must hold when the pod is placed."}
-        preferredDuringSchedulingIgnoredDuringExecution: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.WeightedPodAffinityTerm"}, x-protobuf: 2, description: "Preferences with weights. The node with the lowest sum is preferred."}
+        requiredDuringSchedulingIgnoredDuringExecution: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.PodAffinityTerm"}, x-protobuf: 1, description: "Pod anti-affinity terms that must all be satisfied when the pod is scheduled."}
+        preferredDuringSchedulingIgnoredDuringExecution: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.WeightedPodAffinityTerm"}, x-protobuf: 2, description: "Weighted anti-affinity terms. The scheduler favors the node with the lowest sum of matching weights."}
     io.k8s.api.core.v1.PodAttachOptions:
       type: object
       properties:
@@ -2708,42 +2708,42 @@ components:
         tty: {type: boolean, x-protobuf: 4}
         container: {type: string, x-protobuf: 5}
     io.k8s.api.core.v1.PodCertificateProjection:
-      description: "Key and certificate made for the pod."
+      description: "Private key and certificate that are issued for the pod."
       type: object
       properties:
-        signerName: {type: string, x-required: true, x-protobuf: 1, description: "Who signs the certificate."}
+        signerName: {type: string, x-required: true, x-protobuf: 1, description: "Name of the signer that issues the certificate."}
         keyType: {type: string, x-required: true, x-protobuf: 2, description: "Kind of the private key, such as ECDSAP256 or ED25519."}
-        maxExpirationSeconds: {type: integer, format: int32, x-pointer: true, x-protobuf: 3, description: "Longest validity to ask for."}
-        credentialBundlePath: {type: string, x-protobuf: 4, description: "File for key and certificates together."}
-        keyPath: {type: string, x-protobuf: 5, description: "File for the key alone."}
-        certificateChainPath: {type: string, x-protobuf: 6, description: "File for the certificates alone."}
+        maxExpirationSeconds: {type: integer, format: int32, x-pointer: true, x-protobuf: 3, description: "Maximum lifetime to request for the certificate, in seconds."}
+        credentialBundlePath: {type: string, x-protobuf: 4, description: "Path of a file that holds both the private key and the certificate chain."}
+        keyPath: {type: string, x-protobuf: 5, description: "Path of a file that holds only the private key."}
+        certificateChainPath: {type: string, x-protobuf: 6, description: "Path of a file that holds only the certificate chain."}
         userAnnotations: {type: object, additionalProperties: {type: string}, x-protobuf: 7, description: "Extra data for the signer."}
     io.k8s.api.core.v1.PodCondition:
-      description: "One aspect of a pod's state."
+      description: "A status condition of a pod."
       type: object
       properties:
-        type: {$ref: "#/components/schemas/io.k8s.api.core.v1.PodConditionType", x-required: true, x-protobuf: 1, description: "Name of the aspect, such as Ready."}
-        observedGeneration: {type: integer, format: int64, x-protobuf: 7, description: "Generation of the spec this was found for."}
-        status: {$ref: "#/components/schemas/io.k8s.api.core.v1.ConditionStatus", x-required: true, x-protobuf: 2, description: "True, False or Unknown."}
-        lastProbeTime: {type: string, format: date-time, x-protobuf: 3, description: "When it was last checked."}
+        type: {$ref: "#/components/schemas/io.k8s.api.core.v1.PodConditionType", x-required: true, x-protobuf: 1, description: "Type of the condition, such as Ready."}
+        observedGeneration: {type: integer, format: int64, x-protobuf: 7, description: "Generation of the pod that the condition was computed for."}
+        status: {$ref: "#/components/schemas/io.k8s.api.core.v1.ConditionStatus", x-required: true, x-protobuf: 2, description: "Whether the condition holds: True, False or Unknown."}
+        lastProbeTime: {type: string, format: date-time, x-protobuf: 3, description: "When the condition was last checked."}
         lastTransitionTime: {type: string, format: date-time, x-protobuf: 4, description: "When the status last changed."}
-        reason: {type: string, x-protobuf: 5, description: "One CamelCase word for programs that says why."}
-        message: {type: string, x-protobuf: 6, description: "Explanation for people."}
+        reason: {type: string, x-protobuf: 5, description: "Machine-readable reason for the condition's status, as one CamelCase word."}
+        message: {type: string, x-protobuf: 6, description: "Human-readable explanation of the condition's status."}
     io.k8s.api.core.v1.PodConditionType:
       {type: string, x-values: [ContainersReady, Initialized, Ready, PodScheduled, DisruptionTarget, PodReadyToStartContainers, PodResizePending, PodResizeInProgress, AllContainersRestarting]}
     io.k8s.api.core.v1.PodDNSConfig:
       description: "DNS settings of a pod."
       type: object
       properties:
-        nameservers: {type: array, items: {type: string}, x-protobuf: 1, description: "Addresses of name servers."}
-        searches: {type: array, items: {type: string}, x-protobuf: 2, description: "Domains to search."}
+        nameservers: {type: array, items: {type: string}, x-protobuf: 1, description: "IP addresses of the pod's DNS servers."}
+        searches: {type: array, items: {type: string}, x-protobuf: 2, description: "DNS search domains of the pod."}
         options: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.PodDNSConfigOption"}, x-protobuf: 3, description: "Resolver options."}
     io.k8s.api.core.v1.PodDNSConfigOption:
       description: "One resolver option."
       type: object
       properties:
-        name: {type: string, x-protobuf: 1, description: "Its name."}
-        value: {type: string, x-pointer: true, x-protobuf: 2, description: "Its value, if it has one."}
+        name: {type: string, x-protobuf: 1, description: "Name of the resolver option."}
+        value: {type: string, x-pointer: true, x-protobuf: 2, description: "Value of the resolver option, if it takes one."}
     io.k8s.api.core.v1.PodExecOptions:
       type: object
       properties:
@@ -2756,18 +2756,18 @@ components:
         container: {type: string, x-protobuf: 5}
         command: {type: array, items: {type: string}, x-required: true, x-protobuf: 6}
     io.k8s.api.core.v1.PodExtendedResourceClaimStatus:
-      description: "The claim made for extended resources."
+      description: "ResourceClaim that was generated for the pod's device-backed extended resources."
       type: object
       properties:
-        requestMappings: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.ContainerExtendedResourceRequest"}, x-required: true, x-protobuf: 1, description: "Which request serves which container."}
-        resourceClaimName: {type: string, x-required: true, x-protobuf: 2, description: "The claim."}
+        requestMappings: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.ContainerExtendedResourceRequest"}, x-required: true, x-protobuf: 1, description: "Maps the extended resources of each container to requests in the ResourceClaim."}
+        resourceClaimName: {type: string, x-required: true, x-protobuf: 2, description: "Name of the ResourceClaim."}
     io.k8s.api.core.v1.PodFSGroupChangePolicy:
       {type: string, x-values: [OnRootMismatch, Always]}
     io.k8s.api.core.v1.PodIP:
-      description: "An address of the pod."
+      description: "An IP address of the pod."
       type: object
       properties:
-        ip: {type: string, x-required: true, x-protobuf: 1, description: "The address."}
+        ip: {type: string, x-required: true, x-protobuf: 1, description: "An IP address of the pod."}
     io.k8s.api.core.v1.PodLogOptions:
       type: object
       properties:
@@ -2787,7 +2787,7 @@ components:
       description: "Operating system of a pod."
       type: object
       properties:
-        name: {$ref: "#/components/schemas/io.k8s.api.core.v1.OSName", x-required: true, x-protobuf: 1, description: "linux or windows."}
+        name: {$ref: "#/components/schemas/io.k8s.api.core.v1.OSName", x-required: true, x-protobuf: 1, description: "Name of the operating system: linux or windows."}
     io.k8s.api.core.v1.PodPhase:
       {type: string, x-values: [Pending, Running, Succeeded, Failed, Unknown]}
     io.k8s.api.core.v1.PodPortForwardOptions:
@@ -2805,25 +2805,25 @@ components:
     io.k8s.api.core.v1.PodQOSClass:
       {type: string, x-values: [Guaranteed, Burstable, BestEffort]}
     io.k8s.api.core.v1.PodReadinessGate:
-      description: "A condition the pod needs to be ready."
+      description: "A condition that must be True for the pod to be ready."
       type: object
       properties:
-        conditionType: {$ref: "#/components/schemas/io.k8s.api.core.v1.PodConditionType", x-required: true, x-protobuf: 1, description: "Type of the condition in its status."}
+        conditionType: {$ref: "#/components/schemas/io.k8s.api.core.v1.PodConditionType", x-required: true, x-protobuf: 1, description: "Type of the condition in the pod's status that must be True."}
     io.k8s.api.core.v1.PodResizeStatus:
       {type: string, x-values: [InProgress, Deferred, Infeasible]}
     io.k8s.api.core.v1.PodResourceClaim:
       description: "A device claim of the pod. Exactly one source is set."
       type: object
       properties:
-        name: {type: string, x-required: true, x-protobuf: 1, description: "Name that containers refer to."}
-        resourceClaimName: {type: string, x-pointer: true, x-protobuf: 3, description: "A ResourceClaim that exists."}
-        resourceClaimTemplateName: {type: string, x-pointer: true, x-protobuf: 4, description: "Template to make one from for this pod."}
+        name: {type: string, x-required: true, x-protobuf: 1, description: "Name by which containers refer to the claim."}
+        resourceClaimName: {type: string, x-pointer: true, x-protobuf: 3, description: "Name of an existing ResourceClaim."}
+        resourceClaimTemplateName: {type: string, x-pointer: true, x-protobuf: 4, description: "Name of the ResourceClaimTemplate from which a claim is created for the pod."}
     io.k8s.api.core.v1.PodResourceClaimStatus:
-      description: "A claim made for the pod."
+      description: "A ResourceClaim that was generated for the pod."
       type: object
       properties:
-        name: {type: string, x-required: true, x-protobuf: 1, description: "Entry of the pod's resourceClaims."}
-        resourceClaimName: {type: string, x-pointer: true, x-protobuf: 2, description: "The claim; empty if none was needed."}
+        name: {type: string, x-required: true, x-protobuf: 1, description: "Name of an entry in the pod's spec.resourceClaims."}
+        resourceClaimName: {type: string, x-pointer: true, x-protobuf: 2, description: "Name of the generated ResourceClaim. Empty if no claim was needed."}
     io.k8s.api.core.v1.PodSELinuxChangePolicy:
       {type: string, x-values: [Recursive, MountOption]}
     io.k8s.api.core.v1.PodSchedulingGate:
@@ -2842,88 +2842,88 @@ components:
       properties:
         seLinuxOptions: {$ref: "#/components/schemas/io.k8s.api.core.v1.SELinuxOptions", x-pointer: true, x-protobuf: 1, description: "SELinux label."}
         windowsOptions: {$ref: "#/components/schemas/io.k8s.api.core.v1.WindowsSecurityContextOptions", x-pointer: true, x-protobuf: 8, description: "Settings for Windows."}
-        runAsUser: {type: integer, format: int64, x-pointer: true, x-protobuf: 2, description: "User id of first processes."}
-        runAsGroup: {type: integer, format: int64, x-pointer: true, x-protobuf: 6, description: "Group id of first processes."}
-        runAsNonRoot: {type: boolean, x-pointer: true, x-protobuf: 3, description: "Refuse to start containers as user id 0."}
-        supplementalGroups: {type: array, items: {type: integer, format: int64}, x-protobuf: 4, description: "More group ids for first processes."}
-        supplementalGroupsPolicy: {$ref: "#/components/schemas/io.k8s.api.core.v1.SupplementalGroupsPolicy", x-pointer: true, x-protobuf: 12, x-feature-gate: SupplementalGroupsPolicy, description: "Whether groups named in the image count too: Merge (the default) or Strict."}
-        fsGroup: {type: integer, format: int64, x-pointer: true, x-protobuf: 5, description: "Group that volumes are made to belong to."}
-        sysctls: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.Sysctl"}, x-protobuf: 7, description: "Kernel settings of the pod's namespaces."}
-        fsGroupChangePolicy: {$ref: "#/components/schemas/io.k8s.api.core.v1.PodFSGroupChangePolicy", x-pointer: true, x-protobuf: 9, description: "When volumes are given to fsGroup: Always (the default) or OnRootMismatch."}
-        seccompProfile: {$ref: "#/components/schemas/io.k8s.api.core.v1.SeccompProfile", x-pointer: true, x-protobuf: 10, description: "Filter of system calls."}
+        runAsUser: {type: integer, format: int64, x-pointer: true, x-protobuf: 2, description: "User ID of each container's main process."}
+        runAsGroup: {type: integer, format: int64, x-pointer: true, x-protobuf: 6, description: "Group ID of each container's main process."}
+        runAsNonRoot: {type: boolean, x-pointer: true, x-protobuf: 3, description: "If true, containers that would run as root (user ID 0) are not started."}
+        supplementalGroups: {type: array, items: {type: integer, format: int64}, x-protobuf: 4, description: "Supplementary group IDs of each container's main process."}
+        supplementalGroupsPolicy: {$ref: "#/components/schemas/io.k8s.api.core.v1.SupplementalGroupsPolicy", x-pointer: true, x-protobuf: 12, x-feature-gate: SupplementalGroupsPolicy, description: "Whether group memberships from the image are added (Merge, the default) or ignored (Strict)."}
+        fsGroup: {type: integer, format: int64, x-pointer: true, x-protobuf: 5, description: "ID of the group that is given ownership of the pod's volumes."}
+        sysctls: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.Sysctl"}, x-protobuf: 7, description: "Kernel parameters (sysctls) to set in the pod's Linux namespaces."}
+        fsGroupChangePolicy: {$ref: "#/components/schemas/io.k8s.api.core.v1.PodFSGroupChangePolicy", x-pointer: true, x-protobuf: 9, description: "When to change the ownership of a volume to fsGroup: Always (the default) or OnRootMismatch."}
+        seccompProfile: {$ref: "#/components/schemas/io.k8s.api.core.v1.SeccompProfile", x-pointer: true, x-protobuf: 10, description: "Seccomp profile that filters system calls."}
         appArmorProfile: {$ref: "#/components/schemas/io.k8s.api.core.v1.AppArmorProfile", x-pointer: true, x-protobuf: 11, description: "AppArmor profile."}
         seLinuxChangePolicy: {$ref: "#/components/schemas/io.k8s.api.core.v1.PodSELinuxChangePolicy", x-pointer: true, x-protobuf: 13, x-feature-gate: SELinuxChangePolicy, description: "How volumes get their SELinux label: MountOption or Recursive."}
     io.k8s.api.core.v1.PodSpec:
-      description: "What a pod runs, where and how."
+      description: "Containers, volumes, scheduling rules and other settings of a pod."
       type: object
       properties:
         volumes: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.Volume"}, x-kubernetes-patch-strategy: "merge,retainKeys", x-kubernetes-patch-merge-key: name, x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [name], x-protobuf: 1, description: "Storage that the pod's containers may mount."}
-        initContainers: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.Container"}, x-kubernetes-patch-strategy: merge, x-kubernetes-patch-merge-key: name, x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [name], x-protobuf: 20, description: "Containers that run one after the other, each to success, before the others start. One with restartPolicy Always keeps running beside them."}
+        initContainers: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.Container"}, x-kubernetes-patch-strategy: merge, x-kubernetes-patch-merge-key: name, x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [name], x-protobuf: 20, description: "Containers that run in order and must each succeed before the regular containers start. An init container with restartPolicy Always keeps running as a sidecar."}
         containers: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.Container"}, x-required: true, x-kubernetes-patch-strategy: merge, x-kubernetes-patch-merge-key: name, x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [name], x-protobuf: 2, description: "Containers of the pod; at least one. The list cannot change."}
-        ephemeralContainers: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.EphemeralContainer"}, x-kubernetes-patch-strategy: merge, x-kubernetes-patch-merge-key: name, x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [name], x-protobuf: 34, description: "Containers added to a running pod for debugging, through the subresource of that name."}
-        restartPolicy: {$ref: "#/components/schemas/io.k8s.api.core.v1.RestartPolicy", x-protobuf: 3, description: "When to restart containers that ended: Always (the default), OnFailure or Never."}
-        terminationGracePeriodSeconds: {type: integer, format: int64, x-pointer: true, x-protobuf: 4, description: "Seconds between SIGTERM and SIGKILL when the pod is stopped. 30 if left out."}
-        activeDeadlineSeconds: {type: integer, format: int64, x-pointer: true, x-protobuf: 5, description: "Seconds after its start at which the pod is stopped and marked failed."}
+        ephemeralContainers: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.EphemeralContainer"}, x-kubernetes-patch-strategy: merge, x-kubernetes-patch-merge-key: name, x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [name], x-protobuf: 34, description: "Debugging containers that are added to a running pod through the ephemeralcontainers subresource."}
+        restartPolicy: {$ref: "#/components/schemas/io.k8s.api.core.v1.RestartPolicy", x-protobuf: 3, description: "When to restart containers that have exited: Always (the default), OnFailure or Never."}
+        terminationGracePeriodSeconds: {type: integer, format: int64, x-pointer: true, x-protobuf: 4, description: "Seconds between SIGTERM and SIGKILL when the pod is stopped. Defaults to 30."}
+        activeDeadlineSeconds: {type: integer, format: int64, x-pointer: true, x-protobuf: 5, description: "Seconds that the pod may run, counted from its start time, before it is terminated and marked Failed."}
         dnsPolicy: {$ref: "#/components/schemas/io.k8s.api.core.v1.DNSPolicy", x-protobuf: 6, description: "How containers resolve names: ClusterFirst (the default), ClusterFirstWithHostNet, Default (as the node does) or None (only dnsConfig)."}
-        nodeSelector: {type: object, additionalProperties: {type: string}, x-kubernetes-map-type: atomic, x-protobuf: 7, description: "Labels that the node must have."}
-        serviceAccountName: {type: string, x-protobuf: 8, description: "ServiceAccount whose identity the pod has."}
+        nodeSelector: {type: object, additionalProperties: {type: string}, x-kubernetes-map-type: atomic, x-protobuf: 7, description: "Labels that a node must have for the pod to be scheduled to it."}
+        serviceAccountName: {type: string, x-protobuf: 8, description: "Name of the ServiceAccount that the pod runs as."}
         serviceAccount: {type: string, x-protobuf: 9, description: "Old name of serviceAccountName."}
-        automountServiceAccountToken: {type: boolean, x-pointer: true, x-protobuf: 21, description: "False keeps the account's token out of the containers."}
+        automountServiceAccountToken: {type: boolean, x-pointer: true, x-protobuf: 21, description: "If false, the ServiceAccount token is not mounted into the containers."}
         nodeName: {type: string, x-protobuf: 10, description: "Node the pod runs on. Normally filled in by the scheduler."}
-        hostNetwork: {type: boolean, x-protobuf: 11, description: "Use the network of the node instead of one for the pod."}
-        hostPID: {type: boolean, x-protobuf: 12, description: "See the node's processes."}
-        hostIPC: {type: boolean, x-protobuf: 13, description: "Use the node's inter-process communication."}
+        hostNetwork: {type: boolean, x-protobuf: 11, description: "Whether the pod shares the node's network namespace."}
+        hostPID: {type: boolean, x-protobuf: 12, description: "Whether the pod shares the node's PID namespace, and so sees the node's processes."}
+        hostIPC: {type: boolean, x-protobuf: 13, description: "Whether the pod shares the node's IPC namespace."}
         shareProcessNamespace: {type: boolean, x-pointer: true, x-protobuf: 27, description: "Let the pod's containers see and signal each other's processes."}
-        securityContext: {$ref: "#/components/schemas/io.k8s.api.core.v1.PodSecurityContext", x-pointer: true, x-protobuf: 14, description: "Security settings for all containers; a container's own win."}
+        securityContext: {$ref: "#/components/schemas/io.k8s.api.core.v1.PodSecurityContext", x-pointer: true, x-protobuf: 14, description: "Security settings for all containers. A container's own securityContext takes precedence."}
         imagePullSecrets: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.LocalObjectReference"}, x-kubernetes-patch-strategy: merge, x-kubernetes-patch-merge-key: name, x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [name], x-protobuf: 15, description: "Secrets with credentials for the image registries."}
-        hostname: {type: string, x-protobuf: 16, description: "Host name inside the pod. Its own name if left out."}
-        subdomain: {type: string, x-protobuf: 17, description: "With it the full host name is hostname.subdomain.namespace.svc.cluster-domain."}
-        affinity: {$ref: "#/components/schemas/io.k8s.api.core.v1.Affinity", x-pointer: true, x-protobuf: 18, description: "Rules about which nodes, and which other pods nearby, the pod wants or avoids."}
-        schedulerName: {type: string, x-protobuf: 19, description: "Scheduler that places the pod. default-scheduler if left out."}
-        tolerations: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.Toleration"}, x-protobuf: 22, description: "Taints of nodes that do not keep this pod away."}
+        hostname: {type: string, x-protobuf: 16, description: "Host name inside the pod. Defaults to the name of the pod."}
+        subdomain: {type: string, x-protobuf: 17, description: "DNS subdomain that gives the pod the full host name HOSTNAME.SUBDOMAIN.NAMESPACE.svc.CLUSTER-DOMAIN."}
+        affinity: {$ref: "#/components/schemas/io.k8s.api.core.v1.Affinity", x-pointer: true, x-protobuf: 18, description: "Node affinity, pod affinity and pod anti-affinity rules for scheduling the pod."}
+        schedulerName: {type: string, x-protobuf: 19, description: "Scheduler that places the pod. Defaults to default-scheduler."}
+        tolerations: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.Toleration"}, x-protobuf: 22, description: "Node taints that the pod tolerates."}
         hostAliases: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.HostAlias"}, x-kubernetes-patch-strategy: merge, x-kubernetes-patch-merge-key: ip, x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [ip], x-protobuf: 23, description: "Lines added to the containers' hosts file."}
         priorityClassName: {type: string, x-protobuf: 24, description: "PriorityClass that gives the pod its priority."}
-        priority: {type: integer, format: int32, x-pointer: true, x-protobuf: 25, description: "Priority as a number, which the server takes from the PriorityClass. Pods with a higher number are scheduled first, and may evict others."}
-        dnsConfig: {$ref: "#/components/schemas/io.k8s.api.core.v1.PodDNSConfig", x-pointer: true, x-protobuf: 26, description: "DNS settings added to what dnsPolicy gives."}
+        priority: {type: integer, format: int32, x-pointer: true, x-protobuf: 25, description: "Numeric priority, which the API server copies from the PriorityClass. Pods with a higher priority are scheduled first and may preempt others."}
+        dnsConfig: {$ref: "#/components/schemas/io.k8s.api.core.v1.PodDNSConfig", x-pointer: true, x-protobuf: 26, description: "DNS settings that are merged with those from dnsPolicy."}
         readinessGates: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.PodReadinessGate"}, x-protobuf: 28, description: "Extra conditions that must be True for the pod to be ready."}
         runtimeClassName: {type: string, x-pointer: true, x-protobuf: 29, description: "RuntimeClass that says which container runtime runs the pod."}
-        enableServiceLinks: {type: boolean, x-pointer: true, x-protobuf: 30, description: "Put environment variables about the namespace's Services into containers. True if left out."}
+        enableServiceLinks: {type: boolean, x-pointer: true, x-protobuf: 30, description: "Put environment variables about the namespace's Services into containers. Defaults to true."}
         preemptionPolicy: {$ref: "#/components/schemas/io.k8s.api.core.v1.PreemptionPolicy", x-pointer: true, x-protobuf: 31, description: "Whether the pod may evict pods with a lower priority: PreemptLowerPriority (the default) or Never."}
-        overhead: {type: object, additionalProperties: {type: string, format: quantity}, x-protobuf: 32, description: "Resources the runtime itself needs for the pod, counted on top of the containers'."}
+        overhead: {type: object, additionalProperties: {type: string, format: quantity}, x-protobuf: 32, description: "Resources that the runtime itself needs for the pod, in addition to the resources of the containers."}
         topologySpreadConstraints: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.TopologySpreadConstraint"}, x-kubernetes-patch-strategy: merge, x-kubernetes-patch-merge-key: topologyKey, x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [topologyKey, whenUnsatisfiable], x-protobuf: 33, description: "How evenly pods of a group are to be spread over zones, nodes or other domains."}
         setHostnameAsFQDN: {type: boolean, x-pointer: true, x-protobuf: 35, description: "Use the full domain name as the host name."}
         os: {$ref: "#/components/schemas/io.k8s.api.core.v1.PodOS", x-pointer: true, x-protobuf: 36, description: "Operating system of the containers."}
-        hostUsers: {type: boolean, x-pointer: true, x-protobuf: 37, description: "False gives the pod its own user ids, so that root in the pod has no power outside of it."}
+        hostUsers: {type: boolean, x-pointer: true, x-protobuf: 37, description: "If false, the pod gets its own user namespace, so root in the pod is unprivileged on the node."}
         schedulingGates: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.PodSchedulingGate"}, x-kubernetes-patch-strategy: merge, x-kubernetes-patch-merge-key: name, x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [name], x-protobuf: 38, description: "The scheduler ignores the pod until this list is empty."}
         resourceClaims: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.PodResourceClaim"}, x-kubernetes-patch-strategy: "merge,retainKeys", x-kubernetes-patch-merge-key: name, x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [name], x-protobuf: 39, x-feature-gate: DynamicResourceAllocation, description: "Device claims that containers may refer to by name."}
         resources: {$ref: "#/components/schemas/io.k8s.api.core.v1.ResourceRequirements", x-pointer: true, x-protobuf: 40, x-feature-gate: PodLevelResources, description: "Resources for the pod as a whole."}
-        hostnameOverride: {type: string, x-pointer: true, x-protobuf: 41, x-feature-gate: HostnameOverride, description: "Host name to use whatever the other fields say."}
+        hostnameOverride: {type: string, x-pointer: true, x-protobuf: 41, x-feature-gate: HostnameOverride, description: "Host name inside the pod. Takes precedence over all other fields that affect the host name."}
         schedulingGroup: {$ref: "#/components/schemas/io.k8s.api.core.v1.PodSchedulingGroup", x-pointer: true, x-protobuf: 43, x-feature-gate: GenericWorkload, description: "Group of pods this one is scheduled together with."}
     io.k8s.api.core.v1.PodStatus:
-      description: "What was last observed of a pod."
+      description: "Last observed state of the pod."
       type: object
       properties:
-        observedGeneration: {type: integer, format: int64, x-protobuf: 17, description: "Generation of the spec that this status is about."}
-        phase: {$ref: "#/components/schemas/io.k8s.api.core.v1.PodPhase", x-protobuf: 1, description: "Pending, Running, Succeeded, Failed or Unknown."}
-        conditions: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.PodCondition"}, x-kubernetes-patch-strategy: merge, x-kubernetes-patch-merge-key: type, x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [type], x-protobuf: 2, description: "Latest observations: PodScheduled, Initialized, ContainersReady, Ready and others."}
-        message: {type: string, x-protobuf: 3, description: "Why the pod is in this state, for people."}
-        reason: {type: string, x-protobuf: 4, description: "Why the pod is in this state, one word, such as Evicted."}
-        nominatedNodeName: {type: string, x-protobuf: 11, description: "Node where pods with a lower priority are evicted to make room for this pod. The pod may still get another node."}
-        hostIP: {type: string, x-protobuf: 5, description: "Address of the node."}
-        hostIPs: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.HostIP"}, x-kubernetes-patch-strategy: merge, x-kubernetes-patch-merge-key: ip, x-protobuf: 16, description: "Addresses of the node; the first equals hostIP."}
-        podIP: {type: string, x-protobuf: 6, description: "Address of the pod."}
-        podIPs: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.PodIP"}, x-kubernetes-patch-strategy: merge, x-kubernetes-patch-merge-key: ip, x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [ip], x-protobuf: 12, description: "Addresses of the pod, one per family; the first equals podIP."}
+        observedGeneration: {type: integer, format: int64, x-protobuf: 17, description: "Generation of the object that this status reflects."}
+        phase: {$ref: "#/components/schemas/io.k8s.api.core.v1.PodPhase", x-protobuf: 1, description: "Lifecycle phase of the pod: Pending, Running, Succeeded, Failed or Unknown."}
+        conditions: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.PodCondition"}, x-kubernetes-patch-strategy: merge, x-kubernetes-patch-merge-key: type, x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [type], x-protobuf: 2, description: "Conditions of the pod, such as PodScheduled, Initialized, ContainersReady and Ready."}
+        message: {type: string, x-protobuf: 3, description: "Human-readable explanation of the pod's state."}
+        reason: {type: string, x-protobuf: 4, description: "Machine-readable reason for the pod's state, such as Evicted."}
+        nominatedNodeName: {type: string, x-protobuf: 11, description: "Node on which lower-priority pods are being preempted for this pod. The pod may still be scheduled elsewhere."}
+        hostIP: {type: string, x-protobuf: 5, description: "IP address of the pod's node."}
+        hostIPs: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.HostIP"}, x-kubernetes-patch-strategy: merge, x-kubernetes-patch-merge-key: ip, x-protobuf: 16, description: "IP addresses of the pod's node. The first equals hostIP."}
+        podIP: {type: string, x-protobuf: 6, description: "IP address of the pod."}
+        podIPs: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.PodIP"}, x-kubernetes-patch-strategy: merge, x-kubernetes-patch-merge-key: ip, x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [ip], x-protobuf: 12, description: "IP addresses of the pod, one per IP family. The first equals podIP."}
         startTime: {type: string, format: date-time, x-pointer: true, x-protobuf: 7, description: "When the kubelet accepted the pod."}
         initContainerStatuses: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.ContainerStatus"}, x-protobuf: 10, description: "State of each init container."}
         containerStatuses: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.ContainerStatus"}, x-protobuf: 8, description: "State of each container."}
-        qosClass: {$ref: "#/components/schemas/io.k8s.api.core.v1.PodQOSClass", x-protobuf: 9, description: "Guaranteed, Burstable or BestEffort, from requests and limits. It decides which pods are ended first when memory is short."}
+        qosClass: {$ref: "#/components/schemas/io.k8s.api.core.v1.PodQOSClass", x-protobuf: 9, description: "QoS class, derived from requests and limits: Guaranteed, Burstable or BestEffort. It decides which pods are killed first when memory runs low."}
         ephemeralContainerStatuses: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.ContainerStatus"}, x-protobuf: 13, description: "State of each ephemeral container."}
         resize: {$ref: "#/components/schemas/io.k8s.api.core.v1.PodResizeStatus", x-protobuf: 14, x-feature-gate: InPlacePodVerticalScaling, description: "Progress of a resize. Replaced by conditions."}
-        resourceClaimStatuses: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.PodResourceClaimStatus"}, x-kubernetes-patch-strategy: "merge,retainKeys", x-kubernetes-patch-merge-key: name, x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [name], x-protobuf: 15, x-feature-gate: DynamicResourceAllocation, description: "Claims made for the pod."}
-        extendedResourceClaimStatus: {$ref: "#/components/schemas/io.k8s.api.core.v1.PodExtendedResourceClaimStatus", x-pointer: true, x-protobuf: 18, x-feature-gate: DRAExtendedResource, description: "Claim made for extended resources that devices back."}
-        allocatedResources: {type: object, additionalProperties: {type: string, format: quantity}, x-protobuf: 19, x-feature-gate: InPlacePodLevelResourcesVerticalScaling, description: "Resources set aside for the pod."}
-        resources: {$ref: "#/components/schemas/io.k8s.api.core.v1.ResourceRequirements", x-pointer: true, x-protobuf: 20, x-feature-gate: InPlacePodLevelResourcesVerticalScaling, description: "Resources in force for the pod."}
-        nodeAllocatableResourceClaimStatuses: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.NodeAllocatableResourceClaimStatus"}, x-protobuf: 21, x-feature-gate: DRANodeAllocatableResources, description: "Node resources taken through claims."}
+        resourceClaimStatuses: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.PodResourceClaimStatus"}, x-kubernetes-patch-strategy: "merge,retainKeys", x-kubernetes-patch-merge-key: name, x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [name], x-protobuf: 15, x-feature-gate: DynamicResourceAllocation, description: "ResourceClaims that were generated for the pod."}
+        extendedResourceClaimStatus: {$ref: "#/components/schemas/io.k8s.api.core.v1.PodExtendedResourceClaimStatus", x-pointer: true, x-protobuf: 18, x-feature-gate: DRAExtendedResource, description: "ResourceClaim that was generated for the pod's device-backed extended resources."}
+        allocatedResources: {type: object, additionalProperties: {type: string, format: quantity}, x-protobuf: 19, x-feature-gate: InPlacePodLevelResourcesVerticalScaling, description: "Resources that the node has allocated to the pod."}
+        resources: {$ref: "#/components/schemas/io.k8s.api.core.v1.ResourceRequirements", x-pointer: true, x-protobuf: 20, x-feature-gate: InPlacePodLevelResourcesVerticalScaling, description: "Resource requests and limits that are currently applied to the pod."}
+        nodeAllocatableResourceClaimStatuses: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.NodeAllocatableResourceClaimStatus"}, x-protobuf: 21, x-feature-gate: DRANodeAllocatableResources, description: "Node resources that are allocated to the pod through ResourceClaims."}
     io.k8s.api.core.v1.PodStatusResult:
       type: object
       properties:
@@ -2932,7 +2932,7 @@ components:
         metadata: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta", x-protobuf: 1}
         status: {$ref: "#/components/schemas/io.k8s.api.core.v1.PodStatus", x-protobuf: 2}
     io.k8s.api.core.v1.PodTemplate:
-      description: "A pod to copy."
+      description: "Stores a template for creating pods as an object of its own."
       x-resource:
         {group: "", version: v1, kind: PodTemplate, plural: podtemplates, singular: podtemplate, scope: Namespaced,
          verbs: [create, delete, deletecollection, get, list, patch, update, watch], subresources: [], served: true,
@@ -2946,49 +2946,49 @@ components:
         apiVersion: {type: string, description: "Group and version of this object's schema, for example apps/v1."}
         kind: {type: string, description: "Which kind of object this is."}
         metadata: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta", x-protobuf: 1, description: "Name, labels and other data about the object."}
-        template: {$ref: "#/components/schemas/io.k8s.api.core.v1.PodTemplateSpec", x-protobuf: 2, description: "The pod."}
+        template: {$ref: "#/components/schemas/io.k8s.api.core.v1.PodTemplateSpec", x-protobuf: 2, description: "Template from which pods are created."}
     io.k8s.api.core.v1.PodTemplateSpec:
       description: "Template from which pods are created."
       type: object
       properties:
         metadata: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta", x-protobuf: 1, description: "Labels and annotations of the pods."}
-        spec: {$ref: "#/components/schemas/io.k8s.api.core.v1.PodSpec", x-protobuf: 2, description: "What the pods run."}
+        spec: {$ref: "#/components/schemas/io.k8s.api.core.v1.PodSpec", x-protobuf: 2, description: "Spec of the pods that are created from the template."}
     io.k8s.api.core.v1.PortStatus:
-      description: "State of one port."
+      description: "Status of one port of a load balancer."
       type: object
       properties:
-        port: {type: integer, format: int32, x-required: true, x-protobuf: 1, description: "The port."}
-        protocol: {$ref: "#/components/schemas/io.k8s.api.core.v1.Protocol", x-required: true, x-protobuf: 2, description: "TCP, UDP or SCTP."}
-        error: {type: string, x-pointer: true, x-protobuf: 3, description: "What is wrong with it."}
+        port: {type: integer, format: int32, x-required: true, x-protobuf: 1, description: "Number of the Service port that this status describes."}
+        protocol: {$ref: "#/components/schemas/io.k8s.api.core.v1.Protocol", x-required: true, x-protobuf: 2, description: "Protocol of the port: TCP, UDP or SCTP."}
+        error: {type: string, x-pointer: true, x-protobuf: 3, description: "Error that the load balancer reports for the port."}
     io.k8s.api.core.v1.PortworxVolumeSource:
       description: "Portworx volume."
       type: object
       properties:
         volumeID: {type: string, x-required: true, x-protobuf: 1, description: "Identifier of the volume."}
         fsType: {type: string, x-protobuf: 2, description: "File system to mount, such as ext4."}
-        readOnly: {type: boolean, x-protobuf: 3, description: "True mounts it read-only."}
+        readOnly: {type: boolean, x-protobuf: 3, description: "Whether to mount the volume read-only."}
     io.k8s.api.core.v1.PreemptionPolicy:
       {type: string, x-values: [PreemptLowerPriority, Never]}
     io.k8s.api.core.v1.PreferredSchedulingTerm:
-      description: "A preference for some nodes."
+      description: "A weighted scheduling preference for nodes that match a selector term."
       type: object
       properties:
-        weight: {type: integer, format: int32, x-required: true, x-protobuf: 1, description: "How much it counts, 1 to 100."}
-        preference: {$ref: "#/components/schemas/io.k8s.api.core.v1.NodeSelectorTerm", x-required: true, x-protobuf: 2, description: "Which nodes."}
+        weight: {type: integer, format: int32, x-required: true, x-protobuf: 1, description: "Weight of the preference in node scoring, from 1 to 100."}
+        preference: {$ref: "#/components/schemas/io.k8s.api.core.v1.NodeSelectorTerm", x-required: true, x-protobuf: 2, description: "Selector term that the preferred nodes match."}
     io.k8s.api.core.v1.Probe:
-      description: "A check made again and again. Exactly one way of checking is set."
+      description: "A periodic health check of a container. Exactly one of exec, httpGet, tcpSocket and grpc must be set."
       type: object
       properties:
-        exec: {$ref: "#/components/schemas/io.k8s.api.core.v1.ExecAction", x-pointer: true, x-protobuf: 1, x-protobuf-inline: [1], description: "Run a command; exit code 0 is success."}
-        httpGet: {$ref: "#/components/schemas/io.k8s.api.core.v1.HTTPGetAction", x-pointer: true, x-protobuf: 2, x-protobuf-inline: [1], description: "Make an HTTP request; 200 to 399 is success."}
+        exec: {$ref: "#/components/schemas/io.k8s.api.core.v1.ExecAction", x-pointer: true, x-protobuf: 1, x-protobuf-inline: [1], description: "Run a command in the container. The probe succeeds if the exit code is 0."}
+        httpGet: {$ref: "#/components/schemas/io.k8s.api.core.v1.HTTPGetAction", x-pointer: true, x-protobuf: 2, x-protobuf-inline: [1], description: "Send an HTTP GET request. The probe succeeds if the status code is from 200 to 399."}
         tcpSocket: {$ref: "#/components/schemas/io.k8s.api.core.v1.TCPSocketAction", x-pointer: true, x-protobuf: 3, x-protobuf-inline: [1], description: "Open a TCP connection."}
-        grpc: {$ref: "#/components/schemas/io.k8s.api.core.v1.GRPCAction", x-pointer: true, x-protobuf: 4, x-protobuf-inline: [1], description: "Ask the gRPC health service."}
-        initialDelaySeconds: {type: integer, format: int32, x-protobuf: 2, description: "Seconds after the start before the first check."}
-        timeoutSeconds: {type: integer, format: int32, x-protobuf: 3, description: "Seconds a check may take. 1 if left out."}
-        periodSeconds: {type: integer, format: int32, x-protobuf: 4, description: "Seconds between checks. 10 if left out."}
-        successThreshold: {type: integer, format: int32, x-protobuf: 5, description: "Successes in a row that count as success after a failure. 1, and only 1 for liveness and startup."}
-        failureThreshold: {type: integer, format: int32, x-protobuf: 6, description: "Failures in a row that count as failure. 3 if left out."}
-        terminationGracePeriodSeconds: {type: integer, format: int64, x-pointer: true, x-protobuf: 7, description: "Seconds to stop after this probe failed, instead of the pod's."}
+        grpc: {$ref: "#/components/schemas/io.k8s.api.core.v1.GRPCAction", x-pointer: true, x-protobuf: 4, x-protobuf-inline: [1], description: "Call the gRPC health service."}
+        initialDelaySeconds: {type: integer, format: int32, x-protobuf: 2, description: "Seconds between the start of the container and the first probe."}
+        timeoutSeconds: {type: integer, format: int32, x-protobuf: 3, description: "Timeout of each probe in seconds. Defaults to 1."}
+        periodSeconds: {type: integer, format: int32, x-protobuf: 4, description: "Seconds between probes. Defaults to 10."}
+        successThreshold: {type: integer, format: int32, x-protobuf: 5, description: "Consecutive successes that a failed probe needs to pass again. Defaults to 1, and must be 1 for liveness and startup probes."}
+        failureThreshold: {type: integer, format: int32, x-protobuf: 6, description: "Consecutive failures after which the probe counts as failed. Defaults to 3."}
+        terminationGracePeriodSeconds: {type: integer, format: int64, x-pointer: true, x-protobuf: 7, description: "Grace period in seconds for a container that is stopped because this probe failed. Overrides the pod's value."}
     io.k8s.api.core.v1.ProbeHandler:
       type: object
       properties:
@@ -2999,11 +2999,11 @@ components:
     io.k8s.api.core.v1.ProcMountType:
       {type: string, x-values: [Default, Unmasked]}
     io.k8s.api.core.v1.ProjectedVolumeSource:
-      description: "Several sources in one directory."
+      description: "Volume that combines files from several sources in one directory."
       type: object
       properties:
-        sources: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.VolumeProjection"}, x-keeps-zero: true, x-protobuf: 1, description: "The sources."}
-        defaultMode: {type: integer, format: int32, x-pointer: true, x-protobuf: 2, description: "Permission bits of the files. 0644 if left out."}
+        sources: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.VolumeProjection"}, x-keeps-zero: true, x-protobuf: 1, description: "Sources whose files appear in the volume."}
+        defaultMode: {type: integer, format: int32, x-pointer: true, x-protobuf: 2, description: "Permission bits of the files. Defaults to 0644."}
     io.k8s.api.core.v1.Protocol:
       {type: string, x-values: [TCP, UDP, SCTP]}
     io.k8s.api.core.v1.PullPolicy:
@@ -3014,7 +3014,7 @@ components:
       properties:
         registry: {type: string, x-required: true, x-protobuf: 1, description: "Addresses of the registry."}
         volume: {type: string, x-required: true, x-protobuf: 2, description: "Name of the volume."}
-        readOnly: {type: boolean, x-protobuf: 3, description: "True mounts it read-only."}
+        readOnly: {type: boolean, x-protobuf: 3, description: "Whether to mount the volume read-only."}
         user: {type: string, x-protobuf: 4, description: "User to mount as."}
         group: {type: string, x-protobuf: 5, description: "Group to mount as."}
         tenant: {type: string, x-protobuf: 6, description: "Tenant that owns the volume."}
@@ -3025,11 +3025,11 @@ components:
         monitors: {type: array, items: {type: string}, x-required: true, x-protobuf: 1, description: "Addresses of the Ceph monitors."}
         image: {type: string, x-required: true, x-protobuf: 2, description: "Name of the device image."}
         fsType: {type: string, x-protobuf: 3, description: "File system to mount, such as ext4."}
-        pool: {type: string, default: "rbd", x-protobuf: 4, description: "Pool it is in."}
+        pool: {type: string, default: "rbd", x-protobuf: 4, description: "Ceph pool that contains the image."}
         user: {type: string, default: "admin", x-protobuf: 5, description: "Ceph user."}
         keyring: {type: string, default: "/etc/ceph/keyring", x-protobuf: 6, description: "Path of the user's keyring."}
         secretRef: {$ref: "#/components/schemas/io.k8s.api.core.v1.SecretReference", x-pointer: true, x-protobuf: 7, description: "Secret with the user's key, instead of the keyring."}
-        readOnly: {type: boolean, x-protobuf: 8, description: "True mounts it read-only."}
+        readOnly: {type: boolean, x-protobuf: 8, description: "Whether to mount the volume read-only."}
     io.k8s.api.core.v1.RBDVolumeSource:
       description: "Ceph block device."
       type: object
@@ -3037,11 +3037,11 @@ components:
         monitors: {type: array, items: {type: string}, x-required: true, x-protobuf: 1, description: "Addresses of the Ceph monitors."}
         image: {type: string, x-required: true, x-protobuf: 2, description: "Name of the device image."}
         fsType: {type: string, x-protobuf: 3, description: "File system to mount, such as ext4."}
-        pool: {type: string, default: "rbd", x-protobuf: 4, description: "Pool it is in."}
+        pool: {type: string, default: "rbd", x-protobuf: 4, description: "Ceph pool that contains the image."}
         user: {type: string, default: "admin", x-protobuf: 5, description: "Ceph user."}
         keyring: {type: string, default: "/etc/ceph/keyring", x-protobuf: 6, description: "Path of the user's keyring."}
         secretRef: {$ref: "#/components/schemas/io.k8s.api.core.v1.LocalObjectReference", x-pointer: true, x-protobuf: 7, description: "Secret with the user's key, instead of the keyring."}
-        readOnly: {type: boolean, x-protobuf: 8, description: "True mounts it read-only."}
+        readOnly: {type: boolean, x-protobuf: 8, description: "Whether to mount the volume read-only."}
     io.k8s.api.core.v1.RangeAllocation:
       type: object
       properties:
@@ -3053,7 +3053,7 @@ components:
     io.k8s.api.core.v1.RecursiveReadOnlyMode:
       {type: string, x-values: [Disabled, IfPossible, Enabled]}
     io.k8s.api.core.v1.ReplicationController:
-      description: "Keeps a number of identical pods running. Deployments replace it."
+      description: "Keeps a number of identical pods running. Superseded by Deployment."
       x-resource:
         {group: "", version: v1, kind: ReplicationController, plural: replicationcontrollers, singular: replicationcontroller, scope: Namespaced, short: [rc], categories: [all],
          verbs: [create, delete, deletecollection, get, list, patch, update, watch], subresources: [scale, status], served: true,
@@ -3072,64 +3072,64 @@ components:
         apiVersion: {type: string, description: "Group and version of this object's schema, for example apps/v1."}
         kind: {type: string, description: "Which kind of object this is."}
         metadata: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta", x-protobuf: 1, description: "Name, labels and other data about the object."}
-        spec: {$ref: "#/components/schemas/io.k8s.api.core.v1.ReplicationControllerSpec", x-protobuf: 2, description: "What the user wants."}
-        status: {$ref: "#/components/schemas/io.k8s.api.core.v1.ReplicationControllerStatus", x-protobuf: 3, description: "What was last observed."}
+        spec: {$ref: "#/components/schemas/io.k8s.api.core.v1.ReplicationControllerSpec", x-protobuf: 2, description: "Desired state of the ReplicationController."}
+        status: {$ref: "#/components/schemas/io.k8s.api.core.v1.ReplicationControllerStatus", x-protobuf: 3, description: "Last observed state of the ReplicationController."}
     io.k8s.api.core.v1.ReplicationControllerCondition:
-      description: "One aspect of a ReplicationController's state."
+      description: "A status condition of a ReplicationController."
       type: object
       properties:
         type: {$ref: "#/components/schemas/io.k8s.api.core.v1.ReplicationControllerConditionType", x-required: true, x-protobuf: 1, description: "Name of the condition, for example ReplicaFailure."}
-        status: {$ref: "#/components/schemas/io.k8s.api.core.v1.ConditionStatus", x-required: true, x-protobuf: 2, description: "True, False or Unknown."}
+        status: {$ref: "#/components/schemas/io.k8s.api.core.v1.ConditionStatus", x-required: true, x-protobuf: 2, description: "Whether the condition holds: True, False or Unknown."}
         lastTransitionTime: {type: string, format: date-time, x-protobuf: 3, description: "When the status last changed."}
-        reason: {type: string, x-protobuf: 4, description: "One CamelCase word for programs that says why."}
-        message: {type: string, x-protobuf: 5, description: "Explanation for people."}
+        reason: {type: string, x-protobuf: 4, description: "Machine-readable reason for the condition's status, as one CamelCase word."}
+        message: {type: string, x-protobuf: 5, description: "Human-readable explanation of the condition's status."}
     io.k8s.api.core.v1.ReplicationControllerConditionType:
       {type: string, x-values: [ReplicaFailure]}
     io.k8s.api.core.v1.ReplicationControllerSpec:
-      description: "What a ReplicationController should do."
+      description: "Desired state of the ReplicationController."
       type: object
       properties:
-        replicas: {type: integer, format: int32, x-pointer: true, default: 1, x-protobuf: 1, description: "How many pods should run. 1 if left out."}
+        replicas: {type: integer, format: int32, x-pointer: true, default: 1, x-protobuf: 1, description: "How many pods should run. Defaults to 1."}
         minReadySeconds: {type: integer, format: int32, default: 0, x-protobuf: 4, description: "Seconds that a new pod must be ready before it counts as available."}
-        selector: {type: object, additionalProperties: {type: string}, x-kubernetes-map-type: atomic, x-protobuf: 2, description: "Labels of the pods that belong to it. Those of the template if left out."}
-        template: {$ref: "#/components/schemas/io.k8s.api.core.v1.PodTemplateSpec", x-pointer: true, x-protobuf: 3, description: "The pods to run."}
+        selector: {type: object, additionalProperties: {type: string}, x-kubernetes-map-type: atomic, x-protobuf: 2, description: "Labels of the pods that the controller manages. Defaults to the labels of the pod template."}
+        template: {$ref: "#/components/schemas/io.k8s.api.core.v1.PodTemplateSpec", x-pointer: true, x-protobuf: 3, description: "Template of the pods that the controller creates."}
     io.k8s.api.core.v1.ReplicationControllerStatus:
-      description: "What was last observed of a ReplicationController."
+      description: "Last observed state of the ReplicationController."
       type: object
       properties:
-        replicas: {type: integer, format: int32, x-required: true, x-protobuf: 1, description: "Pods that exist."}
-        fullyLabeledReplicas: {type: integer, format: int32, x-protobuf: 2, description: "Pods that have all labels of the template."}
-        readyReplicas: {type: integer, format: int32, x-protobuf: 4, description: "Pods that are ready."}
-        availableReplicas: {type: integer, format: int32, x-protobuf: 5, description: "Pods that have been ready for minReadySeconds."}
-        observedGeneration: {type: integer, format: int64, x-protobuf: 3, description: "Generation of the spec that this status is about."}
-        conditions: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.ReplicationControllerCondition"}, x-kubernetes-patch-strategy: merge, x-kubernetes-patch-merge-key: type, x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [type], x-protobuf: 6, description: "Latest observations."}
+        replicas: {type: integer, format: int32, x-required: true, x-protobuf: 1, description: "Number of pods that the controller currently has."}
+        fullyLabeledReplicas: {type: integer, format: int32, x-protobuf: 2, description: "Number of pods that have all labels of the pod template."}
+        readyReplicas: {type: integer, format: int32, x-protobuf: 4, description: "Number of pods that are ready."}
+        availableReplicas: {type: integer, format: int32, x-protobuf: 5, description: "Number of pods that have been ready for at least minReadySeconds."}
+        observedGeneration: {type: integer, format: int64, x-protobuf: 3, description: "Generation of the object that this status reflects."}
+        conditions: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.ReplicationControllerCondition"}, x-kubernetes-patch-strategy: merge, x-kubernetes-patch-merge-key: type, x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [type], x-protobuf: 6, description: "Status conditions of the ReplicationController."}
     io.k8s.api.core.v1.ResourceClaim:
-      description: "Uses a device claim of the pod."
+      description: "Reference to one of the pod's resource claims."
       type: object
       properties:
-        name: {type: string, x-required: true, x-protobuf: 1, description: "Entry of the pod's resourceClaims."}
-        request: {type: string, x-protobuf: 2, description: "One request of that claim; all of them if left out."}
+        name: {type: string, x-required: true, x-protobuf: 1, description: "Name of an entry in the pod's spec.resourceClaims."}
+        request: {type: string, x-protobuf: 2, description: "Name of the request to use from the claim. Defaults to all requests."}
     io.k8s.api.core.v1.ResourceFieldSelector:
-      description: "Names a resource amount of a container."
+      description: "Selects a resource request or limit of a container."
       type: object
       x-kubernetes-map-type: atomic
       properties:
-        containerName: {type: string, x-protobuf: 1, description: "The container; needed in volumes, its own in environment variables."}
-        resource: {type: string, x-required: true, x-protobuf: 2, description: "What to read, such as limits.cpu or requests.memory."}
-        divisor: {type: string, format: quantity, x-protobuf: 3, description: "Unit to divide by. 1 if left out."}
+        containerName: {type: string, x-protobuf: 1, description: "Container whose resource is read. Required in volumes. An environment variable defaults to its own container."}
+        resource: {type: string, x-required: true, x-protobuf: 2, description: "Request or limit to read, such as limits.cpu or requests.memory."}
+        divisor: {type: string, format: quantity, x-protobuf: 3, description: "Quantity by which the request or limit is divided. Defaults to 1."}
     io.k8s.api.core.v1.ResourceHealth:
       description: "Health of one device."
       type: object
       properties:
-        resourceID: {type: string, x-required: true, x-protobuf: 1, description: "The device."}
-        health: {$ref: "#/components/schemas/io.k8s.api.core.v1.ResourceHealthStatus", x-protobuf: 2, description: "Healthy, Unhealthy or Unknown."}
-        message: {type: string, x-pointer: true, x-protobuf: 6, x-feature-gate: ResourceHealthStatusMessage, description: "Explanation for people."}
+        resourceID: {type: string, x-required: true, x-protobuf: 1, description: "Identifier of the device."}
+        health: {$ref: "#/components/schemas/io.k8s.api.core.v1.ResourceHealthStatus", x-protobuf: 2, description: "Health of the device: Healthy, Unhealthy or Unknown."}
+        message: {type: string, x-pointer: true, x-protobuf: 6, x-feature-gate: ResourceHealthStatusMessage, description: "Human-readable explanation of the device's health."}
     io.k8s.api.core.v1.ResourceHealthStatus:
       {type: string, x-values: [Healthy, Unhealthy, Unknown]}
     io.k8s.api.core.v1.ResourceName:
       {type: string, x-values: [cpu, memory, storage, ephemeral-storage, pods, services, replicationcontrollers, resourcequotas, secrets, configmaps, persistentvolumeclaims, services.nodeports, services.loadbalancers, requests.cpu, requests.memory, requests.storage, requests.ephemeral-storage, limits.cpu, limits.memory, limits.ephemeral-storage]}
     io.k8s.api.core.v1.ResourceQuota:
-      description: "Limits what all objects of a namespace use together."
+      description: "Limits the total resource usage of the objects in a namespace."
       x-resource:
         {group: "", version: v1, kind: ResourceQuota, plural: resourcequotas, singular: resourcequota, scope: Namespaced, short: [quota],
          verbs: [create, delete, deletecollection, get, list, patch, update, watch], subresources: [status], served: true,
@@ -3143,30 +3143,30 @@ components:
         apiVersion: {type: string, description: "Group and version of this object's schema, for example apps/v1."}
         kind: {type: string, description: "Which kind of object this is."}
         metadata: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta", x-protobuf: 1, description: "Name, labels and other data about the object."}
-        spec: {$ref: "#/components/schemas/io.k8s.api.core.v1.ResourceQuotaSpec", x-protobuf: 2, description: "What the user wants."}
-        status: {$ref: "#/components/schemas/io.k8s.api.core.v1.ResourceQuotaStatus", x-protobuf: 3, description: "What was last observed."}
+        spec: {$ref: "#/components/schemas/io.k8s.api.core.v1.ResourceQuotaSpec", x-protobuf: 2, description: "Desired limits and scopes of the quota."}
+        status: {$ref: "#/components/schemas/io.k8s.api.core.v1.ResourceQuotaStatus", x-protobuf: 3, description: "Enforced limits and last observed usage of the quota."}
     io.k8s.api.core.v1.ResourceQuotaScope:
       {type: string, x-values: [Terminating, NotTerminating, BestEffort, NotBestEffort, PriorityClass, CrossNamespacePodAffinity, VolumeAttributesClass]}
     io.k8s.api.core.v1.ResourceQuotaSpec:
-      description: "Limits for a namespace."
+      description: "Desired limits and scopes of the quota."
       type: object
       properties:
-        hard: {type: object, additionalProperties: {type: string, format: quantity}, x-protobuf: 1, description: "Most that all objects together may use or be, for each resource."}
-        scopes: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.ResourceQuotaScope"}, x-protobuf: 2, description: "Only objects that fit all of these scopes count, for example NotTerminating. Cannot change."}
-        scopeSelector: {$ref: "#/components/schemas/io.k8s.api.core.v1.ScopeSelector", x-pointer: true, x-protobuf: 3, description: "The same with operators and values, for example for priority classes."}
+        hard: {type: object, additionalProperties: {type: string, format: quantity}, x-protobuf: 1, description: "Maximum total usage or object count in the namespace, for each resource."}
+        scopes: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.ResourceQuotaScope"}, x-protobuf: 2, description: "Scopes, such as NotTerminating. The quota counts only objects that match all of them. Immutable."}
+        scopeSelector: {$ref: "#/components/schemas/io.k8s.api.core.v1.ScopeSelector", x-pointer: true, x-protobuf: 3, description: "Restricts the quota by scope expressions, for example to pods of certain priority classes."}
     io.k8s.api.core.v1.ResourceQuotaStatus:
-      description: "What a namespace uses."
+      description: "Enforced limits and last observed usage of the quota."
       type: object
       properties:
-        hard: {type: object, additionalProperties: {type: string, format: quantity}, x-protobuf: 1, description: "The limits that are in force."}
-        used: {type: object, additionalProperties: {type: string, format: quantity}, x-protobuf: 2, description: "What is used now."}
+        hard: {type: object, additionalProperties: {type: string, format: quantity}, x-protobuf: 1, description: "Limits that the quota currently enforces, for each resource."}
+        used: {type: object, additionalProperties: {type: string, format: quantity}, x-protobuf: 2, description: "Current usage that counts against the quota, for each resource."}
     io.k8s.api.core.v1.ResourceRequirements:
-      description: "What is needed and what may be used."
+      description: "Requests and limits for compute resources."
       type: object
       properties:
-        limits: {type: object, additionalProperties: {type: string, format: quantity}, x-protobuf: 1, description: "The most that may be used. Above the memory limit the container is killed, above the CPU limit slowed."}
-        requests: {type: object, additionalProperties: {type: string, format: quantity}, x-protobuf: 2, description: "The least that is set aside; the scheduler counts these. The limits if left out."}
-        claims: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.ResourceClaim"}, x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [name], x-protobuf: 3, x-feature-gate: DynamicResourceAllocation, description: "Device claims of the pod that are used here."}
+        limits: {type: object, additionalProperties: {type: string, format: quantity}, x-protobuf: 1, description: "Maximum usage of each resource. A container is killed above its memory limit and throttled at its CPU limit."}
+        requests: {type: object, additionalProperties: {type: string, format: quantity}, x-protobuf: 2, description: "Amount of each resource that the scheduler reserves on the node. Defaults to the limits."}
+        claims: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.ResourceClaim"}, x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [name], x-protobuf: 3, x-feature-gate: DynamicResourceAllocation, description: "Entries of the pod's spec.resourceClaims that the container uses."}
     io.k8s.api.core.v1.ResourceResizeRestartPolicy:
       {type: string, x-values: [NotRequired, RestartContainer]}
     io.k8s.api.core.v1.ResourceStatus:
@@ -3174,17 +3174,17 @@ components:
       type: object
       properties:
         name: {$ref: "#/components/schemas/io.k8s.api.core.v1.ResourceName", x-required: true, x-protobuf: 1, description: "Name of the resource."}
-        resources: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.ResourceHealth"}, x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [resourceID], x-protobuf: 2, description: "The devices."}
+        resources: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.ResourceHealth"}, x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [resourceID], x-protobuf: 2, description: "Health of each device of the resource."}
     io.k8s.api.core.v1.RestartPolicy:
       {type: string, x-values: [Always, OnFailure, Never]}
     io.k8s.api.core.v1.SELinuxOptions:
       description: "SELinux label."
       type: object
       properties:
-        user: {type: string, x-protobuf: 1, description: "User part."}
-        role: {type: string, x-protobuf: 2, description: "Role part."}
-        type: {type: string, x-protobuf: 3, description: "Type part."}
-        level: {type: string, x-protobuf: 4, description: "Level part."}
+        user: {type: string, x-protobuf: 1, description: "User part of the SELinux label."}
+        role: {type: string, x-protobuf: 2, description: "Role part of the SELinux label."}
+        type: {type: string, x-protobuf: 3, description: "Type part of the SELinux label."}
+        level: {type: string, x-protobuf: 4, description: "Level part of the SELinux label."}
     io.k8s.api.core.v1.ScaleIOPersistentVolumeSource:
       description: "ScaleIO volume."
       type: object
@@ -3192,13 +3192,13 @@ components:
         gateway: {type: string, x-required: true, x-protobuf: 1, description: "Address of the API gateway."}
         system: {type: string, x-required: true, x-protobuf: 2, description: "Name of the storage system."}
         secretRef: {$ref: "#/components/schemas/io.k8s.api.core.v1.SecretReference", x-required: true, x-pointer: true, x-protobuf: 3, description: "Secret with credentials."}
-        sslEnabled: {type: boolean, x-protobuf: 4, description: "Use TLS to the gateway."}
+        sslEnabled: {type: boolean, x-protobuf: 4, description: "Whether to connect to the gateway over TLS."}
         protectionDomain: {type: string, x-protobuf: 5, description: "Protection domain of the storage."}
-        storagePool: {type: string, x-protobuf: 6, description: "Pool within the domain."}
-        storageMode: {type: string, default: "ThinProvisioned", x-protobuf: 7, description: "ThickProvisioned or ThinProvisioned."}
+        storagePool: {type: string, x-protobuf: 6, description: "Storage pool within the protection domain."}
+        storageMode: {type: string, default: "ThinProvisioned", x-protobuf: 7, description: "Provisioning mode of the volume: ThickProvisioned or ThinProvisioned."}
         volumeName: {type: string, x-protobuf: 8, description: "Name of the volume."}
         fsType: {type: string, default: "xfs", x-protobuf: 9, description: "File system to mount, such as ext4."}
-        readOnly: {type: boolean, x-protobuf: 10, description: "True mounts it read-only."}
+        readOnly: {type: boolean, x-protobuf: 10, description: "Whether to mount the volume read-only."}
     io.k8s.api.core.v1.ScaleIOVolumeSource:
       description: "ScaleIO volume."
       type: object
@@ -3206,34 +3206,34 @@ components:
         gateway: {type: string, x-required: true, x-protobuf: 1, description: "Address of the API gateway."}
         system: {type: string, x-required: true, x-protobuf: 2, description: "Name of the storage system."}
         secretRef: {$ref: "#/components/schemas/io.k8s.api.core.v1.LocalObjectReference", x-required: true, x-pointer: true, x-protobuf: 3, description: "Secret with credentials."}
-        sslEnabled: {type: boolean, x-protobuf: 4, description: "Use TLS to the gateway."}
+        sslEnabled: {type: boolean, x-protobuf: 4, description: "Whether to connect to the gateway over TLS."}
         protectionDomain: {type: string, x-protobuf: 5, description: "Protection domain of the storage."}
-        storagePool: {type: string, x-protobuf: 6, description: "Pool within the domain."}
-        storageMode: {type: string, default: "ThinProvisioned", x-protobuf: 7, description: "ThickProvisioned or ThinProvisioned."}
+        storagePool: {type: string, x-protobuf: 6, description: "Storage pool within the protection domain."}
+        storageMode: {type: string, default: "ThinProvisioned", x-protobuf: 7, description: "Provisioning mode of the volume: ThickProvisioned or ThinProvisioned."}
         volumeName: {type: string, x-protobuf: 8, description: "Name of the volume."}
         fsType: {type: string, default: "xfs", x-protobuf: 9, description: "File system to mount, such as ext4."}
-        readOnly: {type: boolean, x-protobuf: 10, description: "True mounts it read-only."}
+        readOnly: {type: boolean, x-protobuf: 10, description: "Whether to mount the volume read-only."}
     io.k8s.api.core.v1.ScopeSelector:
       description: "Selects the objects that a quota counts."
       type: object
       x-kubernetes-map-type: atomic
       properties:
-        matchExpressions: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.ScopedResourceSelectorRequirement"}, x-protobuf: 1, description: "Conditions that must all hold."}
+        matchExpressions: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.ScopedResourceSelectorRequirement"}, x-protobuf: 1, description: "Scope requirements. The quota counts only objects that meet all of them."}
     io.k8s.api.core.v1.ScopeSelectorOperator:
       {type: string, x-values: [In, NotIn, Exists, DoesNotExist]}
     io.k8s.api.core.v1.ScopedResourceSelectorRequirement:
-      description: "One condition for the objects that a quota counts."
+      description: "A scope requirement on the objects that a quota counts."
       type: object
       properties:
-        scopeName: {$ref: "#/components/schemas/io.k8s.api.core.v1.ResourceQuotaScope", x-required: true, x-protobuf: 1, description: "The scope, for example PriorityClass."}
-        operator: {$ref: "#/components/schemas/io.k8s.api.core.v1.ScopeSelectorOperator", x-required: true, x-protobuf: 2, description: "In, NotIn, Exists or DoesNotExist."}
-        values: {type: array, items: {type: string}, x-protobuf: 3, description: "Values for In and NotIn."}
+        scopeName: {$ref: "#/components/schemas/io.k8s.api.core.v1.ResourceQuotaScope", x-required: true, x-protobuf: 1, description: "Quota scope that the requirement tests, such as PriorityClass."}
+        operator: {$ref: "#/components/schemas/io.k8s.api.core.v1.ScopeSelectorOperator", x-required: true, x-protobuf: 2, description: "How the scope is tested: In, NotIn, Exists or DoesNotExist."}
+        values: {type: array, items: {type: string}, x-protobuf: 3, description: "Values that the operators In and NotIn compare with."}
     io.k8s.api.core.v1.SeccompProfile:
-      description: "Filter of system calls."
+      description: "Seccomp profile that filters system calls."
       type: object
       properties:
-        type: {$ref: "#/components/schemas/io.k8s.api.core.v1.SeccompProfileType", x-required: true, x-protobuf: 1, description: "RuntimeDefault, Unconfined or Localhost."}
-        localhostProfile: {type: string, x-pointer: true, x-protobuf: 2, description: "File of the node, for Localhost."}
+        type: {$ref: "#/components/schemas/io.k8s.api.core.v1.SeccompProfileType", x-required: true, x-protobuf: 1, description: "Type of the seccomp profile: RuntimeDefault, Unconfined or Localhost."}
+        localhostProfile: {type: string, x-pointer: true, x-protobuf: 2, description: "Seccomp profile file on the node. Used only if type is Localhost."}
     io.k8s.api.core.v1.SeccompProfileType:
       {type: string, x-values: [Unconfined, RuntimeDefault, Localhost]}
     io.k8s.api.core.v1.Secret:
@@ -3252,63 +3252,63 @@ components:
         apiVersion: {type: string, description: "Group and version of this object's schema, for example apps/v1."}
         kind: {type: string, description: "Which kind of object this is."}
         metadata: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta", x-protobuf: 1, description: "Name, labels and other data about the object."}
-        immutable: {type: boolean, x-pointer: true, x-protobuf: 5, description: "True: keys and values can never be changed again."}
-        data: {type: object, additionalProperties: {type: string, format: byte}, x-protobuf: 2, description: "Values by key, in base64."}
-        stringData: {type: object, additionalProperties: {type: string}, x-protobuf: 4, description: "Values by key in plain text; only for writing, moved into data by the server."}
-        type: {$ref: "#/components/schemas/io.k8s.api.core.v1.SecretType", x-protobuf: 3, description: "What the Secret is for; some types need certain keys. Opaque if left out."}
+        immutable: {type: boolean, x-pointer: true, x-protobuf: 5, description: "If true, the data of the Secret can never be changed again."}
+        data: {type: object, additionalProperties: {type: string, format: byte}, x-protobuf: 2, description: "Keys of the Secret and their base64-encoded values."}
+        stringData: {type: object, additionalProperties: {type: string}, x-protobuf: 4, description: "Keys with plain-text values. This field is write-only: the API server merges it into data."}
+        type: {$ref: "#/components/schemas/io.k8s.api.core.v1.SecretType", x-protobuf: 3, description: "Purpose of the Secret. Some types require certain keys. Defaults to Opaque."}
     io.k8s.api.core.v1.SecretEnvSource:
-      description: "Names a Secret."
+      description: "Secret whose keys become environment variables."
       type: object
       properties:
         name: {type: string, default: "", x-protobuf: 1, x-protobuf-inline: [1], description: "Name of the Secret."}
-        optional: {type: boolean, x-pointer: true, x-protobuf: 2, description: "True if it may be missing."}
+        optional: {type: boolean, x-pointer: true, x-protobuf: 2, description: "Whether the Secret may be missing."}
     io.k8s.api.core.v1.SecretKeySelector:
       description: "One key of a Secret."
       type: object
       x-kubernetes-map-type: atomic
       properties:
         name: {type: string, default: "", x-protobuf: 1, x-protobuf-inline: [1], description: "Name of the Secret."}
-        key: {type: string, x-required: true, x-protobuf: 2, description: "The key."}
-        optional: {type: boolean, x-pointer: true, x-protobuf: 3, description: "True if it may be missing."}
+        key: {type: string, x-required: true, x-protobuf: 2, description: "Key to read from the Secret."}
+        optional: {type: boolean, x-pointer: true, x-protobuf: 3, description: "Whether the Secret or the key may be missing."}
     io.k8s.api.core.v1.SecretProjection:
       description: "Keys of a Secret as files."
       type: object
       properties:
         name: {type: string, default: "", x-protobuf: 1, x-protobuf-inline: [1], description: "Name of the Secret."}
-        items: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.KeyToPath"}, x-protobuf: 2, description: "Which keys become files, and where. All of them if empty."}
+        items: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.KeyToPath"}, x-protobuf: 2, description: "Keys to write as files, with their paths. If empty, every key becomes a file of the same name."}
         optional: {type: boolean, x-pointer: true, x-protobuf: 4, description: "True if the Secret or its keys may be missing."}
     io.k8s.api.core.v1.SecretReference:
-      description: "Names a Secret."
+      description: "Reference to a Secret by name and namespace."
       type: object
       x-kubernetes-map-type: atomic
       properties:
-        name: {type: string, x-protobuf: 1, description: "Its name."}
-        namespace: {type: string, x-protobuf: 2, description: "Its namespace."}
+        name: {type: string, x-protobuf: 1, description: "Name of the Secret."}
+        namespace: {type: string, x-protobuf: 2, description: "Namespace of the Secret."}
     io.k8s.api.core.v1.SecretType:
       {type: string, x-values: [Opaque, kubernetes.io/service-account-token, kubernetes.io/dockercfg, kubernetes.io/dockerconfigjson, kubernetes.io/basic-auth, kubernetes.io/ssh-auth, kubernetes.io/tls, bootstrap.kubernetes.io/token]}
     io.k8s.api.core.v1.SecretVolumeSource:
-      description: "Files made from a Secret."
+      description: "Volume that exposes the keys of a Secret as files."
       type: object
       properties:
-        secretName: {type: string, x-protobuf: 1, description: "Secret of the pod's namespace."}
-        items: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.KeyToPath"}, x-protobuf: 2, description: "Which keys become files, and where. All keys, under their own names, if empty."}
-        defaultMode: {type: integer, format: int32, x-pointer: true, x-protobuf: 3, description: "Permission bits of the files. 0644 if left out."}
+        secretName: {type: string, x-protobuf: 1, description: "Name of a Secret in the pod's namespace."}
+        items: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.KeyToPath"}, x-protobuf: 2, description: "Keys to write as files, with their paths. If empty, every key becomes a file of the same name."}
+        defaultMode: {type: integer, format: int32, x-pointer: true, x-protobuf: 3, description: "Permission bits of the files. Defaults to 0644."}
         optional: {type: boolean, x-pointer: true, x-protobuf: 4, description: "True if the Secret or its keys may be missing."}
     io.k8s.api.core.v1.SecurityContext:
       description: "Security settings of a container."
       type: object
       properties:
-        capabilities: {$ref: "#/components/schemas/io.k8s.api.core.v1.Capabilities", x-pointer: true, x-protobuf: 1, description: "Capabilities added to or taken from the runtime's default set."}
-        privileged: {type: boolean, x-pointer: true, x-protobuf: 2, description: "Run with nearly all rights of the node's root."}
+        capabilities: {$ref: "#/components/schemas/io.k8s.api.core.v1.Capabilities", x-pointer: true, x-protobuf: 1, description: "Linux capabilities to add to or drop from the runtime's default set."}
+        privileged: {type: boolean, x-pointer: true, x-protobuf: 2, description: "Whether the container runs with nearly all privileges of root on the node."}
         seLinuxOptions: {$ref: "#/components/schemas/io.k8s.api.core.v1.SELinuxOptions", x-pointer: true, x-protobuf: 3, description: "SELinux label."}
         windowsOptions: {$ref: "#/components/schemas/io.k8s.api.core.v1.WindowsSecurityContextOptions", x-pointer: true, x-protobuf: 10, description: "Settings for Windows."}
-        runAsUser: {type: integer, format: int64, x-pointer: true, x-protobuf: 4, description: "User id of the first process; the image's if left out."}
-        runAsGroup: {type: integer, format: int64, x-pointer: true, x-protobuf: 8, description: "Group id of the first process."}
-        runAsNonRoot: {type: boolean, x-pointer: true, x-protobuf: 5, description: "Refuse to start as user id 0."}
+        runAsUser: {type: integer, format: int64, x-pointer: true, x-protobuf: 4, description: "User ID of the container's main process. Defaults to the image's user."}
+        runAsGroup: {type: integer, format: int64, x-pointer: true, x-protobuf: 8, description: "Group ID of the container's main process."}
+        runAsNonRoot: {type: boolean, x-pointer: true, x-protobuf: 5, description: "If true, the container is not started if it would run as root (user ID 0)."}
         readOnlyRootFilesystem: {type: boolean, x-pointer: true, x-protobuf: 6, description: "Make the root file system read-only."}
-        allowPrivilegeEscalation: {type: boolean, x-pointer: true, x-protobuf: 7, description: "False keeps processes from gaining more rights than their parent."}
+        allowPrivilegeEscalation: {type: boolean, x-pointer: true, x-protobuf: 7, description: "If false, a process cannot gain more privileges than its parent."}
         procMount: {$ref: "#/components/schemas/io.k8s.api.core.v1.ProcMountType", x-pointer: true, x-protobuf: 9, description: "How /proc is mounted: Default or Unmasked."}
-        seccompProfile: {$ref: "#/components/schemas/io.k8s.api.core.v1.SeccompProfile", x-pointer: true, x-protobuf: 11, description: "Filter of system calls."}
+        seccompProfile: {$ref: "#/components/schemas/io.k8s.api.core.v1.SeccompProfile", x-pointer: true, x-protobuf: 11, description: "Seccomp profile that filters system calls."}
         appArmorProfile: {$ref: "#/components/schemas/io.k8s.api.core.v1.AppArmorProfile", x-pointer: true, x-protobuf: 12, description: "AppArmor profile."}
     io.k8s.api.core.v1.SerializedReference:
       type: object
@@ -3335,10 +3335,10 @@ components:
         apiVersion: {type: string, description: "Group and version of this object's schema, for example apps/v1."}
         kind: {type: string, description: "Which kind of object this is."}
         metadata: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta", x-protobuf: 1, description: "Name, labels and other data about the object."}
-        spec: {$ref: "#/components/schemas/io.k8s.api.core.v1.ServiceSpec", x-protobuf: 2, description: "What is wanted."}
-        status: {$ref: "#/components/schemas/io.k8s.api.core.v1.ServiceStatus", x-protobuf: 3, description: "What was last observed."}
+        spec: {$ref: "#/components/schemas/io.k8s.api.core.v1.ServiceSpec", x-protobuf: 2, description: "Desired state of the Service."}
+        status: {$ref: "#/components/schemas/io.k8s.api.core.v1.ServiceStatus", x-protobuf: 3, description: "Last observed state of the Service."}
     io.k8s.api.core.v1.ServiceAccount:
-      description: "Identity for the programs in pods."
+      description: "Identity that processes in pods authenticate as."
       x-resource:
         {group: "", version: v1, kind: ServiceAccount, plural: serviceaccounts, singular: serviceaccount, scope: Namespaced, short: [sa],
          verbs: [create, delete, deletecollection, get, list, patch, update, watch], subresources: [token], served: true,
@@ -3352,14 +3352,14 @@ components:
         metadata: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta", x-protobuf: 1, description: "Name, labels and other data about the object."}
         secrets: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.ObjectReference"}, x-kubernetes-patch-strategy: merge, x-kubernetes-patch-merge-key: name, x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [name], x-protobuf: 2, description: "Secrets that pods of the account may use."}
         imagePullSecrets: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.LocalObjectReference"}, x-protobuf: 3, description: "Registry credentials given to pods of the account."}
-        automountServiceAccountToken: {type: boolean, x-pointer: true, x-protobuf: 4, description: "False keeps tokens out of pods; a pod's own setting wins."}
+        automountServiceAccountToken: {type: boolean, x-pointer: true, x-protobuf: 4, description: "If false, the account's token is not mounted into pods. A pod's own setting takes precedence."}
     io.k8s.api.core.v1.ServiceAccountTokenProjection:
-      description: "Token for the pod, renewed before it ends."
+      description: "ServiceAccount token for the pod, which is renewed before it expires."
       type: object
       properties:
-        audience: {type: string, x-protobuf: 1, description: "Audience: for which server the token is. The API server if left out."}
-        expirationSeconds: {type: integer, format: int64, x-pointer: true, x-protobuf: 2, description: "Seconds the token is valid; at least 600. 3600 if left out."}
-        path: {type: string, x-required: true, x-protobuf: 3, description: "File path below the mount point."}
+        audience: {type: string, x-protobuf: 1, description: "Recipient that the token is valid for. Defaults to the API server."}
+        expirationSeconds: {type: integer, format: int64, x-pointer: true, x-protobuf: 2, description: "Lifetime of the token in seconds, at least 600. Defaults to 3600."}
+        path: {type: string, x-required: true, x-protobuf: 3, description: "Path of the token file, relative to the mount point."}
     io.k8s.api.core.v1.ServiceAffinity:
       {type: string, x-values: [ClientIP, None]}
     io.k8s.api.core.v1.ServiceExternalTrafficPolicy:
@@ -3367,57 +3367,57 @@ components:
     io.k8s.api.core.v1.ServiceInternalTrafficPolicy:
       {type: string, x-values: [Cluster, Local]}
     io.k8s.api.core.v1.ServicePort:
-      description: "A port a Service offers."
+      description: "A port that a Service exposes."
       type: object
       properties:
-        name: {type: string, x-protobuf: 1, description: "Name, unique in the Service; may be left out if there is only one port."}
-        protocol: {$ref: "#/components/schemas/io.k8s.api.core.v1.Protocol", default: "TCP", x-protobuf: 2, description: "TCP (the default), UDP or SCTP."}
+        name: {type: string, x-protobuf: 1, description: "Name of the port, unique within the Service. Optional if the Service has only one port."}
+        protocol: {$ref: "#/components/schemas/io.k8s.api.core.v1.Protocol", default: "TCP", x-protobuf: 2, description: "Protocol of the port: TCP (the default), UDP or SCTP."}
         appProtocol: {type: string, x-pointer: true, x-protobuf: 6, description: "Protocol of the application, such as https. For information only."}
-        port: {type: integer, format: int32, x-required: true, x-protobuf: 3, description: "Port of the Service's address."}
-        targetPort: {type: string, format: int-or-string, x-protobuf: 4, description: "Port of the pods, by number or name; the same as `port` if left out."}
-        nodePort: {type: integer, format: int32, x-protobuf: 5, description: "Port of every node, for NodePort and LoadBalancer; given by the server if left out."}
+        port: {type: integer, format: int32, x-required: true, x-protobuf: 3, description: "Port number on which the Service accepts traffic."}
+        targetPort: {type: string, format: int-or-string, x-protobuf: 4, description: "Number or name of the pod port that receives the traffic. Defaults to the value of `port`."}
+        nodePort: {type: integer, format: int32, x-protobuf: 5, description: "Port opened on every node for a NodePort or LoadBalancer Service. If unset, the API server allocates one."}
     io.k8s.api.core.v1.ServiceSpec:
-      description: "How a Service reaches its pods."
+      description: "Desired state of the Service."
       type: object
       properties:
-        ports: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.ServicePort"}, x-kubernetes-patch-strategy: merge, x-kubernetes-patch-merge-key: port, x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [port, protocol], x-protobuf: 1, description: "Ports it offers."}
+        ports: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.ServicePort"}, x-kubernetes-patch-strategy: merge, x-kubernetes-patch-merge-key: port, x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [port, protocol], x-protobuf: 1, description: "Ports that the Service exposes."}
         selector: {type: object, additionalProperties: {type: string}, x-kubernetes-map-type: atomic, x-protobuf: 2, description: "Labels of the pods that get the traffic. Without a selector, you write the Endpoints yourself."}
-        clusterIP: {type: string, x-protobuf: 3, description: "Address inside the cluster: given by the server, chosen by you, or None for no address but DNS records of the pods."}
-        clusterIPs: {type: array, items: {type: string}, x-protobuf: 18, description: "Addresses inside the cluster, one per family; the first equals clusterIP."}
-        type: {$ref: "#/components/schemas/io.k8s.api.core.v1.ServiceType", x-protobuf: 4, description: "ClusterIP (the default), NodePort (also a port of every node), LoadBalancer (also an outside address) or ExternalName (only a DNS alias)."}
-        externalIPs: {type: array, items: {type: string}, x-protobuf: 5, description: "More addresses at which nodes accept traffic for the Service. You have to route this traffic to the nodes."}
-        sessionAffinity: {$ref: "#/components/schemas/io.k8s.api.core.v1.ServiceAffinity", x-protobuf: 7, description: "ClientIP keeps a client on one pod; None is the default."}
-        loadBalancerIP: {type: string, x-protobuf: 8, description: "Address to ask the load balancer for. Superseded by provider annotations."}
-        loadBalancerSourceRanges: {type: array, items: {type: string}, x-protobuf: 9, description: "Client networks the load balancer lets through."}
+        clusterIP: {type: string, x-protobuf: 3, description: "IP address of the Service inside the cluster. If unset, the API server allocates one. None creates a headless Service, whose DNS name resolves to its pods."}
+        clusterIPs: {type: array, items: {type: string}, x-protobuf: 18, description: "IP addresses of the Service inside the cluster, one per IP family. The first equals clusterIP."}
+        type: {$ref: "#/components/schemas/io.k8s.api.core.v1.ServiceType", x-protobuf: 4, description: "How the Service is exposed: ClusterIP (the default), NodePort (adds a port on every node), LoadBalancer (adds an external address) or ExternalName (only a DNS alias)."}
+        externalIPs: {type: array, items: {type: string}, x-protobuf: 5, description: "Additional IP addresses at which nodes accept traffic for the Service. You must route them to the nodes."}
+        sessionAffinity: {$ref: "#/components/schemas/io.k8s.api.core.v1.ServiceAffinity", x-protobuf: 7, description: "Whether connections from one client IP always go to the same pod (ClientIP) or not (None, the default)."}
+        loadBalancerIP: {type: string, x-protobuf: 8, description: "IP address to request for the load balancer. Superseded by provider-specific annotations."}
+        loadBalancerSourceRanges: {type: array, items: {type: string}, x-protobuf: 9, description: "Client IP ranges that may connect through the load balancer."}
         externalName: {type: string, x-protobuf: 10, description: "DNS name that an ExternalName Service is an alias of."}
-        externalTrafficPolicy: {$ref: "#/components/schemas/io.k8s.api.core.v1.ServiceExternalTrafficPolicy", x-protobuf: 11, description: "Traffic from outside: Cluster (any pod, the default) or Local (pods of the node it reached, which keeps the client's address)."}
-        healthCheckNodePort: {type: integer, format: int32, x-protobuf: 12, description: "Port where nodes tell load balancers whether they have pods, for Local."}
-        publishNotReadyAddresses: {type: boolean, x-protobuf: 13, description: "Count pods as reachable before they are ready."}
+        externalTrafficPolicy: {$ref: "#/components/schemas/io.k8s.api.core.v1.ServiceExternalTrafficPolicy", x-protobuf: 11, description: "Where external traffic is routed: Cluster (any pod, the default) or Local (pods on the receiving node, which preserves the client IP)."}
+        healthCheckNodePort: {type: integer, format: int32, x-protobuf: 12, description: "Node port that tells load balancers whether a node has endpoints. Used if externalTrafficPolicy is Local."}
+        publishNotReadyAddresses: {type: boolean, x-protobuf: 13, description: "Whether pods are published as endpoints of the Service even when they are not ready."}
         sessionAffinityConfig: {$ref: "#/components/schemas/io.k8s.api.core.v1.SessionAffinityConfig", x-pointer: true, x-protobuf: 14, description: "Settings of session affinity."}
-        ipFamilies: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.IPFamily"}, x-protobuf: 19, description: "IPv4, IPv6 or both, in order of preference."}
-        ipFamilyPolicy: {$ref: "#/components/schemas/io.k8s.api.core.v1.IPFamilyPolicy", x-pointer: true, x-protobuf: 17, description: "SingleStack, PreferDualStack or RequireDualStack."}
-        allocateLoadBalancerNodePorts: {type: boolean, x-pointer: true, x-protobuf: 20, description: "False saves the node ports of a LoadBalancer that does not need them. True if left out."}
+        ipFamilies: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.IPFamily"}, x-protobuf: 19, description: "IP families of the Service in order of preference: IPv4, IPv6 or both."}
+        ipFamilyPolicy: {$ref: "#/components/schemas/io.k8s.api.core.v1.IPFamilyPolicy", x-pointer: true, x-protobuf: 17, description: "Whether the Service uses one IP family or both: SingleStack, PreferDualStack or RequireDualStack."}
+        allocateLoadBalancerNodePorts: {type: boolean, x-pointer: true, x-protobuf: 20, description: "Whether node ports are allocated for a LoadBalancer Service. Defaults to true."}
         loadBalancerClass: {type: string, x-pointer: true, x-protobuf: 21, description: "Which implementation provides the load balancer. Cannot change."}
-        internalTrafficPolicy: {$ref: "#/components/schemas/io.k8s.api.core.v1.ServiceInternalTrafficPolicy", x-pointer: true, x-protobuf: 22, description: "Traffic from inside: Cluster (any pod, the default) or Local (pods of the same node only)."}
-        trafficDistribution: {type: string, x-pointer: true, x-protobuf: 23, description: "Which pods to prefer, such as PreferSameZone or PreferSameNode."}
+        internalTrafficPolicy: {$ref: "#/components/schemas/io.k8s.api.core.v1.ServiceInternalTrafficPolicy", x-pointer: true, x-protobuf: 22, description: "Where in-cluster traffic is routed: Cluster (any pod, the default) or Local (only pods on the client's node)."}
+        trafficDistribution: {type: string, x-pointer: true, x-protobuf: 23, description: "Preference for routing to endpoints near the client, such as PreferSameZone or PreferSameNode."}
     io.k8s.api.core.v1.ServiceStatus:
-      description: "What was last observed of a Service."
+      description: "Last observed state of the Service."
       type: object
       properties:
-        loadBalancer: {$ref: "#/components/schemas/io.k8s.api.core.v1.LoadBalancerStatus", x-protobuf: 1, description: "Its load balancer."}
-        conditions: {type: array, items: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.Condition"}, x-kubernetes-patch-strategy: merge, x-kubernetes-patch-merge-key: type, x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [type], x-protobuf: 2, description: "Latest observations."}
+        loadBalancer: {$ref: "#/components/schemas/io.k8s.api.core.v1.LoadBalancerStatus", x-protobuf: 1, description: "Status of the Service's load balancer."}
+        conditions: {type: array, items: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.Condition"}, x-kubernetes-patch-strategy: merge, x-kubernetes-patch-merge-key: type, x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [type], x-protobuf: 2, description: "Status conditions of the Service."}
     io.k8s.api.core.v1.ServiceType:
       {type: string, x-values: [ClusterIP, NodePort, LoadBalancer, ExternalName]}
     io.k8s.api.core.v1.SessionAffinityConfig:
       description: "Settings of session affinity."
       type: object
       properties:
-        clientIP: {$ref: "#/components/schemas/io.k8s.api.core.v1.ClientIPConfig", x-pointer: true, x-protobuf: 1, description: "Settings of ClientIP."}
+        clientIP: {$ref: "#/components/schemas/io.k8s.api.core.v1.ClientIPConfig", x-pointer: true, x-protobuf: 1, description: "Settings that apply if sessionAffinity is ClientIP."}
     io.k8s.api.core.v1.SleepAction:
-      description: "A wait."
+      description: "Wait for a fixed number of seconds."
       type: object
       properties:
-        seconds: {type: integer, format: int64, x-required: true, x-protobuf: 1, description: "How long."}
+        seconds: {type: integer, format: int64, x-required: true, x-protobuf: 1, description: "Duration of the wait in seconds."}
     io.k8s.api.core.v1.StorageMedium:
       {type: string, x-values: ["", Memory, HugePages, HugePages-]}
     io.k8s.api.core.v1.StorageOSPersistentVolumeSource:
@@ -3425,96 +3425,96 @@ components:
       type: object
       properties:
         volumeName: {type: string, x-protobuf: 1, description: "Name of the volume."}
-        volumeNamespace: {type: string, x-protobuf: 2, description: "Its scope; the pod's namespace if left out."}
+        volumeNamespace: {type: string, x-protobuf: 2, description: "StorageOS namespace of the volume. Defaults to the pod's namespace."}
         fsType: {type: string, x-protobuf: 3, description: "File system to mount, such as ext4."}
-        readOnly: {type: boolean, x-protobuf: 4, description: "True mounts it read-only."}
+        readOnly: {type: boolean, x-protobuf: 4, description: "Whether to mount the volume read-only."}
         secretRef: {$ref: "#/components/schemas/io.k8s.api.core.v1.ObjectReference", x-pointer: true, x-protobuf: 5, description: "Secret with credentials."}
     io.k8s.api.core.v1.StorageOSVolumeSource:
       description: "StorageOS volume."
       type: object
       properties:
         volumeName: {type: string, x-protobuf: 1, description: "Name of the volume."}
-        volumeNamespace: {type: string, x-protobuf: 2, description: "Its scope; the pod's namespace if left out."}
+        volumeNamespace: {type: string, x-protobuf: 2, description: "StorageOS namespace of the volume. Defaults to the pod's namespace."}
         fsType: {type: string, x-protobuf: 3, description: "File system to mount, such as ext4."}
-        readOnly: {type: boolean, x-protobuf: 4, description: "True mounts it read-only."}
+        readOnly: {type: boolean, x-protobuf: 4, description: "Whether to mount the volume read-only."}
         secretRef: {$ref: "#/components/schemas/io.k8s.api.core.v1.LocalObjectReference", x-pointer: true, x-protobuf: 5, description: "Secret with credentials."}
     io.k8s.api.core.v1.SupplementalGroupsPolicy:
       {type: string, x-values: [Merge, Strict]}
     io.k8s.api.core.v1.Sysctl:
-      description: "One kernel setting."
+      description: "A kernel parameter (sysctl) and its value."
       type: object
       properties:
-        name: {type: string, x-required: true, x-protobuf: 1, description: "Its name."}
-        value: {type: string, x-required: true, x-protobuf: 2, description: "Its value."}
+        name: {type: string, x-required: true, x-protobuf: 1, description: "Name of the kernel parameter."}
+        value: {type: string, x-required: true, x-protobuf: 2, description: "Value of the kernel parameter."}
     io.k8s.api.core.v1.TCPSocketAction:
       description: "A TCP connection."
       type: object
       properties:
         port: {type: string, format: int-or-string, x-required: true, x-protobuf: 1, description: "Number or name of the port."}
-        host: {type: string, x-protobuf: 2, description: "Host to connect to; the pod's address if left out."}
+        host: {type: string, x-protobuf: 2, description: "Host to connect to. Defaults to the pod's IP address."}
     io.k8s.api.core.v1.Taint:
-      description: "Keeps pods away from a node, unless they tolerate it."
+      description: "Marks a node so that it repels pods without a matching toleration."
       type: object
       properties:
-        key: {type: string, x-required: true, x-protobuf: 1, description: "Its key."}
-        value: {type: string, x-protobuf: 2, description: "Its value."}
-        effect: {$ref: "#/components/schemas/io.k8s.api.core.v1.TaintEffect", x-required: true, x-protobuf: 3, description: "NoSchedule keeps new pods away, PreferNoSchedule tries to, NoExecute also evicts those that run."}
-        timeAdded: {type: string, format: date-time, x-pointer: true, x-protobuf: 4, description: "When it was added."}
+        key: {type: string, x-required: true, x-protobuf: 1, description: "Key of the taint."}
+        value: {type: string, x-protobuf: 2, description: "Value of the taint."}
+        effect: {$ref: "#/components/schemas/io.k8s.api.core.v1.TaintEffect", x-required: true, x-protobuf: 3, description: "Effect on pods that do not tolerate the taint: NoSchedule blocks scheduling, PreferNoSchedule discourages it, and NoExecute also evicts running pods."}
+        timeAdded: {type: string, format: date-time, x-pointer: true, x-protobuf: 4, description: "When the taint was added to the node."}
     io.k8s.api.core.v1.TaintEffect:
       {type: string, x-values: [NoSchedule, PreferNoSchedule, NoExecute]}
     io.k8s.api.core.v1.TerminationMessagePolicy:
       {type: string, x-values: [File, FallbackToLogsOnError]}
     io.k8s.api.core.v1.Toleration:
-      description: "Taints that do not keep a pod away."
+      description: "Allows a pod to run on nodes that have a matching taint."
       type: object
       properties:
-        key: {type: string, x-protobuf: 1, description: "Taint's key; empty with Exists matches every taint."}
-        operator: {$ref: "#/components/schemas/io.k8s.api.core.v1.TolerationOperator", x-protobuf: 2, description: "Equal (the default), Exists, Lt or Gt."}
-        value: {type: string, x-protobuf: 3, description: "Taint's value for Equal."}
-        effect: {$ref: "#/components/schemas/io.k8s.api.core.v1.TaintEffect", x-protobuf: 4, description: "Taint's effect: NoSchedule, PreferNoSchedule or NoExecute. All if left out."}
-        tolerationSeconds: {type: integer, format: int64, x-pointer: true, x-protobuf: 5, description: "For NoExecute, seconds the pod may stay; for ever if left out."}
+        key: {type: string, x-protobuf: 1, description: "Taint key to tolerate. An empty key with the operator Exists matches all keys."}
+        operator: {$ref: "#/components/schemas/io.k8s.api.core.v1.TolerationOperator", x-protobuf: 2, description: "How the taint's value is tested: Equal (the default), Exists, Lt or Gt."}
+        value: {type: string, x-protobuf: 3, description: "Value that the taint must have if the operator is Equal."}
+        effect: {$ref: "#/components/schemas/io.k8s.api.core.v1.TaintEffect", x-protobuf: 4, description: "Taint effect to tolerate: NoSchedule, PreferNoSchedule or NoExecute. Defaults to all effects."}
+        tolerationSeconds: {type: integer, format: int64, x-pointer: true, x-protobuf: 5, description: "Seconds that the pod may stay on a node with the NoExecute taint. If unset, the pod stays indefinitely."}
     io.k8s.api.core.v1.TolerationOperator:
       {type: string, x-values: [Exists, Equal, Lt, Gt]}
     io.k8s.api.core.v1.TopologySelectorLabelRequirement:
-      description: "Values of a label."
+      description: "Requires a topology label to have one of the listed values."
       type: object
       properties:
-        key: {type: string, x-required: true, x-protobuf: 1, description: "The label."}
-        values: {type: array, items: {type: string}, x-required: true, x-protobuf: 2, description: "One of them must fit."}
+        key: {type: string, x-required: true, x-protobuf: 1, description: "Key of the topology label."}
+        values: {type: array, items: {type: string}, x-required: true, x-protobuf: 2, description: "Allowed values of the topology label."}
     io.k8s.api.core.v1.TopologySelectorTerm:
-      description: "Places, by label."
+      description: "Selects topology domains by label."
       type: object
       x-kubernetes-map-type: atomic
       properties:
-        matchLabelExpressions: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.TopologySelectorLabelRequirement"}, x-protobuf: 1, description: "Conditions that must all hold."}
+        matchLabelExpressions: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.TopologySelectorLabelRequirement"}, x-protobuf: 1, description: "Label requirements. A topology domain must meet all of them."}
     io.k8s.api.core.v1.TopologySpreadConstraint:
-      description: "How evenly pods are spread over domains of nodes."
+      description: "Controls how evenly pods are spread across topology domains, such as zones or nodes."
       type: object
       properties:
-        maxSkew: {type: integer, format: int32, x-required: true, x-protobuf: 1, description: "Largest difference in the number of pods between a domain and the emptiest one."}
-        topologyKey: {type: string, x-required: true, x-protobuf: 2, description: "Nodes with the same value of this label form a domain."}
-        whenUnsatisfiable: {$ref: "#/components/schemas/io.k8s.api.core.v1.UnsatisfiableConstraintAction", x-required: true, x-protobuf: 3, description: "DoNotSchedule keeps the pod waiting; ScheduleAnyway only prefers better nodes."}
-        labelSelector: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.LabelSelector", x-pointer: true, x-protobuf: 4, description: "Which pods are counted."}
-        minDomains: {type: integer, format: int32, x-pointer: true, x-protobuf: 5, description: "When there are fewer domains than this, the domain with the fewest pods counts as empty."}
-        nodeAffinityPolicy: {$ref: "#/components/schemas/io.k8s.api.core.v1.NodeInclusionPolicy", x-pointer: true, x-protobuf: 6, description: "Which nodes count by affinity and selector: Honor (only those that fit the pod, the default) or Ignore (all)."}
-        nodeTaintsPolicy: {$ref: "#/components/schemas/io.k8s.api.core.v1.NodeInclusionPolicy", x-pointer: true, x-protobuf: 7, description: "Which nodes count by taints: Honor (only those whose taints the pod tolerates) or Ignore (all, the default)."}
-        matchLabelKeys: {type: array, items: {type: string}, x-protobuf: 8, description: "Labels in which counted pods must equal the pod."}
+        maxSkew: {type: integer, format: int32, x-required: true, x-protobuf: 1, description: "Largest allowed difference in matching pods between a topology domain and the domain with the fewest."}
+        topologyKey: {type: string, x-required: true, x-protobuf: 2, description: "Key of a node label. Nodes with the same value for this label form one topology domain."}
+        whenUnsatisfiable: {$ref: "#/components/schemas/io.k8s.api.core.v1.UnsatisfiableConstraintAction", x-required: true, x-protobuf: 3, description: "What to do if maxSkew cannot be met: DoNotSchedule leaves the pod pending, and ScheduleAnyway favors nodes with less skew."}
+        labelSelector: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.LabelSelector", x-pointer: true, x-protobuf: 4, description: "Label selector for the pods that are counted in each topology domain."}
+        minDomains: {type: integer, format: int32, x-pointer: true, x-protobuf: 5, description: "Minimum number of topology domains. With fewer domains, skew is measured against a count of zero pods."}
+        nodeAffinityPolicy: {$ref: "#/components/schemas/io.k8s.api.core.v1.NodeInclusionPolicy", x-pointer: true, x-protobuf: 6, description: "Nodes that count toward skew: Honor (the default, only those matching the pod's node affinity and nodeSelector) or Ignore (all nodes)."}
+        nodeTaintsPolicy: {$ref: "#/components/schemas/io.k8s.api.core.v1.NodeInclusionPolicy", x-pointer: true, x-protobuf: 7, description: "Nodes that count toward skew: Honor (only those whose taints the pod tolerates) or Ignore (the default, all nodes)."}
+        matchLabelKeys: {type: array, items: {type: string}, x-protobuf: 8, description: "Label keys for which other pods must have the same value as this pod to count toward skew."}
     io.k8s.api.core.v1.TypedLocalObjectReference:
-      description: "Names an object in the same namespace."
+      description: "Reference to an object in the same namespace."
       type: object
       x-kubernetes-map-type: atomic
       properties:
-        apiGroup: {type: string, x-pointer: true, x-protobuf: 1, description: "Group of its kind; empty for core."}
-        kind: {type: string, x-required: true, x-protobuf: 2, description: "Its kind."}
-        name: {type: string, x-required: true, x-protobuf: 3, description: "Its name."}
+        apiGroup: {type: string, x-pointer: true, x-protobuf: 1, description: "API group of the referenced object. Empty for the core group."}
+        kind: {type: string, x-required: true, x-protobuf: 2, description: "Kind of the referenced object."}
+        name: {type: string, x-required: true, x-protobuf: 3, description: "Name of the referenced object."}
     io.k8s.api.core.v1.TypedObjectReference:
-      description: "Names an object, possibly in another namespace."
+      description: "Reference to an object, which may be in another namespace."
       type: object
       properties:
-        apiGroup: {type: string, x-pointer: true, x-protobuf: 1, description: "Group of its kind; empty for core."}
-        kind: {type: string, x-required: true, x-protobuf: 2, description: "Its kind."}
-        name: {type: string, x-required: true, x-protobuf: 3, description: "Its name."}
-        namespace: {type: string, x-pointer: true, x-protobuf: 4, x-feature-gate: CrossNamespaceVolumeDataSource, description: "Its namespace; needs a grant there when it is another one."}
+        apiGroup: {type: string, x-pointer: true, x-protobuf: 1, description: "API group of the referenced object. Empty for the core group."}
+        kind: {type: string, x-required: true, x-protobuf: 2, description: "Kind of the referenced object."}
+        name: {type: string, x-required: true, x-protobuf: 3, description: "Name of the referenced object."}
+        namespace: {type: string, x-pointer: true, x-protobuf: 4, x-feature-gate: CrossNamespaceVolumeDataSource, description: "Namespace of the referenced object. A reference to another namespace requires a ReferenceGrant there."}
     io.k8s.api.core.v1.URIScheme:
       {type: string, x-values: [HTTP, HTTPS]}
     io.k8s.api.core.v1.UnsatisfiableConstraintAction:
@@ -3524,12 +3524,12 @@ components:
       type: object
       properties:
         name: {type: string, x-required: true, x-protobuf: 1, description: "Name that volumeMounts refer to."}
-        hostPath: {$ref: "#/components/schemas/io.k8s.api.core.v1.HostPathVolumeSource", x-pointer: true, x-protobuf: 1, x-protobuf-inline: [2], description: "File or directory of the node itself. Containers can harm the node through it."}
+        hostPath: {$ref: "#/components/schemas/io.k8s.api.core.v1.HostPathVolumeSource", x-pointer: true, x-protobuf: 1, x-protobuf-inline: [2], description: "File or directory on the node. Containers can damage the node through such a volume."}
         emptyDir: {$ref: "#/components/schemas/io.k8s.api.core.v1.EmptyDirVolumeSource", x-pointer: true, x-protobuf: 2, x-protobuf-inline: [2], description: "An empty directory that is deleted with the pod."}
         gcePersistentDisk: {$ref: "#/components/schemas/io.k8s.api.core.v1.GCEPersistentDiskVolumeSource", x-pointer: true, x-protobuf: 3, x-protobuf-inline: [2], description: "Google Compute Engine disk. Superseded by its CSI driver."}
         awsElasticBlockStore: {$ref: "#/components/schemas/io.k8s.api.core.v1.AWSElasticBlockStoreVolumeSource", x-pointer: true, x-protobuf: 4, x-protobuf-inline: [2], description: "AWS EBS disk. Superseded by its CSI driver."}
         gitRepo: {$ref: "#/components/schemas/io.k8s.api.core.v1.GitRepoVolumeSource", x-pointer: true, x-protobuf: 5, x-protobuf-inline: [2], description: "Clone of a git repository. Disabled; clone in an init container instead."}
-        secret: {$ref: "#/components/schemas/io.k8s.api.core.v1.SecretVolumeSource", x-pointer: true, x-protobuf: 6, x-protobuf-inline: [2], description: "Files made from a Secret."}
+        secret: {$ref: "#/components/schemas/io.k8s.api.core.v1.SecretVolumeSource", x-pointer: true, x-protobuf: 6, x-protobuf-inline: [2], description: "Volume that exposes the keys of a Secret as files."}
         nfs: {$ref: "#/components/schemas/io.k8s.api.core.v1.NFSVolumeSource", x-pointer: true, x-protobuf: 7, x-protobuf-inline: [2], description: "Directory of an NFS server."}
         iscsi: {$ref: "#/components/schemas/io.k8s.api.core.v1.ISCSIVolumeSource", x-pointer: true, x-protobuf: 8, x-protobuf-inline: [2], description: "Disk reached over iSCSI."}
         glusterfs: {$ref: "#/components/schemas/io.k8s.api.core.v1.GlusterfsVolumeSource", x-pointer: true, x-protobuf: 9, x-protobuf-inline: [2], description: "GlusterFS volume. No longer supported."}
@@ -3539,68 +3539,68 @@ components:
         cinder: {$ref: "#/components/schemas/io.k8s.api.core.v1.CinderVolumeSource", x-pointer: true, x-protobuf: 13, x-protobuf-inline: [2], description: "OpenStack Cinder disk. Superseded by its CSI driver."}
         cephfs: {$ref: "#/components/schemas/io.k8s.api.core.v1.CephFSVolumeSource", x-pointer: true, x-protobuf: 14, x-protobuf-inline: [2], description: "CephFS volume. No longer supported."}
         flocker: {$ref: "#/components/schemas/io.k8s.api.core.v1.FlockerVolumeSource", x-pointer: true, x-protobuf: 15, x-protobuf-inline: [2], description: "Flocker dataset. No longer supported."}
-        downwardAPI: {$ref: "#/components/schemas/io.k8s.api.core.v1.DownwardAPIVolumeSource", x-pointer: true, x-protobuf: 16, x-protobuf-inline: [2], description: "Files that tell the containers about their pod."}
+        downwardAPI: {$ref: "#/components/schemas/io.k8s.api.core.v1.DownwardAPIVolumeSource", x-pointer: true, x-protobuf: 16, x-protobuf-inline: [2], description: "Volume that exposes fields of the pod as files."}
         fc: {$ref: "#/components/schemas/io.k8s.api.core.v1.FCVolumeSource", x-pointer: true, x-protobuf: 17, x-protobuf-inline: [2], description: "Fibre Channel disk."}
         azureFile: {$ref: "#/components/schemas/io.k8s.api.core.v1.AzureFileVolumeSource", x-pointer: true, x-protobuf: 18, x-protobuf-inline: [2], description: "Azure file share. Superseded by its CSI driver."}
-        configMap: {$ref: "#/components/schemas/io.k8s.api.core.v1.ConfigMapVolumeSource", x-pointer: true, x-protobuf: 19, x-protobuf-inline: [2], description: "Files made from a ConfigMap."}
+        configMap: {$ref: "#/components/schemas/io.k8s.api.core.v1.ConfigMapVolumeSource", x-pointer: true, x-protobuf: 19, x-protobuf-inline: [2], description: "Volume that exposes the keys of a ConfigMap as files."}
         vsphereVolume: {$ref: "#/components/schemas/io.k8s.api.core.v1.VsphereVirtualDiskVolumeSource", x-pointer: true, x-protobuf: 20, x-protobuf-inline: [2], description: "vSphere disk. Superseded by its CSI driver."}
         quobyte: {$ref: "#/components/schemas/io.k8s.api.core.v1.QuobyteVolumeSource", x-pointer: true, x-protobuf: 21, x-protobuf-inline: [2], description: "Quobyte volume. No longer supported."}
         azureDisk: {$ref: "#/components/schemas/io.k8s.api.core.v1.AzureDiskVolumeSource", x-pointer: true, x-protobuf: 22, x-protobuf-inline: [2], description: "Azure data disk. Superseded by its CSI driver."}
         photonPersistentDisk: {$ref: "#/components/schemas/io.k8s.api.core.v1.PhotonPersistentDiskVolumeSource", x-pointer: true, x-protobuf: 23, x-protobuf-inline: [2], description: "Photon disk. No longer supported."}
-        projected: {$ref: "#/components/schemas/io.k8s.api.core.v1.ProjectedVolumeSource", x-pointer: true, x-protobuf: 26, x-protobuf-inline: [2], description: "Several sources brought together in one directory."}
+        projected: {$ref: "#/components/schemas/io.k8s.api.core.v1.ProjectedVolumeSource", x-pointer: true, x-protobuf: 26, x-protobuf-inline: [2], description: "Volume that combines files from several sources in one directory."}
         portworxVolume: {$ref: "#/components/schemas/io.k8s.api.core.v1.PortworxVolumeSource", x-pointer: true, x-protobuf: 24, x-protobuf-inline: [2], description: "Portworx volume. Superseded by its CSI driver."}
         scaleIO: {$ref: "#/components/schemas/io.k8s.api.core.v1.ScaleIOVolumeSource", x-pointer: true, x-protobuf: 25, x-protobuf-inline: [2], description: "ScaleIO volume. No longer supported."}
         storageos: {$ref: "#/components/schemas/io.k8s.api.core.v1.StorageOSVolumeSource", x-pointer: true, x-protobuf: 27, x-protobuf-inline: [2], description: "StorageOS volume. No longer supported."}
-        csi: {$ref: "#/components/schemas/io.k8s.api.core.v1.CSIVolumeSource", x-pointer: true, x-protobuf: 28, x-protobuf-inline: [2], description: "Short-lived storage of a CSI driver, made for this pod."}
+        csi: {$ref: "#/components/schemas/io.k8s.api.core.v1.CSIVolumeSource", x-pointer: true, x-protobuf: 28, x-protobuf-inline: [2], description: "Ephemeral volume that a CSI driver creates for this pod."}
         ephemeral: {$ref: "#/components/schemas/io.k8s.api.core.v1.EphemeralVolumeSource", x-pointer: true, x-protobuf: 29, x-protobuf-inline: [2], description: "PersistentVolumeClaim that is created from a template with the pod, and deleted with it."}
         image: {$ref: "#/components/schemas/io.k8s.api.core.v1.ImageVolumeSource", x-pointer: true, x-protobuf: 30, x-protobuf-inline: [2], description: "Contents of a container image or artifact, read-only."}
     io.k8s.api.core.v1.VolumeDevice:
       description: "Where a block volume appears in the container."
       type: object
       properties:
-        name: {type: string, x-required: true, x-protobuf: 1, description: "Claim volume of the pod."}
-        devicePath: {type: string, x-required: true, x-protobuf: 2, description: "Path of the device."}
+        name: {type: string, x-required: true, x-protobuf: 1, description: "Name of a persistentVolumeClaim volume of the pod."}
+        devicePath: {type: string, x-required: true, x-protobuf: 2, description: "Path of the block device in the container."}
     io.k8s.api.core.v1.VolumeMount:
       description: "Where a volume appears in the container."
       type: object
       properties:
-        name: {type: string, x-required: true, x-protobuf: 1, description: "Volume of the pod."}
-        readOnly: {type: boolean, x-protobuf: 2, description: "True mounts it read-only."}
-        recursiveReadOnly: {$ref: "#/components/schemas/io.k8s.api.core.v1.RecursiveReadOnlyMode", x-pointer: true, x-protobuf: 7, description: "Whether mounts below are read-only too: Disabled, IfPossible or Enabled."}
-        mountPath: {type: string, x-required: true, x-protobuf: 3, description: "Path in the container."}
+        name: {type: string, x-required: true, x-protobuf: 1, description: "Name of the pod volume to mount."}
+        readOnly: {type: boolean, x-protobuf: 2, description: "Whether to mount the volume read-only."}
+        recursiveReadOnly: {$ref: "#/components/schemas/io.k8s.api.core.v1.RecursiveReadOnlyMode", x-pointer: true, x-protobuf: 7, description: "Whether submounts of a read-only mount are also read-only: Disabled, IfPossible or Enabled."}
+        mountPath: {type: string, x-required: true, x-protobuf: 3, description: "Mount point of the volume in the container."}
         subPath: {type: string, x-protobuf: 4, description: "Path within the volume to mount instead of its root."}
-        mountPropagation: {$ref: "#/components/schemas/io.k8s.api.core.v1.MountPropagationMode", x-pointer: true, x-protobuf: 5, description: "Whether mounts made later cross between node and container: None (the default), HostToContainer or Bidirectional."}
-        subPathExpr: {type: string, x-protobuf: 6, description: "Like subPath, with $(NAME) replaced by environment variables."}
+        mountPropagation: {$ref: "#/components/schemas/io.k8s.api.core.v1.MountPropagationMode", x-pointer: true, x-protobuf: 5, description: "How new mounts propagate between the node and the container: None (the default), HostToContainer or Bidirectional."}
+        subPathExpr: {type: string, x-protobuf: 6, description: "Path within the volume to mount, in which $(NAME) expands to the container's environment variable NAME."}
     io.k8s.api.core.v1.VolumeMountStatus:
       description: "State of a volume mount."
       type: object
       properties:
         name: {type: string, x-required: true, x-protobuf: 1, description: "Name of the volume."}
-        mountPath: {type: string, x-required: true, x-protobuf: 2, description: "Path in the container."}
+        mountPath: {type: string, x-required: true, x-protobuf: 2, description: "Mount point of the volume in the container."}
         readOnly: {type: boolean, x-protobuf: 3, description: "True if mounted read-only."}
-        recursiveReadOnly: {$ref: "#/components/schemas/io.k8s.api.core.v1.RecursiveReadOnlyMode", x-pointer: true, x-protobuf: 4, description: "Whether mounts below are read-only too."}
-        volumeStatus: {$ref: "#/components/schemas/io.k8s.api.core.v1.VolumeStatus", x-pointer: true, x-protobuf: 5, description: "More about the volume."}
+        recursiveReadOnly: {$ref: "#/components/schemas/io.k8s.api.core.v1.RecursiveReadOnlyMode", x-pointer: true, x-protobuf: 4, description: "Whether submounts of a read-only mount are also read-only."}
+        volumeStatus: {$ref: "#/components/schemas/io.k8s.api.core.v1.VolumeStatus", x-pointer: true, x-protobuf: 5, description: "Status that is specific to the type of the mounted volume."}
     io.k8s.api.core.v1.VolumeNodeAffinity:
-      description: "Which nodes can reach a volume."
+      description: "Selects the nodes that can access the volume."
       type: object
       properties:
-        required: {$ref: "#/components/schemas/io.k8s.api.core.v1.NodeSelector", x-pointer: true, x-protobuf: 1, description: "Conditions for the labels of the node."}
+        required: {$ref: "#/components/schemas/io.k8s.api.core.v1.NodeSelector", x-pointer: true, x-protobuf: 1, description: "Requirements on the node's labels."}
     io.k8s.api.core.v1.VolumeProjection:
       description: "One source of a projected volume."
       type: object
       properties:
         secret: {$ref: "#/components/schemas/io.k8s.api.core.v1.SecretProjection", x-pointer: true, x-protobuf: 1, description: "Keys of a Secret."}
-        downwardAPI: {$ref: "#/components/schemas/io.k8s.api.core.v1.DownwardAPIProjection", x-pointer: true, x-protobuf: 2, description: "Facts about the pod."}
+        downwardAPI: {$ref: "#/components/schemas/io.k8s.api.core.v1.DownwardAPIProjection", x-pointer: true, x-protobuf: 2, description: "Fields of the pod to expose as files."}
         configMap: {$ref: "#/components/schemas/io.k8s.api.core.v1.ConfigMapProjection", x-pointer: true, x-protobuf: 3, description: "Keys of a ConfigMap."}
         serviceAccountToken: {$ref: "#/components/schemas/io.k8s.api.core.v1.ServiceAccountTokenProjection", x-pointer: true, x-protobuf: 4, description: "Short-lived token of the pod's ServiceAccount."}
         clusterTrustBundle: {$ref: "#/components/schemas/io.k8s.api.core.v1.ClusterTrustBundleProjection", x-pointer: true, x-protobuf: 5, x-feature-gate: ClusterTrustBundleProjection, description: "Certificates from ClusterTrustBundle objects."}
-        podCertificate: {$ref: "#/components/schemas/io.k8s.api.core.v1.PodCertificateProjection", x-pointer: true, x-protobuf: 6, x-feature-gate: PodCertificateProjection, description: "Private key and certificate made for this pod."}
+        podCertificate: {$ref: "#/components/schemas/io.k8s.api.core.v1.PodCertificateProjection", x-pointer: true, x-protobuf: 6, x-feature-gate: PodCertificateProjection, description: "Private key and certificate that are issued for the pod."}
     io.k8s.api.core.v1.VolumeResourceRequirements:
-      description: "Amounts of storage."
+      description: "Minimum and maximum amount of storage for the claim."
       type: object
       properties:
-        limits: {type: object, additionalProperties: {type: string, format: quantity}, x-protobuf: 1, description: "The most."}
-        requests: {type: object, additionalProperties: {type: string, format: quantity}, x-protobuf: 2, description: "The least."}
+        limits: {type: object, additionalProperties: {type: string, format: quantity}, x-protobuf: 1, description: "Maximum amount of storage that the volume may have."}
+        requests: {type: object, additionalProperties: {type: string, format: quantity}, x-protobuf: 2, description: "Minimum amount of storage that the volume must have."}
     io.k8s.api.core.v1.VolumeSource:
       type: object
       properties:
@@ -3635,68 +3635,68 @@ components:
         ephemeral: {$ref: "#/components/schemas/io.k8s.api.core.v1.EphemeralVolumeSource", x-pointer: true, x-protobuf: 29}
         image: {$ref: "#/components/schemas/io.k8s.api.core.v1.ImageVolumeSource", x-pointer: true, x-protobuf: 30}
     io.k8s.api.core.v1.VolumeStatus:
-      description: "More about a mounted volume."
+      description: "Status that is specific to the type of the mounted volume."
       type: object
       properties:
-        image: {$ref: "#/components/schemas/io.k8s.api.core.v1.ImageVolumeStatus", x-pointer: true, x-protobuf: 1, x-feature-gate: ImageVolumeWithDigest, description: "About an image volume."}
+        image: {$ref: "#/components/schemas/io.k8s.api.core.v1.ImageVolumeStatus", x-pointer: true, x-protobuf: 1, x-feature-gate: ImageVolumeWithDigest, description: "Status of an image volume."}
     io.k8s.api.core.v1.VsphereVirtualDiskVolumeSource:
       description: "vSphere disk."
       type: object
       properties:
         volumePath: {type: string, x-required: true, x-protobuf: 1, description: "Path of the disk."}
         fsType: {type: string, x-protobuf: 2, description: "File system to mount, such as ext4."}
-        storagePolicyName: {type: string, x-protobuf: 3, description: "Storage policy by name."}
-        storagePolicyID: {type: string, x-protobuf: 4, description: "Storage policy by identifier."}
+        storagePolicyName: {type: string, x-protobuf: 3, description: "Name of the vSphere storage policy."}
+        storagePolicyID: {type: string, x-protobuf: 4, description: "ID of the vSphere storage policy."}
     io.k8s.api.core.v1.WeightedPodAffinityTerm:
-      description: "A preference for nodes by the pods that run there."
+      description: "A pod affinity term with a weight for node scoring."
       type: object
       properties:
-        weight: {type: integer, format: int32, x-required: true, x-protobuf: 1, description: "How much it counts, 1 to 100."}
-        podAffinityTerm: {$ref: "#/components/schemas/io.k8s.api.core.v1.PodAffinityTerm", x-required: true, x-protobuf: 2, description: "Which pods, and how near."}
+        weight: {type: integer, format: int32, x-required: true, x-protobuf: 1, description: "Weight of the preference in node scoring, from 1 to 100."}
+        podAffinityTerm: {$ref: "#/components/schemas/io.k8s.api.core.v1.PodAffinityTerm", x-required: true, x-protobuf: 2, description: "Selects a set of pods, and the topology domain (such as a node or zone) to share with them or to avoid."}
     io.k8s.api.core.v1.WindowsSecurityContextOptions:
       description: "Security settings for Windows."
       type: object
       properties:
-        gmsaCredentialSpecName: {type: string, x-pointer: true, x-protobuf: 1, description: "Name of the service account's credential spec."}
-        gmsaCredentialSpec: {type: string, x-pointer: true, x-protobuf: 2, description: "The credential spec itself."}
-        runAsUserName: {type: string, x-pointer: true, x-protobuf: 3, description: "User of the first process."}
-        hostProcess: {type: boolean, x-pointer: true, x-protobuf: 4, description: "Run as a process of the node."}
+        gmsaCredentialSpecName: {type: string, x-pointer: true, x-protobuf: 1, description: "Name of the credential spec of a group Managed Service Account (gMSA)."}
+        gmsaCredentialSpec: {type: string, x-pointer: true, x-protobuf: 2, description: "Contents of the credential spec of a group Managed Service Account (gMSA)."}
+        runAsUserName: {type: string, x-pointer: true, x-protobuf: 3, description: "Windows user that runs the container's main process."}
+        hostProcess: {type: boolean, x-pointer: true, x-protobuf: 4, description: "Whether the container runs directly on the node as a Windows HostProcess container."}
     io.k8s.api.discovery.v1.Endpoint:
-      description: "One backend, usually a pod."
+      description: "One backend of a Service, usually a pod."
       type: object
       properties:
-        addresses: {type: array, items: {type: string}, x-required: true, x-kubernetes-list-type: set, x-protobuf: 1, description: "Its addresses, of the slice's type; clients use the first."}
-        conditions: {$ref: "#/components/schemas/io.k8s.api.discovery.v1.EndpointConditions", x-protobuf: 2, description: "Its state."}
-        hostname: {type: string, x-pointer: true, x-protobuf: 3, description: "Host name for DNS."}
-        targetRef: {$ref: "#/components/schemas/io.k8s.api.core.v1.ObjectReference", x-pointer: true, x-protobuf: 4, description: "Object it belongs to, usually a pod."}
-        deprecatedTopology: {type: object, additionalProperties: {type: string}, x-protobuf: 5, description: "Topology labels of the old form."}
-        nodeName: {type: string, x-pointer: true, x-protobuf: 6, description: "Node it is on."}
-        zone: {type: string, x-pointer: true, x-protobuf: 7, description: "Zone it is in."}
-        hints: {$ref: "#/components/schemas/io.k8s.api.discovery.v1.EndpointHints", x-pointer: true, x-protobuf: 8, description: "Who should use it."}
+        addresses: {type: array, items: {type: string}, x-required: true, x-kubernetes-list-type: set, x-protobuf: 1, description: "Addresses of the endpoint, which must match the slice's addressType. Clients use the first one."}
+        conditions: {$ref: "#/components/schemas/io.k8s.api.discovery.v1.EndpointConditions", x-protobuf: 2, description: "Whether the endpoint is ready, serving or terminating."}
+        hostname: {type: string, x-pointer: true, x-protobuf: 3, description: "Host name of the endpoint in DNS records."}
+        targetRef: {$ref: "#/components/schemas/io.k8s.api.core.v1.ObjectReference", x-pointer: true, x-protobuf: 4, description: "Object that backs the endpoint, usually a pod."}
+        deprecatedTopology: {type: object, additionalProperties: {type: string}, x-protobuf: 5, description: "Topology labels of the endpoint. Deprecated in favor of nodeName and zone."}
+        nodeName: {type: string, x-pointer: true, x-protobuf: 6, description: "Node that hosts the endpoint."}
+        zone: {type: string, x-pointer: true, x-protobuf: 7, description: "Zone that the endpoint is in."}
+        hints: {$ref: "#/components/schemas/io.k8s.api.discovery.v1.EndpointHints", x-pointer: true, x-protobuf: 8, description: "Routing hints that say which zones or nodes should use the endpoint."}
     io.k8s.api.discovery.v1.EndpointConditions:
-      description: "State of an endpoint."
+      description: "Whether the endpoint is ready, serving or terminating."
       type: object
       properties:
-        ready: {type: boolean, x-pointer: true, x-protobuf: 1, description: "It should get traffic: it serves and is not terminating. Unknown counts as true."}
-        serving: {type: boolean, x-pointer: true, x-protobuf: 2, description: "It is able to serve, terminating or not."}
-        terminating: {type: boolean, x-pointer: true, x-protobuf: 3, description: "It is being deleted."}
+        ready: {type: boolean, x-pointer: true, x-protobuf: 1, description: "Whether the endpoint should receive traffic, because it is serving and not terminating. Unset means true."}
+        serving: {type: boolean, x-pointer: true, x-protobuf: 2, description: "Whether the endpoint can serve traffic, even if it is terminating."}
+        terminating: {type: boolean, x-pointer: true, x-protobuf: 3, description: "Whether the endpoint is being deleted."}
     io.k8s.api.discovery.v1.EndpointHints:
-      description: "Who should use an endpoint."
+      description: "Routing hints that say which zones or nodes should use the endpoint."
       type: object
       properties:
-        forZones: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.discovery.v1.ForZone"}, x-protobuf: 1, description: "Clients in these zones."}
-        forNodes: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.discovery.v1.ForNode"}, x-protobuf: 2, description: "Clients on these nodes."}
+        forZones: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.discovery.v1.ForZone"}, x-protobuf: 1, description: "Zones whose clients should use the endpoint."}
+        forNodes: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.discovery.v1.ForNode"}, x-protobuf: 2, description: "Nodes whose clients should use the endpoint."}
     io.k8s.api.discovery.v1.EndpointPort:
-      description: "One port."
+      description: "A port that the endpoints of an EndpointSlice expose."
       type: object
       x-kubernetes-map-type: atomic
       properties:
         name: {type: string, x-pointer: true, x-protobuf: 1, description: "Name of the Service's port."}
-        protocol: {$ref: "#/components/schemas/io.k8s.api.core.v1.Protocol", x-pointer: true, x-protobuf: 2, description: "TCP, UDP or SCTP."}
-        port: {type: integer, format: int32, x-pointer: true, x-protobuf: 3, description: "Its number."}
+        protocol: {$ref: "#/components/schemas/io.k8s.api.core.v1.Protocol", x-pointer: true, x-protobuf: 2, description: "Protocol of the port: TCP, UDP or SCTP."}
+        port: {type: integer, format: int32, x-pointer: true, x-protobuf: 3, description: "Port number on which the endpoints accept traffic."}
         appProtocol: {type: string, x-pointer: true, x-protobuf: 4, description: "Protocol of the application, such as https. For information only."}
     io.k8s.api.discovery.v1.EndpointSlice:
-      description: "Some of the addresses behind a Service."
+      description: "A subset of the endpoints that back a Service."
       x-resource:
         {group: discovery.k8s.io, version: v1, kind: EndpointSlice, plural: endpointslices, singular: endpointslice, scope: Namespaced,
          verbs: [create, delete, deletecollection, get, list, patch, update, watch], subresources: [], served: true,
