@@ -3539,10 +3539,10 @@ components:
         cinder: {$ref: "#/components/schemas/io.k8s.api.core.v1.CinderVolumeSource", x-pointer: true, x-protobuf: 13, x-protobuf-inline: [2], description: "OpenStack Cinder disk. Superseded by its CSI driver."}
         cephfs: {$ref: "#/components/schemas/io.k8s.api.core.v1.CephFSVolumeSource", x-pointer: true, x-protobuf: 14, x-protobuf-inline: [2], description: "CephFS volume. No longer supported."}
         flocker: {$ref: "#/components/schemas/io.k8s.api.core.v1.FlockerVolumeSource", x-pointer: true, x-protobuf: 15, x-protobuf-inline: [2], description: "Flocker dataset. No longer supported."}
-        downwardAPI: {$ref: "#/components/schemas/io.k8s.api.core.v1.DownwardAPIVolumeSource", x-pointer: true, x-protobuf: 16, x-protobuf-inline: [2], description: "Volume that exposes fields of the pod as files."}
+        downwardAPI: {$ref: "#/components/schemas/io.k8s.api.core.v1.DownwardAPIVolumeSource", x-pointer: true, x-protobuf: 16, x-protobuf-inline: [2], description: "A volume that exposes information about the pod as files."}
         fc: {$ref: "#/components/schemas/io.k8s.api.core.v1.FCVolumeSource", x-pointer: true, x-protobuf: 17, x-protobuf-inline: [2], description: "Fibre Channel disk."}
         azureFile: {$ref: "#/components/schemas/io.k8s.api.core.v1.AzureFileVolumeSource", x-pointer: true, x-protobuf: 18, x-protobuf-inline: [2], description: "Azure file share. Superseded by its CSI driver."}
-        configMap: {$ref: "#/components/schemas/io.k8s.api.core.v1.ConfigMapVolumeSource", x-pointer: true, x-protobuf: 19, x-protobuf-inline: [2], description: "Volume that exposes the keys of a ConfigMap as files."}
+        configMap: {$ref: "#/components/schemas/io.k8s.api.core.v1.ConfigMapVolumeSource", x-pointer: true, x-protobuf: 19, x-protobuf-inline: [2], description: "A volume that exposes the keys of a ConfigMap as files."}
         vsphereVolume: {$ref: "#/components/schemas/io.k8s.api.core.v1.VsphereVirtualDiskVolumeSource", x-pointer: true, x-protobuf: 20, x-protobuf-inline: [2], description: "vSphere disk. Superseded by its CSI driver."}
         quobyte: {$ref: "#/components/schemas/io.k8s.api.core.v1.QuobyteVolumeSource", x-pointer: true, x-protobuf: 21, x-protobuf-inline: [2], description: "Quobyte volume. No longer supported."}
         azureDisk: {$ref: "#/components/schemas/io.k8s.api.core.v1.AzureDiskVolumeSource", x-pointer: true, x-protobuf: 22, x-protobuf-inline: [2], description: "Azure data disk. Superseded by its CSI driver."}
@@ -3711,19 +3711,19 @@ components:
         apiVersion: {type: string, description: "Group and version of this object's schema, for example apps/v1."}
         kind: {type: string, description: "Which kind of object this is."}
         metadata: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta", x-protobuf: 1, description: "Name, labels and other data about the object; the label kubernetes.io/service-name names the Service."}
-        addressType: {type: string, x-required: true, x-protobuf: 4, description: "IPv4, IPv6 or FQDN. Cannot change."}
-        endpoints: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.discovery.v1.Endpoint"}, x-keeps-zero: true, x-protobuf: 2, description: "The addresses, at most 1000."}
-        ports: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.discovery.v1.EndpointPort"}, x-keeps-zero: true, x-protobuf: 3, description: "Ports of all of them."}
+        addressType: {type: string, x-required: true, x-protobuf: 4, description: "Type of the addresses in this slice: IPv4, IPv6 or FQDN. Cannot change."}
+        endpoints: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.discovery.v1.Endpoint"}, x-keeps-zero: true, x-protobuf: 2, description: "Endpoints in this slice, at most 1000."}
+        ports: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.discovery.v1.EndpointPort"}, x-keeps-zero: true, x-protobuf: 3, description: "Ports that every endpoint in this slice exposes."}
     io.k8s.api.discovery.v1.ForNode:
-      description: "A node."
+      description: "A node that should route traffic to the endpoint."
       type: object
       properties:
-        name: {type: string, x-required: true, x-protobuf: 1, description: "Its name."}
+        name: {type: string, x-required: true, x-protobuf: 1, description: "Name of the node."}
     io.k8s.api.discovery.v1.ForZone:
-      description: "A zone."
+      description: "A zone that should route traffic to the endpoint."
       type: object
       properties:
-        name: {type: string, x-required: true, x-protobuf: 1, description: "Its name."}
+        name: {type: string, x-required: true, x-protobuf: 1, description: "Name of the zone."}
     io.k8s.api.events.v1.Event:
       description: "Something that happened to an object. Kept for a limited time."
       x-resource:
@@ -3747,39 +3747,39 @@ components:
         apiVersion: {type: string, description: "Group and version of this object's schema, for example apps/v1."}
         kind: {type: string, description: "Which kind of object this is."}
         metadata: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta", x-protobuf: 1, description: "Name, labels and other data about the object."}
-        eventTime: {type: string, format: date-time-micro, x-required: true, x-protobuf: 2, description: "When it first happened, to the microsecond."}
-        series: {$ref: "#/components/schemas/io.k8s.api.events.v1.EventSeries", x-pointer: true, x-protobuf: 3, description: "Set for an event that happens again and again."}
-        reportingController: {type: string, x-protobuf: 4, description: "Controller that reported it."}
-        reportingInstance: {type: string, x-protobuf: 5, description: "Instance of that controller."}
-        action: {type: string, x-protobuf: 6, description: "What was done or failed."}
-        reason: {type: string, x-protobuf: 7, description: "One CamelCase word that says why."}
-        regarding: {$ref: "#/components/schemas/io.k8s.api.core.v1.ObjectReference", x-protobuf: 8, description: "The object it happened to."}
-        related: {$ref: "#/components/schemas/io.k8s.api.core.v1.ObjectReference", x-pointer: true, x-protobuf: 9, description: "Another object that has to do with it."}
-        note: {type: string, x-protobuf: 10, description: "Explanation for people, at most 1 KiB."}
-        type: {type: string, x-protobuf: 11, description: "Normal or Warning."}
-        deprecatedSource: {$ref: "#/components/schemas/io.k8s.api.core.v1.EventSource", x-protobuf: 12, description: "Source of the old form."}
-        deprecatedFirstTimestamp: {type: string, format: date-time, x-protobuf: 13, description: "First time of the old form."}
-        deprecatedLastTimestamp: {type: string, format: date-time, x-protobuf: 14, description: "Last time of the old form."}
-        deprecatedCount: {type: integer, format: int32, x-protobuf: 15, description: "Count of the old form."}
+        eventTime: {type: string, format: date-time-micro, x-required: true, x-protobuf: 2, description: "Time when the event first occurred, to the microsecond."}
+        series: {$ref: "#/components/schemas/io.k8s.api.events.v1.EventSeries", x-pointer: true, x-protobuf: 3, description: "Count and last occurrence of the event. Set only if the event repeats."}
+        reportingController: {type: string, x-protobuf: 4, description: "Name of the controller that reported the event."}
+        reportingInstance: {type: string, x-protobuf: 5, description: "Instance of the controller that reported the event."}
+        action: {type: string, x-protobuf: 6, description: "Action that the reporting controller performed or failed to perform."}
+        reason: {type: string, x-protobuf: 7, description: "Machine-readable reason for the event, as one CamelCase word."}
+        regarding: {$ref: "#/components/schemas/io.k8s.api.core.v1.ObjectReference", x-protobuf: 8, description: "Object that the event is about."}
+        related: {$ref: "#/components/schemas/io.k8s.api.core.v1.ObjectReference", x-pointer: true, x-protobuf: 9, description: "A second object that is involved in the event."}
+        note: {type: string, x-protobuf: 10, description: "Human-readable description of the event, at most 1 KiB."}
+        type: {type: string, x-protobuf: 11, description: "Type of the event: Normal or Warning."}
+        deprecatedSource: {$ref: "#/components/schemas/io.k8s.api.core.v1.EventSource", x-protobuf: 12, description: "Deprecated counterpart of the source field of a core/v1 Event."}
+        deprecatedFirstTimestamp: {type: string, format: date-time, x-protobuf: 13, description: "Deprecated counterpart of the firstTimestamp field of a core/v1 Event."}
+        deprecatedLastTimestamp: {type: string, format: date-time, x-protobuf: 14, description: "Deprecated counterpart of the lastTimestamp field of a core/v1 Event."}
+        deprecatedCount: {type: integer, format: int32, x-protobuf: 15, description: "Deprecated counterpart of the count field of a core/v1 Event."}
     io.k8s.api.events.v1.EventSeries:
-      description: "An event that happens again and again."
+      description: "Summary of the occurrences of a repeating event."
       type: object
       properties:
-        count: {type: integer, format: int32, x-required: true, x-protobuf: 1, description: "How often so far."}
-        lastObservedTime: {type: string, format: date-time-micro, x-required: true, x-protobuf: 2, description: "When it last happened."}
+        count: {type: integer, format: int32, x-required: true, x-protobuf: 1, description: "Number of times that the event has occurred so far."}
+        lastObservedTime: {type: string, format: date-time-micro, x-required: true, x-protobuf: 2, description: "Time when the event last occurred."}
     io.k8s.api.flowcontrol.v1.ConditionStatus:
       {type: string, x-values: ["True", "False", Unknown]}
     io.k8s.api.flowcontrol.v1.ExemptPriorityLevelConfiguration:
-      description: "Requests that never wait."
+      description: "Settings of an exempt priority level, whose requests are never queued."
       type: object
       properties:
-        nominalConcurrencyShares: {type: integer, format: int32, x-pointer: true, x-protobuf: 1, description: "Share of all requests at a time that is kept for them. 0 if left out."}
-        lendablePercent: {type: integer, format: int32, x-pointer: true, x-protobuf: 2, description: "How much of this share others may use, in percent. 0 if left out."}
+        nominalConcurrencyShares: {type: integer, format: int32, x-pointer: true, x-protobuf: 1, description: "Shares of the api-server's concurrency limit that are reserved for this priority level. Defaults to 0."}
+        lendablePercent: {type: integer, format: int32, x-pointer: true, x-protobuf: 2, description: "Percentage of this priority level's concurrency limit that other levels may borrow. Defaults to 0."}
     io.k8s.api.flowcontrol.v1.FlowDistinguisherMethod:
-      description: "How the requests of a FlowSchema are divided, so that one part cannot hold up the others."
+      description: "Divides the requests of a FlowSchema into flows, so that one flow cannot starve the others."
       type: object
       properties:
-        type: {$ref: "#/components/schemas/io.k8s.api.flowcontrol.v1.FlowDistinguisherMethodType", x-required: true, x-protobuf: 1, description: "ByUser or ByNamespace."}
+        type: {$ref: "#/components/schemas/io.k8s.api.flowcontrol.v1.FlowDistinguisherMethodType", x-required: true, x-protobuf: 1, description: "How requests are divided into flows: ByUser or ByNamespace."}
     io.k8s.api.flowcontrol.v1.FlowDistinguisherMethodType:
       {type: string, x-values: [ByUser, ByNamespace]}
     io.k8s.api.flowcontrol.v1.FlowSchema:
@@ -3799,66 +3799,66 @@ components:
         apiVersion: {type: string, description: "Group and version of this object's schema, for example apps/v1."}
         kind: {type: string, description: "Which kind of object this is."}
         metadata: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta", x-protobuf: 1, description: "Name, labels and other data about the object."}
-        spec: {$ref: "#/components/schemas/io.k8s.api.flowcontrol.v1.FlowSchemaSpec", x-protobuf: 2, description: "What the user wants."}
-        status: {$ref: "#/components/schemas/io.k8s.api.flowcontrol.v1.FlowSchemaStatus", x-protobuf: 3, description: "What was last observed."}
+        spec: {$ref: "#/components/schemas/io.k8s.api.flowcontrol.v1.FlowSchemaSpec", x-protobuf: 2, description: "Desired state of the FlowSchema."}
+        status: {$ref: "#/components/schemas/io.k8s.api.flowcontrol.v1.FlowSchemaStatus", x-protobuf: 3, description: "Last observed state of the FlowSchema."}
     io.k8s.api.flowcontrol.v1.FlowSchemaCondition:
-      description: "One aspect of a FlowSchema's state."
+      description: "A status condition of a FlowSchema."
       type: object
       properties:
-        type: {type: string, x-protobuf: 1, description: "Dangling: its priority level does not exist."}
-        status: {$ref: "#/components/schemas/io.k8s.api.flowcontrol.v1.ConditionStatus", x-protobuf: 2, description: "True, False or Unknown."}
-        lastTransitionTime: {type: string, format: date-time, x-protobuf: 3, description: "When the status last changed."}
-        reason: {type: string, x-protobuf: 4, description: "One CamelCase word for programs that says why."}
-        message: {type: string, x-protobuf: 5, description: "Explanation for people."}
+        type: {type: string, x-protobuf: 1, description: "Type of the condition. Dangling means that the FlowSchema's priority level does not exist."}
+        status: {$ref: "#/components/schemas/io.k8s.api.flowcontrol.v1.ConditionStatus", x-protobuf: 2, description: "Status of the condition: True, False or Unknown."}
+        lastTransitionTime: {type: string, format: date-time, x-protobuf: 3, description: "Time when the condition's status last changed."}
+        reason: {type: string, x-protobuf: 4, description: "Machine-readable reason for the condition's status, as one CamelCase word."}
+        message: {type: string, x-protobuf: 5, description: "Human-readable explanation of the condition's status."}
     io.k8s.api.flowcontrol.v1.FlowSchemaSpec:
-      description: "Which requests, and which priority level."
+      description: "Defines the requests that a FlowSchema matches and the priority level that they are assigned to."
       type: object
       properties:
-        priorityLevelConfiguration: {$ref: "#/components/schemas/io.k8s.api.flowcontrol.v1.PriorityLevelConfigurationReference", x-required: true, x-protobuf: 1, description: "The priority level."}
-        matchingPrecedence: {type: integer, format: int32, x-protobuf: 2, description: "When several FlowSchemas fit a request, the one with the lowest number counts. 1 to 10,000; 1,000 if left out."}
-        distinguisherMethod: {$ref: "#/components/schemas/io.k8s.api.flowcontrol.v1.FlowDistinguisherMethod", x-pointer: true, x-protobuf: 3, description: "How the requests are divided. Not at all if left out."}
-        rules: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.flowcontrol.v1.PolicyRulesWithSubjects"}, x-protobuf: 4, description: "Requests that one of the rules fits."}
+        priorityLevelConfiguration: {$ref: "#/components/schemas/io.k8s.api.flowcontrol.v1.PriorityLevelConfigurationReference", x-required: true, x-protobuf: 1, description: "Priority level that matching requests are assigned to."}
+        matchingPrecedence: {type: integer, format: int32, x-protobuf: 2, description: "If several FlowSchemas match a request, the one with the lowest value applies. 1 to 10,000; defaults to 1,000."}
+        distinguisherMethod: {$ref: "#/components/schemas/io.k8s.api.flowcontrol.v1.FlowDistinguisherMethod", x-pointer: true, x-protobuf: 3, description: "How matching requests are divided into flows. If omitted, they all belong to one flow."}
+        rules: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.flowcontrol.v1.PolicyRulesWithSubjects"}, x-protobuf: 4, description: "Rules that select requests. The FlowSchema matches a request if any rule matches."}
     io.k8s.api.flowcontrol.v1.FlowSchemaStatus:
-      description: "What was last observed of a FlowSchema."
+      description: "Last observed state of the FlowSchema."
       type: object
       properties:
-        conditions: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.flowcontrol.v1.FlowSchemaCondition"}, x-kubernetes-patch-strategy: merge, x-kubernetes-patch-merge-key: type, x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [type], x-protobuf: 1, description: "Latest observations."}
+        conditions: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.flowcontrol.v1.FlowSchemaCondition"}, x-kubernetes-patch-strategy: merge, x-kubernetes-patch-merge-key: type, x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [type], x-protobuf: 1, description: "Status conditions of the FlowSchema."}
     io.k8s.api.flowcontrol.v1.GroupSubject:
-      description: "A group of users."
+      description: "Matches requests from the members of a user group."
       type: object
       properties:
-        name: {type: string, x-required: true, x-protobuf: 1, description: "Its name. * for all."}
+        name: {type: string, x-required: true, x-protobuf: 1, description: "Name of the group, or * for all groups."}
     io.k8s.api.flowcontrol.v1.LimitResponse:
-      description: "What happens to requests that are too many."
+      description: "How a priority level handles requests that exceed its concurrency limit."
       type: object
       properties:
-        type: {$ref: "#/components/schemas/io.k8s.api.flowcontrol.v1.LimitResponseType", x-required: true, x-protobuf: 1, description: "Queue: they wait. Reject: they get 429."}
-        queuing: {$ref: "#/components/schemas/io.k8s.api.flowcontrol.v1.QueuingConfiguration", x-required: true, x-pointer: true, x-protobuf: 2, description: "How they wait."}
+        type: {$ref: "#/components/schemas/io.k8s.api.flowcontrol.v1.LimitResponseType", x-required: true, x-protobuf: 1, description: "Action for requests over the concurrency limit: Queue lets them wait, and Reject responds with HTTP 429."}
+        queuing: {$ref: "#/components/schemas/io.k8s.api.flowcontrol.v1.QueuingConfiguration", x-required: true, x-pointer: true, x-protobuf: 2, description: "Queue settings, used when type is Queue."}
     io.k8s.api.flowcontrol.v1.LimitResponseType:
       {type: string, x-values: [Queue, Reject]}
     io.k8s.api.flowcontrol.v1.LimitedPriorityLevelConfiguration:
-      description: "A limit for requests at the same time."
+      description: "Settings of a priority level that limits the number of concurrent requests."
       type: object
       properties:
-        nominalConcurrencyShares: {type: integer, format: int32, x-pointer: true, x-protobuf: 1, description: "Share of all requests at a time that this level has. 30 if left out."}
-        limitResponse: {$ref: "#/components/schemas/io.k8s.api.flowcontrol.v1.LimitResponse", x-protobuf: 2, description: "What happens to requests that are too many."}
-        lendablePercent: {type: integer, format: int32, x-pointer: true, x-protobuf: 3, description: "How much of this share others may use, in percent. 0 if left out."}
-        borrowingLimitPercent: {type: integer, format: int32, x-pointer: true, x-protobuf: 4, description: "How much of the shares of others this level may use, in percent of its own. No limit if left out."}
+        nominalConcurrencyShares: {type: integer, format: int32, x-pointer: true, x-protobuf: 1, description: "Shares of the api-server's concurrency limit that this priority level gets. Defaults to 30."}
+        limitResponse: {$ref: "#/components/schemas/io.k8s.api.flowcontrol.v1.LimitResponse", x-protobuf: 2, description: "How a priority level handles requests that exceed its concurrency limit."}
+        lendablePercent: {type: integer, format: int32, x-pointer: true, x-protobuf: 3, description: "Percentage of this priority level's concurrency limit that other levels may borrow. Defaults to 0."}
+        borrowingLimitPercent: {type: integer, format: int32, x-pointer: true, x-protobuf: 4, description: "Concurrency that this level may borrow from others, as a percentage of its own limit. Unlimited if omitted."}
     io.k8s.api.flowcontrol.v1.NonResourcePolicyRule:
-      description: "Requests for paths that are no resources."
+      description: "Matches requests for non-resource URLs by verb and path."
       type: object
       properties:
-        verbs: {type: array, items: {type: string}, x-required: true, x-kubernetes-list-type: set, x-protobuf: 1, description: "Their verbs. * for all."}
-        nonResourceURLs: {type: array, items: {type: string}, x-required: true, x-kubernetes-list-type: set, x-protobuf: 6, description: "The paths, for example /healthz. A * may stand at the end."}
+        verbs: {type: array, items: {type: string}, x-required: true, x-kubernetes-list-type: set, x-protobuf: 1, description: "Request verbs that the rule matches, or * for all verbs."}
+        nonResourceURLs: {type: array, items: {type: string}, x-required: true, x-kubernetes-list-type: set, x-protobuf: 6, description: "URL paths that the rule matches, for example /healthz. A path may end with the wildcard *."}
     io.k8s.api.flowcontrol.v1.PolicyRulesWithSubjects:
-      description: "Requests, by sender and content. Both must fit."
+      description: "Matches a request if both a subject and a resource or non-resource rule match it."
       type: object
       properties:
-        subjects: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.flowcontrol.v1.Subject"}, x-required: true, x-protobuf: 1, description: "Who sends them."}
-        resourceRules: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.flowcontrol.v1.ResourcePolicyRule"}, x-protobuf: 2, description: "Requests for resources."}
-        nonResourceRules: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.flowcontrol.v1.NonResourcePolicyRule"}, x-protobuf: 3, description: "Requests for other paths."}
+        subjects: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.flowcontrol.v1.Subject"}, x-required: true, x-protobuf: 1, description: "Users, groups and ServiceAccounts whose requests the rule matches."}
+        resourceRules: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.flowcontrol.v1.ResourcePolicyRule"}, x-protobuf: 2, description: "Rules that match requests for API resources."}
+        nonResourceRules: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.flowcontrol.v1.NonResourcePolicyRule"}, x-protobuf: 3, description: "Rules that match requests for non-resource URLs."}
     io.k8s.api.flowcontrol.v1.PriorityLevelConfiguration:
-      description: "How many requests of one priority are served at the same time."
+      description: "Defines a priority level and how many of its requests the api-server serves concurrently."
       x-resource:
         {group: flowcontrol.apiserver.k8s.io, version: v1, kind: PriorityLevelConfiguration, plural: prioritylevelconfigurations, singular: prioritylevelconfiguration, scope: Cluster,
          verbs: [create, delete, deletecollection, get, list, patch, update, watch], subresources: [status], served: true,
@@ -3875,73 +3875,73 @@ components:
         apiVersion: {type: string, description: "Group and version of this object's schema, for example apps/v1."}
         kind: {type: string, description: "Which kind of object this is."}
         metadata: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta", x-protobuf: 1, description: "Name, labels and other data about the object."}
-        spec: {$ref: "#/components/schemas/io.k8s.api.flowcontrol.v1.PriorityLevelConfigurationSpec", x-protobuf: 2, description: "What the user wants."}
-        status: {$ref: "#/components/schemas/io.k8s.api.flowcontrol.v1.PriorityLevelConfigurationStatus", x-protobuf: 3, description: "What was last observed."}
+        spec: {$ref: "#/components/schemas/io.k8s.api.flowcontrol.v1.PriorityLevelConfigurationSpec", x-protobuf: 2, description: "Desired state of the priority level."}
+        status: {$ref: "#/components/schemas/io.k8s.api.flowcontrol.v1.PriorityLevelConfigurationStatus", x-protobuf: 3, description: "Last observed state of the priority level."}
     io.k8s.api.flowcontrol.v1.PriorityLevelConfigurationCondition:
-      description: "One aspect of a priority level's state."
+      description: "A status condition of a priority level."
       type: object
       properties:
-        type: {type: string, x-protobuf: 1, description: "Name of the condition."}
-        status: {$ref: "#/components/schemas/io.k8s.api.flowcontrol.v1.ConditionStatus", x-protobuf: 2, description: "True, False or Unknown."}
-        lastTransitionTime: {type: string, format: date-time, x-protobuf: 3, description: "When the status last changed."}
-        reason: {type: string, x-protobuf: 4, description: "One CamelCase word for programs that says why."}
-        message: {type: string, x-protobuf: 5, description: "Explanation for people."}
+        type: {type: string, x-protobuf: 1, description: "Type of the condition."}
+        status: {$ref: "#/components/schemas/io.k8s.api.flowcontrol.v1.ConditionStatus", x-protobuf: 2, description: "Status of the condition: True, False or Unknown."}
+        lastTransitionTime: {type: string, format: date-time, x-protobuf: 3, description: "Time when the condition's status last changed."}
+        reason: {type: string, x-protobuf: 4, description: "Machine-readable reason for the condition's status, as one CamelCase word."}
+        message: {type: string, x-protobuf: 5, description: "Human-readable explanation of the condition's status."}
     io.k8s.api.flowcontrol.v1.PriorityLevelConfigurationReference:
-      description: "Names a priority level."
+      description: "Reference to a PriorityLevelConfiguration."
       type: object
       properties:
-        name: {type: string, x-required: true, x-protobuf: 1, description: "Its name."}
+        name: {type: string, x-required: true, x-protobuf: 1, description: "Name of the PriorityLevelConfiguration."}
     io.k8s.api.flowcontrol.v1.PriorityLevelConfigurationSpec:
-      description: "A priority level."
+      description: "Type and concurrency settings of a priority level."
       type: object
       properties:
-        type: {$ref: "#/components/schemas/io.k8s.api.flowcontrol.v1.PriorityLevelEnablement", x-required: true, x-protobuf: 1, description: "Limited, or Exempt: its requests never wait."}
-        limited: {$ref: "#/components/schemas/io.k8s.api.flowcontrol.v1.LimitedPriorityLevelConfiguration", x-required: true, x-pointer: true, x-protobuf: 2, description: "The limit, for Limited."}
-        exempt: {$ref: "#/components/schemas/io.k8s.api.flowcontrol.v1.ExemptPriorityLevelConfiguration", x-pointer: true, x-protobuf: 3, description: "Settings for Exempt."}
+        type: {$ref: "#/components/schemas/io.k8s.api.flowcontrol.v1.PriorityLevelEnablement", x-required: true, x-protobuf: 1, description: "Type of the priority level: Limited or Exempt. Requests of an Exempt level are never queued."}
+        limited: {$ref: "#/components/schemas/io.k8s.api.flowcontrol.v1.LimitedPriorityLevelConfiguration", x-required: true, x-pointer: true, x-protobuf: 2, description: "Concurrency limit of the priority level, used when type is Limited."}
+        exempt: {$ref: "#/components/schemas/io.k8s.api.flowcontrol.v1.ExemptPriorityLevelConfiguration", x-pointer: true, x-protobuf: 3, description: "Settings of the priority level, used when type is Exempt."}
     io.k8s.api.flowcontrol.v1.PriorityLevelConfigurationStatus:
-      description: "What was last observed of a priority level."
+      description: "Last observed state of the priority level."
       type: object
       properties:
-        conditions: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.flowcontrol.v1.PriorityLevelConfigurationCondition"}, x-kubernetes-patch-strategy: merge, x-kubernetes-patch-merge-key: type, x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [type], x-protobuf: 1, description: "Latest observations."}
+        conditions: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.flowcontrol.v1.PriorityLevelConfigurationCondition"}, x-kubernetes-patch-strategy: merge, x-kubernetes-patch-merge-key: type, x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [type], x-protobuf: 1, description: "Status conditions of the priority level."}
     io.k8s.api.flowcontrol.v1.PriorityLevelEnablement:
       {type: string, x-values: [Exempt, Limited]}
     io.k8s.api.flowcontrol.v1.QueuingConfiguration:
-      description: "How requests wait."
+      description: "Settings of the queues for requests that exceed a priority level's concurrency limit."
       type: object
       properties:
-        queues: {type: integer, format: int32, x-protobuf: 1, description: "How many queues there are. 64 if left out."}
-        handSize: {type: integer, format: int32, x-protobuf: 2, description: "Among how many queues the requests of one user are spread. 8 if left out."}
-        queueLengthLimit: {type: integer, format: int32, x-protobuf: 3, description: "How many requests may wait in a queue; others get 429. 50 if left out."}
+        queues: {type: integer, format: int32, x-protobuf: 1, description: "Number of queues of the priority level. Defaults to 64."}
+        handSize: {type: integer, format: int32, x-protobuf: 2, description: "Number of queues over which the requests of one flow, such as one user, are spread. Defaults to 8."}
+        queueLengthLimit: {type: integer, format: int32, x-protobuf: 3, description: "Maximum number of requests that wait in one queue. Further requests get HTTP 429. Defaults to 50."}
     io.k8s.api.flowcontrol.v1.ResourcePolicyRule:
-      description: "Requests for resources."
+      description: "Matches requests for API resources by verb, API group, resource and namespace."
       type: object
       properties:
-        verbs: {type: array, items: {type: string}, x-required: true, x-kubernetes-list-type: set, x-protobuf: 1, description: "Their verbs. * for all."}
-        apiGroups: {type: array, items: {type: string}, x-required: true, x-kubernetes-list-type: set, x-protobuf: 2, description: "Groups of the resources. * for all."}
-        resources: {type: array, items: {type: string}, x-required: true, x-kubernetes-list-type: set, x-protobuf: 3, description: "The resources, for example pods or pods/log. * for all."}
-        clusterScope: {type: boolean, x-protobuf: 4, description: "True: also requests without a namespace."}
-        namespaces: {type: array, items: {type: string}, x-kubernetes-list-type: set, x-keeps-zero: true, x-protobuf: 5, description: "Namespaces of the requests. * for all."}
+        verbs: {type: array, items: {type: string}, x-required: true, x-kubernetes-list-type: set, x-protobuf: 1, description: "Request verbs that the rule matches, or * for all verbs."}
+        apiGroups: {type: array, items: {type: string}, x-required: true, x-kubernetes-list-type: set, x-protobuf: 2, description: "API groups that the rule matches, or * for all groups."}
+        resources: {type: array, items: {type: string}, x-required: true, x-kubernetes-list-type: set, x-protobuf: 3, description: "Resources that the rule matches, for example pods or pods/log, or * for all resources."}
+        clusterScope: {type: boolean, x-protobuf: 4, description: "If true, the rule also matches requests that have no namespace."}
+        namespaces: {type: array, items: {type: string}, x-kubernetes-list-type: set, x-keeps-zero: true, x-protobuf: 5, description: "Namespaces that the rule matches, or * for all namespaces."}
     io.k8s.api.flowcontrol.v1.ServiceAccountSubject:
-      description: "A ServiceAccount."
+      description: "Matches requests from a ServiceAccount."
       type: object
       properties:
-        namespace: {type: string, x-required: true, x-protobuf: 1, description: "Its namespace."}
-        name: {type: string, x-required: true, x-protobuf: 2, description: "Its name. * for all of the namespace."}
+        namespace: {type: string, x-required: true, x-protobuf: 1, description: "Namespace of the ServiceAccount."}
+        name: {type: string, x-required: true, x-protobuf: 2, description: "Name of the ServiceAccount, or * for all ServiceAccounts in the namespace."}
     io.k8s.api.flowcontrol.v1.Subject:
-      description: "Someone who sends requests."
+      description: "A user, group or ServiceAccount whose requests a rule matches."
       type: object
       properties:
-        kind: {$ref: "#/components/schemas/io.k8s.api.flowcontrol.v1.SubjectKind", x-required: true, x-protobuf: 1, description: "Which of the other fields is set: User, Group or ServiceAccount."}
-        user: {$ref: "#/components/schemas/io.k8s.api.flowcontrol.v1.UserSubject", x-pointer: true, x-protobuf: 2, description: "A user."}
-        group: {$ref: "#/components/schemas/io.k8s.api.flowcontrol.v1.GroupSubject", x-pointer: true, x-protobuf: 3, description: "A group of users."}
-        serviceAccount: {$ref: "#/components/schemas/io.k8s.api.flowcontrol.v1.ServiceAccountSubject", x-pointer: true, x-protobuf: 4, description: "A ServiceAccount."}
+        kind: {$ref: "#/components/schemas/io.k8s.api.flowcontrol.v1.SubjectKind", x-required: true, x-protobuf: 1, description: "Kind of the subject: User, Group or ServiceAccount. The field of the same name must be set."}
+        user: {$ref: "#/components/schemas/io.k8s.api.flowcontrol.v1.UserSubject", x-pointer: true, x-protobuf: 2, description: "User to match, when kind is User."}
+        group: {$ref: "#/components/schemas/io.k8s.api.flowcontrol.v1.GroupSubject", x-pointer: true, x-protobuf: 3, description: "User group to match, when kind is Group."}
+        serviceAccount: {$ref: "#/components/schemas/io.k8s.api.flowcontrol.v1.ServiceAccountSubject", x-pointer: true, x-protobuf: 4, description: "ServiceAccount to match, when kind is ServiceAccount."}
     io.k8s.api.flowcontrol.v1.SubjectKind:
       {type: string, x-values: [User, Group, ServiceAccount]}
     io.k8s.api.flowcontrol.v1.UserSubject:
-      description: "A user."
+      description: "Matches requests from a user."
       type: object
       properties:
-        name: {type: string, x-required: true, x-protobuf: 1, description: "The name. * for all."}
+        name: {type: string, x-required: true, x-protobuf: 1, description: "Name of the user, or * for all users."}
     io.k8s.api.metrics.v1beta1.ContainerMetrics:
       type: object
       properties:
@@ -3972,19 +3972,19 @@ components:
         window: {type: string, format: duration, x-required: true, x-protobuf: 3}
         containers: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.metrics.v1beta1.ContainerMetrics"}, x-required: true, x-protobuf: 4}
     io.k8s.api.networking.v1.HTTPIngressPath:
-      description: "Where requests with one path go."
+      description: "Routes the requests that match a URL path to a backend."
       type: object
       properties:
-        path: {type: string, x-protobuf: 1, description: "The path, for example /shop."}
-        pathType: {type: string, x-required: true, x-pointer: true, x-protobuf: 3, description: "Exact, Prefix (whole parts of the path), or ImplementationSpecific: as the controller understands it."}
-        backend: {$ref: "#/components/schemas/io.k8s.api.networking.v1.IngressBackend", x-required: true, x-protobuf: 2, description: "Where the requests go."}
+        path: {type: string, x-protobuf: 1, description: "URL path to match, for example /shop."}
+        pathType: {type: string, x-required: true, x-pointer: true, x-protobuf: 3, description: "How the path is matched: Exact, Prefix (by whole segments) or ImplementationSpecific (up to the controller)."}
+        backend: {$ref: "#/components/schemas/io.k8s.api.networking.v1.IngressBackend", x-required: true, x-protobuf: 2, description: "Backend that receives the requests that match the path."}
     io.k8s.api.networking.v1.HTTPIngressRuleValue:
-      description: "Where HTTP requests go."
+      description: "Routes HTTP requests to backends by URL path."
       type: object
       properties:
-        paths: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.networking.v1.HTTPIngressPath"}, x-required: true, x-protobuf: 1, description: "One item for each path."}
+        paths: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.networking.v1.HTTPIngressPath"}, x-required: true, x-protobuf: 1, description: "URL paths, each with the backend that receives its requests."}
     io.k8s.api.networking.v1.IPAddress:
-      description: "Says which object has an IP address. The address is its name."
+      description: "Records which object an IP address is allocated to. The name of an IPAddress is the address itself."
       x-resource:
         {group: networking.k8s.io, version: v1, kind: IPAddress, plural: ipaddresses, singular: ipaddress, scope: Cluster, short: [ip],
          verbs: [create, delete, deletecollection, get, list, patch, update, watch], subresources: [], served: true,
@@ -3996,20 +3996,20 @@ components:
         apiVersion: {type: string, description: "Group and version of this object's schema, for example apps/v1."}
         kind: {type: string, description: "Which kind of object this is."}
         metadata: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta", x-protobuf: 1, description: "Name, labels and other data about the object."}
-        spec: {$ref: "#/components/schemas/io.k8s.api.networking.v1.IPAddressSpec", x-required: true, x-protobuf: 2, description: "The object."}
+        spec: {$ref: "#/components/schemas/io.k8s.api.networking.v1.IPAddressSpec", x-required: true, x-protobuf: 2, description: "Desired state of the IPAddress."}
     io.k8s.api.networking.v1.IPAddressSpec:
-      description: "Which object has the address."
+      description: "Identifies the object that an IP address is allocated to."
       type: object
       properties:
-        parentRef: {$ref: "#/components/schemas/io.k8s.api.networking.v1.ParentReference", x-required: true, x-pointer: true, x-protobuf: 1, description: "The object. Cannot change."}
+        parentRef: {$ref: "#/components/schemas/io.k8s.api.networking.v1.ParentReference", x-required: true, x-pointer: true, x-protobuf: 1, description: "Object that the IP address is allocated to. Cannot change."}
     io.k8s.api.networking.v1.IPBlock:
       description: "A range of IP addresses."
       type: object
       properties:
-        cidr: {type: string, x-required: true, x-protobuf: 1, description: "The range, for example 10.0.0.0/8."}
-        except: {type: array, items: {type: string}, x-protobuf: 2, description: "Smaller ranges in it that do not count."}
+        cidr: {type: string, x-required: true, x-protobuf: 1, description: "IP range in CIDR notation, for example 10.0.0.0/8."}
+        except: {type: array, items: {type: string}, x-protobuf: 2, description: "Smaller IP ranges within cidr that are excluded from the block."}
     io.k8s.api.networking.v1.Ingress:
-      description: "Leads HTTP requests from outside to Services, by host and path."
+      description: "Routes HTTP requests from outside the cluster to Services, by host and path."
       x-resource:
         {group: networking.k8s.io, version: v1, kind: Ingress, plural: ingresses, singular: ingress, scope: Namespaced, short: [ing],
          verbs: [create, delete, deletecollection, get, list, patch, update, watch], subresources: [status], served: true,
@@ -4025,16 +4025,16 @@ components:
         apiVersion: {type: string, description: "Group and version of this object's schema, for example apps/v1."}
         kind: {type: string, description: "Which kind of object this is."}
         metadata: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta", x-protobuf: 1, description: "Name, labels and other data about the object."}
-        spec: {$ref: "#/components/schemas/io.k8s.api.networking.v1.IngressSpec", x-protobuf: 2, description: "What the user wants."}
-        status: {$ref: "#/components/schemas/io.k8s.api.networking.v1.IngressStatus", x-protobuf: 3, description: "What was last observed."}
+        spec: {$ref: "#/components/schemas/io.k8s.api.networking.v1.IngressSpec", x-protobuf: 2, description: "Desired state of the Ingress."}
+        status: {$ref: "#/components/schemas/io.k8s.api.networking.v1.IngressStatus", x-protobuf: 3, description: "Last observed state of the Ingress."}
     io.k8s.api.networking.v1.IngressBackend:
-      description: "Where requests go. One of the two is set."
+      description: "Destination of the requests that an Ingress routes. Either service or resource is set."
       type: object
       properties:
-        service: {$ref: "#/components/schemas/io.k8s.api.networking.v1.IngressServiceBackend", x-pointer: true, x-protobuf: 4, description: "A Service."}
-        resource: {$ref: "#/components/schemas/io.k8s.api.core.v1.TypedLocalObjectReference", x-pointer: true, x-protobuf: 3, description: "Another object of the namespace, which the controller must know."}
+        service: {$ref: "#/components/schemas/io.k8s.api.networking.v1.IngressServiceBackend", x-pointer: true, x-protobuf: 4, description: "Service that receives the requests."}
+        resource: {$ref: "#/components/schemas/io.k8s.api.core.v1.TypedLocalObjectReference", x-pointer: true, x-protobuf: 3, description: "Object in the same namespace to use as the backend instead of a Service. The controller must support it."}
     io.k8s.api.networking.v1.IngressClass:
-      description: "Names a controller for Ingresses."
+      description: "A class of Ingresses, which names the controller that serves them."
       x-resource:
         {group: networking.k8s.io, version: v1, kind: IngressClass, plural: ingressclasses, singular: ingressclass, scope: Cluster,
          verbs: [create, delete, deletecollection, get, list, patch, update, watch], subresources: [], served: true,
@@ -4048,78 +4048,78 @@ components:
         apiVersion: {type: string, description: "Group and version of this object's schema, for example apps/v1."}
         kind: {type: string, description: "Which kind of object this is."}
         metadata: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta", x-protobuf: 1, description: "Name, labels and other data about the object."}
-        spec: {$ref: "#/components/schemas/io.k8s.api.networking.v1.IngressClassSpec", x-protobuf: 2, description: "The controller, and its settings."}
+        spec: {$ref: "#/components/schemas/io.k8s.api.networking.v1.IngressClassSpec", x-protobuf: 2, description: "Desired state of the IngressClass."}
     io.k8s.api.networking.v1.IngressClassParametersReference:
-      description: "Names an object with settings."
+      description: "Reference to an object that holds parameters for an Ingress controller."
       type: object
       properties:
-        apiGroup: {type: string, x-pointer: true, x-protobuf: 1, description: "Its group."}
-        kind: {type: string, x-required: true, x-protobuf: 2, description: "Its kind."}
-        name: {type: string, x-required: true, x-protobuf: 3, description: "Its name."}
-        scope: {type: string, x-pointer: true, x-protobuf: 4, description: "Cluster (the default), or Namespace if it is in one."}
-        namespace: {type: string, x-pointer: true, x-protobuf: 5, description: "Its namespace."}
+        apiGroup: {type: string, x-pointer: true, x-protobuf: 1, description: "API group of the parameters object."}
+        kind: {type: string, x-required: true, x-protobuf: 2, description: "Kind of the parameters object."}
+        name: {type: string, x-required: true, x-protobuf: 3, description: "Name of the parameters object."}
+        scope: {type: string, x-pointer: true, x-protobuf: 4, description: "Scope of the parameters object: Cluster (the default) or Namespace."}
+        namespace: {type: string, x-pointer: true, x-protobuf: 5, description: "Namespace of the parameters object, when scope is Namespace."}
     io.k8s.api.networking.v1.IngressClassSpec:
-      description: "A controller for Ingresses, and its settings."
+      description: "The Ingress controller of an IngressClass, and its parameters."
       type: object
       properties:
         controller: {type: string, x-protobuf: 1, description: "Name of the controller, as domain/name. Cannot change."}
         parameters: {$ref: "#/components/schemas/io.k8s.api.networking.v1.IngressClassParametersReference", x-pointer: true, x-protobuf: 2, description: "An object with settings for the controller."}
     io.k8s.api.networking.v1.IngressLoadBalancerIngress:
-      description: "One place that answers for an Ingress."
+      description: "A load balancer address at which an Ingress can be reached."
       type: object
       properties:
-        ip: {type: string, x-protobuf: 1, description: "Its IP address."}
-        hostname: {type: string, x-protobuf: 2, description: "Its host name, if it has no fixed address."}
-        ports: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.networking.v1.IngressPortStatus"}, x-protobuf: 4, description: "Its ports."}
+        ip: {type: string, x-protobuf: 1, description: "IP address of the load balancer."}
+        hostname: {type: string, x-protobuf: 2, description: "Hostname of the load balancer, if it has no fixed IP address."}
+        ports: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.networking.v1.IngressPortStatus"}, x-protobuf: 4, description: "Status of each port of the load balancer."}
     io.k8s.api.networking.v1.IngressLoadBalancerStatus:
-      description: "Where an Ingress can be reached."
+      description: "Status of the load balancer that exposes the Ingress."
       type: object
       properties:
-        ingress: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.networking.v1.IngressLoadBalancerIngress"}, x-protobuf: 1, description: "One item for each place."}
+        ingress: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.networking.v1.IngressLoadBalancerIngress"}, x-protobuf: 1, description: "Addresses at which the Ingress can be reached."}
     io.k8s.api.networking.v1.IngressPortStatus:
-      description: "State of one port."
+      description: "Status of one port of an Ingress's load balancer."
       type: object
       properties:
         port: {type: integer, format: int32, x-required: true, x-protobuf: 1, description: "Number of the port."}
-        protocol: {$ref: "#/components/schemas/io.k8s.api.core.v1.Protocol", x-required: true, x-protobuf: 2, description: "TCP, UDP or SCTP."}
+        protocol: {$ref: "#/components/schemas/io.k8s.api.core.v1.Protocol", x-required: true, x-protobuf: 2, description: "Protocol of the port: TCP, UDP or SCTP."}
         error: {type: string, x-pointer: true, x-protobuf: 3, description: "One CamelCase word that says why the port does not work."}
     io.k8s.api.networking.v1.IngressRule:
-      description: "Where the requests for one host go."
+      description: "Routes the requests for one host to backends."
       type: object
       properties:
-        host: {type: string, x-protobuf: 1, description: "The host, for example shop.example.com or *.example.com. All hosts if left out."}
-        http: {$ref: "#/components/schemas/io.k8s.api.networking.v1.HTTPIngressRuleValue", x-pointer: true, x-protobuf: 1, x-protobuf-inline: [2], description: "Where its requests go."}
+        host: {type: string, x-protobuf: 1, description: "Host to match, for example shop.example.com or *.example.com. If omitted, the rule matches all hosts."}
+        http: {$ref: "#/components/schemas/io.k8s.api.networking.v1.HTTPIngressRuleValue", x-pointer: true, x-protobuf: 1, x-protobuf-inline: [2], description: "HTTP paths of the host and the backends that they route to."}
     io.k8s.api.networking.v1.IngressRuleValue:
       type: object
       properties:
         http: {$ref: "#/components/schemas/io.k8s.api.networking.v1.HTTPIngressRuleValue", x-pointer: true, x-protobuf: 1}
     io.k8s.api.networking.v1.IngressServiceBackend:
-      description: "A port of a Service."
+      description: "A Service port that an Ingress routes requests to."
       type: object
       properties:
         name: {type: string, x-required: true, x-protobuf: 1, description: "Name of the Service."}
-        port: {$ref: "#/components/schemas/io.k8s.api.networking.v1.ServiceBackendPort", x-protobuf: 2, description: "The port, by name or number."}
+        port: {$ref: "#/components/schemas/io.k8s.api.networking.v1.ServiceBackendPort", x-protobuf: 2, description: "Port of the Service, by name or number."}
     io.k8s.api.networking.v1.IngressSpec:
-      description: "What an Ingress should do."
+      description: "Class, routing rules and TLS settings of an Ingress."
       type: object
       properties:
-        ingressClassName: {type: string, x-pointer: true, x-protobuf: 4, description: "IngressClass whose controller serves it."}
-        defaultBackend: {$ref: "#/components/schemas/io.k8s.api.networking.v1.IngressBackend", x-pointer: true, x-protobuf: 1, description: "Where requests go that no rule fits."}
-        tls: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.networking.v1.IngressTLS"}, x-protobuf: 2, description: "Certificates for its hosts."}
-        rules: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.networking.v1.IngressRule"}, x-protobuf: 3, description: "One item for each host."}
+        ingressClassName: {type: string, x-pointer: true, x-protobuf: 4, description: "Name of the IngressClass whose controller serves this Ingress."}
+        defaultBackend: {$ref: "#/components/schemas/io.k8s.api.networking.v1.IngressBackend", x-pointer: true, x-protobuf: 1, description: "Backend for requests that match no rule."}
+        tls: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.networking.v1.IngressTLS"}, x-protobuf: 2, description: "TLS certificates for the hosts of the Ingress."}
+        rules: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.networking.v1.IngressRule"}, x-protobuf: 3, description: "Routing rules of the Ingress, each for one host."}
     io.k8s.api.networking.v1.IngressStatus:
-      description: "What was last observed of an Ingress."
+      description: "Last observed state of the Ingress."
       type: object
       properties:
-        loadBalancer: {$ref: "#/components/schemas/io.k8s.api.networking.v1.IngressLoadBalancerStatus", x-protobuf: 1, description: "Where it can be reached."}
+        loadBalancer: {$ref: "#/components/schemas/io.k8s.api.networking.v1.IngressLoadBalancerStatus", x-protobuf: 1, description: "Status of the load balancer that exposes the Ingress."}
     io.k8s.api.networking.v1.IngressTLS:
-      description: "The certificate of some hosts."
+      description: "A TLS certificate and the hosts that an Ingress uses it for."
       type: object
       properties:
-        hosts: {type: array, items: {type: string}, x-protobuf: 1, description: "The hosts."}
-        secretName: {type: string, x-protobuf: 2, description: "Secret with the certificate and its key."}
+        hosts: {type: array, items: {type: string}, x-protobuf: 1, description: "Hosts that the TLS certificate is used for."}
+        secretName: {type: string, x-protobuf: 2, description: "Name of the Secret that holds the TLS certificate and its private key."}
     io.k8s.api.networking.v1.NetworkPolicy:
-      description: "Says which connections the pods of a namespace may have."
+      description: "Defines which network connections are allowed to and from pods in a namespace."
       x-resource:
         {group: networking.k8s.io, version: v1, kind: NetworkPolicy, plural: networkpolicies, singular: networkpolicy, scope: Namespaced, short: [netpol],
          verbs: [create, delete, deletecollection, get, list, patch, update, watch], subresources: [], served: true,
@@ -4132,60 +4132,60 @@ components:
         apiVersion: {type: string, description: "Group and version of this object's schema, for example apps/v1."}
         kind: {type: string, description: "Which kind of object this is."}
         metadata: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta", x-protobuf: 1, description: "Name, labels and other data about the object."}
-        spec: {$ref: "#/components/schemas/io.k8s.api.networking.v1.NetworkPolicySpec", x-protobuf: 2, description: "What the user wants."}
+        spec: {$ref: "#/components/schemas/io.k8s.api.networking.v1.NetworkPolicySpec", x-protobuf: 2, description: "Desired state of the NetworkPolicy."}
     io.k8s.api.networking.v1.NetworkPolicyEgressRule:
-      description: "Allows connections from the pods."
+      description: "Allows outgoing connections from the pods that a NetworkPolicy selects."
       type: object
       properties:
-        ports: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.networking.v1.NetworkPolicyPort"}, x-protobuf: 1, description: "To these ports. All if left out."}
-        to: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.networking.v1.NetworkPolicyPeer"}, x-protobuf: 2, description: "To these peers. All if left out."}
+        ports: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.networking.v1.NetworkPolicyPort"}, x-protobuf: 1, description: "Destination ports that the rule allows. If omitted, all ports are allowed."}
+        to: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.networking.v1.NetworkPolicyPeer"}, x-protobuf: 2, description: "Destinations that the selected pods may connect to. If omitted, all destinations are allowed."}
     io.k8s.api.networking.v1.NetworkPolicyIngressRule:
-      description: "Allows connections to the pods."
+      description: "Allows incoming connections to the pods that a NetworkPolicy selects."
       type: object
       properties:
-        ports: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.networking.v1.NetworkPolicyPort"}, x-protobuf: 1, description: "To these ports. All if left out."}
-        from: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.networking.v1.NetworkPolicyPeer"}, x-protobuf: 2, description: "From these peers. All if left out."}
+        ports: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.networking.v1.NetworkPolicyPort"}, x-protobuf: 1, description: "Destination ports that the rule allows. If omitted, all ports are allowed."}
+        from: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.networking.v1.NetworkPolicyPeer"}, x-protobuf: 2, description: "Sources that may connect to the selected pods. If omitted, all sources are allowed."}
     io.k8s.api.networking.v1.NetworkPolicyPeer:
-      description: "The other side of a connection."
+      description: "A source or destination of the connections that a NetworkPolicy allows."
       type: object
       properties:
-        podSelector: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.LabelSelector", x-pointer: true, x-protobuf: 1, description: "Pods, by label. With namespaceSelector, pods of those namespaces; otherwise those of the policy's own."}
-        namespaceSelector: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.LabelSelector", x-pointer: true, x-protobuf: 2, description: "Namespaces, by label."}
-        ipBlock: {$ref: "#/components/schemas/io.k8s.api.networking.v1.IPBlock", x-pointer: true, x-protobuf: 3, description: "A range of IP addresses. Excludes the other two."}
+        podSelector: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.LabelSelector", x-pointer: true, x-protobuf: 1, description: "Selects peer pods by label, in the namespaces of namespaceSelector if set, otherwise in the policy's namespace."}
+        namespaceSelector: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.LabelSelector", x-pointer: true, x-protobuf: 2, description: "Selects the namespaces of the peer pods by label."}
+        ipBlock: {$ref: "#/components/schemas/io.k8s.api.networking.v1.IPBlock", x-pointer: true, x-protobuf: 3, description: "Selects peers by IP range. Cannot be combined with podSelector or namespaceSelector."}
     io.k8s.api.networking.v1.NetworkPolicyPort:
-      description: "A port, or a range of ports."
+      description: "A port or port range that a NetworkPolicy allows."
       type: object
       properties:
-        protocol: {$ref: "#/components/schemas/io.k8s.api.core.v1.Protocol", x-pointer: true, x-protobuf: 1, description: "TCP (the default), UDP or SCTP."}
-        port: {type: string, format: int-or-string, x-pointer: true, x-protobuf: 2, description: "Number or name of the port. All if left out."}
-        endPort: {type: integer, format: int32, x-pointer: true, x-protobuf: 3, description: "Last port of a range that begins with port."}
+        protocol: {$ref: "#/components/schemas/io.k8s.api.core.v1.Protocol", x-pointer: true, x-protobuf: 1, description: "Protocol to allow: TCP (the default), UDP or SCTP."}
+        port: {type: string, format: int-or-string, x-pointer: true, x-protobuf: 2, description: "Number or name of the port to allow. If omitted, all ports are allowed."}
+        endPort: {type: integer, format: int32, x-pointer: true, x-protobuf: 3, description: "Last port of the allowed range. The port field gives the first port."}
     io.k8s.api.networking.v1.NetworkPolicySpec:
-      description: "Which connections are allowed. A pod that no policy selects may have all."
+      description: "Defines the connections that the selected pods may have. A pod that no policy selects is unrestricted."
       type: object
       properties:
-        podSelector: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.LabelSelector", x-protobuf: 1, description: "The pods that the policy is for. An empty selector selects all pods of the namespace."}
-        ingress: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.networking.v1.NetworkPolicyIngressRule"}, x-protobuf: 2, description: "Allowed connections to the pods. None if empty."}
-        egress: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.networking.v1.NetworkPolicyEgressRule"}, x-protobuf: 3, description: "Allowed connections from the pods. None if empty."}
-        policyTypes: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.networking.v1.PolicyType"}, x-protobuf: 4, description: "Directions that the policy restricts: Ingress, Egress or both. Egress counts only if it is listed, or if there are rules for it."}
+        podSelector: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.LabelSelector", x-protobuf: 1, description: "Selects the pods that the policy applies to. An empty selector selects all pods in the namespace."}
+        ingress: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.networking.v1.NetworkPolicyIngressRule"}, x-protobuf: 2, description: "Rules that allow incoming connections to the selected pods. An empty list allows none."}
+        egress: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.networking.v1.NetworkPolicyEgressRule"}, x-protobuf: 3, description: "Rules that allow outgoing connections from the selected pods. An empty list allows none."}
+        policyTypes: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.networking.v1.PolicyType"}, x-protobuf: 4, description: "Directions that the policy restricts: Ingress, Egress or both. Defaults to Ingress, plus Egress if there are egress rules."}
     io.k8s.api.networking.v1.ParentReference:
-      description: "Names an object."
+      description: "Reference to the parent object, which an IP address is allocated to."
       type: object
       properties:
-        group: {type: string, x-protobuf: 1, description: "Its group; \"\" is the core group."}
-        resource: {type: string, x-required: true, x-protobuf: 2, description: "Its resource, for example services."}
-        namespace: {type: string, x-protobuf: 3, description: "Its namespace."}
-        name: {type: string, x-required: true, x-protobuf: 4, description: "Its name."}
+        group: {type: string, x-protobuf: 1, description: "API group of the parent object; \"\" is the core group."}
+        resource: {type: string, x-required: true, x-protobuf: 2, description: "Resource type of the parent object, for example services."}
+        namespace: {type: string, x-protobuf: 3, description: "Namespace of the parent object."}
+        name: {type: string, x-required: true, x-protobuf: 4, description: "Name of the parent object."}
     io.k8s.api.networking.v1.PolicyType:
       {type: string, x-values: [Ingress, Egress]}
     io.k8s.api.networking.v1.ServiceBackendPort:
-      description: "A port of a Service. One of the two is set."
+      description: "Reference to a port of a Service. Either name or number is set."
       type: object
       x-kubernetes-map-type: atomic
       properties:
-        name: {type: string, x-protobuf: 1, description: "Its name."}
-        number: {type: integer, format: int32, x-protobuf: 2, description: "Its number."}
+        name: {type: string, x-protobuf: 1, description: "Name of the Service port."}
+        number: {type: integer, format: int32, x-protobuf: 2, description: "Number of the Service port."}
     io.k8s.api.networking.v1.ServiceCIDR:
-      description: "Ranges of addresses for Services."
+      description: "IP ranges from which the cluster IPs of Services are allocated."
       x-resource:
         {group: networking.k8s.io, version: v1, kind: ServiceCIDR, plural: servicecidrs, singular: servicecidr, scope: Cluster,
          verbs: [create, delete, deletecollection, get, list, patch, update, watch], subresources: [status], served: true,
@@ -4198,25 +4198,25 @@ components:
         apiVersion: {type: string, description: "Group and version of this object's schema, for example apps/v1."}
         kind: {type: string, description: "Which kind of object this is."}
         metadata: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta", x-protobuf: 1, description: "Name, labels and other data about the object."}
-        spec: {$ref: "#/components/schemas/io.k8s.api.networking.v1.ServiceCIDRSpec", x-protobuf: 2, description: "The ranges."}
-        status: {$ref: "#/components/schemas/io.k8s.api.networking.v1.ServiceCIDRStatus", x-protobuf: 3, description: "What was last observed."}
+        spec: {$ref: "#/components/schemas/io.k8s.api.networking.v1.ServiceCIDRSpec", x-protobuf: 2, description: "Desired state of the ServiceCIDR."}
+        status: {$ref: "#/components/schemas/io.k8s.api.networking.v1.ServiceCIDRStatus", x-protobuf: 3, description: "Last observed state of the ServiceCIDR."}
     io.k8s.api.networking.v1.ServiceCIDRSpec:
-      description: "Ranges of addresses for Services."
+      description: "IP ranges from which the cluster IPs of Services are allocated."
       type: object
       properties:
-        cidrs: {type: array, items: {type: string}, x-protobuf: 1, description: "One range, or one of IPv4 and one of IPv6. They cannot change."}
+        cidrs: {type: array, items: {type: string}, x-protobuf: 1, description: "IP ranges in CIDR notation: a single range, or one IPv4 and one IPv6 range. The ranges cannot change."}
     io.k8s.api.networking.v1.ServiceCIDRStatus:
-      description: "What was last observed of a ServiceCIDR."
+      description: "Last observed state of the ServiceCIDR."
       type: object
       properties:
-        conditions: {type: array, items: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.Condition"}, x-kubernetes-patch-strategy: merge, x-kubernetes-patch-merge-key: type, x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [type], x-protobuf: 1, description: "Latest observations: Ready."}
+        conditions: {type: array, items: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.Condition"}, x-kubernetes-patch-strategy: merge, x-kubernetes-patch-merge-key: type, x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [type], x-protobuf: 1, description: "Status conditions of the ServiceCIDR. The condition type is Ready."}
     io.k8s.api.node.v1.Overhead:
-      description: "What a pod needs beside its containers."
+      description: "Resources that a pod consumes in addition to those of its containers."
       type: object
       properties:
-        podFixed: {type: object, additionalProperties: {type: string, format: quantity}, x-protobuf: 1, description: "Amounts that are added to the requests of each pod."}
+        podFixed: {type: object, additionalProperties: {type: string, format: quantity}, x-protobuf: 1, description: "Resource quantities that are added to the requests of each pod of the RuntimeClass."}
     io.k8s.api.node.v1.RuntimeClass:
-      description: "A name for a container runtime of the nodes that pods can ask for."
+      description: "A named container runtime that pods can select with runtimeClassName."
       x-resource:
         {group: node.k8s.io, version: v1, kind: RuntimeClass, plural: runtimeclasses, singular: runtimeclass, scope: Cluster,
          verbs: [create, delete, deletecollection, get, list, patch, update, watch], subresources: [], served: true,
@@ -4229,15 +4229,15 @@ components:
         apiVersion: {type: string, description: "Group and version of this object's schema, for example apps/v1."}
         kind: {type: string, description: "Which kind of object this is."}
         metadata: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta", x-protobuf: 1, description: "Name, labels and other data about the object."}
-        handler: {type: string, x-required: true, x-protobuf: 2, description: "What the nodes call the runtime. It cannot change."}
-        overhead: {$ref: "#/components/schemas/io.k8s.api.node.v1.Overhead", x-pointer: true, x-protobuf: 3, description: "What a pod needs beside its containers, because of the runtime."}
-        scheduling: {$ref: "#/components/schemas/io.k8s.api.node.v1.Scheduling", x-pointer: true, x-protobuf: 4, description: "Which nodes have the runtime; all, if left out."}
+        handler: {type: string, x-required: true, x-protobuf: 2, description: "Name of the runtime handler on the nodes. Cannot change."}
+        overhead: {$ref: "#/components/schemas/io.k8s.api.node.v1.Overhead", x-pointer: true, x-protobuf: 3, description: "Resources that the runtime consumes for each pod, in addition to those of the containers."}
+        scheduling: {$ref: "#/components/schemas/io.k8s.api.node.v1.Scheduling", x-pointer: true, x-protobuf: 4, description: "Restricts pods of this class to nodes that support the runtime. If omitted, all nodes are eligible."}
     io.k8s.api.node.v1.Scheduling:
-      description: "Which nodes have a runtime."
+      description: "Scheduling constraints that place pods on the nodes that support a RuntimeClass."
       type: object
       properties:
-        nodeSelector: {type: object, additionalProperties: {type: string}, x-kubernetes-map-type: atomic, x-protobuf: 1, description: "Labels of these nodes; added to the nodeSelector of each pod."}
-        tolerations: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.Toleration"}, x-protobuf: 2, description: "Taints of these nodes that pods of the class accept; added to the tolerations of each pod."}
+        nodeSelector: {type: object, additionalProperties: {type: string}, x-kubernetes-map-type: atomic, x-protobuf: 1, description: "Labels of the nodes that support the runtime. They are added to the nodeSelector of each pod of the class."}
+        tolerations: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.Toleration"}, x-protobuf: 2, description: "Tolerations that are added to each pod of the class, for the taints of nodes that support the runtime."}
     io.k8s.api.policy.v1.Eviction:
       description: "Deletes a pod from its node, if its PodDisruptionBudgets allow it."
       type: object
@@ -4245,7 +4245,7 @@ components:
         apiVersion: {type: string, description: "Group and version of this object's schema, for example apps/v1."}
         kind: {type: string, description: "Which kind of object this is."}
         metadata: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta", x-protobuf: 1, description: "Name and namespace of the pod."}
-        deleteOptions: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.DeleteOptions", x-pointer: true, x-protobuf: 2, description: "How to delete it."}
+        deleteOptions: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.DeleteOptions", x-pointer: true, x-protobuf: 2, description: "Options for deleting the evicted pod."}
     io.k8s.api.policy.v1.PodDisruptionBudget:
       description: "Limits how many pods of an application may be evicted at the same time."
       x-resource:
@@ -4262,36 +4262,36 @@ components:
         apiVersion: {type: string, description: "Group and version of this object's schema, for example apps/v1."}
         kind: {type: string, description: "Which kind of object this is."}
         metadata: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta", x-protobuf: 1, description: "Name, labels and other data about the object."}
-        spec: {$ref: "#/components/schemas/io.k8s.api.policy.v1.PodDisruptionBudgetSpec", x-protobuf: 2, description: "What the user wants."}
-        status: {$ref: "#/components/schemas/io.k8s.api.policy.v1.PodDisruptionBudgetStatus", x-protobuf: 3, description: "What was last observed."}
+        spec: {$ref: "#/components/schemas/io.k8s.api.policy.v1.PodDisruptionBudgetSpec", x-protobuf: 2, description: "Desired state of the PodDisruptionBudget."}
+        status: {$ref: "#/components/schemas/io.k8s.api.policy.v1.PodDisruptionBudgetStatus", x-protobuf: 3, description: "Last observed state of the PodDisruptionBudget."}
     io.k8s.api.policy.v1.PodDisruptionBudgetSpec:
-      description: "What a PodDisruptionBudget should guarantee."
+      description: "Defines the pods that a PodDisruptionBudget protects and how many of them must stay available."
       type: object
       properties:
-        minAvailable: {type: string, format: int-or-string, x-pointer: true, x-protobuf: 1, description: "Pods that must stay available, as a number or percentage. Excludes maxUnavailable."}
-        selector: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.LabelSelector", x-pointer: true, x-kubernetes-patch-strategy: replace, x-protobuf: 2, description: "Which pods. An empty selector selects all pods of the namespace."}
-        maxUnavailable: {type: string, format: int-or-string, x-pointer: true, x-protobuf: 3, description: "Pods that may be unavailable, as a number or percentage. Excludes minAvailable."}
-        unhealthyPodEvictionPolicy: {$ref: "#/components/schemas/io.k8s.api.policy.v1.UnhealthyPodEvictionPolicyType", x-pointer: true, x-protobuf: 4, description: "When pods that are not ready may be evicted: IfHealthyBudget (the default), only while enough others are available, or AlwaysAllow."}
+        minAvailable: {type: string, format: int-or-string, x-pointer: true, x-protobuf: 1, description: "Number or percentage of the selected pods that must stay available. Cannot be combined with maxUnavailable."}
+        selector: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.LabelSelector", x-pointer: true, x-kubernetes-patch-strategy: replace, x-protobuf: 2, description: "Selects the pods that the budget protects. An empty selector selects all pods in the namespace."}
+        maxUnavailable: {type: string, format: int-or-string, x-pointer: true, x-protobuf: 3, description: "Number or percentage of the selected pods that may be unavailable. Cannot be combined with minAvailable."}
+        unhealthyPodEvictionPolicy: {$ref: "#/components/schemas/io.k8s.api.policy.v1.UnhealthyPodEvictionPolicyType", x-pointer: true, x-protobuf: 4, description: "Eviction policy for pods that are not ready: AlwaysAllow, or IfHealthyBudget (the default), which requires that enough other pods are available."}
     io.k8s.api.policy.v1.PodDisruptionBudgetStatus:
-      description: "What was last observed of a PodDisruptionBudget."
+      description: "Last observed state of the PodDisruptionBudget."
       type: object
       properties:
         observedGeneration: {type: integer, format: int64, x-protobuf: 1, description: "Generation of the spec that this status is about."}
-        disruptedPods: {type: object, additionalProperties: {type: string, format: date-time}, x-protobuf: 2, description: "Pods whose eviction was allowed, and that are not deleted yet, with the time of the eviction."}
-        disruptionsAllowed: {type: integer, format: int32, x-required: true, x-protobuf: 3, description: "How many pods may be evicted now."}
-        currentHealthy: {type: integer, format: int32, x-required: true, x-protobuf: 4, description: "Pods that are ready."}
-        desiredHealthy: {type: integer, format: int32, x-required: true, x-protobuf: 5, description: "Pods that must stay ready."}
-        expectedPods: {type: integer, format: int32, x-required: true, x-protobuf: 6, description: "Pods that the budget counts."}
-        conditions: {type: array, items: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.Condition"}, x-kubernetes-patch-strategy: merge, x-kubernetes-patch-merge-key: type, x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [type], x-protobuf: 7, description: "Latest observations: DisruptionAllowed."}
+        disruptedPods: {type: object, additionalProperties: {type: string, format: date-time}, x-protobuf: 2, description: "Pods whose eviction was allowed but that are not deleted yet, each with its eviction time."}
+        disruptionsAllowed: {type: integer, format: int32, x-required: true, x-protobuf: 3, description: "Number of pods that may currently be evicted."}
+        currentHealthy: {type: integer, format: int32, x-required: true, x-protobuf: 4, description: "Number of selected pods that are ready."}
+        desiredHealthy: {type: integer, format: int32, x-required: true, x-protobuf: 5, description: "Minimum number of selected pods that must stay ready."}
+        expectedPods: {type: integer, format: int32, x-required: true, x-protobuf: 6, description: "Total number of pods that the budget is calculated from."}
+        conditions: {type: array, items: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.Condition"}, x-kubernetes-patch-strategy: merge, x-kubernetes-patch-merge-key: type, x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [type], x-protobuf: 7, description: "Status conditions of the PodDisruptionBudget. The condition type is DisruptionAllowed."}
     io.k8s.api.policy.v1.UnhealthyPodEvictionPolicyType:
       {type: string, x-values: [IfHealthyBudget, AlwaysAllow]}
     io.k8s.api.rbac.v1.AggregationRule:
-      description: "Which other ClusterRoles a ClusterRole is made of."
+      description: "Selects the ClusterRoles whose rules are combined into an aggregated ClusterRole."
       type: object
       properties:
-        clusterRoleSelectors: {type: array, items: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.LabelSelector"}, x-protobuf: 1, description: "Their labels. A ClusterRole that one of the selectors fits gives its rules."}
+        clusterRoleSelectors: {type: array, items: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.LabelSelector"}, x-protobuf: 1, description: "Label selectors for ClusterRoles. The rules of each ClusterRole that matches any selector are aggregated."}
     io.k8s.api.rbac.v1.ClusterRole:
-      description: "Rights in the whole cluster, or for a RoleBinding in its namespace."
+      description: "A set of permissions that a ClusterRoleBinding grants cluster-wide, or a RoleBinding in its namespace."
       x-resource:
         {group: rbac.authorization.k8s.io, version: v1, kind: ClusterRole, plural: clusterroles, singular: clusterrole, scope: Cluster,
          verbs: [create, delete, deletecollection, get, list, patch, update, watch], subresources: [], served: true,
@@ -4303,10 +4303,10 @@ components:
         apiVersion: {type: string, description: "Group and version of this object's schema, for example apps/v1."}
         kind: {type: string, description: "Which kind of object this is."}
         metadata: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta", x-protobuf: 1, description: "Name, labels and other data about the object."}
-        rules: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.rbac.v1.PolicyRule"}, x-keeps-zero: true, x-protobuf: 2, description: "What it allows."}
-        aggregationRule: {$ref: "#/components/schemas/io.k8s.api.rbac.v1.AggregationRule", x-pointer: true, x-protobuf: 3, description: "Other ClusterRoles whose rules it has. Then `rules` is written by the cluster."}
+        rules: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.rbac.v1.PolicyRule"}, x-keeps-zero: true, x-protobuf: 2, description: "Permissions that the ClusterRole grants."}
+        aggregationRule: {$ref: "#/components/schemas/io.k8s.api.rbac.v1.AggregationRule", x-pointer: true, x-protobuf: 3, description: "Selects other ClusterRoles whose rules this one aggregates. If set, the control plane manages `rules`."}
     io.k8s.api.rbac.v1.ClusterRoleBinding:
-      description: "Gives users the rights of a ClusterRole in the whole cluster."
+      description: "Grants the permissions of a ClusterRole to users, groups or ServiceAccounts in the whole cluster."
       x-resource:
         {group: rbac.authorization.k8s.io, version: v1, kind: ClusterRoleBinding, plural: clusterrolebindings, singular: clusterrolebinding, scope: Cluster,
          verbs: [create, delete, deletecollection, get, list, patch, update, watch], subresources: [], served: true,
@@ -4322,19 +4322,19 @@ components:
         apiVersion: {type: string, description: "Group and version of this object's schema, for example apps/v1."}
         kind: {type: string, description: "Which kind of object this is."}
         metadata: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta", x-protobuf: 1, description: "Name, labels and other data about the object."}
-        subjects: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.rbac.v1.Subject"}, x-protobuf: 2, description: "Who gets them."}
-        roleRef: {$ref: "#/components/schemas/io.k8s.api.rbac.v1.RoleRef", x-required: true, x-protobuf: 3, description: "The ClusterRole. Cannot change."}
+        subjects: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.rbac.v1.Subject"}, x-protobuf: 2, description: "Users, groups and ServiceAccounts that are granted the role's permissions."}
+        roleRef: {$ref: "#/components/schemas/io.k8s.api.rbac.v1.RoleRef", x-required: true, x-protobuf: 3, description: "ClusterRole that the binding grants. Cannot change."}
     io.k8s.api.rbac.v1.PolicyRule:
-      description: "Some rights."
+      description: "Allows a set of verbs on resources or non-resource URLs."
       type: object
       properties:
-        verbs: {type: array, items: {type: string}, x-required: true, x-protobuf: 1, description: "What is allowed, for example get, list or create. * for everything."}
-        apiGroups: {type: array, items: {type: string}, x-protobuf: 2, description: "Groups of the resources. \"\" is the core group, * all groups."}
-        resources: {type: array, items: {type: string}, x-protobuf: 3, description: "Resources, for example pods or pods/log. * for all."}
-        resourceNames: {type: array, items: {type: string}, x-protobuf: 4, description: "Names of objects. All if left out."}
-        nonResourceURLs: {type: array, items: {type: string}, x-protobuf: 5, description: "Paths that are no resources, for example /healthz. A * may stand at the end. For ClusterRoles."}
+        verbs: {type: array, items: {type: string}, x-required: true, x-protobuf: 1, description: "Verbs that the rule allows, for example get, list or create, or * for all verbs."}
+        apiGroups: {type: array, items: {type: string}, x-protobuf: 2, description: "API groups that the rule covers. \"\" is the core group, and * means all groups."}
+        resources: {type: array, items: {type: string}, x-protobuf: 3, description: "Resources that the rule covers, for example pods or pods/log, or * for all resources."}
+        resourceNames: {type: array, items: {type: string}, x-protobuf: 4, description: "Names of the objects that the rule is limited to. If omitted, the rule covers all objects."}
+        nonResourceURLs: {type: array, items: {type: string}, x-protobuf: 5, description: "Non-resource paths that the rule covers, such as /healthz. A path may end with *. Only for ClusterRoles."}
     io.k8s.api.rbac.v1.Role:
-      description: "Rights in one namespace."
+      description: "A set of permissions within one namespace."
       x-resource:
         {group: rbac.authorization.k8s.io, version: v1, kind: Role, plural: roles, singular: role, scope: Namespaced,
          verbs: [create, delete, deletecollection, get, list, patch, update, watch], subresources: [], served: true,
@@ -4346,9 +4346,9 @@ components:
         apiVersion: {type: string, description: "Group and version of this object's schema, for example apps/v1."}
         kind: {type: string, description: "Which kind of object this is."}
         metadata: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta", x-protobuf: 1, description: "Name, labels and other data about the object."}
-        rules: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.rbac.v1.PolicyRule"}, x-keeps-zero: true, x-protobuf: 2, description: "What it allows."}
+        rules: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.rbac.v1.PolicyRule"}, x-keeps-zero: true, x-protobuf: 2, description: "Permissions that the Role grants."}
     io.k8s.api.rbac.v1.RoleBinding:
-      description: "Gives users the rights of a Role or ClusterRole in one namespace."
+      description: "Grants the permissions of a Role or ClusterRole to users, groups or ServiceAccounts in one namespace."
       x-resource:
         {group: rbac.authorization.k8s.io, version: v1, kind: RoleBinding, plural: rolebindings, singular: rolebinding, scope: Namespaced,
          verbs: [create, delete, deletecollection, get, list, patch, update, watch], subresources: [], served: true,
@@ -4364,143 +4364,143 @@ components:
         apiVersion: {type: string, description: "Group and version of this object's schema, for example apps/v1."}
         kind: {type: string, description: "Which kind of object this is."}
         metadata: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta", x-protobuf: 1, description: "Name, labels and other data about the object."}
-        subjects: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.rbac.v1.Subject"}, x-protobuf: 2, description: "Who gets them."}
-        roleRef: {$ref: "#/components/schemas/io.k8s.api.rbac.v1.RoleRef", x-required: true, x-protobuf: 3, description: "The role. Cannot change."}
+        subjects: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.rbac.v1.Subject"}, x-protobuf: 2, description: "Users, groups and ServiceAccounts that are granted the role's permissions."}
+        roleRef: {$ref: "#/components/schemas/io.k8s.api.rbac.v1.RoleRef", x-required: true, x-protobuf: 3, description: "Role or ClusterRole that the binding grants. Cannot change."}
     io.k8s.api.rbac.v1.RoleRef:
-      description: "Names a Role or ClusterRole."
+      description: "Reference to a Role or ClusterRole."
       type: object
       x-kubernetes-map-type: atomic
       properties:
-        apiGroup: {type: string, x-protobuf: 1, description: "Its group: rbac.authorization.k8s.io."}
-        kind: {type: string, x-required: true, x-protobuf: 2, description: "Role or ClusterRole."}
-        name: {type: string, x-required: true, x-protobuf: 3, description: "Its name."}
+        apiGroup: {type: string, x-protobuf: 1, description: "API group of the role: rbac.authorization.k8s.io."}
+        kind: {type: string, x-required: true, x-protobuf: 2, description: "Kind of the role: Role or ClusterRole."}
+        name: {type: string, x-required: true, x-protobuf: 3, description: "Name of the Role or ClusterRole."}
     io.k8s.api.rbac.v1.Subject:
-      description: "Someone who gets rights."
+      description: "A user, group or ServiceAccount that a binding grants permissions to."
       type: object
       x-kubernetes-map-type: atomic
       properties:
-        kind: {type: string, x-required: true, x-protobuf: 1, description: "User, Group or ServiceAccount."}
-        apiGroup: {type: string, x-protobuf: 2, description: "rbac.authorization.k8s.io for users and groups, \"\" for ServiceAccounts."}
-        name: {type: string, x-required: true, x-protobuf: 3, description: "The name."}
+        kind: {type: string, x-required: true, x-protobuf: 1, description: "Kind of the subject: User, Group or ServiceAccount."}
+        apiGroup: {type: string, x-protobuf: 2, description: "API group of the subject: rbac.authorization.k8s.io for users and groups, \"\" for ServiceAccounts."}
+        name: {type: string, x-required: true, x-protobuf: 3, description: "Name of the user, group or ServiceAccount."}
         namespace: {type: string, x-protobuf: 4, description: "Namespace of the ServiceAccount."}
     io.k8s.api.resource.v1.AllocatedDeviceStatus:
-      description: "What a driver says about a device that the claim has."
+      description: "Status that a driver reports for a device that is allocated to a ResourceClaim."
       type: object
       properties:
-        driver: {type: string, x-required: true, x-protobuf: 1, description: "Name of the driver."}
+        driver: {type: string, x-required: true, x-protobuf: 1, description: "Name of the DRA driver that manages the device."}
         pool: {type: string, x-required: true, x-protobuf: 2, description: "Pool that the device is in."}
         device: {type: string, x-required: true, x-protobuf: 3, description: "Name of the device in its pool."}
-        shareID: {type: string, x-pointer: true, x-protobuf: 7, x-feature-gate: DRAConsumableCapacity, description: "Which share of the device it is, when several claims have one."}
-        conditions: {type: array, items: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.Condition"}, x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [type], x-keeps-zero: true, x-protobuf: 4, description: "Latest observations."}
-        data: {x-any: raw-extension, x-pointer: true, x-protobuf: 5, description: "Data of the driver, any object of at most 10 KiB."}
-        networkData: {$ref: "#/components/schemas/io.k8s.api.resource.v1.NetworkDeviceData", x-pointer: true, x-protobuf: 6, description: "What is known of a network device."}
+        shareID: {type: string, x-pointer: true, x-protobuf: 7, x-feature-gate: DRAConsumableCapacity, description: "Identifies this allocation of the device when several claims share the device."}
+        conditions: {type: array, items: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.Condition"}, x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [type], x-keeps-zero: true, x-protobuf: 4, description: "Status conditions of the device."}
+        data: {x-any: raw-extension, x-pointer: true, x-protobuf: 5, description: "Driver-specific data about the device: any object of at most 10 KiB."}
+        networkData: {$ref: "#/components/schemas/io.k8s.api.resource.v1.NetworkDeviceData", x-pointer: true, x-protobuf: 6, description: "Interface name and addresses of a network device."}
     io.k8s.api.resource.v1.AllocationConfigSource:
       {type: string, x-values: [FromClass, FromClaim]}
     io.k8s.api.resource.v1.AllocationResult:
-      description: "Which devices a claim has."
+      description: "The devices that are allocated to a ResourceClaim, and the nodes that can use them."
       type: object
       properties:
-        devices: {$ref: "#/components/schemas/io.k8s.api.resource.v1.DeviceAllocationResult", x-protobuf: 1, description: "The devices."}
-        nodeSelector: {$ref: "#/components/schemas/io.k8s.api.core.v1.NodeSelector", x-pointer: true, x-protobuf: 3, description: "Nodes on which they can be used. All nodes if left out."}
-        allocationTimestamp: {type: string, format: date-time, x-pointer: true, x-protobuf: 5, x-feature-gate: "DRADeviceBindingConditions,DRAResourceClaimDeviceStatus", description: "When the claim got them."}
+        devices: {$ref: "#/components/schemas/io.k8s.api.resource.v1.DeviceAllocationResult", x-protobuf: 1, description: "The allocated devices and their configuration."}
+        nodeSelector: {$ref: "#/components/schemas/io.k8s.api.core.v1.NodeSelector", x-pointer: true, x-protobuf: 3, description: "Selects the nodes that can use the allocated devices. If omitted, all nodes can."}
+        allocationTimestamp: {type: string, format: date-time, x-pointer: true, x-protobuf: 5, x-feature-gate: "DRADeviceBindingConditions,DRAResourceClaimDeviceStatus", description: "Time when the devices were allocated to the claim."}
     io.k8s.api.resource.v1.CELDeviceSelector:
-      description: "An expression in CEL that is true for the wanted devices."
+      description: "Selects devices with a CEL expression."
       type: object
       properties:
-        expression: {type: string, x-required: true, x-protobuf: 1, description: "The expression, for example device.driver == \"gpu.example.com\"."}
+        expression: {type: string, x-required: true, x-protobuf: 1, description: "CEL expression that is true for matching devices, for example device.driver == \"gpu.example.com\"."}
     io.k8s.api.resource.v1.CapacityRequestPolicy:
-      description: "How much of a capacity one request can take."
+      description: "Defines how much of a shared device's capacity one request can consume."
       type: object
       properties:
-        default: {type: string, format: quantity, x-pointer: true, x-protobuf: 1, description: "What a request takes that names no amount."}
-        validValues: {type: array, items: {type: string, format: quantity}, x-protobuf: 3, description: "The amounts that can be taken. Others are rounded up to the next one."}
-        validRange: {$ref: "#/components/schemas/io.k8s.api.resource.v1.CapacityRequestPolicyRange", x-pointer: true, x-protobuf: 4, description: "The same as a range."}
+        default: {type: string, format: quantity, x-pointer: true, x-protobuf: 1, description: "Capacity that a request consumes if it specifies no amount."}
+        validValues: {type: array, items: {type: string, format: quantity}, x-protobuf: 3, description: "Amounts of capacity that a request can consume. Other amounts are rounded up to the next valid value."}
+        validRange: {$ref: "#/components/schemas/io.k8s.api.resource.v1.CapacityRequestPolicyRange", x-pointer: true, x-protobuf: 4, description: "Range for the amount of capacity that a request can consume."}
     io.k8s.api.resource.v1.CapacityRequestPolicyRange:
-      description: "A range of amounts."
+      description: "Range for the amount of capacity that a request can consume."
       type: object
       properties:
-        min: {type: string, format: quantity, x-required: true, x-pointer: true, x-protobuf: 1, description: "The smallest amount."}
-        max: {type: string, format: quantity, x-pointer: true, x-protobuf: 2, description: "The largest amount."}
-        step: {type: string, format: quantity, x-pointer: true, x-protobuf: 3, description: "Amounts are min, and multiples of this more."}
+        min: {type: string, format: quantity, x-required: true, x-pointer: true, x-protobuf: 1, description: "Minimum capacity that a request can consume."}
+        max: {type: string, format: quantity, x-pointer: true, x-protobuf: 2, description: "Maximum capacity that a request can consume."}
+        step: {type: string, format: quantity, x-pointer: true, x-protobuf: 3, description: "Increment between valid amounts of capacity. Each valid amount is min plus a multiple of step."}
     io.k8s.api.resource.v1.CapacityRequirements:
-      description: "Capacity that a device must have left."
+      description: "Capacity that each device must have available to satisfy the request."
       type: object
       properties:
-        requests: {type: object, additionalProperties: {type: string, format: quantity}, x-protobuf: 1, description: "Amounts by the name of the capacity."}
+        requests: {type: object, additionalProperties: {type: string, format: quantity}, x-protobuf: 1, description: "Amounts that the device must have available, by capacity name."}
     io.k8s.api.resource.v1.Counter:
-      description: "An amount of something that devices share."
+      description: "A quantity of a resource that several devices share."
       type: object
       properties:
-        value: {type: string, format: quantity, x-required: true, x-protobuf: 1, description: "The amount."}
+        value: {type: string, format: quantity, x-required: true, x-protobuf: 1, description: "Quantity of the shared resource."}
     io.k8s.api.resource.v1.CounterSet:
-      description: "Something that several devices share, such as the memory of a card."
+      description: "A named set of counters for resources that several devices share, such as the memory of a GPU."
       type: object
       properties:
-        name: {type: string, x-required: true, x-protobuf: 1, description: "Name of the set."}
-        counters: {type: object, additionalProperties: {$ref: "#/components/schemas/io.k8s.api.resource.v1.Counter"}, x-required: true, x-protobuf: 2, description: "The amounts by name."}
+        name: {type: string, x-required: true, x-protobuf: 1, description: "Name of the counter set."}
+        counters: {type: object, additionalProperties: {$ref: "#/components/schemas/io.k8s.api.resource.v1.Counter"}, x-required: true, x-protobuf: 2, description: "Quantities that the counter set provides, by counter name."}
     io.k8s.api.resource.v1.Device:
-      description: "A device, or a part of one."
+      description: "A device, or a partition of one, that can be allocated to a ResourceClaim."
       type: object
       properties:
-        name: {type: string, x-required: true, x-protobuf: 1, description: "Its name, unique in the pool."}
-        attributes: {type: object, additionalProperties: {$ref: "#/components/schemas/io.k8s.api.resource.v1.DeviceAttribute"}, x-protobuf: 2, description: "What is known of it, by name."}
-        capacity: {type: object, additionalProperties: {$ref: "#/components/schemas/io.k8s.api.resource.v1.DeviceCapacity"}, x-protobuf: 3, description: "How much it has, by name."}
-        consumesCounters: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.resource.v1.DeviceCounterConsumption"}, x-protobuf: 4, x-feature-gate: DRAPartitionableDevices, description: "What it takes of the shared counters."}
-        nodeName: {type: string, x-pointer: true, x-protobuf: 5, x-feature-gate: DRAPartitionableDevices, description: "Node that it is on. Only with perDeviceNodeSelection."}
-        nodeSelector: {$ref: "#/components/schemas/io.k8s.api.core.v1.NodeSelector", x-pointer: true, x-protobuf: 6, x-feature-gate: DRAPartitionableDevices, description: "Nodes on which it can be used. Only with perDeviceNodeSelection."}
-        allNodes: {type: boolean, x-pointer: true, x-protobuf: 7, x-feature-gate: DRAPartitionableDevices, description: "True: it can be used on all nodes. Only with perDeviceNodeSelection."}
-        taints: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.resource.v1.DeviceTaint"}, x-protobuf: 8, x-feature-gate: DRADeviceTaints, description: "Keep claims away that do not tolerate them."}
-        bindsToNode: {type: boolean, x-pointer: true, x-protobuf: 9, x-feature-gate: "DRADeviceBindingConditions,DRAResourceClaimDeviceStatus", description: "True: the claim is for the chosen node only."}
-        bindingConditions: {type: array, items: {type: string}, x-protobuf: 10, x-feature-gate: "DRADeviceBindingConditions,DRAResourceClaimDeviceStatus", description: "Conditions that must be True before a pod is bound."}
-        bindingFailureConditions: {type: array, items: {type: string}, x-protobuf: 11, x-feature-gate: "DRADeviceBindingConditions,DRAResourceClaimDeviceStatus", description: "Conditions of which none may be True: the pod is scheduled again then."}
-        allowMultipleAllocations: {type: boolean, x-pointer: true, x-protobuf: 12, x-feature-gate: DRAConsumableCapacity, description: "True: several claims can have a share of it."}
-        nodeAllocatableResourceMappings: {type: object, additionalProperties: {$ref: "#/components/schemas/io.k8s.api.resource.v1.NodeAllocatableResourceMapping"}, x-protobuf: 13, x-feature-gate: DRANodeAllocatableResources, description: "What it takes of the resources of its node, by resource."}
+        name: {type: string, x-required: true, x-protobuf: 1, description: "Name of the device, unique within its pool."}
+        attributes: {type: object, additionalProperties: {$ref: "#/components/schemas/io.k8s.api.resource.v1.DeviceAttribute"}, x-protobuf: 2, description: "Attributes of the device, by name."}
+        capacity: {type: object, additionalProperties: {$ref: "#/components/schemas/io.k8s.api.resource.v1.DeviceCapacity"}, x-protobuf: 3, description: "Capacities of the device, such as its memory, by name."}
+        consumesCounters: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.resource.v1.DeviceCounterConsumption"}, x-protobuf: 4, x-feature-gate: DRAPartitionableDevices, description: "Amounts that the device consumes from the shared counter sets of its pool."}
+        nodeName: {type: string, x-pointer: true, x-protobuf: 5, x-feature-gate: DRAPartitionableDevices, description: "Name of the node that has the device. Requires perDeviceNodeSelection."}
+        nodeSelector: {$ref: "#/components/schemas/io.k8s.api.core.v1.NodeSelector", x-pointer: true, x-protobuf: 6, x-feature-gate: DRAPartitionableDevices, description: "Selects the nodes that can use the device. Requires perDeviceNodeSelection."}
+        allNodes: {type: boolean, x-pointer: true, x-protobuf: 7, x-feature-gate: DRAPartitionableDevices, description: "If true, all nodes can use the device. Requires perDeviceNodeSelection."}
+        taints: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.resource.v1.DeviceTaint"}, x-protobuf: 8, x-feature-gate: DRADeviceTaints, description: "Taints of the device, which repel claims that do not tolerate them."}
+        bindsToNode: {type: boolean, x-pointer: true, x-protobuf: 9, x-feature-gate: "DRADeviceBindingConditions,DRAResourceClaimDeviceStatus", description: "If true, a claim that is allocated this device can be used only on the node chosen at allocation."}
+        bindingConditions: {type: array, items: {type: string}, x-protobuf: 10, x-feature-gate: "DRADeviceBindingConditions,DRAResourceClaimDeviceStatus", description: "Device conditions that must all be True before the pod is bound to a node."}
+        bindingFailureConditions: {type: array, items: {type: string}, x-protobuf: 11, x-feature-gate: "DRADeviceBindingConditions,DRAResourceClaimDeviceStatus", description: "Device conditions that indicate a binding failure. If any is True, the pod is scheduled again."}
+        allowMultipleAllocations: {type: boolean, x-pointer: true, x-protobuf: 12, x-feature-gate: DRAConsumableCapacity, description: "If true, the device can be allocated to several claims at the same time."}
+        nodeAllocatableResourceMappings: {type: object, additionalProperties: {$ref: "#/components/schemas/io.k8s.api.resource.v1.NodeAllocatableResourceMapping"}, x-protobuf: 13, x-feature-gate: DRANodeAllocatableResources, description: "Allocatable resources of the node that the device consumes, by resource name."}
     io.k8s.api.resource.v1.DeviceAllocationConfiguration:
-      description: "Settings for devices that a claim has."
+      description: "Configuration for devices that are allocated to a ResourceClaim."
       type: object
       properties:
-        source: {$ref: "#/components/schemas/io.k8s.api.resource.v1.AllocationConfigSource", x-required: true, x-protobuf: 1, description: "FromClass: the DeviceClass has them. FromClaim: the claim has them."}
-        requests: {type: array, items: {type: string}, x-protobuf: 2, description: "Requests that they are for. All if left out."}
-        opaque: {$ref: "#/components/schemas/io.k8s.api.resource.v1.OpaqueDeviceConfiguration", x-pointer: true, x-protobuf: 1, x-protobuf-inline: [3], description: "Settings for a driver."}
+        source: {$ref: "#/components/schemas/io.k8s.api.resource.v1.AllocationConfigSource", x-required: true, x-protobuf: 1, description: "Origin of the configuration: FromClass (the DeviceClass) or FromClaim (the ResourceClaim)."}
+        requests: {type: array, items: {type: string}, x-protobuf: 2, description: "Names of the device requests that the configuration applies to. If omitted, it applies to all requests."}
+        opaque: {$ref: "#/components/schemas/io.k8s.api.resource.v1.OpaqueDeviceConfiguration", x-pointer: true, x-protobuf: 1, x-protobuf-inline: [3], description: "Driver-specific configuration parameters."}
     io.k8s.api.resource.v1.DeviceAllocationResult:
-      description: "Devices and their settings."
+      description: "The allocated devices and their configuration."
       type: object
       properties:
-        results: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.resource.v1.DeviceRequestAllocationResult"}, x-protobuf: 1, description: "The devices."}
-        config: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.resource.v1.DeviceAllocationConfiguration"}, x-protobuf: 2, description: "Their settings."}
+        results: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.resource.v1.DeviceRequestAllocationResult"}, x-protobuf: 1, description: "Devices that are allocated to the claim."}
+        config: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.resource.v1.DeviceAllocationConfiguration"}, x-protobuf: 2, description: "Configuration of the allocated devices."}
     io.k8s.api.resource.v1.DeviceAttribute:
-      description: "A value. One of the fields is set."
+      description: "Value of a device attribute. Exactly one field is set."
       type: object
       properties:
-        int: {type: integer, format: int64, x-pointer: true, x-protobuf: 2, description: "A whole number."}
-        bool: {type: boolean, x-pointer: true, x-protobuf: 3, description: "True or false."}
-        string: {type: string, x-pointer: true, x-protobuf: 4, description: "A text of at most 64 bytes."}
-        version: {type: string, x-pointer: true, x-protobuf: 5, description: "A version, such as 1.2.3."}
-        ints: {type: array, items: {type: integer, format: int64}, x-protobuf: 6, x-feature-gate: DRAListTypeAttributes, description: "Several whole numbers."}
-        bools: {type: array, items: {type: boolean}, x-protobuf: 7, x-feature-gate: DRAListTypeAttributes, description: "Several truth values."}
-        strings: {type: array, items: {type: string}, x-protobuf: 8, x-feature-gate: DRAListTypeAttributes, description: "Several texts."}
-        versions: {type: array, items: {type: string}, x-protobuf: 9, x-feature-gate: DRAListTypeAttributes, description: "Several versions."}
+        int: {type: integer, format: int64, x-pointer: true, x-protobuf: 2, description: "Attribute value as an integer."}
+        bool: {type: boolean, x-pointer: true, x-protobuf: 3, description: "Attribute value as a boolean."}
+        string: {type: string, x-pointer: true, x-protobuf: 4, description: "Attribute value as a string of at most 64 bytes."}
+        version: {type: string, x-pointer: true, x-protobuf: 5, description: "Attribute value as a semantic version, such as 1.2.3."}
+        ints: {type: array, items: {type: integer, format: int64}, x-protobuf: 6, x-feature-gate: DRAListTypeAttributes, description: "Attribute value as a list of integers."}
+        bools: {type: array, items: {type: boolean}, x-protobuf: 7, x-feature-gate: DRAListTypeAttributes, description: "Attribute value as a list of booleans."}
+        strings: {type: array, items: {type: string}, x-protobuf: 8, x-feature-gate: DRAListTypeAttributes, description: "Attribute value as a list of strings."}
+        versions: {type: array, items: {type: string}, x-protobuf: 9, x-feature-gate: DRAListTypeAttributes, description: "Attribute value as a list of semantic versions."}
     io.k8s.api.resource.v1.DeviceCapacity:
-      description: "How much a device has of something."
+      description: "One capacity of a device, such as its memory."
       type: object
       properties:
-        value: {type: string, format: quantity, x-required: true, x-protobuf: 1, description: "The amount."}
-        requestPolicy: {$ref: "#/components/schemas/io.k8s.api.resource.v1.CapacityRequestPolicy", x-pointer: true, x-protobuf: 2, x-feature-gate: DRAConsumableCapacity, description: "How much one request can take, when several claims share the device."}
+        value: {type: string, format: quantity, x-required: true, x-protobuf: 1, description: "Total amount of this capacity that the device has."}
+        requestPolicy: {$ref: "#/components/schemas/io.k8s.api.resource.v1.CapacityRequestPolicy", x-pointer: true, x-protobuf: 2, x-feature-gate: DRAConsumableCapacity, description: "Defines how much of this capacity one request can consume when several claims share the device."}
     io.k8s.api.resource.v1.DeviceClaim:
-      description: "Which devices are wanted."
+      description: "Device requests of a ResourceClaim, with their constraints and configuration."
       type: object
       properties:
-        requests: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.resource.v1.DeviceRequest"}, x-keeps-zero: true, x-protobuf: 1, description: "The wanted devices. All of them are given, or none."}
-        constraints: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.resource.v1.DeviceConstraint"}, x-protobuf: 2, description: "What the devices must have in common."}
-        config: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.resource.v1.DeviceClaimConfiguration"}, x-protobuf: 3, description: "Settings for the devices."}
+        requests: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.resource.v1.DeviceRequest"}, x-keeps-zero: true, x-protobuf: 1, description: "Requests for devices. Either all requests are allocated, or none."}
+        constraints: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.resource.v1.DeviceConstraint"}, x-protobuf: 2, description: "Constraints that the allocated devices must satisfy together."}
+        config: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.resource.v1.DeviceClaimConfiguration"}, x-protobuf: 3, description: "Configuration for the devices that the claim requests."}
     io.k8s.api.resource.v1.DeviceClaimConfiguration:
-      description: "Settings for devices."
+      description: "Configuration for the devices that the claim requests."
       type: object
       properties:
-        requests: {type: array, items: {type: string}, x-protobuf: 1, description: "Requests that they are for. All if left out."}
-        opaque: {$ref: "#/components/schemas/io.k8s.api.resource.v1.OpaqueDeviceConfiguration", x-pointer: true, x-protobuf: 1, x-protobuf-inline: [2], description: "Settings for a driver."}
+        requests: {type: array, items: {type: string}, x-protobuf: 1, description: "Names of the device requests that the configuration applies to. If omitted, it applies to all requests."}
+        opaque: {$ref: "#/components/schemas/io.k8s.api.resource.v1.OpaqueDeviceConfiguration", x-pointer: true, x-protobuf: 1, x-protobuf-inline: [2], description: "Driver-specific configuration parameters."}
     io.k8s.api.resource.v1.DeviceClass:
-      description: "A kind of device that claims can ask for."
+      description: "A category of devices that ResourceClaims can request."
       x-resource:
         {group: resource.k8s.io, version: v1, kind: DeviceClass, plural: deviceclasses, singular: deviceclass, scope: Cluster,
          verbs: [create, delete, deletecollection, get, list, patch, update, watch], subresources: [], served: true,
@@ -4512,127 +4512,127 @@ components:
         apiVersion: {type: string, description: "Group and version of this object's schema, for example apps/v1."}
         kind: {type: string, description: "Which kind of object this is."}
         metadata: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta", x-protobuf: 1, description: "Name, labels and other data about the object."}
-        spec: {$ref: "#/components/schemas/io.k8s.api.resource.v1.DeviceClassSpec", x-required: true, x-protobuf: 2, description: "Which devices belong to it."}
+        spec: {$ref: "#/components/schemas/io.k8s.api.resource.v1.DeviceClassSpec", x-required: true, x-protobuf: 2, description: "Defines which devices belong to the DeviceClass and how they are configured."}
     io.k8s.api.resource.v1.DeviceClassConfiguration:
       description: "Settings for all devices of a class."
       type: object
       properties:
-        opaque: {$ref: "#/components/schemas/io.k8s.api.resource.v1.OpaqueDeviceConfiguration", x-pointer: true, x-protobuf: 1, x-protobuf-inline: [1], description: "Settings for a driver."}
+        opaque: {$ref: "#/components/schemas/io.k8s.api.resource.v1.OpaqueDeviceConfiguration", x-pointer: true, x-protobuf: 1, x-protobuf-inline: [1], description: "Driver-specific configuration parameters."}
     io.k8s.api.resource.v1.DeviceClassSpec:
-      description: "Which devices belong to a class, and their settings."
+      description: "Defines which devices belong to the DeviceClass and how they are configured."
       type: object
       properties:
-        selectors: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.resource.v1.DeviceSelector"}, x-protobuf: 1, description: "Devices that fit all of them."}
+        selectors: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.resource.v1.DeviceSelector"}, x-protobuf: 1, description: "Selectors for the devices of the class. A device must match all selectors."}
         config: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.resource.v1.DeviceClassConfiguration"}, x-protobuf: 2, description: "Settings for each device of the class."}
-        extendedResourceName: {type: string, x-pointer: true, x-protobuf: 4, x-feature-gate: DRAExtendedResource, description: "Pods get such a device when they ask for this extended resource."}
+        extendedResourceName: {type: string, x-pointer: true, x-protobuf: 4, x-feature-gate: DRAExtendedResource, description: "Name of the extended resource that pods can request to get a device of this class."}
     io.k8s.api.resource.v1.DeviceConfiguration:
       description: "Settings for a device."
       type: object
       properties:
-        opaque: {$ref: "#/components/schemas/io.k8s.api.resource.v1.OpaqueDeviceConfiguration", x-pointer: true, x-protobuf: 1, description: "Settings for a driver."}
+        opaque: {$ref: "#/components/schemas/io.k8s.api.resource.v1.OpaqueDeviceConfiguration", x-pointer: true, x-protobuf: 1, description: "Driver-specific configuration parameters."}
     io.k8s.api.resource.v1.DeviceConstraint:
-      description: "What devices must have in common."
+      description: "A constraint on the attributes of devices that are allocated together."
       type: object
       properties:
-        requests: {type: array, items: {type: string}, x-protobuf: 1, description: "Requests that it is for. All if left out."}
-        matchAttribute: {type: string, x-pointer: true, x-protobuf: 2, description: "An attribute that has the same value on all devices."}
-        distinctAttribute: {type: string, x-pointer: true, x-protobuf: 3, x-feature-gate: DRAConsumableCapacity, description: "An attribute that has a different value on each device."}
+        requests: {type: array, items: {type: string}, x-protobuf: 1, description: "Names of the device requests that the constraint applies to. If omitted, it applies to all requests."}
+        matchAttribute: {type: string, x-pointer: true, x-protobuf: 2, description: "Name of an attribute that must have the same value on all constrained devices."}
+        distinctAttribute: {type: string, x-pointer: true, x-protobuf: 3, x-feature-gate: DRAConsumableCapacity, description: "Name of an attribute that must have a different value on each constrained device."}
     io.k8s.api.resource.v1.DeviceCounterConsumption:
-      description: "What a device takes of shared counters."
+      description: "Amounts that a device consumes from one shared counter set."
       type: object
       properties:
-        counterSet: {type: string, x-required: true, x-protobuf: 1, description: "Name of the set."}
-        counters: {type: object, additionalProperties: {$ref: "#/components/schemas/io.k8s.api.resource.v1.Counter"}, x-required: true, x-protobuf: 2, description: "The amounts by name."}
+        counterSet: {type: string, x-required: true, x-protobuf: 1, description: "Name of the counter set that the device consumes from."}
+        counters: {type: object, additionalProperties: {$ref: "#/components/schemas/io.k8s.api.resource.v1.Counter"}, x-required: true, x-protobuf: 2, description: "Amounts that the device consumes, by counter name."}
     io.k8s.api.resource.v1.DeviceRequest:
-      description: "One or several devices of the same kind."
+      description: "A request for one or more devices of the same class."
       type: object
       properties:
         name: {type: string, x-required: true, x-protobuf: 1, description: "Name of the request."}
-        exactly: {$ref: "#/components/schemas/io.k8s.api.resource.v1.ExactDeviceRequest", x-pointer: true, x-protobuf: 2, description: "What is wanted."}
-        firstAvailable: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.resource.v1.DeviceSubRequest"}, x-protobuf: 3, x-feature-gate: DRAPrioritizedList, description: "Several wishes. The first one that can be fulfilled counts."}
+        exactly: {$ref: "#/components/schemas/io.k8s.api.resource.v1.ExactDeviceRequest", x-pointer: true, x-protobuf: 2, description: "Specifies the requested devices, without alternatives."}
+        firstAvailable: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.resource.v1.DeviceSubRequest"}, x-protobuf: 3, x-feature-gate: DRAPrioritizedList, description: "Alternative subrequests in order of preference. The first one that can be satisfied is used."}
     io.k8s.api.resource.v1.DeviceRequestAllocationResult:
-      description: "A device that a claim has."
+      description: "A device that is allocated to a ResourceClaim."
       type: object
       properties:
-        request: {type: string, x-required: true, x-protobuf: 1, description: "Request that it is for."}
-        driver: {type: string, x-required: true, x-protobuf: 2, description: "Name of the driver."}
+        request: {type: string, x-required: true, x-protobuf: 1, description: "Name of the request that the device was allocated for."}
+        driver: {type: string, x-required: true, x-protobuf: 2, description: "Name of the DRA driver that manages the device."}
         pool: {type: string, x-required: true, x-protobuf: 3, description: "Pool that the device is in."}
         device: {type: string, x-required: true, x-protobuf: 4, description: "Name of the device in its pool."}
-        adminAccess: {type: boolean, x-pointer: true, x-protobuf: 5, x-feature-gate: DRAAdminAccess, description: "True: others may have the device, too."}
-        tolerations: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.resource.v1.DeviceToleration"}, x-protobuf: 6, x-feature-gate: DRADeviceTaints, description: "Tolerations of the request."}
-        bindingConditions: {type: array, items: {type: string}, x-protobuf: 7, x-feature-gate: "DRADeviceBindingConditions,DRAResourceClaimDeviceStatus", description: "Conditions that must be True before a pod is bound."}
-        bindingFailureConditions: {type: array, items: {type: string}, x-protobuf: 8, x-feature-gate: "DRADeviceBindingConditions,DRAResourceClaimDeviceStatus", description: "Conditions of which none may be True: the pod is scheduled again then."}
-        shareID: {type: string, x-pointer: true, x-protobuf: 9, x-feature-gate: DRAConsumableCapacity, description: "Which share of the device it is, when several claims have one."}
-        consumedCapacity: {type: object, additionalProperties: {type: string, format: quantity}, x-protobuf: 10, x-feature-gate: DRAConsumableCapacity, description: "How much of the device's capacity the claim has, by name."}
+        adminAccess: {type: boolean, x-pointer: true, x-protobuf: 5, x-feature-gate: DRAAdminAccess, description: "If true, the device is allocated for administrative access, and other claims may use it too."}
+        tolerations: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.resource.v1.DeviceToleration"}, x-protobuf: 6, x-feature-gate: DRADeviceTaints, description: "Tolerations of the request that the device was allocated for."}
+        bindingConditions: {type: array, items: {type: string}, x-protobuf: 7, x-feature-gate: "DRADeviceBindingConditions,DRAResourceClaimDeviceStatus", description: "Device conditions that must all be True before the pod is bound to a node."}
+        bindingFailureConditions: {type: array, items: {type: string}, x-protobuf: 8, x-feature-gate: "DRADeviceBindingConditions,DRAResourceClaimDeviceStatus", description: "Device conditions that indicate a binding failure. If any is True, the pod is scheduled again."}
+        shareID: {type: string, x-pointer: true, x-protobuf: 9, x-feature-gate: DRAConsumableCapacity, description: "Identifies this allocation of the device when several claims share the device."}
+        consumedCapacity: {type: object, additionalProperties: {type: string, format: quantity}, x-protobuf: 10, x-feature-gate: DRAConsumableCapacity, description: "Amounts of the device's capacity that the claim consumes, by capacity name."}
     io.k8s.api.resource.v1.DeviceSelector:
-      description: "Which devices are wanted."
+      description: "A criterion that a device must match to be selected."
       type: object
       properties:
-        cel: {$ref: "#/components/schemas/io.k8s.api.resource.v1.CELDeviceSelector", x-pointer: true, x-protobuf: 1, description: "An expression in CEL."}
+        cel: {$ref: "#/components/schemas/io.k8s.api.resource.v1.CELDeviceSelector", x-pointer: true, x-protobuf: 1, description: "Selects devices with a CEL expression."}
     io.k8s.api.resource.v1.DeviceSubRequest:
-      description: "One of several wishes."
+      description: "One alternative in the firstAvailable list of a device request."
       type: object
       properties:
-        name: {type: string, x-required: true, x-protobuf: 1, description: "Its name."}
-        deviceClassName: {type: string, x-required: true, x-protobuf: 2, description: "Class of the devices."}
-        selectors: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.resource.v1.DeviceSelector"}, x-protobuf: 3, description: "Devices of the class that fit all of them."}
-        allocationMode: {type: string, x-protobuf: 4, description: "ExactCount: as many as count says. All: all that fit."}
-        count: {type: integer, format: int64, x-protobuf: 5, description: "How many. 1 if left out."}
-        tolerations: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.resource.v1.DeviceToleration"}, x-protobuf: 6, x-feature-gate: DRADeviceTaints, description: "Taints that the devices may have."}
-        capacity: {$ref: "#/components/schemas/io.k8s.api.resource.v1.CapacityRequirements", x-pointer: true, x-protobuf: 7, x-feature-gate: DRAConsumableCapacity, description: "Capacity that each device must have left."}
+        name: {type: string, x-required: true, x-protobuf: 1, description: "Name of the subrequest."}
+        deviceClassName: {type: string, x-required: true, x-protobuf: 2, description: "Name of the DeviceClass to allocate devices from."}
+        selectors: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.resource.v1.DeviceSelector"}, x-protobuf: 3, description: "Additional selectors for devices of the class. A device must match all selectors."}
+        allocationMode: {type: string, x-protobuf: 4, description: "How many devices are allocated: ExactCount (the number in count) or All (every matching device)."}
+        count: {type: integer, format: int64, x-protobuf: 5, description: "Number of devices to allocate in ExactCount mode. Defaults to 1."}
+        tolerations: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.resource.v1.DeviceToleration"}, x-protobuf: 6, x-feature-gate: DRADeviceTaints, description: "Device taints that the request tolerates."}
+        capacity: {$ref: "#/components/schemas/io.k8s.api.resource.v1.CapacityRequirements", x-pointer: true, x-protobuf: 7, x-feature-gate: DRAConsumableCapacity, description: "Capacity that each device must have available to satisfy the request."}
     io.k8s.api.resource.v1.DeviceTaint:
-      description: "Keeps claims away from a device."
+      description: "A taint on a device, which repels claims that do not tolerate it."
       type: object
       properties:
-        key: {type: string, x-required: true, x-protobuf: 1, description: "Name of the taint."}
-        value: {type: string, x-protobuf: 2, description: "Its value."}
-        effect: {$ref: "#/components/schemas/io.k8s.api.resource.v1.DeviceTaintEffect", x-required: true, x-protobuf: 3, description: "None: nothing happens. NoSchedule: new pods do not get the device. NoExecute: pods that have it are deleted, too."}
-        timeAdded: {type: string, format: date-time, x-pointer: true, x-protobuf: 4, description: "When it was added."}
+        key: {type: string, x-required: true, x-protobuf: 1, description: "Key of the taint."}
+        value: {type: string, x-protobuf: 2, description: "Value of the taint."}
+        effect: {$ref: "#/components/schemas/io.k8s.api.resource.v1.DeviceTaintEffect", x-required: true, x-protobuf: 3, description: "Effect of the taint: None, NoSchedule (new pods do not get the device) or NoExecute (pods that use it are also deleted)."}
+        timeAdded: {type: string, format: date-time, x-pointer: true, x-protobuf: 4, description: "Time when the taint was added."}
     io.k8s.api.resource.v1.DeviceTaintEffect:
       {type: string, x-values: [None, NoSchedule, NoExecute]}
     io.k8s.api.resource.v1.DeviceToleration:
-      description: "Taints that a device may have."
+      description: "Allows a request to use devices that have a matching taint."
       type: object
       properties:
-        key: {type: string, x-protobuf: 1, description: "Name of the taint. All if left out."}
-        operator: {$ref: "#/components/schemas/io.k8s.api.resource.v1.DeviceTolerationOperator", default: "Equal", x-protobuf: 2, description: "Equal: the values are equal. Exists: any value."}
-        value: {type: string, x-protobuf: 3, description: "Value of the taint."}
-        effect: {$ref: "#/components/schemas/io.k8s.api.resource.v1.DeviceTaintEffect", x-protobuf: 4, description: "Effect of the taint. All if left out."}
-        tolerationSeconds: {type: integer, format: int64, x-pointer: true, x-protobuf: 5, description: "How long NoExecute is tolerated. Always if left out."}
+        key: {type: string, x-protobuf: 1, description: "Key of the taint to tolerate. If omitted, all keys match."}
+        operator: {$ref: "#/components/schemas/io.k8s.api.resource.v1.DeviceTolerationOperator", default: "Equal", x-protobuf: 2, description: "How the taint's value is matched: Equal requires the same value, and Exists accepts any value."}
+        value: {type: string, x-protobuf: 3, description: "Value of the taint to tolerate."}
+        effect: {$ref: "#/components/schemas/io.k8s.api.resource.v1.DeviceTaintEffect", x-protobuf: 4, description: "Effect of the taint to tolerate. If omitted, all effects match."}
+        tolerationSeconds: {type: integer, format: int64, x-pointer: true, x-protobuf: 5, description: "Seconds for which a NoExecute taint is tolerated. If omitted, it is tolerated indefinitely."}
     io.k8s.api.resource.v1.DeviceTolerationOperator:
       {type: string, x-values: [Exists, Equal]}
     io.k8s.api.resource.v1.ExactDeviceRequest:
-      description: "Devices of a class."
+      description: "A request for devices of one DeviceClass."
       type: object
       properties:
-        deviceClassName: {type: string, x-required: true, x-protobuf: 1, description: "Class of the devices."}
-        selectors: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.resource.v1.DeviceSelector"}, x-protobuf: 2, description: "Devices of the class that fit all of them."}
-        allocationMode: {type: string, x-protobuf: 3, description: "ExactCount: as many as count says. All: all that fit."}
-        count: {type: integer, format: int64, x-protobuf: 4, description: "How many. 1 if left out."}
-        adminAccess: {type: boolean, x-pointer: true, x-protobuf: 5, x-feature-gate: DRAAdminAccess, description: "True: also devices that others have, to watch or repair them."}
-        tolerations: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.resource.v1.DeviceToleration"}, x-protobuf: 6, x-feature-gate: DRADeviceTaints, description: "Taints that the devices may have."}
-        capacity: {$ref: "#/components/schemas/io.k8s.api.resource.v1.CapacityRequirements", x-pointer: true, x-protobuf: 7, x-feature-gate: DRAConsumableCapacity, description: "Capacity that each device must have left."}
+        deviceClassName: {type: string, x-required: true, x-protobuf: 1, description: "Name of the DeviceClass to allocate devices from."}
+        selectors: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.resource.v1.DeviceSelector"}, x-protobuf: 2, description: "Additional selectors for devices of the class. A device must match all selectors."}
+        allocationMode: {type: string, x-protobuf: 3, description: "How many devices are allocated: ExactCount (the number in count) or All (every matching device)."}
+        count: {type: integer, format: int64, x-protobuf: 4, description: "Number of devices to allocate in ExactCount mode. Defaults to 1."}
+        adminAccess: {type: boolean, x-pointer: true, x-protobuf: 5, x-feature-gate: DRAAdminAccess, description: "If true, the request can also get devices that other claims use, for monitoring or maintenance."}
+        tolerations: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.resource.v1.DeviceToleration"}, x-protobuf: 6, x-feature-gate: DRADeviceTaints, description: "Device taints that the request tolerates."}
+        capacity: {$ref: "#/components/schemas/io.k8s.api.resource.v1.CapacityRequirements", x-pointer: true, x-protobuf: 7, x-feature-gate: DRAConsumableCapacity, description: "Capacity that each device must have available to satisfy the request."}
     io.k8s.api.resource.v1.NetworkDeviceData:
-      description: "What is known of a network device."
+      description: "Interface name and addresses of a network device."
       type: object
       properties:
         interfaceName: {type: string, x-protobuf: 1, description: "Name of the interface in the pod."}
-        ips: {type: array, items: {type: string}, x-protobuf: 2, description: "Its addresses, with the length of the prefix."}
-        hardwareAddress: {type: string, x-protobuf: 3, description: "Its hardware address."}
+        ips: {type: array, items: {type: string}, x-protobuf: 2, description: "IP addresses of the network interface, each with its prefix length."}
+        hardwareAddress: {type: string, x-protobuf: 3, description: "Hardware address of the network interface."}
     io.k8s.api.resource.v1.NodeAllocatableResourceMapping:
-      description: "What a device takes of a resource of its node."
+      description: "Defines how much of a node's allocatable resource a device consumes."
       type: object
       properties:
-        capacityKey: {type: string, x-pointer: true, x-protobuf: 1, description: "Capacity of the device that says how much."}
-        allocationMultiplier: {type: string, format: quantity, x-pointer: true, x-protobuf: 2, description: "How much for each unit. 1 if left out."}
+        capacityKey: {type: string, x-pointer: true, x-protobuf: 1, description: "Name of the device capacity that determines how much of the node's resource is consumed."}
+        allocationMultiplier: {type: string, format: quantity, x-pointer: true, x-protobuf: 2, description: "Amount of the node's resource that each allocated device or unit of capacity consumes. Defaults to 1."}
     io.k8s.api.resource.v1.OpaqueDeviceConfiguration:
-      description: "Settings that only a driver understands."
+      description: "Device configuration that only the driver interprets."
       type: object
       properties:
-        driver: {type: string, x-required: true, x-protobuf: 1, description: "Name of the driver."}
-        parameters: {x-any: raw-extension, x-required: true, x-protobuf: 2, description: "Any object of at most 10 KiB."}
+        driver: {type: string, x-required: true, x-protobuf: 1, description: "Name of the DRA driver that receives the parameters."}
+        parameters: {x-any: raw-extension, x-required: true, x-protobuf: 2, description: "Parameters for the driver: any object of at most 10 KiB."}
     io.k8s.api.resource.v1.ResourceClaim:
-      description: "Asks for devices, such as graphics cards, that pods can use."
+      description: "A request for devices, such as GPUs, that pods can use."
       x-resource:
         {group: resource.k8s.io, version: v1, kind: ResourceClaim, plural: resourceclaims, singular: resourceclaim, scope: Namespaced,
          verbs: [create, delete, deletecollection, get, list, patch, update, watch], subresources: [status], served: true,
@@ -4645,30 +4645,30 @@ components:
         apiVersion: {type: string, description: "Group and version of this object's schema, for example apps/v1."}
         kind: {type: string, description: "Which kind of object this is."}
         metadata: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta", x-protobuf: 1, description: "Name, labels and other data about the object."}
-        spec: {$ref: "#/components/schemas/io.k8s.api.resource.v1.ResourceClaimSpec", x-required: true, x-protobuf: 2, description: "Which devices are wanted. It cannot be changed."}
-        status: {$ref: "#/components/schemas/io.k8s.api.resource.v1.ResourceClaimStatus", x-protobuf: 3, description: "Which devices the claim has."}
+        spec: {$ref: "#/components/schemas/io.k8s.api.resource.v1.ResourceClaimSpec", x-required: true, x-protobuf: 2, description: "Desired state of the ResourceClaim. Cannot change."}
+        status: {$ref: "#/components/schemas/io.k8s.api.resource.v1.ResourceClaimStatus", x-protobuf: 3, description: "Reports the devices that are allocated to the ResourceClaim, and their consumers."}
     io.k8s.api.resource.v1.ResourceClaimConsumerReference:
-      description: "Who uses a claim."
+      description: "Reference to a consumer of a ResourceClaim, such as a pod."
       type: object
       properties:
-        apiGroup: {type: string, x-protobuf: 1, description: "Group of the kind. Empty: core."}
-        resource: {type: string, x-required: true, x-protobuf: 3, description: "The kind in the plural, such as pods."}
-        name: {type: string, x-required: true, x-protobuf: 4, description: "Name of the object."}
-        uid: {type: string, x-required: true, x-protobuf: 5, description: "Its uid."}
+        apiGroup: {type: string, x-protobuf: 1, description: "API group of the claim's consumer. Empty for the core group."}
+        resource: {type: string, x-required: true, x-protobuf: 3, description: "Resource type of the claim's consumer, such as pods."}
+        name: {type: string, x-required: true, x-protobuf: 4, description: "Name of the claim's consumer."}
+        uid: {type: string, x-required: true, x-protobuf: 5, description: "UID of the claim's consumer."}
     io.k8s.api.resource.v1.ResourceClaimSpec:
-      description: "What is wanted."
+      description: "Defines the devices that a ResourceClaim requests."
       type: object
       properties:
-        devices: {$ref: "#/components/schemas/io.k8s.api.resource.v1.DeviceClaim", x-protobuf: 1, description: "The devices."}
+        devices: {$ref: "#/components/schemas/io.k8s.api.resource.v1.DeviceClaim", x-protobuf: 1, description: "Devices that the claim requests."}
     io.k8s.api.resource.v1.ResourceClaimStatus:
-      description: "What a claim has."
+      description: "Reports the devices that are allocated to the ResourceClaim, and their consumers."
       type: object
       properties:
-        allocation: {$ref: "#/components/schemas/io.k8s.api.resource.v1.AllocationResult", x-pointer: true, x-protobuf: 1, description: "The devices. Empty: none yet."}
-        reservedFor: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.resource.v1.ResourceClaimConsumerReference"}, x-kubernetes-patch-strategy: merge, x-kubernetes-patch-merge-key: uid, x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [uid], x-protobuf: 2, description: "Who uses them: 256 at most."}
-        devices: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.resource.v1.AllocatedDeviceStatus"}, x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [driver, device, pool, shareID], x-protobuf: 4, x-feature-gate: DRAResourceClaimDeviceStatus, description: "What the drivers say about them."}
+        allocation: {$ref: "#/components/schemas/io.k8s.api.resource.v1.AllocationResult", x-pointer: true, x-protobuf: 1, description: "Devices that are allocated to the claim. Empty until the claim is allocated."}
+        reservedFor: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.resource.v1.ResourceClaimConsumerReference"}, x-kubernetes-patch-strategy: merge, x-kubernetes-patch-merge-key: uid, x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [uid], x-protobuf: 2, description: "Consumers, such as pods, that the claim is reserved for. At most 256."}
+        devices: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.resource.v1.AllocatedDeviceStatus"}, x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [driver, device, pool, shareID], x-protobuf: 4, x-feature-gate: DRAResourceClaimDeviceStatus, description: "Status of each allocated device, as reported by its driver."}
     io.k8s.api.resource.v1.ResourceClaimTemplate:
-      description: "Each pod that names it gets a ResourceClaim of its own."
+      description: "A template from which a separate ResourceClaim is created for each pod that references it."
       x-resource:
         {group: resource.k8s.io, version: v1, kind: ResourceClaimTemplate, plural: resourceclaimtemplates, singular: resourceclaimtemplate, scope: Namespaced,
          verbs: [create, delete, deletecollection, get, list, patch, update, watch], subresources: [], served: true,
@@ -4680,22 +4680,22 @@ components:
         apiVersion: {type: string, description: "Group and version of this object's schema, for example apps/v1."}
         kind: {type: string, description: "Which kind of object this is."}
         metadata: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta", x-protobuf: 1, description: "Name, labels and other data about the object."}
-        spec: {$ref: "#/components/schemas/io.k8s.api.resource.v1.ResourceClaimTemplateSpec", x-required: true, x-protobuf: 2, description: "The ResourceClaims. It cannot be changed."}
+        spec: {$ref: "#/components/schemas/io.k8s.api.resource.v1.ResourceClaimTemplateSpec", x-required: true, x-protobuf: 2, description: "Describes the ResourceClaims that are created from the template. Cannot change."}
     io.k8s.api.resource.v1.ResourceClaimTemplateSpec:
-      description: "A ResourceClaim."
+      description: "Metadata and spec of the ResourceClaims that are created from a template."
       type: object
       properties:
         metadata: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta", x-protobuf: 1, description: "Labels and annotations of the ResourceClaims."}
-        spec: {$ref: "#/components/schemas/io.k8s.api.resource.v1.ResourceClaimSpec", x-required: true, x-protobuf: 2, description: "Their spec."}
+        spec: {$ref: "#/components/schemas/io.k8s.api.resource.v1.ResourceClaimSpec", x-required: true, x-protobuf: 2, description: "Spec of each ResourceClaim that is created from the template."}
     io.k8s.api.resource.v1.ResourcePool:
-      description: "A pool of devices, which can be in several ResourceSlices."
+      description: "A pool of devices, which can span several ResourceSlices."
       type: object
       properties:
-        name: {type: string, x-required: true, x-protobuf: 1, description: "Its name. Often that of a node."}
-        generation: {type: integer, format: int64, x-required: true, x-protobuf: 2, description: "Goes up when the pool changes. Slices with lower ones are old."}
+        name: {type: string, x-required: true, x-protobuf: 1, description: "Name of the pool, often the name of a node."}
+        generation: {type: integer, format: int64, x-required: true, x-protobuf: 2, description: "Generation of the pool, which increases when the pool changes. Slices with a lower generation are outdated."}
         resourceSliceCount: {type: integer, format: int64, x-required: true, x-protobuf: 3, description: "How many ResourceSlices the pool has."}
     io.k8s.api.resource.v1.ResourceSlice:
-      description: "Devices that a driver offers."
+      description: "A list of devices that a DRA driver offers for allocation."
       x-resource:
         {group: resource.k8s.io, version: v1, kind: ResourceSlice, plural: resourceslices, singular: resourceslice, scope: Cluster,
          verbs: [create, delete, deletecollection, get, list, patch, update, watch], subresources: [], served: true,
@@ -4711,21 +4711,21 @@ components:
         apiVersion: {type: string, description: "Group and version of this object's schema, for example apps/v1."}
         kind: {type: string, description: "Which kind of object this is."}
         metadata: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta", x-protobuf: 1, description: "Name, labels and other data about the object."}
-        spec: {$ref: "#/components/schemas/io.k8s.api.resource.v1.ResourceSliceSpec", x-required: true, x-protobuf: 2, description: "The devices."}
+        spec: {$ref: "#/components/schemas/io.k8s.api.resource.v1.ResourceSliceSpec", x-required: true, x-protobuf: 2, description: "Devices that the driver publishes in this ResourceSlice."}
     io.k8s.api.resource.v1.ResourceSliceSpec:
       description: "Devices of one driver and pool."
       type: object
       properties:
-        driver: {type: string, x-required: true, x-protobuf: 1, description: "Name of the driver."}
-        pool: {$ref: "#/components/schemas/io.k8s.api.resource.v1.ResourcePool", x-required: true, x-protobuf: 2, description: "Their pool."}
-        nodeName: {type: string, x-pointer: true, x-protobuf: 3, description: "Node that they are on."}
-        nodeSelector: {$ref: "#/components/schemas/io.k8s.api.core.v1.NodeSelector", x-pointer: true, x-protobuf: 4, description: "Nodes on which they can be used."}
-        allNodes: {type: boolean, x-pointer: true, x-protobuf: 5, description: "True: they can be used on all nodes."}
-        devices: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.resource.v1.Device"}, x-protobuf: 6, description: "The devices: 128 at most."}
-        perDeviceNodeSelection: {type: boolean, x-pointer: true, x-protobuf: 7, x-feature-gate: DRAPartitionableDevices, description: "True: each device says on which nodes it can be used."}
-        sharedCounters: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.resource.v1.CounterSet"}, x-protobuf: 8, x-feature-gate: DRAPartitionableDevices, description: "What devices of the pool share."}
+        driver: {type: string, x-required: true, x-protobuf: 1, description: "Name of the DRA driver that publishes the slice."}
+        pool: {$ref: "#/components/schemas/io.k8s.api.resource.v1.ResourcePool", x-required: true, x-protobuf: 2, description: "Pool that the slice's devices belong to."}
+        nodeName: {type: string, x-pointer: true, x-protobuf: 3, description: "Name of the node that has the slice's devices."}
+        nodeSelector: {$ref: "#/components/schemas/io.k8s.api.core.v1.NodeSelector", x-pointer: true, x-protobuf: 4, description: "Selects the nodes that can use the slice's devices."}
+        allNodes: {type: boolean, x-pointer: true, x-protobuf: 5, description: "If true, all nodes can use the slice's devices."}
+        devices: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.resource.v1.Device"}, x-protobuf: 6, description: "Devices in this slice, at most 128."}
+        perDeviceNodeSelection: {type: boolean, x-pointer: true, x-protobuf: 7, x-feature-gate: DRAPartitionableDevices, description: "If true, each device specifies which nodes can use it."}
+        sharedCounters: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.resource.v1.CounterSet"}, x-protobuf: 8, x-feature-gate: DRAPartitionableDevices, description: "Counter sets for resources that the devices of the pool share."}
     io.k8s.api.scheduling.v1.PriorityClass:
-      description: "A name for a priority that pods can have."
+      description: "A named priority that pods can select with priorityClassName."
       x-resource:
         {group: scheduling.k8s.io, version: v1, kind: PriorityClass, plural: priorityclasses, singular: priorityclass, scope: Cluster, short: [pc],
          verbs: [create, delete, deletecollection, get, list, patch, update, watch], subresources: [], served: true,
@@ -4740,12 +4740,12 @@ components:
         apiVersion: {type: string, description: "Group and version of this object's schema, for example apps/v1."}
         kind: {type: string, description: "Which kind of object this is."}
         metadata: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta", x-protobuf: 1, description: "Name, labels and other data about the object."}
-        value: {type: integer, format: int32, default: 0, x-keeps-zero: true, x-protobuf: 2, description: "The priority; larger is more important. At most 1000000000."}
+        value: {type: integer, format: int32, default: 0, x-keeps-zero: true, x-protobuf: 2, description: "Priority of the pods of this class. A higher value means a higher priority. At most 1000000000."}
         globalDefault: {type: boolean, x-protobuf: 3, description: "Whether new pods that name no class get this one. Only one class can be the default."}
-        description: {type: string, x-protobuf: 4, description: "When to use the class."}
+        description: {type: string, x-protobuf: 4, description: "Human-readable guidance on when to use this PriorityClass."}
         preemptionPolicy: {$ref: "#/components/schemas/io.k8s.api.core.v1.PreemptionPolicy", x-pointer: true, default: "PreemptLowerPriority", x-protobuf: 5, description: "Whether pods of this class may evict others with a lower priority: PreemptLowerPriority or Never."}
     io.k8s.api.storage.v1.CSIDriver:
-      description: "What the cluster needs to know of a CSI driver."
+      description: "Describes how the cluster interacts with a CSI driver."
       x-resource:
         {group: storage.k8s.io, version: v1, kind: CSIDriver, plural: csidrivers, singular: csidriver, scope: Cluster,
          verbs: [create, delete, deletecollection, get, list, patch, update, watch], subresources: [], served: true,
@@ -4763,24 +4763,24 @@ components:
         apiVersion: {type: string, description: "Group and version of this object's schema, for example apps/v1."}
         kind: {type: string, description: "Which kind of object this is."}
         metadata: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta", x-protobuf: 1, description: "Name, labels and other data about the object."}
-        spec: {$ref: "#/components/schemas/io.k8s.api.storage.v1.CSIDriverSpec", x-required: true, x-protobuf: 2, description: "What the driver can do and needs."}
+        spec: {$ref: "#/components/schemas/io.k8s.api.storage.v1.CSIDriverSpec", x-required: true, x-protobuf: 2, description: "Capabilities and requirements of the CSI driver."}
     io.k8s.api.storage.v1.CSIDriverSpec:
-      description: "What a CSI driver can do and needs."
+      description: "Capabilities and requirements of the CSI driver."
       type: object
       properties:
-        attachRequired: {type: boolean, x-pointer: true, x-protobuf: 1, description: "True (the default): volumes must be attached to a node before they are mounted. Cannot change."}
-        podInfoOnMount: {type: boolean, x-pointer: true, x-protobuf: 2, description: "True: the driver is told which pod a volume is mounted for."}
-        volumeLifecycleModes: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.storage.v1.VolumeLifecycleMode"}, x-kubernetes-list-type: set, x-protobuf: 3, description: "Persistent (the default), Ephemeral for volumes that live as long as their pod, or both. Cannot change."}
-        storageCapacity: {type: boolean, x-pointer: true, x-protobuf: 4, x-feature-gate: CSIStorageCapacity, description: "True: the scheduler looks for room in the driver's CSIStorageCapacity objects."}
-        fsGroupPolicy: {$ref: "#/components/schemas/io.k8s.api.storage.v1.FSGroupPolicy", x-pointer: true, x-protobuf: 5, description: "Whether files get the group of the pod: ReadWriteOnceWithFSType (the default), File or None."}
+        attachRequired: {type: boolean, x-pointer: true, x-protobuf: 1, description: "If true (the default), volumes must be attached to a node before they are mounted. Cannot change."}
+        podInfoOnMount: {type: boolean, x-pointer: true, x-protobuf: 2, description: "If true, the driver is told which pod a volume is mounted for."}
+        volumeLifecycleModes: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.storage.v1.VolumeLifecycleMode"}, x-kubernetes-list-type: set, x-protobuf: 3, description: "Supported volume modes: Persistent (the default), Ephemeral (tied to a pod's lifetime) or both. Cannot change."}
+        storageCapacity: {type: boolean, x-pointer: true, x-protobuf: 4, x-feature-gate: CSIStorageCapacity, description: "If true, the scheduler checks the driver's CSIStorageCapacity objects for free capacity."}
+        fsGroupPolicy: {$ref: "#/components/schemas/io.k8s.api.storage.v1.FSGroupPolicy", x-pointer: true, x-protobuf: 5, description: "When the pod's fsGroup is applied to a volume's files: ReadWriteOnceWithFSType (the default), File or None."}
         tokenRequests: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.storage.v1.TokenRequest"}, x-protobuf: 6, description: "Tokens of the pod's ServiceAccount that the driver gets."}
-        requiresRepublish: {type: boolean, x-pointer: true, x-protobuf: 7, description: "True: the driver is asked again and again to mount a volume that is mounted already."}
-        seLinuxMount: {type: boolean, x-pointer: true, x-protobuf: 8, x-feature-gate: SELinuxMountReadWriteOncePod, description: "True: the driver can mount volumes with an SELinux context."}
-        nodeAllocatableUpdatePeriodSeconds: {type: integer, format: int64, x-pointer: true, x-protobuf: 9, x-feature-gate: MutableCSINodeAllocatableCount, description: "How often a node asks the driver again how many volumes it can attach. At least 10."}
-        serviceAccountTokenInSecrets: {type: boolean, x-pointer: true, x-protobuf: 10, x-feature-gate: CSIServiceAccountTokenSecrets, description: "True: the driver gets the tokens as secrets, and not among the attributes of the volume."}
-        preventPodSchedulingIfMissing: {type: boolean, x-pointer: true, x-protobuf: 11, x-feature-gate: VolumeLimitScaling, description: "True: no pod that needs the driver comes to a node without it."}
+        requiresRepublish: {type: boolean, x-pointer: true, x-protobuf: 7, description: "If true, NodePublishVolume is called periodically for volumes that are already mounted."}
+        seLinuxMount: {type: boolean, x-pointer: true, x-protobuf: 8, x-feature-gate: SELinuxMountReadWriteOncePod, description: "If true, the driver can mount volumes with an SELinux context."}
+        nodeAllocatableUpdatePeriodSeconds: {type: integer, format: int64, x-pointer: true, x-protobuf: 9, x-feature-gate: MutableCSINodeAllocatableCount, description: "Interval in seconds at which a node refreshes the driver's limit on attached volumes. At least 10."}
+        serviceAccountTokenInSecrets: {type: boolean, x-pointer: true, x-protobuf: 10, x-feature-gate: CSIServiceAccountTokenSecrets, description: "If true, the driver receives ServiceAccount tokens as secrets instead of as volume attributes."}
+        preventPodSchedulingIfMissing: {type: boolean, x-pointer: true, x-protobuf: 11, x-feature-gate: VolumeLimitScaling, description: "If true, pods that need the driver are not scheduled to nodes that lack it."}
     io.k8s.api.storage.v1.CSINode:
-      description: "The CSI drivers of one node. It has the name of the node."
+      description: "Lists the CSI drivers on one node. A CSINode has the same name as its node."
       x-resource:
         {group: storage.k8s.io, version: v1, kind: CSINode, plural: csinodes, singular: csinode, scope: Cluster,
          verbs: [create, delete, deletecollection, get, list, patch, update, watch], subresources: [], served: true,
@@ -4793,22 +4793,22 @@ components:
         apiVersion: {type: string, description: "Group and version of this object's schema, for example apps/v1."}
         kind: {type: string, description: "Which kind of object this is."}
         metadata: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta", x-protobuf: 1, description: "Name, labels and other data about the object."}
-        spec: {$ref: "#/components/schemas/io.k8s.api.storage.v1.CSINodeSpec", x-required: true, x-protobuf: 2, description: "The drivers."}
+        spec: {$ref: "#/components/schemas/io.k8s.api.storage.v1.CSINodeSpec", x-required: true, x-protobuf: 2, description: "CSI drivers that are installed on the node."}
     io.k8s.api.storage.v1.CSINodeDriver:
       description: "One CSI driver on a node."
       type: object
       properties:
         name: {type: string, x-required: true, x-protobuf: 1, description: "Name of the driver."}
-        nodeID: {type: string, x-required: true, x-protobuf: 2, description: "What the driver calls the node."}
-        topologyKeys: {type: array, items: {type: string}, x-keeps-zero: true, x-protobuf: 3, description: "Labels of the node that say where it is, for this driver."}
-        allocatable: {$ref: "#/components/schemas/io.k8s.api.storage.v1.VolumeNodeResources", x-pointer: true, x-protobuf: 4, description: "How many volumes it can attach."}
+        nodeID: {type: string, x-required: true, x-protobuf: 2, description: "ID by which the CSI driver identifies the node."}
+        topologyKeys: {type: array, items: {type: string}, x-keeps-zero: true, x-protobuf: 3, description: "Keys of the node labels that describe the node's topology for this driver."}
+        allocatable: {$ref: "#/components/schemas/io.k8s.api.storage.v1.VolumeNodeResources", x-pointer: true, x-protobuf: 4, description: "Limit on the number of volumes that the driver can attach to the node."}
     io.k8s.api.storage.v1.CSINodeSpec:
       description: "The CSI drivers of one node."
       type: object
       properties:
-        drivers: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.storage.v1.CSINodeDriver"}, x-required: true, x-kubernetes-patch-strategy: merge, x-kubernetes-patch-merge-key: name, x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [name], x-protobuf: 1, description: "One item for each driver."}
+        drivers: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.storage.v1.CSINodeDriver"}, x-required: true, x-kubernetes-patch-strategy: merge, x-kubernetes-patch-merge-key: name, x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [name], x-protobuf: 1, description: "CSI drivers that are installed on the node."}
     io.k8s.api.storage.v1.CSIStorageCapacity:
-      description: "How much room a storage has in one part of the cluster."
+      description: "Reports the capacity that is available for a StorageClass in one topology domain."
       x-resource:
         {group: storage.k8s.io, version: v1, kind: CSIStorageCapacity, plural: csistoragecapacities, singular: csistoragecapacity, scope: Namespaced,
          verbs: [create, delete, deletecollection, get, list, patch, update, watch], subresources: [], served: true,
@@ -4820,14 +4820,14 @@ components:
         apiVersion: {type: string, description: "Group and version of this object's schema, for example apps/v1."}
         kind: {type: string, description: "Which kind of object this is."}
         metadata: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta", x-protobuf: 1, description: "Name, labels and other data about the object."}
-        nodeTopology: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.LabelSelector", x-pointer: true, x-protobuf: 2, description: "Which nodes, by label. None if left out. Cannot change."}
-        storageClassName: {type: string, x-required: true, x-protobuf: 3, description: "Which StorageClass. Cannot change."}
-        capacity: {type: string, format: quantity, x-pointer: true, x-protobuf: 4, description: "Free room."}
-        maximumVolumeSize: {type: string, format: quantity, x-pointer: true, x-protobuf: 5, description: "Largest volume that can be made."}
+        nodeTopology: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.LabelSelector", x-pointer: true, x-protobuf: 2, description: "Label selector for the nodes that can access the storage. If omitted, no node can. Cannot change."}
+        storageClassName: {type: string, x-required: true, x-protobuf: 3, description: "Name of the StorageClass whose capacity is reported. Cannot change."}
+        capacity: {type: string, format: quantity, x-pointer: true, x-protobuf: 4, description: "Storage capacity that is available for new volumes."}
+        maximumVolumeSize: {type: string, format: quantity, x-pointer: true, x-protobuf: 5, description: "Size of the largest volume that can be provisioned."}
     io.k8s.api.storage.v1.FSGroupPolicy:
       {type: string, x-values: [ReadWriteOnceWithFSType, File, None]}
     io.k8s.api.storage.v1.StorageClass:
-      description: "How volumes are made for claims of this class."
+      description: "Defines how volumes are provisioned for the PersistentVolumeClaims of this class."
       x-resource:
         {group: storage.k8s.io, version: v1, kind: StorageClass, plural: storageclasses, singular: storageclass, scope: Cluster, short: [sc],
          verbs: [create, delete, deletecollection, get, list, patch, update, watch], subresources: [], served: true,
@@ -4843,21 +4843,21 @@ components:
         apiVersion: {type: string, description: "Group and version of this object's schema, for example apps/v1."}
         kind: {type: string, description: "Which kind of object this is."}
         metadata: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta", x-protobuf: 1, description: "Name, labels and other data about the object."}
-        provisioner: {type: string, x-required: true, x-protobuf: 2, description: "Who makes the volumes. Cannot change."}
+        provisioner: {type: string, x-required: true, x-protobuf: 2, description: "Name of the provisioner that creates the volumes. Cannot change."}
         parameters: {type: object, additionalProperties: {type: string}, x-protobuf: 3, description: "Settings for the provisioner. Cannot change."}
-        reclaimPolicy: {$ref: "#/components/schemas/io.k8s.api.core.v1.PersistentVolumeReclaimPolicy", x-pointer: true, x-protobuf: 4, description: "What happens to a volume when its claim is gone: Delete (the default) or Retain. Cannot change."}
+        reclaimPolicy: {$ref: "#/components/schemas/io.k8s.api.core.v1.PersistentVolumeReclaimPolicy", x-pointer: true, x-protobuf: 4, description: "What happens to a volume when its claim is deleted: Delete (the default) or Retain. Cannot change."}
         mountOptions: {type: array, items: {type: string}, x-protobuf: 5, description: "Options for mounting the volumes, for example ro."}
-        allowVolumeExpansion: {type: boolean, x-pointer: true, x-protobuf: 6, description: "True: claims may ask for more room later."}
-        volumeBindingMode: {$ref: "#/components/schemas/io.k8s.api.storage.v1.VolumeBindingMode", x-pointer: true, x-protobuf: 7, description: "Immediate (the default), or WaitForFirstConsumer: the volume is made when a pod needs it. Cannot change."}
-        allowedTopologies: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.TopologySelectorTerm"}, x-protobuf: 8, description: "Where volumes may be made. Anywhere if left out."}
+        allowVolumeExpansion: {type: boolean, x-pointer: true, x-protobuf: 6, description: "If true, claims of this class can be expanded after they are created."}
+        volumeBindingMode: {$ref: "#/components/schemas/io.k8s.api.storage.v1.VolumeBindingMode", x-pointer: true, x-protobuf: 7, description: "When volumes are provisioned: Immediate (the default) or WaitForFirstConsumer (once a pod needs them). Cannot change."}
+        allowedTopologies: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.TopologySelectorTerm"}, x-protobuf: 8, description: "Topology domains in which volumes may be provisioned. Unrestricted if omitted."}
     io.k8s.api.storage.v1.TokenRequest:
-      description: "A token for a CSI driver."
+      description: "Parameters of a ServiceAccount token that is passed to a CSI driver."
       type: object
       properties:
-        audience: {type: string, x-required: true, x-protobuf: 1, description: "Who accepts the token. The api-server if empty."}
-        expirationSeconds: {type: integer, format: int64, x-pointer: true, x-protobuf: 2, description: "How long the token is valid. At least 600."}
+        audience: {type: string, x-required: true, x-protobuf: 1, description: "Intended audience of the token. If empty, the audience is the api-server."}
+        expirationSeconds: {type: integer, format: int64, x-pointer: true, x-protobuf: 2, description: "Lifetime of the token in seconds. At least 600."}
     io.k8s.api.storage.v1.VolumeAttachment:
-      description: "Says that a volume should be attached to a node."
+      description: "A request to attach a volume to a node."
       x-resource:
         {group: storage.k8s.io, version: v1, kind: VolumeAttachment, plural: volumeattachments, singular: volumeattachment, scope: Cluster,
          verbs: [create, delete, deletecollection, get, list, patch, update, watch], subresources: [status], served: true,
@@ -4873,31 +4873,31 @@ components:
         apiVersion: {type: string, description: "Group and version of this object's schema, for example apps/v1."}
         kind: {type: string, description: "Which kind of object this is."}
         metadata: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta", x-protobuf: 1, description: "Name, labels and other data about the object."}
-        spec: {$ref: "#/components/schemas/io.k8s.api.storage.v1.VolumeAttachmentSpec", x-required: true, x-protobuf: 2, description: "Which volume, and which node. Cannot change."}
-        status: {$ref: "#/components/schemas/io.k8s.api.storage.v1.VolumeAttachmentStatus", x-protobuf: 3, description: "What was last observed."}
+        spec: {$ref: "#/components/schemas/io.k8s.api.storage.v1.VolumeAttachmentSpec", x-required: true, x-protobuf: 2, description: "The volume to attach and the node to attach it to. Cannot change."}
+        status: {$ref: "#/components/schemas/io.k8s.api.storage.v1.VolumeAttachmentStatus", x-protobuf: 3, description: "Last observed state of the VolumeAttachment."}
     io.k8s.api.storage.v1.VolumeAttachmentSource:
       description: "The volume to attach."
       type: object
       properties:
         persistentVolumeName: {type: string, x-pointer: true, x-protobuf: 1, description: "Name of the PersistentVolume."}
-        inlineVolumeSpec: {$ref: "#/components/schemas/io.k8s.api.core.v1.PersistentVolumeSpec", x-pointer: true, x-protobuf: 2, description: "The volume itself, for volumes that pods have without a PersistentVolume."}
+        inlineVolumeSpec: {$ref: "#/components/schemas/io.k8s.api.core.v1.PersistentVolumeSpec", x-pointer: true, x-protobuf: 2, description: "Spec of a volume that a pod defines inline, without a PersistentVolume."}
     io.k8s.api.storage.v1.VolumeAttachmentSpec:
-      description: "Which volume is attached to which node."
+      description: "Defines which volume should be attached to which node."
       type: object
       properties:
-        attacher: {type: string, x-required: true, x-protobuf: 1, description: "The CSI driver that does it."}
-        source: {$ref: "#/components/schemas/io.k8s.api.storage.v1.VolumeAttachmentSource", x-required: true, x-protobuf: 2, description: "The volume."}
-        nodeName: {type: string, x-required: true, x-protobuf: 3, description: "The node."}
+        attacher: {type: string, x-required: true, x-protobuf: 1, description: "Name of the CSI driver that attaches the volume."}
+        source: {$ref: "#/components/schemas/io.k8s.api.storage.v1.VolumeAttachmentSource", x-required: true, x-protobuf: 2, description: "The volume to attach."}
+        nodeName: {type: string, x-required: true, x-protobuf: 3, description: "Name of the node to attach the volume to."}
     io.k8s.api.storage.v1.VolumeAttachmentStatus:
-      description: "What was last observed of a VolumeAttachment."
+      description: "Last observed state of the VolumeAttachment."
       type: object
       properties:
-        attached: {type: boolean, x-required: true, x-protobuf: 1, description: "True: the volume is attached."}
-        attachmentMetadata: {type: object, additionalProperties: {type: string}, x-protobuf: 2, description: "What the driver has said about it, for mounting the volume."}
-        attachError: {$ref: "#/components/schemas/io.k8s.api.storage.v1.VolumeError", x-pointer: true, x-protobuf: 3, description: "Last error while it was attached."}
-        detachError: {$ref: "#/components/schemas/io.k8s.api.storage.v1.VolumeError", x-pointer: true, x-protobuf: 4, description: "Last error while it was detached."}
+        attached: {type: boolean, x-required: true, x-protobuf: 1, description: "Whether the volume is attached to the node."}
+        attachmentMetadata: {type: object, additionalProperties: {type: string}, x-protobuf: 2, description: "Data that the driver returned when it attached the volume. It is used to mount the volume."}
+        attachError: {$ref: "#/components/schemas/io.k8s.api.storage.v1.VolumeError", x-pointer: true, x-protobuf: 3, description: "Last error from an attempt to attach the volume."}
+        detachError: {$ref: "#/components/schemas/io.k8s.api.storage.v1.VolumeError", x-pointer: true, x-protobuf: 4, description: "Last error from an attempt to detach the volume."}
     io.k8s.api.storage.v1.VolumeAttributesClass:
-      description: "Settings of volumes that can be changed while they are used, for example their speed."
+      description: "A class of volume attributes, such as throughput, that can be modified while a volume is in use."
       x-resource:
         {group: storage.k8s.io, version: v1, kind: VolumeAttributesClass, plural: volumeattributesclasses, singular: volumeattributesclass, scope: Cluster, short: [vac],
          verbs: [create, delete, deletecollection, get, list, patch, update, watch], subresources: [], served: true,
@@ -4910,24 +4910,24 @@ components:
         apiVersion: {type: string, description: "Group and version of this object's schema, for example apps/v1."}
         kind: {type: string, description: "Which kind of object this is."}
         metadata: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta", x-protobuf: 1, description: "Name, labels and other data about the object."}
-        driverName: {type: string, x-required: true, x-protobuf: 2, description: "The CSI driver. Cannot change."}
-        parameters: {type: object, additionalProperties: {type: string}, x-protobuf: 3, description: "Settings for the driver. Cannot change."}
+        driverName: {type: string, x-required: true, x-protobuf: 2, description: "Name of the CSI driver that applies the attributes. Cannot change."}
+        parameters: {type: object, additionalProperties: {type: string}, x-protobuf: 3, description: "Volume attributes that are passed to the CSI driver. Cannot change."}
     io.k8s.api.storage.v1.VolumeBindingMode:
       {type: string, x-values: [Immediate, WaitForFirstConsumer]}
     io.k8s.api.storage.v1.VolumeError:
-      description: "An error of a volume."
+      description: "An error from attaching or detaching a volume."
       type: object
       properties:
-        time: {type: string, format: date-time, x-protobuf: 1, description: "When it happened."}
-        message: {type: string, x-protobuf: 2, description: "What happened."}
-        errorCode: {type: integer, format: int32, x-pointer: true, x-protobuf: 3, x-feature-gate: MutableCSINodeAllocatableCount, description: "Its number in gRPC."}
+        time: {type: string, format: date-time, x-protobuf: 1, description: "Time when the error occurred."}
+        message: {type: string, x-protobuf: 2, description: "Human-readable description of the error."}
+        errorCode: {type: integer, format: int32, x-pointer: true, x-protobuf: 3, x-feature-gate: MutableCSINodeAllocatableCount, description: "The gRPC status code of the error."}
     io.k8s.api.storage.v1.VolumeLifecycleMode:
       {type: string, x-values: [Persistent, Ephemeral]}
     io.k8s.api.storage.v1.VolumeNodeResources:
       description: "Limits for volumes on a node."
       type: object
       properties:
-        count: {type: integer, format: int32, x-pointer: true, x-protobuf: 1, description: "Most volumes of this driver that the node can have at the same time. No limit if left out."}
+        count: {type: integer, format: int32, x-pointer: true, x-protobuf: 1, description: "Maximum number of this driver's volumes that the node can use at the same time. Unlimited if omitted."}
     io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.ConditionStatus:
       {type: string, x-values: ["True", "False", Unknown]}
     io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.ConversionRequest:
@@ -4957,18 +4957,18 @@ components:
       properties:
         name: {type: string, x-required: true, x-protobuf: 1, description: "Heading of the column."}
         type: {type: string, x-required: true, x-protobuf: 2, description: "OpenAPI type of the values: integer, string, date and so on."}
-        format: {type: string, x-protobuf: 3, description: "OpenAPI format of the values; name marks the column that names the object."}
-        description: {type: string, x-protobuf: 4, description: "Explanation for people."}
-        priority: {type: integer, format: int32, x-protobuf: 5, description: "0: always shown; higher: only in wide views."}
+        format: {type: string, x-protobuf: 3, description: "OpenAPI format of the column's values. The format `name` marks the column that holds the object's name."}
+        description: {type: string, x-protobuf: 4, description: "Human-readable description of the column."}
+        priority: {type: integer, format: int32, x-protobuf: 5, description: "Priority of the column. Columns with 0 are always shown, and those with higher values only in wide output."}
         jsonPath: {type: string, x-required: true, x-protobuf: 6, description: "Simple JSON path of the value within the object."}
     io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceConversion:
-      description: "How objects are turned from one version into another."
+      description: "Defines how custom resources are converted between versions."
       type: object
       properties:
-        strategy: {$ref: "#/components/schemas/io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.ConversionStrategyType", x-required: true, x-protobuf: 1, description: "None changes the apiVersion only; Webhook asks a service."}
-        webhook: {$ref: "#/components/schemas/io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.WebhookConversion", x-pointer: true, x-protobuf: 2, description: "The service to ask, for the strategy Webhook."}
+        strategy: {$ref: "#/components/schemas/io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.ConversionStrategyType", x-required: true, x-protobuf: 1, description: "Conversion strategy: None changes only the apiVersion, and Webhook calls a conversion webhook."}
+        webhook: {$ref: "#/components/schemas/io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.WebhookConversion", x-pointer: true, x-protobuf: 2, description: "Conversion webhook to call when strategy is Webhook."}
     io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceDefinition:
-      description: "A kind of objects that users add to the API."
+      description: "Adds a user-defined resource type to the API."
       x-resource:
         {group: apiextensions.k8s.io, version: v1, kind: CustomResourceDefinition, plural: customresourcedefinitions, singular: customresourcedefinition, scope: Cluster, short: [crd, crds],
          categories: [api-extensions], verbs: [create, delete, deletecollection, get, list, patch, update, watch], subresources: [status], served: true,
@@ -4980,46 +4980,46 @@ components:
         apiVersion: {type: string, description: "Group and version of this object's schema, for example apps/v1."}
         kind: {type: string, description: "Which kind of object this is."}
         metadata: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta", x-protobuf: 1, description: "Standard object metadata; the name is PLURAL.GROUP."}
-        spec: {$ref: "#/components/schemas/io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceDefinitionSpec", x-required: true, x-protobuf: 2, description: "The new kind as it is wanted."}
-        status: {$ref: "#/components/schemas/io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceDefinitionStatus", x-protobuf: 3, description: "What the server has made of it."}
+        spec: {$ref: "#/components/schemas/io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceDefinitionSpec", x-required: true, x-protobuf: 2, description: "Desired state of the CustomResourceDefinition."}
+        status: {$ref: "#/components/schemas/io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceDefinitionStatus", x-protobuf: 3, description: "Last observed state of the CustomResourceDefinition."}
     io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceDefinitionCondition:
-      description: "One aspect of a CustomResourceDefinition's state."
+      description: "A status condition of a CustomResourceDefinition."
       type: object
       properties:
-        type: {$ref: "#/components/schemas/io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceDefinitionConditionType", x-required: true, x-protobuf: 1, description: "Name of the aspect, for example Established."}
-        status: {$ref: "#/components/schemas/io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.ConditionStatus", x-required: true, x-protobuf: 2, description: "True, False or Unknown."}
-        lastTransitionTime: {type: string, format: date-time, x-protobuf: 3, description: "When the status last changed."}
-        reason: {type: string, x-protobuf: 4, description: "One CamelCase word for programs that says why."}
-        message: {type: string, x-protobuf: 5, description: "Explanation for people."}
-        observedGeneration: {type: integer, format: int64, x-protobuf: 6, x-feature-gate: CRDObservedGenerationTracking, description: "Generation of the object this was found for."}
+        type: {$ref: "#/components/schemas/io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceDefinitionConditionType", x-required: true, x-protobuf: 1, description: "Type of the condition, for example Established."}
+        status: {$ref: "#/components/schemas/io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.ConditionStatus", x-required: true, x-protobuf: 2, description: "Status of the condition: True, False or Unknown."}
+        lastTransitionTime: {type: string, format: date-time, x-protobuf: 3, description: "Time when the condition's status last changed."}
+        reason: {type: string, x-protobuf: 4, description: "Machine-readable reason for the condition's status, as one CamelCase word."}
+        message: {type: string, x-protobuf: 5, description: "Human-readable explanation of the condition's status."}
+        observedGeneration: {type: integer, format: int64, x-protobuf: 6, x-feature-gate: CRDObservedGenerationTracking, description: "Generation of the object that the condition is based on."}
     io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceDefinitionConditionType:
       {type: string, x-values: [Established, NamesAccepted, NonStructuralSchema, Terminating, KubernetesAPIApprovalPolicyConformant, StorageMigrating]}
     io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceDefinitionNames:
       description: "The names by which a custom resource is known."
       type: object
       properties:
-        plural: {type: string, x-required: true, x-protobuf: 1, description: "Plural in lower case, as in URLs."}
-        singular: {type: string, x-protobuf: 2, description: "Singular in lower case."}
-        shortNames: {type: array, items: {type: string}, x-protobuf: 3, description: "Abbreviations that kubectl understands."}
+        plural: {type: string, x-required: true, x-protobuf: 1, description: "Lowercase plural name of the resource, as used in URLs."}
+        singular: {type: string, x-protobuf: 2, description: "Lowercase singular name of the resource."}
+        shortNames: {type: array, items: {type: string}, x-protobuf: 3, description: "Abbreviations of the resource name that kubectl accepts."}
         kind: {type: string, x-required: true, x-protobuf: 4, description: "Name of the kind in CamelCase."}
-        listKind: {type: string, x-protobuf: 5, description: "Kind of lists; by default the kind followed by List."}
-        categories: {type: array, items: {type: string}, x-protobuf: 6, description: "Groups of resources that it belongs to, for example all."}
+        listKind: {type: string, x-protobuf: 5, description: "Kind of a list of these resources. Defaults to the kind followed by List."}
+        categories: {type: array, items: {type: string}, x-protobuf: 6, description: "Categories that the resource belongs to, for example `all` for `kubectl get all`."}
     io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceDefinitionSpec:
-      description: "The new kind as it is wanted."
+      description: "Defines the API group, names, scope and versions of a custom resource."
       type: object
       properties:
-        group: {type: string, x-required: true, x-protobuf: 1, description: "API group of the kind."}
-        names: {$ref: "#/components/schemas/io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceDefinitionNames", x-required: true, x-protobuf: 3, description: "Its names."}
-        scope: {$ref: "#/components/schemas/io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.ResourceScope", x-required: true, x-protobuf: 4, description: "Whether its objects live in namespaces: Cluster or Namespaced."}
-        versions: {type: array, items: {$ref: "#/components/schemas/io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceDefinitionVersion"}, x-required: true, x-protobuf: 7, description: "All versions of the kind."}
-        conversion: {$ref: "#/components/schemas/io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceConversion", x-pointer: true, x-protobuf: 9, description: "How objects are turned from one version into another."}
-        preserveUnknownFields: {type: boolean, x-protobuf: 10, description: "Must be false: fields that no schema names are dropped."}
+        group: {type: string, x-required: true, x-protobuf: 1, description: "API group of the custom resource."}
+        names: {$ref: "#/components/schemas/io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceDefinitionNames", x-required: true, x-protobuf: 3, description: "Resource names and kind of the custom resource."}
+        scope: {$ref: "#/components/schemas/io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.ResourceScope", x-required: true, x-protobuf: 4, description: "Scope of the custom resource: Cluster or Namespaced."}
+        versions: {type: array, items: {$ref: "#/components/schemas/io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceDefinitionVersion"}, x-required: true, x-protobuf: 7, description: "All API versions of the custom resource."}
+        conversion: {$ref: "#/components/schemas/io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceConversion", x-pointer: true, x-protobuf: 9, description: "Defines how custom resources are converted between versions."}
+        preserveUnknownFields: {type: boolean, x-protobuf: 10, description: "Must be false, which means that fields not specified in the schema are pruned."}
     io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceDefinitionStatus:
-      description: "What the server has made of a CustomResourceDefinition."
+      description: "Last observed state of the CustomResourceDefinition."
       type: object
       properties:
-        conditions: {type: array, items: {$ref: "#/components/schemas/io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceDefinitionCondition"}, x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [type], x-keeps-zero: true, x-protobuf: 1, description: "Its state, aspect by aspect."}
-        acceptedNames: {$ref: "#/components/schemas/io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceDefinitionNames", x-protobuf: 2, description: "The names in use; they may differ from the wanted ones when those are taken."}
+        conditions: {type: array, items: {$ref: "#/components/schemas/io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceDefinitionCondition"}, x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [type], x-keeps-zero: true, x-protobuf: 1, description: "Status conditions of the CustomResourceDefinition."}
+        acceptedNames: {$ref: "#/components/schemas/io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceDefinitionNames", x-protobuf: 2, description: "Names under which the resource is served. They may differ from spec.names if those are already in use."}
         storedVersions: {type: array, items: {type: string}, x-keeps-zero: true, x-protobuf: 3, description: "Versions in which objects may be stored; all of them must stay in the spec."}
         observedGeneration: {type: integer, format: int64, x-protobuf: 4, x-feature-gate: CRDObservedGenerationTracking, description: "Generation of the object that this status is about."}
     io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceDefinitionVersion:
@@ -5027,23 +5027,23 @@ components:
       type: object
       properties:
         name: {type: string, x-required: true, x-protobuf: 1, description: "Name of the version, for example v1beta1."}
-        served: {type: boolean, x-required: true, x-protobuf: 2, description: "Whether the API offers it."}
-        storage: {type: boolean, x-required: true, x-protobuf: 3, description: "Whether objects are stored in it; true for exactly one version."}
-        deprecated: {type: boolean, x-protobuf: 7, description: "Whether its users get a warning."}
-        deprecationWarning: {type: string, x-pointer: true, x-protobuf: 8, description: "Text of that warning, instead of the standard one."}
-        schema: {$ref: "#/components/schemas/io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceValidation", x-pointer: true, x-protobuf: 4, description: "What its objects look like."}
-        subresources: {$ref: "#/components/schemas/io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceSubresources", x-pointer: true, x-protobuf: 5, description: "Which subresources its objects have."}
+        served: {type: boolean, x-required: true, x-protobuf: 2, description: "Whether the api-server serves this version."}
+        storage: {type: boolean, x-required: true, x-protobuf: 3, description: "Whether objects are stored in this version. Must be true for exactly one version."}
+        deprecated: {type: boolean, x-protobuf: 7, description: "Whether this version is deprecated. Clients that use a deprecated version get a warning."}
+        deprecationWarning: {type: string, x-pointer: true, x-protobuf: 8, description: "Text that replaces the default warning for clients of a deprecated version."}
+        schema: {$ref: "#/components/schemas/io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceValidation", x-pointer: true, x-protobuf: 4, description: "Schema of the custom resource in this version."}
+        subresources: {$ref: "#/components/schemas/io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceSubresources", x-pointer: true, x-protobuf: 5, description: "Subresources that are enabled for this version."}
         additionalPrinterColumns: {type: array, items: {$ref: "#/components/schemas/io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceColumnDefinition"}, x-protobuf: 6, description: "Columns that `kubectl get` shows besides the name."}
         selectableFields: {type: array, items: {$ref: "#/components/schemas/io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.SelectableField"}, x-protobuf: 9, x-feature-gate: CustomResourceFieldSelectors, description: "Fields that field selectors may use."}
     io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceSubresourceScale:
-      description: "Where a scale subresource finds its values."
+      description: "Maps fields of a custom resource to its scale subresource."
       type: object
       properties:
-        specReplicasPath: {type: string, x-required: true, x-protobuf: 1, description: "JSON path of the wanted number of replicas, below .spec."}
-        statusReplicasPath: {type: string, x-required: true, x-protobuf: 2, description: "JSON path of the present number of replicas, below .status."}
-        labelSelectorPath: {type: string, x-pointer: true, x-protobuf: 3, description: "JSON path of the selector of its pods, as text."}
+        specReplicasPath: {type: string, x-required: true, x-protobuf: 1, description: "JSON path of the desired number of replicas, below .spec."}
+        statusReplicasPath: {type: string, x-required: true, x-protobuf: 2, description: "JSON path of the current number of replicas, below .status."}
+        labelSelectorPath: {type: string, x-pointer: true, x-protobuf: 3, description: "JSON path of the field that holds the pods' label selector as a string."}
     io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceSubresourceStatus:
-      description: "Marks that the status has a subresource of its own."
+      description: "Enables the status subresource of a custom resource."
       type: object
       properties: {}
     io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceSubresources:
@@ -5051,68 +5051,68 @@ components:
       type: object
       properties:
         status: {$ref: "#/components/schemas/io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceSubresourceStatus", x-pointer: true, x-protobuf: 1, description: "When set, the status is written through its own subresource only."}
-        scale: {$ref: "#/components/schemas/io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceSubresourceScale", x-pointer: true, x-protobuf: 2, description: "When set, `kubectl scale` and autoscalers work."}
+        scale: {$ref: "#/components/schemas/io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceSubresourceScale", x-pointer: true, x-protobuf: 2, description: "Enables the scale subresource, which `kubectl scale` and autoscalers use."}
     io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceValidation:
-      description: "What the objects of one version look like."
+      description: "Validation schema for one version of a custom resource."
       type: object
       properties:
-        openAPIV3Schema: {$ref: "#/components/schemas/io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.JSONSchemaProps", x-pointer: true, x-protobuf: 1, description: "The schema of the objects."}
+        openAPIV3Schema: {$ref: "#/components/schemas/io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.JSONSchemaProps", x-pointer: true, x-protobuf: 1, description: "OpenAPI v3 schema that the custom resources are validated against."}
     io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.ExternalDocumentation:
-      description: "A reference to documentation elsewhere."
+      description: "A link to external documentation."
       type: object
       properties:
-        description: {type: string, x-protobuf: 1, description: "What is found there."}
-        url: {type: string, x-protobuf: 2, description: "Where it is."}
+        description: {type: string, x-protobuf: 1, description: "Summary of the external documentation."}
+        url: {type: string, x-protobuf: 2, description: "URL of the external documentation."}
     io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.FieldValueErrorReason:
       {type: string, x-values: [FieldValueRequired, FieldValueDuplicate, FieldValueInvalid, FieldValueForbidden]}
     io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.JSONSchemaProps:
-      description: "A JSON schema, as OpenAPI 3 has it."
+      description: "A JSON schema in the dialect of OpenAPI 3."
       type: object
       properties:
-        id: {type: string, x-protobuf: 1, description: "Not allowed in custom resources."}
-        "$schema": {type: string, x-protobuf: 2, description: "Not allowed in custom resources."}
-        "$ref": {type: string, x-pointer: true, x-protobuf: 3, description: "Not allowed in custom resources."}
-        description: {type: string, x-protobuf: 4, description: "Explanation for people."}
+        id: {type: string, x-protobuf: 1, description: "This JSON Schema keyword is not allowed in the schemas of custom resources."}
+        "$schema": {type: string, x-protobuf: 2, description: "This JSON Schema keyword is not allowed in the schemas of custom resources."}
+        "$ref": {type: string, x-pointer: true, x-protobuf: 3, description: "This JSON Schema keyword is not allowed in the schemas of custom resources."}
+        description: {type: string, x-protobuf: 4, description: "Human-readable description of the value."}
         type: {type: string, x-protobuf: 5, description: "Type of the value: object, array, string, integer, number or boolean."}
         format: {type: string, x-protobuf: 6, description: "Format of the value, for example date-time."}
-        title: {type: string, x-protobuf: 7, description: "Short name for people."}
+        title: {type: string, x-protobuf: 7, description: "Short, human-readable title of the schema."}
         default: {x-any: json, x-pointer: true, x-protobuf: 8, description: "Value that is filled in when the field is absent."}
-        maximum: {type: number, format: double, x-pointer: true, x-protobuf: 9, description: "Greatest number."}
-        exclusiveMaximum: {type: boolean, x-protobuf: 10, description: "Whether the greatest number is itself too much."}
-        minimum: {type: number, format: double, x-pointer: true, x-protobuf: 11, description: "Smallest number."}
-        exclusiveMinimum: {type: boolean, x-protobuf: 12, description: "Whether the smallest number is itself too little."}
-        maxLength: {type: integer, format: int64, x-pointer: true, x-protobuf: 13, description: "Greatest length of a string."}
-        minLength: {type: integer, format: int64, x-pointer: true, x-protobuf: 14, description: "Smallest length of a string."}
+        maximum: {type: number, format: double, x-pointer: true, x-protobuf: 9, description: "Upper bound of a numeric value."}
+        exclusiveMaximum: {type: boolean, x-protobuf: 10, description: "If true, the value must be strictly less than maximum."}
+        minimum: {type: number, format: double, x-pointer: true, x-protobuf: 11, description: "Lower bound of a numeric value."}
+        exclusiveMinimum: {type: boolean, x-protobuf: 12, description: "If true, the value must be strictly greater than minimum."}
+        maxLength: {type: integer, format: int64, x-pointer: true, x-protobuf: 13, description: "Maximum length of a string."}
+        minLength: {type: integer, format: int64, x-pointer: true, x-protobuf: 14, description: "Minimum length of a string."}
         pattern: {type: string, x-protobuf: 15, description: "Regular expression that a string must match."}
-        maxItems: {type: integer, format: int64, x-pointer: true, x-protobuf: 16, description: "Greatest number of elements."}
-        minItems: {type: integer, format: int64, x-pointer: true, x-protobuf: 17, description: "Smallest number of elements."}
-        uniqueItems: {type: boolean, x-protobuf: 18, description: "Not allowed in custom resources; use the list type set."}
-        multipleOf: {type: number, format: double, x-pointer: true, x-protobuf: 19, description: "A number must be a multiple of this."}
+        maxItems: {type: integer, format: int64, x-pointer: true, x-protobuf: 16, description: "Maximum number of items in an array."}
+        minItems: {type: integer, format: int64, x-pointer: true, x-protobuf: 17, description: "Minimum number of items in an array."}
+        uniqueItems: {type: boolean, x-protobuf: 18, description: "Not allowed in the schemas of custom resources. Use `x-kubernetes-list-type: set` instead."}
+        multipleOf: {type: number, format: double, x-pointer: true, x-protobuf: 19, description: "A numeric value must be a multiple of this number."}
         enum: {type: array, items: {x-any: json}, x-protobuf: 20, description: "The values that are allowed."}
-        maxProperties: {type: integer, format: int64, x-pointer: true, x-protobuf: 21, description: "Greatest number of members."}
-        minProperties: {type: integer, format: int64, x-pointer: true, x-protobuf: 22, description: "Smallest number of members."}
-        required: {type: array, items: {type: string}, x-protobuf: 23, description: "Members that must be there."}
-        items: {x-any: json-schema-props-or-array, x-pointer: true, x-protobuf: 24, description: "Schema of the elements."}
-        allOf: {type: array, items: {$ref: "#/components/schemas/io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.JSONSchemaProps"}, x-protobuf: 25, description: "Schemas that must all match."}
-        oneOf: {type: array, items: {$ref: "#/components/schemas/io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.JSONSchemaProps"}, x-protobuf: 26, description: "Schemas of which exactly one must match."}
-        anyOf: {type: array, items: {$ref: "#/components/schemas/io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.JSONSchemaProps"}, x-protobuf: 27, description: "Schemas of which at least one must match."}
-        not: {$ref: "#/components/schemas/io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.JSONSchemaProps", x-pointer: true, x-protobuf: 28, description: "A schema that must not match."}
-        properties: {type: object, additionalProperties: {$ref: "#/components/schemas/io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.JSONSchemaProps"}, x-protobuf: 29, description: "Schemas of the members, by name."}
-        additionalProperties: {x-any: json-schema-props-or-bool, x-pointer: true, x-protobuf: 30, description: "Schema of the members that properties does not name; or whether there may be any."}
-        patternProperties: {type: object, additionalProperties: {$ref: "#/components/schemas/io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.JSONSchemaProps"}, x-protobuf: 31, description: "Not allowed in custom resources."}
-        dependencies: {type: object, additionalProperties: {x-any: json-schema-props-or-string-array}, x-protobuf: 32, description: "Not allowed in custom resources."}
-        additionalItems: {x-any: json-schema-props-or-bool, x-pointer: true, x-protobuf: 33, description: "Not allowed in custom resources."}
-        definitions: {type: object, additionalProperties: {$ref: "#/components/schemas/io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.JSONSchemaProps"}, x-protobuf: 34, description: "Not allowed in custom resources."}
-        externalDocs: {$ref: "#/components/schemas/io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.ExternalDocumentation", x-pointer: true, x-protobuf: 35, description: "More documentation."}
+        maxProperties: {type: integer, format: int64, x-pointer: true, x-protobuf: 21, description: "Maximum number of properties in an object."}
+        minProperties: {type: integer, format: int64, x-pointer: true, x-protobuf: 22, description: "Minimum number of properties in an object."}
+        required: {type: array, items: {type: string}, x-protobuf: 23, description: "Names of the properties that an object must have."}
+        items: {x-any: json-schema-props-or-array, x-pointer: true, x-protobuf: 24, description: "Schema of the items of an array."}
+        allOf: {type: array, items: {$ref: "#/components/schemas/io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.JSONSchemaProps"}, x-protobuf: 25, description: "The value must match all of these schemas."}
+        oneOf: {type: array, items: {$ref: "#/components/schemas/io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.JSONSchemaProps"}, x-protobuf: 26, description: "The value must match exactly one of these schemas."}
+        anyOf: {type: array, items: {$ref: "#/components/schemas/io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.JSONSchemaProps"}, x-protobuf: 27, description: "The value must match at least one of these schemas."}
+        not: {$ref: "#/components/schemas/io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.JSONSchemaProps", x-pointer: true, x-protobuf: 28, description: "The value must not match this schema."}
+        properties: {type: object, additionalProperties: {$ref: "#/components/schemas/io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.JSONSchemaProps"}, x-protobuf: 29, description: "Schemas of an object's properties, by name."}
+        additionalProperties: {x-any: json-schema-props-or-bool, x-pointer: true, x-protobuf: 30, description: "Schema for properties that are not listed in `properties`, or a boolean that allows or forbids them."}
+        patternProperties: {type: object, additionalProperties: {$ref: "#/components/schemas/io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.JSONSchemaProps"}, x-protobuf: 31, description: "This JSON Schema keyword is not allowed in the schemas of custom resources."}
+        dependencies: {type: object, additionalProperties: {x-any: json-schema-props-or-string-array}, x-protobuf: 32, description: "This JSON Schema keyword is not allowed in the schemas of custom resources."}
+        additionalItems: {x-any: json-schema-props-or-bool, x-pointer: true, x-protobuf: 33, description: "This JSON Schema keyword is not allowed in the schemas of custom resources."}
+        definitions: {type: object, additionalProperties: {$ref: "#/components/schemas/io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.JSONSchemaProps"}, x-protobuf: 34, description: "This JSON Schema keyword is not allowed in the schemas of custom resources."}
+        externalDocs: {$ref: "#/components/schemas/io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.ExternalDocumentation", x-pointer: true, x-protobuf: 35, description: "A link to external documentation."}
         example: {x-any: json, x-pointer: true, x-protobuf: 36, description: "An example of the value."}
         nullable: {type: boolean, x-protobuf: 37, description: "Whether null is allowed."}
-        x-kubernetes-preserve-unknown-fields: {type: boolean, x-pointer: true, x-protobuf: 38, description: "When true, members that the schema does not name are kept."}
+        x-kubernetes-preserve-unknown-fields: {type: boolean, x-pointer: true, x-protobuf: 38, description: "When true, fields that the schema does not specify are kept instead of pruned."}
         x-kubernetes-embedded-resource: {type: boolean, x-protobuf: 39, description: "When true, the value is a whole object with apiVersion, kind and metadata."}
         x-kubernetes-int-or-string: {type: boolean, x-protobuf: 40, description: "When true, the value is an integer or a string."}
-        x-kubernetes-list-map-keys: {type: array, items: {type: string}, x-protobuf: 41, description: "Members that tell the elements of a list of the type map apart."}
+        x-kubernetes-list-map-keys: {type: array, items: {type: string}, x-protobuf: 41, description: "Fields that uniquely identify each item of a list whose x-kubernetes-list-type is map."}
         x-kubernetes-list-type: {type: string, x-pointer: true, x-protobuf: 42, description: "How lists are merged: atomic, set or map."}
         x-kubernetes-map-type: {type: string, x-pointer: true, x-protobuf: 43, description: "How objects are merged: granular or atomic."}
-        x-kubernetes-validations: {type: array, items: {$ref: "#/components/schemas/io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.ValidationRule"}, x-kubernetes-patch-strategy: merge, x-kubernetes-patch-merge-key: rule, x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [rule], x-protobuf: 44, description: "Rules in CEL that the value must obey."}
+        x-kubernetes-validations: {type: array, items: {$ref: "#/components/schemas/io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.ValidationRule"}, x-kubernetes-patch-strategy: merge, x-kubernetes-patch-merge-key: rule, x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [rule], x-protobuf: 44, description: "CEL validation rules that the value must satisfy."}
     io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.ResourceScope:
       {type: string, x-values: [Cluster, Namespaced]}
     io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.SelectableField:
@@ -5121,36 +5121,36 @@ components:
       properties:
         jsonPath: {type: string, x-required: true, x-protobuf: 1, description: "Simple JSON path of a string, boolean or integer."}
     io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.ServiceReference:
-      description: "A Service that is called."
+      description: "Reference to the Service of a conversion webhook."
       type: object
       properties:
         namespace: {type: string, x-required: true, x-protobuf: 1, description: "Namespace of the Service."}
         name: {type: string, x-required: true, x-protobuf: 2, description: "Name of the Service."}
-        path: {type: string, x-pointer: true, x-protobuf: 3, description: "Path of the URL."}
+        path: {type: string, x-pointer: true, x-protobuf: 3, description: "URL path at which the webhook is called."}
         port: {type: integer, format: int32, x-pointer: true, x-protobuf: 4, description: "Port of the Service; 443 by default."}
     io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.ValidationRule:
-      description: "A rule in CEL that a value must obey."
+      description: "A CEL validation rule that a value must satisfy."
       type: object
       properties:
-        rule: {type: string, x-required: true, x-protobuf: 1, description: "Expression that is true for a good value; self is the value."}
-        message: {type: string, x-protobuf: 2, description: "What is said when it is not."}
-        messageExpression: {type: string, x-protobuf: 3, description: "Expression that makes that message."}
-        reason: {$ref: "#/components/schemas/io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.FieldValueErrorReason", x-pointer: true, x-protobuf: 4, description: "Reason in the error for programs."}
-        fieldPath: {type: string, x-protobuf: 5, description: "JSON path of the field to blame."}
-        optionalOldSelf: {type: boolean, x-pointer: true, x-protobuf: 6, x-feature-gate: CRDValidationRatcheting, description: "When true, the rule also runs for new values; oldSelf is then optional."}
+        rule: {type: string, x-required: true, x-protobuf: 1, description: "CEL expression that is true if the value is valid. The variable `self` holds the value."}
+        message: {type: string, x-protobuf: 2, description: "Error message that is returned when the rule fails."}
+        messageExpression: {type: string, x-protobuf: 3, description: "CEL expression that produces the error message when the rule fails."}
+        reason: {$ref: "#/components/schemas/io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.FieldValueErrorReason", x-pointer: true, x-protobuf: 4, description: "Machine-readable reason that is returned when the rule fails."}
+        fieldPath: {type: string, x-protobuf: 5, description: "JSON path of the field that the error is reported for when the rule fails."}
+        optionalOldSelf: {type: boolean, x-pointer: true, x-protobuf: 6, x-feature-gate: CRDValidationRatcheting, description: "When true, the rule runs even if there is no old value, and `oldSelf` is a CEL optional."}
     io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.WebhookClientConfig:
-      description: "How a webhook is reached."
+      description: "Defines how the api-server connects to the conversion webhook."
       type: object
       properties:
-        url: {type: string, x-pointer: true, x-protobuf: 3, description: "Its address; either this or a Service."}
-        service: {$ref: "#/components/schemas/io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.ServiceReference", x-pointer: true, x-protobuf: 1, description: "The Service that it runs behind."}
-        caBundle: {type: string, format: byte, x-protobuf: 2, description: "Certificates in PEM that its server certificate is checked with."}
+        url: {type: string, x-pointer: true, x-protobuf: 3, description: "URL of the webhook. Either url or service is set."}
+        service: {$ref: "#/components/schemas/io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.ServiceReference", x-pointer: true, x-protobuf: 1, description: "Service that exposes the webhook."}
+        caBundle: {type: string, format: byte, x-protobuf: 2, description: "PEM-encoded CA certificates that verify the webhook's serving certificate."}
     io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.WebhookConversion:
-      description: "A webhook that converts objects."
+      description: "A webhook that converts custom resources between versions."
       type: object
       properties:
-        clientConfig: {$ref: "#/components/schemas/io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.WebhookClientConfig", x-pointer: true, x-protobuf: 2, description: "How it is reached."}
-        conversionReviewVersions: {type: array, items: {type: string}, x-required: true, x-protobuf: 3, description: "Versions of ConversionReview that it understands, the preferred one first."}
+        clientConfig: {$ref: "#/components/schemas/io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.WebhookClientConfig", x-pointer: true, x-protobuf: 2, description: "Defines how the api-server connects to the conversion webhook."}
+        conversionReviewVersions: {type: array, items: {type: string}, x-required: true, x-protobuf: 3, description: "ConversionReview versions that the webhook supports, in order of preference."}
     io.k8s.apimachinery.pkg.apis.meta.v1.APIGroup:
       type: object
       properties:
@@ -5196,15 +5196,15 @@ components:
     io.k8s.apimachinery.pkg.apis.meta.v1.CauseType:
       {type: string, x-values: [NamespaceTerminating, DisruptionBudget, FieldValueNotFound, FieldValueRequired, FieldValueDuplicate, FieldValueInvalid, FieldValueNotSupported, FieldValueForbidden, FieldValueTooLong, FieldValueTooMany, InternalError, FieldValueTypeInvalid, UnexpectedServerResponse, FieldManagerConflict, ResourceVersionTooLarge]}
     io.k8s.apimachinery.pkg.apis.meta.v1.Condition:
-      description: "One aspect of an object's state."
+      description: "A status condition of an object."
       type: object
       properties:
-        type: {type: string, x-required: true, x-protobuf: 1, description: "Name of the aspect, in CamelCase."}
-        status: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.ConditionStatus", x-required: true, x-protobuf: 2, description: "True, False or Unknown."}
-        observedGeneration: {type: integer, format: int64, x-protobuf: 3, description: "Generation of the object this was found for; an older one means it is out of date."}
-        lastTransitionTime: {type: string, format: date-time, x-required: true, x-protobuf: 4, description: "When the status last changed."}
-        reason: {type: string, x-required: true, x-protobuf: 5, description: "One CamelCase word for programs that says why."}
-        message: {type: string, x-required: true, x-protobuf: 6, description: "Explanation for people."}
+        type: {type: string, x-required: true, x-protobuf: 1, description: "Type of the condition, in CamelCase."}
+        status: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.ConditionStatus", x-required: true, x-protobuf: 2, description: "Status of the condition: True, False or Unknown."}
+        observedGeneration: {type: integer, format: int64, x-protobuf: 3, description: "Generation that the condition is based on. If it is below metadata.generation, the condition is out of date."}
+        lastTransitionTime: {type: string, format: date-time, x-required: true, x-protobuf: 4, description: "Time when the condition's status last changed."}
+        reason: {type: string, x-required: true, x-protobuf: 5, description: "Machine-readable reason for the condition's status, as one CamelCase word."}
+        message: {type: string, x-required: true, x-protobuf: 6, description: "Human-readable explanation of the condition's status."}
     io.k8s.apimachinery.pkg.apis.meta.v1.ConditionStatus:
       {type: string, x-values: ["True", "False", Unknown]}
     io.k8s.apimachinery.pkg.apis.meta.v1.CreateOptions:
@@ -5216,28 +5216,28 @@ components:
         fieldManager: {type: string, x-protobuf: 3}
         fieldValidation: {type: string, x-protobuf: 4}
     io.k8s.apimachinery.pkg.apis.meta.v1.DeleteOptions:
-      description: "How an object is to be deleted."
+      description: "Options for deleting an object."
       type: object
       properties:
         apiVersion: {type: string, description: "Group and version of this object's schema, for example apps/v1."}
         kind: {type: string, description: "Which kind of object this is."}
-        gracePeriodSeconds: {type: integer, format: int64, x-pointer: true, x-protobuf: 1, description: "Seconds the object gets to stop; 0 removes it at once. The kind's default when absent."}
-        preconditions: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.Preconditions", x-pointer: true, x-protobuf: 2, description: "Delete only if these hold; 409 otherwise."}
-        orphanDependents: {type: boolean, x-pointer: true, x-protobuf: 3, description: "Old form of propagationPolicy Orphan."}
-        propagationPolicy: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.DeletionPropagation", x-pointer: true, x-protobuf: 4, description: "What happens to objects it owns: Foreground, Background or Orphan."}
-        dryRun: {type: array, items: {type: string}, x-protobuf: 5, description: "`All` runs every check and stores nothing."}
-        ignoreStoreReadErrorWithClusterBreakingPotential: {type: boolean, x-pointer: true, x-protobuf: 6, description: "Delete even an object that cannot be read from the store. Dangerous."}
+        gracePeriodSeconds: {type: integer, format: int64, x-pointer: true, x-protobuf: 1, description: "Seconds that the object has to terminate; 0 deletes it immediately. The default depends on the kind."}
+        preconditions: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.Preconditions", x-pointer: true, x-protobuf: 2, description: "Conditions that the object must meet to be deleted. Otherwise the request fails with HTTP 409."}
+        orphanDependents: {type: boolean, x-pointer: true, x-protobuf: 3, description: "Deprecated equivalent of setting propagationPolicy to Orphan."}
+        propagationPolicy: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.DeletionPropagation", x-pointer: true, x-protobuf: 4, description: "How the object's dependents are garbage-collected: Foreground, Background or Orphan."}
+        dryRun: {type: array, items: {type: string}, x-protobuf: 5, description: "If set to `All`, the request runs every check but persists no change."}
+        ignoreStoreReadErrorWithClusterBreakingPotential: {type: boolean, x-pointer: true, x-protobuf: 6, description: "If true, the object is deleted even if it cannot be read from the store. This is dangerous."}
     io.k8s.apimachinery.pkg.apis.meta.v1.DeletionPropagation:
       {type: string, x-values: [Orphan, Background, Foreground]}
     io.k8s.apimachinery.pkg.apis.meta.v1.FieldSelectorOperator:
       {type: string, x-values: [In, NotIn, Exists, DoesNotExist]}
     io.k8s.apimachinery.pkg.apis.meta.v1.FieldSelectorRequirement:
-      description: "One condition of a field selector."
+      description: "One requirement of a field selector."
       type: object
       properties:
-        key: {type: string, x-required: true, x-protobuf: 1, description: "The field, for example metadata.name."}
+        key: {type: string, x-required: true, x-protobuf: 1, description: "Path of the field to match, for example metadata.name."}
         operator: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.FieldSelectorOperator", x-required: true, x-protobuf: 2, description: "How the field is compared: In, NotIn, Exists or DoesNotExist."}
-        values: {type: array, items: {type: string}, x-protobuf: 3, description: "The values for In and NotIn."}
+        values: {type: array, items: {type: string}, x-protobuf: 3, description: "Values that the operators In and NotIn compare the field with."}
     io.k8s.apimachinery.pkg.apis.meta.v1.GetOptions:
       type: object
       properties:
@@ -5262,21 +5262,21 @@ components:
         version: {type: string, x-required: true, x-protobuf: 2}
         resource: {type: string, x-required: true, x-protobuf: 3}
     io.k8s.apimachinery.pkg.apis.meta.v1.LabelSelector:
-      description: "Selects objects by label. All parts must hold; an empty selector selects everything."
+      description: "Selects objects by label. All requirements must match. An empty selector selects all objects."
       type: object
       x-kubernetes-map-type: atomic
       properties:
         matchLabels: {type: object, additionalProperties: {type: string}, x-protobuf: 1, description: "Labels that must be present with exactly these values."}
-        matchExpressions: {type: array, items: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.LabelSelectorRequirement"}, x-protobuf: 2, description: "Conditions on labels, all of which must hold."}
+        matchExpressions: {type: array, items: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.LabelSelectorRequirement"}, x-protobuf: 2, description: "Label requirements, all of which an object must meet."}
     io.k8s.apimachinery.pkg.apis.meta.v1.LabelSelectorOperator:
       {type: string, x-values: [In, NotIn, Exists, DoesNotExist]}
     io.k8s.apimachinery.pkg.apis.meta.v1.LabelSelectorRequirement:
-      description: "One condition on a label."
+      description: "One requirement of a label selector."
       type: object
       properties:
-        key: {type: string, x-required: true, x-protobuf: 1, description: "Label the condition looks at."}
-        operator: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.LabelSelectorOperator", x-required: true, x-protobuf: 2, description: "In, NotIn, Exists or DoesNotExist."}
-        values: {type: array, items: {type: string}, x-protobuf: 3, description: "Values for In and NotIn; empty for the other two."}
+        key: {type: string, x-required: true, x-protobuf: 1, description: "Key of the label to match."}
+        operator: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.LabelSelectorOperator", x-required: true, x-protobuf: 2, description: "How the label is compared: In, NotIn, Exists or DoesNotExist."}
+        values: {type: array, items: {type: string}, x-protobuf: 3, description: "Label values for the operators In and NotIn. Must be empty for Exists and DoesNotExist."}
     io.k8s.apimachinery.pkg.apis.meta.v1.ListMeta:
       type: object
       properties:
@@ -5302,46 +5302,46 @@ components:
         sendInitialEvents: {type: boolean, x-pointer: true, x-protobuf: 11}
         shardSelector: {type: string, x-protobuf: 15, x-feature-gate: ShardedListAndWatch}
     io.k8s.apimachinery.pkg.apis.meta.v1.ManagedFieldsEntry:
-      description: "One manager's set of fields."
+      description: "The set of fields that one field manager owns."
       type: object
       properties:
-        manager: {type: string, x-protobuf: 1, description: "Name of the client or user."}
+        manager: {type: string, x-protobuf: 1, description: "Name of the field manager, the client or user that set the fields."}
         operation: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.ManagedFieldsOperationType", x-protobuf: 2, description: "How the fields were set: Apply or Update."}
         apiVersion: {type: string, x-protobuf: 3, description: "Version of the object that the field paths refer to."}
         time: {type: string, format: date-time, x-pointer: true, x-protobuf: 4, description: "When the entry last changed."}
         fieldsType: {type: string, x-protobuf: 6, description: "Format of the field set; FieldsV1 is the only one."}
-        fieldsV1: {x-any: fields-v1, x-pointer: true, x-protobuf: 7, description: "The fields, as a tree of path elements."}
-        subresource: {type: string, x-protobuf: 8, description: "Subresource the write went through; empty for the object itself."}
+        fieldsV1: {x-any: fields-v1, x-pointer: true, x-protobuf: 7, description: "Fields that the manager owns, as a tree of path elements."}
+        subresource: {type: string, x-protobuf: 8, description: "Subresource through which the fields were written. Empty for the main resource."}
     io.k8s.apimachinery.pkg.apis.meta.v1.ManagedFieldsOperationType:
       {type: string, x-values: [Apply, Update]}
     io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta:
-      description: "What every stored object carries: its names, labels, owners and history."
+      description: "Metadata of every stored object, such as its name, labels, owners and timestamps."
       type: object
       properties:
         name: {type: string, x-protobuf: 1, description: "Name, unique among objects of this kind in the namespace. Cannot change."}
-        generateName: {type: string, x-protobuf: 2, description: "Prefix for a name the server makes up when `name` is empty."}
+        generateName: {type: string, x-protobuf: 2, description: "Prefix from which the server generates a name when `name` is empty."}
         namespace: {type: string, x-protobuf: 3, description: "Namespace the object lives in; empty for cluster-scoped kinds. Cannot change."}
-        selfLink: {type: string, x-protobuf: 4, description: "No longer filled in."}
-        uid: {type: string, x-protobuf: 5, description: "Identifier the server gives; never used again, not even for an object of the same name."}
+        selfLink: {type: string, x-protobuf: 4, description: "Deprecated URL of the object. The server no longer sets it."}
+        uid: {type: string, x-protobuf: 5, description: "Unique ID that the server assigns. It is never reused, even for an object of the same name."}
         resourceVersion: {type: string, x-protobuf: 6, description: "Opaque version of the object. An update that contains it is refused if the object has changed since. Watches can start from it."}
         generation: {type: integer, format: int64, x-protobuf: 7, description: "Counts changes of the desired state. Controllers copy it to status.observedGeneration."}
         creationTimestamp: {type: string, format: date-time, x-protobuf: 8, description: "CreationTimestamp is a timestamp of when the server created the object."}
-        deletionTimestamp: {type: string, format: date-time, x-pointer: true, x-protobuf: 9, description: "When a graceful deletion was asked for, plus the grace period. Set by the server, never taken back."}
-        deletionGracePeriodSeconds: {type: integer, format: int64, x-pointer: true, x-protobuf: 10, description: "Seconds the object gets to stop after deletion was asked for."}
-        labels: {type: object, additionalProperties: {type: string}, x-protobuf: 11, description: "Keys and values to group and select objects by."}
-        annotations: {type: object, additionalProperties: {type: string}, x-protobuf: 12, description: "Keys and values for tools; not selectable, may be large."}
-        ownerReferences: {type: array, items: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.OwnerReference"}, x-kubernetes-patch-strategy: merge, x-kubernetes-patch-merge-key: uid, x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [uid], x-protobuf: 13, description: "Objects this one belongs to. When all of them are gone, it is garbage-collected."}
+        deletionTimestamp: {type: string, format: date-time, x-pointer: true, x-protobuf: 9, description: "Time when graceful deletion was requested, plus the grace period. The server sets it and never clears it."}
+        deletionGracePeriodSeconds: {type: integer, format: int64, x-pointer: true, x-protobuf: 10, description: "Seconds that the object has to terminate after its deletion was requested."}
+        labels: {type: object, additionalProperties: {type: string}, x-protobuf: 11, description: "Key-value pairs that are used to group and select objects."}
+        annotations: {type: object, additionalProperties: {type: string}, x-protobuf: 12, description: "Key-value pairs in which tools store data. They may be large, and selectors cannot match them."}
+        ownerReferences: {type: array, items: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.OwnerReference"}, x-kubernetes-patch-strategy: merge, x-kubernetes-patch-merge-key: uid, x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [uid], x-protobuf: 13, description: "Owners of this object. The object is garbage-collected when all its owners have been deleted."}
         finalizers: {type: array, items: {type: string}, x-kubernetes-patch-strategy: merge, x-kubernetes-list-type: set, x-protobuf: 14, description: "Finalizers: a deleted object stays until this list is empty. Each controller removes its own entry when it has cleaned up."}
-        managedFields: {type: array, items: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.ManagedFieldsEntry"}, x-protobuf: 17, description: "Who set which fields, and when. Kept by the server."}
+        managedFields: {type: array, items: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.ManagedFieldsEntry"}, x-protobuf: 17, description: "Records which field manager set which fields, and when. Maintained by the server."}
     io.k8s.apimachinery.pkg.apis.meta.v1.OwnerReference:
-      description: "Names an object in the same namespace (or a cluster-scoped one) as the owner."
+      description: "Reference to an object's owner, which is in the same namespace or cluster-scoped."
       type: object
       x-kubernetes-map-type: atomic
       properties:
         apiVersion: {type: string, x-required: true, x-protobuf: 5, description: "Group and version of the owner."}
         kind: {type: string, x-required: true, x-protobuf: 1, description: "Kind of the owner."}
         name: {type: string, x-required: true, x-protobuf: 3, description: "Name of the owner."}
-        uid: {type: string, x-required: true, x-protobuf: 4, description: "Identifier of the owner; an object of the same name and another uid is not it."}
+        uid: {type: string, x-required: true, x-protobuf: 4, description: "UID of the owner. An object with the same name but a different UID is not the owner."}
         controller: {type: boolean, x-pointer: true, x-protobuf: 6, description: "True for the one owner that manages this object."}
         blockOwnerDeletion: {type: boolean, x-pointer: true, x-protobuf: 7, description: "True if a foreground deletion of the owner waits for this object."}
     io.k8s.apimachinery.pkg.apis.meta.v1.PartialObjectMetadata:
@@ -5360,11 +5360,11 @@ components:
         fieldManager: {type: string, x-protobuf: 3}
         fieldValidation: {type: string, x-protobuf: 4}
     io.k8s.apimachinery.pkg.apis.meta.v1.Preconditions:
-      description: "What must be true of the stored object."
+      description: "Conditions that the stored object must meet for the operation to proceed."
       type: object
       properties:
-        uid: {type: string, x-pointer: true, x-protobuf: 1, description: "It has this uid."}
-        resourceVersion: {type: string, x-pointer: true, x-protobuf: 2, description: "It has this resourceVersion."}
+        uid: {type: string, x-pointer: true, x-protobuf: 1, description: "UID that the stored object must have."}
+        resourceVersion: {type: string, x-pointer: true, x-protobuf: 2, description: "The resourceVersion that the stored object must have."}
     io.k8s.apimachinery.pkg.apis.meta.v1.ResourceVersionMatch:
       {type: string, x-values: [NotOlderThan, Exact]}
     io.k8s.apimachinery.pkg.apis.meta.v1.RowConditionType:
@@ -5458,40 +5458,40 @@ components:
            {name: Available, type: string},
            {name: Age, type: string}]}
       type: object
-      description: "Lets another server serve one version of an API group. Its name is VERSION.GROUP."
+      description: "Delegates one version of an API group to an extension API server. An APIService is named VERSION.GROUP."
       properties:
         apiVersion: {type: string, description: "Group and version of this object's schema, for example apps/v1."}
         kind: {type: string, description: "Which kind of object this is."}
         metadata: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta", x-protobuf: 1, description: "Name, labels and other metadata of the object."}
-        spec: {$ref: "#/components/schemas/io.k8s.kube-aggregator.pkg.apis.apiregistration.v1.APIServiceSpec", x-protobuf: 2, description: "Which group and version it is, and where its server is."}
-        status: {$ref: "#/components/schemas/io.k8s.kube-aggregator.pkg.apis.apiregistration.v1.APIServiceStatus", x-protobuf: 3, description: "Whether that server answers."}
+        spec: {$ref: "#/components/schemas/io.k8s.kube-aggregator.pkg.apis.apiregistration.v1.APIServiceSpec", x-protobuf: 2, description: "The API group and version, and the server that serves them."}
+        status: {$ref: "#/components/schemas/io.k8s.kube-aggregator.pkg.apis.apiregistration.v1.APIServiceStatus", x-protobuf: 3, description: "Reports whether the server behind the APIService is available."}
     io.k8s.kube-aggregator.pkg.apis.apiregistration.v1.APIServiceCondition:
       type: object
-      description: "One aspect of the state of an APIService."
+      description: "A status condition of an APIService."
       properties:
-        type: {$ref: "#/components/schemas/io.k8s.kube-aggregator.pkg.apis.apiregistration.v1.APIServiceConditionType", x-required: true, x-protobuf: 1, description: "Which aspect it is, such as Available."}
-        status: {$ref: "#/components/schemas/io.k8s.kube-aggregator.pkg.apis.apiregistration.v1.ConditionStatus", x-required: true, x-protobuf: 2, description: "True, False or Unknown."}
-        lastTransitionTime: {type: string, format: date-time, x-protobuf: 3, description: "When the status changed last."}
-        reason: {type: string, x-protobuf: 4, description: "Why it has this status, in one word."}
-        message: {type: string, x-protobuf: 5, description: "Why it has this status, for people."}
+        type: {$ref: "#/components/schemas/io.k8s.kube-aggregator.pkg.apis.apiregistration.v1.APIServiceConditionType", x-required: true, x-protobuf: 1, description: "Type of the condition, such as Available."}
+        status: {$ref: "#/components/schemas/io.k8s.kube-aggregator.pkg.apis.apiregistration.v1.ConditionStatus", x-required: true, x-protobuf: 2, description: "Status of the condition: True, False or Unknown."}
+        lastTransitionTime: {type: string, format: date-time, x-protobuf: 3, description: "Time when the condition's status last changed."}
+        reason: {type: string, x-protobuf: 4, description: "Machine-readable reason for the condition's status, as one CamelCase word."}
+        message: {type: string, x-protobuf: 5, description: "Human-readable explanation of the condition's status."}
     io.k8s.kube-aggregator.pkg.apis.apiregistration.v1.APIServiceConditionType:
       {type: string, x-values: [Available]}
     io.k8s.kube-aggregator.pkg.apis.apiregistration.v1.APIServiceSpec:
       type: object
       description: "The group and version of an APIService, and its server."
       properties:
-        service: {$ref: "#/components/schemas/io.k8s.kube-aggregator.pkg.apis.apiregistration.v1.ServiceReference", x-pointer: true, x-protobuf: 1, description: "The Service of the server. Without it, the api-server serves the group itself."}
+        service: {$ref: "#/components/schemas/io.k8s.kube-aggregator.pkg.apis.apiregistration.v1.ServiceReference", x-pointer: true, x-protobuf: 1, description: "Service of the extension API server. If omitted, the api-server serves the group itself."}
         group: {type: string, x-protobuf: 2, description: "The name of the API group."}
-        version: {type: string, x-protobuf: 3, description: "The version, such as v1."}
-        insecureSkipTLSVerify: {type: boolean, x-protobuf: 4, description: "Whether any certificate of the server is accepted. Prefer caBundle."}
-        caBundle: {type: string, format: byte, x-protobuf: 5, description: "The certificates in PEM with which that of the server is checked. Without them, those of the system are used."}
-        groupPriorityMinimum: {type: integer, format: int32, x-required: true, x-protobuf: 7, description: "Groups with a higher number come first in discovery. A group has the highest number of its versions."}
-        versionPriority: {type: integer, format: int32, x-required: true, x-protobuf: 8, description: "Versions with a higher number come first in their group."}
+        version: {type: string, x-protobuf: 3, description: "API version that is served, such as v1."}
+        insecureSkipTLSVerify: {type: boolean, x-protobuf: 4, description: "If true, the extension API server's TLS certificate is not verified. Prefer caBundle."}
+        caBundle: {type: string, format: byte, x-protobuf: 5, description: "PEM-encoded CA certificates that verify the server's certificate. If omitted, the system's CAs are used."}
+        groupPriorityMinimum: {type: integer, format: int32, x-required: true, x-protobuf: 7, description: "Priority of the API group in discovery, highest first. A group gets the highest value among its versions."}
+        versionPriority: {type: integer, format: int32, x-required: true, x-protobuf: 8, description: "Priority of this version within its API group. Versions with a higher value are listed first."}
     io.k8s.kube-aggregator.pkg.apis.apiregistration.v1.APIServiceStatus:
       type: object
       description: "The state of an APIService."
       properties:
-        conditions: {type: array, items: {$ref: "#/components/schemas/io.k8s.kube-aggregator.pkg.apis.apiregistration.v1.APIServiceCondition"}, x-kubernetes-patch-strategy: merge, x-kubernetes-patch-merge-key: type, x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [type], x-protobuf: 1, description: "Available says whether its server answers."}
+        conditions: {type: array, items: {$ref: "#/components/schemas/io.k8s.kube-aggregator.pkg.apis.apiregistration.v1.APIServiceCondition"}, x-kubernetes-patch-strategy: merge, x-kubernetes-patch-merge-key: type, x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [type], x-protobuf: 1, description: "Status conditions of the APIService. The Available condition reports whether its server responds."}
     io.k8s.kube-aggregator.pkg.apis.apiregistration.v1.ConditionStatus:
       {type: string, x-values: ["True", "False", Unknown]}
     io.k8s.kube-aggregator.pkg.apis.apiregistration.v1.ServiceReference:
