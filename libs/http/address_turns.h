@@ -2,6 +2,7 @@
 // items does not delay the others. Not thread-safe.
 #pragma once
 
+#include <algorithm>
 #include <deque>
 #include <map>
 #include <string>
@@ -29,18 +30,30 @@ class AddressTurns {
     return !order_.empty() && order_.front() != address;
   }
 
-  // The first item of the address whose turn it is. The queue must not be empty.
-  Thing next() {
+  // The oldest item of the address whose turn it is. The queue must not be empty.
+  const Thing& oldest() const { return waiting_.at(order_.front()).front(); }
+
+  enum class Pick { kOldest, kNewest };
+  // Takes an item of the address whose turn it is. The queue must not be empty.
+  Thing next(Pick pick = Pick::kOldest) {
     std::string address = std::move(order_.front());
     order_.pop_front();
     const auto same = waiting_.find(address);
-    Thing first = std::move(same->second.front());
-    same->second.pop_front();
+    const auto at = pick == Pick::kOldest ? same->second.begin() : same->second.end() - 1;
+    Thing taken = std::move(*at);
+    same->second.erase(at);
     if (same->second.empty())
       waiting_.erase(same);
     else
       order_.push_back(std::move(address));
-    return first;
+    return taken;
+  }
+
+  // Removes obsolete items, except for the oldest one of each address, which shows how long it has waited.
+  template <typename IsObsolete>
+  void prune(IsObsolete is_obsolete) {
+    for (auto& [address, same] : waiting_)
+      same.erase(std::remove_if(same.begin() + 1, same.end(), is_obsolete), same.end());
   }
 
  private:

@@ -21,3 +21,12 @@ TEST_CASE("addresses take turns, and the items of each address keep their order"
   for (int i = 2; i < 1000; ++i) REQUIRE(turns.next() == i);
   CHECK(turns.empty());
 }
+
+TEST_CASE("the newest item can go first, and pruning keeps the oldest") {
+  AddressTurns<int> turns;
+  for (int i = 0; i < 6; ++i) turns.add("a", i);
+  turns.prune([](int i) { return i % 2 == 0; });
+  CHECK(turns.oldest() == 0);
+  for (const int wanted : {5, 3, 1, 0}) CHECK(turns.next(AddressTurns<int>::Pick::kNewest) == wanted);
+  CHECK(turns.empty());
+}

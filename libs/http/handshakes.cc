@@ -27,7 +27,7 @@ class Handshakes::Newcomer : public Guest {
   Socket socket;
   Connection::Client client;
   std::unique_ptr<Transport> transport;             // null until the handshake begins
-  std::int64_t since_ms = system_clock().now_ms();  // the arrival time; reset when the handshake begins
+  std::int64_t since_ms = system_clock().now_ms();  // when it arrived, was queued, or began the handshake
   bool has_sent = false;                            // the client has sent bytes and is queued
   bool closed = false;                              // the socket was closed or handed over
 
@@ -65,6 +65,7 @@ void Handshakes::wait(const NewcomerPtr& newcomer, Socket::wait_type what) {
     if (error || newcomer->closed) return;
     (newcomer->transport != nullptr ? going_on_ : beginning_).add(newcomer->client.address, newcomer);
     newcomer->has_sent = true;
+    if (newcomer->transport == nullptr) newcomer->since_ms = system_clock().now_ms();
     serve_soon();
   });
 }
@@ -81,8 +82,13 @@ void Handshakes::serve() {
   const bool some_go_on = !going_on_.empty();
   if (some_go_on) step(going_on_.next());
   const bool one_begins = !beginning_.empty() && make_room();
-  if (one_begins) step(beginning_.next());
+  using Pick = AddressTurns<NewcomerPtr>::Pick;
+  if (one_begins) step(beginning_.next(next_queue_has_stalled() ? Pick::kNewest : Pick::kOldest));
   if (some_go_on || one_begins) serve_soon();
+}
+
+bool Handshakes::next_queue_has_stalled() const {
+  return system_clock().now_ms() - beginning_.oldest()->since_ms >= kStalledMs;
 }
 
 // Returns false if all slots are taken by handshakes that have just begun. The next sweep() tries again.
@@ -90,8 +96,10 @@ bool Handshakes::make_room() {
   if (begun_.size() < kMostBegun) return true;
   const NewcomerPtr slow = newcomers_.at(begun_.first_to_go());
   // Legitimate clients send their first message at once, even if their machine is busy with other handshakes.
-  const bool own = !beginning_.prefer_others(slow->client.address) && slow->transport->has_answered();
+  const bool own = !beginning_.prefer_others(slow->client.address) && slow->transport->has_answered() &&
+                   !next_queue_has_stalled();
   if (system_clock().now_ms() - slow->since_ms < (own ? kPatienceAmongOwnMs : kPatienceMs)) return false;
+  if (slow->has_sent) step(slow);  // If that completes the handshake, close() does nothing.
   slow->close();
   return true;
 }
@@ -134,6 +142,8 @@ void Handshakes::sweep() {
     if (!newcomer->has_sent && newcomer->since_ms <= oldest_ms) late.push_back(newcomer);
   }
   for (const NewcomerPtr& newcomer : late) newcomer->close();
+  // While the newest go first, nothing else removes the clients that were evicted in the queue.
+  beginning_.prune([](const NewcomerPtr& newcomer) { return newcomer->closed; });
   if (!beginning_.empty() || !going_on_.empty()) serve_soon();
 }
 

@@ -5,6 +5,9 @@
 // has sent something, and at most kMostBegun clients have one. A further client waits, or displaces a slow
 // handshake of the address that has the most handshakes. Clients of the same address wait longer for each
 // other, because a machine that begins a thousand handshakes at once needs seconds for them.
+//
+// But an attacker can share its address with other clients: pods reach other machines with their node's
+// address. So when the queue of an address stalls, its clients lose that extra time, and the newest go first.
 #pragma once
 
 #include <cstdint>
@@ -31,6 +34,8 @@ class Handshakes {
   static constexpr std::int64_t kPatienceMs = 500;  // a slower handshake may be displaced by another client
   // Replaces kPatienceMs if only clients from the same address are waiting.
   static constexpr std::int64_t kPatienceAmongOwnMs = 5'000;
+  // A queue has stalled if its oldest client has waited this long. Daemons give up connecting after 5 s.
+  static constexpr std::int64_t kStalledMs = 3'000;
 
   Handshakes(Shared& shared, TlsContext& tls, Welcome welcome);
   boost::asio::io_context& io() { return io_; }
@@ -50,6 +55,7 @@ class Handshakes {
   void step(const NewcomerPtr& newcomer);
   void shake_hands(const NewcomerPtr& newcomer);
   bool make_room();
+  bool next_queue_has_stalled() const;
   void forget(ConnectionId id);
   void sweep();
 

@@ -476,6 +476,26 @@ TEST_CASE("unfinished handshakes take little memory, and keep no other client ou
   CHECK(shake_hands(f.server->port(), {}).done);
   CHECK(resident_bytes() - before < 50'000'000);
 }
+
+TEST_CASE("stalled handshakes do not keep out a client with the same address") {
+  Fixture f(false, 60'000);
+  const std::unique_ptr<SSL_CTX, decltype(&SSL_CTX_free)> context(SSL_CTX_new(TLS_client_method()),
+                                                                  SSL_CTX_free);
+  const std::unique_ptr<SSL, decltype(&SSL_free)> ssl(SSL_new(context.get()), SSL_free);
+  SSL_set_bio(ssl.get(), BIO_new(BIO_s_mem()), BIO_new(BIO_s_mem()));
+  SSL_connect(ssl.get());
+  char* hello = nullptr;
+  const long size = BIO_get_mem_data(SSL_get_wbio(ssl.get()), &hello);
+  std::vector<std::unique_ptr<http::testing::RawPeer>> stalled;
+  for (int i = 0; i < 2000; ++i) {
+    stalled.push_back(std::make_unique<http::testing::RawPeer>(f.server->port()));
+    REQUIRE(stalled.back()->send({hello, static_cast<std::size_t>(size)}));
+  }
+  const auto began = std::chrono::steady_clock::now();
+  CHECK(shake_hands(f.server->port(), {}).done);
+  // In the order of arrival, this client would wait for 20 s.
+  CHECK(std::chrono::steady_clock::now() - began < std::chrono::seconds(10));
+}
 #endif
 
 TEST_CASE("a machine may begin more handshakes at once than there are places, and be slow") {
@@ -520,8 +540,8 @@ TEST_CASE("a machine may begin more handshakes at once than there are places, an
   // On a busy machine, an answer may take longer than a peer waits for it.
   for (int round = 0; round < 5 && !peers.empty(); ++round)
     std::erase_if(peers, [&](const auto& peer) { return is_answered(*peer); });
-  // After Handshakes::kPatienceAmongOwnMs, the 100 waiting clients may displace running handshakes.
-  const bool was_too_slow = std::chrono::steady_clock::now() - began >= std::chrono::seconds(5);
+  // After Handshakes::kStalledMs, the 100 waiting clients may displace running handshakes.
+  const bool was_too_slow = std::chrono::steady_clock::now() - began >= std::chrono::seconds(3);
   CHECK(peers.size() <= (was_too_slow ? 100 : 0));
 }
 
