@@ -8,6 +8,22 @@
 namespace coxswain::kubelet {
 namespace {
 
+// Returns "" if the request has no usable bearer token.
+std::string_view token_of(const http::Request& request) {
+  constexpr std::string_view kScheme = "Bearer ";
+  // Larger reviews would wait in the same queue as this node's writes.
+  constexpr std::size_t kMostBytes = 12 * 1024;
+  const std::string_view header = http::find_header(request.headers, "Authorization");
+  if (!iequals(header.substr(0, kScheme.size()), kScheme) || header.size() > kMostBytes ||
+      !json::is_utf8(header))
+    return {};
+  return trim(header.substr(kScheme.size()));
+}
+
+bool is_denial(const Error& error) {
+  return error.code == ErrorCode::kUnauthenticated || error.code == ErrorCode::kPermissionDenied;
+}
+
 // Returns the user's fields of a SubjectAccessReviewSpec.
 Result<json::Value> authenticate(const CreateReview& create, const http::Request& request) {
   if (!request.peer.common_name.empty()) {
@@ -15,17 +31,11 @@ Result<json::Value> authenticate(const CreateReview& create, const http::Request
     groups.push_back("system:authenticated");
     return json::Value::object({{"user", request.peer.common_name}, {"groups", std::move(groups)}});
   }
-  constexpr std::string_view kScheme = "Bearer ";
-  constexpr std::size_t kMostBytes =
-      12 * 1024;  // larger reviews would wait in the same queue as this node's writes
   const Error unknown = make_error(ErrorCode::kUnauthenticated, "Unauthorized");
-  const std::string_view header = http::find_header(request.headers, "Authorization");
-  if (!iequals(header.substr(0, kScheme.size()), kScheme) || header.size() > kMostBytes ||
-      !json::is_utf8(header))
-    return unknown;
-  COX_ASSIGN_OR_RETURN(
-      const json::Value review,
-      create("TokenReview", json::Value::object({{"token", trim(header.substr(kScheme.size()))}})));
+  const std::string_view token = token_of(request);
+  if (token.empty()) return unknown;
+  COX_ASSIGN_OR_RETURN(const json::Value review,
+                       create("TokenReview", json::Value::object({{"token", token}})));
   const json::Value* user = review.find_path({"status", "user"});
   if (user == nullptr || !review.find("status")->get_bool("authenticated")) return unknown;
   json::Value spec = json::Value::object({{"user", user->get_string("username")}});
@@ -34,13 +44,13 @@ Result<json::Value> authenticate(const CreateReview& create, const http::Request
   return spec;
 }
 
-std::string review_key(const http::Request& request) {
-  const bool has_certificate = !request.peer.common_name.empty();
-  return request.path + (has_certificate
-                             ? json::write(request.peer.common_name) +
-                                   json::write(json::list_of_strings(request.peer.organizations))
-                             : " " + std::string(http::find_header(request.headers, "Authorization")));
+std::string credential_of(const http::Request& request) {
+  if (request.peer.common_name.empty()) return " " + std::string(token_of(request));
+  return json::write(request.peer.common_name) +
+         json::write(json::list_of_strings(request.peer.organizations));
 }
+
+std::string review_key(const http::Request& request) { return request.path + credential_of(request); }
 
 std::string client_address(const http::Request& request) {
   return request.remote_address.substr(0, request.remote_address.rfind(':'));
@@ -81,29 +91,38 @@ Result<void> review_request(const CreateReview& create, const std::string& node,
 
 ReviewBook::Step ReviewBook::begin(const http::Request& request, std::int64_t now_ms) {
   constexpr std::int64_t kRememberedMs = 120'000;
-  constexpr std::size_t kOfAddress = 4, kPart = 32;
+  constexpr int kOfPayer = 4, kOfAddress = 16;
+  constexpr std::size_t kPart = 32;
   const std::string address = client_address(request);
   const std::lock_guard lock(mutex_);
   const auto known = allowed_ms_.find(review_key(request));
   if (known != allowed_ms_.end() && now_ms - known->second < kRememberedMs) return Step::kAllow;
   // Any client may use the first 32 slots for concurrent reviews. The next 32 are for addresses without a
   // running review. Clients that have a certificate, or were allowed before, may use all 96.
-  const std::size_t own = running_.count(address);
   const bool is_known = known != allowed_ms_.end() || !request.peer.common_name.empty();
-  if (own >= kOfAddress || running_.size() >= kPart * (is_known ? 3 : own == 0 ? 2 : 1)) return Step::kRefuse;
-  running_.insert(address);
+  // All pods of another node have the same address, so a known client must not depend on it.
+  const std::string payer = is_known ? credential_of(request) : address;
+  const auto own = std::ranges::count(running_, payer, &Running::payer);
+  if (own >= kOfPayer || running_.size() >= kPart * (is_known ? 3 : own == 0 ? 2 : 1)) return Step::kRefuse;
+  if (std::ranges::count(running_, address, &Running::address) >= kOfAddress) return Step::kRefuse;
+  running_.push_back({address, review_key(request), payer});
   return Step::kReview;
 }
 
-void ReviewBook::end(const http::Request& request, bool is_allowed, std::int64_t now_ms) {
+void ReviewBook::end(const http::Request& request, const Result<void>& outcome, std::int64_t now_ms) {
   constexpr std::size_t kMostRemembered = 256;
   const std::lock_guard lock(mutex_);
-  running_.extract(client_address(request));
-  allowed_ms_.erase(review_key(request));
-  if (!is_allowed) return;
+  const std::string address = client_address(request), key = review_key(request);
+  const auto ended = std::ranges::find_if(
+      running_, [&](const Running& one) { return one.address == address && one.key == key; });
+  if (ended != running_.end()) running_.erase(ended);
+  // If the api-server gave no answer, the client stays known. Its expired entry allows nothing.
+  if (!outcome.ok() && !is_denial(outcome.error())) return;
+  allowed_ms_.erase(key);
+  if (!outcome.ok()) return;
   if (allowed_ms_.size() >= kMostRemembered)
     allowed_ms_.erase(std::ranges::min_element(allowed_ms_, {}, [](const auto& one) { return one.second; }));
-  allowed_ms_[review_key(request)] = now_ms;
+  allowed_ms_[key] = now_ms;
 }
 
 }  // namespace coxswain::kubelet

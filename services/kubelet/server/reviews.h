@@ -3,8 +3,8 @@
 
 #include <functional>
 #include <mutex>
-#include <set>
 #include <string>
+#include <vector>
 
 #include "libs/common/base/text_map.h"
 #include "libs/common/json/json.h"
@@ -29,13 +29,18 @@ class ReviewBook {
   enum class Step { kAllow, kReview, kRefuse };
   // After kReview, call end().
   Step begin(const http::Request& request, std::int64_t now_ms);
-  void end(const http::Request& request, bool is_allowed, std::int64_t now_ms);
+  void end(const http::Request& request, const Result<void>& outcome, std::int64_t now_ms);
 
  private:
+  struct Running {
+    std::string address;
+    std::string key;    // its path and credential
+    std::string payer;  // its credential if the client is known, and otherwise its address
+  };
   std::mutex mutex_;
   // Guarded by mutex_.
-  TextMap<std::int64_t> allowed_ms_;    // by path and credential
-  std::multiset<std::string> running_;  // the addresses of the clients
+  TextMap<std::int64_t> allowed_ms_;  // by path and credential
+  std::vector<Running> running_;
 };
 
 }  // namespace coxswain::kubelet

@@ -103,7 +103,7 @@ class ServerImpl : public KubeletServer {
     if (step == ReviewBook::Step::kRefuse)
       return answer(*exchange, 429, "too many requests are being authorized; try again\n");
     if (!contain("review", [&] { reviewers_.run([this, exchange] { review(exchange); }); }))
-      reviews_.end(request, false, 0);
+      reviews_.end(request, make_error(ErrorCode::kInternal, "the review did not start"), 0);
   }
 
   void review(const std::shared_ptr<http::Exchange>& exchange) {
@@ -111,7 +111,7 @@ class ServerImpl : public KubeletServer {
     contain("review", [&] { allowed = review_request(create_review_, node_name_, exchange->request()); });
     // A refusal is delayed, so that unauthorized clients cannot flood the api-server in this node's name.
     if (!allowed.ok()) sleep_for_ms(kRefusedReviewMs, stop_.get_token());
-    reviews_.end(exchange->request(), allowed.ok(), system_clock().now_ms());
+    reviews_.end(exchange->request(), allowed, system_clock().now_ms());
     if (allowed.ok()) return route(exchange);
     answer_error(*exchange, allowed.error());
   }
