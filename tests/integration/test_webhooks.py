@@ -3,6 +3,7 @@ import concurrent.futures
 import gzip
 import resource
 import threading
+import time
 
 from backends import *
 
@@ -105,6 +106,27 @@ def test_many_webhooks_can_review_a_large_object(s):
     for number in range(all_asked.parties):
         hooks.add("validating", f"v{number}", lambda r: all_asked.wait(25) and None, rule("pods"), timeoutSeconds=30)
     equal(patch(s, f"{PODS}/p", {"metadata": {"labels": {"a": "b"}}}).status, 200, "the patch")
+
+
+def test_a_client_that_keeps_patching_cannot_prevent_a_deletion(s):
+    """The webhook is slower than a patch, so the deletion loses every race."""
+    s.put_map("m", {})
+    Webhooks(s).add("validating", "v", lambda r: time.sleep(0.1), rule("configmaps", "DELETE"))
+    stop = threading.Event()
+
+    def keep_patching():
+        codes = set()
+        while not stop.is_set():
+            codes.add(patch(s, f"{MAPS}/m", {"data": {"now": str(time.time_ns())}}).status)
+        return codes
+
+    with concurrent.futures.ThreadPoolExecutor(8) as pool:
+        writers = [pool.submit(keep_patching) for _ in range(8)]
+        try:
+            equal(s.call("DELETE", f"{MAPS}/m").status, 200, "the deletion")
+        finally:
+            stop.set()
+    equal(set().union(*(writer.result() for writer in writers)) - {404}, {200}, "the answers to the patches")
 
 
 def test_an_added_container_is_treated_like_the_others(s):

@@ -25,6 +25,14 @@ namespace coxswain::registry {
 namespace {
 
 constexpr int kAttempts = 32;  // retries after a conflict with another writer
+constexpr int kConflictsBeforeLock = 4;
+
+// This must not be 409. Clients take that to mean that a precondition has failed, for example that the pod to
+// delete is already gone.
+api::Status too_many_conflicts() {
+  return api::too_many_requests("other clients keep changing the objects that this write needs; try again",
+                                1);
+}
 
 // Increments the generation, and removes a terminating object when nothing blocks its deletion any more.
 api::ApiResult<void> complete(Attempt& attempt) {
@@ -57,6 +65,7 @@ struct RunningWrite : std::enable_shared_from_this<RunningWrite> {
   int rounds_left = kQuestionRounds;
   store::Revision asked_about = 0;   // the object's revision at the last webhook calls
   WriteTurns::Turn turn;             // null until the write is known to change a shared object
+  WriteTurns::Turn object_turn;      // null unless writers compete for the object; taken before `turn`
   std::shared_ptr<Attempt> passing;  // the attempt that is passing its steps, or null
   std::size_t next_step = 0;         // an index into kSteps
 
@@ -112,32 +121,51 @@ struct RunningWrite : std::enable_shared_from_this<RunningWrite> {
   void end_attempt(const std::shared_ptr<Attempt>& attempt, const api::ApiResult<void>& passed) {
     if (has_open_review(*call)) {
       turn.reset();  // the webhook may take long
+      object_turn.reset();
       return send_open_review(call, [self = shared_from_this()] { self->run(); });
     }
     if (call->audit != nullptr && call->info.verb == "create") call->audit->set_name(attempt->operation.name);
     if (call->audit != nullptr && write.dry_run) call->audit->annotate("coxswain.io/dry-run", "true");
     if (!passed.ok()) {
       if (is_definition_changed(passed.error())) return start_again(call);
-      if (!is_waiting_for_conversion(passed.error())) return write.done(passed.error());
+      if (!is_waiting_for_conversion(passed.error())) return end(passed.error());
+    }
+    if (needs_object_turn(*attempt)) {
+      turn.reset();
+      if (!take_turn(std::string(attempt->current->key), &RunningWrite::object_turn)) return;
     }
     if (!attempt->questions.empty()) return ask(*attempt);
     api::ApiResult<std::optional<Written>> planned = plan_commit(*attempt);
-    if (!planned.ok()) return write.done(planned.error());
-    if (*planned) return write.done(std::move(**planned));
-    if (attempt->changes_others && turn == nullptr && !take_turn(write.ns)) return;
+    if (!planned.ok()) return end(planned.error());
+    if (*planned) return end(std::move(**planned));
+    if (attempt->changes_others && turn == nullptr && !take_turn(write.ns, &RunningWrite::turn)) return;
     commit(attempt);
+  }
+
+  void end(api::ApiResult<Written> result) {
+    object_turn.reset();
+    write.done(std::move(result));
+  }
+
+  // A client that changes an object without a pause could win every race, and so prevent the deletion of its
+  // pod. So a write that keeps losing locks the object, even during its webhook calls. Other writers then
+  // queue up.
+  bool needs_object_turn(const Attempt& attempt) const {
+    if (object_turn != nullptr || attempt.current == nullptr || write.dry_run) return false;
+    return kAttempts - attempts_left >= kConflictsBeforeLock ||
+           call->core.turns.is_held(attempt.current->key);
   }
 
   // Returns false if this write must wait for other writes. They change the objects that it has read, so its
   // steps run again afterwards.
-  bool take_turn(const std::string& ns) {
+  bool take_turn(const std::string& key, WriteTurns::Turn RunningWrite::*held) {
     WriteTurns::Turn free =
-        call->core.turns.take(ns, call->payer, [self = shared_from_this()](WriteTurns::Turn next) {
-          self->turn = std::move(next);
+        call->core.turns.take(key, call->payer, [self = shared_from_this(), held](WriteTurns::Turn next) {
+          (*self).*held = std::move(next);
           self->run_in_turn();
         });
     if (free == nullptr) return false;  // another thread may have continued already
-    turn = std::move(free);
+    this->*held = std::move(free);
     return true;
   }
 
@@ -167,12 +195,12 @@ struct RunningWrite : std::enable_shared_from_this<RunningWrite> {
     const store::Revision revision = attempt.current == nullptr ? 0 : attempt.current->mod_revision;
     if (const store::Revision before = std::exchange(asked_about, revision);
         before != 0 && before != revision) {
-      if (--attempts_left <= 0) return write.done(modified(attempt));
+      if (--attempts_left <= 0) return end(too_many_conflicts());
       rounds_left = kQuestionRounds;
     }
     const api::ApiResult<void> sent = send_questions(call, remembered, rounds_left, attempt.questions,
                                                      [self = shared_from_this()] { self->run(); });
-    if (!sent.ok()) write.done(sent.error());
+    if (!sent.ok()) end(sent.error());
   }
 
   void commit(const std::shared_ptr<Attempt>& attempt) {
@@ -188,8 +216,11 @@ struct RunningWrite : std::enable_shared_from_this<RunningWrite> {
 
   void finish(const std::shared_ptr<Attempt>& attempt, Result<store::TxnResult> result) {
     if (!result.ok()) return write.done(status_of_store_error(result.error()));
-    if (result->succeeded) turn.reset();
-    if (result->succeeded) return answer(attempt, committed(*attempt, *result));
+    if (result->succeeded) {
+      turn.reset();
+      object_turn.reset();
+      return answer(attempt, committed(*attempt, *result));
+    }
     // If another writer has created the object meanwhile, an apply updates the object instead of creating it.
     if (attempt->operation.action == Action::kCreate && result->failed_compare == 0 &&
         !attempt->managers.applied) {
@@ -197,16 +228,16 @@ struct RunningWrite : std::enable_shared_from_this<RunningWrite> {
         return write.done(api::already_exists(call->group_resource(), attempt->operation.name));
       remembered.name_suffix.clear();
     }
-    if (--attempts_left <= 0) return write.done(modified(*attempt));
+    if (--attempts_left <= 0) return end(too_many_conflicts());
     run_in_turn();
   }
 
-  // The steps are too expensive to run on the store's thread. A write that holds `turn` blocks the writes of
+  // The steps are too expensive to run on the store's thread. A write that holds a lock blocks the writes of
   // other users, so it is queued first.
   void run_in_turn() {
     go_on_in_turn(
         call, [self = shared_from_this()] { self->run(); },
-        turn == nullptr ? FairQueue::Order::kLast : FairQueue::Order::kFirst);
+        turn == nullptr && object_turn == nullptr ? FairQueue::Order::kLast : FairQueue::Order::kFirst);
   }
 
   // The store's thread must serve all other writes, so the response is built on the thread that handled the

@@ -18,6 +18,11 @@ WriteTurns::Turn WriteTurns::take(const std::string& key, const std::string& use
   return make(key);
 }
 
+bool WriteTurns::is_held(std::string_view key) {
+  const std::lock_guard lock(mutex_);
+  return lines_.contains(key);
+}
+
 WriteTurns::Turn WriteTurns::make(const std::string& key) {
   return Turn(this, [this, key](const void*) { end(key); });
 }

@@ -1,7 +1,7 @@
-// Serializes writes that also change a shared object, such as a ResourceQuota. Only one such write can commit
-// at a time. A Turn is the lock that this write holds. Without it, the other writes of this api-server would
-// conflict each time, and repeat all of their steps. Waiting users get the lock round-robin, however many
-// writes each has. Thread-safe.
+// Serializes writes that compete for an object, such as the ResourceQuota of their namespace. Only one such
+// write can commit at a time. A Turn is the lock that this write holds. Without it, the other writes of this
+// api-server would conflict each time, and repeat all of their steps. Waiting users get the lock round-robin,
+// however many writes each has. Thread-safe.
 #pragma once
 
 #include <deque>
@@ -10,6 +10,7 @@
 #include <memory>
 #include <mutex>
 #include <string>
+#include <string_view>
 
 namespace coxswain::registry {
 
@@ -21,6 +22,7 @@ class WriteTurns {
   // Returns the lock for `key` if it is free. Otherwise returns null, and `go` gets the lock later. `go` runs
   // on the thread that releases the lock, and must not take long.
   Turn take(const std::string& key, const std::string& user, Go go);
+  bool is_held(std::string_view key);
 
  private:
   struct Line {
@@ -33,7 +35,7 @@ class WriteTurns {
   void end(const std::string& key);
 
   std::mutex mutex_;
-  std::map<std::string, Line> lines_;  // a queue for each held lock; guarded by mutex_
+  std::map<std::string, Line, std::less<>> lines_;  // a queue for each held lock; guarded by mutex_
 };
 
 }  // namespace coxswain::registry
