@@ -22,11 +22,12 @@ void set_scheduled(json::Value& pod, std::int64_t now_unix_ms) {
   set_condition(pod["status"], std::move(condition));
 }
 
-void merge_annotations(const json::Value& binding, json::Value& pod) {
-  const json::Value* annotations = binding.find_path({"metadata", "annotations"});
-  if (annotations == nullptr || !annotations->is_object()) return;
-  for (const json::Member& annotation : annotations->as_object()) {
-    pod["metadata"]["annotations"].set(annotation.first, annotation.second);
+void merge_metadata(const json::Value& binding, json::Value& pod) {
+  for (const char* field : {"annotations", "labels"}) {
+    const json::Value* given = binding.find_path({"metadata", field});
+    if (given == nullptr || !given->is_object()) continue;
+    for (const json::Member& member : given->as_object())
+      pod["metadata"][field].set(member.first, member.second);
   }
 }
 
@@ -80,7 +81,7 @@ api::ApiResult<void> decode(Attempt& attempt) {
   json::Value& pod = attempt.operation.object;
   pod = attempt.old;
   pod["spec"].set("nodeName", binding.get_string_path({"target", "name"}));
-  merge_annotations(binding, pod);
+  merge_metadata(binding, pod);
   check_metadata(attempt.resource(), attempt.strategy(), pod, attempt.causes);
   check_entry_limit(*attempt.resource().type, &attempt.old, pod, attempt.causes);
   if (!attempt.causes.empty()) return invalid_object(attempt, std::move(attempt.causes));

@@ -26,7 +26,8 @@ TEST_CASE("a pod can still be updated after its binding") {
   cluster.json("POST", kPods + "/p/binding", 422,
                R"({"metadata":{"annotations":{"kubernetes.io/config.mirror":""}},"target":{"name":"n"}})");
   cluster.json("POST", kPods + "/p/binding", 201,
-               R"({"metadata":{"annotations":{"a":"b"}},"target":{"name":"n"}})");
+               R"({"metadata":{"annotations":{"a":"b"},"labels":{"c":"d"}},"target":{"name":"n"}})");
+  CHECK(cluster.json("GET", kPods + "/p", 200).get_string_path({"metadata", "labels", "c"}) == "d");
 }
 
 TEST_CASE("an object of the maximum size for users can still be deleted and get a status") {
