@@ -117,22 +117,19 @@ ReconcileResult NodeLifecycle::write(const Node& node, const NodePlan& plan) {
   std::string version = node.metadata.resourceVersion;
   if (!plan.conditions.empty()) {
     auto conditions = json::Value::array();
-    for (const auto& condition : plan.conditions) {
-      conditions.push_back(to_json(condition));
-      if (condition.type == "Ready") {
-        context_.events.record_as("node-controller",
-                                  {client::ref_to(node), client::EventType::kNormal, "NodeNotReady",
-                                   "Node " + node.metadata.name + " status is now: NodeNotReady"});
-      }
-    }
+    for (const auto& condition : plan.conditions) conditions.push_back(to_json(condition));
     auto body =
         json::Value::object({{"status", json::Value::object({{"conditions", std::move(conditions)}})}});
+    body["metadata"].set("resourceVersion", version);  // the node may have reported meanwhile
     auto done =
         context_.client.patch<Node>("", node.metadata.name, PatchType::kStrategicMerge, body, "status");
     if (!done.ok()) return std::move(done).error();
-    // The planned taints replace the whole list. If another client has changed the taints meanwhile, the old
-    // resourceVersion makes the write fail.
-    if (same_taints(done->spec.taints, node.spec.taints)) version = done->metadata.resourceVersion;
+    version = done->metadata.resourceVersion;
+    if (find_condition(plan.conditions, "Ready") != nullptr) {
+      context_.events.record_as("node-controller",
+                                {client::ref_to(node), client::EventType::kNormal, "NodeNotReady",
+                                 "Node " + node.metadata.name + " status is now: NodeNotReady"});
+    }
     log_warning("node stopped reporting", {{"node", node.metadata.name}});
   }
   if (!plan.taints) return Requeue::none();
@@ -165,6 +162,7 @@ ReconcileResult NodeLifecycle::mark_not_ready(std::vector<PodPointer> pods) {
     const std::string now = format_rfc3339(context_.clock.unix_ms());
     auto condition =
         json::Value::object({{"type", "Ready"}, {"status", "False"}, {"lastTransitionTime", now}});
+    // With a precondition on the version, a user could keep a pod ready by changing it without a pause.
     auto body = json::Value::object(
         {{"metadata", json::Value::object({{"uid", pod->metadata.uid}})},
          {"status", json::Value::object({{"conditions", json::Value::array({condition})}})}});

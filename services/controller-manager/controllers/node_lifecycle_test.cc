@@ -6,6 +6,29 @@
 namespace coxswain::controllers {
 namespace {
 
+TEST_CASE("a node's late report is not overwritten") {
+  TestCluster cluster;
+  cluster.api.json("POST", "/api/v1/nodes", 201,
+                   R"({"metadata":{"name":"n"},"status":{"conditions":[{"type":"Ready","status":"True"}]}})");
+  cluster.set_node_grace_ms(100);
+  cluster.hold("/status");
+  cluster.run("node_lifecycle");
+  REQUIRE(eventually([&] { return cluster.is_holding(); }));
+  const std::string late = "2030-01-01T00:00:00Z";
+  cluster.api.json(
+      "PATCH", "/api/v1/nodes/n/status", 200,
+      R"({"status":{"conditions":[{"type":"Ready","status":"True","lastHeartbeatTime":")" + late + "\"}]}}",
+      "application/merge-patch+json");
+  cluster.release();
+  // The node is silent again, so it is marked after a second grace period.
+  std::string node;
+  REQUIRE(eventually([&] {
+    node = cluster.api.send("GET", "/api/v1/nodes/n")->body();
+    return node.find("NodeStatusUnknown") != std::string::npos;
+  }));
+  CHECK(node.find(late) != std::string::npos);
+}
+
 TEST_CASE("the running pods of a tainted node are evicted before the finished ones") {
   const std::string pods = "/api/v1/namespaces/default/pods";
   TestCluster cluster;
@@ -72,13 +95,14 @@ TEST_CASE("a taint survives if it is added while the controller marks a silent n
   const auto has = [&](const std::string& target, const char* text) {
     return cluster.api.send("GET", target)->body().find(text) != std::string::npos;
   };
-  // Once this event exists, the controller has planned the node's taints.
-  REQUIRE(eventually([&] { return has("/api/v1/events", "NodeNotReady"); }));
+  // Once its write is held, the controller has planned the node's taints.
+  REQUIRE(eventually([&] { return cluster.is_holding(); }));
   cluster.api.json("PATCH", node, 200, R"({"spec":{"taints":[{"key":"untrusted","effect":"NoSchedule"}]}})",
                    "application/merge-patch+json");
   cluster.release();
   REQUIRE(eventually([&] { return has(node, "node.kubernetes.io/unreachable"); }));
   CHECK(has(node, "untrusted"));
+  CHECK(eventually([&] { return has("/api/v1/events", "NodeNotReady"); }));
 }
 
 TEST_CASE("a taint evicts pods even if the Node cannot be written") {
