@@ -129,6 +129,22 @@ def test_a_client_that_keeps_patching_cannot_prevent_a_deletion(s):
     equal(set().union(*(writer.result() for writer in writers)) - {404}, {200}, "the answers to the patches")
 
 
+def test_a_write_that_has_locked_its_object_does_not_block_others_for_long(s):
+    """The webhook changes the object in its first six calls. During the sixth one, the deletion holds the lock."""
+    s.put_map("m", {})
+    waits = []
+
+    def change(_):
+        if len(waits) < 6:
+            began = time.monotonic()
+            patch(s, f"{MAPS}/m", {"data": {"call": str(len(waits))}})
+            waits.append(time.monotonic() - began)
+
+    Webhooks(s).add("validating", "v", change, rule("configmaps", "DELETE"), timeoutSeconds=30)
+    equal(s.call("DELETE", f"{MAPS}/m").status, 200, "the deletion")
+    check(1 < max(waits) < 15, f"one patch waits until the lock expires: {waits}")
+
+
 def test_an_added_container_is_treated_like_the_others(s):
     hooks = Webhooks(s)
     sidecar = {"name": "sidecar", "image": "i", "unknown": 1, "resources": {"requests": {"cpu": "1"}}}

@@ -19,6 +19,7 @@
 #include "libs/registry/write/namespace.h"
 #include "libs/registry/write/questions.h"
 #include "libs/registry/write/quota.h"
+#include "libs/registry/write/timed_turn.h"
 #include "libs/registry/write/validate.h"
 
 namespace coxswain::registry {
@@ -63,11 +64,11 @@ struct RunningWrite : std::enable_shared_from_this<RunningWrite> {
   Remembered remembered;
   int attempts_left = kAttempts;
   int rounds_left = kQuestionRounds;
-  store::Revision asked_about = 0;   // the object's revision at the last webhook calls
-  WriteTurns::Turn turn;             // null until the write is known to change a shared object
-  WriteTurns::Turn object_turn;      // null unless writers compete for the object; taken before `turn`
-  std::shared_ptr<Attempt> passing;  // the attempt that is passing its steps, or null
-  std::size_t next_step = 0;         // an index into kSteps
+  store::Revision asked_about = 0;         // the object's revision at the last webhook calls
+  WriteTurns::Turn turn;                   // null until the write is known to change a shared object
+  std::shared_ptr<TimedTurn> object_turn;  // null unless writers compete for the object; taken before `turn`
+  std::shared_ptr<Attempt> passing;        // the attempt that is passing its steps, or null
+  std::size_t next_step = 0;               // an index into kSteps
 
   void run() {
     while (advance()) {
@@ -130,15 +131,20 @@ struct RunningWrite : std::enable_shared_from_this<RunningWrite> {
       if (is_definition_changed(passed.error())) return start_again(call);
       if (!is_waiting_for_conversion(passed.error())) return end(passed.error());
     }
+    if (object_turn != nullptr && object_turn->has_expired()) {
+      object_turn.reset();
+      if (--attempts_left <= 0 || call->exchange->closed()) return end(too_many_conflicts());
+    }
     if (needs_object_turn(*attempt)) {
       turn.reset();
-      if (!take_turn(std::string(attempt->current->key), &RunningWrite::object_turn)) return;
+      if (!take_turn(std::string(attempt->current->key), &RunningWrite::hold_object)) return;
     }
     if (!attempt->questions.empty()) return ask(*attempt);
     api::ApiResult<std::optional<Written>> planned = plan_commit(*attempt);
     if (!planned.ok()) return end(planned.error());
     if (*planned) return end(std::move(**planned));
-    if (attempt->changes_others && turn == nullptr && !take_turn(write.ns, &RunningWrite::turn)) return;
+    if (attempt->changes_others && turn == nullptr && !take_turn(write.ns, &RunningWrite::hold_shared))
+      return;
     commit(attempt);
   }
 
@@ -156,16 +162,21 @@ struct RunningWrite : std::enable_shared_from_this<RunningWrite> {
            call->core.turns.is_held(attempt.current->key);
   }
 
+  void hold_shared(WriteTurns::Turn held) { turn = std::move(held); }
+  void hold_object(WriteTurns::Turn held) {
+    object_turn = TimedTurn::begin(std::move(held), *call->exchange);
+  }
+
   // Returns false if this write must wait for other writes. They change the objects that it has read, so its
   // steps run again afterwards.
-  bool take_turn(const std::string& key, WriteTurns::Turn RunningWrite::*held) {
+  bool take_turn(const std::string& key, void (RunningWrite::*hold)(WriteTurns::Turn)) {
     WriteTurns::Turn free =
-        call->core.turns.take(key, call->payer, [self = shared_from_this(), held](WriteTurns::Turn next) {
-          (*self).*held = std::move(next);
+        call->core.turns.take(key, call->payer, [self = shared_from_this(), hold](WriteTurns::Turn next) {
+          ((*self).*hold)(std::move(next));
           self->run_in_turn();
         });
     if (free == nullptr) return false;  // another thread may have continued already
-    this->*held = std::move(free);
+    (this->*hold)(std::move(free));
     return true;
   }
 
@@ -232,12 +243,12 @@ struct RunningWrite : std::enable_shared_from_this<RunningWrite> {
     run_in_turn();
   }
 
-  // The steps are too expensive to run on the store's thread. A write that holds a lock blocks the writes of
+  // The steps are too expensive to run on the store's thread. A write that holds `turn` blocks the writes of
   // other users, so it is queued first.
   void run_in_turn() {
     go_on_in_turn(
         call, [self = shared_from_this()] { self->run(); },
-        turn == nullptr && object_turn == nullptr ? FairQueue::Order::kLast : FairQueue::Order::kFirst);
+        turn == nullptr ? FairQueue::Order::kLast : FairQueue::Order::kFirst);
   }
 
   // The store's thread must serve all other writes, so the response is built on the thread that handled the
