@@ -10,6 +10,7 @@
 #include <ctime>
 #include <filesystem>
 #include <memory>
+#include <mutex>
 
 #include "libs/common/files/whole_file.h"
 #include "libs/common/pki/openssl_parts.h"
@@ -156,8 +157,11 @@ std::string names_in(X509* certificate) {
 
 // Whether the certificate on disk can be kept: it has the same key, issuer and names, is not about to expire,
 // and was not issued while the clock was ahead.
-bool is_current(X509* certificate, EVP_PKEY* key, X509* wanted, X509* issuer, std::int64_t now_unix_ms) {
+bool is_current(X509* certificate, EVP_PKEY* key, const CertificateRequest& request, X509* issuer,
+                std::int64_t now_unix_ms) {
   if (certificate == nullptr || key == nullptr) return false;
+  const Certificate wanted(X509_new());
+  if (!set_names(wanted.get(), request) || !add_alternative_names(wanted.get(), request).ok()) return false;
   std::time_t soon = static_cast<std::time_t>(now_unix_ms / 1000 + kRenewDays * kDayS);
   std::time_t now = static_cast<std::time_t>(now_unix_ms / 1000);
   std::unique_ptr<EVP_PKEY, Freer<EVP_PKEY_free>> issuer_key(X509_get_pubkey(issuer));
@@ -165,8 +169,8 @@ bool is_current(X509* certificate, EVP_PKEY* key, X509* wanted, X509* issuer, st
          X509_cmp_time(X509_get0_notAfter(certificate), &soon) > 0 &&
          X509_cmp_time(X509_get0_notBefore(certificate), &now) < 0 &&
          X509_verify(certificate, issuer_key.get()) == 1 &&
-         X509_NAME_cmp(X509_get_subject_name(certificate), X509_get_subject_name(wanted)) == 0 &&
-         names_in(certificate) == names_in(wanted);
+         X509_NAME_cmp(X509_get_subject_name(certificate), X509_get_subject_name(wanted.get())) == 0 &&
+         names_in(certificate) == names_in(wanted.get());
 }
 
 Result<void> write_pair(const KeyPair& paths, EVP_PKEY* key, X509* certificate, Durability durability) {
@@ -185,6 +189,27 @@ Result<void> make_directory(const std::string& dir) {
   return {};
 }
 
+struct ParsedCa {
+  std::string text;         // both files
+  Certificate certificate;  // null if it is damaged
+  Key key;                  // null if it is damaged
+};
+
+// OpenSSL 3.0 needs more than a millisecond to parse a CA, and a starting api-server asks for it 16 times. So
+// the last result is reused while the files have the same content.
+Result<std::shared_ptr<const ParsedCa>> read_ca(const KeyPair& paths) {
+  COX_ASSIGN_OR_RETURN(const std::string certificate, read_file(paths.certificate_path));
+  COX_ASSIGN_OR_RETURN(const std::string key, read_file(paths.key_path));
+  const std::string text = certificate + '\0' + key;
+  static std::mutex mutex;
+  static auto& last =
+      *new std::shared_ptr<const ParsedCa>;  // never destroyed, because OpenSSL may exit first
+  const std::lock_guard lock(mutex);
+  if (last == nullptr || last->text != text)
+    last = std::make_shared<const ParsedCa>(ParsedCa{text, parse_certificate(certificate), parse_key(key)});
+  return last;
+}
+
 }  // namespace
 
 Result<KeyPair> ensure_ca(const std::string& dir, std::int64_t now_unix_ms) {
@@ -193,12 +218,9 @@ Result<KeyPair> ensure_ca(const std::string& dir, std::int64_t now_unix_ms) {
   const bool have_certificate = std::filesystem::exists(paths.certificate_path);
   const bool have_key = std::filesystem::exists(paths.key_path);
   if (have_certificate && have_key) {
-    COX_ASSIGN_OR_RETURN(const std::string certificate_text, read_file(paths.certificate_path));
-    COX_ASSIGN_OR_RETURN(const std::string key_text, read_file(paths.key_path));
-    const Certificate certificate = parse_certificate(certificate_text);
-    const Key key = parse_key(key_text);
-    if (certificate != nullptr && key != nullptr &&
-        X509_check_private_key(certificate.get(), key.get()) == 1) {
+    COX_ASSIGN_OR_RETURN(const auto ca, read_ca(paths));
+    if (ca->certificate != nullptr && ca->key != nullptr &&
+        X509_check_private_key(ca->certificate.get(), ca->key.get()) == 1) {
       // The files may just have been copied here. If only one survived a power loss, the CA would be damaged.
       COX_RETURN_IF_ERROR(sync_file(paths.key_path));
       COX_RETURN_IF_ERROR(sync_file(paths.certificate_path));
@@ -226,28 +248,21 @@ Result<KeyPair> ensure_ca(const std::string& dir, std::int64_t now_unix_ms) {
 Result<KeyPair> ensure_certificate(const std::string& dir, const std::string& name, const KeyPair& ca,
                                    const CertificateRequest& request, std::int64_t now_unix_ms) {
   COX_RETURN_IF_ERROR(make_directory(dir));
-  COX_ASSIGN_OR_RETURN(const std::string ca_text, read_file(ca.certificate_path));
-  COX_ASSIGN_OR_RETURN(const std::string ca_key_text, read_file(ca.key_path));
-  const Certificate ca_certificate = parse_certificate(ca_text);
-  const Key ca_key = parse_key(ca_key_text);
-  if (ca_certificate == nullptr || ca_key == nullptr)
+  COX_ASSIGN_OR_RETURN(const auto parsed, read_ca(ca));
+  const Issuer issuer{parsed->certificate.get(), parsed->key.get()};
+  if (issuer.certificate == nullptr || issuer.key == nullptr)
     return make_error(ErrorCode::kCorruption, "the CA " + ca.certificate_path + " is damaged");
   const KeyPair paths{dir + "/" + name + ".crt", dir + "/" + name + ".key"};
   Key key;
   if (auto text = read_file(paths.key_path); text.ok()) key = parse_key(*text);
-  const bool had_key = key != nullptr;
-  if (!had_key) key.reset(EVP_EC_gen("P-256"));
-  if (key == nullptr) return openssl_failed("cannot make a key");
-  COX_ASSIGN_OR_RETURN(
-      const Certificate wanted,
-      make_certificate(request, key.get(), {ca_certificate.get(), ca_key.get()}, now_unix_ms));
-  if (had_key) {
-    if (auto text = read_file(paths.certificate_path); text.ok()) {
-      const Certificate present = parse_certificate(*text);
-      if (is_current(present.get(), key.get(), wanted.get(), ca_certificate.get(), now_unix_ms)) return paths;
-    }
+  if (auto text = read_file(paths.certificate_path); text.ok()) {
+    if (is_current(parse_certificate(*text).get(), key.get(), request, issuer.certificate, now_unix_ms))
+      return paths;
   }
   ERR_clear_error();
+  if (key == nullptr) key.reset(EVP_EC_gen("P-256"));
+  if (key == nullptr) return openssl_failed("cannot make a key");
+  COX_ASSIGN_OR_RETURN(const Certificate wanted, make_certificate(request, key.get(), issuer, now_unix_ms));
   COX_RETURN_IF_ERROR(write_pair(paths, key.get(), wanted.get(), Durability::kRemade));
   return paths;
 }
