@@ -47,7 +47,7 @@ void follow_trials(Search& search, const std::vector<Move>& now) {
 // Whether the pod fits the node. As in Kubernetes, filtering stops at the first plugin that refuses the node,
 // and that plugin's reasons are reported.
 bool fits(Search& search, const Cluster& cluster, const NodeInfo& node, Refusal& refusal) {
-  follow_trials(search, cluster.moves());
+  if (!search.moves.empty() || !cluster.moves().empty()) follow_trials(search, cluster.moves());
   refusal.reasons.clear();
   for (const auto& [plugin, attempt, only_in_trials] : search.filters) {
     if (only_in_trials && cluster.moves().empty()) continue;
@@ -106,6 +106,14 @@ bool fits_beside_nominated(const PodInfo& pod, Search& search, const Cluster& cl
     if (++added > node.allocatable.pods) break;  // the node's pod limit is exceeded already
   }
   return added == 0 || fits(search, cluster, node, refusal);
+}
+
+// In a large cluster, the filters mostly wait for memory. So the processor loads later nodes in advance.
+void prefetch_after(Nodes nodes, std::size_t at) {
+  constexpr std::size_t kAhead = 4, kCacheLine = 64;
+  if (at + kAhead >= nodes.size()) return;
+  for (std::size_t offset = 0; offset < sizeof(NodeInfo); offset += kCacheLine)
+    __builtin_prefetch(reinterpret_cast<const char*>(nodes[at + kAhead]) + offset);
 }
 
 void count(Refusal& refusal, const NodeInfo& node, Decision& decision, Refusals& refusals) {
@@ -229,7 +237,9 @@ Decision decide(const PodInfo& pod, const Cluster& cluster, std::size_t start, s
     feasible.push_back(nominated);
   const std::size_t looks = feasible.empty() ? nodes.size() : 0;
   for (std::size_t i = 0; i < looks && feasible.size() < wanted; ++i) {
-    const NodeInfo& node = *nodes[(start + i) % nodes.size()];
+    const std::size_t at = (start + i) % nodes.size();
+    const NodeInfo& node = *nodes[at];
+    prefetch_after(nodes, at);
     ++decision.nodes_seen;
     if (accepts(node))
       feasible.push_back(&node);

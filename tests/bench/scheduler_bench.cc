@@ -115,12 +115,6 @@ int main(int argc, char** argv) {
   report(title + ", room everywhere", placed, kGoalPerS, began);
   const Cluster& cluster = framework.cluster();
   auto random = seeded_random(1);
-  const int spread = 200;
-  const PodInfo spread_pod = make_spread_pod();
-  began = std::chrono::steady_clock::now();
-  for (int i = 0; i < spread; ++i)
-    placed += decide(spread_pod, cluster, i, random->next()).node.empty() ? 0 : 1;
-  report(title + ", " + std::to_string(pods) + " pods of the namespace are counted", spread, 0, began);
   // The worst case: every node is checked and rejects the pod, and the reasons are counted.
   const int refused = 2'000;
   PodInfo huge = make_pod(pods);
@@ -130,6 +124,12 @@ int main(int argc, char** argv) {
   for (int i = 0; i < refused; ++i) reasons += decide(huge, cluster, i, random->next()).reasons.size();
   if (reasons == 0) return 1;
   report(title + ", every node refuses and says why", refused, 0, began);
+  const int spread = 200;
+  const PodInfo spread_pod = make_spread_pod();
+  began = std::chrono::steady_clock::now();
+  for (int i = 0; i < spread; ++i)
+    placed += decide(spread_pod, cluster, i, random->next()).node.empty() ? 0 : 1;
+  report(title + ", " + std::to_string(pods) + " pods of the namespace are counted", spread, 0, began);
   measure_preemption(nodes, title);
   return 0;
 }
