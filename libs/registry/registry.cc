@@ -39,6 +39,17 @@ constexpr int kRepairsAtStart = 10, kRepairsAtATime = 1'000;
 constexpr std::int64_t kRepairPauseMs = 10'000;
 constexpr std::int64_t kFlowPauseMs = 20, kFlowIdleMs = 600'000;
 
+Registry::Answer await_answer(const std::shared_ptr<LocalExchange>& exchange, const std::stop_token& stop) {
+  if (exchange == nullptr) return {500, "the request failed"};
+  for (std::int64_t waited_ms = 0; waited_ms < kCallTimeoutMs; waited_ms += kCallLookMs) {
+    if (exchange->wait_done(kCallLookMs)) return {exchange->status(), exchange->body()};
+    if (stop.stop_requested()) break;
+  }
+  exchange->close();  // a late answer is not read any more
+  return stop.stop_requested() ? Registry::Answer{503, "stopped"}
+                               : Registry::Answer{504, "no answer in time"};
+}
+
 }  // namespace
 
 Registry::Registry(store::Store& store, Options options)
@@ -129,20 +140,36 @@ void Registry::serve(std::shared_ptr<http::Exchange> exchange, bool from_inside)
   pass_body(call);
 }
 
-Registry::Answer Registry::call(const std::string& method, const std::string& target, const std::string& body,
-                                std::stop_token stop) {
+std::shared_ptr<LocalExchange> Registry::begin_call(const std::string& method, const std::string& target,
+                                                    const std::string& body) {
   http::Request request = make_request(
       method, target, body, method == "PATCH" ? "application/merge-patch+json" : "application/json");
   request.peer.common_name = kApiServerUser;
   request.peer.organizations = {"system:masters"};
   auto exchange = std::make_shared<LocalExchange>(std::move(request));
-  if (!contain("inner request", [&] { serve(exchange, true); })) return {500, "the request failed"};
-  for (std::int64_t waited_ms = 0; waited_ms < kCallTimeoutMs; waited_ms += kCallLookMs) {
-    if (exchange->wait_done(kCallLookMs)) return {exchange->status(), exchange->body()};
-    if (stop.stop_requested()) break;
+  if (!contain("inner request", [&] { serve(exchange, true); })) return nullptr;
+  return exchange;
+}
+
+Registry::Answer Registry::call(const std::string& method, const std::string& target, const std::string& body,
+                                std::stop_token stop) {
+  return await_answer(begin_call(method, target, body), stop);
+}
+
+// A new cluster needs about a hundred objects. Sent together, they share a few syncs of the disk. Errors can
+// be ignored, because bootstrap() then checks each object.
+void Registry::fill_new_cluster(const std::stop_token& stop) {
+  if (call("GET", "/api/v1/namespaces/default", {}, stop).code != 404) return;
+  std::vector<std::shared_ptr<LocalExchange>> open;
+  for (const Creation& one : objects_of_new_cluster())
+    open.push_back(begin_call("POST", one.collection, json::write(one.object)));
+  bool is_available = true;
+  for (const auto& exchange : open) {
+    if (is_available)
+      is_available = await_answer(exchange, stop).code < 500;
+    else if (exchange != nullptr)
+      exchange->close();
   }
-  exchange->close();  // a late answer is not read any more
-  return stop.stop_requested() ? Answer{503, "stopped"} : Answer{504, "no answer in time"};
 }
 
 Result<void> Registry::bootstrap(std::stop_token stop) {
@@ -153,6 +180,7 @@ Result<void> Registry::bootstrap(std::stop_token stop) {
     std::string why;
     if (const store::Stats stats = core_->store.stats(); stats.serving) {
       Result<void> made = definition_watch_->read();
+      if (made.ok()) fill_new_cluster(stop);
       if (made.ok()) made = make_objects_(stop);
       if (made.ok()) made = endpoints_->register_self(stop);
       if (made.ok()) made = role_watch_->read();

@@ -55,6 +55,7 @@ class ApiServiceWatch;
 class CurrentCatalogue;
 class DefinitionWatch;
 class EventExpiry;
+class LocalExchange;
 class PrefixFollower;
 class RoleWatch;
 class ServerEndpoints;
@@ -110,6 +111,10 @@ class Registry {
 
  private:
   void serve(std::shared_ptr<http::Exchange> exchange, bool from_inside);
+  // Starts a request of the api-server itself. Returns null if that fails.
+  std::shared_ptr<LocalExchange> begin_call(const std::string& method, const std::string& target,
+                                            const std::string& body);
+  void fill_new_cluster(const std::stop_token& stop);
   std::unique_ptr<Core> core_;
   std::function<Result<void>(std::stop_token)> make_objects_;  // make_system_objects() of system/bootstrap.h
   std::unique_ptr<ServerEndpoints> endpoints_;

@@ -22,7 +22,6 @@ namespace coxswain::registry {
 namespace {
 
 constexpr std::string_view kPrefix = "/registry/apiregistration.k8s.io/apiservices/";
-constexpr const char* kApiServicesPath = "/apis/apiregistration.k8s.io/v1/apiservices";
 constexpr std::int64_t kAvailableMs = 30'000, kUnavailableMs = 2'000;  // the intervals between checks
 constexpr std::int64_t kAnswerMs = 5'000;
 constexpr std::int64_t kPauseMs = 100;  // api-servers that disagree must not keep each other busy

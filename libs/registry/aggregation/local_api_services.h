@@ -8,6 +8,7 @@
 
 namespace coxswain::registry {
 
+inline constexpr const char* kApiServicesPath = "/apis/apiregistration.k8s.io/v1/apiservices";
 // Its value is "onstart" for a built-in group, and "true" for a custom one.
 inline constexpr const char* kAutomanagedLabel = "kube-aggregator.kubernetes.io/automanaged";
 

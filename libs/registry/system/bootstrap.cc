@@ -2,6 +2,7 @@
 
 #include "libs/common/base/strings.h"
 #include "libs/common/log/log.h"
+#include "libs/registry/aggregation/local_api_services.h"
 #include "libs/registry/documents/stored_object.h"
 #include "libs/registry/request/call.h"
 #include "libs/registry/system/server_endpoints.h"
@@ -190,6 +191,15 @@ std::string collection_of(const api::schema::Resource& resource) {
 }
 
 }  // namespace
+
+std::vector<Creation> objects_of_new_cluster() {
+  std::vector<Creation> all;
+  for (SystemObject& object : system_objects(*Catalogue::built_in()))
+    all.push_back({collection_of(*object.kind->resource), std::move(object.document)});
+  for (auto& [name, object] : local_api_services(*Catalogue::built_in()))
+    all.push_back({kApiServicesPath, std::move(object)});
+  return all;
+}
 
 std::vector<std::string> vital_keys() {
   // The Leases of nodes and of leader elections. Leases in other namespaces could fill the remaining space.

@@ -22,6 +22,13 @@ enum class KnownObjects { kUpdated, kAsTheyAre };
 Result<void> make_system_objects(const Options& options, const OwnCall& call, KnownObjects known,
                                  std::stop_token stop);
 
+struct Creation {
+  std::string collection;  // the path for POST
+  json::Value object;
+};
+// The objects of a new cluster that can be created in any order.
+std::vector<Creation> objects_of_new_cluster();
+
 // The keys that api-servers must be able to write when the store is full: for StoreLimits::vital_keys.
 std::vector<std::string> vital_keys();
 
