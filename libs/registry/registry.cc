@@ -104,6 +104,7 @@ void Registry::begin_shutdown() {
 }
 
 void Registry::end_shutdown() {
+  core_->turns.stop();
   core_->flow_control->stop();
   core_->webhooks.stop();
   core_->workers.stop();

@@ -131,10 +131,8 @@ struct RunningWrite : std::enable_shared_from_this<RunningWrite> {
       if (is_definition_changed(passed.error())) return start_again(call);
       if (!is_waiting_for_conversion(passed.error())) return end(passed.error());
     }
-    if (object_turn != nullptr && object_turn->has_expired()) {
-      object_turn.reset();
-      if (--attempts_left <= 0 || call->exchange->closed()) return end(too_many_conflicts());
-    }
+    // A disconnect makes the lock expire at once, so such writes could race without a limit.
+    if (object_turn != nullptr && call->exchange->closed()) return end(too_many_conflicts());
     if (needs_object_turn(*attempt)) {
       turn.reset();
       if (!take_turn(std::string(attempt->current->key), &RunningWrite::hold_object)) return;
@@ -160,6 +158,13 @@ struct RunningWrite : std::enable_shared_from_this<RunningWrite> {
     if (object_turn != nullptr || attempt.current == nullptr || write.dry_run) return false;
     return kAttempts - attempts_left >= kConflictsBeforeLock ||
            call->core.turns.is_held(attempt.current->key);
+  }
+
+  // Returns false if no attempt is left. A write whose lock has expired queues up again only now, because two
+  // slow writes would otherwise pass the lock back and forth, and neither would commit.
+  bool note_conflict() {
+    if (object_turn != nullptr && object_turn->has_expired()) object_turn.reset();
+    return --attempts_left > 0;
   }
 
   void hold_shared(WriteTurns::Turn held) { turn = std::move(held); }
@@ -206,7 +211,7 @@ struct RunningWrite : std::enable_shared_from_this<RunningWrite> {
     const store::Revision revision = attempt.current == nullptr ? 0 : attempt.current->mod_revision;
     if (const store::Revision before = std::exchange(asked_about, revision);
         before != 0 && before != revision) {
-      if (--attempts_left <= 0) return end(too_many_conflicts());
+      if (!note_conflict()) return end(too_many_conflicts());
       rounds_left = kQuestionRounds;
     }
     const api::ApiResult<void> sent = send_questions(call, remembered, rounds_left, attempt.questions,
@@ -239,7 +244,7 @@ struct RunningWrite : std::enable_shared_from_this<RunningWrite> {
         return write.done(api::already_exists(call->group_resource(), attempt->operation.name));
       remembered.name_suffix.clear();
     }
-    if (--attempts_left <= 0) return end(too_many_conflicts());
+    if (!note_conflict()) return end(too_many_conflicts());
     run_in_turn();
   }
 

@@ -1,6 +1,9 @@
 #include "libs/registry/write/turns.h"
 
 #include <utility>
+#include <vector>
+
+#include "libs/common/log/contain.h"
 
 namespace coxswain::registry {
 
@@ -9,6 +12,7 @@ WriteTurns::Turn WriteTurns::take(const std::string& key, const std::string& use
     const std::lock_guard lock(mutex_);
     const auto [line, free] = lines_.try_emplace(key);
     if (!free) {
+      if (is_stopped_) return nullptr;
       std::deque<Go>& own = line->second.waiting[user];
       if (own.empty()) line->second.users.push_back(user);
       own.push_back(std::move(go));
@@ -21,6 +25,16 @@ WriteTurns::Turn WriteTurns::take(const std::string& key, const std::string& use
 bool WriteTurns::is_held(std::string_view key) {
   const std::lock_guard lock(mutex_);
   return lines_.contains(key);
+}
+
+void WriteTurns::stop() {
+  std::vector<decltype(Line::waiting)> dropped;  // They may hold other locks, so they end without the mutex.
+  const std::lock_guard lock(mutex_);
+  is_stopped_ = true;
+  for (auto& [key, line] : lines_) {
+    dropped.push_back(std::exchange(line.waiting, {}));
+    line.users.clear();
+  }
 }
 
 WriteTurns::Turn WriteTurns::make(const std::string& key) {
@@ -51,7 +65,7 @@ void WriteTurns::end(const std::string& key) {
     line.handing_over = true;
     line.ended = false;
     lock.unlock();
-    go(make(key));
+    contain("handover of a lock", [&] { go(make(key)); });  // this runs in a destructor
     go = nullptr;
     lock.lock();
     line.handing_over = false;

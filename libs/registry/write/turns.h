@@ -23,6 +23,8 @@ class WriteTurns {
   // on the thread that releases the lock, and must not take long.
   Turn take(const std::string& key, const std::string& user, Go go);
   bool is_held(std::string_view key);
+  // Drops the waiting writes, and queues no new ones. Call it before their connections are destroyed.
+  void stop();
 
  private:
   struct Line {
@@ -36,6 +38,7 @@ class WriteTurns {
 
   std::mutex mutex_;
   std::map<std::string, Line, std::less<>> lines_;  // a queue for each held lock; guarded by mutex_
+  bool is_stopped_ = false;                         // guarded by mutex_
 };
 
 }  // namespace coxswain::registry

@@ -76,3 +76,15 @@ TEST_CASE("turns of several threads never overlap") {
   CHECK(done == 8'000);
   CHECK_FALSE(overlap);
 }
+
+TEST_CASE("no waiting write gets a lock after the shutdown") {
+  WriteTurns turns;
+  int woken = 0;
+  const auto wake = [&](WriteTurns::Turn) { ++woken; };
+  WriteTurns::Turn held = turns.take("key", "a", wake);
+  CHECK(turns.take("key", "b", wake) == nullptr);
+  turns.stop();
+  CHECK(turns.take("key", "c", wake) == nullptr);
+  held.reset();
+  CHECK(woken == 0);
+}
