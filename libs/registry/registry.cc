@@ -157,8 +157,8 @@ Registry::Answer Registry::call(const std::string& method, const std::string& ta
   return await_answer(begin_call(method, target, body), stop);
 }
 
-// A new cluster needs about a hundred objects. Sent together, they share a few syncs of the disk. Errors can
-// be ignored, because bootstrap() then checks each object.
+// A new cluster needs about a hundred objects. Sent together, they share a few syncs of the disk, unless each
+// must first wait for other members. Errors can be ignored, because bootstrap() then checks each object.
 void Registry::fill_new_cluster(const std::stop_token& stop) {
   if (call("GET", "/api/v1/namespaces/default", {}, stop).code != 404) return;
   std::vector<std::shared_ptr<LocalExchange>> open;
