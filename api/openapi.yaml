@@ -2656,7 +2656,7 @@ components:
       description: "One or more containers that run together on a node, with one address and shared volumes."
       x-resource:
         {group: "", version: v1, kind: Pod, plural: pods, singular: pod, scope: Namespaced, short: [po], categories: [all],
-         verbs: [create, delete, deletecollection, get, list, patch, update, watch], subresources: [attach, binding, ephemeralcontainers, eviction, exec, log, portforward, proxy, resize, status], served: true,
+         verbs: [create, delete, deletecollection, get, list, patch, update, watch], subresources: [attach, binding, eviction, exec, log, portforward, proxy, resize, status], served: true,
          fieldSelectors: [spec.nodeName, spec.restartPolicy, spec.schedulerName, spec.serviceAccountName, spec.hostNetwork, status.phase, status.podIP, status.nominatedNodeName],
          columns: [
            {name: Name, type: string, format: name, path: ".metadata.name"},
@@ -4219,7 +4219,7 @@ components:
       description: "A named container runtime that pods can select with runtimeClassName."
       x-resource:
         {group: node.k8s.io, version: v1, kind: RuntimeClass, plural: runtimeclasses, singular: runtimeclass, scope: Cluster,
-         verbs: [create, delete, deletecollection, get, list, patch, update, watch], subresources: [], served: true,
+         verbs: [create, delete, deletecollection, get, list, patch, update, watch], subresources: [], served: false,
          columns: [
            {name: Name, type: string, format: name, path: ".metadata.name"},
            {name: Handler, type: string, path: ".handler"},
@@ -4728,7 +4728,7 @@ components:
       description: "A named priority that pods can select with priorityClassName."
       x-resource:
         {group: scheduling.k8s.io, version: v1, kind: PriorityClass, plural: priorityclasses, singular: priorityclass, scope: Cluster, short: [pc],
-         verbs: [create, delete, deletecollection, get, list, patch, update, watch], subresources: [], served: true,
+         verbs: [create, delete, deletecollection, get, list, patch, update, watch], subresources: [], served: false,
          columns: [
            {name: Name, type: string, format: name, path: ".metadata.name"},
            {name: Value, type: integer, path: ".value"},
