@@ -4728,7 +4728,7 @@ components:
       description: "A named priority that pods can select with priorityClassName."
       x-resource:
         {group: scheduling.k8s.io, version: v1, kind: PriorityClass, plural: priorityclasses, singular: priorityclass, scope: Cluster, short: [pc],
-         verbs: [create, delete, deletecollection, get, list, patch, update, watch], subresources: [], served: false,
+         verbs: [create, delete, deletecollection, get, list, patch, update, watch], subresources: [], served: true,
          columns: [
            {name: Name, type: string, format: name, path: ".metadata.name"},
            {name: Value, type: integer, path: ".value"},

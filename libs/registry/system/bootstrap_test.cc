@@ -60,6 +60,22 @@ TEST_CASE("a new cluster has its four namespaces") {
   CHECK(names == std::vector<std::string>{"default", "kube-node-lease", "kube-public", "kube-system"});
 }
 
+TEST_CASE("a cluster always has its two PriorityClasses") {
+  Cluster cluster;
+  const std::string classes = "/apis/scheduling.k8s.io/v1/priorityclasses";
+  CHECK(cluster.json("GET", classes + "/system-cluster-critical", 200).get_int("value") == 2'000'000'000);
+  CHECK(cluster.json("DELETE", classes + "/system-node-critical", 403)
+            .get_string("message")
+            .ends_with("this is a system priority class and cannot be deleted"));
+  // Simulates the store of an earlier release, which lacks the class.
+  cluster.registry->begin_shutdown();  // otherwise the server could recreate the class at once
+  const std::string key = "/registry/scheduling.k8s.io/priorityclasses/system-node-critical";
+  REQUIRE(cluster.store->txn_wait({{}, {{store::Op::Type::kDelete, key, {}, store::kNoSplice}}}).ok());
+  cluster.json("GET", classes + "/system-node-critical", 404);
+  cluster.restart();
+  CHECK(cluster.json("GET", classes + "/system-node-critical", 200).get_int("value") == 2'000'001'000);
+}
+
 TEST_CASE("the Service kubernetes points to the advertised address") {
   Cluster cluster(advertising("192.0.2.7", 7443));
   const json::Value service = cluster.json("GET", kInDefault + "/services/kubernetes", 200);
