@@ -4219,7 +4219,7 @@ components:
       description: "A named container runtime that pods can select with runtimeClassName."
       x-resource:
         {group: node.k8s.io, version: v1, kind: RuntimeClass, plural: runtimeclasses, singular: runtimeclass, scope: Cluster,
-         verbs: [create, delete, deletecollection, get, list, patch, update, watch], subresources: [], served: false,
+         verbs: [create, delete, deletecollection, get, list, patch, update, watch], subresources: [], served: true,
          columns: [
            {name: Name, type: string, format: name, path: ".metadata.name"},
            {name: Handler, type: string, path: ".handler"},

@@ -575,6 +575,21 @@ TEST_CASE("scale responds with a Scale, even if nothing changed") {
   CHECK(cluster.send("GET", kMaps + "/d/scale")->status() == 404);
 }
 
+TEST_CASE("a RuntimeClass does not make small pods large") {
+  Cluster cluster;
+  const auto make = [&](int count, int code) {
+    json::Value tolerations = json::Value::array();
+    for (int i = 0; i < count; ++i)
+      tolerations.push_back(json::Value::object({{"key", "k" + std::to_string(i)}, {"operator", "Exists"}}));
+    json::Value object = json::Value::object({{"handler", "runc"}});
+    object["metadata"].set("name", "c" + std::to_string(count));
+    object["scheduling"].set("tolerations", std::move(tolerations));
+    cluster.json("POST", "/apis/node.k8s.io/v1/runtimeclasses", code, json::write(object));
+  };
+  make(100, 201);
+  make(101, 422);
+}
+
 TEST_CASE("namespaces cannot be deleted as a collection") {
   Cluster cluster;
   for (const char* target : {"/api/v1/namespaces", "/api/v1/namespaces/"})

@@ -153,6 +153,17 @@ def test_a_message_that_is_cut_inside_a_character_reaches_the_status(c):
     wait_until("the status quotes the argument", 30, lambda: "a" * 63 in str(get(c, "cut")["status"]))
 
 
+def test_runtime_classes(c):
+    runtime_class = "apiVersion: node.k8s.io/v1\nkind: RuntimeClass\nmetadata: {name: %s}\nhandler: %s\n"
+    c.apply(runtime_class % ("e2e-other", "other") + "---\n" + runtime_class % ("e2e-missing", "missing"))
+    c.apply(one("other", "", "  runtimeClassName: e2e-other") + "---" + one("missing", "", "  runtimeClassName: e2e-missing"))
+    c.wait_ready(NS, "app=other", 1)
+    check(inspect(c, "other", "Runtime") == "other", "the handler runs the container")
+    wait_until("an event says that the node does not have the handler", 30, lambda: any(
+        'has no handler "missing"' in event["message"] for event in c.get("events", "-n", NS)["items"]))
+    c.kubectl("delete", "runtimeclass", "e2e-other", "e2e-missing")
+
+
 def test_termination_messages(c):
     c.apply(one("message", "", "  restartPolicy: Never", '[/bin/sh, -c, "echo -n last words > /dev/termination-log; exit 7"]')
             + "---" + one("fallback", "    terminationMessagePolicy: FallbackToLogsOnError", "  restartPolicy: Never",
