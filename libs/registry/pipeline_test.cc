@@ -729,6 +729,8 @@ TEST_CASE("pods that reference missing objects are refused, and a new namespace 
   const Row rows[] = {
       {R"(,"serviceAccountName":"robot")",
        R"(pods "p" is forbidden: error looking up service account default/robot: serviceaccount "robot" not found)"},
+      {R"(,"priorityClassName":"high")",
+       R"(pods "p" is forbidden: no PriorityClass with name high was found)"},
       {R"(,"runtimeClassName":"gvisor")",
        R"(pods "p" is forbidden: pod rejected: RuntimeClass "gvisor" not found)"}};
   for (const Row& row : rows)

@@ -100,6 +100,37 @@ def test_a_pod_that_names_its_node_keeps_no_other_pod_off(s):
         check("Insufficient cpu" in condition(s, "late")["message"], condition(s, "late"))
 
 
+def test_a_pod_of_higher_priority_gets_room(s):
+    def urgent(name, value):
+        answer = s.call("POST", "/apis/scheduling.k8s.io/v1/priorityclasses", {"metadata": {"name": name}, "value": value})
+        equal(answer.status, 201, f"PriorityClass {name}")
+
+    with scheduler(s, "one"):
+        urgent("urgent", 100)
+        half = [{"name": "c", "image": "i", "resources": {"requests": {"cpu": "2"}}}]
+        create(s, "first", containers=half)
+        create(s, "second", containers=half, priorityClassName="urgent")
+        bound(s, "first")
+        bound(s, "second")
+        create(s, "third", containers=half, priorityClassName="urgent")
+        # No kubelet terminates the pod, so it stays until the test deletes it.
+        wait_until("the victim is being deleted", 15,
+                   lambda: "deletionTimestamp" in s.call("GET", f"{PODS}/first").json()["metadata"])
+        first = s.call("GET", f"{PODS}/first").json()
+        target = next(c for c in first["status"]["conditions"] if c["type"] == "DisruptionTarget")
+        equal((target["status"], target["reason"], target["message"]),
+              ("True", "PreemptionByScheduler", "default-scheduler: preempting to accommodate a higher priority pod"), "its condition")
+        check("deletionTimestamp" not in s.call("GET", f"{PODS}/second").json()["metadata"], "the other pod stays")
+        third = lambda: s.call("GET", f"{PODS}/third").json()
+        wait_until("the pod says where it waits", 15, lambda: third()["status"].get("nominatedNodeName") == "one")
+        events = lambda: s.call("GET", "/api/v1/namespaces/default/events").json()["items"]
+        event = wait_until("there is an event", 15, lambda: next((e for e in events() if e["reason"] == "Preempted"), None))
+        equal((event["involvedObject"]["name"], event["message"]),
+              ("first", f"Preempted by pod {third()['metadata']['uid']} on node one"), "the event")
+        s.call("DELETE", f"{PODS}/first?gracePeriodSeconds=0")
+        equal(bound(s, "third"), "one", "the node")
+
+
 def test_pods_of_a_namespace_with_a_label(s):
     with scheduler(s, "one", "two"):
         equal(s.call("POST", "/api/v1/namespaces", {"metadata": {"name": "red", "labels": {"team": "red"}}}).status, 201, "red")

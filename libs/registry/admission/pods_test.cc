@@ -14,9 +14,11 @@ TEST_CASE("the admission of a pod depends on the objects that it references") {
     const char* expected;  // the start of the error, or members of the admitted spec
     bool admitted;
   };
-  const char* const kPlain = R"({"serviceAccountName":"default","serviceAccount":"default"})";
+  const char* const kPlain =
+      R"({"serviceAccountName":"default","serviceAccount":"default","priority":0,"preemptionPolicy":"PreemptLowerPriority"})";
   const Case cases[] = {
       {"{}", kPlain, true},
+      {R"({"priority":0,"preemptionPolicy":"PreemptLowerPriority"})", kPlain, true},
       {R"({"serviceAccountName":"puller"})",
        R"({"serviceAccountName":"puller","serviceAccount":"puller","imagePullSecrets":[{"name":"pull"}]})",
        true},
@@ -24,6 +26,16 @@ TEST_CASE("the admission of a pod depends on the objects that it references") {
        R"({"imagePullSecrets":[{"name":"own"}]})", true},
       {R"({"serviceAccountName":"missing"})",
        "error looking up service account d/missing: serviceaccount \"missing\" not found", false},
+      {R"({"priorityClassName":"high","priority":1000})",
+       R"({"priority":1000,"preemptionPolicy":"PreemptLowerPriority"})", true},
+      {R"({"priorityClassName":"patient"})", R"({"priority":7,"preemptionPolicy":"Never"})", true},
+      {R"({"priorityClassName":"missing"})", "no PriorityClass with name missing was found", false},
+      {R"({"priority":5})",
+       "the integer value of priority (5) must not be provided in pod spec; priority admission controller "
+       "computed 0 from the given PriorityClass name",
+       false},
+      {R"({"preemptionPolicy":"Never"})", "the string value of PreemptionPolicy (Never) must not be provided",
+       false},
       {R"({"runtimeClassName":"sandbox"})", "pod rejected: RuntimeClass \"sandbox\" not found", false},
       {R"({"runtimeClassName":""})", "pod rejected: RuntimeClass \"\" not found", false},
       {R"({"overhead":{"cpu":"1"}})", "pod rejected: Pod Overhead set without corresponding RuntimeClass",
@@ -39,6 +51,8 @@ TEST_CASE("the admission of a pod depends on the objects that it references") {
   const std::map<std::string, const char*> others = {
       {"serviceaccounts/d/default", "{}"},
       {"serviceaccounts/d/puller", R"({"imagePullSecrets":[{"name":"pull"}]})"},
+      {"priorityclasses//high", R"({"value":1000})"},
+      {"priorityclasses//patient", R"({"value":7,"preemptionPolicy":"Never"})"},
       {"runtimeclasses//light", R"({"handler":"light"})"},
       {"runtimeclasses//heavy", R"({"overhead":{"podFixed":{"cpu":"1"}}})"},
   };
@@ -65,6 +79,35 @@ TEST_CASE("the admission of a pod depends on the objects that it references") {
       REQUIRE(pod.find_path({"spec", member.first}) != nullptr);
       CHECK(*pod.find_path({"spec", member.first}) == member.second);
     }
+  }
+}
+
+TEST_CASE("a pod without a PriorityClass gets the default one") {
+  const FindObject find = [](std::string_view, std::string_view resource, std::string_view,
+                             const std::string& name) -> std::optional<json::Value> {
+    if (resource != "priorityclasses") return json::Value::object();
+    if (name == "other") return parsed(R"({"metadata":{"name":"other"},"value":3})");
+    if (name != "default/priorityclasses") return std::nullopt;
+    return parsed(R"({"metadata":{"name":"usual"},"value":7,"preemptionPolicy":"Never"})");
+  };
+  struct Case {
+    const char* spec;
+    const char* name;
+    int priority;
+    const char* refused;
+  };
+  for (const Case& c : {Case{"{}", "usual", 7, ""}, Case{R"({"priorityClassName":""})", "usual", 7, ""},
+                        Case{R"({"priorityClassName":"other"})", "other", 3, ""},
+                        Case{R"({"priority":0})", "", 0, "the integer value of priority (0) must not"}}) {
+    INFO(c.spec);
+    json::Value pod = parsed(R"({"metadata":{"name":"p","namespace":"d"}})");
+    pod.set("spec", parsed(c.spec));
+    const std::string why = run_admission(Context{}, find, {"", "pods"}, pod);
+    CHECK(why.starts_with(c.refused));
+    if (*c.refused != '\0') continue;
+    CHECK(why.empty());
+    CHECK(pod.get_string_path({"spec", "priorityClassName"}) == c.name);
+    CHECK(pod.find("spec")->get_int("priority") == c.priority);
   }
 }
 
@@ -140,10 +183,12 @@ TEST_CASE("a pod gets the scheduling constraints of its RuntimeClass") {
   }
 }
 
-TEST_CASE("a pod that is written again keeps its default tolerations") {
+TEST_CASE("a pod that is written again keeps its priority and its default tolerations") {
   const std::string text =
       R"({"metadata":{"name":"p"},"spec":{"containers":[{"name":"a","image":"nginx"}]}})";
   json::Value old = parsed(text);
+  old["spec"].set("priority", 2'000'000'000);
+  old["spec"].set("preemptionPolicy", "Never");
   json::Value pod = parsed(text);
   pod["spec"].set("tolerations", parsed(R"([{"key":"a","operator":"Exists","effect":"NoSchedule"}])"));
   const FindObject none = [](std::string_view, std::string_view, std::string_view, const std::string&) {
@@ -151,4 +196,6 @@ TEST_CASE("a pod that is written again keeps its default tolerations") {
   };
   CHECK(run_admission(Context{}, none, {"", "pods", "", &old}, pod).empty());
   CHECK(pod.find_path({"spec", "tolerations"})->as_array().size() == 3);
+  CHECK(pod.find("spec")->get_int("priority") == 2'000'000'000);
+  CHECK(pod.get_string_path({"spec", "preemptionPolicy"}) == "Never");
 }

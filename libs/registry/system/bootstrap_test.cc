@@ -63,7 +63,11 @@ TEST_CASE("a new cluster has its four namespaces") {
 TEST_CASE("a cluster always has its two PriorityClasses") {
   Cluster cluster;
   const std::string classes = "/apis/scheduling.k8s.io/v1/priorityclasses";
+  const std::string pods = kInDefault + "/pods";
+  const std::string pod =
+      R"({"metadata":{"name":"p"},"spec":{"priorityClassName":"system-node-critical","containers":[{"name":"c","image":"i"}]}})";
   CHECK(cluster.json("GET", classes + "/system-cluster-critical", 200).get_int("value") == 2'000'000'000);
+  CHECK(cluster.json("POST", pods, 201, pod).find("spec")->get_int("priority") == 2'000'001'000);
   CHECK(cluster.json("DELETE", classes + "/system-node-critical", 403)
             .get_string("message")
             .ends_with("this is a system priority class and cannot be deleted"));
