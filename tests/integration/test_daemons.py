@@ -59,7 +59,7 @@ def test_the_watches_of_controllers_share_connections(s):
         return sum(map(float, re.findall(r"^apiserver_longrunning_requests\S* (\S+)", s.call("GET", "/metrics").body.decode(), re.M)))
     process = subprocess.Popen(arguments(s, "controller-manager"), stderr=subprocess.DEVNULL)
     try:
-        wait_until("the controllers watch all kinds", 60, lambda: watches() >= 69)
+        wait_until("the controllers watch all kinds", 60, lambda: watches() >= 70)
         connections = subprocess.check_output(["ss", "-Htn", "state", "established", f"dport = :{s.port}"]).count(b"\n")
         check(0 < connections < 40, f"the api-server has {connections} connections")
     finally:
