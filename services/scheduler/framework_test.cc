@@ -332,6 +332,17 @@ TEST_CASE("a pod created with spec.nodeName uses no resources until its kubelet 
   }
 }
 
+TEST_CASE("a gated pod reserves no resources, whatever its status says") {
+  Harness harness;
+  harness.set(node("n1"));
+  PodInfo gated = pod("gated", R"({"schedulingGates":[{"name":"wait"}],
+      "containers":[{"name":"c","image":"i","resources":{"requests":{"cpu":"4"}}}]})");
+  gated.nominated_node = "n1";
+  harness.set(gated);
+  harness.set(large("other", 0));
+  CHECK(harness.after(0) == "bind other to n1");
+}
+
 TEST_CASE("a pod that fits no node reserves no resources, whatever its status says later") {
   Harness harness;
   harness.set(node("n1"));

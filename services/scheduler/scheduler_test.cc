@@ -400,11 +400,12 @@ TEST_CASE("a pod with too many extended resources is refused without checking an
   CHECK(decide(wanted, cluster, 0, 0).nodes_seen == 0);
 }
 
-TEST_CASE("the queue: priority, back-off, hints") {
+TEST_CASE("the queue: priority, back-off, hints, gates") {
   Queue queue;
   std::int64_t now = 1000;
   queue.set(share(pod("low", R"({"priority":1})")), now);
   queue.set(share(pod("high", R"({"priority":9})")), now + 1);
+  queue.set(share(pod("gated", R"({"schedulingGates":[{"name":"g"}]})")), now);
   auto first = queue.pop(now);
   REQUIRE(first);
   CHECK(first->pod->name == "high");
@@ -422,6 +423,9 @@ TEST_CASE("the queue: priority, back-off, hints") {
   CHECK_FALSE(queue.pop(now + 999));
   CHECK(queue.next_due_ms(now) == now + 1000);
   CHECK(queue.pop(now + 1000)->pod->name == "low");
+
+  queue.set(share(pod("gated")), now);  // the gate is gone
+  CHECK(queue.pop(now)->pod->name == "gated");
   CHECK(queue.size() == 0);
 }
 

@@ -100,6 +100,17 @@ def test_a_pod_that_names_its_node_keeps_no_other_pod_off(s):
         check("Insufficient cpu" in condition(s, "late")["message"], condition(s, "late"))
 
 
+def test_a_pod_waits_for_its_gates(s):
+    with scheduler(s, "one"):
+        create(s, "gated", schedulingGates=[{"name": "example.com/wait"}])
+        create(s, "other")
+        bound(s, "other")
+        equal(node_of(s, "gated"), None, "the node of the gated pod")
+        equal(condition(s, "gated")["reason"], "SchedulingGated", "its condition")
+        equal(s.call("PATCH", f"{PODS}/gated", {"spec": {"schedulingGates": None}}, MERGE).status, 200, "the gate is removed")
+        bound(s, "gated")
+
+
 def test_a_pod_of_higher_priority_gets_room(s):
     def urgent(name, value):
         answer = s.call("POST", "/apis/scheduling.k8s.io/v1/priorityclasses", {"metadata": {"name": name}, "value": value})

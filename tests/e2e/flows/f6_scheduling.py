@@ -40,6 +40,16 @@ def test_room_appears(c):
     c.kubectl("delete", "pod", "second", "-n", NS)
 
 
+def test_scheduling_gates(c):
+    c.apply(pod("gated", NS, """  schedulingGates: [{name: example.com/wait}]
+  containers: [{name: c, image: "coxswain/e2e:1", command: [/bin/sleep, "1000"]}]
+"""))
+    wait_until("kubectl shows it", 5, lambda: "SchedulingGated" in c.kubectl("get", "pod", "gated", "-n", NS))
+    check("nodeName" not in c.get("pod", "gated", "-n", NS)["spec"], "a gated pod has no node")
+    c.kubectl("patch", "pod", "gated", "-n", NS, "--type=json", "-p", '[{"op":"remove","path":"/spec/schedulingGates"}]')
+    c.wait_ready(NS, "app=gated", 1, seconds=10)
+
+
 def test_cordon_and_uncordon(c):
     c.kubectl("cordon", NODE)
     c.kubectl("run", "later", "-n", NS, "--image=coxswain/e2e:1", "--command", "--", "/bin/sleep", "1000")
