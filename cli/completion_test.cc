@@ -46,6 +46,7 @@ TEST_CASE("the shell completes commands, flags and argument values") {
   const Case cases[] = {
       {"coxctl de", "delete describe"},
       {"coxctl store member re", "remove replace"},
+      {"coxctl explain --r", "--recursive"},
       {"coxctl delete --no", "--now --no-wait"},
       {"coxctl get ''", "pods nodes"},
       {"coxctl get pods ''", "web db"},
@@ -53,6 +54,7 @@ TEST_CASE("the shell completes commands, flags and argument values") {
       // Users choose object names, so names that bash would execute are not offered.
       {"coxctl get events ''", "web.17f"},
       {"coxctl get -n ''", "default"},
+      {"coxctl explain pods ''", ""},
       {"coxctl logs ''", "web db"},
       {"coxctl logs -f w", "web"},  // for `logs`, -f is --follow and takes no file
       {"coxctl apply -f corp", "corpus"},

@@ -58,6 +58,7 @@ def test_coxctl_and_restart(s):
     s.stop(signal.SIGKILL)
     s.start()
     equal(coxctl(s, "get", "srv").split(), ["NAME", "WHERE", "web", "b:2"], "the table")
+    check("The address of the server." in coxctl(s, "explain", "servers.address"), "the description")
     check("b:2" in coxctl(s, "describe", "server", "web"), "the described object")
     coxctl(s, "delete", "crd", "servers.example.com")
     equal(s.call("GET", V1).status, 404, "the kind after its deletion")
