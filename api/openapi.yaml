@@ -2656,7 +2656,7 @@ components:
       description: "One or more containers that run together on a node, with one address and shared volumes."
       x-resource:
         {group: "", version: v1, kind: Pod, plural: pods, singular: pod, scope: Namespaced, short: [po], categories: [all],
-         verbs: [create, delete, deletecollection, get, list, patch, update, watch], subresources: [attach, binding, eviction, exec, log, portforward, proxy, resize, status], served: true,
+         verbs: [create, delete, deletecollection, get, list, patch, update, watch], subresources: [attach, binding, ephemeralcontainers, eviction, exec, log, portforward, proxy, resize, status], served: true,
          fieldSelectors: [spec.nodeName, spec.restartPolicy, spec.schedulerName, spec.serviceAccountName, spec.hostNetwork, status.phase, status.podIP, status.nominatedNodeName],
          columns: [
            {name: Name, type: string, format: name, path: ".metadata.name"},

@@ -101,7 +101,7 @@ TEST_CASE("a node may read the objects that its pods reference while the pods ex
   }
 }
 
-TEST_CASE("a node may read as soon as a pod is bound") {
+TEST_CASE("a node may read as soon as a pod is bound or gets an ephemeral container") {
   NodeCluster cluster;
   const std::string secret = kDefault + "/secrets/x", map = kDefault + "/configmaps/x";
   cluster.json("POST", kDefault + "/secrets", 201, R"({"metadata":{"name":"x"}})");
@@ -116,6 +116,11 @@ TEST_CASE("a node may read as soon as a pod is bound") {
   cluster.json("POST", kPods + "/p/binding", 201, R"({"metadata":{"name":"p"},"target":{"name":"n1"}})");
   CHECK(cluster.get("n1", secret) == 200);
   CHECK(cluster.get("n1", map) == 403);
+  cluster.json(
+      "PATCH", kPods + "/p/ephemeralcontainers", 200,
+      R"({"spec":{"ephemeralContainers":[{"name":"e","image":"i",)" + variable("configMapKeyRef") + "}]}}",
+      kMerge);
+  CHECK(cluster.get("n1", map) == 404);
 
   const std::string named = "secrets?fieldSelector=metadata.name%3Dx";
   CHECK(cluster.get("n1", kDefault + "/" + named) == 200);

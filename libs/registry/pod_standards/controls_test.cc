@@ -217,6 +217,9 @@ TEST_CASE("pod security: a label refuses new pods and images, and warns of old p
   };
   patch("/a", 200, "{'metadata':{'labels':{'a':'b'}}}");
   patch("/a", 403, in_spec("'containers':[{'name':'c','image':'other'}]"));
+  patch("/good/ephemeralcontainers", 403,
+        in_spec("'ephemeralContainers':[{'name':'e','image':'i','securityContext':{'privileged':true}}]"));
+  patch("/good/ephemeralcontainers", 200, in_spec("'ephemeralContainers':[{'name':'e','image':'i'}]"));
   cluster.json("DELETE", pods + "/a", 200);
 
   const std::string job =

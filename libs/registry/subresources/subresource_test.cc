@@ -23,6 +23,7 @@ TEST_CASE("discovery describes subresources as Kubernetes does") {
   Cluster cluster;
   const std::map<std::string, std::string> expected = {
       {"pods/binding", R"("kind":"Binding","verbs":["create"])"},
+      {"pods/ephemeralcontainers", R"("kind":"Pod","verbs":["get","patch","update"])"},
       {"pods/eviction", R"("group":"policy","version":"v1","kind":"Eviction","verbs":["create"])"},
       {"pods/exec", R"("kind":"PodExecOptions","verbs":["create","get"])"},
       {"pods/log", R"("kind":"Pod","verbs":["get"])"},

@@ -1,4 +1,5 @@
 """Flow 13: container settings: security context, resources, host network and ports, names, logs, pulls."""
+import json
 import subprocess
 
 from cluster import NODE, NODE_IP, check, wait_until
@@ -162,6 +163,20 @@ def test_runtime_classes(c):
     wait_until("an event says that the node does not have the handler", 30, lambda: any(
         'has no handler "missing"' in event["message"] for event in c.get("events", "-n", NS)["items"]))
     c.kubectl("delete", "runtimeclass", "e2e-other", "e2e-missing")
+
+
+def test_ephemeral_containers(c):
+    c.apply(one("patient"))
+    c.wait_ready(NS, "app=patient", 1)
+    # Sends the same request as `kubectl debug patient --image=... --target=c`, because old clients use a removed API.
+    script = "tr '\\0' ' ' </proc/1/cmdline; exit 3"
+    debugger = {"name": "debugger", "image": "coxswain/e2e:1", "targetContainerName": "c", "command": ["/bin/sh", "-c", script]}
+    c.api("PATCH", f"/api/v1/namespaces/{NS}/pods/patient/ephemeralcontainers",
+          json.dumps({"spec": {"ephemeralContainers": [debugger]}}), "application/strategic-merge-patch+json")
+    wait_until("it has ended", 30, lambda: get(c, "patient")["status"].get(
+        "ephemeralContainerStatuses", [{}])[0].get("state", {}).get("terminated", {}).get("exitCode") == 3)
+    check(c.kubectl("logs", "patient", "-n", NS, "-c", "debugger").strip() == "/bin/sleep 1000", "it sees its target's processes")
+    check(status(c, "patient")["restartCount"] == 0, "the pod goes on")
 
 
 def test_termination_messages(c):

@@ -79,6 +79,9 @@ def test_debug(c):
     made = c.kubectl("debug", f"node/{NODE}", f"--image={IMAGE}", *N, "--", "ls", f"/host{c.home}")
     [on_node] = [word for word in made.split() if word.startswith("node-debugger-")]
     wait_until("a pod sees the files of the node", 60, lambda: "kubeconfig" in c.kubectl("logs", on_node, *N))
+    if c.kubectl_minor >= 22:  # older kubectl versions use a removed API
+        c.kubectl("debug", "patient", f"--image={IMAGE}", "--target=patient", "-c", "look", *N, "--", "cat", "/proc/1/cmdline")
+        wait_until("it sees the process of its target", 60, lambda: "sleep" in c.kubectl("logs", "patient", "-c", "look", *N))
     c.kubectl("delete", "pods", "--all", "--grace-period=1", "--wait=false", *N)
 
 
