@@ -86,7 +86,7 @@ Result<void> check_join_options(const NodeOptions& options) {
   if (!api::check_dns1123_subdomain(options.name).empty() || options.name.size() > kLongestNodeName)
     return wrong_option(
         "\"" + options.name +
-        "\" cannot be the name of a node: give --node-name up to 52 lower-case letters, digits, "
+        "\" cannot be the name of a node: --node-name takes up to 52 lower-case letters, digits, "
         "'-' and '.'");
   if (!options.ip.empty() && !api::is_ipv4(options.ip))
     return wrong_option("--node-ip must be an IPv4 address of this machine");

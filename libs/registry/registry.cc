@@ -191,8 +191,8 @@ Result<void> Registry::bootstrap(std::stop_token stop) {
       if (made.ok()) break;
       why = made.error().message;
       if (made.error().code != ErrorCode::kUnavailable) {
-        // The store may be full, and clients can free space only if this server serves them. `endpoints_`
-        // retries.
+        // Start serving anyway: the store may be full, and clients need this server to free space.
+        // `endpoints_` tries again to create the system objects.
         log_warning("cannot create all system objects yet", {{"error", why}});
         break;
       }

@@ -25,7 +25,8 @@ Result<void> note_progress(const std::string& dir, std::uint64_t data_id, const 
 }
 
 void warn_of_old_note(const Error& error) {
-  log_warning("the next start may not notice a missing or old store", {{"error", error.message}});
+  log_warning("cannot update the file STORE, so the next start may not notice a missing or old store",
+              {{"error", error.message}});
 }
 
 }  // namespace

@@ -201,7 +201,7 @@ void add_runtime_flags(CommandLine& line, Flags& flags) {
                   "Socket of a CRI runtime, which is then used instead of Docker: "
                   "unix:///run/containerd/containerd.sock");
   line.add_flag("--allow-hidden-sandboxes", flags.allow_hidden_sandboxes,
-                "Run pods even if the CRI runtime shows no process of their sandbox. Such pods can forge "
+                "Run pods even if the kubelet cannot see their CRI sandbox's process. Such pods can forge "
                 "addresses, and lack some limits (docs/operations.md)");
   line.add_option("--cni-conf-dir", flags.cni_conf_dir,
                   "Folder from which the CRI runtime reads its CNI configuration, which the kubelet writes")
@@ -216,7 +216,7 @@ int main_with(int argc, char** argv) {
   CommandLine line("Runs the pods that are assigned to this node.", "kubelet");
   client::add_daemon_flags(line, flags.server, flags.daemon);
   line.add_option("--node-name", flags.node_name, "Name of the Node object").capture_default_str();
-  line.add_option("--node-ip", flags.node_ip, "Address that other machines see").capture_default_str();
+  line.add_option("--node-ip", flags.node_ip, "InternalIP address of the Node").capture_default_str();
   line.add_option("--root-dir", flags.root_dir, "Where volumes and pod files live").capture_default_str();
   add_runtime_flags(line, flags);
   line.add_option("--address", flags.address, "Address to serve on").capture_default_str();

@@ -13,8 +13,8 @@ using Files = store::FaultEnv::Files;
 
 bool is_of_log(const Files::value_type& file) { return file.first.starts_with(Member::kLogDir); }
 
-// Chooses a length within the header or a record. A file that ends between two records, or less than 4 bytes
-// later, cannot be told from one that the log has shortened itself (docs/reliability.md).
+// Chooses where to truncate a segment: inside its header or a record. A cut between two records, or less
+// than 4 bytes later, is avoided because it looks like the log's own truncation (docs/reliability.md).
 std::size_t choose_length(std::string_view bytes, Random& random) {
   std::size_t length = random.below(store::kSegmentHeaderBytes), records = 0;
   for (std::size_t at = store::kSegmentHeaderBytes; at < bytes.size();) {

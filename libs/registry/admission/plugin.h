@@ -80,7 +80,7 @@ class AdmissionView {
   virtual WebhookAnswer ask_webhook(const std::string& key, const std::function<WebhookCall()>& make) = 0;
   // Small requests run on threads that serve many clients, where a plugin must not take long.
   virtual bool is_on_worker() const = 0;
-  // After this call the plugin should return any result. It runs again on a worker.
+  // Runs the plugin again on a worker thread. The plugin should return after this call, with any result.
   virtual void continue_on_worker() = 0;
 
   const Context& context;

@@ -1,4 +1,4 @@
-// Threads for work that would hold up an I/O thread: parsing more than a little, or anything slow. Users are
+// Threads for work that would hold up an I/O thread: parsing large objects, and other slow tasks. Users are
 // served round-robin. Critical requests (leases, node status, administrators) have a thread of their own.
 #pragma once
 

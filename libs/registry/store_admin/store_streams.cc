@@ -72,7 +72,9 @@ Result<std::unique_ptr<store::LiveEntries>> open_state(const Task& task, store::
   COX_RETURN_IF_ERROR(catch_up(task));
   const store::Revision now = task.core().store.revision();
   if (revision > now)
-    return make_error(ErrorCode::kOutOfRange, "the store is at revision " + std::to_string(now));
+    return make_error(
+        ErrorCode::kOutOfRange,
+        "the requested revision does not exist yet: the store is at revision " + std::to_string(now));
   for (int i = 0; i < kPolls && !task.gone(); ++i) {
     COX_ASSIGN_OR_RETURN(std::unique_ptr<store::EngineImage> image, task.core().options.store_admin->image());
     auto live = store::LiveEntries::open(std::move(image), revision);

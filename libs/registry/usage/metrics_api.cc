@@ -118,7 +118,9 @@ void answer_with_metrics(const CallPtr& call) {
     json::Value object = objects->empty() ? json::Value() : metrics_object(*call, objects->front());
     if (object.is_null()) {
       api::Status missing = api::not_found({kMetricsGroup, call->info.resource}, call->info.name);
-      missing.message += ": it has only just started, does not run, or its kubelet does not answer";
+      missing.message +=
+          ": it has no metrics, because it has just started or is not running, or its kubelet does not "
+          "answer";
       return respond_status(call, missing);
     }
     return respond_computed(call, kind, std::move(object));

@@ -30,7 +30,7 @@ struct PodScope {
 };
 
 // --- volumes.cc, volume_sources.cc ---------------------------------------------------------------
-// `pod_name` empty: a template.
+// `pod_name` is empty for a pod template.
 Volumes validate_volumes(const json::Value& spec, const std::string& path, const std::string& pod_name,
                          FieldErrors& errors);
 void validate_volume_source(std::string_view kind, const json::Value& source, const std::string& path,

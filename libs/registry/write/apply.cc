@@ -33,7 +33,7 @@ api::ApiResult<void> report_duplicates(Call& call, const std::vector<std::string
     lines.push_back("line " + std::to_string(key.line) + ": key " + json::write(key.name) +
                     " already set in map");
   if (lines.empty())
-    lines.push_back("duplicate field \"" + duplicates.front() + "\"");  // the key has two spellings
+    lines.push_back("duplicate field \"" + duplicates.front() + "\"");  // one key was written in two ways
   if (validation == FieldValidation::kWarn) {
     call.warnings.insert(call.warnings.end(), lines.begin(), lines.end());
     return {};

@@ -62,7 +62,8 @@ Result<std::unique_ptr<RaftLog>> RaftLog::open(Options options, const Origin& or
 }
 
 Result<void> RaftLog::recover(const Origin& origin) {
-  // An existing log begins with a mark. A new log begins at the position of the state.
+  // The log may be missing only if the state has applied no entry, or `origin` has an initial hard state.
+  // An existing log begins with a mark record. A new log begins at `origin`.
   const bool may_be_new = origin.index == 0 || origin.hard_state.term > 0;
   auto opened =
       Wal::open(*options_.env,

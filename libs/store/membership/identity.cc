@@ -82,7 +82,7 @@ Result<void> check_members(const GroupStoreOptions& options) {
   }
   if (ids.size() > raft::kMaxMembers) return make_error(ErrorCode::kInvalidArgument, "too many members");
   if (self) return {};
-  return make_error(ErrorCode::kInvalidArgument, "the list of members has no member " +
+  return make_error(ErrorCode::kInvalidArgument, "the list of members must include id " +
                                                      std::to_string(options.member_id) +
                                                      ", which is the id of this member");
 }

@@ -15,8 +15,8 @@ struct ReplacedMember {
   std::string dir;        // DATA_DIR/store; its parent must exist
   std::string cluster;    // the group's id
   std::uint64_t old = 0;  // the member whose data is discarded
-  // Earlier members at the same address, which were removed. The flags may still name one of them, and then
-  // an api-server that was started with an empty disk has created a directory for that member.
+  // Removed members that had the same address. `dir` may belong to one of them, if an api-server was
+  // started on an empty disk with flags that still name that member.
   std::vector<std::uint64_t> before;
 };
 

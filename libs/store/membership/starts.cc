@@ -286,7 +286,7 @@ Result<void> Starts::meet(const DataLife& life) {
       const std::string number = std::to_string(known->second.number);
       return make_error(
           kOldCopy,
-          "its data directory is an old copy: this is its start " + std::to_string(life.start.number) +
+          "its data directory is an old copy: its start count is " + std::to_string(life.start.number) +
               (life.start.number <= known->second.number
                    ? ", and start " + number + " has been seen already"
                    : ", but start " + number +

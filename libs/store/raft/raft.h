@@ -215,7 +215,7 @@ class Raft {
   bool yields_ = false;
   std::pair<Term, Index> heard_commit_;  // the latest committed entry that another member has reported
   int heard_commit_ticks_ = 0;           // the ticks until heard_commit_ expires
-  int first_ticks_ = 0;                  // ticks as a voter, until watch_commits() asks for commits
+  int first_ticks_ = 0;                  // ticks counted until watch_commits() asks for peers' commit indexes
 
   // Used only by the leader.
   std::map<MemberId, Progress> progress_;  // the progress of all other members

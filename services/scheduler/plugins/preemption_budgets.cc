@@ -9,7 +9,8 @@
 namespace coxswain::scheduler {
 namespace {
 
-constexpr std::size_t kOrdinaryComparisons = 32;  // for one pod and one budget
+// Matching a pod against a budget counts toward kMostComparisons only if it costs more than this.
+constexpr std::size_t kOrdinaryComparisons = 32;
 
 }  // namespace
 

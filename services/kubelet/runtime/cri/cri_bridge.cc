@@ -82,8 +82,8 @@ Result<void> make_bridge_device(const BridgeSpec& spec) {
     std::error_code unknown;
     if (!std::filesystem::is_empty("/sys/class/net/" + spec.name + "/brif", unknown) && !unknown) {
       return make_error(ErrorCode::kConflict, "the bridge " + spec.name +
-                                                  " has pods with other addresses than " + spec.subnet +
-                                                  ": drain this node, or restart its machine");
+                                                  " still has pods from a pod CIDR other than " +
+                                                  spec.subnet + ": drain this node, or restart its machine");
     }
     if (!bridge.set_hardware_address(gateway) || !bridge.set(SIOCSIFADDR, gateway) ||
         !bridge.set(SIOCSIFNETMASK, mask))

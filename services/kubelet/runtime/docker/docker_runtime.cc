@@ -450,8 +450,8 @@ class DockerRuntime : public Runtime {
   }
 
   // Puts the container into the cgroup of all pods. The cgroup's name depends on the cgroup driver, and the
-  // Engine refuses a wrong name before it checks anything else. It never refuses a slice. (/info would report
-  // it, but can take 20 s; see info().)
+  // Engine refuses a wrong name before it checks anything else. It never refuses a systemd slice, so the
+  // cgroupfs name is tried first. (/info would report the driver, but can take 20 s; see info().)
   Result<json::Value> create_in_group(const std::string& path, json::Value& body) {
     const std::string group(kPodsGroup);
     const auto create = [&](bool slice) {

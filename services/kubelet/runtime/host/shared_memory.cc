@@ -23,7 +23,8 @@ Result<void> limit_shared_files(const std::string& end) {
   const std::string limit = "nr_inodes=" + std::to_string(kMostSharedFiles);
   if (::mount(nullptr, found->c_str(), nullptr, MS_REMOUNT | MS_NOSUID | MS_NODEV | MS_NOEXEC,
               limit.c_str()) != 0)
-    return make_error(ErrorCode::kIo, "cannot limit the files in " + *found + ": " + std::strerror(errno));
+    return make_error(ErrorCode::kIo,
+                      "cannot limit the number of files in " + *found + ": " + std::strerror(errno));
   return {};
 }
 
