@@ -103,7 +103,7 @@ void add_access_options(CommandLine& line, AccessOptions& options) {
   line.add_option(
       "--oidc-username-prefix", oidc.username_prefix,
       "Prefix of user names, or - for none (default: the issuer's URL and #, but none for the claim email)");
-  line.add_option("--oidc-groups-claim", oidc.groups_claim, "Claim with the groups");
+  line.add_option("--oidc-groups-claim", oidc.groups_claim, "Token claim that lists the user's groups");
   line.add_option("--oidc-groups-prefix", oidc.groups_prefix,
                   "Prefix of groups. Without one, the issuer can make users members of system:masters");
   line.add_option("--oidc-required-claim", oidc.required_claims, "KEY=VALUE that tokens must have");
@@ -118,10 +118,10 @@ void add_access_options(CommandLine& line, AccessOptions& options) {
       .one_of({"v1", "v1beta1"})
       .capture_default_str();
   line.add_option("--authorization-webhook-cache-authorized-ttl", options.allowed_ttl,
-                  "How long the webhook's permissions are cached")
+                  "How long to cache webhook responses that allow a request")
       .capture_default_str();
   line.add_option("--authorization-webhook-cache-unauthorized-ttl", options.refused_ttl,
-                  "How long the webhook's other answers are cached")
+                  "How long to cache webhook responses that do not allow a request")
       .capture_default_str();
 }
 

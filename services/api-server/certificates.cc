@@ -147,7 +147,8 @@ Result<void> ensure_users(const CertificateOptions& options) {
       ensure_user(options, ca, "cloud-controller-manager", "system:cloud-controller-manager", {}));
   if (const std::string own = host_name(); check_node_name(own).ok())
     return ensure_node_certificates(options, own, {"127.0.0.1", options.advertise_address});
-  return {};  // a kubelet here needs --node-name, and `issue-node` creates its certificates
+  // A kubelet on this host needs --node-name, and `issue-node` creates its certificates.
+  return {};
 }
 
 Result<void> check_node_name(const std::string& name) {

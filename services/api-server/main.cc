@@ -96,7 +96,7 @@ void add_audit_options(coxswain::CommandLine& line, coxswain::apiserver::AuditOp
 void add_quota_options(coxswain::CommandLine& line, coxswain::apiserver::ServerOptions& options) {
   line.add_option("--store-memory-quota-bytes", options.store_memory_quota_bytes,
                   "Refuse new data when the store's objects take this much memory (default: a third of the "
-                  "machine's or the cgroup's)");
+                  "machine's or the cgroup's memory)");
   line.add_option("--store-disk-quota-bytes", options.store_disk_quota_bytes,
                   "Refuse new data before the store's files take more than this (default: when the free "
                   "space is less than twice the size of the data)");
@@ -109,9 +109,9 @@ void add_log_options(coxswain::CommandLine& line, coxswain::apiserver::ServerOpt
   add("--store-log-segment-bytes", options.store_log_segment_bytes, 4 << 10,
       "Size of each file of the store's log (default 16 MiB)");
   add("--store-checkpoint-log-bytes", options.store_checkpoint_log_bytes, 4 << 10,
-      "Flush the state and shorten the log when it has grown by this (default 32 MiB)");
+      "Flush the state and shorten the log when it has grown by this much (default 32 MiB)");
   add("--store-keep-entries", options.store_keep_entries, 1,
-      "Log entries kept for members that were away; a member that is further behind gets the whole state "
+      "Log entries kept for members that fall behind; a member that is further behind gets the whole state "
       "(default 20000)");
 }
 

@@ -182,8 +182,8 @@ Result<std::unique_ptr<http::Server>> listen(const ServerOptions& options,
 // `issue-cluster` writes this file, and the api-server deletes it when it next starts.
 constexpr const char* kNewClusterFile = "/NEW-CLUSTER";
 
-// An empty member may have lost its disk. It finds that out from the other members, but only if it has their
-// CA, and if its flags make it wait for them.
+// A member without data may have lost its disk. It can learn of the loss from the other members, but only if
+// it has their CA, and if its flags make it wait for them.
 Result<void> check_empty_member(const ServerOptions& options) {
   const auto has = [&](const char* file) { return ::access((options.data_dir + file).c_str(), F_OK) == 0; };
   const bool is_member = !options.initial_cluster.empty() && !options.store_backend.starts_with("etcd");

@@ -82,7 +82,8 @@ void note_revisions(const ServerOptions& options, const store::Store& store, con
   bool failed = false;
   for (bool goes_on = true; goes_on;) {
     goes_on = sleep_for_ms(pause_ms, stop);
-    // A restored group that has no leader yet still needs the revision from before the restore.
+    // STORE is updated only after the revision has changed, because a restored group that has no leader yet
+    // still needs the revision that was recorded before the restore.
     const store::Revision now = store.revision();
     if (now == at_start) continue;
     const Result<void> written = note_progress(dir, data_id, *admin, now, /*may_go_back=*/true);

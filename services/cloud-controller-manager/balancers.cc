@@ -79,7 +79,7 @@ class Balancers {
     return {};
   }
 
-  // A Service that cannot be written does not keep the others waiting.
+  // A failed update of one Service does not delay the other Services.
   ReconcileResult reconcile(const std::string& key) {
     if (key != kAll) return writes.retry(key);
     writes.begin_round();

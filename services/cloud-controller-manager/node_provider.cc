@@ -15,7 +15,7 @@ namespace {
 
 constexpr const char* kClass = api::kNodesBalancerClass;
 constexpr int kSshPort = 22;
-// The status lists each port for each address, so both are limited.
+// A Service's status lists each port for each address, so the numbers of ports and addresses are limited.
 constexpr std::size_t kMostPorts = 100, kMostAddresses = 32;
 
 using Port = std::pair<std::string, int>;  // protocol and number
@@ -98,7 +98,8 @@ class PortSharing {
     if (addresses.empty())
       return {{}, "spec.loadBalancerIP is not the address of a node: remove it, or use a node's address"};
     if (service.spec.ports.size() > kMostPorts)
-      return {{}, "a load balancer can have " + std::to_string(kMostPorts) + " ports: split the Service"};
+      return {{},
+              "a load balancer can have at most " + std::to_string(kMostPorts) + " ports: split the Service"};
     BalancerAssignment out;
     std::vector<api::core::v1::PortStatus> ports;
     for (const Port& port : wanted_ports(service)) {
@@ -136,7 +137,7 @@ class PortSharing {
     }
     const auto holder = holders_.find(port);
     if (holder == holders_.end() || holder->second->metadata.uid == service.metadata.uid) return {};
-    // The user may not be allowed to know the names in other namespaces.
+    // A Service in another namespace is not named, because the user may have no permission to see it.
     const auto& other = holder->second->metadata;
     return (other.namespace_ == service.metadata.namespace_ ? "belongs to the Service " + other.name
                                                             : "belongs to a Service of another namespace") +
@@ -166,7 +167,7 @@ class NodeProvider final : public Provider {
     return share_ports(cluster, rules_, netfilter::read_listeners(), own);
   }
 
-  // The load balancer exists only in the status of the Service.
+  // There is nothing to delete: the load balancer exists only in the status of the Service.
   Result<void> remove(const Service&) override { return {}; }
 
  private:

@@ -137,7 +137,7 @@ std::string forwarded_query(std::string_view message, const Query& query, std::u
   out += message.substr(kHeadBytes, query.question_end - kHeadBytes);
   if (!query.edns_flags) return out;
   out += '\0';
-  // Larger answers are fragmented, which makes them easier to forge.
+  // Larger UDP answers are split into IP fragments, which makes them easier to forge.
   const int size = std::min(static_cast<int>(query.most_bytes), 1232);
   for (const int number : {int{kOptions}, size, 0, *query.edns_flags & kDnssecOk, 0})
     append(out, static_cast<std::uint16_t>(number));

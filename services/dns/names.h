@@ -38,8 +38,8 @@ class Names {
     std::string alias;  // the Service's externalName, which must be resolved too
   };
   Answer look_up(const Question& question) const;
-  // Also follows aliases, so a remaining alias is an outside name. `turn` rotates the addresses, because many
-  // clients take the first one.
+  // Follows aliases within the cluster, so an alias in the result is an external name. `turn` rotates the
+  // order of the addresses, because many clients use only the first one.
   Answer resolve(const Question& question, std::uint64_t turn) const;
 
  private:

@@ -92,7 +92,8 @@ Result<std::vector<Descriptor>> open_queues(int type, Ipv4Address address, std::
   }
   if (!choose_by_sender(out.front()))
     log_warning(
-        "the kernel cannot give each pod a queue of its own, so one pod can crowd out the queries of others",
+        "the kernel cannot give each pod its own socket queue, so one pod can crowd out the queries of "
+        "others",
         {{"error", std::strerror(errno)}});
   return out;
 }

@@ -16,7 +16,7 @@ class Body {
 
   // Moves the body's bytes from `in` to `out`. Returns false if the body is malformed.
   bool pass(std::string& in, std::string& out);
-  // The sender has closed its connection cleanly, and all its bytes have been passed.
+  // Call this when the sender has closed its connection cleanly, and all its bytes have been forwarded.
   void end(std::string& out);
   bool done() const { return done_; }
 

@@ -67,8 +67,9 @@ bool is_quick_to_use(const EVP_PKEY* key) {
 }  // namespace
 
 Result<CertificatePtr> read_certificate(const std::string& chain_pem, const std::string& key_pem) {
-  constexpr std::size_t kLongestKey = 2'500;    // DER bytes; a 4096-bit RSA key takes 2,400
-  constexpr std::size_t kMostElements = 2'000;  // a usual certificate has 100 to 200, and one for each host
+  constexpr std::size_t kLongestKey = 2'500;  // DER bytes; a 4096-bit RSA key takes 2,400
+  // A typical certificate has 100 to 200 ASN.1 elements, plus one for each host name.
+  constexpr std::size_t kMostElements = 2'000;
   std::size_t elements = 0;
   const std::string kinds =
       ": use RSA with 2048 to 4096 bits, P-256, P-384, P-521 or Ed25519, without a password";

@@ -135,8 +135,8 @@ class Ingresses {
         plan.reports, [](const Report& r) { return r.served && !r.ingress->spec.tls.empty(); });
     const std::array<std::string, 2> closed{keep_door(kHttp, any), keep_door(kHttps, any_tls)};
     context_.server.set(std::make_shared<const Table>(std::move(plan.table)), doors_);
-    // The owner of a host is recorded before its user sees an address, so that no other namespace can take
-    // it.
+    // Records which namespace owns a host before the Ingress status shows an address, so that no other
+    // namespace can take the host afterwards.
     const bool is_recorded = record_owners(recorded.get(), plan.owners);
 
     std::map<std::string, Told> before = std::exchange(told_, {});
@@ -193,7 +193,8 @@ class Ingresses {
     succeeded(context_.client.create(own), "the IngressClass");
   }
 
-  // Copied manifests often name the class of a controller that this cluster does not have.
+  // Users often copy manifests that name the IngressClass of a controller that is not installed in this
+  // cluster.
   void warn_of_missing_classes() {
     const auto before = std::exchange(without_class_, {});
     const std::int64_t now_ms = context_.clock.now_ms();

@@ -1,5 +1,6 @@
-// The controller of Ingresses on one node. It gives the proxy its table and its ports, and keeps the
-// IngressClass, the owners of hosts, and this node's address in the status of each Ingress.
+// The Ingress controller on one node. It gives the proxy its routing table and listening ports. It also
+// maintains the IngressClass, the record of which namespace owns each host, and this node's address in the
+// status of each Ingress.
 #pragma once
 
 #include <array>

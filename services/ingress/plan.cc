@@ -30,8 +30,8 @@ std::string nginx_setting(const Ingress& ingress, const char* name) {
   return found == ingress.metadata.annotations.end() ? "" : found->second;
 }
 
-// The annotation with which ingress-nginx would let only some clients in, or null. The author of the Ingress
-// relies on it, so its paths must not be open to all.
+// Returns the ingress-nginx annotation that restricts access to this Ingress, or null. This proxy cannot
+// enforce such a restriction, so it must not serve the paths of the Ingress.
 const char* access_limit(const Ingress& ingress) {
   for (const char* name : {"auth-tls-secret", "auth-type", "auth-url", "denylist-source-range"}) {
     if (!nginx_setting(ingress, name).empty()) return name;
@@ -146,8 +146,8 @@ class TableMaker {
                              ? "another namespace has the rules without a host: give each rule a host"
                              : "another namespace has the host " + site->first + ": choose another host");
       } else if (is_new && hosts_of_[ns] >= kMostHostsOfNamespace) {
-        complain(report,
-                 "a namespace can have " + std::to_string(kMostHostsOfNamespace) + " hosts: use a wildcard");
+        complain(report, "a namespace can have at most " + std::to_string(kMostHostsOfNamespace) +
+                             " hosts: use a wildcard");
       } else {
         give(host, ns);
         report.served = true;
@@ -172,7 +172,7 @@ class TableMaker {
         std::optional<std::string> path = plain_path(entry.path.empty() ? "/" : entry.path);
         if (!path || path->size() > kLongestRulePath) {
           complain(report,
-                   "no request can have the path " + entry.path.substr(0, 100) + ": correct or shorten it");
+                   "no request can match the path " + entry.path.substr(0, 100) + ": correct or shorten it");
           continue;
         }
         const bool exact = entry.pathType == "Exact";
@@ -190,7 +190,8 @@ class TableMaker {
     }
   }
 
-  // A client certificate is demanded for a whole host. The table cannot tell which paths a pattern covers.
+  // Returns the hosts that must be blocked completely: a client certificate is required for a whole host, and
+  // the routing table cannot tell which paths a pattern covers.
   std::set<std::string> wholly_limited_hosts(const Ingress& ingress) const {
     if (!nginx_setting(ingress, "auth-tls-secret").empty()) return hosts_with_rules(ingress);
     std::set<std::string> out;
@@ -301,7 +302,7 @@ class TableMaker {
 
   static Resolved too_many_endpoints() {
     return {{},
-            "the backends of a namespace can have " + std::to_string(kMostEndpointsOfNamespace) +
+            "the backends of a namespace can have at most " + std::to_string(kMostEndpointsOfNamespace) +
                 " endpoints together: remove some rules or endpoints"};
   }
 

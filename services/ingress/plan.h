@@ -31,7 +31,7 @@ using Owners = std::map<std::string, std::string>;
 // reach.
 struct Guard {
   Ipv4Range pods;
-  // Only pods may be reached on these ports and on port 22.
+  // On these ports and on port 22, the proxy connects only to endpoints that are pods.
   std::set<std::uint16_t> reserved_ports = api::kDaemonPorts;
   std::set<Endpoint> proxies;  // forwarding to these would cause a loop
   // The node's addresses in Docker's networks. The other addresses there belong to containers outside of the

@@ -46,7 +46,7 @@ bool Session::wants_backend_bytes() const {
 }
 
 bool Session::read_request(const Table& table) {
-  if (backend_ended_ || !from_backend.empty()) drop_link();  // no request has asked for these bytes
+  if (backend_ended_ || !from_backend.empty()) drop_link();  // the backend sent bytes without a request
   if (to_client.size() >= kBufferBytes) return false;
   const std::size_t size = head_size(from_client, looked_at_);
   looked_at_ = size == 0 ? from_client.size() : 0;

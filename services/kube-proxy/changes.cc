@@ -160,8 +160,8 @@ ProxySettings ClusterChanges::settings() const {
   if (nodes.size() == 1 && nodes[0]->metadata.name == options_.node_name && nodes[0]->pods.length != 0)
     out.pods = nodes[0]->pods;
   for (const Address address : out.nodes) out.machines.emplace(address, kSshPort);
-  // The ClusterIP of this Service comes from the api-server's range. If a different range is configured here,
-  // using it would drop traffic to unrelated machines.
+  // This Service's ClusterIP comes from the api-server's Service CIDR. If kube-proxy's configured range does
+  // not contain it, that range is wrong, and using it would drop traffic to unrelated machines.
   const auto kubernetes = services_.lister().get("default/kubernetes");
   if (!kubernetes || !out.services.contains(parse_ipv4(kubernetes->spec.clusterIP).value_or(0)))
     out.services = {};

@@ -1,4 +1,5 @@
-// The interface that applies rules: nftables and conntrack of this machine; a model of them in tests.
+// The interface that applies rules. It is implemented with this machine's nftables and conntrack, and with a
+// model of them in tests.
 #pragma once
 
 #include <functional>
@@ -36,9 +37,10 @@ class Dataplane {
   // Returns false if another program has flushed or deleted a part of the committed table. The check is
   // cheap.
   virtual Result<bool> intact() = 0;
-  // Makes the kernel forget the UDP flows for which `stale` holds (TCP connections end by themselves).
+  // Deletes the conntrack entries of UDP flows for which `stale` returns true. TCP connections end by
+  // themselves.
   virtual Result<void> forget_udp(const std::function<bool(const netfilter::Flow&)>& stale) = 0;
-  // Forgets the clients in a map of client_maps() for which `stale` holds.
+  // Deletes the clients for which `stale` returns true from a session affinity map (see client_maps()).
   virtual Result<void> forget_clients(const std::string& map,
                                       const std::function<bool(const AffinityEntry&)>& stale) = 0;
   // Returns the clients that are not stale; see read_clients().

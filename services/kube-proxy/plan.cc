@@ -50,8 +50,9 @@ struct Group {
     std::vector<Address> anywhere, here;
     std::vector<Address> for_node, for_zone;  // the endpoints whose hints name this node, or its zone
   };
-  bool lacks_node_hints = false, lacks_zone_hints = false;  // whether a ready endpoint has none
-  Members ready, draining;                                  // draining: terminating, but still serving
+  // Whether any ready endpoint has no hint for a node, or none for a zone.
+  bool lacks_node_hints = false, lacks_zone_hints = false;
+  Members ready, draining;  // draining: terminating, but still serving
 };
 
 // Chains are named after Services. The api-server validates their names, but kube-proxy does not rely on
@@ -159,7 +160,7 @@ class Planner {
   std::optional<Address> outside_address(const char* field, const std::string& text) {
     const auto address = parse_ipv4(text);
     const char* why = !address                            ? "not an IPv4 address"
-                      : is_special(*address)              ? "no address that can be routed"
+                      : is_special(*address)              ? "not an address that can be routed"
                       : is_in_service_cidr(*address)      ? "in the range of ClusterIPs"
                       : settings_.pods.contains(*address) ? "in the pods' network"
                                                           : nullptr;
@@ -226,8 +227,8 @@ class Planner {
         (of_nodes || settings_.own.contains(ip)) && settings_.machines.contains({ip, kSshPort});
     for (PortPlan& port : out_.ports) {
       if (!listed.empty() && !granted.contains({port.protocol, port.port})) continue;
-      // Any node can add an address to `machines`, but only with the SSH port. So an SSH entry alone is not
-      // trusted.
+      // Any node can add an address to `machines` by reporting it, but only with the SSH port. So such an
+      // entry alone does not block that port for a load balancer.
       const bool is_taken = port.protocol == IPPROTO_TCP && settings_.machines.contains({ip, port.port});
       if ((is_machine && settings_.reserved_ports.contains(port.port)) ||
           (is_taken && (is_machine || port.port != kSshPort)))
@@ -283,7 +284,7 @@ class Planner {
     });
   }
 
-  // Each external address needs a row for each port.
+  // External addresses are limited, because each one needs an nftables map element for each port.
   void bound_external_ips() {
     const std::size_t most = kMaxExternalRows / std::max<std::size_t>(out_.ports.size(), 1);
     if (out_.external_ips.size() <= most) return;
@@ -370,7 +371,7 @@ class Planner {
     const auto protocol = parse_protocol(port.protocol);
     const auto number = parse_port(port.port);
     const std::string what = "port " + std::to_string(port.port) + "/" + port.protocol;
-    if (!protocol || !number) return leave_out(what, "not a port of TCP, UDP or SCTP");
+    if (!protocol || !number) return leave_out(what, "not a valid TCP, UDP or SCTP port");
     if (!seen_ports_.insert({*protocol, *number}).second)
       return leave_out(what, "the Service lists this port twice");
     PortPlan plan{.protocol = *protocol, .port = *number};
@@ -422,7 +423,8 @@ class Planner {
     return out;
   }
 
-  // Hints count only if all ready endpoints have them. Otherwise the others would get no traffic at all.
+  // Topology hints apply only if all ready endpoints have them. Otherwise the endpoints without hints would
+  // get no traffic.
   std::vector<Choice> choose_nearest(const std::vector<Offer>& offers) {
     std::vector<Choice> out;
     if (std::ranges::none_of(offers, &Group::lacks_node_hints, &Offer::first))

@@ -491,7 +491,7 @@ TEST_CASE("unusable values are left out and reported") {
       {R"("externalIPs":["2001:db8::1"],"ports":[{"name":"http","port":80}])",
        "externalIPs 2001:db8::1: not an IPv4"},
       {R"("externalIPs":["255.255.255.255","224.1.1.1","0.0.0.1"],"ports":[{"name":"http","port":80}])",
-       "0.0.0.1: no address"},
+       "0.0.0.1: not an address"},
       {R"("ports":[{"name":"http","port":80},{"name":"x","port":80},{"name":"y","port":99999}])",
        "port 80/: the Service lists this port twice"},
       {R"("ports":[{"name":"http","port":80},{"name":"x","port":81,"protocol":"}; flush ruleset"}])",

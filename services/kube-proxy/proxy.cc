@@ -11,10 +11,11 @@
 namespace coxswain::proxy {
 namespace {
 
-constexpr std::int64_t kVerifyMs = 4'500;      // how soon externally removed rules are restored
-constexpr std::int64_t kCollectMs = 1'000;     // the minimum time before unused objects are deleted
-constexpr std::size_t kMaxCommands = 500'000;  // in one transaction: some 100 MB of memory for a moment
-constexpr std::size_t kHuge = 10'000;          // a Service with more ports and endpoints counts as huge
+constexpr std::int64_t kVerifyMs = 4'500;   // how soon externally removed rules are restored
+constexpr std::int64_t kCollectMs = 1'000;  // the minimum time before unused objects are deleted
+// The limit for one transaction, which then briefly uses about 100 MB of memory.
+constexpr std::size_t kMaxCommands = 500'000;
+constexpr std::size_t kHuge = 10'000;  // a Service with more ports and endpoints counts as huge
 // The kernel blocks a CPU for a whole transaction, and the rules of Services with many choices are slow.
 constexpr std::size_t kManyChoices = 100, kMostSlowChoices = 4'000;
 constexpr std::size_t kShareOfNamespace = 4'000;  // ports and endpoints in one call of sync()
@@ -184,7 +185,7 @@ Result<void> Proxy::apply() {
   return {};
 }
 
-// Notes the flows and clients that the old plan of this Service may have left behind.
+// Records which UDP flows and session affinity entries may be stale after this Service's plan has changed.
 void Proxy::note_applied(const std::string& name) {
   const PlanPtr old_plan = before_.extract(name).mapped();
   if (has_udp(*services_.at(name).plan) || (old_plan && has_udp(*old_plan))) udp_to_forget_ = true;
@@ -313,7 +314,8 @@ void Proxy::forget_udp() {
     const bool is_to_machine = settings_.own.contains(flow.destination) && known.contains(node_port);
     return (is_to_machine || flow.destination != flow.answers) && is_stale(node_port, flow);
   });
-  if (!done.ok()) return log_warning("cannot look for old UDP flows", {{"error", done.error().message}});
+  if (!done.ok())
+    return log_warning("cannot check conntrack for stale UDP flows", {{"error", done.error().message}});
   udp_to_forget_ = false;
   old_udp_.clear();
 }

@@ -39,7 +39,7 @@ class Proxy {
   // others waiting. If changes are left, call sync() again at once.
   bool has_waiting_changes() const { return !before_.empty(); }
 
-  // The plans that the kernel has, by Service.
+  // Returns the plans whose rules are installed in the kernel, by Service.
   const std::map<std::string, Ruleset::PlanPtr>& plans() const { return ruleset_.plans(); }
   std::vector<Complaint> take_complaints() { return std::exchange(complaints_, {}); }
 

@@ -12,7 +12,7 @@ namespace {
 
 using namespace netfilter;
 
-// A single Service may exceed these limits.
+// The limits for an endpoint map that several Services share. A single Service may exceed them.
 constexpr std::size_t kEndpointsPerMap = 256, kChoicesPerMap = 256;
 
 // Client, protocol, port of the Service, port of the endpoint.

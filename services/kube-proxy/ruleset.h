@@ -35,7 +35,7 @@ class Ruleset {
  public:
   using PlanPtr = std::shared_ptr<const ServicePlan>;
 
-  // The clients that maps of client_maps() remember, by map.
+  // The entries of the session affinity maps (see client_maps()), by map name.
   using Clients = std::map<std::string, std::vector<netfilter::AddElement>>;
 
   // Appends the commands that replace the table with a table without Services. Call it first, and whenever

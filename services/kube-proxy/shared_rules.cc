@@ -99,13 +99,15 @@ void add_hooks(Transaction& out) {
   hook("nat_prerouting", {Hook::kPrerouting, Hook::kNat, kBeforeDocker}, jump("services"));
   hook("nat_output", {Hook::kOutput, Hook::kNat, kBeforeDocker}, jump("services"));
   hook("filter_input", {Hook::kInput, Hook::kFilter, 0}, connection_is_new() + jump("unserved"));
-  // A pod may accept a packet that conntrack considers invalid, and the pod's reply would open a connection.
+  // Packets that conntrack considers invalid are filtered too: a pod may accept one, and its reply would
+  // create a conntrack entry.
   hook("filter_forward", {Hook::kForward, Hook::kFilter, 0}, connection_is_unknown() + jump("strangers"));
   out.push_back(AddRule{"filter_forward", connection_is_new() + jump("unserved")});
   hook("filter_output", {Hook::kOutput, Hook::kFilter, 0}, connection_is_new() + jump("unserved"));
   hook("nat_postrouting", {Hook::kPostrouting, Hook::kNat, 100},
        mark_is_set(kMasquerade) + flip_mark(kMasquerade) + go_to("hide_source"));
-  // A pod that reaches itself must see another source, or it would answer itself directly.
+  // Masquerades hairpin traffic. Otherwise a pod that reaches itself through a Service would send the reply
+  // directly to itself.
   out.push_back(AddRule{"nat_postrouting",
                         destination_is_translated() + kLoadSource +
                             Rule{LoadField{PacketField::kDestinationAddress, 1}, InSet{"neighbours", 0}} +

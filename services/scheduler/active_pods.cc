@@ -28,7 +28,8 @@ bool ActivePods::new_pod_is_next() const {
   return best_new != best_failed ? best_new > best_failed : retries_ > 0;
 }
 
-// Returns the highest priority, except that after kFirstInARow pods, the lower priorities take turns.
+// Selects the highest priority. After kFirstInARow consecutive pods, it selects one of the lower priorities,
+// round-robin.
 ActivePods::Lane::iterator ActivePods::next_new() {
   const auto highest = new_.begin();
   if (new_.size() == 1) first_ = 0;

@@ -87,7 +87,7 @@ class Cluster {
   PodPointer pod(const std::string& key) const;  // returns the assigned pod, or null
   // Namespace -> its pods that are on a node.
   const TextMap<PlacedPods>& pods() const { return by_namespace_; }
-  // The pods on nodes for which a plugin has kept a T in PodInfo::details.
+  // Returns the assigned pods for which a plugin has stored a value of type T in PodInfo::details.
   template <class T>
   const PlacedPods& pods_with() const {
     return find(by_detail_, std::type_index(typeid(T)));

@@ -33,7 +33,7 @@ void tell(std::vector<Step>& filters, const Move& move, int sign) {
   }
 }
 
-// Tells the filters what trials have changed since the last time.
+// Tells the filter plugins which pods a Trial (cluster.h) has added or removed since the last call.
 void follow_trials(Search& search, const std::vector<Move>& now) {
   std::vector<Move>& known = search.moves;
   // Moves are undone in reverse order, so if both lists share a move, they also share all earlier moves.
@@ -108,7 +108,8 @@ bool fits_beside_nominated(const PodInfo& pod, Search& search, const Cluster& cl
   return added == 0 || fits(search, cluster, node, refusal);
 }
 
-// In a large cluster, the filters mostly wait for memory. So the processor loads later nodes in advance.
+// Prefetches later nodes into the CPU cache, because in a large cluster the filters mostly wait for memory
+// reads.
 void prefetch_after(Nodes nodes, std::size_t at) {
   constexpr std::size_t kAhead = 4, kCacheLine = 64;
   if (at + kAhead >= nodes.size()) return;

@@ -11,7 +11,8 @@ namespace {
 // The API shows a pod with its node some milliseconds after the bind. When it still shows the pod without a
 // node after this time, the bind is lost, for example because the store was restored from a snapshot.
 constexpr std::int64_t kBindIsLostMs = 60'000;
-constexpr int kMostIncompleteSearches = 30;  // after these, the pod waits for a change of the cluster
+// After this many incomplete preemption searches, the pod waits for a cluster event.
+constexpr int kMostIncompleteSearches = 30;
 
 PodPointer with(const PodPointer& pod, const Details& reserved) {
   if (reserved.values().empty()) return pod;

@@ -71,7 +71,7 @@ class Framework {
   std::int64_t failed() const { return failed_; }        // attempts after which a pod was refused
 
  private:
-  // permit or pre_bind of a plugin.
+  // One step before binding: a plugin's permit or pre_bind function.
   struct Step {
     const Plugin* plugin;
     Answer (*ask)(const AssumedPod&);

@@ -112,7 +112,7 @@ struct Answer {
   // The pod waits until the same function lets it continue. The function is called again after changes of the
   // pod, and after those that `retry_on` names. The pod is refused when it has waited for this long.
   std::int64_t wait_ms = 0;
-  // The refused pod may fit another node, so it does not wait for a change of the cluster.
+  // If true, the refused pod is retried without waiting for a cluster event, because it may fit another node.
   bool try_again = false;
 };
 
@@ -153,7 +153,7 @@ struct Plugin {
   // Stores in `info.details` any pod data that the plugin's other functions need.
   void (*read_pod)(const api::core::v1::Pod& pod, PodInfo& info) = nullptr;
 
-  // May the pod be tried now? Asked again whenever the pod changes.
+  // Returns whether the pod may be scheduled now. It is called again whenever the pod changes.
   bool (*pre_enqueue)(const PodInfo&) = nullptr;
 
   // The ClusterEvents that may unblock a pod that this plugin has refused or keeps waiting. The optional

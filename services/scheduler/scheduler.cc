@@ -146,9 +146,9 @@ void Scheduler::loop(std::stop_token stop) {
   std::unique_lock lock(mutex_);
   std::int64_t locked_ms = clock_.now_ms();
   while (!stop.stop_requested()) {
-    // When the api-server is slow, binds pile up: deciding faster would only fill memory.
-    // Watches and binders need the lock, too, even while one namespace has thousands of pods that fit
-    // nowhere.
+    // Pauses when binds pile up behind a slow api-server, because more decisions would only use more memory.
+    // Also releases the lock regularly, so that watches and binders can run even while thousands of
+    // unschedulable pods are retried.
     if (const bool is_slow = backlogged(); is_slow || clock_.now_ms() - locked_ms >= kMostLockedMs) {
       lock.unlock();
       sleep_for_ms(is_slow ? 10 : 2, stop);
@@ -225,7 +225,7 @@ void Scheduler::preempt(const Task& task) {
     events_.record({ref_of(victim), client::EventType::kNormal, "Preempted",
                     "Preempted by pod " + task.preemptor->uid + " on node " + task.node});
   } else if (!done(deleted.error())) {
-    log_warning("cannot delete a pod to make room for another one; the scheduler will try again",
+    log_warning("cannot delete a preempted pod; the scheduler will try again",
                 {{"pod", victim.key()}, {"for", task.preemptor->key()}, {"error", deleted.error().message}});
   }
   finish(task, deleted.ok() || done(deleted.error()));

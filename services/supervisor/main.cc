@@ -21,7 +21,7 @@ int ask(int argc, char** argv) {
   const auto status = coxswain::supervisor::ask_health(socket);
   if (status.ok() && (any_status || *status == 200)) return 0;
   const std::string why =
-      status.ok() ? "the daemon answers " + std::to_string(*status) : status.error().message;
+      status.ok() ? "the daemon answers with HTTP status " + std::to_string(*status) : status.error().message;
   std::fprintf(stderr, "coxswain-supervisor: %s\n", why.c_str());
   return 1;
 }

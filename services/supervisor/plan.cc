@@ -22,9 +22,9 @@ std::int64_t delay_ms(int failures) {
 Result<Wanted> parse_wanted(std::string text) {
   Wanted out;
   if (text.size() > kMaxText || text.find('\0') != std::string::npos)
-    return make_error(ErrorCode::kInvalidArgument, "it is too long or not text");
+    return make_error(ErrorCode::kInvalidArgument, "the file is too long or not text");
   const std::vector<std::string> lines = split(text, '\n');
-  if (lines.size() > kMaxLines) return make_error(ErrorCode::kInvalidArgument, "it has too many lines");
+  if (lines.size() > kMaxLines) return make_error(ErrorCode::kInvalidArgument, "the file has too many lines");
   for (const std::string& line : lines) {
     if (line.empty()) continue;
     const std::size_t equals = line.find('=');
@@ -36,7 +36,7 @@ Result<Wanted> parse_wanted(std::string text) {
       out.check.push_back(value);
     } else if (key == "listen") {
       if (out.listen.size() == kMaxSockets)
-        return make_error(ErrorCode::kInvalidArgument, "it has too many listen= lines");
+        return make_error(ErrorCode::kInvalidArgument, "the file has too many listen= lines");
       out.listen.push_back(value);
     } else if (key == "log") {
       out.log = value;
@@ -45,7 +45,7 @@ Result<Wanted> parse_wanted(std::string text) {
     }
   }
   if (out.command.empty() || out.command[0].empty() || out.log.empty())
-    return make_error(ErrorCode::kInvalidArgument, "it needs command= and log=");
+    return make_error(ErrorCode::kInvalidArgument, "the file needs command= and log=");
   out.text = std::move(text);
   return out;
 }

@@ -47,7 +47,8 @@ struct Life {
 };
 
 constexpr std::int64_t kFirstDelayMs = 200, kLongestDelayMs = 30'000;
-constexpr std::int64_t kGoodTimeMs = 60'000;  // a daemon that ran for so long starts again at once
+// A daemon that ran for this long is restarted without a back-off.
+constexpr std::int64_t kGoodTimeMs = 60'000;
 constexpr std::int64_t kStopGraceMs = 20'000;
 constexpr std::int64_t kCheckTimeoutMs = 10'000;
 constexpr std::int64_t kSilenceMs = 30'000;  // a daemon is restarted when its checks have failed for so long

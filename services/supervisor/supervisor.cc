@@ -190,7 +190,7 @@ void Supervisor::look_at(const std::string& name, Daemon& daemon) {
   }
 }
 
-// Returns false if the daemon is not wanted and does not run.
+// Returns false if the daemon has no file in DIR/wanted and is not running.
 bool Supervisor::act(const std::string& name, Daemon& daemon) {
   const bool changed = daemon.wanted && daemon.wanted->text != daemon.started_with;
   switch (next_step(daemon.life, daemon.wanted.has_value(), changed, now_ms())) {

@@ -48,8 +48,8 @@ Tolerance tolerance_of(const Scaler& scaler) {
   return out;
 }
 
-// Returns the largest proposal. Returns nullopt if there is none, or if a failed metric might need more
-// replicas.
+// Returns the largest replica count that a metric proposes. Returns nullopt if there is no proposal, or if a
+// metric that failed might have required more replicas.
 std::optional<ReplicaProposal> best_proposal(const Scaler& scaler, const ScalerObservation& seen,
                                              ScalingPlan& plan) {
   const auto& metrics = scaler.spec.metrics;

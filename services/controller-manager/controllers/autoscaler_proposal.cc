@@ -15,7 +15,8 @@ namespace {
 // Containers use a lot of CPU while they start. These start-up periods are Kubernetes' defaults.
 constexpr std::int64_t kCpuStartMs = 300'000;
 constexpr std::int64_t kFirstReadinessMs = 30'000;
-// The API has whole seconds, so the window of a reading can seem to begin this much later than it did.
+// API timestamps have whole seconds, so a metric's measurement window can seem to begin this much later than
+// it did.
 constexpr std::int64_t kRoundingMs = 1'000;
 
 ScaledPod::Requests requests_in(const api::Amounts& amounts) {
@@ -120,7 +121,7 @@ Result<PodGroups, std::string> group_pods(const PodsGoal& goal, const MetricRead
   return groups;
 }
 
-// Pods without a metric get the value that weighs most against the change.
+// For pods without a metric, assume the value that most reduces the proposed scaling.
 std::int32_t replicas_for_groups(const PodsGoal& goal, const PodGroups& groups, std::int32_t replicas,
                                  const Tolerance& tolerance) {
   const double ratio = groups.measured.level(goal) / goal.target;

@@ -1,7 +1,7 @@
 // Builds the API paths for the metrics of a HorizontalPodAutoscaler, and parses the responses. Pure.
 //
-// The controller may read everything, and any user of a namespace writes the names that become parts of these
-// paths. So every path stays in the namespace of the autoscaler.
+// The controller has permission to read everything, and users choose the names that become parts of these
+// paths. So these functions ensure that every path stays in the autoscaler's namespace.
 #pragma once
 
 #include <string>

@@ -21,7 +21,8 @@ struct AskedCertificate {
 };
 
 struct Approval {
-  // The user must be allowed to create this subresource of certificatesigningrequests, as in Kubernetes.
+  // The subresource of certificatesigningrequests on which the user needs `create` permission, as in
+  // Kubernetes.
   std::string right;
   // The name of the joining node, which must be unused. It is empty if an existing node requests a
   // certificate for itself.

@@ -28,8 +28,8 @@ void erase_claims_in_use(const PodView& pod, ClaimsByName& claims) {
     const auto found = claims.find(named.name);
     if (found == claims.end()) continue;
     const auto* owner = controller_of(found->second->metadata.ownerReferences);
-    // In a foreground deletion, the stopped pod waits for its own claim, so that claim must not wait for the
-    // pod.
+    // In a foreground deletion, a stopped pod remains until its ephemeral claim is deleted. Such a pod does
+    // not count as using the claim, or each would wait for the other.
     if (!named.is_ephemeral ||
         (owner != nullptr && owner->uid == pod.metadata.uid && !pod.waits_for_finalizers))
       claims.erase(found);

@@ -33,7 +33,7 @@ void from_json(const json::Value& value, ClusterRole& role) {
   }
 }
 
-// Equal rules have the same text, whatever the order of their members is.
+// Equal rules are serialized to the same text, whatever the order of their JSON fields is.
 std::string text_of(const json::Value& rule) {
   std::string text;
   for (const char* member : {"verbs", "apiGroups", "resources", "resourceNames", "nonResourceURLs"}) {

@@ -208,7 +208,8 @@ class ChangedNodes {
 
   bool affected(const DaemonSet& set, const std::set<std::string>& names,
                 const std::vector<std::shared_ptr<const Node>>& nodes) const {
-    // A large DaemonSet is examined in the queue of DaemonSets, where the namespaces take turns.
+    // A large DaemonSet is enqueued instead of being checked here, because its work queue serves namespaces
+    // round-robin.
     constexpr std::size_t kManyTolerations = 100;
     if (set.spec.template_.spec.tolerations.size() > kManyTolerations) return true;
     std::set<std::string> used;

@@ -117,8 +117,8 @@ ReconcileResult Deployments::change_set(const Deployment& d, const ReplicaSet& s
     if (change.scales()) spec.set("replicas", change.replicas);
     if (change.min_ready_seconds) spec.set("minReadySeconds", *change.min_ready_seconds);
   }
-  // The plan is only right for this version. If there is a newer one, the write fails, and a new plan is
-  // made.
+  // The plan is valid only for this resourceVersion. If the object has changed, the write fails, and the
+  // controller plans again.
   body["metadata"].set("resourceVersion", seen.metadata.resourceVersion);
   auto done = context_.client.patch<ReplicaSet>(d.metadata.namespace_, change.name, PatchType::kMerge, body);
   if (!done.ok()) return std::move(done).error();

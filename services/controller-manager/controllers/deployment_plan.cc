@@ -120,8 +120,8 @@ std::int32_t Round::total(bool old_only) const {
   return sum;
 }
 
-// How many pods may be added now. A set that was told to shrink may still have its pods: these pods count,
-// and no pod is added until the set's status is up to date.
+// Returns how many pods may be added now. A ReplicaSet that was scaled down may still have its pods. These
+// pods count, and no pod is added until the ReplicaSet's status is up to date.
 std::int32_t Round::surge_room() const {
   std::int32_t occupied = 0;
   for (std::size_t i = 0; i < entries_.size(); ++i) {

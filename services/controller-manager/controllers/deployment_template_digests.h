@@ -16,7 +16,8 @@ std::size_t template_digest(const api::core::v1::PodTemplateSpec& pod_template);
 
 class TemplateDigests {
  public:
-  // `known` is the number of all ReplicaSets. A cache of more than twice that size is mostly stale.
+  // `known` is the total number of ReplicaSets. If the cache has more than twice as many entries, most of
+  // them are stale.
   std::size_t of(const std::shared_ptr<const ReplicaSet>& set, std::size_t known);
   std::size_t size() const;
 

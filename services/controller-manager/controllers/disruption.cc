@@ -36,8 +36,8 @@ class Scales {
         deployments_(context.informers.get<Deployment>().lister()),
         controllers_(context.informers.get<ReplicationController>().lister()) {}
 
-  // The error says why the number is unknown. It is "" if there is no such owner. `served` keeps the result
-  // of a discovery for further calls.
+  // The error says why the replica count is unknown, or is "" if the owner does not exist. `served` caches
+  // the result of API discovery for later calls.
   Result<Scale, std::string> of(const std::string& ns, const OwnerReference& owner,
                                 std::optional<client::ServedKinds>& served) {
     if (owner.kind == "ReplicaSet" && owner.apiVersion.starts_with("apps/")) {
@@ -134,7 +134,7 @@ class Budgets {
     return pods;
   }
 
-  // Pods without an owner are not expected to come back.
+  // Pods without an owner do not add to the expected count, because no controller recreates them.
   Result<std::int64_t, std::string> expected_pods(const PodDisruptionBudget& budget,
                                                   const std::vector<PodPointer>& pods) {
     std::map<std::string, std::string> owners;     // uid of the owner -> uid of its Scale

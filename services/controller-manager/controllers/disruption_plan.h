@@ -23,7 +23,7 @@ struct DisruptionPlan {
 DisruptionPlan plan_disruption(const PodDisruptionBudget& budget, const std::vector<PodPointer>& pods,
                                std::int64_t expected, std::int64_t now_unix_ms);
 
-// The status when the pods cannot be counted: no evictions.
+// Returns the status for a budget whose pods cannot be counted. This status allows no evictions.
 api::policy::v1::PodDisruptionBudgetStatus uncounted(const PodDisruptionBudget& budget,
                                                      const std::string& why, std::int64_t now_unix_ms);
 

@@ -167,9 +167,10 @@ ReconcileResult Slices::remove_all(const std::string& service) {
   return Requeue::none();
 }
 
-// The address of a deleted pod will go to a pod of another namespace. The owner of a Service could keep it in
-// a slice by preventing the usual writes: with a used-up quota, endless changes, a blocked deletion, or by
-// removing the selector. These writes only make slices smaller, so they need no quota and exceed no limit.
+// Removes endpoints whose pods no longer have their address, because the address may be reassigned to a pod
+// of another namespace. A Service's owner could block the regular slice updates: with an exhausted quota,
+// constant changes, a blocked deletion, or by removing the selector. This function only shrinks slices, so
+// its writes need no quota and exceed no limit.
 ReconcileResult Slices::drop_lost_addresses(const std::string& service, const client::Lister<PodView>& pods,
                                             Which which) {
   const Turn turn(clock_);
@@ -295,7 +296,8 @@ ReconcileResult ServiceEndpoints::reconcile(const std::string& key) {
     // selector are kept.
     const auto legacy = endpoints_.get(key);
     if (legacy && legacy->metadata.labels.count(kLegacyManagerLabel)) {
-      // With a precondition on the version, a user could keep the Endpoints by changing them without a pause.
+      // There is no resourceVersion precondition. With one, a user could prevent the deletion by changing the
+      // Endpoints constantly.
       client::DeleteOptions options;
       options.precondition_uid = legacy->metadata.uid;
       auto removed =

@@ -107,7 +107,7 @@ class Subsets {
     endpoint.addresses = {address.ip};
     endpoint.conditions.ready = ready;
     endpoint.nodeName = address.nodeName;
-    // An address can be in a hundred slices, and the API does not limit the size of its reference.
+    // An address can be copied into a hundred slices, and the API does not limit the size of its targetRef.
     if (const auto& ref = address.targetRef;
         ref && ref->kind.size() + ref->namespace_.size() + ref->name.size() + ref->uid.size() +
                        ref->apiVersion.size() + ref->resourceVersion.size() + ref->fieldPath.size() <=

@@ -27,8 +27,8 @@ struct EndpointGroup {
 // Each group has all ports of the Service, and each pod can form its own group. So this limits the total
 // length of the port lists of all groups. The first group is exempt.
 inline constexpr std::size_t kMaxListedPorts = 10'000;
-// `zones`: node name -> zone. `pods` match the selector. Adds to `left_out` how many of them have no endpoint
-// because of kMaxListedPorts.
+// `zones` maps node names to zones. `pods` are the pods that match the selector. `left_out` is increased by
+// the number of pods that get no endpoint because of kMaxListedPorts.
 std::vector<EndpointGroup> group_endpoints(const Service& service, const std::vector<PodPointer>& pods,
                                            const std::map<std::string, std::string>& zones,
                                            std::size_t* left_out = nullptr);
@@ -46,8 +46,8 @@ SlicePlan plan_slices(const Service& service, const std::vector<EndpointGroup>& 
 std::vector<api::core::v1::EndpointSubset> plan_subsets(const Service& service,
                                                         const std::vector<EndpointGroup>& groups);
 
-// The labels that slices and Endpoints inherit: all of them, or only those for routing if they are too many
-// or too long.
+// Returns the Service labels that slices and Endpoints inherit. If the labels are too many or too long, only
+// those that affect routing are inherited.
 api::Labels copied_labels(const api::Labels& labels);
 
 // Whether `pod`, which may be null, still has the address of its endpoint.

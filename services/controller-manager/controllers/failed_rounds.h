@@ -35,7 +35,7 @@ std::int64_t no_pods_before(const FailedRounds& rounds);
 using FailedPlaces = std::map<std::string, FailedRounds>;
 inline constexpr std::size_t kMostPlaces = 10'000;  // per owner; twice the nodes of a large cluster
 
-// Remembers the rounds of all owners. Thread-safe.
+// Remembers, for each owner, when its rounds of failed pods were created. Thread-safe.
 class FailureMemory {
  public:
   // `place` returns a pod's key in FailedPlaces.

@@ -171,15 +171,17 @@ class Collector : public Loop {
   void follow(const client::ServedKinds& served);
   void retire(Feed& feed);
   void add_feed(const ServedKind& kind);
-  // Keys have the namespace in front of the uid, because the queue lets namespaces take turns. Needs mutex_.
+  // A queue key is the namespace followed by the uid, because the queue serves namespaces round-robin.
+  // Requires mutex_.
   void enqueue(const std::vector<std::string>& uids) {
     for (const std::string& uid : uids) {
       const GraphObject* object = graph_.find(uid);
       if (object != nullptr) controller_.enqueue(client::object_key(object->ns, uid));
     }
   }
-  // A cached lookup of an owner's path. An owner with any other uid was already gone at that time, and uids
-  // are never reused. So one request answers for all dependents that were in the graph before the request.
+  // The cached result of a GET for an owner. An owner with this name but another uid was already deleted at
+  // that time, and uids are never reused. So the result is valid for all dependents that were in the graph
+  // before the request.
   struct Known {
     std::uint64_t asked = 0;  // seen_ before the request
     std::string uid;          // empty: there was no such object
@@ -374,7 +376,8 @@ api::ApiResult<bool> Collector::owner_present(const OwnerLink& owner, const Grap
   const bool present = known.uid == owner.uid;
   std::lock_guard lock(mutex_);
   if (known_.size() >= kMostKnown) known_.clear();
-  constexpr std::size_t kLongestKnownPath = 1024;  // the name in an owner reference has no limit
+  // Longer paths are not cached, because the name in an owner reference can have any length.
+  constexpr std::size_t kLongestKnownPath = 1024;
   if (path.size() <= kLongestKnownPath) known_[path] = std::move(known);
   return present;
 }

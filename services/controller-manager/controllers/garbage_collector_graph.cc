@@ -7,7 +7,8 @@ namespace {
 
 constexpr std::size_t kMostLinks = 1'000;  // cycle detection follows at most this many links
 
-// Whether two versions of an object have the same relations, so that nothing has to be judged again.
+// Whether two versions of an object have the same ownership data, so that the collector need not re-evaluate
+// any object.
 bool same_relations(const GraphObject& a, const GraphObject& b) {
   return a.deleting == b.deleting && a.foreground == b.foreground && a.orphan == b.orphan && a.ns == b.ns &&
          a.owners == b.owners;

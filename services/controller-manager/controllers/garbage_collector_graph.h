@@ -49,7 +49,7 @@ struct CollectionPlan {
 
 class GarbageGraph {
  public:
-  // Both return the uids that must be judged because of the change.
+  // Both functions return the uids of the objects that must be re-evaluated after the change.
   std::vector<std::string> upsert(GraphObject object);
   std::vector<std::string> erase(const std::string& uid);
 

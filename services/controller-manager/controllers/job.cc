@@ -137,7 +137,8 @@ api::ApiResult<bool> Jobs::release(const std::vector<PodPointer>& pods, Memory& 
   return true;
 }
 
-// A pod that the selector excludes would be released and replaced forever. Returns whether there was one.
+// Returns whether the Job's selector excludes a planned pod. Such a pod would be released and replaced
+// forever.
 bool drop_unselected(const Job& job, std::vector<NewJobPod>& pods) {
   if (pods.empty() || pods.front().index < 0 || !job.spec.selector) return false;
   const api::PreparedSelector selector(*job.spec.selector);

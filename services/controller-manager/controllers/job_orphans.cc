@@ -1,5 +1,5 @@
-// Removes the finalizer of Jobs from pods that no Job counts any more, because their Job is finished or
-// deleted, or has released them. Otherwise these pods could never be deleted.
+// Removes the Job tracking finalizer from pods whose Job has finished, was deleted, or has released them.
+// Otherwise these pods could never be deleted.
 #include "api/types/batch_v1.h"
 #include "libs/controllers/builder.h"
 #include "libs/controllers/job_pod.h"

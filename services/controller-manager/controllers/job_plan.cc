@@ -18,9 +18,10 @@ using api::batch::v1::Job;
 using api::batch::v1::JobCondition;
 using api::batch::v1::JobStatus;
 
-constexpr std::size_t kMostUncounted = 500;         // a longer list would make the status large
-constexpr std::int32_t kMostChanged = 500;          // pods that are created or deleted in a round
-constexpr std::int64_t kFailuresWithoutPause = 20;  // in a row, for a Job with backoffLimitPerIndex
+constexpr std::size_t kMostUncounted = 500;  // a longer list would make the status large
+constexpr std::int32_t kMostChanged = 500;   // pods that are created or deleted in a round
+// A Job with backoffLimitPerIndex slows down pod creation after this many consecutive failures.
+constexpr std::int64_t kFailuresWithoutPause = 20;
 constexpr std::int64_t kFirstWaitMs = 10'000;
 constexpr std::int64_t kLongestWaitMs = 600'000;
 constexpr std::int64_t kShortestRecheckMs = 1'000;
@@ -386,7 +387,8 @@ void Planner::create(std::int32_t missing) {
     if (wait > 0) return look_again(std::max(wait, kShortestRecheckMs));
   } else if (plan_.failures.count >= kFailuresWithoutPause &&
              std::abs(now - plan_.failures.last_unix_ms) < kShortestRecheckMs) {
-    // Each index has its own back-off, so pods that fail immediately would be replaced without any pause.
+    // The back-off applies per index. Without this pause, a Job whose pods fail immediately would create pods
+    // for further indexes in a tight loop.
     return look_again(kShortestRecheckMs);
   }
   if (!indexed_) {

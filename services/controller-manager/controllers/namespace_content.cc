@@ -47,7 +47,8 @@ struct Left {
 };
 
 constexpr std::int64_t kMostRemovingMs = 2'000;
-constexpr std::int64_t kPageObjects = 200;  // each worker may have a page in memory
+// Pages are small, because every worker may hold one in memory.
+constexpr std::int64_t kPageObjects = 200;
 constexpr std::string_view kMetadataList =
     "application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1,application/json";
 
@@ -78,8 +79,8 @@ struct Round {
       turn.emplace(clock);
       removing_since_ms = clock.now_ms();
     }
-    // The next round must list the remaining objects again, so this round deletes for as long as its listing
-    // took.
+    // Each round must list the remaining objects again. To limit that overhead, a round may spend as much
+    // time on deleting as it spent on listing.
     content.unfinished =
         turn->over() && clock.now_ms() - removing_since_ms >= std::min(content.listed_ms, kMostRemovingMs);
     return !content.unfinished;

@@ -162,7 +162,8 @@ ReconcileResult NodeLifecycle::mark_not_ready(std::vector<PodPointer> pods) {
     const std::string now = format_rfc3339(context_.clock.unix_ms());
     auto condition =
         json::Value::object({{"type", "Ready"}, {"status", "False"}, {"lastTransitionTime", now}});
-    // With a precondition on the version, a user could keep a pod ready by changing it without a pause.
+    // There is no resourceVersion precondition. With one, a user could keep a pod ready by changing it
+    // constantly.
     auto body = json::Value::object(
         {{"metadata", json::Value::object({{"uid", pod->metadata.uid}})},
          {"status", json::Value::object({{"conditions", json::Value::array({condition})}})}});

@@ -24,7 +24,7 @@ struct NodePlan {
   bool mark_pods_not_ready = false;
   std::int64_t recheck_ms = 0;
 };
-// `heartbeat` is brought up to date with `sign`.
+// Also updates `heartbeat` from `sign`, the node's current lease and status timestamps.
 NodePlan plan_node(const Node& node, const std::string& sign, NodeHeartbeat& heartbeat, std::int64_t grace_ms,
                    std::int64_t now_ms, std::int64_t now_unix_ms);
 

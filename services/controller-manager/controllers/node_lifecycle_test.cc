@@ -95,7 +95,7 @@ TEST_CASE("a taint survives if it is added while the controller marks a silent n
   const auto has = [&](const std::string& target, const char* text) {
     return cluster.api.send("GET", target)->body().find(text) != std::string::npos;
   };
-  // Once its write is held, the controller has planned the node's taints.
+  // When the controller's write is blocked, the controller has already planned the node's taints.
   REQUIRE(eventually([&] { return cluster.is_holding(); }));
   cluster.api.json("PATCH", node, 200, R"({"spec":{"taints":[{"key":"untrusted","effect":"NoSchedule"}]}})",
                    "application/merge-patch+json");

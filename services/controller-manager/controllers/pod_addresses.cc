@@ -75,7 +75,8 @@ std::string published_ports(const PodView& pod) {
   return join(out, ",");
 }
 
-// Leaving out only some labels would make the pod match selectors that exclude it.
+// Labels are published completely or not at all. With only some of its labels, the pod could match selectors
+// that should exclude it.
 bool labels_can_be_published(const PodView& pod) {
   std::size_t bytes = 0;
   for (const auto& [key, value] : pod.metadata.labels) bytes += key.size() + value.size();

@@ -25,7 +25,7 @@ ReplicaSetPlan plan_replicaset(const api::apps::v1::ReplicaSet& set, const std::
                                const std::map<std::string, int>& related_per_node, std::int64_t now_unix_ms,
                                const FailedRounds& failed = {});
 
-// Upstream's order of deletion: true when `a` goes before `b`.
+// Returns true if `a` is deleted before `b` in a scale-down. The order is that of Kubernetes.
 bool more_expendable(const PodView& a, const PodView& b, const std::map<std::string, int>& related_per_node,
                      std::int64_t now_unix_ms);
 

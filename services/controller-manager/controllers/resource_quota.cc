@@ -72,8 +72,8 @@ class ResourceQuotas {
       const auto written = context_.client.update_json(kQuotas, id.ns, id.name, std::move(update), "status");
       if (!written.ok()) return ignore_not_found(written.error());
     }
-    // A quota may name a kind that is not served yet. Once it is, its objects are refused until they are
-    // counted.
+    // A quota may name a kind that is not served yet. Once the kind is served, the api-server refuses to
+    // create its objects until this controller has counted them.
     const std::int64_t pause_ms = sum.lacks_count() ? kUnknownKindMs : kRecountMs;
     return Requeue::after(std::max(pause_ms, 100 * (context_.clock.now_ms() - began_ms)));
   }

@@ -13,7 +13,7 @@ namespace coxswain::controllers {
 namespace {
 
 constexpr const char* kCidrFinalizer = "networking.k8s.io/service-cidr-finalizer";
-// Writes that began before the deletion may still take an address during this time.
+// For this long after a ServiceCIDR is deleted, requests in flight may still allocate an address from it.
 constexpr std::int64_t kCidrGraceMs = 10'000;
 
 struct CidrView : api::ServiceCidrKind {

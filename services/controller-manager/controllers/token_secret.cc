@@ -40,7 +40,8 @@ void from_json(const json::Value& value, TokenSecret& secret) {
   read_metadata(value, secret.metadata);
   secret.account = value.get_string_path({"metadata", "annotations", "kubernetes.io/service-account.name"});
   if (!api::check_dns1123_subdomain(secret.account).empty())
-    secret.account.clear();  // the name goes into URLs
+    // An invalid name is dropped, because it would become part of a URL.
+    secret.account.clear();
   secret.account_uid = value.get_string_path({"metadata", "annotations", kAccountUid});
   secret.needs_token = value.get_string_path({"data", "token"}).empty() && !value.get_bool("immutable");
 }
@@ -57,7 +58,7 @@ class TokenSecrets {
   ReconcileResult reconcile(const std::string& key) {
     const auto secret = secrets_.get(key);
     if (!secret || secret->account.empty() || secret->metadata.deleting) return Requeue::none();
-    // The server is asked, because an informer that lags must not cause a deletion.
+    // Reads from the api-server, because a stale informer cache must not cause the Secret to be deleted.
     const auto account = context_.client.get_json(client::resource_of<AccountName>(),
                                                   secret->metadata.namespace_, secret->account);
     if (!account.ok() && !client::is_not_found(account.error())) return account.error();

@@ -95,8 +95,8 @@ class Search {
     return refusals_.ask(node);
   }
 
-  // The resource that the node still lacks when these pods are gone. A Trial would say the same, and costs
-  // much more.
+  // Returns the resource that the node would still lack without these pods. A Trial would give the same
+  // result, but is much slower.
   const char* lacks_without(const std::vector<const PodInfo*>& others, const NodeInfo& node) const {
     std::int64_t cpu_milli = node.allocatable.cpu_milli - node.requested.cpu_milli;
     std::int64_t memory_bytes = node.allocatable.memory_bytes - node.requested.memory_bytes;

@@ -20,7 +20,7 @@ Plugin node_unschedulable() {
       .retry_on = kNodeAdded | kNodeTaints,
       .change_helps = [](const PodInfo& pod,
                          const ClusterChange& change) { return accepts(*change.node, pod); },
-      // Tolerations can only be added.
+      // Tolerations can only be added, so comparing their number is enough.
       .update_helps = [](const PodInfo& before,
                          const PodInfo& now) { return before.tolerations.size() != now.tolerations.size(); },
       .filter =

@@ -311,7 +311,7 @@ void normalize(std::span<std::int64_t> scores) {
 bool change_helps(const PodInfo& pod, const ClusterChange& change) {
   const Constraints& constraints = pod.details.find<Spread>()->required;
   if (change.pod == nullptr && change.pod_before == nullptr) {
-    // A domain may have come or gone.
+    // A topology domain may have been added or removed.
     return (change.events & (kNodeRemoved | kNodeLabels)) != 0 || has_all_labels(*change.node, constraints);
   }
   const auto counts = [](const Constraint& constraint, const PodPointer& other) {

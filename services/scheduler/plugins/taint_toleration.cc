@@ -33,7 +33,7 @@ Plugin taint_toleration() {
       .retry_on = kNodeAdded | kNodeTaints,
       .change_helps = [](const PodInfo& pod,
                          const ClusterChange& change) { return untolerated(pod, *change.node) == nullptr; },
-      // Tolerations can only be added.
+      // Tolerations can only be added, so comparing their number is enough.
       .update_helps = [](const PodInfo& before,
                          const PodInfo& now) { return before.tolerations.size() != now.tolerations.size(); },
       .filter = filter,

@@ -221,8 +221,8 @@ void reserve(const Attempt& attempt, const NodeInfo& node, Details& reserved) {
 
 Answer choose_again(std::string why) { return {.refused = std::move(why), .try_again = true}; }
 
-// Writes the claim into its volume, or the node into a claim that needs a new volume. The controller-manager
-// does the rest.
+// Sets the chosen volume's claimRef, or records the selected node on a claim that needs a new volume. The
+// controller-manager completes the binding.
 Answer bind_claim(const AssumedPod& assumed, const std::string& name, const std::string& volume_name) {
   const std::string& ns = assumed.pod.ns;
   const VolumeClaim* claim = find_claim(assumed.cluster, assumed.pod, name);
@@ -274,7 +274,8 @@ Answer pre_bind(const AssumedPod& assumed) {
   return out;
 }
 
-// A claim matters only to its pods, and a removed pod only if it had reserved volumes.
+// A claim's change can help only the pods that use the claim. A pod's removal can help only if that pod had
+// reserved volumes.
 bool change_helps(const PodInfo& pod, const ClusterChange& change) {
   if (change.object_type != nullptr && *change.object_type == typeid(VolumeClaim)) {
     const auto* claim =
