@@ -83,7 +83,7 @@ json::Value diff_elements(const Elements& last, const Elements& wanted, const El
   return out;
 }
 
-// Adds the change of a list of objects with a merge key, and the order of the list. Otherwise the server
+// Adds the changes and the order of a list with a merge key to the patch. Without the order, the server
 // would append new elements to the old order, and the order matters for init containers.
 void add_keyed_list(const std::string& name, const json::Value& last_list, const json::Value& wanted_list,
                     const json::Value& live_list, const Shape& list, json::Value& patch) {
@@ -94,8 +94,8 @@ void add_keyed_list(const std::string& name, const json::Value& last_list, const
   const bool changed = !change.as_array().empty();
   if (!changed && order == order_of(live, wanted, key)) return;
   if (wanted.repeat_keys() || live.repeat_keys()) {
-    // The server could not tell which of these elements is meant. So the patch has the whole list, and
-    // elements that other clients have added are lost.
+    // Several elements have the same merge key, so the server could not tell them apart. The patch has the
+    // whole list, and elements that other clients have added are lost.
     change = wanted_list;
     change.push_back(json::Value::object({{"$patch", "replace"}}));
     patch.set(name, std::move(change));

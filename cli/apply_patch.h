@@ -27,7 +27,7 @@ class Shape {
   // The shape of a field. A list and its elements have the same shape.
   Shape field(std::string_view name) const;
 
-  std::string merge_key;      // the elements of the list are merged by this member; "": they are not merged
+  std::string merge_key;      // the field that identifies a list element; "": the list is not merged
   bool retains_keys = false;  // fields are deleted unless the patch names them in `$retainKeys`
 
  private:

@@ -10,7 +10,7 @@
 
 namespace coxswain::cli {
 
-// Returns an error for a format that coxctl does not have. The error says when kubectl has it.
+// Returns an error for a format that coxctl does not have. If kubectl has it, the error says so.
 Result<void> check_format(std::string_view format);
 
 // `format` is yaml, json or jsonpath=TEMPLATE. Fields are sorted by name, as kubectl writes them.

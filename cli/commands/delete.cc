@@ -78,7 +78,7 @@ api::ApiResult<void> add_collection(Session& session, const ObjectReference& all
 }
 
 // Returns the object while it exists, and an empty object while the server does not answer. An object that
-// may not be read counts as deleted.
+// the user has no permission to read counts as deleted.
 std::optional<json::Value> still_there(Session& session, const ObjectReference& object) {
   auto live = session.api->get_json(object.kind->info(), object.ns, object.name);
   if (!live.ok()) {

@@ -14,7 +14,7 @@ struct ExplainOptions {
   bool recursive = false;
 };
 
-// The kind that `target` begins with: "pods", or "deployments.apps", whose name has dots itself. The rest is
+// Finds the kind at the start of `target`. Its name may contain dots ("deployments.apps"). The rest is
 // the path of a field.
 const ServedKind* find_kind(const Discovery& discovery, const ExplainOptions& options,
                             std::vector<std::string>* path) {

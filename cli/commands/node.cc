@@ -60,7 +60,7 @@ Command node_join_command(const SharedNodeOptions& o) {
       .summary = "Make this machine a node of a cluster",
       .examples =
           "`coxctl node token` on the control plane prints the whole command. Run it again to change flags, "
-          "after an upgrade, or when the machine has a new address: that needs no token.",
+          "after an upgrade, or when the machine has a new address. Running it again needs no token.",
       .arguments = {
           {"server", &o->server, "https://HOST:PORT of the api-server", {.required = true}},
           {"--ca-cert-hash",
@@ -72,7 +72,8 @@ Command node_join_command(const SharedNodeOptions& o) {
            "File with the token (default: standard input)",
            {.offer = Offer::kFiles}},
           {"--node-name", &o->name, "Name of the node (default: the host name)"},
-          {"--node-ip", &o->ip, "Address for other nodes (default: the one that reaches the api-server)"},
+          {"--node-ip", &o->ip,
+           "IP address of this node (default: the address from which it reaches the api-server)"},
           {"--docker-socket", &o->docker_socket, "Docker Engine's unix socket", {.show_default = true}},
           {"--boot", &o->boot, "Start the node after each reboot, with the systemd unit coxswain-node"},
           {"--kubelet-arg", &o->kubelet_flags, "A flag for the kubelet, like max-pods=50", each},
@@ -81,7 +82,7 @@ Command node_join_command(const SharedNodeOptions& o) {
           {"--credentials-only", &o->credentials_only, "Get the certificates, and start nothing"},
           {"--timeout-seconds",
            &o->timeout_s,
-           "How long to wait for each certificate, and for the node",
+           "How long to wait for each certificate, and for the node to become ready",
            {.positive = true, .show_default = true}}}};
 }
 

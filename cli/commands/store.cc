@@ -65,7 +65,7 @@ Command member_command(const Options& o) {
                  "HOST:PORT at which the other members reach it",
                  {.required = true}}},
                &run_member_add),
-          asks(o, "promote", "Promote a learner that has caught up to a voter",
+          asks(o, "promote", "Promote a learner to a voter once it has caught up",
                "Example:\n  coxctl store member promote 4", {member_of(o)}, &run_member_promote),
           asks(
               o, "remove", "Remove a member permanently",

@@ -79,7 +79,7 @@ int run_top(const GlobalOptions& global, const TopOptions& options) {
   const bool of_pods = options.kind.starts_with("po");
   const bool everywhere = of_pods && global.all_namespaces;
   if (!options.name.empty() && (everywhere || !options.selector.empty()))
-    return fail_usage("give either a name, or --selector and --all-namespaces");
+    return fail_usage("a name cannot be combined with --selector or --all-namespaces");
   if (options.containers && !of_pods) return fail_usage("--containers is for pods");
   auto session = connect(global);
   if (!session.ok()) return fail(session.error());

@@ -187,7 +187,7 @@ Result<void> renew_once(const std::string& data_dir) {
   return ensure_node_credentials(options, config.ca_pem);
 }
 
-// A mistyped address must not replace the one that works.
+// A mistyped api-server address must not replace the working address in the node's kubeconfigs.
 Result<void> check_new_server(const NodeOptions& options, const std::string& ca_pem) {
   const Result<kubeconfig::Config> used = kubeconfig::load(options.data_dir + "/kubeconfig/kubelet.conf");
   if (!used.ok() || used->server == options.server) return {};
@@ -241,7 +241,7 @@ std::string joined_name(const std::string& data_dir) {
 
 Result<void> ensure_node_credentials(const NodeOptions& options, const std::string& ca_pem) {
   const std::string keys = options.data_dir + "/pki/";
-  // A second join can run beside the hourly renewal.
+  // The lock is needed because a repeated `coxctl node join` can run during the hourly renewal.
   const Descriptor lock(::open(keys.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
   if (!lock || ::flock(lock.get(), LOCK_EX) != 0)
     return make_error(ErrorCode::kIo,

@@ -75,7 +75,7 @@ std::string why_not_running(const NodeDaemon& daemon, const std::string& dir) {
 std::string why_not_ready(client::ApiClient& api, const NodeOptions& options) {
   const auto node = api.get_json({"", "v1", "Node", "nodes", false}, "", options.name);
   if (!node.ok()) return node.error().message;
-  std::string why = "the kubelet has not reported";
+  std::string why = "the kubelet has not reported the node's status";
   for (const json::Value& condition : json::list_at_path(*node, {"status", "conditions"})) {
     if (condition.get_string("type") != "Ready") continue;
     if (condition.get_string("status") == "True") return {};
@@ -140,7 +140,7 @@ Result<void> join_cluster(NodeOptions options) {
   const std::filesystem::space_info disk = std::filesystem::space(options.data_dir, unknown);
   const std::string warning = unknown ? "" : disk_warning(options, disk.available, disk.capacity);
   if (!warning.empty()) announce(warning);
-  if (!options.boot) announce("To let it start after a reboot, run this command once with --boot.");
+  if (!options.boot) announce("To start the node after a reboot, run this command once with --boot.");
   return {};
 }
 

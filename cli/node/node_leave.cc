@@ -142,7 +142,7 @@ Result<void> leave_cluster(const NodeOptions& options) {
   say("this machine has left the cluster\n");
   if (!volumes.empty()) say("The data of PersistentVolumes stays in " + volumes + "; --purge deletes it.\n");
   if (!name.empty())
-    say("To free its name, run this on the control plane: kubectl delete node " + name + "\n");
+    say("To free the node's name, run this on the control plane: kubectl delete node " + name + "\n");
   return {};
 }
 

@@ -32,7 +32,8 @@ std::string command_lines(const std::vector<std::string>& defaults, const std::v
   for (const std::string& flag : given) replaced.insert(name_of(flag));
   std::string out;
   const auto add = [&out](const std::string& flag) {
-    // Daemons of earlier builds take the word after "--name=" as its value.
+    // An empty value is passed as a separate argument, because daemons of earlier builds would take the
+    // argument after "--name=" as the value.
     out +=
         "command=--" + (flag.ends_with('=') ? flag.substr(0, flag.size() - 1) + "\ncommand=" : flag) + "\n";
   };

@@ -25,8 +25,9 @@ Result<std::string> server_for_other_machines(const Session& session) {
       for (const json::Value& address : json::list_at(subset, "addresses"))
         return "https://" + address.get_string("ip") + ":" + std::to_string(url.port);
   }
-  return make_error(ErrorCode::kUnavailable,
-                    "the address of the api-server for other machines is not known: name it with --server");
+  return make_error(
+      ErrorCode::kUnavailable,
+      "cannot determine the address at which other machines reach the api-server: set it with --server");
 }
 
 }  // namespace
@@ -39,7 +40,9 @@ Result<void> print_join_line(const GlobalOptions& global, const NodeOptions& opt
   COX_ASSIGN_OR_RETURN(const Session session, connect(global));
   const Result<pki::PinnedCa> ca = pki::pin_ca(session.config.ca_pem);
   if (!ca.ok())
-    return make_error(ErrorCode::kInvalidArgument, "use a kubeconfig that has the CA of the cluster");
+    return make_error(
+        ErrorCode::kInvalidArgument,
+        "the join command needs the CA's hash: use a kubeconfig that has the CA of the cluster");
   std::string server = options.server;
   if (server.empty()) {
     COX_ASSIGN_OR_RETURN(server, server_for_other_machines(session));

@@ -38,7 +38,8 @@ std::string member_path(std::uint64_t id, const char* action = "") {
   return "/store/v1/members/" + std::to_string(id) + action;
 }
 
-// A removal cannot be cancelled, so one that looks like a typing error needs --yes. Returns an exit code.
+// Requires --yes if the member id looks mistyped, because a removal cannot be cancelled. Returns an exit
+// code.
 int check_removal(const GlobalOptions& global, const StoreOptions& options,
                   std::string (*doubt_about)(const StoreMembers&, std::uint64_t)) {
   if (options.yes) return 0;

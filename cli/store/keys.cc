@@ -39,7 +39,7 @@ void say_keys(const json::Value& status) {
   }
   const std::string master = status.get_string("masterKey");
   if (master.starts_with("kms:"))
-    sayf("A snapshot needs this key of the KMS: keep it as long as the snapshot.\n");
+    sayf("This KMS key is needed to decrypt the Secrets in a snapshot: keep it as long as the snapshot.\n");
   else
     sayf("key file: %s (a snapshot needs it: back it up)\n", status.get_string("keyFile").c_str());
   const std::vector<std::string> masters = json::strings_in(json::list_at(status, "masterKeys"));

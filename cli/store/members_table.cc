@@ -86,7 +86,7 @@ Health health_of(const MemberReport& report) {
   if (!status.get_bool("serving")) return {"not-serving", with_alarm(status.get_string("notServingReason"))};
   if (!alarm.empty()) return {"alarm", alarm};
   if (status.get_string("leader") == "0")
-    return {"no-leader", "it knows no leader: check whether most members are running"};
+    return {"no-leader", "it knows no leader: check whether a majority of the members is running"};
   return {"ok", ""};
 }
 

@@ -101,7 +101,7 @@ TEST_CASE("the problems of a member are reported as text and as JSON") {
   };
   CHECK(health() == "ok: ");
   ill.set("leader", "0");
-  CHECK(health() == "no-leader: it knows no leader: check whether most members are running");
+  CHECK(health() == "no-leader: it knows no leader: check whether a majority of the members is running");
   ill.set("alarm", "members have different states");
   CHECK(health() == "alarm: members have different states");
   ill.set("serving", false);

@@ -133,8 +133,10 @@ class PartFile {
     COX_RETURN_IF_ERROR(file_->sync());
     if (::renameat2(AT_FDCWD, name_.c_str(), AT_FDCWD, path_.c_str(), RENAME_NOREPLACE) != 0) {
       if (errno == EEXIST)
-        return make_error(ErrorCode::kAlreadyExists,
-                          path_ + " was made by another program meanwhile: choose another name");
+        return make_error(
+            ErrorCode::kAlreadyExists,
+            path_ +
+                " was created by another program while the snapshot was being saved: choose another name");
       // The fallback for file systems that do not support the rename flag.
       COX_RETURN_IF_ERROR(store::posix_env().rename(name_, path_));
     }
@@ -208,7 +210,8 @@ void say_restored(const StoreOptions& options, const store::Restored& restored) 
   if (!fs::exists(fs::path(options.data_dir) / "pki/secrets.key", ignored))
     sayf("Secrets need the old key file, pki/secrets.key.\n");
   if (restored.cluster_id.empty()) {
-    sayf("Start it with its other flags as before: api-server --data-dir %s\n", options.data_dir.c_str());
+    sayf("Start the api-server with its other flags as before: api-server --data-dir %s\n",
+         options.data_dir.c_str());
     return;
   }
   sayf(

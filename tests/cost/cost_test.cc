@@ -24,8 +24,8 @@ constexpr std::size_t kFirst = 48 * 1024;
 // Twice the input may cost a little more than twice as much, because of sorting and growing vectors.
 constexpr double kMaxGrowth = 2.6;
 constexpr std::size_t kMaxBytesPerByte = 20;
-// For the rows whose body cannot be as large as kLargestBody. See "How is Coxswain protected against new
-// faults?" in docs/security.md.
+// An extra memory allowance for test cases whose body cannot reach kLargestBody. See "How is Coxswain
+// protected against new faults?" in docs/security.md.
 constexpr std::size_t kFreeBytes = 8 * 1024 * 1024;
 
 Usage measure_row(const Row& row, std::size_t bytes, std::size_t* body_bytes) {
@@ -61,7 +61,7 @@ void check_growth(const std::vector<Row>& all) {
     INFO(row.name << ": " << largest.peak_bytes << " bytes of memory for a body of " << body);
     CHECK(largest.peak_bytes < kMaxBytesPerByte * body + (body < kLargestBody / 2 ? kFreeBytes : 0));
     CHECK(static_cast<double>(largest.operations) <
-          static_cast<double>(four_times.operations) * 16 * 1.5);  // 3 MiB are 16 times as much
+          static_cast<double>(four_times.operations) * 16 * 1.5);  // the input is 16 times as large
   }
 }
 

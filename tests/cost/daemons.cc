@@ -52,7 +52,7 @@ Work read_resources(std::size_t bytes) {
   return {spec.size(), [object] { (void)scheduler::pod_info(*object); }};
 }
 
-// Each `element` becomes at least one requirement with the long value of a label.
+// The scheduler expands each `element` into at least one selector requirement with a 63-byte label value.
 Row label_keys(std::string_view name, const std::string& head, const std::string& element,
                const std::string& tail) {
   return {name, [=](std::size_t bytes) {

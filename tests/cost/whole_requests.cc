@@ -295,7 +295,7 @@ TEST_CASE("the cost of a node's request does not depend on the size of its pods"
   for (const auto& [object, status] :
        {std::pair("configmaps/x", 403), std::pair("configmaps/y", 403), std::pair("pods/a", 200)}) {
     INFO(object);
-    // The answer with a pod is copied once.
+    // The limit allows for one copy of a response that contains the pod.
     CHECK(operations(200'000, object, status) < operations(1'000, object, status) + 10'000);
   }
 }

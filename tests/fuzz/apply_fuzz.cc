@@ -1,5 +1,5 @@
 // Input: lines, each the JSON of a pod. Two managers apply them in turn, and a third one writes every third
-// line as an update. A line that is a list replaces the managers.
+// line as an update. A line that is a JSON list replaces the pod's managedFields.
 #include "libs/api/apply/managed_fields.h"
 #include "libs/api/apply/merge.h"
 #include "libs/common/base/strings.h"
@@ -28,7 +28,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
       object = std::move(forced->object);
       list = std::move(forced->managed_fields.text);
     }
-    // The list is stored without another check, so it must be JSON that an object can contain.
+    // The managedFields list is stored without another check, so it must be JSON that an object can contain.
     if (!list.empty()) COX_CHECK(json::parse(list, {.max_depth = json::kMaxObjectDepth - 2}).ok());
   }
   return 0;

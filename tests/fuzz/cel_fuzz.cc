@@ -1,4 +1,4 @@
-// An expression is refused, fails, or gives valid JSON, and stays within its budget.
+// A CEL expression must be refused, fail, or evaluate to valid JSON. It must stay within its cost budget.
 #include "libs/api/cel/cel.h"
 #include "tests/fuzz/grow.h"
 

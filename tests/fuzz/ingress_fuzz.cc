@@ -16,7 +16,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
       request.ok() && request->fields.size() < 150) {
     const std::string written = write_request(*request, client);
     auto again = parse_request(written);
-    // Forwarding has taken the request over the limit of the loop detection.
+    // Forwarding adds a CDN-Loop header, so the forwarded request may correctly be refused as a loop (508).
     if (!again.ok() && std::string_view(again.error().status).starts_with("508")) return 0;
     COX_CHECK(head_size(written, 0) == written.size() && again.ok());
     COX_CHECK(!again->fields.empty() && again->fields.back().first == "CDN-Loop");

@@ -1,4 +1,5 @@
-// Pages come from the pods of any user. Without a prefix and known hosts, rewriting must change nothing.
+// Fuzzes the rewriting of links in proxied HTML pages, which any user's pod can supply. Without a prefix and
+// known hosts, rewriting must change nothing.
 #include <cstdint>
 #include <string>
 

@@ -1,4 +1,4 @@
-// A node's report is untrusted. Clients must get only non-negative quantities from it.
+// A node's resource usage report is untrusted. Clients must get only non-negative quantities from it.
 #include <cstdint>
 #include <string>
 

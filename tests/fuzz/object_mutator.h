@@ -7,7 +7,8 @@
 #include "libs/api/schema/schema.h"
 #include "libs/common/json/json.h"
 
-// libFuzzer's own mutation, which has learned the texts that the code compares. Replays do not link it.
+// libFuzzer's built-in mutator, which uses strings that it has seen in comparisons. The programs that only
+// replay a corpus do not link it.
 extern "C" [[gnu::weak]] std::size_t LLVMFuzzerMutate(std::uint8_t* data, std::size_t size, std::size_t max);
 
 namespace coxswain {

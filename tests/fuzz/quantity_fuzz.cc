@@ -1,4 +1,4 @@
-// The canonical form of a quantity is the same number.
+// The canonical form of a quantity must have the same value as the original text.
 #include "libs/api/meta/quantity.h"
 #include "tests/fuzz/grow.h"
 

@@ -1,4 +1,5 @@
-// Table files of a damaged state. The input also gets the right checksums, so that its rows are read.
+// Fuzzes the reader for the table files of a damaged store. The input is also tried with corrected checksums,
+// so that the reader gets as far as its rows.
 #include <cstddef>
 #include <cstdint>
 

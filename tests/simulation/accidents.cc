@@ -147,10 +147,11 @@ void World::forget_commit_of_changes(const raft::Message& message) {
                     [](const raft::Entry& entry) { return entry.kind == raft::EntryKind::kConfiguration; });
   if (changes < 2 || !member(message.to)->up() || later_random_->below(2) == 0) return;
   note("member " + std::to_string(message.to) + " falls while it writes two changes of members");
-  // Step 1 is between the write and its sync.
+  // crash_after(1) crashes the member between the write and its sync.
   member(message.to)->crash_after(tells_story() ? 1 : static_cast<std::int64_t>(later_random_->below(4)));
   for (const auto& [id, m] : members_) {
-    // In a story, cut off all members, or the crashed member would learn the commit index from them.
+    // In a scripted scenario, cut off all members, or the crashed member would learn the commit index from
+    // them.
     if (id != message.from && !tells_story()) continue;
     cut_.insert({id, message.to});
     at(1000 * kMs, [this, from = id, to = message.to] { cut_.erase({from, to}); });
@@ -175,7 +176,8 @@ void World::power_cut() {
     if (chance(0.8)) crash(id);
 }
 
-// The leader's last entries reach only one follower, which cannot tell whether they are committed (figure 8).
+// The leader's last entries reach only one follower, which cannot tell whether they are committed (figure 8
+// of the Raft paper).
 void World::isolate_leader_with_one_follower() {
   Member* chief = leader();
   if (chief == nullptr) return;
@@ -226,7 +228,7 @@ void World::cut_leader_with_late_mail() {
 }
 
 // Successive leaders each reach few members and crash. So the members' last entries differ, and come from
-// many terms (figure 8 again).
+// many terms (figure 8 of the Raft paper).
 void World::end_reign(raft::MemberId id) {
   if (calm_) return;
   const bool alone = chance(0.5);

@@ -47,20 +47,20 @@ std::string value_of_other(const Operation& op, std::size_t i);
 
 class Checker {
  public:
-  // Election safety and leader completeness (figure 3 of the paper).
+  // Election safety and leader completeness (figure 3 of the Raft paper).
   void on_leader(const raft::Raft& leader);
   // Checks that a leader or candidate has at most one uncommitted membership change (§4.1). `changes` are the
   // indexes of the changes in its log.
   void on_candidate(const raft::Raft& member, const std::vector<raft::Index>& changes) const;
   // Checks log matching when a member has stored an entry durably.
   void on_stored(const raft::Entry& entry, raft::Term term_before);
-  // A leader counts an entry as committed: `holders` have it on disk.
+  // Called when a leader counts an entry as committed. `holders` are the members that have it on disk.
   void on_commit(const raft::Raft& leader, const raft::Configuration& before, raft::Index index,
                  const std::vector<raft::MemberId>& holders);
   // State-machine safety: all members apply the same entries, with the same results.
   void on_applied(const raft::Raft& member, const raft::Entry& entry, std::uint64_t state_hash,
                   store::Revision revision);
-  // A member starts from its stored state, or from a copy of another member's state.
+  // Called when a member starts from its stored state, or from a copy of another member's state.
   void on_state(raft::MemberId member, raft::Index applied, std::uint64_t state_hash) const;
   // The events share one revision.
   void on_write(const std::vector<std::shared_ptr<const store::Event>>& events);

@@ -84,7 +84,7 @@ bool Member::plant(Damage damage) {
   planted_ = damage;
   checker_->on_damage(id_);
   if (outside_.verbose()) note("damage of kind " + std::to_string(static_cast<int>(damage)));
-  if (damage == Damage::kRow) crash();  // rows are read only at a start
+  if (damage == Damage::kRow) crash();  // rows are read only when the member starts
   return true;
 }
 

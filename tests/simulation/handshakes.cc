@@ -78,7 +78,8 @@ Result<void> Member::meet_company() {
   care.clock = &clock_;
   care.record_ms = 500;  // runs are short
 #ifdef COXSWAIN_MUTANTS
-  // Outside of stories, records of confirmed entries would change the runs of the rare seeds in mutants.txt.
+  // Outside of scripted scenarios, recording the confirmed entries would alter the runs, and the rare seeds
+  // in mutants.txt might no longer find their planted bugs.
   if (!outside_.tells_story()) care.record_ms = INT64_MAX / 2;
 #endif
   care.on_members = [](const std::vector<store::MemberRecord>&) {};
@@ -335,7 +336,7 @@ void World::put_old_copy_back() {
   copy_.reset();
 }
 
-// The copy has another address. It finds the original by the address on its disk.
+// The cloned machine has a different address. It reaches the original member at the address on its disk.
 void World::start_copy_beside() {
   const raft::MemberId id = any_member();
   if (calm_ || !member(id)->up() || id == forgetful_) return;

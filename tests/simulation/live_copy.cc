@@ -36,7 +36,7 @@ void World::put_live_copy_back() {
   const std::uint64_t life = member(copied)->life();
   if (tells_story()) elect_once_more(keeper, copied);
   const raft::Index later = member(keeper)->raft().last_index() + 5;
-  // The end of an earlier accident may let the third member catch up.
+  // The third member may catch up when a fault that was injected earlier ends.
   if (comes_true([&] { return member(keeper)->known_commit() >= later; }, 2 * kMs) && member(away)->up() &&
       member(away)->raft().last_index() < later && member(copied)->life() == life) {
     note("the power goes, and the copy is put back");
@@ -45,7 +45,7 @@ void World::put_live_copy_back() {
     member(keeper)->crash();
     member(away)->crash();
     if (tells_story() && chance(0.6)) return return_to_forgetful_group(keeper, others);
-    // The member with the writes loses every race of the election timers.
+    // The election timer of the member that has the later writes never fires first.
     no_ticks_until_[keeper] = now_ + 1500 * kMs;
     cut_ = {{away, copied}, {copied, away}};
     run_until(now_ + 700 * kMs);

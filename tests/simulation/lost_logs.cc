@@ -76,10 +76,11 @@ void World::lose_log() {
 void World::lose_log_of(raft::MemberId id, LogLoss loss, const Files& earlier) {
   Member& m = *member(id);
   if (!may_forget(id) || !m.up()) return;
-  // A member that has never got the log would wait for this one (docs/decisions/0028).
+  // Skip this fault if a voter's log is still empty, because that voter would wait for member `id`
+  // (docs/decisions/0028).
   for (const raft::MemberId other : leader()->raft().configuration().voters)
     if (!member(other)->up() || member(other)->raft().last_index() == 0) return;
-  // The operator can replace only a member that is in the list.
+  // The operator can replace only a member that is in the store's member list.
   const store::MemberList list = store::read_members(leader()->store().state().snapshot());
   if (list.find(id) == nullptr || list.find(id)->data_id == 0) return;
   m.crash();

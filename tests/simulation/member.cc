@@ -42,7 +42,8 @@ bool loses_voter(const raft::Configuration& before, const raft::Configuration& a
                              [&](raft::MemberId id) { return before.is_voter(id) && !after.is_voter(id); });
 }
 
-// With other planted bugs, repairs would change the runs that mutants.txt names.
+// Builds with planted bugs inject bad disk blocks only for bugs in the repair code. Otherwise, repairs would
+// alter the runs, and the seeds in mutants.txt might no longer find their bugs.
 bool has_bad_blocks() {
 #ifdef COXSWAIN_MUTANTS
   return planted(raft::Mutant::kRepairClaimsHistory) || planted(raft::Mutant::kRepairKeepsWatchers);
@@ -76,13 +77,14 @@ store::MemberOptions Member::draw_options(Time time) {
   options.raft.id = id_;
   options.raft.seed = random_.next();
   options.raft.flow = {1 + random_.below(8), 4096};
-  // Some members send one entry per message, so that a quorum may have one entry and not the next (figure 8).
+  // Some members send one entry per message, so that a quorum may have one entry and not the next (figure 8
+  // of the Raft paper).
   options.raft.max_message_bytes = random_.below(2) == 0 ? 1 : 300;
   options.raft.max_apply_bytes = 500;
   options.raft.max_uncommitted_bytes = 20'000;
 #ifdef COXSWAIN_MUTANTS
   options.raft.heeds_commits = outside_.handshakes();  // Only runs with handshakes need this rule.
-  // No planted bug concerns closing records. Their writes would change the runs that mutants.txt names.
+  // No planted bug concerns closing records. Their writes would alter the runs of the seeds in mutants.txt.
   options.close_log_segments = outside_.tells_story();
 #else
   // Mixes time-based terms with the consecutive terms of earlier releases. Planted election bugs need equal
@@ -125,7 +127,7 @@ void Member::start(Time time) {
   engine_ = std::make_shared<FaultyEngine>(disk_);
   engine_->fail_reads(std::exchange(failing_reads_, 0));
   store::MemberOptions options = draw_options(time);
-  // Small disks are rare, so that most known seeds keep their runs.
+  // Small disks are rare, so that most seeds in mutants.txt still reproduce the same run.
   const bool small_disk = options.raft.seed % 64 == 0;
   member_ = std::make_unique<store::Member>(std::move(options), static_cast<store::MemberHost&>(*this));
   if (small_disk) member_->set_most_old_bytes(2000);

@@ -67,7 +67,7 @@ enum class LogLoss { kAllFiles, kNewestFile, kEndOfFile, kOldCopy };
 struct Knowledge {
   store::Level level = 0;
   store::Level first_level = 0;  // see MemberOptions::first_level
-  bool histories = false;        // members write the number of their history (membership/group_history.h)
+  bool histories = false;        // members write their history id (membership/group_history.h)
 };
 
 class Outside {  // the interface from a machine to the simulated world

@@ -15,7 +15,8 @@ void World::wait_for(const std::string& what, const std::function<bool()>& is_tr
   if (!comes_true(is_true, 10 * kMs)) fail_progress("the operator waits in vain for " + what);
 }
 
-// Whether every member has the role that the list asks for, and has introduced itself.
+// Whether every member has the Raft role that the member list assigns to it, and has recorded the id of its
+// data directory in that list.
 bool World::list_is_settled() {
   const Member* chief = leader();
   if (chief == nullptr || chief->busy() || chief->raft().applied() < chief->raft().last_index()) return false;
@@ -41,7 +42,7 @@ void World::shape_group(std::size_t voters, std::size_t learners, raft::MemberId
   }
 }
 
-// Returns false if the group already has this shape.
+// Returns false if the group already has these numbers of voters and learners.
 bool World::change_shape(std::size_t voters, std::size_t learners, raft::MemberId kept) {
   Member& chief = *leader();
   const raft::Configuration now = chief.raft().configuration();

@@ -4,7 +4,7 @@
 
 namespace coxswain::simulation {
 
-// Uses its own random numbers, so that all other runs stay the same.
+// Uses its own random numbers, so that the seeds of all other runs still reproduce the same events.
 void World::draw_releases() {
   const auto random = seeded_random(seed_ ^ 0x6c6576656cULL);
   const double release = random->unit();

@@ -27,7 +27,8 @@ void World::begin_without_group() {
   without_group_ = false;
 }
 
-// All clocks are ahead for one election, and are then set right. The time no longer orders the terms.
+// All clocks are ahead for one election, and are then set right. Terms are derived from the clock, so their
+// order then no longer follows the real time.
 void World::move_term_ahead() {
   note("all clocks are ahead for one election");
   for (const Member::Time time : {Member::Time::kAhead, Member::Time::kRight}) {

@@ -1,4 +1,4 @@
-// Watchers, which go from one member to another and must miss nothing, and readers of old revisions.
+// Simulates watchers, which switch between members and must miss no event, and reads at old revisions.
 #include <algorithm>
 
 #include "tests/simulation/world.h"

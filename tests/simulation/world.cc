@@ -187,7 +187,7 @@ void World::send(Envelope envelope, std::int64_t later_us) {
     return held_forwards_.push_back(std::move(envelope));
   if (envelope.state != nullptr) {
     ++summary_.snapshots;
-    // The sender's node learns how the transfer went.
+    // Report the outcome of the snapshot transfer to the sender's Raft core.
     const raft::MemberId from = envelope.message.from;
     const raft::MemberId to = envelope.message.to;
     at(between(20 * kMs, 60 * kMs), [this, from, to] { report_snapshot(from, to, true); });

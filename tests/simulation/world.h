@@ -35,7 +35,7 @@ struct Summary {
   std::size_t forgotten = 0;     // disks that were lost, or replaced by an old copy
   std::size_t restores = 0;
   std::size_t lost_logs = 0;
-  std::size_t strays = 0;  // members that ran with other data beside the cluster
+  std::size_t strays = 0;  // members that ran with a different history than the cluster's
   std::size_t forced = 0;  // uses of force-alone
 
   Summary& operator+=(const Summary& other);
@@ -55,7 +55,7 @@ enum class Story {
 
 class World : private Outside {
  public:
-  // `restoration` must outlive the world. Null: its members begin empty.
+  // `restoration` must outlive the world. If it is null, the members start with empty disks.
   World(std::uint64_t seed, bool verbose, const Restoration* restoration = nullptr,
         Story story = Story::kNone);
   ~World() override;
@@ -133,7 +133,7 @@ class World : private Outside {
     raft::MemberId at = 0;
     std::uint64_t life = 0;
     std::unique_ptr<store::Watcher> watcher;
-    std::shared_ptr<bool> woken;  // null: not armed
+    std::shared_ptr<bool> woken;  // set by the watcher's wake-up callback; null if there is no callback
   };
   void view(std::size_t viewer);
   bool connect(Viewer* viewer);
@@ -285,7 +285,7 @@ class World : private Outside {
   const Restoration* const restoration_;
   const Story story_;
   std::unique_ptr<Random> random_;
-  // Accidents that were added later use their own random numbers, so that runs without them stay the same.
+  // Newer kinds of faults use a separate random generator, so that old seeds still reproduce the same runs.
   const std::unique_ptr<Random> later_random_ = seeded_random(~seed_);
   std::int64_t now_ = 0;
   std::uint64_t order_ = 0;

@@ -287,7 +287,7 @@ class TypesWriter {
         "  if (const json::Value* f = value.find(" + quote(field.name) + "); f != nullptr && ";
     switch (field.container) {
       case Container::kList:
-        // A vector that never grows takes the compiler much less time.
+        // The generated code compiles much faster if it never has to grow the vector.
         return find + "f->is_array()) {\n    const json::Array& list = f->as_array();\n    " + member +
                " = " + member_type(catalogue_, schema, field) +
                "(list.size());\n    for (std::size_t i = 0; i < list.size(); ++i) " +

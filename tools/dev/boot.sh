@@ -2,7 +2,7 @@
 
 BOOT_UNIT=/etc/systemd/system/coxswain.service
 
-# unit_word TEXT: prints the text as one word of a unit.
+# unit_word TEXT: quotes the text as one argument in a systemd unit file.
 unit_word() {
   local text=${1//\\/\\\\}
   text=${text//\"/\\\"}

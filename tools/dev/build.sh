@@ -1,4 +1,4 @@
-# Configures and builds. Also with sudo, the files belong to the owner of the source tree, who can then run ./dev build.
+# Configures and builds. Even with sudo, the built files belong to the owner of the source tree, who can then run ./dev build.
 
 # builder: prints the owner of the source tree when root builds for another user. Returns false otherwise.
 builder() {

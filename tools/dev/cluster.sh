@@ -43,7 +43,7 @@ daemon_arguments() {
       printf '%s\n' --kubeconfig "$conf/coxswain-dns-$node.conf" --node-name "$node" --node-ip "$(node_ip)" --cluster-dns "$CLUSTER_DNS" \
         --client-cidrs 10.244.0.0/16 --resolv-conf "$(node_resolv_conf)"
       ;;
-    cloud-controller-manager) # only one instance runs, and an election would write to the disk all the time
+    cloud-controller-manager) # only one instance runs, and leader election would write to the disk all the time
       printf '%s\n' --kubeconfig "$conf/$1.conf" --no-leader-elect --reserved-ports "$(reserved_ports | sort -nu | paste -sd,)"
       ;;
     coxswain-ingress)
@@ -121,7 +121,7 @@ daemon_check() {
     dockerd | node-*) ;;
     # This check fails only when a restart helps. The socket is used because other users can keep the HTTPS port busy.
     api-server | api-server-*) printf '%s\n' "$program" ask "$(health_socket "$1")" ;;
-    # Any answer is good enough: a restart does not fix the problems that these daemons report, such as a missing Docker.
+    # Any HTTP response counts as alive: a restart does not fix the problems that these daemons report, such as a missing Docker.
     *) printf '%s\n' "$program" ask --any-status "$(health_socket "$1")" ;;
   esac
 }

@@ -7,7 +7,7 @@ absolute() { (cd "${COXSWAIN_CALLED_FROM:-.}" && realpath -m -- "$1"); }
 # quoted TEXT: prints the text so that it can be pasted into a shell as one word.
 quoted() { printf %q "$1"; }
 
-# The settings of this shell, for commands that ./dev shows: sudo does not pass them on.
+# The settings from the environment. Commands that ./dev suggests repeat them, because sudo does not pass them on.
 GIVEN=
 for name in COXSWAIN_HOME COXSWAIN_PORT COXSWAIN_PEER_PORT COXSWAIN_HTTP_PORT COXSWAIN_HTTPS_PORT COXSWAIN_NODE_IP COXSWAIN_DOCKER COXSWAIN_BUILD_DIR; do
   [ -z "${!name:-}" ] || GIVEN+="$name=$(quoted "${!name}") "
@@ -28,7 +28,7 @@ COXSWAIN_NODE_IP=$(setting COXSWAIN_NODE_IP '')
 COXSWAIN_DOCKER=$(setting COXSWAIN_DOCKER '')
 [ -z "$COXSWAIN_DOCKER" ] || COXSWAIN_DOCKER=$(absolute "$COXSWAIN_DOCKER")
 BUILD_DIR=$(absolute "${COXSWAIN_BUILD_DIR:-$COXSWAIN_ROOT/build}")
-# With these, the compiler cache works for all clones, wherever they are.
+# These settings let all clones of the repository share the compiler cache, whatever their paths.
 export CCACHE_BASEDIR=$COXSWAIN_ROOT CCACHE_NOHASHDIR=1
 STEP=0
 STEPS=0

@@ -25,7 +25,7 @@ example_image() {
   rm -rf "$rootfs"
 }
 
-# example_manifest: prints the objects of the example. The entries are kept in the data directory of this cluster.
+# example_manifest: prints the objects of the example. The guestbook's entries are kept in the data directory of this cluster.
 example_manifest() {
   local text
   text=$(<examples/guestbook/guestbook.yaml)
@@ -42,7 +42,7 @@ example_url() {
 }
 example_answers() { [[ $(ask "$1") == *'served by'* ]]; }
 
-# example_up: applies the example once for each cluster. Later it stays as the user has changed it. A problem with the example is only
+# example_up: applies the example once for each cluster. Later runs keep the user's changes to it. A problem with the example is only
 # a warning. Sets EXAMPLE_URL if the example answers.
 example_up() {
   local output applied=$COXSWAIN_HOME/example-applied seconds=60 replicas url
@@ -89,7 +89,7 @@ example_commands() {
     if [ "$COXSWAIN_HOME" = "$DEFAULT_HOME" ]; then
       say "$1 apply -f $file    # installs the example again"
     else
-      # The command puts the folder for the entries into the data directory of this cluster.
+      # The command puts the folder for the guestbook's entries into the data directory of this cluster.
       # shellcheck disable=SC2001
       path=$(sed 's/[&|\\]/\\&/g' <<<"$COXSWAIN_HOME")
       say "sed $(quoted "s|$DEFAULT_HOME|$path|") $file | $1 apply -f -    # installs the example again"

@@ -42,7 +42,7 @@ is_member() { [ -f "$(api_server_dir "$1")/store/MEMBER" ]; }
 
 member_id() { coxctl store member list 2>/dev/null | awk -v name="$1" '$2 == name && $3 !~ /^remov/ { print $1 }'; }
 
-# group_allow_first_start: lets the first api-server of a new group begin a cluster. It must not do that while another one has data.
+# group_allow_first_start: lets the first api-server of a new group bootstrap a cluster, unless another api-server has data.
 group_allow_first_start() {
   local arguments
   in_group && [ ! -e "$COXSWAIN_HOME/store/FORMAT" ] || return 0

@@ -64,7 +64,7 @@ fail_without_cluster() {
   fail "there is no cluster in $COXSWAIN_HOME: ${hint:-start a cluster with ./dev up}"
 }
 
-# machine_release STOPPED: removes the nftables tables of the cluster, the addresses of its pods that the kernel keeps, and the routes to
+# machine_release STOPPED: removes the nftables tables of the cluster, the permanent ARP entries of its pods, and the routes to
 # pods of other nodes, which the kubelet marks by their metric. STOPPED is "yes" when daemons of this cluster were stopped just now. When
 # it is "no", and this cluster has not run since the last reboot, all this belongs to another cluster and stays.
 machine_release() {
@@ -117,7 +117,7 @@ check_node_ip() {
   [ -n "$COXSWAIN_NODE_IP" ] || return 0
   own=$(hostname -I)
   [[ $COXSWAIN_NODE_IP =~ ^[0-9.]+$ && " $own " == *" $COXSWAIN_NODE_IP "* ]] ||
-    "$1" "COXSWAIN_NODE_IP is $COXSWAIN_NODE_IP, but the addresses of this machine are: ${own% }. Set it to one with IPv4, or to nothing (COXSWAIN_NODE_IP=)"
+    "$1" "COXSWAIN_NODE_IP is $COXSWAIN_NODE_IP, but the addresses of this machine are: ${own% }. Set it to one of the IPv4 addresses, or leave it empty (COXSWAIN_NODE_IP=)"
 }
 
 # node_credentials: creates the certificate and the kubeconfig of the node when they are missing or the address has changed.
@@ -140,7 +140,7 @@ as() {
   HOME=$(home_of "$user") runuser -u "$user" -- "$@"
 }
 
-# Functions for `sh -c`, which runs as the user. The user may have the only key of another cluster in a file coxswain.conf. So ./dev replaces
+# Functions for `sh -c`, which runs as the user. An existing coxswain.conf may hold the user's only key for another cluster. So ./dev replaces
 # only files that it has written and that are unchanged since: their first line has a checksum of the rest. Otherwise it uses another name.
 # shellcheck disable=SC2016
 KUBECONFIG_FILES='umask 077; set -e; dir=$1

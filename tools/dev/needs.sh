@@ -30,7 +30,7 @@ check_path() {
   if [[ $COXSWAIN_HOME =~ [[:cntrl:]\"\\:,] ]]; then
     fail "COXSWAIN_HOME is $(quoted "$COXSWAIN_HOME"): choose a path without colons, commas, double quotes, backslashes and line breaks"
   elif [ -z "$COXSWAIN_DOCKER" ] && [ ${#COXSWAIN_HOME} -gt $longest ] && ! docker_socket >/dev/null; then
-    fail "COXSWAIN_HOME is $COXSWAIN_HOME: choose a path with at most $longest characters, because sockets of Docker are in it"
+    fail "COXSWAIN_HOME is $COXSWAIN_HOME: choose a path with at most $longest characters, because it contains Docker's sockets, whose paths must be short"
   fi
 }
 
@@ -41,7 +41,7 @@ node_resolv_conf() {
   if grep -Eqs '^nameserver\s+127\.0\.0\.53\b' "$own" && [ -f "$resolved" ]; then say "$resolved"; else say "$own"; fi
 }
 
-# check_runc: warns when runc has the known escapes that docs/security.md names. The kubelet cannot prevent them.
+# check_runc: warns when runc has the known container escapes that docs/security.md names. The kubelet cannot prevent them.
 check_runc() {
   local version
   version=$(runc --version 2>/dev/null | sed -n 's/^runc version //p') || return 0

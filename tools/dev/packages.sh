@@ -3,7 +3,7 @@
 # is_there COMMAND: true if the command of a line "PACKAGE|COMMAND" is installed, from any source.
 is_there() {
   case "$1" in
-    # dockerd may come from Docker's own packages (docker-ce). In a container there may be only the socket of a Docker outside.
+    # dockerd may come from Docker's own packages (docker-ce). In a container there may be only the socket of the host's Docker.
     dockerd) command -v dockerd >/dev/null || docker_socket >/dev/null ;;
     *) command -v "$1" >/dev/null ;;
   esac

@@ -49,17 +49,17 @@ HEAVY = {
 }
 
 BANNED = [
-    (r"\bk[A-Z][A-Za-z0-9]*_", "constants are named like kRetryMs, also with a unit"),
+    (r"\bk[A-Z][A-Za-z0-9]*_", "constants are named like kRetryMs, with no underscore before a unit"),
     (r"\b(TODO|FIXME|XXX)\b", "finish it, or write it down in docs/"),
     (r"\bGENERATE(_COPY|_REF)?\(k[A-Z]\w*[,)]", "Catch2 returns a dangling reference if the first value is a constant: begin with as<TYPE>()"),
-    (r"\busing namespace std\b", "name what you use"),
+    (r"\busing namespace std\b", "write std:: instead of `using namespace std`"),
     (r"\bstd::(thread\([^)]*\)\.)?detach\(\)|\.detach\(\)", "join threads"),
     (r"\bsystem\s*\(", "no shell from the daemons"),
     (r"\bstd::(unordered_(multi)?(map|set)|hash)<\s*(const )?std::string",
      "clients can send texts that collide in std::hash: take TextMap or TextSet of libs/common/base/text_map.h"),
 ]
 
-# In libs/registry every answer leaves through one file, which counts it.
+# In libs/registry only this file may send responses, so that every response is counted.
 ANSWER = r"\bexchange_?->(respond|begin|end)\("
 EXIT = "libs/registry/request/exit.cc"
 
@@ -101,7 +101,7 @@ def check_document(text, names):
 
 
 def check_folders(path, text, files):
-    """A README that describes the folders beside it describes all of them."""
+    """A README that describes some subfolders of its directory must describe all of them."""
     here = path.removesuffix("README.md")
     folders = {file.removeprefix(here).split("/")[0] for file in files if file.startswith(here) and "/" in file.removeprefix(here)}
     first_cells = re.findall(r"^\|([^|]*)\|", text, re.M)
