@@ -87,7 +87,8 @@ ServerSettings server_settings(const Flags& flags, client::ApiClient& api) {
     auto review = api.create_json(kind == tokens.kind ? tokens : access, "",
                                   json::Value::object({{"spec", std::move(spec)}}));
     if (!review.ok())
-      return make_error(ErrorCode::kUnavailable, "the api-server has not reviewed this request; try again");
+      return make_error(ErrorCode::kUnavailable,
+                        "the api-server could not check this request's permissions; try again");
     return *std::move(review);
   };
   return out;
@@ -225,7 +226,7 @@ int main_with(int argc, char** argv) {
   line.add_option("--tls-private-key-file", flags.key, "Private key of the serving certificate");
   line.add_option("--client-ca-file", flags.client_ca, "CA of the clients that may connect");
   line.add_option("--cluster-cidr", flags.cluster_cidr,
-                  "Range of all pod addresses. Packets to them keep the address of their sender")
+                  "Range of all pod addresses. Traffic to this range is not masqueraded")
       .capture_default_str();
   line.add_option("--cluster-dns", flags.cluster_dns, "Cluster DNS addresses; default: the node's resolvers")
       .delimiter(',');

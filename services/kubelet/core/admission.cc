@@ -101,7 +101,7 @@ std::optional<Rejection> no_room(const api::Resources& wanted, const api::Resour
   return std::nullopt;
 }
 
-// Visits each port only once, however many there are.
+// Whether another pod already uses one of this pod's host ports. Each port is visited only once.
 bool port_taken(const PodRoom& room, const std::map<std::string, PodRoom>& others) {
   if (room.ports.empty()) return false;
   std::map<std::pair<std::string, std::int32_t>, std::set<std::string>> wanted;  // addresses by port
@@ -297,7 +297,8 @@ std::string lost_host_port(const v1::Pod& pod,
     for (const auto& port : service->spec.ports) {
       if (port.nodePort == 0 || !wanted.contains({port.protocol, port.nodePort})) continue;
       return "host port " + std::to_string(port.nodePort) +
-             " is the node port of a Service, which gets its traffic: choose a hostPort that no Service has";
+             " is the node port of a Service, which gets its traffic: choose a hostPort that is not a node "
+             "port";
     }
   }
   return {};

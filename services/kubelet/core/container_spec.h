@@ -43,7 +43,7 @@ struct ContainerRequest {
   ProgramSize other_programs;  // the size of the pod's other containers, and of this one's image
 };
 
-bool may_have_packet_rules(const v1::Pod& pod);  // service meshes add such rules
+bool may_have_packet_rules(const v1::Pod& pod);  // e.g. the iptables rules of a service mesh
 // Returns an unimplemented feature that keeps the pod from starting, or null.
 const char* missing_feature(const v1::Pod& pod);
 SandboxSpec sandbox_spec(const v1::Pod& pod, int attempt, const NodeCapacity& node);

@@ -5,8 +5,8 @@
 
 namespace coxswain::kubelet {
 
-// Every namespace may use the critical priority classes. The kernel kills a pod that uses all memory, but
-// only an eviction stops one that fills the disk, so the class alone is not enough here.
+// A critical priority class alone does not exempt a pod, because every namespace may use these classes. The
+// kernel kills a pod that uses all memory, but only an eviction stops one that fills the disk.
 inline bool is_exempt_from_disk_pressure(const v1::Pod& pod) {
   return is_critical(pod) && pod.metadata.namespace_ == "kube-system";
 }

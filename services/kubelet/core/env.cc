@@ -90,12 +90,13 @@ class Builder {
   }
 
  private:
-  // A few variables that expand each other could fill all memory.
+  // The size is limited, because a few variables that expand each other could fill all memory.
   Result<void> check_size() const {
     if (env_.written_bytes() > kMostWrittenBytes) {
       return make_error(ErrorCode::kInvalidArgument,
                         "the environment defines the same variables several times, with more than " +
-                            std::to_string(kMostWrittenBytes >> 20) + " MiB together: name each object once");
+                            std::to_string(kMostWrittenBytes >> 20) +
+                            " MiB together: list each ConfigMap or Secret only once");
     }
     if (env_.bytes() <= kMostProgramBytes) return {};
     return make_error(ErrorCode::kInvalidArgument, "the environment has more than the " +

@@ -46,7 +46,7 @@ struct ProbeVerdict {
 enum class ImageStep { kUnknown, kPulling, kPresent };
 
 // Why a container has not been started yet (by container name); cleared when it starts. An image volume has
-// one, too (image_volumes.h).
+// such a note, too (image_volumes.h).
 struct StartNote {
   ImageStep image = ImageStep::kUnknown;
   std::string reason;  // "" or ErrImagePull, CreateContainerConfigError, ...

@@ -168,9 +168,9 @@ class Planner {
     add({.kind = ActionKind::kDeleteObject});
   }
 
-  // This usually waits until the API has the final status, because that is the only record once the
-  // containers are removed. An eviction cannot wait: the store may refuse the status until the disk has free
-  // space again.
+  // Removes the containers of a finished pod. This usually waits until the API has the final status, which is
+  // the only record afterwards. An eviction cannot wait: the store may refuse the status until the disk has
+  // free space again.
   void remove_remains() {
     const bool recorded = is_over(pod_.status);
     const bool all = memory_.files_go || (recorded && pod_.status.reason == kEvicted);

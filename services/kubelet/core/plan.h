@@ -15,7 +15,7 @@ namespace coxswain::kubelet {
 
 enum class ActionKind {
   kPrepareVolumes,
-  kCreateSandbox,    // attempt
+  kCreateSandbox,    // attempt (each comment lists the Action fields that are used)
   kEnsureImage,      // container: its name, or image_note_name() of a volume
   kStartContainer,   // container, attempt, backoff_ms
   kResizeContainer,  // container, id

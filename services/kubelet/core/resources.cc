@@ -91,7 +91,8 @@ std::int64_t enforced_limit(const v1::Pod& pod, const v1::Container& c, const st
   return std::max<std::int64_t>(own.with(extra), 1);
 }
 
-// The containers that run together share the part of the pod-level request that none of them requests.
+// Returns one container's share of the unclaimed request: the pod-level request minus the containers' own
+// requests. It is divided among the containers that run at the same time.
 std::int64_t unclaimed_share(const v1::Pod& pod, const std::string& name) {
   if (!pod.spec.resources) return 0;
   std::int64_t left =

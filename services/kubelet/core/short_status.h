@@ -1,6 +1,6 @@
 // Shortens a status that would make the Pod object too large. A status repeats user-supplied text, such as
 // images, paths and termination messages. The API must still get the phase and the start time: without them,
-// the scheduler does not count the pod, or counts it for ever. Pure.
+// the scheduler either ignores the pod's requests or never releases them. Pure.
 #pragma once
 
 #include "services/kubelet/core/model.h"

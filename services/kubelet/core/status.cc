@@ -216,8 +216,8 @@ class StatusBuilder {
                                   " pod=" + in_.pod.metadata.name + "_" + in_.pod.metadata.namespace_ + "(" +
                                   in_.pod.metadata.uid + ")"};
     } else if (again && (in_.memory.to_restart.contains(latest.id) || obstacle(c.name))) {
-      // Once the status shows a container as terminated and its policy does not restart it, the API treats it
-      // as ended permanently.
+      // The container is reported as waiting, because it will run again. If it were reported as terminated
+      // and its policy did not restart it, the API would treat it as ended permanently.
       status.lastState.terminated = terminated(latest);
       status.state.waiting = waiting(c.name, init);
     } else {

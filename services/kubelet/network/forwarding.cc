@@ -54,8 +54,8 @@ void add_host_ports(const ForwardingOptions& options, Transaction& out) {
   const Rule translate =
       Rule{LoadProtocol{1}, LoadField{PacketField::kDestinationPort, 2}, LookUp{"host_ports", 0, 4}} +
       set_mark(kToHostPort) + Rule{TranslateDestination{4, 5}};
-  // The value is always 0.0.0.0. It is computed, because nft cannot parse its own output for a constant in a
-  // key.
+  // Loads 0.0.0.0 by masking the destination address. With a constant in the look-up key, `nft list ruleset`
+  // would print a rule that nft cannot load again.
   const Rule any_address{LoadField{PacketField::kDestinationAddress, 0},
                          Bits{0, big_endian_32(0), big_endian_32(0)}};
   const Transaction rules{

@@ -164,8 +164,8 @@ TEST_CASE("nft prints the rules while pods have connections, also after an upgra
   CHECK(shell("nft list tables >/dev/null"));
   CHECK(shell("nft list set ip coxswain-kubelet open_connections | grep -q 10.244.0.5"));
   CHECK(shell("nft list ruleset >/dev/null"));
-  // Administrators save their firewall in this way. One line that nft cannot read keeps the whole ruleset
-  // from loading.
+  // Administrators save their firewall by listing the ruleset with nft. One line that nft cannot parse keeps
+  // the whole saved ruleset from loading.
   CHECK(shell("nft list table ip coxswain-kubelet | unshare --net nft -f -"));
   if (std::getenv("PRINT_RULES")) shell("nft list ruleset");
 }

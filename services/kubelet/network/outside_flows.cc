@@ -186,10 +186,10 @@ std::jthread keep_room(const netfilter::Range& pods, std::function<std::size_t()
       if (std::chrono::steady_clock::now() < quiet_until) return;
       quiet_until = std::chrono::steady_clock::now() + std::chrono::minutes(1);
       if (!made.ok())
-        return log_warning("cannot make room in the conntrack table", {{"error", made.error().message}});
+        return log_warning("cannot free entries in the conntrack table", {{"error", made.error().message}});
       if (!made->greedy_pods.empty())
         return log_warning(
-            "a pod had more connections than its limit, so some were forgotten: "
+            "a pod had more connections than its limit, so some of its conntrack entries were deleted: "
             "`kubectl get pods -A -o wide` shows which pod has this address",
             {{"address", ipv4_text(*made->greedy_pods.begin())}});
       if (forgotten == 0)
@@ -199,7 +199,7 @@ std::jthread keep_room(const netfilter::Range& pods, std::function<std::size_t()
             {{"flows", std::to_string(after)}});
       log_warning(
           "the conntrack table was nearly full, so closed flows of pods or flows from other machines were "
-          "forgotten: raise net.netfilter.nf_conntrack_max if this is not an attack",
+          "deleted: raise net.netfilter.nf_conntrack_max if this is not an attack",
           {{"flows", std::to_string(forgotten)}});
     };
     while (sleep_for_ms(kLookEveryMs, stop)) contain("room in the conntrack table", look);

@@ -15,7 +15,7 @@ namespace {
 constexpr int kAcceptEvery = 12;  // counted in calls of keep(); a restarted runtime may have new rules
 
 std::unique_ptr<PodPorts> open_ports(const std::string& resolv_conf) {
-  // A node that is a container itself may have Docker's DNS server only.
+  // If the node is itself a container, Docker's DNS server may be its only resolver, so pods must reach it.
   auto opened = PodPorts::open(kBridge, resolv_conf.find("127.0.0.11") != std::string::npos);
   if (opened.ok()) return *std::move(opened);
   log_error(

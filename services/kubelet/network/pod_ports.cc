@@ -179,8 +179,9 @@ Result<void> PodPorts::bind(pid_t process, const std::string& hardware_address, 
   const auto ip = parse_ipv4(address.substr(0, address.find('/')));
   const Range network = Range::parse(address);
   if (!hardware || !ip || network.length == 0) {
-    return make_error(ErrorCode::kInvalidArgument, "the container runtime gives a pod the addresses \"" +
-                                                       hardware_address + "\" and \"" + address + "\"");
+    return make_error(ErrorCode::kInvalidArgument,
+                      "the container runtime reported an invalid MAC or IP address for a pod: \"" +
+                          hardware_address + "\" and \"" + address + "\"");
   }
   const Neighbour pod{*ip, *hardware};
   const std::lock_guard lock(mutex_);
@@ -212,7 +213,7 @@ void PodPorts::prepare_bridge(std::uint32_t bridge) {
   if (bridge == 0 || bridge == prepared_) return;
   constexpr const char* kAllThatCanBeForwarded = "0xfff8";
   if (!write_setting("/sys/class/net/" + bridge_ + "/bridge/group_fwd_mask", kAllThatCanBeForwarded).ok())
-    log_warning("cannot set up the bridge: pods can fill its table of addresses", {{"bridge", bridge_}});
+    log_warning("cannot set up the bridge: pods can fill its MAC address table", {{"bridge", bridge_}});
   for (const auto& [port, pod] : pods_) {
     if (!exists(port)) continue;
     if (const auto pinned = pin(bridge, port, pod); !pinned.ok())
@@ -255,7 +256,8 @@ void PodPorts::forget(const std::vector<Address>& gone) {
   }
   const auto forgotten = forget_flows([&](const Flow& flow) { return free.count(flow.source) > 0; });
   if (!forgotten.ok())
-    log_warning("cannot end the connections of a pod that is gone", {{"error", forgotten.error().message}});
+    log_warning("cannot delete the conntrack entries of a removed pod",
+                {{"error", forgotten.error().message}});
 }
 
 }  // namespace coxswain::kubelet

@@ -71,8 +71,8 @@ void Routes::keep(const std::set<Route>& wanted) {
     const int error = change(SIOCADDRT, route);
     if (error == 0 || !refused_.insert(route).second) continue;
     log_warning(
-        "the pods of another node cannot be reached: connect both machines to one network, or tell the "
-        "router between them where these pods are",
+        "the pods of another node cannot be reached: connect both machines to one network, or give the "
+        "router between them a route to that node's pod CIDR",
         {{"pods", text_of(route)}, {"node", ipv4_text(route.machine)}, {"error", std::strerror(error)}});
   }
 }

@@ -32,7 +32,8 @@ Result<ClaimedVolume> find_claimed_volume(client::ApiClient& client, const std::
   if (!claim.ok()) return failed("cannot be read: " + claim.error().message);
   if (!owner_uid.empty() && api::owner_of_claim(*claim) != owner_uid)
     return make_error(ErrorCode::kUnavailable, api::foreign_claim_message(name));
-  // Without that finalizer, the files could be deleted while the pod runs.
+  // A deleted claim is usable only while it has the protection finalizer. Otherwise its files could be
+  // deleted while the pod runs.
   if (claim->find_path({"metadata", "deletionTimestamp"}) != nullptr &&
       !json::has_string(json::list_at_path(*claim, {"metadata", "finalizers"}), api::kClaimProtection))
     return failed("is being deleted");
@@ -47,8 +48,8 @@ Result<ClaimedVolume> find_claimed_volume(client::ApiClient& client, const std::
     return ClaimedVolume{volume->get_string_path({"spec", "csi", "volumeHandle"}), ""};
   if (volume->get_string_path({"spec", "csi", "driver"}) == api::kLocalDriver)
     return failed("has its files on the disk of another node");
-  // A pod can bypass the scheduler with spec.nodeName. On this node, the same path may be another tenant's
-  // volume.
+  // Check the node affinity, because a pod can bypass the scheduler with spec.nodeName. On this node, the
+  // same path may be another tenant's volume.
   if (const auto affinity = api::VolumeAffinity::of(*volume); !affinity.terms.empty()) {
     const auto own = client.get_json(client::resource_of<v1::Node>(), "", node);
     if (!own.ok())
@@ -62,7 +63,7 @@ Result<ClaimedVolume> find_claimed_volume(client::ApiClient& client, const std::
     return ClaimedVolume{"", host->get_string("path"), host->get_string("type")};
   if (const json::Value* local = volume->find_path({"spec", "local"}))
     return ClaimedVolume{"", local->get_string("path")};
-  return failed("has a volume of a kind that Coxswain cannot mount: it has local and hostPath volumes only");
+  return failed("has a volume of a kind that Coxswain cannot mount: only local and hostPath are supported");
 }
 
 void LocalVolumes::start() {

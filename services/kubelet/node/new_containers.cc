@@ -29,7 +29,7 @@ void limit_memory(const ObservedContainer& running, Runtime& runtime) {
   if (!running.sandbox) {
     if (const auto together = end_together(static_cast<pid_t>(running.process)); !together.ok())
       log_warning(
-          "when a container needs more memory than it may have, the kernel may kill only some of its "
+          "when a container exceeds its memory limit, the kernel may kill only some of its "
           "processes",
           {{"error", together.error().message}});
   }

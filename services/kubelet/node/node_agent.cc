@@ -35,7 +35,8 @@ void condition(v1::NodeStatus& out, const v1::NodeStatus& old, const char* type,
   out.conditions.push_back(std::move(c));
 }
 
-// The Node of a machine that has joined was created before its kubelet started.
+// When a machine joins the cluster, its Node is created before its kubelet starts, and so can lack the
+// kubelet's labels.
 void add_missing_labels(client::ApiClient& client, const v1::Node& node, const v1::Node& wanted) {
   json::Value patch;
   for (const auto& [name, value] : wanted.metadata.labels)
@@ -84,7 +85,8 @@ v1::NodeStatus NodeAgent::make_status(const NodeAgentOptions& options, const Mac
   out.nodeInfo.kubeletVersion = kKubernetesVersion;
   out.nodeInfo.operatingSystem = "linux";
   out.nodeInfo.architecture = machine.architecture;
-  // Users choose the image names, and a Node that is too large could not report its conditions any more.
+  // The image list is limited: users choose the image names, and an oversized Node could no longer report its
+  // conditions.
   constexpr std::ptrdiff_t kNamesReported = 5;
   for (const auto& image : images) {
     const auto end = image.names.begin() + std::min(std::ssize(image.names), kNamesReported);

@@ -9,7 +9,8 @@
 namespace coxswain::kubelet {
 namespace {
 
-// For a sandbox without a visible process. The folder depends on the cgroup version, and on systemd.
+// Finds the cgroup of all pods when the sandbox's process is not visible. Its folder depends on the cgroup
+// version, and on whether systemd manages cgroups.
 std::string find_pods_group() {
   for (const char* root : {"/sys/fs/cgroup/pids/", "/sys/fs/cgroup/"}) {
     for (const char* suffix : {".slice", ""}) {

@@ -31,9 +31,9 @@ class ReferencedObjects {
   static constexpr std::int64_t kRefreshMs = 10'000;
   // A container that starts never gets a copy that is older than this.
   static constexpr std::int64_t kFreshMs = 1'000;
-  // How long reads pause for the pods that name an object, after the API has refused to return it. The API
-  // refuses when it knows none of these pods on this node, so it would refuse all their other objects, too,
-  // and each refusal makes it search the pods of the node.
+  // After the API refuses to return an object, all reads for the pods that refer to it pause for this long. A
+  // refusal means that the API knows none of these pods on this node, so it would refuse their other objects,
+  // too. Each refusal makes the api-server search the pods of the node.
   static constexpr std::int64_t kRefusedMs = 30'000;
   // The limit for all copies together. Pods can name more objects than fit into the memory of a node.
   static constexpr std::size_t kMostBytes = 64 << 20;
@@ -146,7 +146,7 @@ class ReferencedObjects {
   struct Item {
     std::string ns, name;
     std::set<User*> users{};
-    std::size_t additions = 0;  // how many users have been added so far
+    std::size_t additions = 0;  // how many pods have been added to `users` so far
     bool asked = false;         // the API has answered
     bool known = false;         // the answer is still cached
     bool fresh = false;         // no pod that names the object was added since the answer

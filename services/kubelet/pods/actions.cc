@@ -63,7 +63,8 @@ Result<std::string> target_of(const v1::Pod& pod, const ObservedPod& observed, c
 // name thousands of objects. A change of such an object causes a retry at once.
 std::int64_t pause_ms(std::int64_t took_ms) { return std::max(kRetryMs, rest_ms(took_ms, kMostRetryMs)); }
 
-// A pod can make each start of its sandbox fail, and its limits do not apply to that work of the runtime.
+// The back-off after a sandbox has failed to start. A pod can make every attempt fail, and the pod's resource
+// limits do not cover the runtime's work on these attempts.
 std::int64_t sandbox_pause_ms(int failures) {
   constexpr int kWithoutBackoff = 3, kMostDoublings = 5;
   return std::min(kRetryMs << std::clamp(failures - kWithoutBackoff, 0, kMostDoublings), kMostRetryMs);
@@ -222,7 +223,7 @@ Result<std::string> PodActions::runtime_handler(const v1::Pod& pod) {
 }
 
 bool PodActions::create_sandbox(PodEntry& entry, const Action& action) {
-  // Users want to know why all containers of a pod have started again, for example after a reboot.
+  // An event tells users why all containers of a pod have restarted, for example after a reboot.
   if (!action.message.empty()) pod_api_.event(*entry.pod, "", false, "SandboxChanged", action.message);
   Error problem;
   {

@@ -15,7 +15,7 @@ constexpr std::int64_t kCountPatienceMs = 30'000;  // how long a decision waits 
 // How long a decision waits for the last evicted pod to terminate. Aborting a hung container start takes up
 // to 30 s.
 constexpr std::int64_t kVictimPatienceMs = 60'000;
-// A node can have thousands of finished pods, so they share one lane.
+// A node can have thousands of finished pods, so their measurements share one task queue (lane).
 constexpr const char* kLaneOfFinished = "finished pods";
 
 std::int64_t thread_processor_ms() {
@@ -152,8 +152,8 @@ bool Evictions::waits_for_counts(const Subjects& pods) {
   });
 }
 
-// For a disk shortage, wait_ must be set. A pod that was not measured is left out if it arrived too late, or
-// if another finished pod blocks the lane.
+// Returns the candidates for an eviction. For a disk shortage, wait_ must be set. An unmeasured pod is left
+// out if it arrived too late, or if its measurement is queued behind that of another finished pod.
 std::vector<Candidate> Evictions::candidates(const Shortage& shortage, const Subjects& pods) {
   std::vector<Candidate> out;
   for (const auto& [uid, subject] : pods) {

@@ -92,7 +92,7 @@ void for_each_thread(const std::string& process, const std::stop_token& stop,
 void add_if_deleted(const std::string& path, dev_t device, std::set<std::pair<dev_t, std::uint64_t>>& seen,
                     Use& in_folder, Use& in_container) {
   struct statx file {};
-  // The file may be on a server that does not answer.
+  // AT_STATX_DONT_SYNC avoids blocking on a network file system whose server does not answer.
   if (::statx(AT_FDCWD, path.c_str(), AT_STATX_DONT_SYNC, STATX_BASIC_STATS, &file) != 0) return;
   if (!S_ISREG(file.stx_mode) || file.stx_nlink != 0) return;
   const dev_t own = makedev(file.stx_dev_major, file.stx_dev_minor);

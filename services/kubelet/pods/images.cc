@@ -21,7 +21,7 @@ constexpr std::size_t kPullsAtOnce = 4;            // the limit per pod
 constexpr std::size_t kMaxCredentials = 8;         // the limit per pull
 constexpr std::size_t kMostPullSecretBytes = 2 << 20;
 
-// The key does not include the image, because a pod can name any number of them, one after the other.
+// The back-off key omits the image, because a pod can change its image any number of times.
 std::string pull_key(const v1::Pod& pod, const std::string& container) {
   return pod.metadata.uid + " " + container;
 }
@@ -216,7 +216,8 @@ Result<std::vector<std::string>> PodImages::ids_in_repository(const std::string&
 
 Result<ImageInfo> PodImages::pull_and_record(const std::string& image, const std::vector<Login>& logins,
                                              const std::stop_token& stop) {
-  // The guestbook example runs any image with this name, and the project does not own the name at Docker Hub.
+  // This image is never pulled. The project does not own its name at Docker Hub, so the guestbook example
+  // could otherwise run a third party's image.
   if (api::image_repository(image) == "docker.io/coxswain/guestbook") {
     return make_error(ErrorCode::kInvalidArgument,
                       "this image is not in a registry: ./dev up builds it on the node. Use the tag that "

@@ -21,8 +21,8 @@ namespace {
 
 constexpr std::int64_t kKernelRecordBytes = 64;  // the overhead per semaphore or message
 
-// The System V IPC memory in this thread's namespace. The kernel returns these sums in members that are named
-// after limits.
+// The System V IPC memory in this thread's namespace. The kernel returns the usage totals in struct fields
+// whose names suggest limits.
 std::int64_t system_v_bytes() {
   std::int64_t bytes = 0;
   if (shm_info segments{}; ::shmctl(0, SHM_INFO, reinterpret_cast<shmid_ds*>(&segments)) >= 0)

@@ -85,7 +85,7 @@ bool NodeRoom::waits_for_gone_pods(const v1::Pod& pod) {
     if (!waiting_.insert(pod.metadata.uid).second) return true;
   }
   pod_api_.event(pod, "", false, "WaitingForCleanup",
-                 "The pod starts when the node has removed deleted pods of this namespace");
+                 "The pod is waiting until the node has cleaned up the deleted pods of this namespace");
   return true;
 }
 

@@ -167,8 +167,8 @@ void PodManager::set_pod(std::shared_ptr<const v1::Pod> pod) {
       pod_api_.unwatch_references(pod->metadata.uid);
       e.watching = false;
     }
-    // The notes about an image do not apply to a new image. A pod has only a few pulls at a time, so an
-    // obsolete pull would delay the next one.
+    // When a container's image changes, the pull state of the old image is discarded. A pod runs only a few
+    // pulls at a time, so an obsolete pull would delay the new one.
     const auto changed = [&](const auto& note) {
       const v1::Container* old = e.pod ? find_container(*e.pod, note.first) : nullptr;
       const v1::Container* now = find_container(*pod, note.first);
@@ -197,7 +197,7 @@ void PodManager::references_changed(const std::string& ns) {
   for (const auto& pod : pods()) {
     if (pod->metadata.namespace_ != ns) continue;
     entries_.post(pod->metadata.uid, "references", [](PodEntry& e) {
-      e.memory.volumes_ready = false;  // prepare again: refreshes what changed
+      e.memory.volumes_ready = false;  // preparing the volumes again refreshes their files
       e.memory.volumes.retry_at_ms = 0;
       for (auto& [name, note] : e.memory.notes) {
         if (note.reason == "CreateContainerConfigError") note.retry_at_ms = 0;
@@ -248,9 +248,10 @@ Result<std::string> PodManager::log_container(const std::string& ns, const std::
   }
   const v1::PodStatus status = looked_at ? statuses_.latest(uid) : known->status;
   if (has_ended(status, container)) {
-    const char* why = status.reason == kEvicted
-                          ? "the pod was evicted"
-                          : "a node keeps the logs of the latest pods only, and only while its disk has room";
+    const char* why =
+        status.reason == kEvicted
+            ? "the pod was evicted"
+            : "a node keeps the logs of the latest pods only, and only while it has enough disk space";
     // With kNotFound, the api-server would say that there is no such pod.
     return make_error(ErrorCode::kInvalidArgument, "the logs of container \"" + container + "\" in pod \"" +
                                                        pod + "\" were removed, because " + why);
@@ -292,7 +293,8 @@ void PodManager::replace_stuck_workers(std::stop_token stop) {
 void PodManager::work(Worker& worker, std::stop_token stop) {
   while (auto uid = entries_.queue().get(stop)) {
     worker.since_ms = std::max<std::int64_t>(1, system_clock().now_ms());
-    // A pod that makes a library throw would crash the kubelet again after each restart.
+    // Exceptions are caught. Otherwise a pod that makes a library throw would crash the kubelet after every
+    // restart.
     if (!contain("pod", [&] { sync(*uid); })) entries_.queue().add_after(*uid, kExceptionRetryMs);
     worker.since_ms = 0;
     entries_.queue().done(*uid);

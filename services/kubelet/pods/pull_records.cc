@@ -56,8 +56,8 @@ Result<void> make_closed_folder(const std::string& path) {
 
 }  // namespace
 
-// A pull names its image first by digest, and then by tag. So it cannot have fetched an image without a
-// digest name, which was built locally. An image with other tags of the repository was present before.
+// A pull registers an image's digest name before its tag. So an image without a digest name was built
+// locally, not pulled. An image with other tags of the repository was present before the pull.
 bool PullRecords::Pull::may_have_brought(const ImageInfo& image) const {
   if (has_line(ids_before, image.id)) return false;
   bool has_digest = false, has_tag = false, has_other_tag = false;

@@ -35,7 +35,7 @@ api::ApiResult<void> write_what_fits(PodApi& pod_api, const v1::Pod& pod, const 
   if (is_too_large(written)) written = pod_api.write_status(pod, without_containers(status));
   if (written.ok()) {
     pod_api.event(pod, "", true, "StatusShortened",
-                  "Parts of the status are left out, because the Pod object has no room for them");
+                  "Parts of the status are left out, because the Pod object would become too large");
   }
   return written;
 }

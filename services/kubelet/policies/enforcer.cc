@@ -124,11 +124,13 @@ class NodeEnforcer final : public Enforcer {
       sandboxes_[address].admitted = true;
       if (!std::exchange(sandboxes_[address].has_old_flows, false) || rules_.empty()) return {};
     }
-    // Otherwise the connections of the previous pod with this address would still count as established.
+    // Delete the conntrack entries of the previous pod with this address. Otherwise its connections would
+    // still count as established.
     const auto forgotten = netfilter::forget_flows(
         [address](const netfilter::Flow& flow) { return flow.source == address || flow.answers == address; });
     if (!forgotten.ok())
-      log_warning("cannot end the connections of a pod that is gone", {{"error", forgotten.error().message}});
+      log_warning("cannot delete the conntrack entries of a removed pod",
+                  {{"error", forgotten.error().message}});
     return {};
   }
 

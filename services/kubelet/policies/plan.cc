@@ -17,8 +17,8 @@ using namespace netfilter;
 
 Rule decide(Verdict::Code code, std::string chain = {}) { return {Verdict{code, std::move(chain)}}; }
 
-// The number is computed, because nft cannot parse its own output for a constant in a key. The mark itself
-// does not matter.
+// Loads the list's number by masking out the packet mark, whose value does not matter. With a constant in the
+// look-up key, `nft list ruleset` would print a rule that nft cannot load again.
 Rule load_list(std::uint32_t list, int to) {
   return {LoadMark{to}, Bits{to, host_order_32(0), host_order_32(list)}};
 }

@@ -193,7 +193,7 @@ TEST_CASE("policies apply between pods on the same node and on different nodes")
   net.isolate();
   net.check_probes(true);
   if (std::getenv("PRINT_RULES")) shell("nft list table ip coxswain-policies");
-  // Administrators save their firewall in this way.
+  // nft must be able to load its own listing, because administrators save their firewall in this way.
   CHECK(shell("nft list table ip coxswain-policies | unshare --net nft -f -"));
 
   // The pods swap namespaces, in small transactions.

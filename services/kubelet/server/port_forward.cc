@@ -26,7 +26,7 @@ constexpr std::array<std::string_view, 3> kOverWebSocket = {kTunnelledSpdy, "v4.
 constexpr std::size_t kMostSentBytes = 256 * 1024;     // client bytes that wait for this thread
 constexpr std::size_t kMostUnsentBytes = 1024 * 1024;  // the total of bytes queued for the pod
 constexpr std::size_t kMostConnections = 256;          // the limit per client
-// When the node has kMostNodeConnections, each client can still have kLeastConnections.
+// Even when the node has kMostNodeConnections, each client may open kLeastConnections connections.
 constexpr std::size_t kMostNodeConnections = 1024, kLeastConnections = 8;
 constexpr std::size_t kMostIdBytes = 64;
 constexpr int kGoneCheckMs = 1'000;
@@ -170,8 +170,8 @@ void PortForward::open_stream(const spdy::Event& event, const Connect& connect) 
 }
 
 void PortForward::take(const spdy::Event& event, const Connect& connect) {
-  // Connecting to a program that does not accept takes seconds, and a client can ask for many connections at
-  // once.
+  // Skip the remaining events if the client has left. It may have requested many connections, and each
+  // attempt takes seconds if the program in the pod does not accept it.
   if (client_->token().stop_requested()) return;
   if (event.kind == spdy::Event::Kind::kLeaving) return leave();
   if (event.kind == spdy::Event::Kind::kOpened) return open_stream(event, connect);
@@ -266,7 +266,7 @@ void PortForward::run(const Connect& connect, std::atomic<std::size_t>& of_node)
     std::size_t unsent_bytes = 0;
     for (Connection& connection : connections_) {
       if (connection.socket) write_to_pod(connection);
-      // Otherwise each connection would keep the memory of its largest burst.
+      // Shrink the buffer. Otherwise each connection would keep the memory of its largest burst.
       if (connection.unsent.capacity() > 4 * connection.unsent.size()) connection.unsent.shrink_to_fit();
       unsent_bytes += connection.unsent.size();
     }

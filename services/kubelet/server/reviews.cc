@@ -11,7 +11,7 @@ namespace {
 // Returns "" if the request has no usable bearer token.
 std::string_view token_of(const http::Request& request) {
   constexpr std::string_view kScheme = "Bearer ";
-  // Larger reviews would wait in the same queue as this node's writes.
+  // With a larger token, the TokenReview would wait in the same api-server queue as this node's writes.
   constexpr std::size_t kMostBytes = 12 * 1024;
   const std::string_view header = http::find_header(request.headers, "Authorization");
   if (!iequals(header.substr(0, kScheme.size()), kScheme) || header.size() > kMostBytes ||
@@ -100,7 +100,7 @@ ReviewBook::Step ReviewBook::begin(const http::Request& request, std::int64_t no
   // Any client may use the first 32 slots for concurrent reviews. The next 32 are for addresses without a
   // running review. Clients that have a certificate, or were allowed before, may use all 96.
   const bool is_known = known != allowed_ms_.end() || !request.peer.common_name.empty();
-  // All pods of another node have the same address, so a known client must not depend on it.
+  // All pods of another node have the same source address, so a known client is counted by its credential.
   const std::string payer = is_known ? credential_of(request) : address;
   const auto own = std::ranges::count(running_, payer, &Running::payer);
   if (own >= kOfPayer || running_.size() >= kPart * (is_known ? 3 : own == 0 ? 2 : 1)) return Step::kRefuse;

@@ -34,7 +34,7 @@ class ReviewBook {
  private:
   struct Running {
     std::string address;
-    std::string key;    // its path and credential
+    std::string key;    // the request's path and credential
     std::string payer;  // its credential if the client is known, and otherwise its address
   };
   std::mutex mutex_;

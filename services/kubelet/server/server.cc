@@ -241,8 +241,8 @@ class ServerImpl : public KubeletServer {
     return !exchange.closed();
   }
 
-  // The first bytes show that the runtime has found the start time in the log. With `follow`, they may never
-  // come.
+  // Reads a log, and limits the concurrent searches for a start time. A search is over when the first bytes
+  // arrive, but with `follow` they may never come.
   Result<void> read_logs(const std::string& pod, const std::string& id, const LogOptions& options,
                          const std::function<bool(std::string_view)>& sink, const std::stop_token& stop) {
     constexpr std::int64_t kShortTail = 1'000;  // the runtime searches for the start of a tail, too

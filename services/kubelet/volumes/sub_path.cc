@@ -125,7 +125,7 @@ Result<void> make_nested_point(const std::string& volume, const std::string& rel
 Descriptor release_sub_path(const std::string& point) {
   Descriptor mounted(::open(point.c_str(), O_PATH | O_NOFOLLOW | O_CLOEXEC));
   struct statx seen {};
-  // The file may be on a server that does not answer.
+  // AT_STATX_DONT_SYNC avoids blocking on a network file system whose server does not answer.
   const bool is_file =
       mounted && ::statx(mounted.get(), "", AT_EMPTY_PATH | AT_STATX_DONT_SYNC, STATX_TYPE, &seen) == 0 &&
       S_ISREG(seen.stx_mode);

@@ -104,7 +104,7 @@ Result<void> prepare_empty_dir(const std::string& dir, const v1::EmptyDirVolumeS
   const std::string fresh = dir + kUnfinished;
   COX_RETURN_IF_ERROR(make_dirs(fresh));
   if (group >= 0 && ::chown(fresh.c_str(), static_cast<uid_t>(-1), static_cast<gid_t>(group)) != 0) {
-    return io_error("cannot give " + fresh + " to the fsGroup");
+    return io_error("cannot change the group of " + fresh + " to the fsGroup");
   }
   COX_RETURN_IF_ERROR(set_mode(fresh, mode));
   if (::rename(fresh.c_str(), dir.c_str()) != 0) return io_error("cannot make " + dir);
@@ -266,8 +266,8 @@ Result<void> VolumeManager::claim_file_bytes(const std::string& uid, std::size_t
   return {};
 }
 
-// The folders in volumes of Secrets and the like are charged to no pod. With subPathExpr and an annotation
-// that changes, each attempt to start a container would add more.
+// Limits the folders that are created for missing subPaths in Secret and similar volumes, because they are
+// charged to no pod. With a subPathExpr that uses a changing annotation, each container start would add more.
 Result<void> VolumeManager::count_missing_sub_path(const std::string& uid) {
   constexpr std::size_t kMostMissing = 512;  // above the number of subPaths that a pod may have
   const std::lock_guard lock(mutex_);
@@ -321,7 +321,7 @@ Result<void> VolumeManager::prepare_one(const v1::Pod& pod, const v1::Volume& vo
   if (to_json(volume).as_object().size() <= 1) return prepare_empty_dir(dir, {}, fs_group(pod), {});
   return make_error(
       ErrorCode::kUnimplemented,
-      "Coxswain has emptyDir, configMap, secret, downwardAPI, projected, hostPath, image, ephemeral and "
+      "Coxswain supports emptyDir, configMap, secret, downwardAPI, projected, hostPath, image, ephemeral and "
       "persistentVolumeClaim volumes only");
 }
 
@@ -352,7 +352,7 @@ Result<void> VolumeManager::mount_claim(const v1::Pod& pod, const v1::Volume& vo
   }
   struct stat known {};
   if (::stat(source.c_str(), &known) != 0 || !S_ISDIR(known.st_mode))
-    return make_error(ErrorCode::kNotFound, "the folder " + source + " of the volume is not there");
+    return make_error(ErrorCode::kNotFound, "the folder " + source + " of the volume does not exist");
   // The files of a volume that is in use must not change under its pod.
   if (record_first_use(pod.metadata.uid, source) && fs_group(pod) >= 0 && !found.host_path_type &&
       (volume.ephemeral || !volume.persistentVolumeClaim->readOnly)) {
@@ -494,7 +494,7 @@ void VolumeManager::release_sub_paths(const std::string& uid, const std::string&
   sub_path_sources_.forget({uid, container});
 }
 
-// Only the pod's worker forgets the sources, because it may be about to mount one of them.
+// Only the pod's worker drops the records of subPath sources, because it may be about to mount one.
 void VolumeManager::remove_sub_paths(const SubPathSources::Owner& owner) {
   const std::string folder = pod_dir(owner.pod_uid) + "/subpaths/" + owner.container;
   for (const std::string& name : names_in(folder)) release_sub_path(folder + "/" + name);

@@ -94,7 +94,8 @@ Result<void> Images::pull(const std::string& reference, const std::optional<Cred
   if (const auto pulled = client_.images("PullImage", request, {.timeout_ms = kLongestPullMs, .stop = stop});
       !pulled.ok()) {
     tag.delete_if_moved();
-    // The kubelet needs to know whether a part of the image may be on the node now.
+    // The error code tells the caller whether the pull failed before the download, or may have left a part of
+    // the image on the node.
     const Error& error = pulled.error();
     if (error.message.find("failed to resolve reference") != std::string::npos)
       return make_error(ErrorCode::kInvalidArgument, error.message);
@@ -102,7 +103,8 @@ Result<void> Images::pull(const std::string& reference, const std::optional<Cred
   }
   const auto now = find(reference);
   if (!failed_with(now, ErrorCode::kResourceExhausted)) return {};
-  // The image is too large. Delete it, unless it was too large before the pull: then a user has loaded it.
+  // The image is too large, so it is deleted. But if it was already too large before the pull, a user has
+  // loaded it, and it is kept.
   if (before.ok() && !client_.images("RemoveImage", about_image(reference)).ok())
     log_warning("an image with very many labels or volumes keeps this node busy: delete it",
                 {{"image", reference}});
@@ -151,8 +153,9 @@ Result<void> Images::check_files_of(const std::string& id, const std::string& re
   if (!answer.ok()) return answer.error();
   COX_ASSIGN_OR_RETURN(const auto image, find(reference));
   if (image && image->top_layer == Reader(*answer).child(1).text(2)) return {};
-  return make_error(ErrorCode::kConflict, "containerd has used other files than those of the image " +
-                                              reference + ": if this repeats, restart containerd");
+  return make_error(ErrorCode::kConflict,
+                    "containerd created the container from files that do not match the image " + reference +
+                        ": if this repeats, restart containerd");
 }
 
 Result<std::string> Images::folder() const {
@@ -192,7 +195,7 @@ Result<void> Images::import_sandbox_image(const Settings& settings) {
     }
     sleep_for_ms(kImportPauseMs, {});
   }
-  return make_error(ErrorCode::kIo, "cannot give containerd the pause image: run `ctr --address " +
+  return make_error(ErrorCode::kIo, "cannot import the pause image into containerd: run `ctr --address " +
                                         client_.socket() + " -n k8s.io images import " + tar +
                                         "` to see why");
 }

@@ -423,8 +423,8 @@ class CriRuntime : public Runtime {
     }
     if (seen.state == RunState::kRunning) {
       if (running_.follow(seen, seen.sandbox ? "" : logs_of(seen))) return seen;
-      // A sandbox must not count as hidden, and run unprotected, just because the kubelet has run out of file
-      // descriptors.
+      // The process may only seem invisible because the kubelet has run out of file descriptors. Fail in that
+      // case, so that the sandbox does not run unprotected.
       if (seen.sandbox && hidden_ == HiddenSandboxes::kAllowed && !is_surely_hidden(seen))
         return make_error(ErrorCode::kIo, "cannot open the process of the sandbox " + id);
     }
@@ -500,7 +500,8 @@ class CriRuntime : public Runtime {
       return make_error(ErrorCode::kConflict, "the pod's sandbox is not running");
     COX_RETURN_IF_ERROR(check_visible(sandbox));
     if (spec.runtime_handler != sandbox.runtime_handler)
-      return make_error(ErrorCode::kInvalidArgument, "a container must have the handler of its sandbox");
+      return make_error(ErrorCode::kInvalidArgument,
+                        "a container must use the same runtime handler as its sandbox");
     if (!spec.selinux.empty() && settings.ignores_selinux && ::access("/sys/fs/selinux/enforce", F_OK) == 0)
       return make_error(
           ErrorCode::kInvalidArgument,

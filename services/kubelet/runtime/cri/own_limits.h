@@ -30,7 +30,8 @@ Result<void> limit_shim(pid_t sandbox, std::int64_t user_limit);
 Result<void> ensure_limits(pid_t process, const std::string& id, std::int64_t pids_limit,
                            std::int64_t user_limit);
 
-// A container that shares its pod's PID namespace may be able to run code in the sandbox.
+// Sets resource limits on a sandbox, because a container that shares its pod's PID namespace may be able to
+// run code in it.
 Result<void> limit_sandbox(pid_t process, const std::string& id);
 
 }  // namespace coxswain::kubelet::cri

@@ -33,7 +33,7 @@ constexpr std::string_view kReadOnlyPaths = "/proc/bus /proc/fs /proc/irq /proc/
 
 Error cannot_apply(const std::string& why) { return make_error(ErrorCode::kInvalidArgument, why); }
 
-// crictl shows these.
+// crictl shows these labels.
 TextMap labels_for(const ContainerRecord& record, const Placement& placement) {
   TextMap out{{kOwnerLabel, placement.owner},
               {kPodUidLabel, record.pod_uid},
@@ -85,7 +85,7 @@ Writer sandbox_config(const ContainerRecord& pod, const std::string& hostname, c
   return Writer().child(1, metadata).text(2, hostname).text(3, placement.log_folder).child(8, linux_config);
 }
 
-// The address becomes an argument of iptables.
+// The host address is validated, because it becomes an argument of iptables.
 Result<Writer> port_message(const PortBinding& port) {
   if (!port.host_ip.empty() && !parse_ipv4(port.host_ip))
     return cannot_apply("the hostIP \"" + port.host_ip +

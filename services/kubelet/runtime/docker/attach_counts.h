@@ -13,7 +13,7 @@ namespace coxswain::kubelet {
 class AttachCounts {
  public:
   static constexpr int kFirstFixedDocker = 28;
-  // When its namespace or the node is at the limit, a container can still have kLeastInContainer.
+  // Even when its namespace or the node is at the limit, a container may have kLeastInContainer sessions.
   static constexpr int kMostInContainer = 100, kMostInNamespace = 200, kMostOnNode = 512,
                        kLeastInContainer = 2;
 

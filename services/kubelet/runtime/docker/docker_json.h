@@ -55,8 +55,8 @@ class PullReport {
  public:
   void feed(std::string_view bytes);
   Result<void> result();  // call it after the response has ended
-  // A pull holds some of Docker's few download slots. It gets 15 minutes, and one more second for each 32
-  // KiB.
+  // A pull has a time limit, because it holds some of Docker's few download slots. The limit is 15 minutes,
+  // plus one second for each 32 KiB.
   bool is_too_slow(std::int64_t elapsed_ms) const;
 
  private:

@@ -342,7 +342,8 @@ class DockerRuntime : public Runtime {
     COX_RETURN_IF_ERROR(report.result());
     const auto pulled = inspect_image(name);
     if (!is_too_large(pulled)) return {};
-    // The image is too large. Delete it, unless it was too large before the pull: then a user has loaded it.
+    // The image is too large, so it is deleted. But if it was already too large before the pull, a user has
+    // loaded it, and it is kept.
     if (before.ok() || before.error().code == ErrorCode::kNotFound) delete_image(name);
     return pulled.error();
   }
@@ -358,7 +359,7 @@ class DockerRuntime : public Runtime {
                       "images with the driver overlay2");
   }
 
-  // The path of any image shows on which disk all images are.
+  // All images are on one disk, so the path of any image identifies that disk.
   Result<std::string> image_folder() override {
     COX_ASSIGN_OR_RETURN(const std::vector<ImageInfo> all, images());
     if (all.empty()) return std::string();
@@ -374,8 +375,8 @@ class DockerRuntime : public Runtime {
     return pause_image_;
   }
 
-  // Pods with a shared PID namespace must not terminate their sandboxes at the same moment with `kill 1`: see
-  // network_turns.h.
+  // With a shared PID namespace, a container could terminate its sandbox with `kill 1`. This must be
+  // prevented where Docker can deadlock when two sandboxes exit at once (network_turns.h).
   json::Value sandbox_body(const SandboxSpec& spec) {
     json::Value body = docker_create_body(spec, pause_image());
     if (spec.namespaces.processes == Namespaces::Processes::kPod && may_deadlock()) {
@@ -541,7 +542,8 @@ class DockerRuntime : public Runtime {
     return std::optional(std::move(mount));
   }
 
-  // See user_cover.h. A command runs without a cover only if this machine cannot create one.
+  // Hides the container's files from the Engine with a cover mount (user_cover.h). A command runs without
+  // this mount only if the machine cannot create one.
   Result<void> cover_before_command(const std::string& container) {
     COX_ASSIGN_OR_RETURN(const std::optional<std::string> mount, place_of_users(container));
     if (!mount) return {};
@@ -732,7 +734,7 @@ class DockerRuntime : public Runtime {
       const json::Value* exit_code = state->find("ExitCode");
       if (!state->get_bool("Running") && exit_code && !exit_code->is_null()) return;
       const auto pid = static_cast<pid_t>(state->get_int("Pid"));  // 0: the command is about to start
-      problem = "the container runtime does not name its process";
+      problem = "the container runtime does not report the command's PID";
       if (pid <= 0) continue;
       if (end_process(pid, [&](pid_t process) { return in_container(process, container); })) return;
       problem = "process " + std::to_string(pid) + " is not in the container, as seen from the kubelet";

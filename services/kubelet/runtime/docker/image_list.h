@@ -1,5 +1,5 @@
-// The Engine builds each list of images in its memory, with the labels of all images. So it gets one request
-// at a time, and the callers that wait meanwhile share the next one.
+// Lists Docker's images with one request at a time, because the Engine builds each list in memory, with the
+// labels of all images. Callers that wait meanwhile share the result of the next request.
 #pragma once
 
 #include <atomic>

@@ -12,7 +12,7 @@ namespace coxswain::kubelet {
 
 class OpenCommands {
  public:
-  // When the node has kMostOnNode, each container can still have kLeastInContainer.
+  // Even when the node has kMostOnNode open commands, each container may run kLeastInContainer commands.
   static constexpr std::size_t kMostInContainer = 100, kMostOnNode = 512, kLeastInContainer = 2;
 
   bool has_room(const std::string& container) const;

@@ -123,7 +123,7 @@ Result<void> read_log_files(const LogFiles& files, const LogOptions& options,
     if (!sleep_for_ms(kFollowPauseMs, stop)) break;
     measure(logs);
   }
-  if (reader.is_late()) return make_error(ErrorCode::kDeadlineExceeded, "the log was not read in time");
+  if (reader.is_late()) return make_error(ErrorCode::kDeadlineExceeded, "reading the log timed out");
   return {};
 }
 

@@ -74,7 +74,7 @@ Result<void> limit_files(const Descriptor& root, const OwnMemory& memory) {
   struct stat seen {};
   if (!folder || ::fstat(folder.get(), &seen) != 0) return failed(memory);
   if (std::to_string(major(seen.st_dev)) + ":" + std::to_string(minor(seen.st_dev)) != memory.device)
-    return make_error(ErrorCode::kIo, memory.path + " is not what was mounted there");
+    return make_error(ErrorCode::kIo, memory.path + " is no longer the file system that was mounted there");
   const Descriptor change(::fspick(folder.get(), "", FSPICK_CLOEXEC | FSPICK_EMPTY_PATH));
   if (!change) return failed(memory);
   const std::string most = std::to_string(kMostOwnFiles);
@@ -113,7 +113,8 @@ Result<Descriptor> open_mount_namespace(pid_t process, const std::string& proc) 
   }
   // The kernel also says EACCES for a thread that has just ended. The first thread stays visible.
   if (::access((proc + "/ns/mnt").c_str(), F_OK) != 0 && errno == EACCES) return cannot_enter(EACCES);
-  return make_error(ErrorCode::kResourceExhausted, "its threads end before its mounts can be checked");
+  return make_error(ErrorCode::kResourceExhausted,
+                    "the container's threads exit before its mounts can be checked");
 }
 
 struct ContainerMounts {
@@ -144,7 +145,7 @@ Result<ContainerMounts> read_mounts(const Descriptor& mount_namespace) {
     const ssize_t size = ::read(table.get(), part, sizeof part);
     // A program can move its mounts below thousands of nested folders.
     if (out.mountinfo.size() > kMostMountinfoBytes || (size < 0 && errno == ENOMEM))
-      return make_error(ErrorCode::kResourceExhausted, "the paths of its mounts are too long to check");
+      return make_error(ErrorCode::kResourceExhausted, "the container's mount paths are too long to check");
     if (size < 0) return cannot_enter(errno);
     if (size == 0) return out;
     out.mountinfo.append(part, static_cast<std::size_t>(size));

@@ -64,7 +64,7 @@ bool is_harmless_user_file(const std::string& root, const std::string& name) {
 }
 
 Result<void> mount_and_check(Runtime& runtime, const std::string& image) {
-  // Pods can fill the disk, but not this folder.
+  // The folder is in /run, because pods can fill the disk but not /run.
   std::string folder = "/run/coxswain-image-XXXXXX";
   if (::mkdtemp(folder.data()) == nullptr)
     return make_error(ErrorCode::kIo, std::string("cannot make a folder in /run: ") + std::strerror(errno));
