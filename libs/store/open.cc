@@ -62,8 +62,8 @@ struct TwoLocks : FileLock {
   bool in_place() const override { return directory->in_place(); }
 };
 
-// Locks the directory for this process. Its name is locked, too: if the directory is moved away while this
-// process runs, nothing may be restored to its old path, because this process would write there.
+// Locks the directory for this process, and also its path. If the directory is moved away while this process
+// runs, nothing may be restored to the old path, because this process would write there.
 Result<std::unique_ptr<FileLock>> lock_directory(Env& env, const std::string& dir) {
   auto locks = std::make_unique<TwoLocks>();
   COX_ASSIGN_OR_RETURN(locks->name, env.lock(lock_beside(dir)));
@@ -151,10 +151,10 @@ Result<void> check_is_no_member(Env& env, const std::string& dir) {
 
 // ---- a member ----
 
-// The only voter becomes the leader at once. But its directory may be an old copy from the time when it was
-// the only member, or it may have lost its disk. Then the other members connect to it within moments, and it
-// stops. It must not serve until they have had time for that: it would answer with old data, and acknowledge
-// writes that are then lost. That time begins only when the transport accepts their connections.
+// Delays serving on a sole voter, which becomes the leader at once. It may have lost its disk, or its
+// directory may be a copy from before other members joined. Those members would connect within moments and
+// make it stop. Serving before then would return stale data, and acknowledge writes that are later lost. The
+// delay begins when the transport accepts connections.
 void listen_for_others(const Store& store, const TlsTransport& transport, std::int64_t patience_ms) {
   constexpr std::int64_t kStepMs = 10;
   for (std::int64_t open_ms = 0; open_ms < patience_ms && store.stats().serving;) {
@@ -292,7 +292,8 @@ Result<std::unique_ptr<TlsTransport>> open_transport(const GroupStoreOptions& op
   };
   peer.on_stranger = log;
   peer.on_warning = log;
-  // The last refusal explains in /readyz why there is no leader. A port scanner must not replace it.
+  // /readyz shows the last refusal to explain why there is no leader. The refusal of an unauthenticated
+  // client, such as a port scanner, must not overwrite it.
   peer.on_refusal = [roster, log](const std::string& why) {
     roster->set_refusal(why);
     log(why);

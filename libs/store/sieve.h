@@ -1,6 +1,7 @@
-// A hint that lets a range skip entries that its reader would discard (decision 0053). The reader describes
-// each entry with terms, such as the hashes of its labels. The index remembers the terms of neighbouring
-// entries together, and skips them if a wanted term is missing. So the reader must still check each result.
+// A filter hint that lets a range read skip entries that the caller would discard (decision 0053). The caller
+// describes each entry with search terms, such as the hashes of its labels. Each leaf of the index caches the
+// terms of all its entries, and is skipped if it lacks a wanted term. Other leaves may still have unwanted
+// entries, so the caller must check each result.
 #pragma once
 
 #include <cstdint>

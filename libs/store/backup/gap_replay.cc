@@ -104,12 +104,12 @@ class GapReplay {
     bool certain = false;   // the log has a write of this key that succeeded whatever the stored version is
   };
 
-  // Whether the current entry or a later one may have written the stored version. Then the earlier versions
-  // of that key are unknown, and a transaction that has failed may be applied.
+  // Whether the current log entry or a later one may have written the stored version. In that case the
+  // earlier versions of the key are unknown, so the replay may apply a transaction that originally failed.
   bool is_ahead(const EntryPtr& stored) const { return stored != nullptr && stored->mod_revision > reached_; }
 
-  // Whether the stored events cover the time of `write`, and name no lost version of its key. The write is
-  // then ignored.
+  // Whether the stored events show that `write` must be ignored: they cover its revision, and do not mention
+  // any lost version of its key.
   bool events_deny(const Write& write) const {
     return write.index <= stored_.applied.index && write.entry->mod_revision > stored_.applied.swept &&
            stored_.last_event == stored_.revision && stored_.lost_version(write.op.key) == nullptr;
@@ -208,8 +208,8 @@ Result<Applied> replay_over_gaps(StateRemains stored, const std::vector<raft::En
     stored.applied.swept = std::max(stored.applied.swept, stored.last_swept_event);
     stored.applied.revision = stored.revision;
   }
-  // The entries that the state has applied only fill its gaps. Their outcomes are less certain than the
-  // state, so they must not make later entries fail.
+  // Entries that the state has already applied are replayed only to recover lost versions. Their outcomes are
+  // guesses, so they must not cause the transactions of later entries to fail.
   const bool complete = position != 0 ? !events_show_loss(stored) : stored.complete();
   GapReplay earlier(stored, complete), later(stored, complete, &earlier);
   Applied applied = stored.applied;

@@ -1,9 +1,12 @@
-// Combines the readable parts of a damaged state and a damaged log (decision 0050). Pure.
+// Rebuilds as much data as possible for `coxctl store snapshot rescue`: it replays the readable entries of a
+// damaged Raft log on the readable parts of a damaged state (decision 0050). It does no I/O.
 //
-// The log has transactions, but not their outcomes. An exact replay is useless after a gap: one missing write
-// shifts all later revisions, so later comparisons fail. But the api-server compares only revisions that it
-// has read. So here, a comparison holds unless it names a version that is known to be replaced, and a gap
-// affects only the transactions that compare one of its keys.
+// A transaction succeeds only if its keys still have the revisions that it expects. The log does not record
+// whether it succeeded, so a replay must evaluate these comparisons again. After a gap in the log, exact
+// comparisons would fail, because one missing write shifts all later revisions. But the api-server expects
+// only revisions that it has read, so each expected version did exist. This replay therefore accepts a
+// comparison unless that version is known to have been replaced. A gap then affects only the transactions
+// that compare a key which was written in the gap.
 #pragma once
 
 #include <vector>

@@ -17,7 +17,7 @@ namespace {
 
 using Warnings = std::vector<std::string>;
 
-// Blocks that the disk cannot read become bytes that are neither a record nor unused space.
+// Replaces unreadable disk blocks with filler bytes that cannot be mistaken for a record or for unused space.
 Result<std::string> read_around_errors(const std::string& path) {
   constexpr std::uint64_t kBlockBytes = 4096;
   COX_ASSIGN_OR_RETURN(const std::unique_ptr<File> file, posix_env().open(path, false));
@@ -134,7 +134,7 @@ void add_warnings_of_gaps(const StateRemains& stored, const LogRemains& log, War
         "back, and refused writes may appear");
   std::vector<raft::Entry> found = log.readable();
   std::erase_if(found, [&](const raft::Entry& entry) { return entry.index <= stored.applied.index; });
-  // Without its newest metadata, it is unknown how many entries the state has.
+  // If the state has lost its newest metadata, it is unknown which log entries it has applied.
   const bool position_is_lost = stored.revision > stored.applied.revision;
   if (position_is_lost && found.empty()) return;
   const raft::Index first = position_is_lost ? found.front().index : stored.applied.index + 1;
@@ -155,7 +155,7 @@ Identity identify(Env& env, const std::string& dir, const Applied& applied, Warn
   Identity alone;
   alone.member = 1;
   const Identity identity = found.value_or(std::nullopt).value_or(alone);
-  // This also holds for the only voter: the directory may be a copy from before its group grew.
+  // Warn even if this member is the only voter: the directory may be a copy from before other members joined.
   if (!found.ok() || found->has_value() || applied.configuration.members().size() > 1)
     warnings->emplace_back("this is one member of a group, and another one may have later writes");
   return identity;

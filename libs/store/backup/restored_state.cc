@@ -15,8 +15,8 @@ namespace {
 
 constexpr std::string_view kKeysOfOldGroup = "coxswain/";
 constexpr std::size_t kRestoredBatchBytes = 1u << 20;
-// The log begins after an entry that only a restored directory has. So a member without this state always
-// gets a copy of the state, never just the entries that follow.
+// The restored data is in no log entry, so the log begins as if it had been truncated. The leader therefore
+// sends a new member a copy of the state, never just the later entries.
 constexpr raft::Index kRestoredIndex = 1;
 constexpr raft::Term kRestoredTerm = 1;
 

@@ -152,12 +152,12 @@ Result<bool> SnapshotDecoder::step(std::string_view rest, std::size_t* used) {
 }
 
 Result<void> SnapshotDecoder::frame(std::uint32_t kind, std::string_view whole, std::string_view payload) {
-  if ((kind == kHeader) != (expect_ == Expect::kHeader)) return damaged("its parts are out of order");
+  if ((kind == kHeader) != (expect_ == Expect::kHeader)) return damaged("its frames are out of order");
   if (kind == kTrailer) return read_trailer(payload);
   digest_.add(whole);
   if (kind == kHeader) return read_header(payload);
   if (kind == kEntries) return read_entries(payload);
-  return damaged("a part of an unknown kind");
+  return damaged("a frame has an unknown kind");
 }
 
 Result<void> SnapshotDecoder::read_header(std::string_view payload) {
@@ -207,9 +207,9 @@ Result<void> SnapshotDecoder::read_entries(std::string_view payload) {
 Result<void> SnapshotDecoder::read_trailer(std::string_view payload) {
   WireReader reader(payload);
   const std::uint64_t count = reader.varint();
-  if (!reader.ok() || reader.rest().size() != Sha256::kBytes) return damaged("its end cannot be read");
+  if (!reader.ok() || reader.rest().size() != Sha256::kBytes) return damaged("its trailer cannot be read");
   if (count != count_) {
-    return damaged("it has " + std::to_string(count_) + " entries and says that there are " +
+    return damaged("it has " + std::to_string(count_) + " entries, but its trailer counts " +
                    std::to_string(count));
   }
   if (reader.rest() != digest_.finish()) return damaged("the checksum of the whole file does not match");

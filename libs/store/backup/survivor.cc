@@ -10,7 +10,7 @@ namespace coxswain::store {
 
 Result<Applied> load_unless_damaged(const History& history, State* state) {
   COX_ASSIGN_OR_RETURN(const std::string refusal, history.refusal());
-  // An old copy is not damaged, and may be all that is left.
+  // Accept a state that was refused only as an old copy: it is not damaged, and may be the only data left.
   if (!refusal.empty() && refusal != kOldCopyRefusal) return make_error(ErrorCode::kCorruption, refusal);
   return history.load(state);
 }

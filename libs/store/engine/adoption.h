@@ -1,5 +1,6 @@
-// Replaces a database by a complete copy: "state.copy" becomes "state". The marker file "state.adopt" records
-// that the copy is the valid state. If the engine finds the marker at startup, it completes the replacement.
+// Replaces the RocksDB database with a complete copy ("adoption") by renaming "state.copy" to "state". The
+// marker file "state.adopt" records that the copy is the valid state. If the engine finds the marker at
+// startup, it completes the replacement.
 #pragma once
 
 #include <string>

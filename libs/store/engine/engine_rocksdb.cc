@@ -32,8 +32,8 @@ constexpr std::size_t kRowOverhead = 16;  // bytes per row in a WriteBatch: tag,
 
 rocksdb::Slice slice(std::string_view text) { return {text.data(), text.size()}; }
 
-// RocksDB 7.8's recovery from a full disk (its own and DB::Resume) can wait for ever for an atomic flush: the
-// engine is reopened instead.
+// RocksDB 7.8 can hang in an atomic flush when it recovers from a full disk, either automatically or through
+// DB::Resume. So the store reopens the engine instead.
 class NoAutoRecovery : public rocksdb::EventListener {
  public:
   void OnErrorRecoveryBegin(rocksdb::BackgroundErrorReason, rocksdb::Status, bool* auto_recovery) override {
@@ -297,7 +297,8 @@ class RocksEngine : public Engine {
         ErrorCode::kCorruption,
         dir_ + "/CURRENT is missing, but the tables beside it are there: bring that file back, if you can");
   }
-  // `mutex_` must be held. Creates an empty database only the first time, never in place of one that existed.
+  // `mutex_` must be held. Only the first open may create an empty database, so that a database that has
+  // disappeared is not silently replaced.
   Result<void> open() {
     COX_RETURN_IF_ERROR(check_current_file());
     cache_ = rocksdb::NewLRUCache(8u << 20, 2);

@@ -28,7 +28,8 @@ Result<EngineBatch> decode_rows(std::string_view bytes) {
     if (there == 1) row.value = std::string(reader.bytes());
     if (reader.ok()) batch.push_back(std::move(row));
   }
-  if (!reader.ok() || !reader.done()) return make_error(ErrorCode::kCorruption, "not rows of a state");
+  if (!reader.ok() || !reader.done())
+    return make_error(ErrorCode::kCorruption, "the rows of a state cannot be decoded");
   return batch;
 }
 

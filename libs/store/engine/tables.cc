@@ -11,7 +11,8 @@
 namespace coxswain::store {
 namespace {
 
-// A table can have gigabytes, and RocksDB verifies it in one call. Only a failed read ends that call.
+// RocksDB verifies a table of several gigabytes in one call. The only way to cancel that call is to make a
+// read fail.
 class CancellableFiles : public rocksdb::FileSystemWrapper {
  public:
   CancellableFiles(const std::shared_ptr<rocksdb::FileSystem>& files, std::function<bool()> cancelled)

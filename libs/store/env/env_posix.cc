@@ -233,7 +233,7 @@ class PosixEnv : public Env {
 
   Result<DiskSpace> space(const std::string& dir) override {
     struct statvfs info {};
-    if (::statvfs(dir.c_str(), &info) != 0) return posix_error("look at the space of", dir, errno);
+    if (::statvfs(dir.c_str(), &info) != 0) return posix_error("get the free disk space of", dir, errno);
     return DiskSpace{info.f_blocks * info.f_frsize, info.f_bavail * info.f_frsize, info.f_files,
                      info.f_favail};
   }

@@ -101,7 +101,7 @@ Result<void> EtcdStore::start() {
 
 Result<std::string> EtcdStore::ask_wait(std::string_view path, std::string request, OnAnswer first) const {
   if (on_own_thread())
-    return make_error(ErrorCode::kUnavailable, "etcd cannot be asked from the store's own thread");
+    return make_error(ErrorCode::kUnavailable, "the store's own thread cannot wait for a request to etcd");
   auto promise = std::make_shared<std::promise<Result<std::string>>>();
   auto future = promise->get_future();
   {

@@ -5,10 +5,10 @@
 //   writes.cc   sends writes, and finds out whether they were done
 //   upkeep.cc   sends all other requests: barriers, reads of old revisions, compactions
 //
-// A write is done when the watch has an event with its id. Then readers of this store see it, and it does not
-// matter if etcd's answer was lost. If no event comes, the fence decides the outcome. The fence is a key
-// whose revision every transaction compares. Once the fence has been written again, no earlier attempt can
-// take effect any more, and the events of executed attempts arrive before the fence's event.
+// A write is complete when the watch delivers an event with the write's id. Readers of this store then see
+// the write, even if etcd's response was lost. If no event arrives, the store finds out the outcome by
+// writing the "fence", a key whose revision every transaction compares. After that write, no earlier attempt
+// can take effect, and the events of all executed attempts arrive before the fence's event.
 #pragma once
 
 #include <atomic>

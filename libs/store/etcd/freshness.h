@@ -1,8 +1,8 @@
 // Keeps the reads that wait until the copy has reached a certain revision of etcd.
 //
-// The watch has only events below the prefix of the store. If a revision belongs to a key of another
-// program, no event comes for it, although the copy is up to date. So the store writes the tick key: when
-// its event arrives, all earlier events have arrived, too. Pure. Used by one thread.
+// The watch delivers only events below the store's prefix. If another program wrote a revision, no event
+// arrives for it, so the copy cannot tell that it is up to date. The store then writes a dummy key, the "tick
+// key": when that event arrives, all earlier events have arrived, too. Pure. Used by one thread.
 #pragma once
 
 #include <cstdint>

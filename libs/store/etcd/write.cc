@@ -69,7 +69,7 @@ TxnRequest encode_write(const Layout& layout, const Txn& txn, const TxnId& id, R
 Result<FailedCompare> decode_refusal(const Layout& layout, const Txn& txn, const TxnResponse& answer,
                                      Revision base) {
   if (answer.succeeded || answer.ranges.size() != txn.compares.size() + 1)
-    return make_error(ErrorCode::kCorruption, "etcd's answer does not fit the request");
+    return make_error(ErrorCode::kCorruption, "etcd's response does not match the request");
   FailedCompare out;
   out.fence = mod_revision_of(answer.ranges.back());
   out.result.revision = answer.header.revision - base;

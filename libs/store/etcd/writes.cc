@@ -136,8 +136,8 @@ void EtcdStore::write_shown(const RevisionChange& change) {
   if (change.fence != 0) fence_shown(change.fence);
 }
 
-// The watch has shown a fence. etcd executes no attempt with an older fence any more, and the watch has
-// already shown all executed attempts.
+// Called when the watch delivers a write of the fence key. etcd now rejects all attempts that compare an
+// older revision of that key, and the watch has already delivered all attempts that were executed.
 void EtcdStore::fence_shown(Revision fence) {
   fence_ = std::max(fence_, fence);
   fencing_ = false;

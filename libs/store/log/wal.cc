@@ -24,8 +24,8 @@ std::string segment_name(std::uint64_t first) {
   return std::string(name) + std::string(kSuffix);
 }
 
-// A damaged record was durable if a later record says that it was. Records of the same unsynced group prove
-// nothing.
+// Each record names the last record that was durable when it was written. So a later record can prove that a
+// damaged record had been synced, and is not a torn write. Records of the same unsynced batch cannot.
 bool proves_damage(std::string_view bytes, std::size_t from, std::uint64_t missing) {
   for (std::size_t at = (from + 7) & ~std::size_t{7}; at + kRecordHeaderBytes <= bytes.size(); at += 8) {
     if (bytes[at] == '\0') continue;

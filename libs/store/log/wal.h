@@ -2,8 +2,8 @@
 // Only this log makes a commit durable. raft_log.h defines the content of the records. docs/store.md has the
 // format and the rules of recovery.
 //
-// One thread. After kIo from append() or sync() the log must not be used any more: what is on disk is not
-// known (fsyncgate: a failed fsync that is repeated may lie).
+// Used by one thread. After kIo from append() or sync(), the log must not be used, because its content on
+// disk is unknown: a repeated fsync may report success although the data was lost ("fsyncgate").
 #pragma once
 
 #include <cstdint>

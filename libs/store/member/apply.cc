@@ -156,9 +156,9 @@ Result<void> Member::adopt(const raft::Snapshot& snapshot) {
     if (raft::planted(raft::Mutant::kBadCopyAdopted)) (void)options_.engine->adopt(std::move(incoming_));
     return loaded.error();
   }
-  // The copy must descend from this member's state, unless this state has no data. Comparing terms detects a
-  // divergence even if later writes have hidden it. Comparing data covers the cases in which the sender runs
-  // an earlier release, or the other members have reused a forgotten term.
+  // The copy must include everything that this member has applied, unless this member has no data. Comparing
+  // terms detects a divergence even if later writes have hidden it. The data is compared too, because the
+  // sender may run an earlier release, or the other members may have forgotten a term and used it again.
   COX_ASSIGN_OR_RETURN(const bool lacks, lacks_entry(incoming_->rows(), applied_.index, applied_.term));
   const bool descends = !(lacks && applied_.revision > 0) &&
                         loaded->sessions.may_descend(applied_.sessions) &&

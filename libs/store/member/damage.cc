@@ -61,8 +61,8 @@ void Member::set_damage(std::string reason) {
   refuse_reads(make_error(ErrorCode::kUnavailable, damage_));
 }
 
-// The other members learn of the damage from this member's report. Its log is good, so it stays in the group
-// until the report is in the log, or for a limited time.
+// The other members learn of the damage from the state hash that this member reports. This member's log is
+// intact, so it keeps running Raft until the report is in the log or a timeout expires.
 void Member::leave_when_marked() {
   if (!damaged() || health_ == Health::kStopped || raft::planted(raft::Mutant::kDamagedServes)) return;
   const std::uint64_t waited = ticks_ - damage_tick_;

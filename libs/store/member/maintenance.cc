@@ -53,10 +53,11 @@ void Member::recover_space() {
   if (!damaged() && !writer_.behind()) set_health(Health::kServing, "");
 }
 
-// The first command of a restored state raises its revision. The same snapshot may have been restored before,
-// and no revision may be used twice. The Unix time in microseconds is above all earlier revisions, because no
-// store writes that fast. If the clock was ahead before, the revision is already above the time. Then the
-// increase grows with the time, so that each later restore of the same snapshot gets greater revisions.
+// Returns the first command after a restore, which raises the store's revision. No revision may be used
+// twice, even if the same snapshot was restored before. So the new revision is the Unix time in microseconds,
+// which grows faster than any store writes. If a clock was ahead earlier, the snapshot's revision may already
+// exceed that time. In that case the increase includes the time since 2026, so that a later restore of the
+// same snapshot still gets greater revisions.
 std::optional<raft::Payload> Member::raise_of_revisions() {
   constexpr Revision kFirstTime = 1'767'225'600'000'000;  // 2026: no store is older
   constexpr Revision kThreeYears = 100'000'000'000'000;
@@ -64,11 +65,11 @@ std::optional<raft::Payload> Member::raise_of_revisions() {
   const Revision time = options_.clock->unix_ms() * 1000;
   const bool repeats = raft::planted(raft::Mutant::kRestoreRepeatsRevisions);
   if (repeats) return std::make_shared<const std::string>(encode_raise(applied_.revision + restored_));
-  // A clock that shows an earlier year is wrong, but it still runs.
+  // A clock that shows a year before 2026 is wrong, but it still advances, so it can tell restores apart.
   const Revision elapsed = time >= kFirstTime ? time - kFirstTime : time % kThreeYears;
   const Revision to = time > applied_.revision ? time : applied_.revision + restored_ + elapsed;
-  // The clock is behind the revision noted on this machine. Add the elapsed time here too, so that two
-  // restores that find the same noted revision get different revisions.
+  // The new revision must also exceed the one recorded in the file STORE (note.h). Add the elapsed time here
+  // too, so that two restores that find the same recorded revision get different revisions.
   constexpr Revision kNotNotedYet = 10'000'000;  // covers the writes since the revision was noted
   const Revision noted = options_.noted_revision;
   return std::make_shared<const std::string>(encode_raise(to > noted ? to : noted + kNotNotedYet + elapsed));

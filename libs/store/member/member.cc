@@ -24,7 +24,8 @@ void prepare_next_term(const MemberOptions& options, raft::Raft& core) {
                       options.fresh_random ? options.fresh_random() : 0);
 }
 
-// `has` and `noted` name a revision or an entry.
+// Returns the error for a store that is older than the file STORE records (note.h). `has` describes the
+// store's last revision or log entry, and `noted` the recorded one.
 Error older_than_noted(const std::string& has, const std::string& noted) {
   return make_error(
       ErrorCode::kInvalidArgument,
@@ -160,8 +161,8 @@ void Member::step(std::vector<raft::Message> messages) {
   if (health_ == Health::kStopped) return;
   for (raft::Message& message : messages) {
     if (!take(&message)) continue;
-    // This message may settle this member's history. That must take effect before the next message, which may
-    // belong to another history.
+    // This message may commit this member's history id. That must take effect before the next message, whose
+    // sender may have a different history id.
     const bool may_settle = is_settled(message.history) && !is_settled(own_history_.mark());
     if (message.kind == raft::MessageKind::kHeartbeatReply)
       message.overtakes_entries = host_.sends_entries(message.from);

@@ -72,14 +72,14 @@ struct MemberOptions {
   // with a log that ends before this entry, or has another entry at its index.
   raft::Index noted_index = 0;
   raft::Term noted_term = 0;
-  // The number of this process. Later processes of the member have greater numbers, and concurrent processes
-  // differ in the lowest 20 bits.
+  // Identifies this run of the member's process. Later processes have greater incarnations, and concurrent
+  // processes differ in the lowest 20 bits.
   std::uint64_t incarnation = 0;
-  // make_history_number() of a random number, if this member may begin the history of a group. 0: there are
-  // no other members.
+  // The history id that this member proposes if it becomes the first leader of a new group:
+  // make_history_number() of a random number. 0: there are no other members.
   std::uint64_t new_history = 0;
-  // Random numbers for terms. A machine restored from a memory snapshot would repeat the sequence from
-  // `raft.seed`.
+  // Returns fresh random numbers for choosing Raft terms. `raft.seed` is not enough, because a machine
+  // restored from a memory snapshot would repeat its sequence.
   std::function<std::uint64_t()> fresh_random;
   Level level = this_release().level;        // the highest level that this release knows
   Level first_level = this_release().level;  // the level of a state that has no stored level
@@ -154,8 +154,8 @@ class Member : private raft::LogReader {
   void report_state(raft::MemberId id, bool arrived);  // whether the snapshot sent to `id` arrived
   void tick();
   void abstain(bool on);  // While on, this member neither votes nor leads.
-  // Another member has data of this history. While this member is empty, it follows and votes only for
-  // members with that history, and does not lead. kUntoldHistory: no member is known to have data.
+  // Reports that another member has data with this history id. While this member is empty, it follows and
+  // votes only for members with that id, and does not lead. kUntoldHistory: no member is known to have data.
   void await_history(HistoryMark history);
   // All members compare their states now; the result will be in applied().checks. It can be refused like a
   // write.
@@ -176,7 +176,7 @@ class Member : private raft::LogReader {
   Result<void> repair_state();
   // The state after applied(), for the kSnapshot message that is being sent. Its rows are verified.
   Result<std::unique_ptr<EngineImage>> image() const;
-  // Set while some member is short of space. History is then kept for a few seconds only.
+  // Set while some member is short of space. Old revisions are then kept for a few seconds only.
   void set_short(bool is_short) { upkeep_.set_short(is_short); }
   // Set while the disk is nearly full or a snapshot is being copied. The member then keeps no log for other
   // members.
@@ -335,8 +335,8 @@ class Member : private raft::LogReader {
   OwnHistory own_history_;
   HistoryMark told_history_ = kUntoldHistory;     // the mark last reported to the host
   HistoryMark awaited_history_ = kUntoldHistory;  // see await_history()
-  raft::Term began_history_term_ = 0;   // the term in which this member, as leader, logged the history number
-  std::vector<NumberedCommand> early_;  // writes that wait until the history number is applied
+  raft::Term began_history_term_ = 0;   // the term in which this member, as leader, logged the history id
+  std::vector<NumberedCommand> early_;  // writes that wait until the history id is applied
   Level level_ = kFirstLevel;           // the level in the state
   MetLevels met_levels_;                // the levels that the other members reported
   Revision restored_ = 0;               // see History::restored()

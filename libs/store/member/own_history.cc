@@ -80,8 +80,8 @@ bool Member::take(raft::Message* message) const {
   return true;
 }
 
-// A new leader writes the history number once it knows that the log has none, and then the writes that have
-// waited for the number. Returns true if the Raft core has more to do.
+// A new leader appends the history id once it knows that the log has none. Afterwards it appends the writes
+// that have waited for the id. Returns true if the Raft core has more to do.
 bool Member::begin_own_history() {
   if (!is_leader()) {
     early_.clear();  // these writes are sent again, to the next leader

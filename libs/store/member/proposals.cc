@@ -56,7 +56,7 @@ void Proposals::applied(const NumberedCommand& command, TxnResult* result, Answe
     // This process was rolled back to a memory snapshot, and has forgotten that it used these numbers.
     raise_incarnation(incarnation_);
     const Error error = make_error(ErrorCode::kDeadlineExceeded,
-                                   "the result of the write is unknown, because this machine was set back to "
+                                   "the result of the write is unknown, because this machine was reverted to "
                                    "a snapshot; read the object before you write again");
     for (Answer& answer : refuse(error)) answers->push_back(std::move(answer));
     return;

@@ -47,7 +47,8 @@ class Proposals {
 
   // A command of the log was applied.
   void applied(const NumberedCommand& command, TxnResult* result, Answers* answers);
-  // This member has copied a state: the results of the writes in it are not known here.
+  // Called after this member has installed a Raft snapshot. The snapshot may include waiting writes, but not
+  // their results.
   Answers copied(const Sessions& sessions);
   // Fails the writes that have waited for more than `patience` ticks.
   Answers expire(std::uint64_t tick, std::uint64_t patience);

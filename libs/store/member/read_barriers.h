@@ -20,7 +20,7 @@ class ReadBarriers {
 
   explicit ReadBarriers(std::uint64_t first_context) : next_context_(first_context) {}
 
-  // Returns the context to ask the leader with.
+  // Registers a read, and returns the context for its ReadIndex request.
   std::uint64_t add(Done done, std::uint64_t tick);
   // The leader has answered: the read may be served when the entry `index` is applied.
   void confirm(std::uint64_t context, raft::Index index);

@@ -50,7 +50,7 @@ class ReplicaCheck {
   void report_again();                                   // makes unreported() return all reports again
   bool has_reports() const { return !own_.empty(); }
 
-  // Whether it is time for the leader to ask all members for their states.
+  // Whether it is time for the leader to ask all members for the hashes of their states.
   bool compare_due(std::int64_t now_ms);
   // Scans the next part of the state in memory. At the end of a scan, it returns the hash of all entries.
   std::optional<StateHash> scrub(const Index& index, std::int64_t now_ms);

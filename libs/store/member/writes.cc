@@ -122,8 +122,8 @@ void Member::take_forwarded(const raft::Message& message) {
     if (entry.data == nullptr || entry.kind != raft::EntryKind::kData) return;
     const bool any = raft::planted(raft::Mutant::kCommandAboveLevel);
     const Result<Command> command = decode_command(*entry.data, any ? options_.level : level_);
-    // A command above the level comes from a release that does not know levels, or this leader has not
-    // applied the newest level yet.
+    // A command may need a higher level than the group has if its sender's release predates levels, or if
+    // this leader has not applied the latest level change yet.
     if (!command.ok() && command.error().code == ErrorCode::kInvalidArgument) continue;
     if (!command.ok() || !command->origin.has_value() || command->origin->member != message.from) return;
     commands.push_back({*command->origin, entry.data});

@@ -16,8 +16,8 @@ Result<void> Admission::judge(raft::MemberId id, const DataLife& life, Contact c
     // member's address.
     if (admitted.error().code == kOtherHistory) roster_->answered(id, admitted);
     if (admitted.error().code != kRemovedMember) return admitted;
-    // If the removed member is also an old copy, report that instead. The copy does not know of its removal,
-    // but it remembers a kOldCopy refusal across restarts.
+    // If the removed member also runs on an old copy of its directory, report that instead. The copy has no
+    // record of the removal, but it stores a kOldCopy refusal across restarts.
     const Result<void> met = starts_->meet(life);
     return !met.ok() && met.error().code == kOldCopy ? met : admitted;
   }

@@ -1,4 +1,4 @@
-// Advice that several messages give.
+// Advice for the operator that is shared by several error messages.
 #pragma once
 
 #include <cstdint>

@@ -11,7 +11,7 @@
 namespace coxswain::store {
 namespace {
 
-// Returns 0 if `text` is not a history number.
+// Returns 0 if `text` is not a history id.
 std::uint64_t read_number(std::string_view text) {
   const std::uint64_t number = parse_uint64(text).value_or(0);
   return number > kNoHistory && number % 2 == 0 ? number : 0;
@@ -77,7 +77,7 @@ void OwnHistory::stored(const std::vector<raft::Entry>& entries) {
 }
 
 void OwnHistory::follow(const raft::Entry& entry) {
-  if (entry.index <= at_) {  // This entry replaces the uncommitted entry with the history number.
+  if (entry.index <= at_) {  // This entry replaces the uncommitted entry with the history id.
     at_ = 0;
     number_ = kNoHistory;
   }
@@ -98,7 +98,7 @@ HistoryVerdict judge(HistoryMark own, raft::Term term, const raft::Message& mess
   if (theirs == kUntoldHistory || !is_settled(own) || history_number(own) == history_number(theirs))
     return HistoryVerdict::kTake;
   if (is_settled(theirs)) return HistoryVerdict::kIgnore;
-  // This member's history number is committed. So every later leader has it in its log, and so has every
+  // This member's history id is committed. So every later leader has it in its log, and so has every
   // candidate whose log is complete. Other members may just be behind, so their answers are accepted.
   if (message.kind == raft::MessageKind::kVote || message.kind == raft::MessageKind::kPreVote)
     return HistoryVerdict::kRefuseVote;

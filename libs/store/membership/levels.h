@@ -4,8 +4,8 @@
 //   coxswain/level      the group's level. Without this row it is kFirstLevel
 //   coxswain/levels/ID  the highest level that this member's release knows. Without this row: the group's
 //
-// A release from before levels does not correct its row after a downgrade. So if a member reports a lower
-// level in the handshake, that level is used.
+// A member that is downgraded to a release that predates levels does not correct its row. So if a member
+// reports a lower level in the handshake, that level overrides the row.
 #pragma once
 
 #include <map>

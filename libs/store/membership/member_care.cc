@@ -104,7 +104,8 @@ void MemberCare::consider_voting() {
   member_.abstain(joins || !why.empty());
   // A member that is empty, or has not spoken with the others yet, has not begun to serve.
   why_not_to_read_ = beginner.empty || (!standing.silence.empty() && !standing.is_copy) ? "" : why;
-  // An old copy never catches up, so clients that accept old data must go to another member, too.
+  // A member on an old copy of its directory never catches up, so it refuses even reads that accept stale
+  // data.
   if (why_not_to_read_.empty() && raft.has_lost_entries())
     why_not_to_read_ = "this member has stopped: " + std::string(kOldCopyRefusal);
   const DataElsewhere data = data_elsewhere(standing, beginner);
@@ -122,7 +123,7 @@ void MemberCare::tell_members() {
   // `list_` is unset on the first call, so the level is not logged at every startup.
   if (roster_.set_level(member_.level()) && list_.has_value())
     notice("this group has level " + std::to_string(member_.level()) +
-           " now: members with a release that does not know it are refused");
+           " now: members whose release does not support this level are refused");
   const bool changed = !list_.has_value() || list_->version != members_version(now);
   if (changed) list_ = read_members(now);
   if (!changed && told_ == configuration) return;
@@ -183,9 +184,9 @@ void MemberCare::introduce_self() {
   });
 }
 
-// The heartbeats of a leader expose a member that runs on an old copy of its disk. But the leader may lose
-// its quorum while that copy is put back. So the former leader keeps reminding the members of what they have
-// acknowledged, until there is a new leader.
+// A member detects that it runs on an old copy of its disk when a heartbeat names an entry that it has
+// acknowledged but lacks. But the leader may lose its quorum while that member is down. So the former leader
+// keeps telling the members what they have acknowledged, until there is a new leader.
 void MemberCare::remind_members() {
   const raft::Raft& raft = member_.raft();
   if (raft.leader() == raft::kNoMember) {
@@ -215,7 +216,8 @@ void MemberCare::record_confirmed() {
   options_.write(std::move(txn), [](const Result<TxnResult>&) {});  // A failed write is planned again later.
 }
 
-// While clients write, a member may never have the newest entry. So it gets some time to reach a fixed entry.
+// While clients write, a healthy follower may never have the newest entry. So it counts as caught up if it
+// reaches a fixed entry within a time limit.
 void MemberCare::renew_goal() {
   const std::int64_t now_ms = options_.clock->now_ms();
   const Applied& applied = member_.applied();

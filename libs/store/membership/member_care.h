@@ -74,8 +74,8 @@ class MemberCare {
   std::int64_t started_ms_ = 0;
   std::optional<MemberList> list_;  // the cached list of members
   raft::Configuration told_;
-  // The part of the log that was last searched for introductions (the index before it, its last index, and
-  // the term of that entry), and whether it had any.
+  // The part of the log that was last searched for records that members wrote about themselves (the index
+  // before it, its last index, and the term of that entry), and whether it had any.
   std::tuple<raft::Index, raft::Index, raft::Term> introductions_read_;
   bool introductions_found_ = false;
   std::int64_t introduce_at_ms_ = 0;         // the earliest time of the next introduction
@@ -85,7 +85,7 @@ class MemberCare {
   std::map<raft::MemberId, raft::Index>
       confirmed_;         // the last committed entry of each member, from when this member was the leader
   bool removed_ = false;  // on_removed was called
-  // On the leader: the entry that a member must have to count for a change of members.
+  // On the leader: the entry that a member must have to count as caught up for a membership change.
   struct Goal {
     raft::Index index = 0;
     raft::Term term = 0;  // the term of that entry

@@ -54,8 +54,8 @@ Result<MemberRecord> find_known(const MemberList& list, const raft::Configuratio
   return *record;
 }
 
-// Whether a current voter other than `without` remains a voter. A member that was promoted does not count,
-// because it may never get its vote, and a removal cannot be undone.
+// Whether a current voter other than `without` remains a voter. A learner with a pending promotion does not
+// count, because the promotion may never complete, and a removal cannot be undone.
 bool others_vote(const MemberList& list, const raft::Configuration& now, std::uint64_t without) {
   return std::any_of(now.voters.begin(), now.voters.end(), [&](raft::MemberId id) {
     const MemberRecord* const record = list.find(id);
@@ -98,7 +98,7 @@ Result<MemberRecord> decode_member(std::string_view bytes) {
   }
   record.data_id = reader.varint();
   if (!reader.ok() || !reader.done() || record.id == raft::kNoMember)
-    return make_error(ErrorCode::kCorruption, "not a record of a member");
+    return make_error(ErrorCode::kCorruption, "a member record cannot be decoded");
   return record;
 }
 

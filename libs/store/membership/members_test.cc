@@ -42,7 +42,7 @@ TEST_CASE("a claim by a member of another cluster raises an alarm while that mem
   const std::int64_t long_before = -1'000'000'000, just_before = 0;
   roster.forget_old_claims(2'000, long_before);
   CHECK(roster.standing().claimed_by == 2);
-  // A member claimed soon after its start may have lost its disk.
+  // If another cluster claims a member soon after that member has started, the member may have lost its disk.
   roster.forget_old_claims(60'000, just_before);
   CHECK(roster.standing().claimed_by == 2);
   roster.forget_old_claims(60'000, long_before);

@@ -52,7 +52,8 @@ Result<void> check_replaced(const std::optional<Identity>& found, const Replaced
   };
   if (!found.has_value()) return refuse("is not the directory of a member; is --data-dir right?");
   if (found->cluster != member.cluster) {
-    return refuse("belongs to cluster " + found->cluster + ", and the server to " + member.cluster +
+    return refuse("belongs to cluster " + found->cluster + ", but the server belongs to cluster " +
+                  member.cluster +
                   "; is --data-dir right? If its api-server was started there with an empty store, move this "
                   "folder away, and run the command again");
   }

@@ -11,8 +11,8 @@ namespace coxswain::store {
 namespace {
 
 // Returns the refusal that keeps this member from voting. A member with data is stopped only by a refusal for
-// a different data directory or history, because other refusals say nothing about its group. When a majority
-// was restored and has begun to work, the operator has given up all other data.
+// a different data directory or history, because other refusals say nothing about its group. Once a majority
+// runs from a restored snapshot, the operator is assumed to have abandoned all other data.
 const Standing::Refusal* objection(const Standing& standing, const Beginner& beginner) {
   if (beginner.runs_after_restore && !beginner.began_empty) return nullptr;
   const Standing::Refusal* found = nullptr;

@@ -65,9 +65,9 @@ inline bool began_alone(const Beginner& beginner) {
 // cluster with `own` objects must stop. `theirs` is 0 if unknown.
 constexpr bool has_less(std::uint64_t own, std::uint64_t theirs) { return theirs == 0 || own <= theirs; }
 
-// Returns the `founders` (the initial members) that have never taken part in the group, as far
-// as this member knows. They must be asked, because one of them may have the only data that is left. Members
-// that began without data continue to ask, and stop serving when a member with data answers.
+// Returns the initial members (`founders`) that have never taken part in the group, as far as this member
+// knows. This member must contact them, because one of them may have the only remaining data. If the group
+// began empty, its members keep trying, and stop serving when a member with data answers.
 std::set<raft::MemberId> strangers_of(std::set<raft::MemberId> founders,
                                       const std::vector<MemberRecord>& records);
 // Returns members with data that the state of this group does not know. While an initial member is missing,

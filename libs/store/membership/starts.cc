@@ -176,9 +176,8 @@ Result<Start> Starts::introduce(std::uint64_t to) {
   return own_;
 }
 
-// A start number that is not durable might be used twice, and the second process would be taken for an old
-// copy. So the number is written first. If the process number is then lost, the start merely lacks a process
-// number.
+// The start count is written before the process number. If the count were lost, the next process would reuse
+// it and be mistaken for an old copy. Losing only the process number is harmless.
 void Starts::count() {
   if (std::exchange(introduced_, true)) return;
   const std::uint64_t before = std::exchange(counts_.self, own_.number);

@@ -15,10 +15,10 @@
 //   data 8123 12 4711    another directory (its id in MEMBER), its last start, and a random number that
 //                        identifies the process
 //
-// An old copy counts its own starts, too, and could reach the same number. So a member also reports the
-// process numbers of its earlier starts, and the number that another member has recorded must be among them.
-// The numbers are in the file LIFE, with other facts about the directory. They are not in STARTS, because
-// earlier releases cannot read other lines there than those above.
+// A member on an old copy also counts its starts, and could reach the same count as the original. So each
+// member also reports the random process numbers of its earlier starts, and the number that another member
+// has recorded must be among them. These numbers are in the file LIFE, with other facts about the directory,
+// because earlier releases refuse unknown lines in STARTS.
 //
 //   coxswain life 1
 //   checksum 123456789

@@ -88,15 +88,15 @@ bool next_event(WireReader* in, EventRow* row) {
   return in->ok();
 }
 
-// The seal covers the digest of the state, and also the metadata that may differ between members.
+// The "seal" is a checksum over the digest of the state and the metadata that may differ between members.
 StateHash seal_of(const Applied& applied) {
   const StateHash digest = applied.digest();
   std::string bytes;
   for (const std::uint64_t number : {digest.low, digest.high, static_cast<std::uint64_t>(applied.swept)})
     put_big64(&bytes, number);
   put_bytes(&bytes, raft::encode_configuration(applied.configuration));
-  // Earlier releases must refuse a state without history, because their watches would skip the missing
-  // events.
+  // Earlier releases must refuse a state that lacks its old versions and events, because their watches would
+  // silently skip those events.
   if (applied.swept > applied.compacted) bytes += "without history";
   return hash_bytes(bytes + applied.checks.encode());
 }
@@ -232,7 +232,7 @@ Result<Revision> History::restored() const {
   if (!row.has_value()) return Revision{0};
   WireReader in(*row);
   const auto rise = static_cast<Revision>(in.varint());
-  if (!in.ok() || !in.done() || rise <= 0) return damaged("the row of a restore cannot be read");
+  if (!in.ok() || !in.done() || rise <= 0) return damaged("the row that records a restore cannot be read");
   return rise;
 }
 
@@ -264,7 +264,7 @@ Result<Applied> History::applied() const {
   COX_ASSIGN_OR_RETURN(const std::optional<std::string> row_of_seal, engine_->get(Family::kMeta, kSealKey));
   if (!row_of_seal.has_value()) return applied;
   COX_ASSIGN_OR_RETURN(const Seal seal, decode_seal(*row_of_seal));
-  // An older release, which knows nothing of seals, has applied entries after the seal was written.
+  // The seal is outdated: a release that does not update it has applied further entries.
   if (seal.index < applied.index) return applied;
   applied.content = seal.content;
   const bool whole = seal_of(applied) == seal.all || raft::planted(raft::Mutant::kLoadNotChecked);
@@ -295,7 +295,7 @@ Result<Applied> History::load(State* state) const {
   }));
   COX_RETURN_IF_ERROR(std::move(outcome));
   if (applied.content.value_or(content) != content && !raft::planted(raft::Mutant::kLoadNotChecked))
-    return damaged("the values in it are not those that were written");
+    return damaged("its values do not match the stored hash");
   applied.content = content;
   if (raft::planted(raft::Mutant::kHashNotCarried)) applied.content = StateHash{};
   if (raft::planted(raft::Mutant::kRevisionReused)) applied.revision = newest;

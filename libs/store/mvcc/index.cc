@@ -96,7 +96,7 @@ struct Split {
   std::string low;
 };
 
-// An append-only load (start-up, growing names) leaves full nodes behind instead of half-full ones.
+// When keys arrive in ascending order, as at startup, a split leaves a full node instead of a half-full one.
 Split split_if_full(Node* node, bool grew_at_end) {
   if (node->size() <= kMaxFanout) return {};
   const std::size_t at = grew_at_end ? kMaxFanout - 2 : kMaxFanout / 2;
@@ -175,8 +175,8 @@ void remove(Node* node, std::string_view key) {
   if (i > 0) merge_children(node, i - 1);
 }
 
-// Each write to a leaf makes the next reader compute its terms again. So a leaf with very many terms gets
-// only kAnyTerm, and is never skipped.
+// After each write to a leaf, the next reader recomputes the leaf's search terms (sieve.h). To limit that
+// cost, a leaf with very many terms stores only kAnyTerm, and is never skipped.
 constexpr std::size_t kMostTerms = 4096;
 constexpr std::uint32_t kAnyTerm = 0;
 

@@ -27,7 +27,8 @@ class Index {
   std::int64_t size() const;
   std::int64_t rank(std::string_view key) const;  // how many keys are smaller
   std::int64_t count_prefix(std::string_view prefix) const;
-  // Cheaper than counting. Admission asks for several lists with each write, and they are mostly empty.
+  // This is cheaper than counting the keys. It matters because admission lists several resources for each
+  // write, and most of these lists are empty.
   bool contains_prefix(std::string_view prefix) const;
   // Visits the keys >= `from` in order, until `visit` returns false.
   void scan(std::string_view from, const std::function<bool(const EntryPtr&)>& visit) const;

@@ -1,4 +1,5 @@
-// The state machine: commands in, versions and events out. Pure: no clock, thread, disk or log.
+// The replicated state machine, which turns commands into key versions and watch events. It uses no clock,
+// thread, disk or log.
 //
 // One writer calls plan() then commit(); readers take snapshots from any thread.
 #pragma once

@@ -82,7 +82,8 @@ Hello make_hello(const PeerOptions& options, raft::MemberId to, Purpose purpose,
 Result<void> check_cluster(const PeerOptions& options, const Hello& hello) {
   // The caller may be looking for this member's replacement, which has a different id.
   const bool same_id = hello.cluster == options.cluster;
-  // A copy from before the caller's group is older than that group, however many objects each of them has.
+  // This member's directory may be a copy from before the caller's group was formed. Such a copy is always
+  // the outdated side, so the object counts are not compared.
   const bool is_earlier_copy = !same_id && began_with_same_store(options.cluster, hello.cluster);
   const std::uint64_t objects = is_earlier_copy ? 0 : hello.objects;  // see has_less()
   if (is_settled(hello.history) && (!same_id || histories_differ(options.history(), hello.history)))
@@ -91,7 +92,7 @@ Result<void> check_cluster(const PeerOptions& options, const Hello& hello) {
     return make_error(kRemovedMember,
                       "it belongs to cluster " + hello.cluster + ", which was given up: member " +
                           std::to_string(options.id) +
-                          " went on alone (coxctl store member force-alone). For each old member, " +
+                          " started a new cluster (coxctl store member force-alone). For each old member, " +
                           kMoveStoreAway + ", and add it again. If that command was a mistake: stop member " +
                           std::to_string(options.id) + ", keep its directory, and restart the old members");
   }

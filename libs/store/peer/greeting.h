@@ -12,8 +12,8 @@
 
 namespace coxswain::store {
 
-// Sets the functions of `peer` that answer from the list of members and from the data directory `dir`.
-// `founders`: the initial members of the group. `peer` must have its clock.
+// Sets the callbacks of `peer` that consult the member list and the data directory `dir`. `founders` are the
+// initial members of the group. The clock of `peer` must already be set.
 Result<void> consult_membership(Env& env, const std::string& dir, const std::set<raft::MemberId>& founders,
                                 const std::shared_ptr<Roster>& roster, const std::shared_ptr<Starts>& starts,
                                 PeerOptions* peer);
@@ -23,7 +23,8 @@ Result<Start> introduce(const PeerOptions& options, raft::MemberId to);
 Hello make_hello(const PeerOptions& options, raft::MemberId to, Purpose purpose, const Start& start,
                  std::uint8_t version);
 
-// Whether the caller belongs to this cluster, and wants this member. Its certificate was checked before.
+// Checks that the connecting member belongs to this cluster, and meant to reach this member. Its certificate
+// has already been verified.
 Result<void> check_cluster(const PeerOptions& options, const Hello& hello);
 // Whether a caller that check_cluster() has accepted may connect with its data directory and its release.
 Result<void> admit_caller(const PeerOptions& options, const Hello& hello);

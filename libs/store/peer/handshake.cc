@@ -112,7 +112,7 @@ bool is_hello(std::string_view bytes) { return bytes.substr(0, kMagic.size()) ==
 
 Result<Hello> decode_hello(std::string_view bytes, std::uint8_t newest) {
   if (bytes.size() <= kMagic.size() || bytes.substr(0, kMagic.size()) != kMagic)
-    return make_error(ErrorCode::kCorruption, "not a member of a store");
+    return make_error(ErrorCode::kCorruption, "the peer sent an invalid handshake");
   const auto version = static_cast<std::uint8_t>(bytes[kMagic.size()]);
   if (version < kOldestPeerVersion || version > newest) {
     return make_error(ErrorCode::kUnimplemented, "it speaks version " + std::to_string(version) +
@@ -146,7 +146,7 @@ Result<Hello> decode_hello(std::string_view bytes, std::uint8_t newest) {
   }
   if (version >= kObjectsPeerVersion) hello.objects = reader.varint();
   if (!reader.ok() || !reader.done() || hello.from == raft::kNoMember || hello.to == raft::kNoMember)
-    return make_error(ErrorCode::kCorruption, "not a member of a store");
+    return make_error(ErrorCode::kCorruption, "the peer sent an invalid handshake");
   return hello;
 }
 
@@ -196,7 +196,7 @@ Result<DataLife> decode_welcome(std::string_view bytes) {
   }
   const std::string text(refused == 0 ? std::string_view() : reader.bytes());
   if (!reader.ok() || !reader.done() || refused > kRefusals.size() || text.size() > kMostText)
-    return make_error(ErrorCode::kCorruption, "not an answer of a member");
+    return make_error(ErrorCode::kCorruption, "the peer sent an invalid answer");
   if (refused == 0) return life;
   return make_error(kRefusals[refused - 1].code, text);
 }
@@ -218,7 +218,7 @@ Result<std::uint64_t> decode_answer(std::string_view bytes) {
   const std::uint64_t data_id = refused == 0 ? reader.varint() : 0;
   const std::string text(refused == 0 ? std::string_view() : reader.bytes());
   if (!reader.ok() || !reader.done() || refused > 1 || text.size() > kMostText)
-    return make_error(ErrorCode::kCorruption, "not an answer of a member");
+    return make_error(ErrorCode::kCorruption, "the peer sent an invalid answer");
   if (refused == 1) return make_error(ErrorCode::kPermissionDenied, text);
   return data_id;
 }

@@ -36,7 +36,8 @@ class Signs {
  public:
   Signs(TlsStream& stream, std::chrono::milliseconds patience) : stream_(stream), patience_(patience) {}
 
-  // Records a write. The other member answers at once if it has sent no sign for kSignEvery.
+  // Records a write. The other member acknowledges it at once, unless it has sent an acknowledgement within
+  // kSignEvery.
   void wrote() {
     const auto now = SteadyClock::now();
     if (!waits_since_.has_value() && now - heard_at_ > kSignEvery) waits_since_ = now;
@@ -57,7 +58,7 @@ class Signs {
   const std::chrono::milliseconds patience_;
   SteadyClock::time_point heard_at_;
   SteadyClock::time_point read_at_;
-  // The time of the oldest message that no sign has acknowledged yet.
+  // The time of the oldest unacknowledged message.
   std::optional<SteadyClock::time_point> waits_since_;
 };
 
@@ -66,8 +67,8 @@ class Signs {
 // Sends Raft messages to one member over one connection. It has a queue and a thread.
 class MemberMail::Sender {
  public:
-  // `elsewhere`: where the member may be when it is not at `at`. `first`: the sender that looks for the
-  // member, or null. This sender connects only while `first` is connected, and to the same address.
+  // `elsewhere` lists the addresses to try if the member does not answer at `at`. If `first` is not null,
+  // that sender finds the member: this one connects only while `first` is connected, and to the same address.
   Sender(TlsPeers& tls, const PeerOptions& options, MemberId to, PeerAddress at,
          std::vector<PeerAddress> elsewhere, Transport::Receiver& receiver, Sender* first)
       : tls_(tls),
@@ -84,7 +85,7 @@ class MemberMail::Sender {
     stop();
     thread_.join();
   }
-  // Does not wait. A thread that connects takes up to a second to notice.
+  // Does not wait for the thread, which may take up to a second to stop while it is connecting.
   void stop() {
     {
       const std::lock_guard lock(mutex_);
@@ -98,7 +99,8 @@ class MemberMail::Sender {
   // cost seconds for each attempt.
   void add_address(const PeerAddress& at, std::uint64_t process) {
     const std::lock_guard lock(mutex_);
-    // A machine that hangs keeps its connections. Anything sent to an earlier process there is lost.
+    // Connections to a hung machine stay open, so messages sent to the member's previous process would be
+    // lost.
     if (process_ != 0 && process != 0 && process != process_) held_.shut();
     next_ = at;
     if (at == at_) return;
@@ -242,14 +244,15 @@ class MemberMail::Sender {
       if (!bytes.empty() && !stream.alive()) return bytes;
       if (!signs.missing()) continue;
       options_.on_refusal("messages to member " + std::to_string(to_) + " at " + text_of(reached()) +
-                          " are accepted and do not arrive: this member connects again. Check the proxies " +
+                          " are sent but do not arrive, so this member reconnects. Check the proxies " +
                           "and firewalls between the two");
       return {};
     }
     return {};
   }
 
-  // Sends a changed history before the messages. A message is queued only after its history is known.
+  // If this member's history id has changed, announces it before the messages. The id is always updated
+  // before a message that depends on it is queued.
   Result<void> say_history(Line* line) const {
     COX_RETURN_IF_ERROR(options_.speaks_with(to_));
     const bool same = line->said.version < kHistoryPeerVersion || line->said.history == options_.history();

@@ -15,7 +15,7 @@ namespace coxswain::store {
 
 class MemberMail {
  public:
-  // `elsewhere`: where the member may be when it is not at `at`.
+  // `elsewhere` lists the addresses to try if the member does not answer at `at`.
   MemberMail(TlsPeers& tls, const PeerOptions& options, raft::MemberId to, const PeerAddress& at,
              const std::vector<PeerAddress>& elsewhere, Transport::Receiver& receiver);
   ~MemberMail();

@@ -174,7 +174,7 @@ TEST_CASE("a connection that drops its messages is reopened, even if other conne
   proxy.swallow_newest();                                      // the connection for entries
   std::this_thread::sleep_for(std::chrono::milliseconds(50));  // lets already forwarded messages arrive
   CHECK(entries_arrive());
-  CHECK(one.refused("are accepted and do not arrive"));
+  CHECK(one.refused("are sent but do not arrive"));
 }
 
 TEST_CASE("a connection is kept while a large entry takes long") {
@@ -546,7 +546,7 @@ TEST_CASE("a client that violates the protocol is disconnected, and its messages
   for (const auto& [bytes, words] : {std::pair<std::string, std::string>{good, "is not a snapshot"},
                                      {state + frame(std::string(1, '\0')), "has no number"},
                                      {state + frame("xx"), "has no number"},
-                                     {state + frame("\x07") + frame("xx"), "not rows"}}) {
+                                     {state + frame("\x07") + frame("xx"), "rows of a state"}}) {
     CAPTURE(words);
     Rogue rogue(authority, one.address());
     rogue.hello(Purpose::kState);

@@ -55,7 +55,8 @@ class StateToSend {
   const std::unique_ptr<EngineImage> image_;
   const std::uint64_t transfer_;
   const Limits limits_;
-  // The latest frames, kept because they may not have arrived yet. They exceed what a connection can buffer.
+  // The latest frames, kept for resending after a reconnect. They cover more bytes than a broken connection
+  // can lose from its buffers.
   std::deque<std::string> recent_;
   std::size_t recent_bytes_ = 0;
   std::uint64_t first_ = 0;  // the number of recent_.front()

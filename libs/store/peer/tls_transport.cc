@@ -359,7 +359,8 @@ Result<void> TlsTransportImpl::check_copy_again(const PeerAddress& contact) {
   }
   if (!original_.empty()) return make_error(ErrorCode::kUnavailable, original_);
   const std::string why = original_ = check.why_not();
-  // A member that has taken part may have the newest writes, so it goes on with the members that it has met.
+  // If this member has already taken part in the group, it may have the newest writes. So it keeps working
+  // with the members that it has already reached.
   const bool took_part = !contacts_.empty();
   lock.unlock();
   if (took_part)
@@ -462,7 +463,8 @@ Result<void> TlsTransportImpl::check(const Hello& hello, const TlsStream& stream
   // keeps it from voting, so the directory is checked before the clock.
   COX_RETURN_IF_ERROR(admit_caller(options_, hello));
   const Result<void> clocks = check_clock(hello, options_.clock->unix_ms());
-  // Some old copies are exposed only by Raft messages, so members that both have data must connect.
+  // If both members have data, let them connect, because only Raft messages reveal some old copies of a
+  // directory.
   if (!clocks.ok() && !(options_.has_taken_part() && is_settled(hello.history))) return clocks;
   if (!clocks.ok()) options_.on_warning(clocks.error().message);
   return {};

@@ -73,8 +73,8 @@ struct PeerOptions {
                                                                           const Result<void>&) {};
   // How many objects the data of this member has. Any thread.
   std::function<std::uint64_t()> objects = [] { return std::uint64_t{0}; };
-  // Whether this member lets a member of another cluster, whose data has `objects` objects, keep running:
-  // true if this member has data only because it began a cluster alone, and has no more objects than that.
+  // Whether this member gives way to another cluster that has `objects` objects. It does if it began its own
+  // cluster alone, and has no more objects than the other cluster.
   std::function<bool(std::uint64_t objects)> yields = [](std::uint64_t) { return false; };
   // Called when a member of another cluster, whose data has `objects` objects, expects one of its own
   // members at this address. `same_id`: both clusters have the same id, because they began with the same

@@ -127,7 +127,8 @@ Result<Configuration> decode_configuration(std::string_view bytes) {
       list->push_back(id);
     }
   }
-  if (!reader.ok() || !reader.done()) return make_error(ErrorCode::kCorruption, "not a member list");
+  if (!reader.ok() || !reader.done())
+    return make_error(ErrorCode::kCorruption, "the Raft configuration cannot be decoded");
   return out;
 }
 

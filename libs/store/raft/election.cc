@@ -131,9 +131,9 @@ bool Raft::leads_alone() const {
          configuration_.voters.size() == 1 && configuration_.is_voter(options_.id);
 }
 
-// The only voter needs no vote, so no election shows that it runs on an old copy of its disk. But until it
-// changes the members, nothing is committed without it. So if another member knows a committed entry that the
-// only voter lacks, the voter has forgotten that entry.
+// A sole voter asks no other member for a vote, so no election reveals that it runs on an old copy of its
+// disk. But every commit needs that voter until it changes the membership. So if another member knows a
+// committed entry that the sole voter lacks, the voter has lost that entry.
 bool Raft::alone_lacks_commit(const Message& m) const {
   if (!leads_alone() || planted(Mutant::kOldSoleVoterLeads)) return false;
   // Voters that this member has forgotten may have chosen the same term. Earlier releases often do.
@@ -148,8 +148,8 @@ bool Raft::alone_lacks_commit(const Message& m) const {
 // leader. Returns true if the message is dropped.
 bool Raft::refuse_old_sole_voter(const Message& m) {
   if (!is_from_leader(m.kind) || m.hint == 0 || planted(Mutant::kOldSoleVoterFollowed)) return false;
-  // The log cannot show the difference if the entries in question are deleted. A leader with a past term
-  // would then elect itself again, above the term of the group.
+  // Also reply to a leader whose term is over, because the contradicting entries may have been truncated from
+  // this log. Otherwise that leader would elect itself again, with a higher term than the group's.
   const bool term_is_over = m.term < term_ || (m.term == term_ && leader_ != kNoMember && leader_ != m.from);
   if (!term_is_over && !log_.contradicts(m.hint, m.term) && !contradicts_committed(m)) return false;
   Message reply;
@@ -199,9 +199,9 @@ void Raft::handle_vote_reply(const Message& m) {
   become_leader();
 }
 
-// Some member voted for another candidate, and the rest may be down. So the candidate repeats a split vote
-// after a short random time. It does so only after a refusal has arrived, because messages may simply be
-// slow.
+// The vote may be split: some member voted for another candidate, and the rest may be down. So the candidate
+// campaigns again after a short random time. It does so only after a rejection, because missing replies may
+// simply be slow.
 void Raft::retry_election_soon() {
   const int spread = std::max(1, options_.election_ticks * 3 / 10);
   const int moment = 2 + static_cast<int>(random() % static_cast<unsigned>(spread));

@@ -1,5 +1,6 @@
-// Raft as a deterministic state machine: messages, ticks and proposals in, a Ready out. No clock, thread,
-// disk, socket or log; the same calls in the same order give the same answers. One thread at a time.
+// Raft as a deterministic state machine. It takes messages, ticks and proposals, and returns the resulting
+// work as a Ready. It uses no clock and does no I/O, so the same calls in the same order give the same
+// results. Only one thread may use it at a time.
 //
 // The caller's loop, for each Ready (one at a time):
 //   1. send `messages`; they need not wait for the disk

@@ -99,8 +99,9 @@ void Raft::send_heartbeat(MemberId to, std::uint64_t context) {
   m.kind = MessageKind::kHeartbeat;
   m.to = to;
   m.context = context;
-  // The follower compares the term, because it may run on an old copy of its disk. So an entry that this log
-  // no longer has cannot be committed in this way. That follower gets a snapshot anyway.
+  // The follower verifies the term of the committed entry, because it may run on an old copy of its disk. So
+  // a heartbeat cannot commit an entry that was truncated from the leader's log. A follower that is so far
+  // behind gets a snapshot anyway.
   const Index commit = std::min(progress_.at(to).match(), log_.committed());
   if (const std::optional<Term> term = log_.term(commit)) {
     m.commit = m.index = commit;

@@ -17,7 +17,8 @@ namespace coxswain::store::raft {
 using Term = std::uint64_t;
 using Index = std::uint64_t;  // the position of a log entry, starting at 1
 
-// The terms of a group count microseconds (decision 0046). Returns the first term of a Unix time.
+// Raft terms are derived from the time in microseconds (decision 0046). Returns the lowest term for a Unix
+// time.
 constexpr Term term_at(std::int64_t unix_ms) { return unix_ms > 0 ? static_cast<Term>(unix_ms) * 1000 : 0; }
 
 // Bytes that the core never looks into, shared and never copied. Null means empty.

@@ -44,8 +44,8 @@ void Replica::care_for_disk() {
   if (clock_.now_ms() >= repair_at_ms_) repair_disk();
 }
 
-// A member whose log has failed checks its state until it can be read. Until then, a restart would not help,
-// and would destroy the copy in memory.
+// After a log failure, the member keeps checking its state on disk until that state is readable. An earlier
+// restart would not help, and would destroy the good copy in memory.
 void Replica::check_disk() {
   if (!durable_) return;
   const std::int64_t now_ms = clock_.now_ms();
@@ -88,7 +88,7 @@ void Replica::check_disk_before_exit() {
   const std::optional<Result<void>> outcome = DiskCheck(engine_).take_outcome(kLastCheckPatience);
   if (!outcome.has_value()) noticed("there was no time to check all files of the state before the exit");
   if (outcome.has_value() && !outcome->ok()) disk_damage_->record(outcome->error());
-  // The exit destroys the copy in memory, so one failure is no reason to give up.
+  // Retry a failed repair, because the good copy in memory is lost when the process exits.
   for (int attempt = 0; attempt < kLastRepairs && disk_damage_->found(); ++attempt) {
     member_.report_unreadable_state();
     repair_disk();

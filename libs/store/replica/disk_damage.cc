@@ -50,7 +50,7 @@ std::string DiskDamage::alarm() const {
   if (error_.empty()) return "";
   if (!found()) {
     return "this member has repaired the state on its disk (" + error_ +
-           "). No object was lost. Check the disk; a restart ends this alarm";
+           "). No object was lost. Check the disk; a restart clears this alarm";
   }
   const std::string what = kDiskDamageAlarm + (" (" + error_ + ")");
   if (repair_error_.empty()) return what + ", and is being repaired from memory: try again in a moment";

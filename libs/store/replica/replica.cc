@@ -36,9 +36,9 @@ std::vector<std::string> with_own_keys(std::vector<std::string> vital) {
   return vital;
 }
 
-// A deletion first uses disk space, for its final state. Space is freed later, when RocksDB has merged its
-// files, and during that merge the log may find the disk full. So a deletion is told to try again, as when a
-// queue is full.
+// A deletion first uses disk space, for the object's final state. Space is freed only when RocksDB has merged
+// its files, and during that merge the disk may be too full for the log. So a refused deletion gets the same
+// retryable error as for a full queue.
 Store::TxnDone with_retry_for_room(Store::TxnDone done) {
   return [done = std::move(done)](Result<TxnResult> result) {
     if (result.ok() || result.error().code != ErrorCode::kResourceExhausted ||
@@ -151,7 +151,8 @@ Result<void> Replica::start() {
 // ---- writes: any thread ----
 
 void Replica::txn(Txn txn, TxnDone done) {
-  // A member that refuses reads must not pass on writes, because its leader may not know the reason yet.
+  // A member that refuses reads must not forward writes either: the leader may not know of the problem yet,
+  // and would accept them.
   if (Result<void> readable = check_readable(); !readable.ok()) return done(std::move(readable).error());
   submit(std::move(txn), std::move(done));
 }

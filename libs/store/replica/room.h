@@ -69,8 +69,8 @@ struct Weight {
   bool vital = false;    // all puts write vital keys
   bool deletes = false;  // as in Txn
 };
-// A vital key that ends with '/' matches all keys with that prefix. One that ends with '-' matches the keys
-// that continue with a number.
+// Vital keys, such as Leases, may be created even when space is short. A pattern that ends with '/' matches
+// all keys with that prefix. One that ends with '-' matches the keys that continue with a number.
 Weight weigh(const Txn& txn, const State& state, const std::vector<std::string>& vital_keys);
 bool may_write(Room room, const Weight& weight);
 

@@ -71,8 +71,8 @@ void RoomKeeper::reclaim(Revision swept) {
   if (reclaimer_.joinable()) reclaimer_.join();
   reclaiming_ = true;
   reclaimer_ = std::jthread([this](std::stop_token stop) {
-    // On a full disk the merge may fail, and succeed when the log has become shorter. The next sweep may
-    // never come, because new data is refused.
+    // Retry a merge that failed on a full disk, because it may succeed once the log is shorter. The next
+    // sweep would also trigger a merge, but may never happen while new data is refused.
     while (!options_.engine->reclaim().ok() && sleep_for_ms(kRetryMs, stop)) {
     }
     reclaiming_ = false;

@@ -108,10 +108,10 @@ void Replica::tick() {
   tick_at_ms_ = std::max(tick_at_ms_ + tick_ms_, clock_.now_ms() + tick_ms_ / 2);
 }
 
-// A member can hear its leader and still serve nothing: its disk is full, it copies a state, or the leader
-// does not hear it. So it reads now and then, as its clients do, and is not ready while that fails. A leader
-// without a quorum soon stops leading. Until then it is ready, however slow all members are: clients need at
-// least one ready member.
+// A follower can receive heartbeats and still be unable to serve: its disk is full, it is receiving a
+// snapshot, or its messages do not reach the leader. So it periodically tries a linearizable read, and is not
+// ready while that fails. A leader stays ready however slow the members are, because clients need at least
+// one ready member. If it has lost its quorum, it soon steps down.
 void Replica::try_to_read() {
   constexpr std::int64_t kPauseMs = 1000;
   if (reading_ || clock_.now_ms() < read_at_ms_) return;

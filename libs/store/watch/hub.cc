@@ -77,8 +77,8 @@ class HubWatcher : public Watcher {
   }
 
  private:
-  // Advances a watcher that is armed and not woken, or has scanned to the end: no event up to now concerns
-  // it.
+  // Advances a watcher to the current revision when no event so far matches it: either it is armed and was
+  // not woken, or it has scanned the whole ring.
   void catch_up() {
     self_.next = hub_->next_sequence();
     self_.handed = hub_->revision_;

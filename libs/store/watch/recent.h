@@ -7,8 +7,8 @@
 
 namespace coxswain::store {
 
-// One read of a past revision returns about this many bytes at most, because they take memory only for that
-// caller.
+// The approximate size limit for one read of a past revision. Unlike current values, old values are not
+// shared, so each read needs its own memory.
 inline constexpr std::size_t kMaxBytesOfPast = 16 * 1024 * 1024;
 
 // kInvalidArgument, kOutOfRange or kCompacted when `asked` cannot be read.
