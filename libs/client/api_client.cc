@@ -306,7 +306,8 @@ http::CallLoop& ApiClient::shared_loop() {
   const std::lock_guard lock(mutex_);
   if (loops_.size() < std::min(kMaxLoops, std::thread::hardware_concurrency()) || loops_.empty()) {
     loops_.push_back(std::make_unique<http::CallLoop>());
-    // Otherwise the request for a Lease would wait behind the handshakes of a hundred informers that start.
+    // Limits concurrent handshakes. Otherwise a Lease request would wait behind the handshakes of a hundred
+    // starting informers.
     loops_.back()->limit_new_connections(kNewConnections);
     loops_.back()->keep_connections(kKeptConnections);  // queued calls reuse these connections
     return *loops_.back();

@@ -156,8 +156,8 @@ class Informer : public InformerCore {
   const Lister<T> lister_;
 };
 
-// One informer for each view of a kind, shared by the whole process. A view is a type with options: a caller
-// that asks for some of the ConfigMaps does not change what others see of them.
+// The shared informers of a process, one for each view. A view is a C++ type plus its list options. So a
+// caller that selects only some ConfigMaps does not filter the cache of other callers.
 class InformerSet {
  public:
   explicit InformerSet(ApiClient& client);

@@ -20,7 +20,7 @@ namespace {
 
 constexpr ResourceInfo kLeases{"coordination.k8s.io", "v1", "Lease", "leases", true};
 
-// A process that restarted itself is the same candidate: it need not wait for its own lease to run out.
+// A process that re-executes itself keeps its identity, so it need not wait for its own lease to expire.
 constexpr const char* kIdentityVariable = "COXSWAIN_ELECTION_IDENTITY";
 
 std::string default_identity() {
@@ -159,7 +159,7 @@ bool LeaderElector::try_acquire_or_renew(std::stop_token stop) {
 // Even the leader reads first: if its api-server hangs, a read fails over to another server, but a write
 // cannot (failover.h).
 bool LeaderElector::try_until(std::int64_t until_ms, std::stop_token stop) {
-  // As in client-go: after a call that hangs, there is time for another attempt.
+  // As in client-go, each call gets only a part of the deadline, so a hanging call leaves time for a retry.
   const std::int64_t call_ms = std::max<std::int64_t>(options_.renew_deadline_ms / 2, 1'000);
   ApiClient client(std::make_shared<AttemptTransport>(*transport_, clock_, until_ms, call_ms, stop), {});
   auto lease = client.get_json(kLeases, options_.ns, options_.name);
@@ -217,7 +217,8 @@ std::int64_t LeaderElector::retry_after_ms() const {
 void LeaderElector::release() {
   // The time-out is short, because the process is shutting down.
   ApiClient client(transport_, {.timeout_ms = options_.retry_period_ms});
-  // A renewal that was cancelled may still arrive, and then the first write is a conflict.
+  // A cancelled renewal may still reach the api-server. The first attempt to release the lease then fails
+  // with a conflict.
   for (int attempt = 0; attempt < 2; ++attempt) {
     auto lease = client.get_json(kLeases, options_.ns, options_.name);
     if (!lease.ok()) return;

@@ -16,8 +16,8 @@ namespace coxswain::client {
 
 const ReflectorOptions kAllObjects;
 
-// Each function below that starts a call or a wait must be its caller's last action. The work continues when
-// that call or wait ends.
+// This class is an asynchronous state machine. After a function has started an API call or a timer, its
+// caller must do nothing more. The callback of that call or timer continues the work.
 class Reflector::Impl {
  public:
   Impl(ApiClient& client, ResourceInfo resource, ReflectorOptions options, ReflectorSink& sink)

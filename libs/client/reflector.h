@@ -45,8 +45,8 @@ struct ReflectorOptions {
   std::int64_t backoff_max_ms = 5'000;
   // Each watch asks for a random time-out between this value and twice this value.
   std::int64_t watch_min_seconds = 300;
-  // InformerSet::wait_for_sync() does not wait for this view. Use it for Secrets, which cannot be listed
-  // while their key is missing.
+  // If set, InformerSet::wait_for_sync() does not wait for this informer. Use it for Secrets, which cannot be
+  // listed while their encryption key is missing.
   bool is_optional = false;
   friend auto operator<=>(const ReflectorOptions&, const ReflectorOptions&) = default;
 };

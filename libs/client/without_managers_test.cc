@@ -12,8 +12,8 @@ TEST_CASE("managedFields are removed from all objects of an answer, and strings 
   CHECK(coxswain::client::without_managers(text, buffer) == text);
 }
 
-// A user chooses the order of members in a template. If it decided what is removed, a controller would not
-// recognise the copy of the template that it has written in another order.
+// The result must not depend on the order of a template's members, which the user chooses. Otherwise a
+// controller would not recognise its own copy of the template, which has another order.
 TEST_CASE("managedFields are removed in every position and with every first member") {
   const std::pair<std::string, std::string> rows[] = {
       {R"({"managedFields":[{"manager":"m"}],"a":1})", R"({"a":1})"},

@@ -70,7 +70,7 @@ std::string controller_key(const client::ResourceInfo& kind, std::string_view ns
 
 Claim plan_claim(const Claimant& owner, const std::vector<Claimable>& objects) {
   Claim claim;
-  // An empty selector would adopt the whole namespace: it selects nothing here.
+  // An empty selector matches nothing here. Otherwise its owner would adopt every orphan in the namespace.
   const bool empty = owner.selector == nullptr ||
                      (owner.selector->matchLabels.empty() && owner.selector->matchExpressions.empty());
   static const api::meta::v1::LabelSelector kEmpty;
@@ -83,7 +83,7 @@ Claim plan_claim(const Claimant& owner, const std::vector<Claimable>& objects) {
     const bool matches = !empty && selector.matches(*object.labels) &&
                          (owner.accepts == nullptr || owner.accepts(owner.name, object.name));
     if (controller != nullptr) {
-      // An empty selector adopts nothing, but it excludes none of the objects that its owner has created.
+      // An owner with an empty selector adopts nothing, but keeps the objects that it has created.
       if (matches || (empty && owner.selector != nullptr) || owner.deleting || object.inactive) {
         claim.owned.push_back(i);
       } else {

@@ -52,7 +52,7 @@ PodControl::Changes PodControl::create(const client::ObjectRef& owner, int count
     ++changes.count;
     event(owner, client::EventType::kNormal, "SuccessfulCreate",
           "Created pod: " + created->get_string_path({"metadata", "name"}));
-    if (turn.over()) break;  // the events of these pods start the next round
+    if (turn.over()) break;  // the events of these pods trigger the next reconciliation
   }
   for (int missing = changes.count; missing < count; ++missing) expectations_.creation_observed(key);
   return changes;

@@ -229,10 +229,9 @@ api::ApiResult<RevisionPointer> RevisionHistory::create(const RevisionOwner& own
     if (controller != nullptr && controller->uid == claimant.uid &&
         collision_wait_ms(collisions.value_or(0), revision->metadata.created_ms, tools_.clock.unix_ms()) >
             0) {
-      return api::Status(
-          500, "InternalError",
-          "the ControllerRevision " + name +
-              " has another template than it was created with: check whether admission changes it");
+      return api::Status(500, "InternalError",
+                         "the ControllerRevision " + name +
+                             " differs from the submitted template: check whether admission changes it");
     }
     collisions = collisions.value_or(0) + 1;
   }

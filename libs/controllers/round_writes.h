@@ -1,6 +1,6 @@
-// For a controller that reconciles all objects in one round, under one key. A write that fails there gets a
-// key of its own in the controller's queue, and is tried again with the back-off of that key. Later rounds
-// leave it out until its object changes, so objects that cannot be written do not hold up the others.
+// Retries failed writes for a controller that reconciles all objects in one round, under one queue key. Each
+// failed write gets its own queue key, and is retried with that key's back-off. Later rounds skip the write
+// until its object changes, so objects that cannot be written do not delay the others.
 //
 //   ReconcileResult reconcile(const std::string& key) {
 //     if (key != kAll) return writes.retry(key);

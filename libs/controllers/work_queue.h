@@ -31,8 +31,9 @@ class WorkQueue {
   ~WorkQueue();
 
   bool add(const std::string& key);  // returns false if the queue is full or shut down
-  // A key's earliest due time wins. A longer delay than kLongestDelayMs ends early, so that the key of a
-  // deleted object does not stay for years. The worker must then delay the key again.
+  // If a key is delayed more than once, the earliest due time wins. Delays are capped at kLongestDelayMs, so
+  // that the key of a deleted object does not stay queued for years. A worker that gets a key too early must
+  // delay it again.
   static constexpr std::int64_t kLongestDelayMs = 1'000'000;
   void add_after(const std::string& key, std::int64_t delay_ms);
   void add_backoff(const std::string& key);  // adds the key after its next back-off delay

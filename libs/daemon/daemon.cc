@@ -119,7 +119,8 @@ void restart_process() {
     if (text.find('\0', at) == std::string::npos) break;
   }
   arguments.push_back(nullptr);
-  // The descriptors close only at exec: other threads still use them, and must not write to a reused number.
+  // The descriptors are marked close-on-exec instead of being closed now. Other threads still use them, and
+  // could otherwise write to a descriptor number that has been reused.
   close_range(3, ~0U, CLOSE_RANGE_CLOEXEC);
   execv("/proc/self/exe", arguments.data());
   _exit(1);

@@ -14,8 +14,8 @@ namespace {
 
 constexpr std::uint32_t kStreamWindow = 4u << 20;
 constexpr std::int32_t kConnectionWindow = 16 << 20;
-// Limits the header bytes of one call, or of calls that have ended. With HPACK, one byte can repeat a header
-// of 4 KiB, which is then checked again.
+// Limits the header bytes of each call, and the total for calls that have already ended. With HPACK, one byte
+// can repeat a 4 KiB header, and each repetition is validated again.
 constexpr std::size_t kMostHeaderBytes = 64u << 10;
 
 struct Stream {
@@ -80,7 +80,7 @@ class Session : public GrpcSession {
         nghttp2_session_check_request_allowed(session_) == 0
             ? -1
             : nghttp2_submit_request(session_, nullptr, headers.data(), headers.size(), &provider, nullptr);
-    if (id < 0) return make_error(ErrorCode::kUnavailable, "the connection takes no more calls");
+    if (id < 0) return make_error(ErrorCode::kUnavailable, "the connection accepts no more calls");
     streams_[id] = std::move(stream);
     late_header_bytes_ = 0;
     return id;

@@ -36,8 +36,8 @@ struct CallEnd {
   bool lost = false;          // the connection ended; `message` is the connection's error
 };
 
-// Cuts a stream of bytes into messages. Errors: a message is longer than allowed, or compressed, which no
-// request of ours allows.
+// Splits a byte stream into gRPC messages. Fails if a message is too long or is compressed; this client never
+// offers compression.
 class MessageReader {
  public:
   explicit MessageReader(std::size_t max_bytes) : max_bytes_(max_bytes) {}
@@ -68,8 +68,8 @@ struct GrpcEvent {
 class GrpcSession {
  public:
   virtual ~GrpcSession() = default;
-  // Calls `path` with one message. Unless `stays_open`, this side sends no others. kUnavailable: the
-  // connection takes no more calls.
+  // Starts a call of `path` and sends one message. Unless `stays_open` is set, that is the client's last
+  // message. Returns kUnavailable if the connection accepts no more calls.
   virtual Result<StreamId> call(std::string_view path, std::string_view message, bool stays_open) = 0;
   virtual void cancel(StreamId stream) = 0;  // a kClosed event may still follow
   virtual void ping() = 0;

@@ -21,7 +21,7 @@ class AddressTurns {
     same.push_back(std::move(thing));
   }
 
-  // Returns whether an item of another address waits, and if so, makes it the next one.
+  // If another address has a queued item, moves that address to the front and returns true.
   bool prefer_others(const std::string& address) {
     if (order_.size() > 1 && order_.front() == address) {
       order_.push_back(std::move(order_.front()));
@@ -49,7 +49,8 @@ class AddressTurns {
     return taken;
   }
 
-  // Removes obsolete items, except for the oldest one of each address, which shows how long it has waited.
+  // Removes obsolete items. The oldest item of each address is kept, to show how long that address has
+  // waited.
   template <typename IsObsolete>
   void prune(IsObsolete is_obsolete) {
     for (auto& [address, same] : waiting_)

@@ -4,7 +4,8 @@ namespace coxswain::http {
 namespace {
 
 constexpr std::size_t kMaxQueuedBytes = 1024 * 1024;
-// Each piece is a task for the I/O thread, and a pod can make pieces of one byte.
+// Limits the number of queued pieces. Each is a task for the I/O thread, and a pod can write one byte at a
+// time.
 constexpr int kMaxQueuedPieces = 32;
 
 }  // namespace

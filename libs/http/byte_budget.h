@@ -40,8 +40,8 @@ class ByteBudget {
   std::array<Part, kRanks> parts_;  // by rank; guarded by mutex_
 };
 
-// The memory that one request or one answer holds. The first kFree bytes of each are not counted: many small
-// ones cost nothing, and their sum is bounded because the number of connections is.
+// The memory that one request or answer holds. Its first kFree bytes are not charged to the budget. The
+// connection limit bounds the total of these uncharged bytes.
 class HeldBytes {
  public:
   static constexpr std::size_t kFree = 16 * 1024;

@@ -131,7 +131,7 @@ class CallLoop::Impl {
     }
   }
 
-  // libcurl calls this function before it sends the request, also on a connection that was already open.
+  // libcurl calls this function before it sends the request, even on a connection that was already open.
   static int on_connected(void* call, char*, char*, int, int) {
     static_cast<Call*>(call)->stop_connecting();
     return CURL_PREREQFUNC_OK;

@@ -166,7 +166,8 @@ class ClientImpl final : public AsyncClient {
       loop.post([begun, error = std::move(handle).error()] { begun->on_done(error); });
       return;
     }
-    // Otherwise a call that ends while its name is being resolved would hold up the loop until that is done.
+    // Without this option, ending a call during its DNS lookup would block the loop until the lookup
+    // finishes.
     curl_easy_setopt(*handle, CURLOPT_QUICK_EXIT, 1L);
     loop.add(*handle, [this, begun, handle = *handle](int code) {
       begun->on_stop.reset();
@@ -280,7 +281,8 @@ class ClientImpl final : public AsyncClient {
 
   CURLcode run(CURL* handle, const std::stop_token& stop) {
     // The thread's multi handle is busy if this call is made inside a callback of another call.
-    // A connection to a server with a checked subject stays with its client, and so can outlive the thread.
+    // If the server's certificate subject is checked, the connection belongs to the client instead of the
+    // thread, and can outlive the thread.
     if (stop.stop_possible() && server_.options.server_common_name.empty() && !multi_for_thread().busy) {
       ThreadMulti& mine = multi_for_thread();
       mine.busy = true;

@@ -145,9 +145,9 @@ bool Connection::is_abandoned() {
   return (is_full_ || (is_watched && holds_enough())) && has_left(socket_.native_handle());
 }
 
-// Charges the bytes that the client has left unread since the last check, including bytes that belong to the
-// store: as soon as an object is changed, only the unread answers keep its old version in memory. Clients
-// that read their answers pay nothing. Returns false if the budget is exhausted.
+// Charges the client for the bytes that it has left unread since the last check. Bytes shared with the store
+// count too, because once an object changes, only unread answers keep its old version in memory. Clients that
+// read their answers are not charged. Returns false if the memory budget is exhausted.
 bool Connection::hold_unread() {
   if (!std::exchange(was_unread_, unsent_bytes_ != 0)) return true;
   // A piece stays in memory until all of it is sent.
@@ -193,8 +193,8 @@ void Connection::close() noexcept {
   if (posted) self_.reset();
 }
 
-// Does all that can be done without waiting, then arms the waits. Answers given from inside a handler come
-// back here through respond(), so this function guards against re-entry.
+// Does all work that does not block, then waits asynchronously for the socket. A handler that answers at once
+// calls this function again through respond(), so it guards against re-entry.
 void Connection::drive() {
   if (driving_ || will_drive_ || closed_ || phase_ == Phase::kLinger) return;
   driving_ = true;
@@ -287,7 +287,7 @@ void Connection::linger() {
   wait_read();
 }
 
-// A client that has neither shown a certificate nor sent a request gets little time.
+// A client that has neither presented a certificate nor sent a request gets a short time-out.
 std::int64_t Connection::idle_timeout_ms() const {
   const bool may_idle = has_asked_ || !peer_.common_name.empty();
   return may_idle ? loop_.options.idle_timeout_ms : loop_.options.header_timeout_ms;
@@ -406,7 +406,7 @@ bool Connection::find_payer(const Request& head) {
   return loop_.shared.places.identify(client_.id, *payer_);
 }
 
-// Counts the bytes that this client makes the server keep, even before they are known to be a request.
+// Charges the client for its buffered input, even before that input is parsed as a request.
 bool Connection::hold_request() {
   if (held_request_.resize(loop_.shared.requests, *payer_, reader_.held_bytes())) return true;
   send_error(429, kTooManyLargeRequests);
@@ -625,8 +625,8 @@ void Connection::queue(Chunk chunk) {
   out_.push_back(std::move(chunk));
 }
 
-// Lowers the kernel's limit again for a client that was slow at the last check(). A token does not raise the
-// limit, because every pod has one and no budget counts this memory.
+// Lowers the socket's limit on unsent bytes again if the client was slow at the last check(). Authenticating
+// with a token does not raise the limit, because every pod has a token and no budget counts kernel memory.
 void Connection::update_unsent_limit() {
   const int limit = client_.tls && peer_.common_name.empty() ? kStrangersUnsentBytes
                     : was_unread_                            ? kLeastUnsentBytes

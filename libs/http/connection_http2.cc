@@ -33,8 +33,8 @@ bool Connection::hold_frames() {
 
 void Connection::drive_streams() {
   Http2Session& session = streams_->session();
-  // Go's client may not read until its upload goes on, so frames are parsed even while the socket is blocked.
-  // That stops when answers pile up, for example those to pings.
+  // Go's client may not read until its upload makes progress, so incoming frames are parsed even while writes
+  // to the socket are blocked. Parsing pauses if too many outgoing frames, such as ping replies, are queued.
   const auto parses_while_blocked = [&] {
     return !closed_ && payer_->rank != Rank::kStranger && session.has_frame() &&
            session.queued_frames() < kMostQueuedFrames;

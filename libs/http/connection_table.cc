@@ -71,7 +71,7 @@ ConnectionId ConnectionTable::arrive(ConnectionId id, const std::string& address
   return gone;
 }
 
-// Returns the rank that loses a connection to this payer, or null if the payer gets no slot.
+// Returns the rank that must give up a connection slot for this payer, or null if the payer gets no slot.
 ConnectionGroups* ConnectionTable::must_make_room(const Payer& payer) {
   const std::size_t entitled = known_places_ / 8;
   ConnectionGroups& own = groups_[index_of(payer.rank)];

@@ -85,7 +85,8 @@ Result<void> check_text(const ClientRequest& request, const std::string& token) 
     return make_error(ErrorCode::kInvalidArgument,
                       what + " that HTTP does not allow; the request was not sent");
   };
-  // libcurl or the server would abort the call, and a healthy server would be taken for a failed one.
+  // A very long URL is refused here. Otherwise libcurl or the server would abort the call, and a healthy
+  // server would appear to have failed.
   constexpr std::size_t kMostTargetBytes = 60 << 10;
   if (request.target.size() > kMostTargetBytes)
     return make_error(ErrorCode::kInvalidArgument, "the URL is longer than 60 KiB; the request was not sent");

@@ -184,8 +184,8 @@ void ExchangeImpl::respond(Response response) {
   if (answered_.exchange(true)) return;
   pack_if_wanted(response);
   if (!hold_answer(memory_of(response.body))) {
-    // A write has already been executed, so it cannot be refused. Its client gets the same information as
-    // from a broken connection: it must check whether the write was done.
+    // A write has already been executed, so a 429 would be misleading. The answer is aborted instead. As
+    // after a broken connection, the client must check whether the write took effect.
     if (request_.method != "GET" && request_.method != "HEAD") {
       return on_io([self = shared_from_this()] {
         if (auto to = self->responder_.lock()) to->abort(*self);
@@ -194,7 +194,7 @@ void ExchangeImpl::respond(Response response) {
     held_answer_.release();
     response = {429, {{"Content-Type", "application/json"}, {"Retry-After", "5"}}, {}};
     response.body.push_back(Chunk::of(
-        status_body(429, "too many answers are waiting for their clients to read them; read those first")));
+        status_body(429, "unread responses use too much server memory; read pending responses, then retry")));
   }
   on_io([self = shared_from_this(), response = std::move(response)]() mutable {
     if (auto to = self->responder_.lock()) to->respond(*self, std::move(response));

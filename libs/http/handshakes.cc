@@ -142,7 +142,8 @@ void Handshakes::sweep() {
     if (!newcomer->has_sent && newcomer->since_ms <= oldest_ms) late.push_back(newcomer);
   }
   for (const NewcomerPtr& newcomer : late) newcomer->close();
-  // While the newest go first, nothing else removes the clients that were evicted in the queue.
+  // Drops queued clients that were evicted. While the queue is served newest first, they would never be
+  // reached.
   beginning_.prune([](const NewcomerPtr& newcomer) { return newcomer->closed; });
   if (!beginning_.empty() || !going_on_.empty()) serve_soon();
 }

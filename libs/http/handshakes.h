@@ -1,13 +1,15 @@
 // The TLS handshakes of new clients, on a thread of their own. They are the most expensive work that a client
 // can ask for before it is authenticated, so the threads that serve requests do none of it.
 //
-// Client addresses are served round-robin. A TLS object takes up to 60 KiB, so a client gets one only when it
-// has sent something, and at most kMostBegun clients have one. A further client waits, or displaces a slow
-// handshake of the address that has the most handshakes. Clients of the same address wait longer for each
-// other, because a machine that begins a thousand handshakes at once needs seconds for them.
+// Client addresses are served round-robin. A TLS object takes up to 60 KiB, so a client gets one only after
+// it has sent data, and at most kMostBegun clients have one. A further client waits, or displaces a slow
+// handshake of the address that has the most handshakes. A handshake gets extra time before a client of the
+// same address may displace it, because a machine that begins a thousand handshakes at once needs seconds to
+// finish them.
 //
 // But an attacker can share its address with other clients: pods reach other machines with their node's
-// address. So when the queue of an address stalls, its clients lose that extra time, and the newest go first.
+// address. So when the queue of an address stalls, its handshakes lose that extra time, and its newest
+// clients are served first.
 #pragma once
 
 #include <cstdint>

@@ -76,7 +76,7 @@ struct Http2ClientSession::Callbacks : http2::CallbacksOf<Http2ClientSession> {
 
 Http2ClientSession::Http2ClientSession() : session_(Callbacks::open(this)), is_broken_(session_ == nullptr) {
   if (is_broken_) return;
-  // An event of a quiet watch waits behind at most this much of each busy stream.
+  // The flow-control window limits how much data of each busy stream can be ahead of another watch's event.
   constexpr std::int32_t kStreamWindow = 1 << 20;
   const nghttp2_settings_entry settings[] = {{NGHTTP2_SETTINGS_ENABLE_PUSH, 0},
                                              {NGHTTP2_SETTINGS_INITIAL_WINDOW_SIZE, kStreamWindow}};
@@ -93,7 +93,8 @@ void Http2ClientSession::check(long result) {
 }
 
 std::optional<Http2ClientSession::StreamId> Http2ClientSession::open(const Headers& fields) {
-  // nghttp2 would queue the request until another stream ends, and a watch lasts for minutes.
+  // Refuses a request above the server's stream limit. nghttp2 would queue it until another stream ends, and
+  // a watch lasts for minutes.
   if (is_going_away() ||
       streams_ >= nghttp2_session_get_remote_settings(session_, NGHTTP2_SETTINGS_MAX_CONCURRENT_STREAMS))
     return std::nullopt;

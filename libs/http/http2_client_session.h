@@ -29,8 +29,8 @@ class Http2ClientSession {
     Headers headers{};   // kHead
     std::string data{};  // kData
   };
-  // The headers of all events that wait for take_events() may have this size. Compression would let a few
-  // bytes stand for much more.
+  // The limit on the total size of decoded headers that wait for take_events(). Without it, HPACK would let a
+  // few bytes of input take much memory.
   static constexpr std::size_t kMostHeaderBytes = 1 << 20;
 
   Http2ClientSession();

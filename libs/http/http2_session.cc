@@ -54,7 +54,8 @@ struct Http2Session::Callbacks : http2::CallbacksOf<Http2Session> {
     const int result = run(session, [&](Http2Session& self) {
       fits = self.add_field(http2::text_of(name, name_size), http2::text_of(value, value_size));
     });
-    // One byte can repeat a field of 4 KiB, so the rest of a block that is too large is not decoded.
+    // With HPACK, one byte can repeat a 4 KiB field. So decoding stops once a header block exceeds the size
+    // limit.
     return fits ? result : NGHTTP2_ERR_PAUSE;
   }
 
@@ -149,7 +150,7 @@ void Http2Session::feed(std::string_view bytes) {
   received_bytes_ += bytes.size();
 }
 
-// The preface counts as a frame. Of a frame that is too large, only the head is needed to refuse it.
+// The connection preface is treated as a frame. An oversized frame is refused as soon as its header arrives.
 std::size_t Http2Session::next_frame_bytes() const {
   if (!has_preface_) return NGHTTP2_CLIENT_MAGIC_LEN;
   const std::size_t payload = payload_bytes(std::string_view(input_).substr(parsed_));

@@ -14,7 +14,8 @@ namespace {
 // Before it yields to other connections, a connection handles 64 frames, or four requests, or one
 // unauthenticated request.
 constexpr int kFramesPerTurn = 64, kFramesPerRequest = 16;
-// Streams are cheaper to open than connections. Many of them would displace clients during their handshakes.
+// Limits the streams of unauthenticated clients. Streams are cheaper to open than connections, so a flood of
+// them would take the connection slots of clients that are still in their handshakes.
 constexpr std::size_t kMostStrangersStreams = 4;
 
 // Counts a request in Shared::abandoned from its cancellation until its handler lets go of it.
@@ -145,7 +146,8 @@ class Http2Streams::Stream final : public Responder,
     }
     if (unsent_.bytes() == 0 && is_broken_off_) return reset();
     if (unsent_.bytes() == 0 && !is_complete_) return;
-    // This waits for the second check, because curl 7 drops an answer that arrives together with the reset.
+    // The stream is reset only at the second periodic check, because curl 7 drops an answer that arrives
+    // together with the reset.
     if (was_unread_ && all_.session_.stop_body_if_answered(id_)) {
       forget();
       return all_.connection_.send_soon();
@@ -257,7 +259,8 @@ class Http2Streams::Stream final : public Responder,
       response.headers.emplace_back("Content-Length", std::to_string(size_of(response.body)));
       if (!is_head_) unsent_.add(std::move(response.body));
     }
-    // A refusal may quote a long path. The answers of handlers are charged already.
+    // A refusal is charged to the memory budget, because it may quote a long path. Handlers' answers are
+    // already charged.
     if (exchange_ == nullptr && !held_answer_.resize(shared_.answers, *payer_, unsent_.own_bytes()))
       return reset();
     send_head(response.status, std::move(response.headers), unsent_.bytes() != 0);
@@ -390,7 +393,7 @@ void Http2Streams::drain() {
   connection_.send_soon();
 }
 
-// The streams stay in memory as long as the connection, because one of them may be the caller.
+// The streams are destroyed only with the connection, because one of them may have called this function.
 void Http2Streams::close() noexcept {
   for (const auto& [id, stream] : streams_) stream->forget();
 }

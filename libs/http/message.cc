@@ -58,7 +58,7 @@ bool will_pack(const Request& request, std::size_t bytes) {
 }
 
 Chunk Chunk::of(std::string text) {
-  // Budgets count the size, so a string must not keep much more memory than that.
+  // Memory budgets count a string's size, so its capacity must not be much larger than its size.
   if (text.capacity() > 2 * text.size() + 1024) text.shrink_to_fit();
   auto owner = std::make_shared<const std::string>(std::move(text));
   const std::string_view bytes = *owner;

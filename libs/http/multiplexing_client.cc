@@ -122,7 +122,7 @@ class SharedConnection : public std::enable_shared_from_this<SharedConnection> {
 
   void send() {
     if (session_.has_settings()) open_streams();
-    // Frames stay in the session while the socket is blocked, because it limits their number.
+    // While the socket is blocked, frames stay queued in the session, which limits their number.
     while (true) {
       if (output_.empty()) output_ = session_.take_output();
       handle_events();
@@ -191,7 +191,8 @@ class SharedConnection : public std::enable_shared_from_this<SharedConnection> {
     if (!wants_more) abandon(id, std::move(call.response));
   }
 
-  // Without pings, TCP would take a quarter of an hour to give up, and all new watches would wait with it.
+  // Pings detect a dead connection. TCP alone would need a quarter of an hour, and all new watches on that
+  // connection would hang meanwhile.
   void check_silence_later() {
     const auto check = [this] {
       if (has_pinged_ && !has_received_) return lose("the server does not answer pings");
@@ -211,7 +212,7 @@ class SharedConnection : public std::enable_shared_from_this<SharedConnection> {
 
   void finish(CallId id, Result<ClientResponse> outcome) { take_call(id).on_done(std::move(outcome)); }
 
-  // Ends a call before its server does.
+  // Ends a call from the client's side, before the server has finished its answer.
   void abandon(CallId id, Result<ClientResponse> outcome) {
     const auto call = calls_.find(id);
     if (call == calls_.end()) return;
@@ -228,7 +229,8 @@ class SharedConnection : public std::enable_shared_from_this<SharedConnection> {
   }
 
   void lose(const std::string& why) {
-    // The server does not speak HTTP/2, or has refused our certificate. HTTP/1.1 works, or names the cause.
+    // The server does not speak HTTP/2, or has refused our certificate. A retry over HTTP/1.1 either succeeds
+    // or reports the actual error.
     while (!session_.has_settings() && !calls_.empty()) use_http1(calls_.begin()->first);
     close(lost(why));
   }

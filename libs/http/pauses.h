@@ -19,7 +19,8 @@ class Pausable {
   ~Pausable() = default;
 };
 
-// Call it before begin(). Other clients are cut off after ServerOptions::write_stall_timeout_ms.
+// Call it before begin(). Without this call, a client that stops reading is disconnected after
+// ServerOptions::write_stall_timeout_ms.
 void allow_pauses(Exchange& exchange, std::int64_t longest_ms);
 
 }  // namespace coxswain::http

@@ -69,7 +69,7 @@ class ConnectionThread {
     });
   }
 
-  // Every producer learns that its client is gone.
+  // Notifies the handlers of all open streams that their clients are gone.
   void stop() {
     thread_.stop([this] {
       for (auto& weak : connections_) {
@@ -247,8 +247,8 @@ class ServerImpl final : public Server {
     socket.set_option(tcp::no_delay(true), error);
     const int on = 1;
     setsockopt(socket.native_handle(), SOL_SOCKET, SO_KEEPALIVE, &on, sizeof(on));
-    // Without this limit the kernel takes up to 4 MiB for each connection. Data in flight to the client has
-    // no limit.
+    // Without this limit, the kernel buffers up to 4 MiB of unsent data for each connection. The limit does
+    // not apply to data that is already in flight.
     setsockopt(socket.native_handle(), IPPROTO_TCP, TCP_NOTSENT_LOWAT, &kLeastUnsentBytes,
                sizeof(kLeastUnsentBytes));
     const auto remote = socket.remote_endpoint(error);

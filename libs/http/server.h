@@ -94,9 +94,9 @@ class Exchange {
   // Queues the chunks. Returns false if the connection is closed; the producer must then stop.
   virtual bool write(std::vector<Chunk> chunks) = 0;
   virtual void end() = 0;
-  // Bytes queued and not yet taken by the socket. Producers stop above a bound of their choice...
+  // The queued bytes that the socket has not accepted yet. A producer should pause when there are too many.
   virtual std::size_t queued_bytes() const = 0;
-  // ...and go on when `writable` is called, once, from the I/O thread, with the queue drained.
+  // Calls `writable` once, on the I/O thread, when the queue is empty. A paused producer can then resume.
   virtual void on_drained(std::function<void()> writable) = 0;
   // Called once, from the I/O thread, when the client has gone before the answer ended.
   virtual void on_closed(std::function<void()> closed) = 0;

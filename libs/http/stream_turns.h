@@ -28,7 +28,7 @@ class StreamTurns {
   // A new delay replaces the previous one. May throw when there is no memory.
   using Schedule = std::function<void(std::int64_t delay_ms)>;
   static constexpr std::size_t kAtATime = 8;
-  // A batch also ends after this time, so a request waits for one slow turn and not for many.
+  // A batch of turns also ends after this time, so a request waits behind at most one slow stream task.
   static constexpr std::int64_t kBatchMs = 3;
 
   // `clock` measures the batches. Without it, they end only by count.

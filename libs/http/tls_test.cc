@@ -398,7 +398,7 @@ TEST_CASE("a partial TLS record delays no other client") {
   }
 }
 
-// The server reads ahead, so the socket announces only the first of these records.
+// The server reads ahead, so only the first of these records makes the socket readable.
 TEST_CASE("all TLS records of one packet are read") {
   const int version = GENERATE(TLS1_2_VERSION, TLS1_3_VERSION);
   const std::size_t record_bytes = GENERATE(1, 7, 27, 100);
@@ -493,7 +493,7 @@ TEST_CASE("stalled handshakes do not keep out a client with the same address") {
   }
   const auto began = std::chrono::steady_clock::now();
   CHECK(shake_hands(f.server->port(), {}).done);
-  // In the order of arrival, this client would wait for 20 s.
+  // If handshakes were served in the order of arrival, this client would wait for 20 s.
   CHECK(std::chrono::steady_clock::now() - began < std::chrono::seconds(10));
 }
 #endif

@@ -26,8 +26,8 @@ enum class Opcode : std::uint8_t {
 // The client asks for a WebSocket instead of an ordinary answer.
 bool is_upgrade(const Request& request);
 
-// Returns true if a web page of another site sent the request. A browser adds the client certificate of its
-// user to what any web page sends.
+// Returns true if a web page of another origin sent the request. This matters because a browser presents its
+// user's client certificate for the requests of any page.
 bool is_foreign_page(const Request& request);
 
 struct Handshake {

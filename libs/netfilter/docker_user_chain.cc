@@ -16,9 +16,9 @@ bool in_docker_user(const char* action, IptablesRule rule) {
   return run_program(std::move(rule)) == 0;
 }
 
-// Traffic from pods is left to Docker, which lets it out, but not into other Docker networks. Only replies
-// and traffic to published ports may go there. Docker accepts the latter in its chain DOCKER, but would
-// drop it earlier because it comes from another Docker network.
+// Docker's own rules handle traffic from pods: it may leave the machine, but may not enter other Docker
+// networks. The exceptions are replies and traffic to published ports. Docker's chain DOCKER accepts traffic
+// to published ports, but an earlier Docker rule would drop it because it comes from another Docker network.
 //
 // A node port may route to a pod on another node. Such packets never pass the bridge.
 std::vector<IptablesRule> rules_for_pods(const char* bridge, const char* cluster_cidr) {

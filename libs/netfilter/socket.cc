@@ -86,7 +86,7 @@ void Socket::drain() {
 
 Result<void> Socket::write(std::string_view messages) {
   drain();
-  // The kernel takes a request whole or not at all, if the socket's buffer is large enough.
+  // The kernel accepts a request only in one piece, so the socket's send buffer must be large enough for it.
   const int size = static_cast<int>(std::min<std::size_t>(messages.size() + (64 << 10), 1 << 30));
   ::setsockopt(descriptor_, SOL_SOCKET, SO_SNDBUFFORCE, &size, sizeof size);
   sockaddr_nl kernel{};
@@ -108,7 +108,8 @@ Result<std::vector<KernelError>> Socket::send(std::string_view messages) {
   while (true) {
     const ssize_t size = ::recv(descriptor_, buffer.data(), buffer.size(), MSG_DONTWAIT);
     if (size < 0 && errno == EINTR) continue;
-    // Not all refusals fitted into the buffer; those that were received are enough.
+    // Some error replies did not fit into the receive buffer. The received ones suffice to report the
+    // failure.
     if (size < 0 && errno == ENOBUFS && !refusals.empty()) continue;
     if (size < 0 && errno != EAGAIN) return system_error("no answer from netfilter");
     if (size <= 0) break;

@@ -197,8 +197,8 @@ struct Text {
   std::string operator()(const DeleteElement& c) {
     return "delete from set " + c.set + " the element " + readable(c.key);
   }
-  // The set's type is not known here, so the length decides: address, protocol . port, or address . protocol
-  // . port.
+  // The set's type is not known here, so the format is inferred from the length: an address, a protocol with
+  // a port, or all three.
   static std::string readable(const std::string& bytes) {
     const auto address = [&](std::size_t at) {
       std::uint32_t part = 0;

@@ -73,7 +73,8 @@ class Comparer {
   Changes take() { return {changed_.take(), removed_.take()}; }
 
  private:
-  // Down to this depth, equal parts are skipped. Deeper, that check would compare the same values too often.
+  // Subtrees that are equal before and after the write are skipped, but only down to this depth. At deeper
+  // levels, the equality check would compare the same values too often.
   static constexpr int kShortcutDepth = 8;
 
   void compare_part(char kind, const Part& part, const json::Value* before, const json::Value* given) {
@@ -151,7 +152,7 @@ void prune_parts(const Shape& shape, const FieldSet& given_up, const FieldSet* o
     if (goes[i] || last->is_leaf()) continue;
     json::Value& inner = value.is_array() ? value.as_array()[i] : (value.as_object().begin() + i)->second;
     prune_parts(part.shape, *last, kept, is_metadata(part), inner);
-    // Go does not write a list or a map that has become empty.
+    // A list or map that has become empty is removed too, because Go would omit it from the JSON.
     goes[i] = part.shape.as_in_go(&inner) == nullptr;
   }
   if (std::find(goes.begin(), goes.end(), true) != goes.end()) erase_marked(goes, value);

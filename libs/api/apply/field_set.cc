@@ -69,7 +69,7 @@ std::string unescaped(std::string_view name) {
   return text.ok() && text->is_string() ? text->as_string() : std::string();
 }
 
-// Members come before the nodes below them, as in the messages of Kubernetes.
+// Lists the members of each level before those of deeper levels, as Kubernetes' messages do.
 std::size_t add_paths(const FieldSet& set, const std::string& path, std::size_t most,
                       std::vector<std::string>& paths) {
   const auto path_of = [&](const FieldSet& child) {
@@ -110,7 +110,7 @@ bool write_json(const json::Value& fields, int depth, SetWriter& out) {
   std::vector<std::pair<std::string, const json::Value*>> children;
   children.reserve(fields.as_object().size());
   for (const auto& [key, value] : fields.as_object()) {
-    // A later version may have other kinds of keys. They are dropped.
+    // Unknown kinds of keys, which a later Kubernetes version may add, are dropped.
     const bool unknown = key.size() >= 2 && key[1] == ':' && key.find_first_of("fkvi") != 0;
     if (key == "." || unknown) continue;
     children.emplace_back(canonical_key(key), &value);

@@ -69,8 +69,8 @@ std::string inside(const FieldSet& a, const FieldSet& b);   // the members of `a
 // The members of `b` that cover a member of `a`.
 std::string overlap(const FieldSet& a, const FieldSet& b);
 
-// Adds the paths of members, such as `.spec.ports[port=80].name`, until there are `most` of them. Returns the
-// number of all members.
+// Appends the paths of the set's members, such as `.spec.ports[port=80].name`, up to a total of `most` paths.
+// Returns the number of members, including those that were not listed.
 std::size_t list_paths(const FieldSet& set, std::size_t most, std::vector<std::string>& paths);
 // One step of such a path.
 std::string path_step(char kind, std::string_view name);

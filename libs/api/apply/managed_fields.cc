@@ -262,7 +262,7 @@ std::optional<std::string> managed_fields_of(const json::Value& list) {
     if (!manager) return std::nullopt;
     all.push_back(*manager);
   }
-  // Among entries with the same identity, the last one counts.
+  // If several entries have the same manager identity, the last one wins.
   std::stable_sort(all.begin(), all.end(),
                    [](const auto& a, const auto& b) { return a.identity() < b.identity(); });
   for (std::size_t i = 1; i < all.size(); ++i) {

@@ -48,7 +48,7 @@ void write_entry(const Manager& manager, std::string& out) {
   out += '}';
 }
 
-// Unites each half recursively, so that no text is copied once for each set.
+// Unites each half recursively. Adding the sets one by one would copy the growing result each time.
 std::string unite_range(std::span<const std::string_view> sets) {
   if (sets.size() <= 1) return sets.empty() ? std::string() : std::string(sets.front());
   const std::string left = unite_range(sets.first(sets.size() / 2));

@@ -229,7 +229,8 @@ void merge_value(const Shape& shape, const json::Value& wanted, json::Value& liv
     ListMerge(shape, wanted, live).run();
   } else {
     if (!live.is_object()) live = json::Value::object();
-    // A large map that grows by doubling would take three times the memory.
+    // Reserves the capacity first, because a large map that grows by doubling would take three times the
+    // memory.
     if (const json::Object& members = wanted.as_object(); members.size() > json::Object::kSmall)
       live.as_object().reserve(live.as_object().size() + members.size());
     for (const auto& [name, value] : wanted.as_object()) {

@@ -59,8 +59,8 @@ class Program {
   bool uses(std::size_t place) const;
   // The worst-case cost, given the largest sizes that the variables' types allow. Saturates at kUnbounded.
   std::uint64_t max_cost() const;
-  // The program's approximate size in memory, to which its compile time is proportional. A short regular
-  // expression can need a megabyte, so a caller that compiles many expressions of a client limits the sum.
+  // The program's approximate size in memory. Its compile time is proportional to this size. A short regular
+  // expression can need a megabyte, so callers must limit the total size of a client's expressions.
   std::size_t bytes() const;
 
  private:

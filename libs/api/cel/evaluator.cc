@@ -10,7 +10,7 @@
 namespace coxswain::api::cel {
 namespace {
 
-// A variable that is computed runs inside the expression that uses it, so their depths add up.
+// A computed variable is evaluated inside the expression that uses it, so their recursion depths add up.
 constexpr int kMaxDepth = 4 * kMaxHeight;
 
 bool fits(const Value& value, const Type& parameter) {

@@ -99,7 +99,8 @@ TypePtr SchemaTypes::make(const json::Value& schema, bool is_resource_root) {
   if (type != "object") return nullptr;
   const json::Value* values = schema.find("additionalProperties");
   if (values == nullptr || !values->is_object()) return make_object(schema, is_resource_root);
-  // Kubernetes estimates keys as empty, because a schema cannot limit them. Published rules rely on that.
+  // Kubernetes' cost estimate treats map keys as empty, because a schema cannot limit their length. The
+  // validation rules of published CRDs rely on that.
   static const TypePtr key = scalar(Kind::kString, 0, 2);
   Type map{.kind = Kind::kMap, .key = key, .element = of(*values), .min_json_bytes = 2};
   if (!map.element) return nullptr;

@@ -28,7 +28,7 @@ int number_at(std::string_view text, std::size_t at, std::size_t digits = 2) {
   return number;
 }
 
-// ".25" for 250,000,000, and nothing for 0.
+// Formats nanoseconds as a fraction of a second: ".25" for 250,000,000, and "" for 0.
 std::string fraction_text(std::int64_t nanos) {
   if (nanos == 0) return "";
   std::string text = std::to_string(kNanosPerSecond + nanos);

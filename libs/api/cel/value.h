@@ -85,8 +85,8 @@ class Arena {
   std::size_t bytes_ = 0;
 };
 
-// The cost of one expression so far. The cost that Kubernetes defines misses some work: joining two long
-// lists costs 1. So steps are counted, too, and the larger of the two measures counts.
+// The cost of one expression so far. Kubernetes' cost model misses some work: joining two long lists costs
+// only 1. So evaluation steps are counted too, and the larger of the two costs is charged.
 struct Meter {
   static constexpr std::uint64_t kStepsPerCost = 8;
   static constexpr std::uint64_t kBytesPerStep = 8;
@@ -101,7 +101,7 @@ struct Meter {
 
 using Entry = std::pair<Value, Value>;
 
-// Makes and reads values, and meters the cost. After a limit is reached, results mean nothing, and the
+// Creates and reads values, and meters the cost. Once a limit is reached, all results are invalid, and the
 // evaluator discards them.
 class Machine {
  public:
@@ -160,7 +160,7 @@ class ValueIndex {
  public:
   explicit ValueIndex(Machine& machine) : machine_(machine) {}
   std::optional<std::size_t> find(const Value& value);
-  // Adds the value unless it is there. Returns how many different values were added before it.
+  // Adds the value unless an equal one is present. In both cases, returns its index in values().
   std::size_t add(const Value& value);
   const std::vector<Value>& values() const { return values_; }
 

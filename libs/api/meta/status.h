@@ -18,8 +18,8 @@ struct StatusCause {
   std::string field;  // "spec.containers[0].name"
 };
 
-// The validation errors of an object. A client can make every element of a large object wrong: kMax causes
-// are kept, with texts of a bounded length, and the others are only counted.
+// The validation errors of an object. Every element of a large object may be invalid, so only kMax causes are
+// kept, with texts of a bounded length. Further causes are only counted.
 class StatusCauses {
  public:
   static constexpr std::size_t kMax = 100;

@@ -15,7 +15,8 @@
 
 namespace coxswain::api::openapi {
 
-// The schemas of custom kinds are not in the schema table. Without these functions, all kinds are built in.
+// Callbacks that supply the schemas of custom kinds, which are not in the schema table. If they are not set,
+// all kinds are treated as built-in.
 struct CustomSchemas {
   // Returns a text that changes with the kind's schema, or "" for a built-in kind.
   std::string_view (*fingerprint)(const schema::Resource& resource) = nullptr;

@@ -110,7 +110,8 @@ class Applier {
                           " operation does not apply: doc is missing path: " + operation.path_text);
   }
 
-  // Counts the elements that must shift as work. Returns false if the work exceeds the limit.
+  // Charges the list elements that an operation shifts against kMaxPatchWork. Returns false if that limit is
+  // exceeded.
   bool shift(const json::Array& items, std::size_t from) {
     work_ += items.size() - from;
     return work_ <= kMaxPatchWork;

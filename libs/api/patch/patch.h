@@ -18,8 +18,8 @@ inline constexpr std::size_t kMaxPatchWork = 4'000'000;
 // more than once. This happens for Service ports with the same number and different protocols.
 inline constexpr std::size_t kMaxPatchRepetitions = 100'000;
 
-// RFC 6902. 400: not a patch; 413: too many operations or too much copied; 422: it does not apply, a
-// failed `test` included.
+// Applies a JSON patch (RFC 6902). Fails with 400 if the patch is malformed, with 413 if it has too many
+// operations or copies too much, and with 422 if an operation fails, including `test`.
 ApiResult<json::Value> apply_json_patch(const json::Value& patch, json::Value document);
 
 // RFC 7386. The patch must be an object (400).

@@ -40,7 +40,8 @@ void put_bytes(int number, std::string_view bytes, std::string& out) {
   out += bytes;
 }
 
-// Most messages have less than 128 bytes. So one byte is reserved for the length, and longer ones are moved.
+// Most messages are shorter than 128 bytes, so one byte is reserved for the length prefix. A longer message
+// is shifted afterwards to fit its longer prefix.
 template <typename Content>
 void put_message(int number, std::string& out, const Content& put_content) {
   put_tag(number, WireType::kBytes, out);

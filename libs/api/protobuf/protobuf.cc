@@ -24,8 +24,8 @@ using schema::Kind;
 using schema::Type;
 
 constexpr int kMaxDepth = 64;  // the nesting limit for messages, including embedded objects
-// The memory limit for decoding a body, in which two bytes can allocate an item or a member. Real objects
-// take less than ten times their size, and small ones may take more.
+// The memory limit for decoding a body. It is needed because two bytes of input can allocate a list item or a
+// member. Real objects take less than ten times their encoded size; small bodies may take more.
 constexpr std::size_t kFreeBytes = 2 * 1024 * 1024;
 constexpr std::size_t kBytesPerByte = 12;
 

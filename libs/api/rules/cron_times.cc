@@ -39,7 +39,7 @@ bool holds_on(const CronSchedule& schedule, std::int64_t day) {
 std::int64_t next_day(const TimeZone& zone, std::int64_t now, const Local& local) {
   const std::int64_t next = now + kDay - local.seconds;
   const Local there = local_time(zone, next);
-  if (there.day == local.day) return next;  // the day is longer than 24 hours: the caller goes on
+  if (there.day == local.day) return next;  // a day of over 24 hours; the caller advances again
   const std::int64_t midnight = next - there.seconds;
   return local_time(zone, midnight).day == there.day ? midnight : next;
 }

@@ -37,7 +37,7 @@ bool good_path_part(std::string_view part) {
       continue;
     }
     std::size_t end = i;
-    while (part[end] == part[i]) ++end;  // ends at a plain character at the latest
+    while (part[end] == part[i]) ++end;  // stays in bounds: `part` ends in a letter or digit
     const std::size_t run = end - i;
     const bool good = (part[i] == '.' && run == 1) || (part[i] == '_' && run <= 2) || part[i] == '-';
     if (!good || !plain(part[end])) return false;

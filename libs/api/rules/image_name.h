@@ -24,8 +24,8 @@ std::string image_digest(std::string_view reference, const std::vector<std::stri
 // Returns the normalized name without tag and digest: "docker.io/library/busybox" for "busybox:1".
 std::string image_repository(std::string_view reference);
 
-// Whether both name the same image of the same registry, in whatever way: Docker Hub's host may be left out,
-// and so may the tag "latest". A digest makes no difference.
+// Whether both references name the same image in the same registry. Docker Hub's host and the tag "latest"
+// may be omitted. Digests are ignored.
 bool same_image_name(std::string_view a, std::string_view b);
 
 }  // namespace coxswain::api

@@ -15,7 +15,8 @@ struct PodSpec;
 // cpu or memory in its own `resources`, only these count.
 const char* qos_class(const core::v1::PodSpec& spec);
 const char* qos_class(const json::Value& spec);
-// The class in the status, which cannot change. Another release may have chosen it by other rules.
+// The QoS class in the pod's status, which is immutable. It can differ from the computed class, because
+// another release may have used other rules.
 std::string_view qos_class_of(const core::v1::Pod& pod);
 
 }  // namespace coxswain::api

@@ -20,7 +20,7 @@ class QuotaKind {
   bool counted() const { return type_ != Type::kNever; }  // true for all kinds except events
   // Whether an update can change an object's usage. If not, quotas only count the objects.
   bool changes() const { return type_ > Type::kPlain; }
-  // Whether this name in `hard` of a quota, such as `pods`, limits these objects.
+  // Whether this key of a quota's `spec.hard`, such as `pods`, limits objects of this kind.
   bool uses(std::string_view name) const;
   // The usage of an object, keyed by these names. A pod that has finished, or whose deletion is overdue, uses
   // only `count/pods`.

@@ -1,7 +1,7 @@
-// Services and EndpointSlices as the daemons of every node keep them: without the selector, the owners, the
-// finalizers, and all labels and annotations that do not change where traffic goes (routed.cc lists those
-// that do). In memory, an empty label takes twelve times its stored size, in each daemon. Never write these
-// back.
+// Trimmed Services and EndpointSlices for the caches of node daemons. They lack the selector, the owners, the
+// finalizers, and all labels and annotations that do not affect routing (routed.cc lists those that do). This
+// saves memory: an empty label takes twelve times its stored size in each daemon. Never write a trimmed
+// object back to the api-server.
 #pragma once
 
 #include "api/types/core_v1.h"

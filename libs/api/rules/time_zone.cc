@@ -170,14 +170,14 @@ Result<TimeZone> TimeZone::from_file(std::string_view bytes) {
   bytes.remove_prefix(std::min(bytes.size(), kHeaderBytes + old_format->bytes(4)));
   const auto block = Block::read(bytes);
   if (!block || block->types == 0 || bytes.size() < kHeaderBytes + block->bytes(8) + 2)
-    return bad("the time zone file is cut off");
+    return bad("the time zone file is truncated");
   bytes.remove_prefix(kHeaderBytes);
   const auto times = static_cast<std::size_t>(block->times);
   const std::string_view types = bytes.substr(times * 9, static_cast<std::size_t>(block->types) * 6);
   const auto offset_of = [&](std::size_t type) { return big_endian(types.substr(type * 6, 4)); };
   const std::string_view footer = bytes.substr(block->bytes(8));
   const std::size_t end = footer.find('\n', 1);
-  if (footer[0] != '\n' || end == std::string_view::npos) return bad("the time zone file is cut off");
+  if (footer[0] != '\n' || end == std::string_view::npos) return bad("the time zone file is truncated");
   TimeZone zone;
   if (end > 1) {
     COX_ASSIGN_OR_RETURN(zone, from_rule(footer.substr(1, end - 1)));

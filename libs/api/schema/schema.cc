@@ -9,7 +9,8 @@ namespace coxswain::api::schema {
 
 const Field* Type::find(std::string_view json_name) const {
   if (json_name.empty()) return nullptr;
-  // Every write looks up each of its members several times. All tags of a type fit into one cache line.
+  // This search must be fast, because each write looks up every member several times. It scans the tags
+  // (hashes of the field names), which fit into one cache line per type.
   const std::uint8_t tag = field_tag(json_name);
   std::size_t i = 0;
   if (!tags.empty()) {

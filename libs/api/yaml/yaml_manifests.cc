@@ -1,5 +1,5 @@
-// Splits a file as `kubectl apply -f` does. It looks for separators before YAML does, and a little
-// differently.
+// Splits a file into documents as `kubectl apply -f` does. kubectl finds the separators before it parses the
+// YAML, by rules that differ slightly from YAML's.
 #include <algorithm>
 
 #include "libs/api/yaml/yaml.h"

@@ -258,8 +258,8 @@ class Parser {
   yaml_parser_t parser_{};
 };
 
-// libyaml compares each %TAG line and each tag with all %TAG lines before, and copies the prefix that such a
-// line gives for each tag that uses it.
+// Limits the number and length of %TAG directives. libyaml compares each directive and each tag with all
+// earlier directives, and copies a directive's prefix for each tag that uses it.
 Result<void> check_tag_lines(std::string_view text) {
   constexpr int kMost = 100;
   constexpr std::size_t kLongest = 256;

@@ -369,7 +369,7 @@ TEST_CASE("strings are written as kubectl writes them") {
         "a: 1\na9: 1\na10: 1\nclient_b: 1\nclientA: 1\n");
 }
 
-// An alias of a long text was charged as one value: 200 KB became 3 GB.
+// Previously, an alias of a long string counted as only one value, so 200 KB of input expanded to 3 GB.
 TEST_CASE("alias expansion is limited to a few times the input size") {
   std::string text = "a: &a " + std::string(10'000, 'x') + "\nl:\n";
   for (int i = 0; i < 10'000; ++i) text += "- *a\n";

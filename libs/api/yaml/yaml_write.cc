@@ -154,7 +154,7 @@ class Writer {
 
   void new_line(std::size_t indent) { out_ += '\n' + std::string(indent, ' '); }
 
-  // Whether the limit on indentation allows so many lines at this column. If so, they are counted against it.
+  // Whether the indentation of this many lines fits into the indentation limit. If so, adds it to the total.
   bool may_indent(std::size_t lines, std::size_t indent) {
     if (spaces_ + lines * indent > kFreeSpaces + kSpacesPerByte * text_bytes_) return false;
     spaces_ += lines * indent;

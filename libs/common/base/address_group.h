@@ -5,7 +5,8 @@
 
 namespace coxswain {
 
-// Groups the addresses that count as one client: an IPv6 client has a whole /64 to choose from.
+// Returns a key for all addresses that count as one client. IPv6 addresses are grouped by /64, because a
+// client can use any address in its /64.
 std::string address_group(const std::string& ip);
 
 }  // namespace coxswain

@@ -1,5 +1,5 @@
-// COX_CHECK guards invariants and stays on in release builds: a process that is wrong about its own
-// state must stop rather than write.
+// COX_CHECK asserts an invariant, even in release builds. A process with inconsistent state must crash before
+// it writes wrong data.
 #pragma once
 
 namespace coxswain::internal {

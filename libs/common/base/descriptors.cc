@@ -7,7 +7,8 @@
 namespace coxswain {
 
 std::size_t raise_descriptor_limit() {
-  // Some systems allow a billion. A program that closes every possible descriptor would take minutes.
+  // Caps the descriptor limit. Some systems allow a billion descriptors, and a program that closes every
+  // possible one would then take minutes.
   constexpr rlim_t kEnough = 1024 * 1024;
   rlimit limit{};
   if (getrlimit(RLIMIT_NOFILE, &limit) != 0) return 1024;

@@ -1,5 +1,5 @@
-// Unordered containers with texts as keys. std::hash has no secret: a client can compute texts whose hashes
-// collide, and then each search compares all of them. So `tools/tidy` refuses std::hash for texts.
+// Hash containers with string keys that resist hash flooding. std::hash has no secret seed, so a client could
+// compute colliding keys and make every lookup linear. `tools/tidy` therefore refuses std::hash for strings.
 #pragma once
 
 #include <cstddef>
@@ -16,7 +16,7 @@ std::size_t hash_text(std::string_view text);
 
 struct TextHash {
   using is_transparent = void;  // allows lookups by std::string_view
-  // Not noexcept: only then does libstdc++ keep the hash of each element, and compares it before the text.
+  // Deliberately not noexcept. This makes libstdc++ cache each element's hash and compare it before the key.
   std::size_t operator()(std::string_view text) const { return hash_text(text); }
 };
 

@@ -52,7 +52,7 @@ inline Marks marks_at(std::string_view text, std::size_t at) {
   return marks;
 }
 
-// Sets the bits from each odd quote up to the next quote.
+// Returns a mask of the bytes inside strings: from each opening quote up to its closing quote.
 inline std::uint64_t between_quotes(std::uint64_t quotes) {
 #pragma GCC unroll 6
   for (int shift = 1; shift < 64; shift *= 2) quotes ^= quotes << shift;

@@ -7,7 +7,8 @@
 
 namespace coxswain::json {
 
-// Appends a text that only equal values share: the order of members and the form of numbers do not matter.
+// Appends a canonical text that is the same only for equal values. The order of members and the notation of
+// numbers do not affect it.
 void write_identity(const Value& value, std::string& out);
 
 }  // namespace coxswain::json

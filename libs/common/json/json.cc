@@ -586,7 +586,7 @@ bool is_utf8(std::string_view text) {
 Result<Value> parse(std::string_view text, const ParseOptions& options) {
   constexpr unsigned kFlags = rapidjson::kParseIterativeFlag | rapidjson::kParseNumbersAsStringsFlag;
   if (text.starts_with("\xef\xbb\xbf")) text.remove_prefix(3);  // byte order mark
-  // Earlier releases stored low surrogates, and such objects must be readable.
+  // Unpaired low surrogates are tolerated, because earlier releases stored objects that contain them.
   const bool is_valid = is_utf8(text);
   const std::string repaired = is_valid ? std::string() : without_low_surrogates(text);
   if (!is_valid) text = repaired;

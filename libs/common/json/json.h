@@ -68,9 +68,9 @@ class Object {
   Index* index() const;                           // builds the index on first use
 
   std::vector<Member> members_;
-  // An odd value is the address of the index plus one. An even value has at least the key_bit() of each
-  // member, so most searches for a missing key read no member. It is atomic because concurrent const searches
-  // may build the index.
+  // Either a tagged pointer or a Bloom filter. An odd value is the address of the index plus one. An even
+  // value includes the key_bit() of every member, so most searches for a missing key read no member. It is
+  // atomic because concurrent const searches may build the index.
   mutable std::atomic<std::uintptr_t> lookup_{0};
 };
 

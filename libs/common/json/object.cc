@@ -52,7 +52,7 @@ namespace {
 
 constexpr std::uintptr_t kAllKeyBits = ~std::uintptr_t{1};
 
-// The result is 0 for a few keys, which are then always searched.
+// Returns the key's bit in the object's Bloom filter. A few keys get 0, so the filter never rules them out.
 std::uintptr_t key_bit(std::string_view key) {
   if (key.empty()) return 0;
   const std::size_t hash = key.size() * 9 + static_cast<std::size_t>(key.front() * 5 + key.back());
@@ -109,7 +109,7 @@ Value* Object::find(std::string_view key) {
   return lookup % 2 == 0 && (key_bit(key) & ~lookup) != 0 ? nullptr : search(key);
 }
 
-// Inlining would make find() save registers also when it returns early.
+// Inlining would make find() save registers even when it returns early.
 [[gnu::noinline]] Value* Object::search(std::string_view key) {
   if (members_.size() > kSmall) {
     const std::uint32_t* slot = index()->find(members_, key);

@@ -9,7 +9,7 @@
 namespace coxswain {
 
 void log_contained(std::string_view what) noexcept {
-  // Clients can cause exceptions as often as they like: the log must not grow with them.
+  // The log is throttled, because a client could otherwise flood it by causing exceptions.
   static std::atomic<std::int64_t> next_ms{0};
   try {
     const std::int64_t now_ms = system_clock().now_ms();
@@ -22,7 +22,7 @@ void log_contained(std::string_view what) noexcept {
       why = exception.what();
     } catch (...) {
     }
-    log_error("an exception ended one task; the process goes on",
+    log_error("a task failed with an exception; the process keeps running",
               {{"task", std::string(what)}, {"exception", why}});
   } catch (...) {  // out of memory: the log line is skipped
   }

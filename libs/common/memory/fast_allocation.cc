@@ -70,7 +70,7 @@ void operator delete(void* block, std::size_t size) noexcept {
 
 void operator delete(void* block) noexcept {
   using coxswain::memory::BlockCache;
-  // If malloc has given more than a rounded size, the block fits no size class.
+  // A block that malloc made larger than the rounded size may fit no size class, and then cannot be cached.
   const std::size_t size = ::malloc_usable_size(block);
   if (size == BlockCache::rounded(size))
     ::operator delete(block, size);

@@ -48,7 +48,7 @@ bool finish_gcm(EVP_CIPHER_CTX* state) {
 Result<CipherKey> random_cipher_key() {
   CipherKey key;
   if (RAND_priv_bytes(as_octets(key.data()), static_cast<int>(key.size())) != 1)
-    return openssl_failed("cannot make a key");
+    return openssl_failed("cannot generate a key");
   return key;
 }
 
@@ -66,7 +66,7 @@ Result<void> encrypt(const CipherKey& key, std::string_view context, std::string
   out->resize(start + text.size() + kCipherOverhead);
   char* const nonce = out->data() + start;
   char* const body = nonce + kGcmNonceBytes;
-  if (RAND_bytes(as_octets(nonce), kGcmNonceBytes) != 1) return openssl_failed("cannot make a nonce");
+  if (RAND_bytes(as_octets(nonce), kGcmNonceBytes) != 1) return openssl_failed("cannot generate a nonce");
   const CipherContext state = run_gcm(true, key, nonce, context, text, body);
   if (state == nullptr || !finish_gcm(state.get()) ||
       EVP_CIPHER_CTX_ctrl(state.get(), EVP_CTRL_AEAD_GET_TAG, kGcmTagBytes, body + text.size()) != 1)
@@ -76,7 +76,7 @@ Result<void> encrypt(const CipherKey& key, std::string_view context, std::string
 
 Result<std::string> decrypt(const CipherKey& key, std::string_view context, std::string_view bytes) {
   if (bytes.size() < kCipherOverhead)
-    return make_error(ErrorCode::kCorruption, "the encrypted text is cut off");
+    return make_error(ErrorCode::kCorruption, "the ciphertext is truncated");
   std::string text(bytes.size() - kCipherOverhead, '\0');
   char tag[kGcmTagBytes];
   bytes.copy(tag, sizeof tag, bytes.size() - sizeof tag);

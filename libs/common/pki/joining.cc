@@ -35,7 +35,7 @@ Result<Key> ensure_private_key(const std::string& path) {
   const Bio bio(BIO_new(BIO_s_mem()));
   if (key == nullptr ||
       PEM_write_bio_PKCS8PrivateKey(bio.get(), key.get(), nullptr, nullptr, 0, nullptr, nullptr) != 1)
-    return openssl_failed("cannot make a key");
+    return openssl_failed("cannot generate a key");
   COX_RETURN_IF_ERROR(write_file_atomic(path, text_of(bio.get()), 0600));
   return key;
 }
@@ -96,7 +96,7 @@ Result<std::string> make_signing_request(const std::string& key_path, const Cert
       X509_REQ_set_pubkey(out.get(), key.get()) != 1 ||
       X509_REQ_sign(out.get(), key.get(), EVP_sha256()) == 0 ||
       PEM_write_bio_X509_REQ(bio.get(), out.get()) != 1)
-    return openssl_failed("cannot make the certificate request of " + request.common_name);
+    return openssl_failed("cannot create the certificate request of " + request.common_name);
   return text_of(bio.get());
 }
 

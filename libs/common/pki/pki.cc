@@ -45,7 +45,8 @@ bool is_dns_name(const std::string& name) {
   });
 }
 
-// Each name becomes a structure of its own. OpenSSL's text form would read "a,DNS:b" as two names.
+// Each subject alternative name is added as a separate ASN.1 structure. OpenSSL's text syntax would read
+// "a,DNS:b" as two names.
 Result<void> add_alternative_names(X509* certificate, const CertificateRequest& request) {
   if (request.dns_names.empty() && request.ip_addresses.empty()) return {};
   const std::unique_ptr<GENERAL_NAMES, Freer<GENERAL_NAMES_free>> names(GENERAL_NAMES_new());
@@ -129,7 +130,7 @@ Result<Certificate> make_certificate(const CertificateRequest& request, EVP_PKEY
       X509_set_pubkey(certificate.get(), key) != 1 ||
       !add_extensions(certificate.get(), issuer, request, is_ca) ||
       X509_sign(certificate.get(), by.key, EVP_sha256()) == 0) {
-    return openssl_failed("cannot make the certificate of " + request.common_name);
+    return openssl_failed("cannot create the certificate of " + request.common_name);
   }
   return certificate;
 }
@@ -221,7 +222,8 @@ Result<KeyPair> ensure_ca(const std::string& dir, std::int64_t now_unix_ms) {
     COX_ASSIGN_OR_RETURN(const auto ca, read_ca(paths));
     if (ca->certificate != nullptr && ca->key != nullptr &&
         X509_check_private_key(ca->certificate.get(), ca->key.get()) == 1) {
-      // The files may just have been copied here. If only one survived a power loss, the CA would be damaged.
+      // Syncs both files, because they may just have been copied here. If only one survived a power loss, the
+      // CA would be damaged.
       COX_RETURN_IF_ERROR(sync_file(paths.key_path));
       COX_RETURN_IF_ERROR(sync_file(paths.certificate_path));
       return paths;
@@ -229,14 +231,14 @@ Result<KeyPair> ensure_ca(const std::string& dir, std::int64_t now_unix_ms) {
     return make_error(ErrorCode::kCorruption,
                       "the cluster CA in " + dir +
                           " is damaged: restore ca.crt and ca.key from a backup, "
-                          "or remove both to make a new CA (all clients then need new certificates)");
+                          "or remove both to create a new CA (all clients then need new certificates)");
   }
   if (have_certificate) {
     return make_error(ErrorCode::kNotFound,
-                      paths.key_path + " is missing: restore it, or remove ca.crt to make a new CA");
+                      paths.key_path + " is missing: restore it, or remove ca.crt to create a new CA");
   }
   const Key key(EVP_EC_gen("P-256"));
-  if (key == nullptr) return openssl_failed("cannot make a key");
+  if (key == nullptr) return openssl_failed("cannot generate a key");
   CertificateRequest request;
   request.common_name = "coxswain-ca";
   COX_ASSIGN_OR_RETURN(const Certificate certificate,
@@ -261,7 +263,7 @@ Result<KeyPair> ensure_certificate(const std::string& dir, const std::string& na
   }
   ERR_clear_error();
   if (key == nullptr) key.reset(EVP_EC_gen("P-256"));
-  if (key == nullptr) return openssl_failed("cannot make a key");
+  if (key == nullptr) return openssl_failed("cannot generate a key");
   COX_ASSIGN_OR_RETURN(const Certificate wanted, make_certificate(request, key.get(), issuer, now_unix_ms));
   COX_RETURN_IF_ERROR(write_pair(paths, key.get(), wanted.get(), Durability::kRemade));
   return paths;

@@ -38,7 +38,8 @@ Result<std::shared_ptr<void>> build_key(const char* type, const Builder& builder
   return std::shared_ptr<void>(Key(key));
 }
 
-// A token has the two numbers of ECDSA side by side, but OpenSSL needs DER. Returns "" on failure.
+// Converts an ECDSA signature from a token's format (r followed by s) to DER, which OpenSSL needs. Returns ""
+// on failure.
 std::string ecdsa_der(std::string_view signature) {
   const std::unique_ptr<ECDSA_SIG, Freer<ECDSA_SIG_free>> numbers(ECDSA_SIG_new());
   Number r = number_of(signature.substr(0, signature.size() / 2)),

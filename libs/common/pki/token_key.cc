@@ -43,7 +43,7 @@ Result<std::string> TokenKey::make_pem() {
   const Owned<BIO, free_bio> bio(BIO_new(BIO_s_mem()));
   if (!key || !bio ||
       PEM_write_bio_PrivateKey(bio.get(), key.get(), nullptr, nullptr, 0, nullptr, nullptr) != 1)
-    return failed("make a key for tokens");
+    return failed("generate a key for tokens");
   char* text = nullptr;
   const long size = BIO_get_mem_data(bio.get(), &text);
   return std::string(text, static_cast<std::size_t>(size));

@@ -26,8 +26,9 @@ std::size_t unicode_classes_in(std::string_view pattern) {
   return count;
 }
 
-// RE2 also writes out `a{0,1000}` before it checks the limit. Nested repetitions share their parts, so the
-// counts add up. More repetitions than this would not fit into kMaxBytes.
+// RE2 also expands repetitions such as `a{0,1000}` before it checks the memory limit. Nested repetitions
+// share their parts, so their counts are added, not multiplied. More repetitions than this would not fit into
+// kMaxBytes.
 constexpr std::size_t kMaxRepetitions = 100'000, kLargestCount = 1'000;
 
 std::size_t repetitions_in(std::string_view pattern) {

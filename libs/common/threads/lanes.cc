@@ -15,7 +15,8 @@ namespace {
 
 constexpr auto kIdleTime = std::chrono::seconds(10);  // an idle thread ends after this time
 
-// An exception must not end the kubelet. Its task runs again, because the pod waits for the outcome.
+// An exception must not crash the kubelet. The task that threw is retried, because a pod waits for its
+// result.
 void run_to_end(const Lanes::Task& task, const std::stop_token& stop) {
   constexpr std::int64_t kLongestPauseMs = 60'000;
   std::int64_t pause_ms = 250;

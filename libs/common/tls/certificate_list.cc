@@ -122,7 +122,7 @@ bool has_cheap_extensions(Reader fields) {
   return wrapper.ok();
 }
 
-// OpenSSL also reads a list whose tag says that it is primitive.
+// OpenSSL parses the elements of an ASN.1 list even if its tag marks it as primitive.
 bool may_hold_elements(char tag, int depth) {
   constexpr int kDepthOfExtensionValue = 5, kDepthOfAlternativeName = 7;
   constexpr char kDnsName = '\x82', kPrimitiveSequence = 0x10, kPrimitiveSet = 0x11;

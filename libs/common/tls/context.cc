@@ -46,7 +46,7 @@ Result<Context> make_context(Role role) {
     return make_error(ErrorCode::kInternal, "TLS: " + openssl_error());
   if (role == Role::kMember) SSL_CTX_set_min_proto_version(context.get(), TLS1_3_VERSION);
   SSL_CTX_set_mode(context.get(), SSL_MODE_ENABLE_PARTIAL_WRITE);
-  // A ticket would let a client come back without its certificate being checked.
+  // Session tickets are disabled, because a client could use one to reconnect without a certificate check.
   SSL_CTX_set_options(context.get(), SSL_OP_NO_TICKET);
   SSL_CTX_set_session_cache_mode(context.get(), SSL_SESS_CACHE_OFF);
   SSL_CTX_set_num_tickets(context.get(), 0);

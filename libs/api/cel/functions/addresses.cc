@@ -36,7 +36,8 @@ Value range_value(Machine& machine, const Cidr& cidr) {
                         Range{{machine.keep(address_text(cidr) + "/" + std::to_string(cidr.length))}, cidr});
 }
 
-// Programs disagree on what ::ffff:10.0.0.1 is, so Kubernetes refuses it.
+// Kubernetes refuses IPv4-mapped addresses such as ::ffff:10.0.0.1, because programs interpret them
+// differently.
 bool is_mapped(const Cidr& cidr) {
   constexpr Cidr kMapped = {true, 96, {0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0xff, 0xff}};
   return kMapped.contains(first_address(cidr));

@@ -50,7 +50,7 @@ constexpr FunctionDefinition kFunctions[] = {
      [](Machine& m, Arguments a) { return a[0].size != 0 ? m.some(m.item(a[0], a[0].size - 1)) : none(); }},
     {"optional.unwrap(list<optional<A>>) list<A>", unwrap, Cost::kItems, Size::kFirst},
     {"(list<optional<A>>).unwrapOpt() list<A>", unwrap, Cost::kItems, Size::kFirst},
-    // The evaluator runs these two itself: Op::kOrElse.
+    // The evaluator implements these two functions itself (Op::kOrElse), because they short-circuit.
     {"(optional<A>).or(optional<A>) optional<A>", nullptr},
     {"(optional<A>).orValue(A) A", nullptr},
 };

@@ -8,7 +8,7 @@
 namespace coxswain::api::cel {
 namespace {
 
-// A search mostly takes one step for each byte, but can take one for each part of the pattern.
+// A search usually takes one step per byte. At worst, each byte takes one step per part of the pattern.
 bool pay_for_search(Machine& machine, const Regex& regex, std::size_t bytes) {
   return machine.work(4 + times(bytes, regex.size()) / 64);
 }

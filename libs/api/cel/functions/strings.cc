@@ -85,7 +85,7 @@ Value replace(Machine& machine, Arguments a) {
   std::string result;
   std::size_t done = 0;
   for (std::int64_t count = 0; a[3].kind != Kind::kInt || count != a[3].integer; ++count) {
-    // An empty text is found in front of every character, and at the end.
+    // An empty search string matches before every character, and at the end of the text.
     const std::size_t at = !old.empty() ? search(text, old, done)
                            : count == 0 ? 0
                                         : next_character(text, done);
