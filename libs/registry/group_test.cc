@@ -183,7 +183,7 @@ TEST_CASE("a server without a quorum refuses consistent reads, and recovers with
     CHECK(answer.code == 503);
     CHECK(json::parse(answer.body)->get_string("reason") == "ServiceUnavailable");
   }
-  // A watch ends, so that its client asks another server.
+  // The watch ends, so that its client reconnects to another api-server.
   for (const std::int64_t ms : {60'000, 5'000}) watch->advance_ms(ms);
   CHECK(watch->body().find(R"("code":503)") != std::string::npos);
   watch->close();

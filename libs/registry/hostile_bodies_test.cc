@@ -82,7 +82,7 @@ TEST_CASE("the depth of an object is limited however the object is sent") {
   CHECK(
       cluster.send("POST", kRevisions, deep_revision("deep", json::kMaxObjectDepth + 1), "application/yaml")
           ->status() == 400);
-  // Protobuf counts messages, each of which is two levels of JSON.
+  // The protobuf decoder counts nested messages, and each message here becomes two levels of JSON.
   std::string raw = field(1, field(1, "deep"));
   for (int i = 0; i < 40; ++i) {
     const std::string inner = std::string("k8s\0", 4) +

@@ -618,7 +618,7 @@ TEST_CASE("evictions are deletions with options") {
   CHECK(evict(R"({"gracePeriodSeconds":7})") == 201);
   const json::Value evicted = cluster.json("GET", kPods + "/p", 200);
   CHECK(evicted.find("metadata")->get_int("deletionGracePeriodSeconds") == 7);
-  // A Job can see that the pod did not fail by itself.
+  // The condition tells a Job that the pod was evicted, and did not fail by itself.
   const json::Value& condition = evicted.find_path({"status", "conditions"})->as_array().back();
   CHECK(condition.get_string("type") == "DisruptionTarget");
   CHECK(condition.get_string("reason") == "EvictionByEvictionAPI");

@@ -158,7 +158,8 @@ Registry::Answer Registry::call(const std::string& method, const std::string& ta
 }
 
 // A new cluster needs about a hundred objects. Sent together, they share a few syncs of the disk, unless each
-// must first wait for other members. Errors can be ignored, because bootstrap() then checks each object.
+// request must first wait for other members of the store. Errors can be ignored, because bootstrap() then
+// checks each object.
 void Registry::fill_new_cluster(const std::stop_token& stop) {
   if (call("GET", "/api/v1/namespaces/default", {}, stop).code != 404) return;
   std::vector<std::shared_ptr<LocalExchange>> open;
@@ -199,7 +200,8 @@ Result<void> Registry::bootstrap(std::stop_token stop) {
     } else {
       why = stats.not_serving_reason;
     }
-    if (stop.stop_requested()) return make_error(ErrorCode::kCancelled, "stopped while it was starting");
+    if (stop.stop_requested())
+      return make_error(ErrorCode::kCancelled, "the api-server was stopped while it was starting");
     if (throttle.due()) log_info("waiting for the store", {{"reason", why}});
     sleep_for_ms(kRetryMs, stop);
   }

@@ -47,8 +47,8 @@ std::string mutate(AdmissionView& view, Operation& operation) {
   // The pod may have the volume already: from its author, or because this plugin runs again after a webhook.
   std::string name;
   for (const json::Value& volume : list_at(spec, "volumes")) {
-    constexpr std::size_t kMostNameBytes =
-        63;  // the name is not validated yet, and each container gets a copy
+    // The length is limited, because the name is not validated yet and each container gets a copy of it.
+    constexpr std::size_t kMostNameBytes = 63;
     std::string own = volume.get_string("name");
     if (name.empty() && own.starts_with("kube-api-access-") && own.size() <= kMostNameBytes)
       name = std::move(own);

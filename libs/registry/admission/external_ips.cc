@@ -28,7 +28,7 @@ ExternalAddresses changed_balancer_ips(const json::Value& old, const json::Value
     before.insert(json::write(entry));
   ExternalAddresses out;
   for (const json::Value& entry : json::list_at_path(service, {"status", "loadBalancer", "ingress"})) {
-    // An entry without an address still keeps other load balancers from using its ports.
+    // Entries without an address count too, because they keep other load balancers from using their ports.
     if (!before.contains(json::write(entry))) out.insert(entry.get_string("ip", "any address"));
   }
   return out;

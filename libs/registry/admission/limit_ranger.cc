@@ -17,7 +17,7 @@ using api::Quantity;
 
 constexpr const char* kAnnotation = "kubernetes.io/limit-ranger";
 
-// A small request must not produce a large object.
+// Limits the number of defaults, so that a small request cannot produce a large object.
 constexpr std::size_t kMostDefaults = 10'000;  // the total for all containers of a pod
 // The error list is capped, because users control the size of both the LimitRanges and the pod.
 constexpr std::size_t kMostErrors = 100;
@@ -83,7 +83,7 @@ std::string set_defaults(const json::Value& limit_range, json::Value& pod, std::
   }
   if (done.empty()) return {};
   pod["metadata"]["annotations"].set(kAnnotation, "LimitRanger plugin set: " + done);
-  // qosClass was set before these defaults, depends on them, and cannot change later.
+  // Recomputes qosClass, which depends on these defaults and cannot change after the pod is created.
   if (json::Value* status = pod.find("status")) status->set("qosClass", api::qos_class(*pod.find("spec")));
   return {};
 }

@@ -1,5 +1,6 @@
-// On each node, coxswain-dns maintains the Service kube-dns, and an EndpointSlice with its own address. Its
-// certificate must not be enough to redirect the traffic of other Services, or the queries on other nodes.
+// On each node, coxswain-dns maintains the Service kube-dns, and an EndpointSlice with its own address. This
+// plugin ensures that its certificate cannot be used to redirect the traffic of other Services, or the
+// queries on other nodes.
 #include <algorithm>
 
 #include "libs/common/json/members.h"

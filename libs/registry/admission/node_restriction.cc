@@ -160,7 +160,8 @@ std::string refuse_for_node(const Operation& operation, const std::string& node,
   // owner, the garbage collector would delete the Node, which could then register again without taints.
   if (operation.old != nullptr && changes_list(operation, {"spec", "taints"}))
     return self + "is not allowed to modify taints";
-  // The controller-manager adds a time to taints, which could make the Node too large for further changes.
+  // The controller-manager adds a timestamp to taints, so too many taints could make the Node too large for
+  // further changes.
   constexpr std::size_t kMostTaints = 100;
   if (operation.old == nullptr &&
       json::list_at_path(operation.object, {"spec", "taints"}).size() > kMostTaints)

@@ -66,7 +66,7 @@ json::Value check_types(AdmissionView& view, const json::Value& spec) {
     if (const CatalogueEntry* kind = find_param_kind(view.catalogue(), *named))
       types.params = type_of(view, *kind->resource);
   }
-  // Each validation has two entries: one for its expression, then one for its message.
+  // Each of the policy's validations has two entries: one for its expression, then one for its message.
   std::vector<std::string> warnings(2 * json::list_at(spec, "validations").size());
   std::size_t bytes = 0;
   for (const Resource* kind : kinds_of(spec, view.catalogue())) {

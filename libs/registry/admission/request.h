@@ -31,7 +31,8 @@ struct AdmissionRequest {
   std::string name;
   const UserInfo* user = nullptr;
   bool dry_run = false;
-  // These are good enough to read labels. Webhooks and expressions need object_as() and old_object_as().
+  // Labels can be read from these objects directly. Webhooks and expressions need the objects in their own
+  // API version, from object_as() and old_object_as().
   const json::Value* object = nullptr;  // null for DELETE
   const json::Value* old = nullptr;     // null for CREATE and CONNECT
   // CreateOptions, UpdateOptions or DeleteOptions; null for CONNECT.

@@ -29,7 +29,7 @@ std::string mutate(AdmissionView& view, Operation& operation) {
   spec.set("serviceAccount", name);
   const json::Array& secrets = list_at(*account, "imagePullSecrets");
   if (!list_at(spec, "imagePullSecrets").empty() || secrets.empty()) return {};
-  // A small request must not produce a large object.
+  // Limits the number of copied Secret names, so that a small request cannot produce a large object.
   if (secrets.size() > kMostSecrets) {
     return "service account " + ns + "/" + name + " has " + std::to_string(secrets.size()) +
            " imagePullSecrets, and a pod gets at most " + std::to_string(kMostSecrets) +

@@ -22,7 +22,8 @@ namespace {
 constexpr std::size_t kMostWarnings = 100;
 constexpr std::size_t kMostWarningBytes = 4096;
 
-// The first of the versions of AdmissionReview that both sides know. Validation ensures that there is one.
+// Returns the first AdmissionReview version that both the webhook and this server support. Validation ensures
+// that there is one.
 std::string review_version_of(const Webhook& webhook) {
   for (const json::Value& version : json::list_at(webhook.settings, "admissionReviewVersions")) {
     if (version == json::Value("v1") || version == json::Value("v1beta1")) return version.as_string();
@@ -56,7 +57,7 @@ Error invalid_answer(const std::string& why) {
   return make_error(ErrorCode::kInvalidArgument, "received invalid webhook response: " + why);
 }
 
-// The rules that v1 adds to v1beta1.
+// Checks the rules for responses that AdmissionReview v1 has in addition to those of v1beta1.
 Result<void> check_v1(const Webhook& webhook, const std::string& uid, const json::Value& review,
                       const json::Value& response) {
   if (const std::string got = response.get_string("uid"); got != uid)

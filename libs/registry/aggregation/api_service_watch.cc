@@ -24,7 +24,8 @@ namespace {
 constexpr std::string_view kPrefix = "/registry/apiregistration.k8s.io/apiservices/";
 constexpr std::int64_t kAvailableMs = 30'000, kUnavailableMs = 2'000;  // the intervals between checks
 constexpr std::int64_t kAnswerMs = 5'000;
-constexpr std::int64_t kPauseMs = 100;  // api-servers that disagree must not keep each other busy
+// The pause keeps api-servers that disagree about a status from overwriting each other in a tight loop.
+constexpr std::int64_t kPauseMs = 100;
 constexpr std::size_t kMostListBytes = 1024 * 1024;
 
 json::Value available(bool is_available, const char* reason, const std::string& message) {
@@ -67,7 +68,7 @@ bool has_no_endpoints(Core& core, const json::Value& reference) {
          });
 }
 
-// Another api-server may already serve a definition that this catalogue lacks.
+// Another api-server may already serve a CustomResourceDefinition that is not in this server's catalogue yet.
 bool has_all_definitions(const Catalogue& catalogue, const store::Store& store) {
   const Result<store::RangeResult> stored = store.range({.prefix = std::string(kDefinitionPrefix)});
   return stored.ok() && std::ranges::all_of(stored->entries, [&](const store::EntryPtr& entry) {

@@ -18,7 +18,8 @@ class ApiServiceWatch {
   // `core` must outlive this object.
   ApiServiceWatch(Core& core, OwnCall call);
 
-  // Call it before the first request is served, and not after start(). It asks no other server.
+  // Call it before the first request is served, and not after start(). It does not contact the extension
+  // servers.
   Result<void> read();
   // Creates and deletes the APIServices of local_api_services.h. Call it after read(), and not after start().
   void keep_local(const std::stop_token& stop) const;

@@ -11,8 +11,8 @@ using json::Value;
 
 constexpr char kName[] = "extension-apiserver-authentication";
 
-// This CA also signs the certificates of all users, so only the list of allowed names keeps them from forging
-// the identity headers.
+// This CA also signs the certificates of all users, so only the list of allowed names keeps users from
+// forging the identity headers.
 Value content_of(const std::string& ca_pem) {
   return Value::object({{"client-ca-file", ca_pem},
                         {"requestheader-client-ca-file", ca_pem},

@@ -44,7 +44,7 @@ Value resources_for_discovery(const Value& list, const std::string& group, const
     const std::size_t slash = name.find('/');
     if (name.empty() || slash == 0) continue;
     const auto [place, is_new] = places.try_emplace(name.substr(0, slash), out.size());
-    // Some servers have a subresource without its resource.
+    // Some extension servers list a subresource without listing its parent resource.
     if (is_new) {
       out.push_back(Value::object({{"resource", place->first},
                                    {"responseKind", Value::object()},
@@ -75,7 +75,8 @@ void add_to_discovery(const std::vector<ExtensionApi>& apis, Value& document) {
     Value& group = group_in(groups, api.group, is_aggregated);
     const json::Array& known = json::list_at(group, "versions");
     const auto is_same = [&](const Value& one) { return one.get_string("version") == api.version; };
-    if (std::any_of(known.begin(), known.end(), is_same)) continue;  // a custom resource has this version
+    // Skips a version that a CustomResourceDefinition already serves.
+    if (std::any_of(known.begin(), known.end(), is_same)) continue;
     Value version = Value::object({{"version", api.version}});
     if (is_aggregated) {
       if (!api.resources.is_null()) version.set("resources", api.resources);

@@ -89,7 +89,8 @@ bool route_to_extension(Call& call, const http::Request& head) {
     return false;
   if (spec.find("service") == nullptr) return route_to_metrics_api(call);
   call.handler = handle;
-  call.info.is_resource = false;  // the steps that follow are for objects in this store
+  // Skips the later request steps, which apply only to objects in this server's store.
+  call.info.is_resource = false;
   return true;
 }
 

@@ -9,7 +9,7 @@ struct GroupPriority {
   int version = 15;
 };
 
-// The values of Kubernetes.
+// The group priorities that Kubernetes uses.
 constexpr GroupPriority kGroupPriorities[] = {{"v1.", 18000, 1},
                                               {"v1.apps", 17800},
                                               {"v1.events.k8s.io", 17750},

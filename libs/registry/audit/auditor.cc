@@ -25,13 +25,14 @@ void drop_managed_fields(json::Value& object) {
     std::ranges::for_each(items->as_array(), drop_managed_fields);
 }
 
-// Bodies are parsed and written again, so that they cannot forge a line. An unreadable body is left out.
+// Bodies are parsed and serialized again, so that a client cannot inject a line into the log. An unreadable
+// body is left out.
 void complete_text(AuditEvent& event) {
   constexpr std::size_t kMostBytes = 512 << 10;  // YAML aliases can make a body much larger
   for (const AuditEvent::Body& body : event.bodies) {
     api::ApiResult<json::Value> object = decode_any(body.bytes, body.type);
     if (!object.ok() || object->get_string("kind") == "Secret")
-      continue;  // a Secret may be sent to a wrong URL
+      continue;  // never log a Secret, even if it was sent to the URL of another kind
     if (event.omits_managed_fields) drop_managed_fields(*object);
     const std::string text = json::write_start(*object, kMostBytes + 16);
     if (text.size() <= kMostBytes) event.text.append(",\"").append(body.field).append("\":").append(text);
@@ -41,7 +42,7 @@ void complete_text(AuditEvent& event) {
 
 }  // namespace
 
-// A connection to a pod may begin with a GET.
+// A connection to a pod, such as exec, counts as a change even if it begins with a GET.
 AuditClass audit_class_of(const Access& access) {
   const bool reads = access.verb == "get" || access.verb == "list" || access.verb == "watch";
   return reads && !is_connection_name(access.subresource) ? AuditClass::kRead : AuditClass::kChange;
@@ -80,7 +81,7 @@ void Auditor::add(AuditEvent event, const std::string& payer) {
   std::unique_lock lock(mutex_);
   if (waiting_bytes_ > (event.type == AuditClass::kChange ? kAuditQueueBytes : 2 * kAuditExtrasBytes)) {
     lock.unlock();
-    return lose(1, "the events come faster than they can be written");
+    return lose(1, "audit events arrive faster than they can be written");
   }
   waiting_bytes_ += event.text.capacity();
   for (const AuditEvent::Body& body : event.bodies) waiting_bytes_ += body.bytes.size();
@@ -112,7 +113,7 @@ void Auditor::flush() {
     batch.lines.append(event.text).push_back('\n');
     if (batch.lines.size() >= kAuditWriteBytes) write(batch);
     if (sender_ != nullptr && !sender_->add(std::move(event.text), event.type == AuditClass::kChange))
-      lose(1, "too many events wait for the webhook");
+      lose(1, "too many events are queued for the audit webhook");
   }
   std::ranges::for_each(batches, write);
 }

@@ -57,7 +57,7 @@ void AuditSender::run(const std::stop_token& stop) {
       continue;
     }
     const Result<void> sent = send(batch, 30'000, stop);
-    // A batch that the webhook cannot read would block all later events.
+    // A batch that the webhook cannot parse is not retried, because it would block all later events.
     const bool repeats = !sent.ok() && sent.error().code != ErrorCode::kInvalidArgument;
     const char* problem = repeats ? "cannot send audit events to the webhook; trying again"
                                   : "the audit webhook has refused events; they are not sent again";

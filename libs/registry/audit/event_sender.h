@@ -26,7 +26,7 @@ class AuditSender {
 
   const std::shared_ptr<http::Client> webhook_;
   std::atomic<std::int64_t> rejected_{0};
-  std::int64_t batch_events_ = 0;  // only for the thread
+  std::int64_t batch_events_ = 0;  // used only by the sending thread
   Wake wake_;
   std::mutex mutex_;
   std::deque<std::string> waiting_;  // guarded by mutex_

@@ -49,7 +49,7 @@ Result<void> AuditFile::append(std::string_view lines) const {
                       "the disk of " + path + " has less than " + std::to_string(least_free_bytes >> 20) +
                           " MiB free, which is kept for the store; free disk space, or set --audit-log-path");
   }
-  // A crash or a full disk may have left a part of a line.
+  // A crash or a full disk may have left an incomplete line at the end of the file.
   if (char last = 0; ::pread(file.get(), &last, 1, ::lseek(file.get(), 0, SEEK_END) - 1) == 1 && last != '\n')
     COX_RETURN_IF_ERROR(write_lines(file.get(), path, "\n"));
   return write_lines(file.get(), path, lines);

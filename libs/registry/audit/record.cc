@@ -35,7 +35,7 @@ void add_user(std::string& out, std::string_view label, const UserInfo& user) {
 }
 
 // The query of a proxied request belongs to another server, and may contain its credentials. Commands and
-// selectors come first, so that other parameters cannot push them out.
+// selectors come first, so that other parameters cannot push them beyond the length limit.
 std::string audited_uri(const http::Request& head, const Access& access) {
   const std::size_t start = std::min(head.path.find_first_not_of('/'), head.path.size());
   std::string uri = "/" + head.path.substr(start, kAuditUriBytes / 2);

@@ -19,12 +19,12 @@ class AuditRecord {
   // succeeded.
   ~AuditRecord();
 
-  // The URL of a creation or a binding has no name.
+  // Records the object's name, which is not in the URL of a creation or a binding.
   void set_name(std::string_view name);
   static constexpr std::size_t kAnnotationBytes = 4096;  // longer values are cut off
   void annotate(std::string_view key, std::string_view value);
 
-  void mark_refused();  // for a refusal that comes after the body
+  void mark_refused();  // for a request that is refused after its body has arrived
   void stream_started(int code);
   // `request` is null if its body was not read.
   void answered(const http::Request* request, const http::Response& response);

@@ -8,7 +8,8 @@
 namespace coxswain::registry {
 namespace {
 
-// Labels and annotations can have this key, too, so a match proves nothing.
+// A cheap check before the Secret is parsed. A match does not prove that the token is valid, because labels
+// and annotations can have the same key.
 bool mentions_token_secret(std::string_view stored, std::string_view secret) {
   constexpr std::string_view kKey = R"("token-secret":")";
   const std::size_t size = base64_encode(secret).size();
@@ -42,7 +43,8 @@ std::optional<UserInfo> bootstrap_user(std::string_view token, std::string_view 
   UserInfo user{"system:bootstrap:" + id, {"system:bootstrappers"}};
   if (const std::string groups = value("auth-extra-groups"); !groups.empty()) {
     for (std::string& group : split(groups, ',')) {
-      // Otherwise the permission to write a Secret would be enough to become an administrator.
+      // Only bootstrap groups are allowed. Otherwise any user who may write this Secret could become an
+      // administrator.
       if (!group.starts_with("system:bootstrappers:")) return std::nullopt;
       user.groups.push_back(std::move(group));
     }

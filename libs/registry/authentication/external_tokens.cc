@@ -101,7 +101,8 @@ Result<void> ExternalTokens::set_issuers(const std::string& text) {
     issuers_ = fresh;
     verified_.clear();
   }
-  // The last owner of a removed issuer waits for its download to end. That must not be an I/O thread.
+  // Destroying a removed issuer waits for its key download to end, so an I/O thread must not hold the last
+  // reference to it.
   while (old.use_count() > 1) sleep_for_ms(1, {});
   return {};
 }

@@ -17,7 +17,8 @@ namespace cel = api::cel;
 using Mapping = JwtIssuer::Mapping;
 
 constexpr std::size_t kMostIssuers = 64;
-constexpr std::uint64_t kTokenBudget = 200'000;  // the expressions run on an I/O thread
+// The CEL cost limit for one token. It is low, because the expressions run on an I/O thread.
+constexpr std::uint64_t kTokenBudget = 200'000;
 constexpr std::int64_t kClockSkewS = 60;
 
 constexpr const char* kAuthenticationShape = R"({"apiVersion":"","kind":"","jwt":[{
@@ -99,7 +100,7 @@ Result<void> read_mappings(const json::Value& given, JwtIssuer& out) {
   return {};
 }
 
-// Many issuers let their users enter any address.
+// An unverified email address is not a safe user name, because many issuers let users enter any address.
 bool trusts_unverified_email(const json::Value& given) {
   std::string expressions = given.get_string_path({"claimMappings", "username", "expression"});
   std::erase_if(expressions, [](char c) { return c == '?' || c == ' ' || c == '\n'; });
@@ -189,7 +190,7 @@ Result<void> check_times(const json::Value& claims, std::int64_t now_s) {
     return bad_claims("the token has expired, or has no expiry");
   if (start != nullptr &&
       (!start->is_number() || start->as_double() > static_cast<double>(now_s + kClockSkewS)))
-    return bad_claims("the token is not valid yet: compare the clocks");
+    return bad_claims("the token is not valid yet: compare the clocks of its issuer and the api-server");
   return {};
 }
 
@@ -203,7 +204,8 @@ Result<UserInfo> JwtIssuer::user_of(const json::Value& claims, std::int64_t now_
     return bad_claims("the token has none of the audiences " + join(audiences, ", "));
   if (name.claim == "email" && claims.find("email_verified") != nullptr && !claims.get_bool("email_verified"))
     return bad_claims("the email address is not verified");
-  // Without its groups, the user could pass a rule that excludes one of them.
+  // Refuses a token whose groups are a distributed claim. Without these groups, the user could pass a rule
+  // that excludes one of them.
   if (claims.find_path({"_claim_names", groups.claim}) != nullptr && claims.find(groups.claim) == nullptr)
     return bad_claims("the groups are a distributed claim, which is not supported: put them into the token");
   COX_RETURN_IF_ERROR(reader.check(claim_rules));

@@ -213,7 +213,7 @@ TEST_CASE("a request checks a limited number of rules, cluster-wide rules first"
   const std::string me = R"({"kind":"User","name":"jane"})";
   set("roles", "shop", "many", R"({"rules":[)" + list(1'000, rule) + "]}");
   set("rolebindings", "shop", "b", bound("Role", "many", list(1'000, me)));
-  CHECK(roles.rules_of(jane, "shop").size() == 1'000);  // a million without the limit
+  CHECK(roles.rules_of(jane, "shop").size() == 1'000);  // without the limit, there would be a million rules
   CHECK(roles.allows(jane, {.verb = "get", .resource = "pods", .ns = "shop"}));
 
   set("roles", "shop", "more", R"({"rules":[)" + list(RoleBindings::kMostTexts, rule) + "]}");

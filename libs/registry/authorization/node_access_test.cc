@@ -78,7 +78,7 @@ const Use kUses[] = {
 
 }  // namespace
 
-// The objects do not exist: 404 is the answer for a node that may read them.
+// The objects do not exist, so a 404 shows that the node is authorized to read them.
 TEST_CASE("a node may read the objects that its pods reference while the pods exist") {
   NodeCluster cluster;
   cluster.add_pod("plain", "n2");

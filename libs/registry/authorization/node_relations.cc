@@ -15,7 +15,7 @@ namespace coxswain::registry {
 namespace {
 
 constexpr std::size_t kMostRecentBytes = 16u << 20;
-constexpr std::size_t kBytesOfItem = 96;  // overhead, without the strings
+constexpr std::size_t kBytesOfItem = 96;  // the memory of one cache entry, without its strings
 constexpr std::size_t kPodsAtOnce = 1'000;
 
 // The key includes the lengths of its parts, because names in a pod or a certificate can contain any
@@ -95,7 +95,7 @@ bool NodeRelations::names(const store::Entry& pod, std::string_view node, const 
   const bool named = std::any_of(references.begin(), references.end(), [&](const PodReference& one) {
     return one.resource == access.resource && one.name == access.name;
   });
-  // The node will ask for the other objects of this pod, too.
+  // Caches all references of this pod, because the node will request the other objects, too.
   remember_all(pod, node, access.ns, references);
   searched_.add(pod, ReferenceSet(std::move(references)));
   return named;
@@ -106,7 +106,7 @@ void NodeRelations::remember_all(const store::Entry& pod, std::string_view node,
   const auto known = std::make_shared<const Pod>(Pod{std::string(pod.key), pod.create_revision});
   for (const PodReference& one : references) {
     std::string key = key_of(node, one.resource, ns, one.name);
-    Pods forgotten;  // freed without the lock
+    Pods forgotten;  // destroyed after the lock is released
     const std::lock_guard lock(mutex_);
     if (recent_bytes_ > kMostRecentBytes) {
       forgotten.swap(older_);

@@ -13,7 +13,7 @@ namespace coxswain::registry {
 namespace {
 
 constexpr std::string_view kPrefix = "/registry/rbac.authorization.k8s.io/";
-// Users decide how many objects there are, so the pause is longer when the last scan took long.
+// The pause grows with the duration of the last scan, because users can create any number of roles.
 constexpr std::int64_t kPauseTimes = 5, kMostPauseMs = 500;
 
 // `key` is "/registry/GROUP/RESOURCE/[NAMESPACE/]NAME".

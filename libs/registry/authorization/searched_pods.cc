@@ -10,7 +10,7 @@ namespace {
 constexpr std::size_t kLeastAddedBytes = 256 * 1024;  // the minimum growth between two clean-ups
 
 std::size_t bytes_of(std::string_view key, const ReferenceSet& references) {
-  constexpr std::size_t kBytesOfItem = 192;  // overhead, without the strings
+  constexpr std::size_t kBytesOfItem = 192;  // the memory of one cache entry, without its strings
   return key.size() + references.bytes() + kBytesOfItem;
 }
 

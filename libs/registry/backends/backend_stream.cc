@@ -33,7 +33,7 @@ void pass_bytes(http::Tunnel& backend, BackendStream& client) {
       unsent.erase(0, *written);
     }
     if (outcome == http::Tunnel::Outcome::kSome) continue;
-    // Further data from the client waits until the backend has taken the rest.
+    // Further data from the client waits until the backend has read the unsent bytes.
     const bool is_stuck = !unsent.empty();
     pollfd waits[2] = {{backend.fd(), static_cast<short>(is_stuck ? POLLIN | POLLOUT : POLLIN), 0},
                        {client.sent->fd(), POLLIN, 0}};

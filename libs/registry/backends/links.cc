@@ -11,7 +11,7 @@ namespace {
 
 constexpr std::string_view kSpace = " \t\r\n\f";
 
-// Elements and their attributes, as Kubernetes rewrites them.
+// The HTML elements and attributes whose links Kubernetes rewrites.
 constexpr std::pair<std::string_view, std::string_view> kLinks[] = {
     {"a", "href"},          {"applet", "codebase"},  {"area", "href"},       {"audio", "src"},
     {"base", "href"},       {"blockquote", "cite"},  {"body", "background"}, {"button", "formaction"},

@@ -30,7 +30,8 @@ api::Status unreachable(const std::string& why) {
   return api::service_unavailable("error trying to reach service: " + why);
 }
 
-// Any pod can be the backend, and each Location header grows when it is rewritten.
+// Limits the response headers, because any pod can be the backend, and each Location header grows when it is
+// rewritten.
 bool is_too_large(const http::Headers& headers) {
   std::size_t bytes = 0;
   for (const auto& [name, value] : headers) bytes += name.size() + value.size();
@@ -159,7 +160,7 @@ void pass_request(BackendStream& stream, const Backend& backend) {
   request.headers.insert(request.headers.end(), backend.headers.begin(), backend.headers.end());
   request.body = std::move(call->exchange->mutable_request().body);
   request.timeout_ms = backend.timeout_ms;
-  request.streams_errors = true;  // so that the user is charged for an error page, too
+  request.streams_errors = true;  // so that an error page also counts against the user's memory budget
   if (upgrades) return pass_upgrade(stream, backend, std::move(request));
   const Result<std::unique_ptr<http::Client>> client = http::make_client(backend.server);
   if (!client.ok()) return respond_status(call, unreachable(client.error().message));
@@ -174,7 +175,7 @@ void pass_request(BackendStream& stream, const Backend& backend) {
 void relay(const CallPtr& call, UserPlaces& places,
            std::function<api::ApiResult<Backend>(const Call&)> find) {
   const http::Request& request = call->request();
-  // Browsers let each page open a WebSocket to any site.
+  // Browsers let any web page open a WebSocket to any site, so the origin must be checked here.
   if (!http::find_header(request.headers, "Upgrade").empty() && http::websocket::is_foreign_page(request)) {
     return respond_status(
         call,

@@ -83,7 +83,7 @@ http::Headers headers_for_backend(const http::Request& request, bool upgrades) {
 }
 
 http::Headers headers_for_client(const http::Headers& answer, bool upgrades) {
-  // A browser would apply the last three headers to the whole API.
+  // The last three headers are dropped because a browser would apply them to the whole API.
   return end_to_end(answer, upgrades, {"date", "access-control-", "alt-svc", "service-worker-allowed"});
 }
 

@@ -61,7 +61,7 @@ Result<std::string> address_of_service(const json::Value& service, const json::V
 Result<ParsedObjects::Pointer> find_core_object(const store::Store& store, ParsedObjects& objects,
                                                 std::string_view resource, const std::string& ns,
                                                 const std::string& name) {
-  // An invalid name could form the key of another object.
+  // Rejects invalid names, which could form the store key of another object.
   if (!api::check_path_segment(ns).empty() && !ns.empty()) return ParsedObjects::Pointer();
   if (!api::check_path_segment(name).empty()) return ParsedObjects::Pointer();
   const Result<store::EntryPtr> entry =

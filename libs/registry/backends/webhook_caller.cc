@@ -91,7 +91,8 @@ class WebhookCaller::Impl {
     open->hold->budget = answer_bytes_;
     open->hold->body_budget = body_bytes_;
     call.body.shrink_to_fit();
-    // A tiny patch or read of a large object causes a large call.
+    // Charges the call to the user's memory budget, because even a tiny patch or a read sends the whole
+    // object to the webhook.
     if (!open->held_body.resize(*body_bytes_, payer, call.body.capacity()) ||
         !open->hold->parsed.resize(*body_bytes_, payer, call.parsed_bytes)) {
       return done(
@@ -180,8 +181,7 @@ class WebhookCaller::Impl {
     if (size > open.max_answer_bytes)
       open.refusal = failure_of(open, "the answer is too large");
     else if (!open.hold->bytes.resize(*answer_bytes_, open.payer, size))
-      open.refusal =
-          make_error(ErrorCode::kResourceExhausted, "the answers of webhooks take too much memory");
+      open.refusal = make_error(ErrorCode::kResourceExhausted, "webhook responses take too much memory");
     else
       open.answer += bytes;
     return !open.refusal;

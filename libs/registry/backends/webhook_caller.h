@@ -31,7 +31,7 @@ struct WebhookCall {
   int timeout_seconds = 30;
   // Large enough for a base64 patch that replaces the largest body.
   std::size_t max_answer_bytes = 5 * 1024 * 1024;
-  // The answer may have this many values in addition to those that its size allows.
+  // The number of JSON values that the response may have beyond the limit that is derived from its size.
   std::size_t more_values = 0;
   // Replaces `client_config` for a server from a kubeconfig, which may get credentials.
   const http::ClientOptions* server = nullptr;

@@ -18,7 +18,7 @@ DocumentCache::Document DocumentCache::get(const std::string& key, const std::fu
   Document document;
   document.bytes = std::make_shared<const std::string>(std::move(bytes));
   document.etag = "\"" + hex_encode(std::to_string(fnv1a_64(*document.bytes))) + "\"";
-  // OpenAPI documents are megabytes and rarely asked for: they are not kept.
+  // Large documents are not cached: OpenAPI documents take megabytes, and clients rarely request them.
   constexpr std::size_t kLargestKept = 128 * 1024;
   if (document.bytes->size() >= kLargestKept) return document;
   const std::lock_guard lock(mutex_);

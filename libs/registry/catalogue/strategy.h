@@ -183,7 +183,9 @@ struct Strategy {
   // served form.
   json::Value (*to_storage)(json::Value object) = nullptr;
   json::Value (*from_storage)(json::Value object) = nullptr;
-  std::span<const api::apply::RenamedField> renamed_fields{};  // so that managers of both versions conflict
+  // Maps renamed fields, so that server-side apply detects conflicts between managers that use different
+  // versions.
+  std::span<const api::apply::RenamedField> renamed_fields{};
 };
 
 }  // namespace coxswain::registry

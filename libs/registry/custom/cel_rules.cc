@@ -145,8 +145,8 @@ class Compiler {
     if (bytes_ > kMostProgramBytes) return error(kTooLarge);
     const bool is_rule = key == "rule";
     Result<cel::Program> program = cel::Program::compile(settings.get_string(key), environment);
-    // A failed compilation takes time, too. It is charged so that the budget runs out when there are as many
-    // errors as a response can show.
+    // A failed compilation takes time, too. Its cost is chosen so that the budget runs out once there are as
+    // many errors as one response can report.
     bytes_ += program.ok() ? copies_ * (kBytesOfRule + program->bytes())
                            : kMostProgramBytes / api::StatusCauses::kMax;
     if (!program.ok())
@@ -303,7 +303,8 @@ class Runner {
       else if (!only_warns)
         out_.count_one();
     }
-    // A rule such as `true` costs nothing in CEL, but takes time, too.
+    // Each evaluation has a minimum cost, because even a rule such as `true`, which is free in CEL, takes
+    // time.
     const std::uint64_t cost = std::max<std::uint64_t>(evaluation.cost(), 1);
     stopped_ = cost > budget_;
     if (stopped_)
@@ -363,7 +364,7 @@ class Runner {
   bool stopped_ = false;
 };
 
-// Rules rely on the types and sizes that the schema promises.
+// Whether this schema error prevents running the CEL rules, which rely on the declared types and sizes.
 bool breaks_promise(const api::StatusCause& cause) {
   return cause.reason == "FieldValueNotSupported" || cause.reason == "FieldValueRequired" ||
          cause.reason == "FieldValueTooLong" || cause.reason == "FieldValueTooMany" ||

@@ -70,7 +70,8 @@ void drop_zero_fractions(json::Value& value) {
 void refuse_other_spellings(const json::Value* old, const json::Value& object, FieldErrors& errors) {
   for (const json::Member& member : object.as_object()) {
     if (member.first == "kind" || member.first == "apiVersion") continue;
-    if (old != nullptr && old->find(member.first) != nullptr) continue;  // an earlier release has stored it
+    // Accepts the member if an earlier release has already stored it.
+    if (old != nullptr && old->find(member.first) != nullptr) continue;
     for (const char* name : {"kind", "\u212aind", "apiversion", "apiver\u017fion"}) {
       if (iequals(member.first, name))
         errors.forbidden(member.first, "clients would take this field for kind or apiVersion: rename it");
@@ -295,7 +296,8 @@ void Definition::compile() const {
   const std::lock_guard lock(compiling_);
   if (is_compiled()) return;
   const api::ApiResult<json::Value> object = decode_stored(*entry);
-  if (!object.ok()) throw std::bad_alloc();  // the same bytes were parsed for the constructor
+  // These bytes were parsed successfully before, so only a lack of memory can cause a failure.
+  if (!object.ok()) throw std::bad_alloc();
   custom::DefinitionCost cost;
   auto kind = versions_.begin();
   for (const json::Value& settings : json::list_at_path(*object, {"spec", "versions"})) {

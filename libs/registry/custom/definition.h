@@ -52,7 +52,7 @@ class CustomKind : public api::schema::Resource {
   // Converts an object of any version to this version, and applies the current defaults of its schema.
   json::Value served_form(json::Value stored) const;
   // Converts an object of this version to the storage version, unless that needs the webhook. Whole numbers
-  // lose their fraction.
+  // are written as integers (1.0 becomes 1).
   json::Value stored_form(json::Value object) const;
 
   // Appends the validation errors of an object, or only of its status. `old`: null when it is new.

@@ -61,7 +61,8 @@ Result<void> DefinitionWatch::read() {
     std::shared_ptr<const KnownDefinition> known = found == known_.end() ? nullptr : found->second;
     if (known == nullptr || known->revision != entry->mod_revision) {
       known = load(entry, known.get());
-      // Older objects need the schema when they are read, which may happen on an I/O thread.
+      // Compiles the schema now if the kind has objects. Reading older objects needs the schema, and could
+      // otherwise compile it on an I/O thread.
       if (known->served != nullptr && store_.count(key_prefix(known->served->storage_version(), "")) > 0)
         known->served->compile();
       changed = true;

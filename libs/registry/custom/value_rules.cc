@@ -16,7 +16,8 @@ namespace {
 using api::StatusCauses;
 using api::schema::ListType;
 
-// A schema can check each value in thousands of ways. Real objects take less than a million steps.
+// Limits the validation work, because a schema can apply thousands of checks to each value. Real objects take
+// less than a million steps.
 constexpr std::size_t kMostSteps = 10'000'000;
 constexpr std::size_t kShownBytes = 2048;
 constexpr char kNoField[] = "<nil>";  // Kubernetes' field name for errors that concern several fields

@@ -39,7 +39,8 @@ std::size_t default_bytes(const schema::Type& type) {
   for (const schema::Field& field : type.fields) {
     const bool part = field.kind == schema::Kind::kStruct && field.type != nullptr && !field.nullable &&
                       field.container == schema::Container::kOne;
-    if (part) bytes += default_bytes(*field.type);  // such parts cannot contain themselves
+    // The recursion ends, because these structs cannot contain themselves.
+    if (part) bytes += default_bytes(*field.type);
     if (part || field.required || !field.default_json.empty()) bytes += kMemberBytes;
   }
   return bytes + static_cast<std::size_t>(default_members(type.name)) * kMemberBytes;

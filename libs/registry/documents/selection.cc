@@ -104,7 +104,8 @@ bool none_refuses(std::span<const api::Requirement> requirements, std::string_vi
 
 std::uint32_t sieve_term(std::string_view key) { return fnv1a_32(key); }
 std::uint32_t sieve_term(std::string_view key, std::string_view value) {
-  constexpr std::size_t kMostHashed = 256;  // a field can have a megabyte, and false positives are allowed
+  // Only this many bytes are hashed, because a field can have a megabyte and false positives are allowed.
+  constexpr std::size_t kMostHashed = 256;
   return 31 * fnv1a_32(key) + fnv1a_32(value.substr(0, kMostHashed));
 }
 
@@ -146,7 +147,8 @@ bool Selection::selects(const api::schema::Resource& resource, const Strategy& s
 }
 
 store::Sieve Selection::sieve(const api::schema::Resource& resource, const Strategy& strategy) const {
-  constexpr std::size_t kMostLists = 8, kMostChoices = 32;  // the store looks each term up many times
+  // The number of terms is limited, because the store looks each term up many times.
+  constexpr std::size_t kMostLists = 8, kMostChoices = 32;
   store::Sieve sieve;
   // A conversion webhook may change the labels before such a selector sees them.
   if (reads_custom_fields_) return sieve;

@@ -93,7 +93,8 @@ int count_opening_brackets(std::string_view text) {
   return count + static_cast<int>(std::count_if(text.begin(), text.end(), opens));
 }
 
-// Is compact JSON nested more than `levels` deep? Most objects do not even have that many brackets.
+// Whether compact JSON is nested more than `levels` deep. The check is usually quick, because most objects
+// have fewer brackets than that.
 bool deeper_than(std::string_view bytes, int levels) {
   if (count_opening_brackets(bytes) <= levels) return false;
   int depth = 0;
@@ -172,8 +173,8 @@ bool same_content(const Encoded& encoded, const store::Entry& stored, std::size_
 }
 
 api::ApiResult<json::Value> decode_stored(std::string_view bytes) {
-  // The limit is higher than for new objects: an object that an earlier release accepted must stay readable,
-  // or it could not even be deleted.
+  // The nesting limit is higher than for new objects: an object that an earlier release accepted must stay
+  // readable, or it could not even be deleted.
   json::ParseOptions options;
   options.max_depth = 256;
   Result<json::Value> value = json::parse(bytes, options);

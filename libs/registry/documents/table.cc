@@ -85,7 +85,7 @@ json::Array cells_of(const api::schema::Resource& resource, const Strategy& stra
   const CustomKind* kind = custom_kind(resource);
   json::Array cells = kind != nullptr ? kind->table_cells(object, now_unix_ms)
                                       : built_in_cells(resource, strategy, object, now_unix_ms);
-  // kubectl pads the rows of all namespaces to the longest cell.
+  // Cells are truncated, because kubectl pads all rows, even those of other namespaces, to the longest cell.
   constexpr std::size_t kLongestCell = 2048;
   for (json::Value& cell : cells) {
     if (cell.is_string() && cell.as_string().size() > kLongestCell)

@@ -125,7 +125,7 @@ std::string FlowControl::metrics_text() {
     for (const auto& [level_name, level] : seats_.levels())
       metrics::sample(out, whole, "priority_level=\"" + level_name + "\"", value(level));
   };
-  add("nominal_limit_seats", "Seats that belong to the level.",
+  add("nominal_limit_seats", "Seats that belong to the priority level.",
       [](const Seats::Level& level) { return level.limits.nominal; });
   add("current_executing_seats", "Seats that running requests occupy.", &Seats::Level::used);
   add("current_inqueue_requests", "Requests that wait for seats.", &Seats::Level::waiting);

@@ -13,8 +13,8 @@
 namespace coxswain::registry {
 
 struct LevelLimits {
-  std::int64_t nominal = 0, lendable = 0, borrowable = 0;  // seats
-  std::int64_t waiting = 0, waiting_in_flow = 0;           // requests
+  std::int64_t nominal = 0, lendable = 0, borrowable = 0;  // numbers of seats
+  std::int64_t waiting = 0, waiting_in_flow = 0;           // numbers of requests
 };
 
 // Divides `total` seats among PriorityLevelConfigurations. The result is by name.
@@ -43,7 +43,7 @@ class Seats {
   using Started = std::vector<Request*>;
   enum class Outcome : std::uint8_t { kRuns, kWaits, kRefused };
 
-  // A removed level finishes its requests.
+  // A priority level that is removed still finishes the requests that it has accepted.
   Started configure(const std::map<std::string, LevelLimits>& limits);
   Outcome enter(Request& request, const std::string& level, const std::string& flow);
   // Frees the seats, or the slot in the queue. It may be called again, and for a refused request.

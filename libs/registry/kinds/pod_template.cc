@@ -99,7 +99,8 @@ void default_volume(json::Value& volume) {
 
 void default_pod_spec(json::Value& spec) {
   if (!spec.is_object()) return;
-  // Defaults and admission add a dozen members, and each growth would move all of them.
+  // Reserves capacity, because defaults and admission add a dozen members, and each reallocation moves all
+  // members.
   spec.as_object().reserve(16);
   set_default(spec, "restartPolicy", "Always");
   set_default(spec, "terminationGracePeriodSeconds", 30);

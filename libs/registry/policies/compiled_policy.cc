@@ -87,7 +87,7 @@ class Compiler {
     PolicyExpression made{.source = std::move(source)};
     if (trim(made.source).empty()) return made;
     if (policy_.bytes > kMaxPolicyBytes) {
-      made.mistake = "the expressions before this one are too large, or have too many mistakes";
+      made.mistake = "the expressions before this one are too large, or have too many compilation errors";
       return made;
     }
     Result<cel::Program> program = cel::Program::compile(made.source, environment);

@@ -13,7 +13,8 @@
 namespace coxswain::registry {
 namespace {
 
-// A policy that can deny or change a request must not run on an object that lacks its conversion.
+// A policy that can deny or change a request must not run on an object that was not converted to the API
+// version which the policy expects.
 std::string why_not_convertible(const AdmissionRequest& request, const Invocation& invocation) {
   const CustomKind* kind = custom_kind(*invocation.version->resource);
   if (kind == nullptr || invocation.version == request.entry || kind->definition.webhook.is_null() ||

@@ -22,8 +22,9 @@ struct PolicyWork {
   bool starts_again = false;
 
   // Call it before each run of a binding. All parameters of a binding share one budget, because the users of
-  // a namespace may be able to create many. The error goes to the client regardless of the failurePolicy.
-  // Otherwise such users could keep the policy from running with an administrator's parameters.
+  // a namespace may be able to create many parameter objects. The error goes to the client regardless of the
+  // failurePolicy. Otherwise such users could keep the policy from running with an administrator's
+  // parameters.
   api::ApiResult<void> check_budget(const AdmissionRequest& request, const Invocation& invocation);
   // Adds the cost of making `copies` copies of `value`.
   void count_copies(const json::Value& value, std::uint64_t copies);

@@ -23,7 +23,7 @@ class EncodedEvents {
   void add(std::string_view type, const store::EntryPtr& entry, const http::Chunk& frame) {
     const std::size_t index = index_of(type, *entry);
     replace(index, {type, entry, frame});
-    // The following slots usually have the oldest revisions.
+    // Evicts the frames in the following slots, which usually have the oldest revisions.
     for (std::size_t i = 1; bytes_ > kMostBytes; ++i) replace((index + i) % kSlots, {});
   }
 

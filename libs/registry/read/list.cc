@@ -60,7 +60,8 @@ api::ApiResult<Page> read_page(const Call& call, const ListOptions& options, con
   while (true) {
     range.limit = options.limit == 0 ? 0 : options.limit - page.entries.size();
     if (range.limit != 0 && !selection.everything()) range.limit = std::max<std::size_t>(range.limit, 500);
-    if (by_name) range.limit = 1;  // later keys only have the name as a prefix
+    // The named object sorts first. Later keys belong to objects whose names merely begin with this name.
+    if (by_name) range.limit = 1;
     Result<store::RangeResult> result = call.core.store.range(range);
     if (!result.ok()) {
       if (options.continued && result.error().code == ErrorCode::kCompacted)
@@ -177,7 +178,8 @@ void respond_page(const CallPtr& call, Page page) {
   respond_shaped_list(call, std::move(page));
 }
 
-// Metadata is the same in all versions. So the garbage collector does not depend on conversion webhooks.
+// Lists of metadata need no conversion, because metadata is the same in all versions. So the garbage
+// collector does not depend on conversion webhooks.
 bool needs_webhook(const Call& call, const Selection& selection, const Page& page) {
   if (custom_kind(*call.resource) == nullptr) return false;
   if (call.output.shape == Output::Shape::kPartial && !selection.reads_custom_fields()) return false;

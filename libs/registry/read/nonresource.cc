@@ -63,13 +63,14 @@ std::string metrics_text(const Core& core) {
     metrics::sample(out, name, "", static_cast<std::int64_t>(value));
   };
   gauge("store_data_bytes", "Memory that keys and values take.", health.data_bytes);
-  gauge("store_data_bytes_limit", "New data is refused above this; 0: there is no limit.",
+  gauge("store_data_bytes_limit", "New data is refused above this size in bytes; 0: there is no limit.",
         health.max_data_bytes);
   if (core.options.auditor != nullptr) out += core.options.auditor->metrics_text();
   return out;
 }
 
-// A rolling restart must stop at the first api-server that cannot decrypt its data keys with the KMS.
+// This check makes a rolling restart stop at the first api-server that cannot decrypt its data keys with the
+// KMS.
 std::string kms_problem(const Core& core) {
   auto* const sealed = dynamic_cast<sealing::SealedStore*>(&core.store);
   return sealed == nullptr ? "" : sealed->keeper().kms_problem();

@@ -31,7 +31,8 @@ constexpr std::size_t kMaxQueuedBytes = 512 * 1024;  // a watch stops reading wh
 constexpr std::int64_t kManyWatchers = 256;
 constexpr std::int64_t kCoalesceMs = 20;
 constexpr std::int64_t kLongSearchMs = 2;
-constexpr std::int64_t kElectionMs = 5'000;  // a store that does not serve for longer has lost its quorum
+// A store that is unavailable for longer than this has lost its quorum.
+constexpr std::int64_t kElectionMs = 5'000;
 constexpr std::int64_t kDefaultTimeoutMs = 30 * 60 * 1000;
 
 std::string_view event_prefix(std::string_view type) {
@@ -72,7 +73,7 @@ struct Watch : std::enable_shared_from_this<Watch> {
   bool parses = true;                             // the next read probably needs much parsing
   bool yaml = false;                              // a stream of YAML documents
   std::optional<api::protobuf::Encoder> encoder;  // set for a stream of protobuf frames
-  bool parsed_for_selector = false;               // in the current read
+  bool parsed_for_selector = false;               // the current read has parsed objects to match the selector
   bool is_current = false;  // the watch has sent all events, so the next ones are in memory
   bool over = false;
   bool waiting_for_client = false;
@@ -110,7 +111,8 @@ struct Watch : std::enable_shared_from_this<Watch> {
     if (!table) return object;
     json::Value result = table_head(*call->resource, object.get_string_path({"metadata", "resourceVersion"}),
                                     call->output.is_beta_table);
-    if (!first_row) result.set("columnDefinitions", nullptr);  // only the first event has them
+    // Only the first event of a watch has the column definitions.
+    if (!first_row) result.set("columnDefinitions", nullptr);
     first_row = false;
     result["rows"].push_back(table_row(*call->resource, *call->strategy, object,
                                        call->request().query_value("includeObject"),
@@ -330,7 +332,8 @@ struct Watch : std::enable_shared_from_this<Watch> {
     range.prefix = prefix;
     range.after = initial.after();
     range.limit = parses ? ParsedInTurn::kObjects : most_objects;
-    if (!exact_key.empty()) range.limit = 1;  // an exact key is the first with its prefix
+    // The watched object's key sorts first among the keys with this prefix.
+    if (!exact_key.empty()) range.limit = 1;
     store::RangeResult page;
     if (converted_page) {
       page = *std::exchange(converted_page, std::nullopt);
@@ -395,7 +398,8 @@ struct Watch : std::enable_shared_from_this<Watch> {
 
   // Returns false if the watch must wait for its share of parsing time. pump() is then scheduled.
   bool may_parse() {
-    // One large object can be expensive for thousands of idle watches that convert it.
+    // A single change of a large object can be expensive, because thousands of idle watches may have to
+    // convert it.
     if (is_current && !parses && !encoder && !cuts) return true;
     const std::int64_t wait_ms = call->core.parse_shares->wait_ms(call->payer, call->core.clock.now_ms());
     if (wait_ms == 0) return true;
@@ -443,7 +447,8 @@ struct Watch : std::enable_shared_from_this<Watch> {
     const bool searched =
         more.ok() && !*more && looked_objects == looked_before && ended_ms - began_ms >= kLongSearchMs;
     if (searched) parses = true;
-    // Events in memory take microseconds, so a slow read of a watch that is behind has used the disk.
+    // Reading events from memory takes microseconds. So if a lagging watch had a slow read, the events came
+    // from the disk.
     const bool read_disk = !std::exchange(is_current, false) && ended_ms - began_ms >= kLongSearchMs;
     if (searched || read_disk || turn.objects != parsed_before)
       call->core.parse_shares->parsed(call->payer, began_ms, ended_ms);
@@ -589,7 +594,8 @@ void choose_format(Watch& watch) {
   if (output.type == BodyType::kProtobuf) watch.encoder = encoder_of(*watch.call);
 }
 
-// Metadata is the same in all versions.
+// A watch that needs only metadata skips the conversion webhook, because metadata is the same in all
+// versions.
 bool needs_webhook(const Watch& watch) {
   const CustomKind* kind = custom_kind(*watch.call->resource);
   return kind != nullptr && !kind->definition.webhook.is_null() &&
@@ -608,7 +614,8 @@ void repeat_shared_revision(Watch& watch) {
     watch.repeats = watch.revision;
     return;
   }
-  // The history begins with this revision. Quotas that have changed again since will have an event anyway.
+  // The store has no events from before this revision, so the quotas are read directly. Quotas that have
+  // changed again since then are skipped, because a later event reports them.
   const Result<store::RangeResult> now = watch.call->core.store.range({.prefix = watch.prefix});
   if (!now.ok()) return;
   watch.stored_type = "MODIFIED";
@@ -629,7 +636,8 @@ api::ApiResult<void> take_snapshot(Watch& watch) {
   }
   store::RangeRequest range;
   range.prefix = watch.prefix;
-  range.limit = watch.exact_key.empty() ? 0 : 1;  // an exact key is the first with its prefix
+  // The watched object's key sorts first among the keys with this prefix.
+  range.limit = watch.exact_key.empty() ? 0 : 1;
   Result<store::RangeResult> result = watch.call->core.store.range(range);
   if (!result.ok()) return status_of_store_error(result.error());
   watch.revision = result->revision;

@@ -12,7 +12,8 @@ class WatchLag {
  public:
   static constexpr std::int64_t kMostMs = 10'000;
 
-  // Whether `sent` is still below a revision that was `newest` more than kMostMs ago.
+  // Whether the watch, which has sent all events up to `sent`, still lacks a revision that was the store's
+  // newest more than kMostMs ago.
   bool is_too_long(store::Revision sent, store::Revision newest, std::int64_t now_ms) {
     if (sent >= goal_) {
       goal_ = newest;

@@ -17,7 +17,8 @@
 namespace coxswain::registry {
 namespace {
 
-// The webhook may run in a pod. These daemons must be able to replace that pod while it is down.
+// The authorization webhook may run in a pod. These daemons must be able to replace that pod while it is
+// down.
 bool is_needed_for_pods(const UserInfo& user) {
   return node_of(user) || user.name == "system:kube-controller-manager" ||
          user.name == "system:kube-scheduler" || user.name == "system:kube-proxy";

@@ -7,8 +7,8 @@
 
 namespace coxswain::registry {
 
-// The most descriptors of one connection: the socket, two to wake curl, and one for the queue after an
-// upgrade.
+// The most descriptors of one connection: the socket, two for libcurl's wake-up mechanism, and one for the
+// queue after an upgrade.
 inline constexpr std::size_t kDescriptorsOfPlace = 4;
 
 constexpr std::size_t descriptors_for_backends(std::size_t limit_of_process) { return limit_of_process / 4; }

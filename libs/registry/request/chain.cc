@@ -37,7 +37,8 @@ api::ApiResult<void> pass_head_steps(Call& call, const http::Request& head) {
   return {};
 }
 
-// A step for the body may wait. It either calls `go_on`, at once or later, or answers the request.
+// A step that runs after the body has arrived may be asynchronous. It either calls `go_on`, at once or later,
+// or answers the request.
 using BodyStep = void (*)(const CallPtr& call, Call::Handler go_on);
 
 template <api::ApiResult<void> (*kStep)(Call&)>
@@ -56,7 +57,8 @@ void report_lack_of_memory(const CallPtr& call, Call::Handler go_on) {
   }
 }
 
-// If a step for the headers has left a review open, the chain begins again with the webhook's answer.
+// If a step for the headers needs a decision from the authorization webhook, calls the webhook and then
+// restarts the chain.
 void ask_authorization_webhook(const CallPtr& call, Call::Handler go_on) {
   if (!has_open_review(*call)) return go_on(call);
   send_open_review(call, [call] { pass_again(*call, std::make_shared<Call>(call->core)); });

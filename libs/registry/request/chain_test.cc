@@ -75,7 +75,7 @@ const Asked kAsked[] = {
     {"node", "GET", "/api/v1/pods", 403, 0, {{"impersonate-group", "system:masters"}}},
     {"node", "GET", "/version", 403, 0, {{"IMPERSONATE-EXTRA-scopes", "x"}}},
     {"node", "GET", "/api/v1/pods", 0, 64 * 1024, {{"X-Remote-User", "bob"}}},
-    // Browsers send these for a page of any site, with the certificate of their user.
+    // Any web page can make a browser send these requests, with its user's client certificate.
     {"node", "POST", "/api/v1/namespaces/default/pods", 403, 0, {{"Origin", "https://evil.example"}}},
     {"node", "POST", "/api/v1/namespaces/default/pods", 403, 0, {{"Origin", "null"}}},
     {"node", "POST", "/store/v1/members", 403, 0, {{"Origin", "https://evil.example"}}},
@@ -85,7 +85,8 @@ const Asked kAsked[] = {
      403,
      0,
      {{"Origin", "https://evil.example"}, {"Content-Type", "Text/Plain; charset=utf-8"}}},
-    // Browsers send these only with a CORS permission, which the server never gives. Proxies may send them.
+    // Browsers send these requests only with a CORS permission, which the server never gives. Proxies may
+    // send them.
     {"node",
      "POST",
      "/api/v1/namespaces/default/pods",
@@ -317,7 +318,8 @@ TEST_CASE("a user whose small request took long is remembered for a while") {
   CHECK_FALSE(slow.contains("b", 1'000));
   CHECK(slow.contains("a", 1'099));
   CHECK_FALSE(slow.contains("a", 1'100));
-  // A slower request is remembered for longer, even when a short penalty follows.
+  // A slower request marks its user as slow for longer, and a later, shorter penalty does not reduce that
+  // time.
   slow.add("a", 2'000'000, 2'000);
   slow.add("b", SlowUsers::kSlowUs, 2'000);
   slow.add("a", SlowUsers::kSlowUs, 3'000);

@@ -129,7 +129,7 @@ void send_conversion_review(const Call& call, std::string review, std::shared_pt
        .max_answer_bytes = max_answer_bytes,
        .more_values = size.values,
        .hold = &hold,
-       .parsed_bytes = std::min(2 * tree_bytes, kMostCharged)},  // as sent, and as answered
+       .parsed_bytes = std::min(2 * tree_bytes, kMostCharged)},  // the request and the response
 
       std::move(done));
 }

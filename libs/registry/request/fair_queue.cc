@@ -30,7 +30,8 @@ bool FairQueue::has_work() const {
 }
 
 std::optional<FairQueue::Turn> FairQueue::pop() {
-  // Each skipped user has a running task, so fewer users are skipped than there are threads.
+  // This search is short: only users with a running task are skipped, so there are fewer of them than
+  // threads.
   const auto next =
       std::find_if(turns_.begin(), turns_.end(), [this](const std::string& user) { return may_run(user); });
   if (next == turns_.end()) return std::nullopt;

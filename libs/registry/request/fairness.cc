@@ -164,7 +164,8 @@ void take_turn(const CallPtr& call, void (*handle)(const CallPtr&)) {
 }
 
 bool try_on_io_thread(const Call& call, const std::function<void()>& step) {
-  // SlowUsers counts each step as a request of its own, so the threshold is lower.
+  // SlowUsers records each step as a separate request, so the CPU time threshold of a step is lower than that
+  // of a whole request.
   constexpr std::int64_t kLargeSteps = 3;  // about three steps take most of a write's time
   Core& core = call.core;
   if (core.slow_users.contains(call.payer, core.clock.now_ms())) return false;

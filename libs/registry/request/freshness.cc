@@ -8,8 +8,8 @@
 namespace coxswain::registry {
 namespace {
 
-// A revision that has not arrived yet is polled for. The client has seen it at another server, so it either
-// arrives within milliseconds or does not exist.
+// Polls until this member has applied the requested revision. The client has seen that revision at another
+// api-server, so it either arrives within milliseconds or does not exist.
 constexpr std::int64_t kLookEveryMs = 20;
 constexpr int kLooks = 3'000 / kLookEveryMs;
 
@@ -28,15 +28,15 @@ Freshness of_continuation(const http::Request& request) {
 struct Wait {
   CallPtr call;
   void (*go_on)(const CallPtr&);
-  store::Revision revision = 0;  // 0: the barrier is enough
+  store::Revision revision = 0;  // 0 if the request waits only for the read barrier
   Result<void> passed;
   // Both threads set this flag. The thread that finds it already set continues the request.
   std::atomic<bool> met{false};
   int looks_left = kLooks;
 };
 
-// The barrier has shown that this store never had the revision. So the client's revision comes from another
-// history, for example from before a restore, and must list again.
+// The read barrier has shown that this store never had the revision. So the revision comes from another
+// history, for example from before a restore, and the client must list again.
 bool resumes_watch(const Call& call) {
   return call.info.verb == "watch" && !query_bool(call.request(), "sendInitialEvents");
 }

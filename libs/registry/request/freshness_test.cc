@@ -310,7 +310,7 @@ TEST_CASE("the request of a client that disconnects while it waits is dropped") 
     gone = exchange;
     exchange->close();
   }
-  CHECK_FALSE(gone.expired());  // the store still has to answer
+  CHECK_FALSE(gone.expired());  // the store's pending callback still owns the request
   servers.follower->catch_up();
   CHECK(gone.expired());
   std::weak_ptr<TimedExchange> looking;

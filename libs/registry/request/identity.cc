@@ -51,7 +51,8 @@ bool is_long_deleted(std::string_view stored, std::int64_t now_unix_ms) {
 }
 
 std::optional<TokenUser> user_of_bootstrap_token(Core& core, std::string_view token) {
-  constexpr std::size_t kMostBytes = 16 * 1024;  // the Secret is scanned for unauthenticated clients
+  // Limits the size of the Secret, because unauthenticated clients can make the server scan it.
+  constexpr std::size_t kMostBytes = 16 * 1024;
   const Result<store::EntryPtr> entry =
       core.store.get(std::string("/registry/core/secrets/kube-system/") + pki::kTokenSecretPrefix +
                      std::string(token.substr(0, pki::kTokenIdSize)));
@@ -97,7 +98,8 @@ api::ApiResult<void> impersonate_part(const Call& call, const std::string& part,
                                       UserInfo& user, UserDetails& details) {
   constexpr std::string_view kExtra = "extra-", kGroup = "authentication.k8s.io";
   const std::string key = part.starts_with(kExtra) ? url_decode(part.substr(kExtra.size())).value_or("") : "";
-  // Identities are stored in CertificateSigningRequests, and sent to webhooks as JSON.
+  // The identity must be valid UTF-8, because it is stored in CertificateSigningRequests and sent to webhooks
+  // as JSON.
   if (!json::is_utf8(value) || !json::is_utf8(key))
     return api::bad_request("an impersonated identity must be UTF-8");
   Access access{.verb = "impersonate", .group = kGroup, .name = value};

@@ -31,7 +31,7 @@ bool wants_pretty(const http::Request& head) {
 api::ApiResult<void> read_options(Call& call, const http::Request& head) {
   if (const std::string_view timeout = head.query_value("timeout");
       !timeout.empty() && call.info.verb != "watch" && !is_long_running(call.info)) {
-    // Clients without credentials get here, so the message does not repeat their text.
+    // The message does not quote the client's input, because unauthenticated clients can reach this code.
     if (!api::go_duration(timeout).ok())
       return api::bad_request("invalid timeout specified in the request URL: use a duration such as 30s");
   }

@@ -67,7 +67,7 @@ void when_seated(const CallPtr& call, Call::Handler go_on) {
   if (route == nullptr) return go_on(call);
   FlowTicket& ticket = *(call->ticket = std::make_shared<FlowTicket>());
   ticket.route = std::move(route);
-  // Administrators must be able to repair any configuration.
+  // Administrators are exempt, so that they can always fix a broken configuration.
   if (ticket.route->is_exempt || is_administrator(call->user)) return go_on(call);
 
   const FlowSchema& schema = ticket.route->schema;
@@ -91,7 +91,8 @@ void when_seated(const CallPtr& call, Call::Handler go_on) {
   const std::int64_t left_ms = time_left_ms(*call).value_or(60'000);
   call->exchange->post(std::max<std::int64_t>(1, left_ms / 4), [call] {
     if (call->ticket->control->leave_if_waiting(call->ticket->request)) return refuse_seats(call);
-    call->exchange->post(5'000, [call] {});  // another thread may be about to call on_start
+    // Keeps the Call alive a little longer, because another thread may be about to call on_start.
+    call->exchange->post(5'000, [call] {});
   });
 }
 

@@ -51,7 +51,8 @@ std::string verb_of(const http::Request& request, const RequestInfo& info, bool 
   // HEAD is not treated as GET. It is not a Kubernetes verb, and would let a client start lists and watches
   // without having to receive them.
   if (method == "HEAD"sv || method == "OPTIONS"sv) return to_lower(method);
-  // A client must not choose the verb. LIST with a name would be authorized for one object, and return all.
+  // Arbitrary HTTP methods must not become verbs. The method LIST with a name would be authorized for one
+  // object, but would return all objects.
   if (method != "GET"sv) return "unknown";
   if (watch_path) return "watch";
   if (!info.name.empty()) return "get";

@@ -112,12 +112,13 @@ void respond_entry(const CallPtr& call, int code, const store::EntryPtr& entry) 
     return convert_entries(
         call, {entry}, [call, code](api::ApiResult<std::vector<store::EntryPtr>> converted) {
           if (converted.ok()) return respond_entry(call, code, converted->front());
-          // Clients repeat a request after 429, so they would execute a write twice.
+          // A completed write must not be answered with 429, because the client would retry and so write
+          // twice.
           if (converted.error().code != 429 || call->request().method == "GET" || call->dry_run)
             return respond_status(call, converted.error());
-          respond_status(call,
-                         api::internal_error("the write was done, but its answer could not be converted: " +
-                                             converted.error().message));
+          respond_status(
+              call, api::internal_error("the write succeeded, but its response could not be converted: " +
+                                        converted.error().message));
         });
   }
   api::ApiResult<json::Value> object = decode_stored(*entry);

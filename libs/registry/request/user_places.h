@@ -1,4 +1,4 @@
-// Limits the number of long requests that take a thread each, such as logs: in all, and for each user.
+// Limits the number of long requests that take a thread each, such as logs: in total, and for each user.
 // Thread-safe.
 #pragma once
 

@@ -1,8 +1,9 @@
 // Lets a request wait for the authorization webhook without holding a thread.
 //
-// A check whose answer is not known fails, and leaves an open review. The code that ran the check then
-// discards its result, calls send_open_review(), and runs again. The request keeps all its answers, so it
-// makes progress even if nothing is cached.
+// An authorization check fails if the webhook's decision is not known yet, and records the
+// SubjectAccessReview to send (the "open review"). The code that ran the check then discards its result,
+// calls send_open_review(), and runs again. The request keeps all its answers, so it makes progress even if
+// nothing is cached.
 #pragma once
 
 #include <functional>

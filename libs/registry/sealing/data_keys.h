@@ -39,7 +39,8 @@ class CurrentKeys {
 
   // Returns the keys of the currently stored ring. Fails only if the store fails.
   Result<DataKeysPtr> get() const;
-  // Makes the next get() retry a ring that could not be unwrapped. Call it when there may be new master keys.
+  // Makes the next get() retry a key ring that could not be unwrapped. Call it when there may be new master
+  // keys.
   void forget_problem();
 
  private:

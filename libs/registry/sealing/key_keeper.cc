@@ -81,7 +81,10 @@ bool has_master(const std::vector<std::string>& masters, const std::string& id) 
 
 Error not_now(std::string why) { return make_error(ErrorCode::kConflict, std::move(why)); }
 
-Error ring_keeps_changing() { return not_now("the keys were changed by others at the same time: try again"); }
+Error ring_keeps_changing() {
+  return not_now(
+      "the encryption keys were changed by another request or api-server at the same time: try again");
+}
 
 store::Txn put_ring_and_copy(const DataKeys& before, const KeyRing& ring, store::Txn txn = {}) {
   txn.compares.push_back(before.unchanged());
@@ -90,8 +93,8 @@ store::Txn put_ring_and_copy(const DataKeys& before, const KeyRing& ring, store:
   return txn;
 }
 
-// In an idle store, the ring and its copy can end up in the same disk block, and be damaged together. So the
-// copy is written again after the hourly flush has stored the ring.
+// In an idle store, the key ring and its copy can end up in the same disk block, and be damaged together. So
+// the copy is written again after the hourly flush has stored the ring.
 bool copy_rewrite_is_due(const store::Store& store, const DataKeys& keys) {
   constexpr std::int64_t kFlushedAfterMs = 2 * 3'600'000;
   const store::EntryPtr copy = store.get(kKeyRingCopyKey).value_or(nullptr);
@@ -111,7 +114,7 @@ bool ring_has_changed(const store::Store& store, const DataKeys& keys) {
   return row != nullptr && row->mod_revision != keys.row->mod_revision;
 }
 
-// A member that is down has no report, and may be the only one that has the master key.
+// A member that is down does not report its master keys, but may be the only one that has the needed key.
 Result<void> check_all_members_run(const store::GroupStatus& group, const std::vector<LiveServer>& others) {
   // Counts members instead of leases, because a member that has restarted at another address has two leases
   // for a while.
@@ -136,7 +139,7 @@ KeyKeeper::KeyKeeper(store::Store& store, KeyWrapper& wrapper, CurrentKeys& keys
       keys_(keys),
       options_(std::move(options)),
       decided_(std::move(decided)),
-      // This prefix covers the ring, the reports, and the leases of the api-servers.
+      // This prefix covers the key ring, the api-servers' reports of their master keys, and their leases.
       follower_(store, "/coxswain/", [this](const std::stop_token& stop) { return look(stop); }) {
   static_cast<void>(refresh());  // loads the keys for the first request; the thread logs any error
   follower_.start();
@@ -161,8 +164,8 @@ Result<std::vector<LiveServer>> KeyKeeper::others() const {
   return servers;
 }
 
-// Returns the same errors as check_all_can_read(). Also checks the store's level, because members that are
-// down have no report.
+// Returns the same errors as check_all_can_read(). Also checks the store's level (libs/store/release.h),
+// because members that are down do not report their master keys.
 Result<void> KeyKeeper::check_readers(const std::string& master) const {
   if (options_.admin != nullptr && options_.admin->status().level < kSealingLevel) {
     return make_error(
@@ -225,7 +228,8 @@ Result<bool> KeyKeeper::repair_ring(const DataKeys& keys, const std::vector<std:
   COX_ASSIGN_OR_RETURN(const store::EntryPtr copy, read_ring_copy(store_));
   if (keys.row == nullptr) {
     if (copy == nullptr) return false;
-    // The copy is restored as the ring even if it is damaged, so that no new ring overwrites it.
+    // Restores the key ring from its copy even if the copy is damaged. Otherwise a new key ring would
+    // overwrite the copy.
     const store::Op put{store::Op::Type::kPut, std::string(kKeyRingKey), std::string(copy->value)};
     COX_ASSIGN_OR_RETURN(const bool restored, commit_txn(store_, {{keys.unchanged()}, {put}}, stop));
     if (restored) log_warning("the store had lost data keys of Secrets; they were restored from their copy");
@@ -272,12 +276,14 @@ Result<bool> KeyKeeper::add_key(const DataKeys& keys, KeyNumber after, const std
   }
   COX_ASSIGN_OR_RETURN(const pki::CipherKey fresh, pki::random_cipher_key());
   COX_ASSIGN_OR_RETURN(std::string wrapped, wrapper_.wrap(master, fresh));
-  // A lost key may still be put back, so its number is not used again. A damaged value can name any number.
+  // The number of a lost data key is not reused, because an operator may still restore that key. A damaged
+  // Secret can contain any key number.
   for (const auto& [number, count] : values.sealed)
     if (number <= INT32_MAX) after = std::max(after, number);
   ring.keys.push_back({after + 1, std::move(wrapped), system_clock().unix_ms(), 0});
   store::Txn txn = put_ring_and_copy(keys, ring, std::move(also));
-  // A store with one member does not record its level. This row makes earlier releases refuse the store.
+  // A store with one member does not record its level (libs/store/release.h). So this row is what makes
+  // earlier releases refuse to open the store.
   if (keys.row == nullptr && options_.server.empty() && options_.admin != nullptr)
     txn.ops.push_back({store::Op::Type::kPut, std::string(store::kLevelKey),
                        std::to_string(options_.admin->status().level)});
@@ -342,12 +348,13 @@ Result<std::int64_t> KeyKeeper::care(const std::stop_token& stop) {
     return kLookSoonMs;
   }
   if (keys->row == nullptr) return repaired.ok() ? begin(masters, stop) : repaired.error();
-  // This decision applies only to writes that find no ring.
+  // This error applies only to writes of Secrets that find no key ring in the store.
   decided_(make_error(ErrorCode::kUnavailable, "the store has lost its key ring: try again"));
   const std::string problem = problem_of(*keys, masters);
   if (!problem.empty() && throttle_.due(problem)) log_error(problem);
   const bool repair_waits = !repaired.ok() && repaired.error().code == ErrorCode::kConflict;  // see not_now()
-  // The reason for the wait tells the operator what to do. Other errors would only repeat `problem`.
+  // If the repair has to wait, its error tells the operator what to do. Other errors would only repeat
+  // `problem`.
   if (keys->problem && repair_waits) return repaired.error();
   if (keys->problem) return kLookAgainMs;
   if (problem.empty()) COX_RETURN_IF_ERROR(wrapper_.keep(keys->ring.master));
@@ -485,7 +492,8 @@ Result<void> KeyKeeper::end_rewriting(const DataKeys& keys, const std::stop_toke
     store::Txn txn = put_ring_and_copy(keys, ring);
     COX_ASSIGN_OR_RETURN(const bool written, commit_txn(store_, std::move(txn), stop));
     if (!written) return {};
-    log_info("all Secrets have the newest data key", {{"number", std::to_string(keys.newest())}});
+    log_info("all Secrets are encrypted with the newest data key",
+             {{"number", std::to_string(keys.newest())}});
   }
   rewriting_.done = true;
   return {};
@@ -513,7 +521,7 @@ Result<KeyStatus> KeyKeeper::status() {
   }
   if (status.problem.empty()) {
     const Result<std::int64_t> unreadable = delete_unreadable(*keys, INT64_MAX, /*dry_run=*/true, {});
-    // After a concurrent rotation, Secrets have a key that `keys` lacks.
+    // After a concurrent rotation, Secrets may seem unreadable only because `keys` lacks their new data key.
     if (unreadable.value_or(0) > 0 && keys_.get().value_or(nullptr) == keys)
       status.problem = std::to_string(*unreadable) +
                        " of the Secrets cannot be decrypted. If this store was rescued, you can rescue its "
@@ -568,7 +576,7 @@ Result<std::int64_t> KeyKeeper::delete_unreadable(const DataKeys& keys, store::R
       if (!is_sealed(entry->value)) continue;
       const Result<PlainValue> plain = keys.open(*entry);
       if (plain.ok()) continue;
-      // Other errors may be temporary, and say nothing about the value.
+      // Other errors may be temporary, so they do not prove that the value is undecryptable.
       if (plain.error().code != ErrorCode::kCorruption && plain.error().code != ErrorCode::kCompacted)
         return plain.error();
       if (entry->mod_revision > examined) return ring_keeps_changing();
@@ -639,7 +647,7 @@ Result<void> KeyKeeper::check_keys_are_lost(const DataKeys& keys, const RingRepa
   return {};
 }
 
-// The ring changes last, so a reset that was interrupted can be repeated.
+// The key ring changes last, so a reset that was interrupted can be repeated.
 Result<std::int64_t> KeyKeeper::reset(bool dry_run, const std::stop_token& stop) {
   wrapper_.expire();
   const Result<std::vector<std::string>> masters = refresh();

@@ -34,7 +34,8 @@ struct SealingOptions {
 };
 
 struct ValueCounts {
-  std::map<KeyNumber, std::int64_t> sealed;  // how many values each data key has; 0: unknown formats
+  // The number of values that each data key encrypts. The key 0 counts the values in unknown formats.
+  std::map<KeyNumber, std::int64_t> sealed;
   std::int64_t plain = 0;
 };
 
@@ -51,8 +52,9 @@ class RingRepair;
 
 class KeyKeeper {
  public:
-  // Receives the decision for writes while the store has no ring. On success they are stored in plain text,
-  // as an earlier release requires; on an error they are refused. It is called even when there is a ring.
+  // Receives the decision on how Secrets are written while the store has no key ring. On success they are
+  // stored in plain text, as an earlier release requires; on an error they are refused. It is called even
+  // when there is a ring.
   using Decided = std::function<void(Result<void>)>;
 
   // `store` is the underlying store, with the encrypted values. All references must outlive this object. Its
@@ -104,8 +106,8 @@ class KeyKeeper {
   std::string problem_of(const DataKeys& keys, const Result<std::vector<std::string>>& masters) const;
   Result<RingRepair> plan_repair(const DataKeys& keys, const store::EntryPtr& copy,
                                  const std::vector<std::string>& masters) const;
-  // Repairs a lost, outdated or damaged ring or copy. Returns true if the caller must read the ring again.
-  // Fails if a repair could lose a key; the caller must not overwrite the rows then.
+  // Repairs a lost, outdated or damaged key ring, or its copy. Returns true if the caller must read the ring
+  // again. Fails if a repair could lose a key; the caller must not overwrite the rows then.
   Result<bool> repair_ring(const DataKeys& keys, const std::vector<std::string>& masters,
                            const std::stop_token& stop);
   // Fails if a repair would change the master key while another api-server still writes with `ring`.

@@ -52,9 +52,9 @@ std::vector<WrappedKey> keys_to_keep(const KeyRing& ring, store::Revision compac
 // Returns the updated ring, given that all objects use its newest key at `revision`.
 KeyRing after_rewriting(KeyRing ring, store::Revision revision);
 
-// A report belongs to one lease of its server (system/server_endpoints_plan.h). So it does not count for an
-// earlier release that is started at the same address later.
-// `in_use`, `check_fails` and `member` are as in LiveServer.
+// An api-server's report of its master keys belongs to one lease of its server
+// (system/server_endpoints_plan.h). So it does not count for an earlier release that is started at the same
+// address later. `in_use`, `check_fails` and `member` are as in LiveServer.
 std::string encode_report(store::Revision lease_created, const std::vector<std::string>& masters,
                           const std::string& in_use = "", bool check_fails = false, std::uint64_t member = 0);
 

@@ -22,7 +22,7 @@ class KeyWrapper {
 
   // Reloads the master keys, and returns their ids: at least one. The first is for new data keys.
   virtual Result<std::vector<std::string>> refresh() = 0;
-  // Makes the next refresh() ask its source, if it caches the answers.
+  // Drops any cached result, so that the next refresh() asks the source of the master keys again.
   virtual void expire() {}
   // Fails if the last refresh() has listed the ring's master key, but could not decrypt the ring with it.
   // This happens when a key in a KMS is replaced under the same id.

@@ -26,8 +26,8 @@ std::string field_in(std::string_view message, std::uint64_t field) {
   return reader.ok() ? std::string(last) : "";
 }
 
-// A plugin with the wrong key may return other bytes without an error. New Secrets must not be encrypted with
-// them.
+// A KMS plugin with the wrong master key may return a wrong data key without an error. New Secrets must not
+// be encrypted with such a key.
 constexpr std::uint32_t kCheckField = 100;
 Result<std::string> check_value_of(const pki::CipherKey& key) {
   COX_ASSIGN_OR_RETURN(const pki::CipherKey print,
@@ -51,7 +51,8 @@ class Kms : public KeyWrapper {
     // After a failure, the current key is still reported. Otherwise this server would keep the other
     // api-servers from rescuing the Secrets with that key.
     const Result<void> decrypted = decrypt_all(row);
-    if (copy != row) static_cast<void>(decrypt_all(copy));  // it may replace a damaged ring
+    // Also decrypts the keys in the copy, because the copy may have to replace a damaged key ring.
+    if (copy != row) static_cast<void>(decrypt_all(copy));
     {
       const std::lock_guard lock(mutex_);
       failure_ = decrypted.ok() ? "" : decrypted.error().message;
@@ -83,7 +84,8 @@ class Kms : public KeyWrapper {
       return failed("its key has just changed; try again");
     COX_ASSIGN_OR_RETURN(const std::string check, check_value_of(data_key));
     grpc::put_field(&wrapped, kCheckField, check);
-    // A plugin that may encrypt but not decrypt would lose all Secrets at the next restart.
+    // Checks decryption, too. If the plugin could only encrypt, all Secrets would be unreadable after the
+    // next restart.
     COX_RETURN_IF_ERROR(decrypt(wrapped));
     return wrapped;
   }
@@ -143,15 +145,15 @@ class Kms : public KeyWrapper {
   Result<std::string> current_id() const {
     COX_ASSIGN_OR_RETURN(const std::string status, call("Status", ""));
     const std::string version = field_in(status, 1), health = field_in(status, 2), id = field_in(status, 3);
-    if (version != "v2" && version != "v2beta1") return failed("it must have the version v2");
+    if (version != "v2" && version != "v2beta1") return failed("it must implement version v2 of the KMS API");
     if (health != "ok") return failed("it is not healthy: " + health);
     if (id.empty() || id.size() > kMostKeyIdBytes || !json::is_utf8(id))
       return failed("its key id is not valid");
     return std::string(kKmsMasterPrefix) + id;
   }
 
-  // Lists an earlier key only if the plugin can still decrypt with it. The data keys in memory prove nothing
-  // about the next restart.
+  // Lists an earlier master key only if the plugin can still decrypt with it. Having the data keys in memory
+  // does not prove that they can be decrypted after a restart.
   Result<std::vector<std::string>> proven_ids(const KeyRing& ring) {
     std::vector<std::string> ids;
     if (!options_.decrypt_only) {
@@ -179,7 +181,7 @@ class Kms : public KeyWrapper {
     last_check_ = std::move(checked);
   }
 
-  // Some services charge for each call.
+  // Caches the key ids, because some key management services charge for each call.
   Result<std::vector<std::string>> cached_ids(const KeyRing& ring) {
     const std::lock_guard lock(asking_);
     if (system_clock().now_ms() >= ids_until_ms_ || ring.master != asked_for_) {
@@ -203,7 +205,7 @@ class Kms : public KeyWrapper {
     field_in(answer, 1).copy(key.data(), key.size());
     COX_ASSIGN_OR_RETURN(const std::string check, check_value_of(key));
     if (check != field_in(wrapped, kCheckField))
-      return failed("Decrypt does not return the key that Encrypt got");
+      return failed("its Decrypt call does not return the key that was passed to Encrypt");
     const std::lock_guard lock(mutex_);
     decrypted_.emplace(wrapped, key);
     return {};

@@ -1,4 +1,5 @@
-// Master keys in a key management service, which a plugin for Kubernetes' KMS v2 protocol reaches.
+// Master keys in a key management service (KMS). The api-server uses them through a plugin that implements
+// Kubernetes' KMS v2 protocol.
 #pragma once
 
 #include <memory>

@@ -6,7 +6,7 @@
 namespace coxswain::registry::sealing {
 namespace {
 
-// September 2001. An earlier date is missing, or has lost digits.
+// September 2001. An earlier timestamp means that the key's date is missing or has lost digits.
 constexpr std::int64_t kEarliestKeyDateMs = 1'000'000'000'000;
 
 bool row_parses(const store::EntryPtr& row) { return row != nullptr && parse_key_ring(row->value).ok(); }
@@ -35,7 +35,8 @@ RingRepair::RingRepair(store::EntryPtr ring, store::EntryPtr copy, const KeyWrap
         if (!plain.ok()) continue;
         found.plain = *plain;
         found.master = id;
-        // A KMS unwraps under any id, so only the recorded ids say which of its keys is needed.
+        // Unwrapping with a KMS succeeds whichever master key id is passed. So only the ids that are recorded
+        // in the rows say which KMS key is needed.
         if (is_kms_master(id) && id != ids[0] && id != ids[1]) found.key.wrapped.clear();
         break;
       }
@@ -72,7 +73,8 @@ bool RingRepair::may_be_needed(const Found& found) const {
   if (!parses(found)) return !unreadable_.empty();
   // Other api-servers may be writing with the keys of the ring, unless it is outdated.
   if (found.in_ring && !copy_is_intact_and_newer()) return true;
-  // If other Secrets with the same number can be read, a key with another number does not help.
+  // If other Secrets with the same key number can be decrypted, trying a key with another number does not
+  // help.
   return std::ranges::any_of(
       unreadable_, [&](KeyNumber number) { return number == found.key.number || !proven_.contains(number); });
 }
@@ -131,7 +133,7 @@ std::map<KeyNumber, const RingRepair::Found*> RingRepair::chosen() const {
   // master key of the copy.
   const bool keeps_ring = !copy_is_intact_and_newer() || !is_kms_master(newest->master);
   for (const Found& found : found_) {
-    // A damaged number must not make a retired key the newest.
+    // A corrupted key number must not turn a retired data key into the newest one.
     const auto is_same = [&](const auto& key) { return key.second->plain == found.plain; };
     if (!parses(found) && std::ranges::any_of(keys, is_same)) continue;
     if (found.plain && found.key.number != 0 &&
@@ -149,7 +151,7 @@ DataKeys RingRepair::result(std::int64_t now_unix_ms) const {
     WrappedKey& key = keys.ring.keys.emplace_back(found->key);
     key.number = number;
     if (found->master != keys.ring.master) key.wrapped.clear();
-    // A KMS wraps only with its current key, which may be a later one.
+    // A KMS wraps only with its current master key, which may be newer than this one.
     for (const Found& other : found_)
       if (key.wrapped.empty() && other.plain == found->plain && other.master == keys.ring.master)
         key.wrapped = other.key.wrapped;

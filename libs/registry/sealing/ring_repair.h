@@ -1,5 +1,6 @@
-// Rebuilds the key ring key by key, from its two rows. Recorded ids and numbers are only hints: a data key is
-// intact if any master key unwraps it, and its number is the one in the Secrets that it decrypts. Pure.
+// Rebuilds the key ring key by key, from its two rows in the store (the ring and its copy). Recorded ids and
+// numbers are only hints: a data key is intact if any master key unwraps it, and its number is the one in the
+// Secrets that it decrypts. Pure.
 #pragma once
 
 #include <set>
@@ -14,7 +15,7 @@ class RingRepair {
   RingRepair(store::EntryPtr ring, store::EntryPtr copy, const KeyWrapper& wrapper,
              const std::vector<std::string>& masters);
 
-  // Looks for the key of a Secret. Call it for all Secrets before the functions below.
+  // Looks for the data key that decrypts a Secret. Call it for all Secrets before the functions below.
   void add_secret(const store::Entry& entry);
 
   // The master keys of the data keys that cannot be unwrapped, and that may still be needed.
@@ -22,7 +23,8 @@ class RingRepair {
   // The master keys of the data keys that cannot be unwrapped, and that are newer than all intact ones.
   // Dropping such a key undoes a rotation, even if no Secret has it yet.
   std::vector<std::string> masters_of_newer_keys() const;
-  // The highest plausible number in the rows that parse, whether its key is intact or not.
+  // Returns the highest plausible data key number in the rows that can be parsed, even if that key is
+  // damaged.
   KeyNumber highest_number() const;
   // Whether Secrets use two different keys with the same number, so no ring can serve them all.
   bool has_clash() const { return has_clash_; }
@@ -30,7 +32,7 @@ class RingRepair {
   bool is_complete() const;
 
   // Returns the intact keys. `wrapped` is empty for those that must be wrapped again. A key without a date
-  // gets the current one.
+  // gets the current date.
   DataKeys result(std::int64_t now_unix_ms) const;
   // Returns the start of the transaction that replaces the rows. It keeps a row under another name if that
   // row does not parse, or has a key that the result lacks.
@@ -51,9 +53,9 @@ class RingRepair {
 
   store::EntryPtr ring_, copy_;
   bool ring_parses_, copy_parses_;
-  std::vector<Found> found_;                 // those of the ring come first, if it parses
+  std::vector<Found> found_;                 // the ring's keys come first, if the ring can be parsed
   std::map<KeyNumber, std::size_t> proven_;  // the index in `found_` of the key that decrypts such Secrets
-  std::set<KeyNumber> unreadable_;           // the numbers in the Secrets that no key decrypts
+  std::set<KeyNumber> unreadable_;           // the key numbers of the undecryptable Secrets
   bool has_clash_ = false;
 };
 

@@ -75,7 +75,8 @@ class OpeningWatcher : public store::Watcher {
 Result<store::TxnResult> open_result(store::TxnResult result, const DataKeysPtr& keys) {
   EntryOpener opener(keys);
   for (store::EntryPtr& entry : result.entries) COX_RETURN_IF_ERROR(opener.open(entry));
-  // The other writer may have had a newer key. Callers read again after a conflict.
+  // The conflicting entry may use a newer data key. If it cannot be decrypted, it is left out, because
+  // callers read it again after a conflict.
   if (!opener.open(result.current).ok()) result.current = nullptr;
   return result;
 }
@@ -120,7 +121,7 @@ Result<store::EntryPtr> SealedStore::get(std::string_view key, store::Revision r
 Result<store::RangeResult> SealedStore::range(const store::RangeRequest& request) const {
   if (!may_have_sealed(request.prefix)) return below_.range(request);
   store::RangeRequest whole = request;
-  whole.sieve = nullptr;  // a sieve cannot filter encrypted entries
+  whole.sieve = nullptr;  // the store cannot filter encrypted entries
   COX_ASSIGN_OR_RETURN(store::RangeResult result, below_.range(whole));
   EntryOpener opener(keys_);
   for (store::EntryPtr& entry : result.entries)

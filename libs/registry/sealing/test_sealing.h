@@ -157,7 +157,7 @@ struct KmsPlugin {
   }
   void restart(Sealing& s, bool decrypt_only = false, const SealingOptions& sealing = {}) const {
     s.sealed.reset();
-    // An entry keeps its decrypted copy, which a real restart loses.
+    // Rewrites the entry to drop its cached plain text, as a real restart would.
     if (s.raw->get(kSecrets + "a/b").ok()) s.put_raw(kSecrets + "a/b", s.stored("a/b"));
     const KmsOptions options{{.address = "127.0.0.1", .port = server.port(), .timeout_ms = 20'000},
                              decrypt_only};

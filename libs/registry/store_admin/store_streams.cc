@@ -66,8 +66,8 @@ Result<void> catch_up(const Task& task) {
       "no quorum has answered; try again, or add local=true to read this member's data, which may be stale");
 }
 
-// Opens the live entries as of `revision` (0: now). The engine lags behind the state in memory, so this may
-// wait a moment.
+// Opens the live entries as of `revision` (0: now). The storage engine lags behind the state in memory, so
+// this may wait a moment.
 Result<std::unique_ptr<store::LiveEntries>> open_state(const Task& task, store::Revision revision) {
   COX_RETURN_IF_ERROR(catch_up(task));
   const store::Revision now = task.core().store.revision();

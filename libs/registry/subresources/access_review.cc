@@ -54,7 +54,7 @@ void validate(const Call& call, const json::Value& review, const UserInfo& user,
 }  // namespace
 
 void answer_access_review(const CallPtr& call, const char* kind, const UserInfo* user) {
-  // The body stays in memory while the request waits for the webhook.
+  // Limits the size of the body, which stays in memory while the request waits for the authorization webhook.
   if (call->reviews != nullptr && call->request().body.size() > kMostAccessReviewBytes)
     return respond_status(call, api::request_too_large("the review is too large"));
   api::ApiResult<json::Value> review =

@@ -69,7 +69,8 @@ api::Status refusal_of_kubelet(const Call& call, const http::ClientResponse& res
   const std::string why(trim(std::string_view(response.body).substr(0, kMostBytes)));
   if (const Result<json::Value> parsed = json::parse(why);
       parsed.ok() && parsed->get_string("kind") == "Status") {
-    // The node controls this text, including its status code. The response must be an error in any case.
+    // The node controls this body and its status code, so they are not trusted. The client must get an error
+    // in any case.
     api::Status status = api::Status::from_json(*parsed);
     if (status.code < 400 || status.code > 599) status = api::internal_error(status.message);
     return status;

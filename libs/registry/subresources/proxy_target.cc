@@ -59,7 +59,8 @@ std::optional<ProxyName> split_proxy_name(std::string_view text) {
   std::vector<std::string> parts = split(text, ':');
   if (parts.size() == 1) parts.emplace_back();
   if (parts.size() == 2) parts.insert(parts.begin(), std::string());
-  constexpr std::size_t kLongestPort = 63;  // rewritten links repeat the port as it was written
+  // Limits the length of the port, because each rewritten link repeats it as the client wrote it.
+  constexpr std::size_t kLongestPort = 63;
   if (parts.size() != 3 || parts[1].empty() || parts[2].size() > kLongestPort) return std::nullopt;
   if (parts[0].empty()) parts[0] = "http";
   if (parts[0] != "http" && parts[0] != "https") return std::nullopt;
@@ -118,7 +119,8 @@ void relay_to(const CallPtr& call, FindServer find) {
     }
     Backend backend;
     COX_ASSIGN_OR_RETURN(backend.server, find(asked, *named));
-    // libcurl would drop a fragment, and so call another path than the one that admission has seen.
+    // libcurl would drop a URL fragment, and so request a different path from the one that admission has
+    // checked.
     backend.path = join(split(with_plain_slashes(info.proxy_path), '#'), "%23");
     // Uses the names of the objects that were found, not the raw path, so the prefix is safe in a header and
     // in HTML.

@@ -82,7 +82,8 @@ Result<void> repair_service(const OwnCall& call, const json::Value& service_at_f
     if (refused.code == 413)
       leave_out_extras(call, target, *service_at_first.find("metadata"), service, stop);
     refused = call("PUT", target, json::write(service), stop);
-    if (refused.code < 300) log_warning("the Service kubernetes was changed, and is restored");
+    if (refused.code < 300)
+      log_warning("the Service kubernetes had been modified, so the api-server restored it");
     if (refused.code != 422) continue;  // another server may have changed it meanwhile, so look again
     // The cluster IP of a Service is immutable, but a change of the type to ExternalName releases it.
     service.set("spec", json::Value::object({{"type", "ExternalName"}, {"externalName", "kubernetes"}}));
@@ -202,7 +203,8 @@ std::vector<Creation> objects_of_new_cluster() {
 }
 
 std::vector<std::string> vital_keys() {
-  // The Leases of nodes and of leader elections. Leases in other namespaces could fill the remaining space.
+  // The Leases of nodes and of leader elections. Leases in other namespaces are excluded, because they could
+  // fill the remaining space.
   std::vector<std::string> keys = {"/registry/coordination.k8s.io/leases/kube-node-lease/",
                                    "/registry/coordination.k8s.io/leases/kube-system/",
                                    std::string(kServerLeasePrefix),

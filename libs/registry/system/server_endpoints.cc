@@ -16,7 +16,7 @@ namespace {
 
 constexpr std::int64_t kRetryMs = 1'000;
 constexpr std::int64_t kPauseMs = 10;
-// Users decide how large the objects are, so the pause is longer when the last reconciliation took long.
+// The pause grows with the duration of the last reconciliation, because users can make the objects large.
 constexpr std::int64_t kPauseTimes = 5, kMostPauseMs = 500;
 constexpr int kAttempts = 5;               // other clients may change the objects at the same time
 constexpr std::size_t kMaxServers = 1000;  // the most endpoints that an EndpointSlice can hold

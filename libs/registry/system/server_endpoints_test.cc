@@ -477,7 +477,7 @@ TEST_CASE("the Service kubernetes and its endpoints are made again after a delet
     keeper.start();
     REQUIRE(server.call("DELETE", kSlices + "/kubernetes").code == 200);
     CHECK(returns(server, kSlices + "/kubernetes"));
-    // The cluster's own server may have been faster.
+    // The api-server of the test cluster may have created the objects first.
     for (int i = 0; i < 60'000 && made == 0; ++i) std::this_thread::sleep_for(std::chrono::milliseconds(1));
     CHECK(made > 0);
     keeper.stop();

@@ -330,8 +330,8 @@ void release_node_ports(const json::Array& before, json::Array& ports) {
   }
 }
 
-// Users may write any text as the protocol, which validation refuses only later. A search for a free number
-// for each such text would take hours.
+// The protocol is not validated yet, so it can be any string. Searching for a free node port for each
+// distinct string could take hours.
 bool has_known_protocol(const json::Value& port) {
   const std::string protocol = port.get_string("protocol", "TCP");
   return protocol == "TCP" || protocol == "UDP" || protocol == "SCTP";

@@ -13,7 +13,8 @@ api::ApiResult<ServiceCidrs> read_service_cidrs(Core& core) {
   if (!stored.ok()) return status_of_store_error(stored.error());
   ServiceCidrs out;
   for (const store::EntryPtr& entry : stored->entries) {
-    if (split_key(entry->key).name == api::kDefaultServiceCidr) continue;  // it mirrors the range flag
+    // Skips the default ServiceCIDR, which only mirrors --service-cluster-ip-range.
+    if (split_key(entry->key).name == api::kDefaultServiceCidr) continue;
     COX_ASSIGN_OR_RETURN(const ParsedObjects::Pointer object, core.parsed_objects.get(*entry));
     // As in Kubernetes, a ServiceCIDR without conditions is ready.
     bool is_ready = object->find_path({"metadata", "deletionTimestamp"}) == nullptr;

@@ -202,7 +202,8 @@ bool route_to_metrics_api(Call& call) {
   if (!is_path || !info.subresource.empty() || stored == nullptr) return false;
   if (info.verb != "get" && info.verb != "list") {
     call.handler = refuse_metrics_verb;
-    info.is_resource = false;  // the steps that follow would prepare a watch or a write
+    // Skips the later request steps, which would prepare a watch or a write.
+    info.is_resource = false;
     return true;
   }
   call.set_kind(*stored);

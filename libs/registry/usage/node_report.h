@@ -1,8 +1,8 @@
 // The resource usage that a kubelet reports for its node and its pods, and the objects of metrics.k8s.io that
 // show it. Pure.
 //
-// A node may lie. So its report is searched only for the pods that the store says are on it, and only numbers
-// and container names are passed on.
+// A compromised node may report false data. So its report is searched only for the pods that the store says
+// are on it, and only numbers and container names are passed on.
 #pragma once
 
 #include <cstdint>

@@ -9,7 +9,8 @@
 
 namespace coxswain::registry {
 
-// An autoscaler asks every 15 s, and a TLS handshake costs far more than a report.
+// Connections to kubelets are reused, because an autoscaler requests metrics every 15 s, and a TLS handshake
+// costs far more than a report.
 struct KeptKubeletClient {
   std::unique_ptr<http::Client> client;
   std::string address;
@@ -24,7 +25,8 @@ constexpr std::int64_t kReportTimeoutMs = 10'000;
 constexpr std::size_t kMostSummaryBytes = 4 << 20;  // enough for 110 pods with 100 containers each
 constexpr std::size_t kMostAskedAtOnce = 64;
 constexpr std::size_t kMostNodesForReuse = 32;  // with more nodes, connections are closed to save descriptors
-constexpr std::int64_t kClientKeptMs = 300'000;  // then both certificates are checked again
+// A client is replaced after this time, so that the certificates of both sides are checked again.
+constexpr std::int64_t kClientKeptMs = 300'000;
 
 Result<NodeReport> ask_for_report(const Core& core, const std::string& node, KeptKubeletClient& kept,
                                   std::stop_token stop) {
@@ -43,7 +45,7 @@ Result<NodeReport> ask_for_report(const Core& core, const std::string& node, Kep
   COX_ASSIGN_OR_RETURN(const http::ClientResponse response, kept.client->send(request, std::move(stop)));
   if (response.status != 200)
     return make_error(ErrorCode::kIo,
-                      "its kubelet answers with the status " + std::to_string(response.status));
+                      "its kubelet responded with HTTP status " + std::to_string(response.status));
   return read_node_report(response.body, core.clock.unix_ms());
 }
 
@@ -116,7 +118,7 @@ void NodeReports::work(Core& core) {
     std::vector<std::shared_ptr<void>> waiters = std::exchange(known.waiters, {});
     lock.unlock();
     waiters.clear();
-    kept.reset();  // closes a connection without the lock
+    kept.reset();  // closes the connection while the lock is not held
     if (!error.empty() && !had_failed)
       log_warning("cannot get the metrics of a node", {{"node", node}, {"error", error}});
     lock.lock();

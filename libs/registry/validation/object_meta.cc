@@ -55,7 +55,7 @@ void validate_finalizers(const json::Value& metadata, FieldErrors& errors) {
   }
 }
 
-// A prefix may end in '-', as a suffix follows.
+// A generateName prefix may end in '-', because a suffix is appended to it.
 std::string as_name(std::string prefix) {
   if (prefix.size() > 1 && prefix.back() == '-') prefix.back() = 'a';
   return prefix;

@@ -41,7 +41,8 @@ constexpr Source kSources[] = {{"emptyDir", "emptyDir"},
                                {"ephemeral", "ephemeral"},
                                {"image", "image"}};
 
-// The server's own volume is valid. Recognising it costs a fraction of checking it for each write of a pod.
+// The token volume that the api-server adds is known to be valid. Recognising it is much cheaper than
+// validating it on each write of a pod.
 bool is_token_volume(const json::Value& volume) {
   const json::Value* source = volume.find("projected");
   return source != nullptr && volume.as_object().size() == 2 && volume.find("name") != nullptr &&

@@ -45,7 +45,7 @@ json::Value answer_of(Result<json::Value> result) {
   return answer;
 }
 
-// A plugin's view of other objects during one attempt. An object does not change meanwhile.
+// A plugin's view of other objects during one attempt. Repeated reads of an object return the same version.
 class View : public AdmissionView {
  public:
   View(Attempt& attempt, const Context& context) : AdmissionView(context), attempt_(attempt) {}
@@ -56,7 +56,7 @@ class View : public AdmissionView {
     const std::tuple key(plural, group, ns, std::string_view(name));
     if (const auto seen = objects.find(key); seen != objects.end()) return seen->second.get();
     const CatalogueEntry* kind = attempt_.call.catalogue->find(group, plural);
-    // An invalid name could form the key of another object.
+    // Rejects invalid names, which could form the store key of another object.
     if (kind == nullptr || !failed_.ok() || !api::check_path_segment(name).empty()) return nullptr;
     if (!kind->resource->namespaced && !ns.empty()) return find(group, plural, "", name);
     ParsedObjects::Pointer object = read(object_key(*kind->resource, ns, name));
@@ -131,7 +131,7 @@ class View : public AdmissionView {
       return {answer.find("review"), answer.get_string("failure")};
     }
     Call& call = attempt_.call;
-    call.on_worker = true;  // the answer may be large, however small the request is
+    call.on_worker = true;  // the webhook's response may be large even for a small request
     const auto made = std::make_shared<WebhookCall>(make());
     made->hold = &attempt_.remembered.holds[key];
     ask({key, [&call, made](Question::Answer answer) {
@@ -159,7 +159,7 @@ class View : public AdmissionView {
          }});
   }
 
-  // The error from reading an object: no plugin may mistake it for an object that does not exist.
+  // Returns the error of a failed read, which must not be mistaken for a missing object.
   const api::ApiResult<void>& failed() const { return failed_; }
 
  private:

@@ -20,7 +20,8 @@ json::Value record_of(const Attempt& attempt, const std::string& claim) {
   return attempt.strategy().record_of_claim(claim, attempt.operation.ns, attempt.operation.name);
 }
 
-// An IPAddress that names this Service does not block it, because a backup tool may restore that first.
+// An existing IPAddress that names this Service does not block the Service, because a backup tool may restore
+// the IPAddress first.
 bool is_reserved_for_another(const Attempt& attempt, const std::string& claim) {
   const json::Value record = record_of(attempt, claim);
   if (record.is_null()) return false;

@@ -189,8 +189,8 @@ api::ApiResult<void> check_utf8(const Attempt& attempt) {
   return api::bad_request("the object has text that is not valid UTF-8");
 }
 
-// The store's thread must serve all other writes. So the data for selectors is computed before the commit,
-// and documents that the response does not need are freed.
+// The store's thread serves all writes, so it must do little work for each one. So the data for selectors is
+// computed before the commit, and documents that the response does not need are freed.
 void relieve_store_thread(Attempt& attempt) {
   attempt.old = nullptr;
   if (attempt.removes) return;

@@ -25,7 +25,8 @@ class CommitGroup {
     return writes_.size();
   }
 
-  // The code of one step fits into the CPU caches, but the code of a whole write does not.
+  // All writes run one step before any runs the next, because the code of one step fits into the CPU caches,
+  // but the code of a whole write does not.
   void run() {
     std::unique_lock lock(mutex_);
     auto writes = std::exchange(writes_, {});
@@ -48,8 +49,8 @@ void close_group(std::size_t writes) {
   grouping.group_closed(writes);
 }
 
-// A round of the event loop serves all ready connections. The group stays open while each round adds to it.
-// Each write has its own task, so that it does not depend on the exchange of another client.
+// A round of the event loop serves all ready connections. The group stays open while each round adds writes
+// to it. Each write has its own task, so that it does not depend on the exchange of another client.
 void run_after_round(const std::shared_ptr<http::Exchange>& exchange,
                      const std::shared_ptr<CommitGroup>& group, std::size_t size, int rounds) {
   exchange->post(0, [=] {

@@ -15,10 +15,12 @@ namespace coxswain::registry {
 // With larger groups, the thread would run out of requests while all of its clients wait for the disk.
 inline constexpr std::size_t kCommitsOfGroup = 8;
 
-// Decides whether a thread collects its writes. With few clients, that would only leave the disk idle.
+// Decides whether a thread collects its writes into groups. With few clients, grouping would only leave the
+// disk idle.
 class GroupingRule {
  public:
-  static constexpr int kMisses = 6;     // consecutive groups below half full that suspend grouping
+  // Grouping is suspended after this many consecutive groups that are less than half full.
+  static constexpr int kMisses = 6;
   static constexpr int kSingles = 128;  // the number of ungrouped writes before grouping resumes
 
   bool groups_next_write() {

@@ -39,8 +39,8 @@ api::ApiResult<json::Value> convert(Attempt& attempt, const CustomKind& to, json
   objects.push_back(std::move(object));
   const auto known = attempt.remembered.answers.find(key);
   if (known == attempt.remembered.answers.end()) {
-    // After a conflict, the conversions of the earlier object must no longer count against the user's memory
-    // budget.
+    // After a conflict, the conversions of the object's previous version must no longer count against the
+    // user's memory budget.
     const auto is_outdated = [&](const auto& entry) { return entry.first.starts_with(prefix); };
     std::erase_if(attempt.remembered.answers, is_outdated);
     std::erase_if(attempt.remembered.holds, is_outdated);
@@ -89,7 +89,8 @@ api::ApiResult<void> convert_to_storage(Attempt& attempt) {
   const CustomKind* kind = custom_kind(attempt.resource());
   if (kind == nullptr || kind->definition.webhook.is_null()) return {};
   const CustomKind& storage = kind->definition.storage_version();
-  // The last state of a removed object is only for watches, and each of them converts it to its own version.
+  // A removed object needs no conversion here. Only watches get its final state, and each watch converts it
+  // to its own version.
   if (kind == &storage || attempt.removes) return {};
   COX_ASSIGN_OR_RETURN(attempt.converted, convert(attempt, storage, attempt.operation.object));
   return {};

@@ -124,8 +124,8 @@ bool advances_deletion(const json::Value& before, const json::Value& now) {
   const auto finalizers = [](const json::Value& object) {
     return json::list_at_path(object, {"metadata", "finalizers"}).size();
   };
-  // Only the last finalizers count: an object can have thousands, and each removal writes the whole object to
-  // disk.
+  // Only the removal of the last few finalizers counts, because an object can have thousands, and each
+  // removal writes the whole object to disk.
   constexpr std::size_t kLastFinalizers = 8;
   if (!is_marked(now)) return false;
   const auto grace = [](const json::Value& object) {

@@ -24,8 +24,8 @@ api::ApiResult<void> enter_namespace(Attempt& attempt) {
     if (entry.error().code == ErrorCode::kNotFound) return api::not_found({"", "namespaces"}, operation.ns);
     return status_of_store_error(entry.error());
   }
-  // A cheap check before parsing: only a terminating namespace has a deletionTimestamp. The search stops at
-  // each first character of the pattern, so the pattern does not begin with a quote.
+  // A cheap check before parsing: only a terminating namespace has a deletionTimestamp. The pattern omits the
+  // opening quote, because the search slows down when its first character is frequent.
   bool going = false;
   if ((*entry)->value.find("deletionTimestamp\"") != std::string::npos) {
     COX_ASSIGN_OR_RETURN(const ParsedObjects::Pointer ns, attempt.call.core.parsed_objects.get(**entry));

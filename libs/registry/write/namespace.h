@@ -10,8 +10,8 @@ namespace coxswain::registry {
 api::ApiResult<void> enter_namespace(Attempt& attempt);
 
 // These run at the commit of a Namespace that is new or being deleted, and do nothing for other kinds. They
-// write or delete the key that creations compare. It is a separate key, because the Namespace itself may
-// change all the time.
+// write or delete the store key that the transaction of each new object in the namespace checks. It is a
+// separate key, because the Namespace itself may change all the time.
 void open_namespace(Attempt& attempt);
 void close_namespace(Attempt& attempt);
 

@@ -25,7 +25,8 @@ api::ApiResult<ParsedObjects::Pointer> ParsedObjects::get(const store::Entry& en
   const std::lock_guard lock(mutex_);
   const auto known = by_key_.find(entry.key);
   if (known != by_key_.end()) {
-    if (known->second->revision >= entry.mod_revision) return object;  // another request was faster
+    // Another request has already cached this version or a newer one.
+    if (known->second->revision >= entry.mod_revision) return object;
     drop(known->second);
   }
   copies_.push_front({std::string(entry.key), entry.mod_revision, bytes, object});

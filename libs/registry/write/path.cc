@@ -67,7 +67,7 @@ struct RunningWrite : std::enable_shared_from_this<RunningWrite> {
   store::Revision asked_about = 0;         // the object's revision at the last webhook calls
   WriteTurns::Turn turn;                   // null until the write is known to change a shared object
   std::shared_ptr<TimedTurn> object_turn;  // null unless writers compete for the object; taken before `turn`
-  std::shared_ptr<Attempt> passing;        // the attempt that is passing its steps, or null
+  std::shared_ptr<Attempt> passing;        // the attempt whose steps are running, or null
   std::size_t next_step = 0;               // an index into kSteps
 
   void run() {
@@ -75,8 +75,8 @@ struct RunningWrite : std::enable_shared_from_this<RunningWrite> {
     }
   }
 
-  // Runs up to the next pause. Returns false when the attempt is over, and another thread may
-  // have taken over this write.
+  // Runs steps until the group may switch to its next write. Returns false when the attempt is over, and
+  // another thread may have taken over this write.
   bool advance() {
     api::ApiResult<void> passed;
     if (passing == nullptr) {
@@ -100,7 +100,8 @@ struct RunningWrite : std::enable_shared_from_this<RunningWrite> {
     bool has_more = false;
     const auto step = [&] {
       if (try_on_io_thread(*call, [&] { has_more = advance(); })) return;
-      passing.reset();  // the worker must not use the objects of the group, so it begins a new attempt
+      // Starts a new attempt, because the worker must not use the objects that the group shares.
+      passing.reset();
       call->on_worker = true;
       const auto rest = [self = shared_from_this()] { self->run_or_refuse([&] { self->run(); }); };
       if (call->core.workers.submit(lane_of(*call), call->payer, rest)) return;
@@ -121,7 +122,7 @@ struct RunningWrite : std::enable_shared_from_this<RunningWrite> {
 
   void end_attempt(const std::shared_ptr<Attempt>& attempt, const api::ApiResult<void>& passed) {
     if (has_open_review(*call)) {
-      turn.reset();  // the webhook may take long
+      turn.reset();  // releases the lock, because the webhook may take long
       object_turn.reset();
       return send_open_review(call, [self = shared_from_this()] { self->run(); });
     }
@@ -131,7 +132,8 @@ struct RunningWrite : std::enable_shared_from_this<RunningWrite> {
       if (is_definition_changed(passed.error())) return start_again(call);
       if (!is_waiting_for_conversion(passed.error())) return end(passed.error());
     }
-    // A disconnect makes the lock expire at once, so such writes could race without a limit.
+    // Ends the write if its client has disconnected. Its lock would expire at once, so it could keep racing
+    // with other writes.
     if (object_turn != nullptr && call->exchange->closed()) return end(too_many_conflicts());
     if (needs_object_turn(*attempt)) {
       turn.reset();
@@ -180,7 +182,8 @@ struct RunningWrite : std::enable_shared_from_this<RunningWrite> {
           ((*self).*hold)(std::move(next));
           self->run_in_turn();
         });
-    if (free == nullptr) return false;  // another thread may have continued already
+    // The write is queued, and another thread may already have resumed it.
+    if (free == nullptr) return false;
     (this->*hold)(std::move(free));
     return true;
   }
@@ -207,7 +210,7 @@ struct RunningWrite : std::enable_shared_from_this<RunningWrite> {
   // The last webhook response starts the next attempt. If another writer has changed the object meanwhile,
   // the plugins call their webhooks again.
   void ask(const Attempt& attempt) {
-    turn.reset();  // the webhooks may take long
+    turn.reset();  // releases the lock, because the webhooks may take long
     const store::Revision revision = attempt.current == nullptr ? 0 : attempt.current->mod_revision;
     if (const store::Revision before = std::exchange(asked_about, revision);
         before != 0 && before != revision) {
@@ -256,8 +259,8 @@ struct RunningWrite : std::enable_shared_from_this<RunningWrite> {
         turn == nullptr ? FairQueue::Order::kLast : FairQueue::Order::kFirst);
   }
 
-  // The store's thread must serve all other writes, so the response is built on the thread that handled the
-  // request. A response that needs no work does not wait for a worker.
+  // The store's thread must stay free for other writes, so the response is built on the thread that handled
+  // the request. A response that needs no work does not wait for a worker.
   void answer(const std::shared_ptr<Attempt>& attempt, Written written) {
     constexpr std::size_t kLarge = 32 * 1024;
     const bool is_text =
@@ -265,7 +268,8 @@ struct RunningWrite : std::enable_shared_from_this<RunningWrite> {
     if (call->on_worker && answers_stored_bytes(*call) && is_text) return write.done(std::move(written));
     const auto shared = std::make_shared<Written>(std::move(written));
     go_on_in_turn(call, [self = shared_from_this(), attempt, shared] {
-      // Converting the response may need the user's memory budget.
+      // Frees the webhook responses first, because converting the response to the client may need the user's
+      // memory budget.
       self->remembered.answers.clear();
       self->remembered.holds.clear();
       self->write.done(std::move(*shared));

@@ -15,7 +15,7 @@
 //
 // Each step is a function over one Attempt. It reads the store, and changes nothing but the Attempt. When
 // another client has changed the object meanwhile, all steps run again with the new object. When an admission
-// plugin has asked a question, they run again with the answer. No thread waits for either.
+// plugin has called a webhook, they run again with its response. No thread waits for either.
 //
 // libs/registry/README.md lists the few changes that skip these steps.
 #pragma once

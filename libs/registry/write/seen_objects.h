@@ -18,14 +18,14 @@ struct SeenObjects {
   using Pointer = std::shared_ptr<const json::Value>;
   // A key has the plural, the group, the namespace and the name.
   using Key = std::tuple<std::string, std::string, std::string, std::string>;
-  // Finds keys without copying their texts. Clang 14 cannot compare the two kinds of tuple directly.
+  // Looks up keys without copying their strings. Clang 14 cannot compare the two kinds of tuple directly.
   struct Less {
     using is_transparent = void;
     using View = std::tuple<std::string_view, std::string_view, std::string_view, std::string_view>;
     bool operator()(const View& a, const View& b) const { return a < b; }
   };
   std::map<Key, Pointer, Less> objects;             // null if the object does not exist
-  std::map<Key, std::vector<Pointer>, Less> lists;  // the names are empty
+  std::map<Key, std::vector<Pointer>, Less> lists;  // the name in these keys is empty
 };
 
 }  // namespace coxswain::registry

@@ -21,7 +21,8 @@ bool TimedTurn::has_expired() const {
 }
 
 void TimedTurn::expire() {
-  WriteTurns::Turn released;  // Its destructor wakes the next write, so it runs without the mutex.
+  // Destroying the Turn wakes the next write, so that happens after the mutex is released.
+  WriteTurns::Turn released;
   const std::lock_guard lock(mutex_);
   released = std::move(turn_);
 }

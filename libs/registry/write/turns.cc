@@ -28,7 +28,8 @@ bool WriteTurns::is_held(std::string_view key) {
 }
 
 void WriteTurns::stop() {
-  std::vector<decltype(Line::waiting)> dropped;  // They may hold other locks, so they end without the mutex.
+  // The dropped writes may hold other locks, so they are destroyed after the mutex is released.
+  std::vector<decltype(Line::waiting)> dropped;
   const std::lock_guard lock(mutex_);
   is_stopped_ = true;
   for (auto& [key, line] : lines_) {
@@ -65,7 +66,8 @@ void WriteTurns::end(const std::string& key) {
     line.handing_over = true;
     line.ended = false;
     lock.unlock();
-    contain("handover of a lock", [&] { go(make(key)); });  // this runs in a destructor
+    // This runs in a destructor, so no exception may escape.
+    contain("handover of a lock", [&] { go(make(key)); });
     go = nullptr;
     lock.lock();
     line.handing_over = false;

@@ -23,7 +23,8 @@ TEST_CASE("zero values: a write that only adds or removes them changes nothing")
   const json::Value made =
       cluster.json("POST", kStatefulSets, 201, GENERATE(as<std::string>(), kSetWithZeros, kSetWithoutZeros));
   CHECK(made.find_path({"spec", "minReadySeconds"}) == nullptr);
-  CHECK(made.find("spec")->get_int("replicas", -1) == 0);             // its absence would mean 1
+  // 0 is kept, because a missing field would default to 1.
+  CHECK(made.find("spec")->get_int("replicas", -1) == 0);
   CHECK(made.find("status")->get_int("availableReplicas", -1) == 0);  // Kubernetes always shows it
   for (const std::string& body : {kSetWithZeros, kSetWithoutZeros})
     CHECK(json::write(cluster.json("PUT", kStatefulSets + "/s", 200, body)) == json::write(made));

@@ -78,7 +78,7 @@ void validate_param_reference(const json::Value& reference, FieldErrors& errors)
   const std::string name = reference.get_string("name");
   const json::Value* selector = object_at(reference, "selector");
   if (!name.empty()) errors.invalid_each("spec.paramRef.name", name, api::check_path_segment(name));
-  // The namespace becomes part of a store key.
+  // The namespace must be valid, because it becomes part of a store key.
   if (const std::string ns = reference.get_string("namespace"); !ns.empty())
     errors.invalid_each("spec.paramRef.namespace", ns, api::check_path_segment(ns));
   if (selector != nullptr) validate_label_selector(*selector, "spec.paramRef.selector", errors);

@@ -58,7 +58,7 @@ void validate_webhook(const json::Value& webhook, const std::string& path, Field
     validate_match_rule(rules[i], indexed(path + ".rules", i), errors);
   validate_choice(webhook, "failurePolicy", path, {"Fail", "Ignore"}, errors);
   validate_choice(webhook, "matchPolicy", path, {"Equivalent", "Exact"}, errors);
-  // Only values that are safe for a dry run are allowed, so every webhook can be called for one.
+  // Only sideEffects values that are safe for a dry run are allowed, so every webhook can be called for one.
   if (webhook.get_string("sideEffects").empty())
     errors.required(path + ".sideEffects", "must specify one of None, NoneOnDryRun");
   else

@@ -66,7 +66,7 @@ void check_scale(const json::Value& scale, const std::string& path, FieldErrors&
     if (!(in_spec && text.starts_with(".spec.")) && !(in_status && text.starts_with(".status.")))
       errors.invalid(path + "." + key, text, "should be a json path under " + where);
     if (std::count(text.begin(), text.end(), '.') >= json::kMaxObjectDepth)
-      errors.invalid(path + "." + key, text, "is deeper than an object can be");
+      errors.invalid(path + "." + key, text, "exceeds the maximum nesting depth of an object");
   };
   check("specReplicasPath", true, false, ".spec");
   check("statusReplicasPath", false, true, ".status");

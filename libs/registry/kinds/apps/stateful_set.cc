@@ -119,7 +119,8 @@ json::Value with_claims(const json::Value& spec) {
 void validate_spec(const json::Value& spec, bool is_new, FieldErrors& errors) {
   validate_policies(spec, errors);
   std::size_t index = 0;
-  // The controller visits each template for each pod, and the scheduler refuses a pod with more claims.
+  // Limits the number of claim templates, because the controller processes each one for each pod, and the
+  // scheduler refuses a pod with too many claims.
   constexpr std::size_t kMostTemplates = 500;
   const json::Array& claims = list_at(spec, "volumeClaimTemplates");
   if (is_new && claims.size() > kMostTemplates)

@@ -84,7 +84,7 @@ json::Value convert_metric(const json::Value& metric, bool to_v1, bool status) {
   return out;
 }
 
-// Changes the list in place, because users decide how long it is. A metric without a type makes the object
+// Changes the list in place, because users can make it very long. A metric without a type makes the object
 // invalid, so the metrics after it are left out.
 json::Value convert_metrics(json::Array metrics, bool to_v1, bool status) {
   std::erase_if(metrics, [](const json::Value& metric) { return !metric.is_object(); });

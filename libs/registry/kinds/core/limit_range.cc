@@ -44,7 +44,7 @@ void default_item(json::Value& item) {
 void default_object(json::Value& object) {
   json::Value* items = object.find_path({"spec", "limits"});
   if (items == nullptr || !items->is_array()) return;
-  // A second item for containers is refused, so it needs no defaults.
+  // Validation refuses a second item of the type Container, so only the first one gets defaults.
   for (json::Value& item : items->as_array()) {
     if (item.is_object() && item.get_string("type") == "Container") return default_item(item);
   }

@@ -6,8 +6,8 @@
 namespace coxswain::registry {
 namespace {
 
-// Policies and webhooks trust this label. The defaults may see an empty name, so each write sets the label
-// again when the name is final.
+// Policies and webhooks trust this label. The name may still be empty during defaulting, so each write sets
+// the label again when the name is final.
 void set_name_label(json::Value& object) {
   const std::string name = object.get_string_path({"metadata", "name"});
   if (!name.empty()) object["metadata"]["labels"].set("kubernetes.io/metadata.name", name);

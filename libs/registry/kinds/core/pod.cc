@@ -100,7 +100,8 @@ void prepare_create(const Context& context, json::Value& object) {
   merge_label_keys(object);
   const char* qos = api::qos_class(*object.find("spec"));
   object.set("status", json::Value::object({{"phase", "Pending"}, {"qosClass", qos}}));
-  json::Value& spec = object["spec"];  // taken last: new members invalidate references
+  // This reference is taken last, because adding members to the object invalidates it.
+  json::Value& spec = object["spec"];
   if (!list_at(spec, "schedulingGates").empty()) {
     object.find("status")->set(
         "conditions", json::Value::array({json::Value::object(

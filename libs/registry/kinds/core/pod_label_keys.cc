@@ -7,7 +7,8 @@
 namespace coxswain::registry {
 namespace {
 
-// Each key expands into a much larger selector requirement. The scheduler refuses pods with more keys anyway.
+// Limits the number of keys, because each one expands into a much larger selector requirement. The scheduler
+// refuses pods with more keys anyway.
 constexpr int kMostMergedKeys = 100;
 constexpr std::size_t kMostLabelBytes = 63;
 

@@ -6,8 +6,8 @@
 
 namespace coxswain::registry {
 
-// Keeps only the resize in `pod`, and takes all else from `old`. A list whose containers differ from the old
-// ones is kept as the client sent it, so that validate_pod_resize() refuses it.
+// Keeps only the resizable fields of `pod`, and takes all other fields from `old`. A list whose containers
+// differ from the old ones is kept as the client sent it, so that validate_pod_resize() refuses it.
 void keep_all_but_size(const json::Value& old, json::Value& pod);
 void validate_pod_resize(const json::Value& old_spec, const json::Value& spec, FieldErrors& errors);
 

@@ -6,7 +6,8 @@
 namespace coxswain::registry {
 namespace {
 
-// Every pod of the class gets these entries. A small request for a pod must not produce a large object.
+// Limits the number of these entries. Every pod of the class gets a copy of them, and a small request for a
+// pod must not produce a large object.
 constexpr std::size_t kMostForPods = 100;
 
 void limit(const std::string& path, const json::Value& parent, const char* member, FieldErrors& errors) {

@@ -60,8 +60,8 @@ constexpr Line kLines[] = {
     {"system:aggregate-to-view", kRead, "networking.k8s.io", "networkpolicies,ingresses,ingresses/status"},
     {"system:aggregate-to-view", kRead, "resource.k8s.io",
      "resourceclaims,resourceclaims/status,resourceclaimtemplates"},
-    // This group is not served any more. But the Roles of many charts name it, and users can grant only what
-    // they have.
+    // This group is not served any more. But the Roles of many charts name it, and users can grant only the
+    // permissions that they have themselves.
     {"system:aggregate-to-view", kRead, "extensions",
      "daemonsets,daemonsets/status,deployments,deployments/scale,deployments/status,ingresses,"
      "ingresses/status,replicasets,replicasets/scale,replicasets/status,replicationcontrollers/scale,"
@@ -118,8 +118,8 @@ constexpr Line kLines[] = {
     {"system:node", "list,watch", "networking.k8s.io", "networkpolicies,ipaddresses"},
     {"system:node", "list,watch", "core", "namespaces"},
 
-    // Roles for machines that join. The controller-manager approves the requests of users with the last two
-    // roles.
+    // Roles for nodes that join the cluster. The controller-manager approves the CertificateSigningRequests
+    // of users with the last two roles.
     {"system:node-bootstrapper", "create,get,list,watch", "certificates.k8s.io",
      "certificatesigningrequests"},
     {kNewNodeRole, "create", "certificates.k8s.io", "certificatesigningrequests/nodeclient"},

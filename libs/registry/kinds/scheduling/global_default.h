@@ -3,7 +3,8 @@
 
 namespace coxswain::registry {
 
-// The claim of the PriorityClass with `globalDefault: true`: only one object can have it.
+// The unique key (see Strategy::claims) that the PriorityClass with `globalDefault: true` holds. It ensures
+// that only one class is the default.
 inline constexpr const char* kGlobalDefaultClaim = "default/priorityclasses";
 
 }  // namespace coxswain::registry

@@ -11,7 +11,8 @@
 namespace coxswain::registry {
 namespace {
 
-constexpr std::size_t kMostLeaseBytes = 16 << 10;  // a Lease is parsed on an I/O thread
+// Limits the size of a Lease, because it is parsed on an I/O thread.
+constexpr std::size_t kMostLeaseBytes = 16 << 10;
 
 // Returns an empty string if the daemon is healthy.
 std::string problem_of_daemon(const Call& call, const std::string& daemon) {
@@ -44,7 +45,7 @@ json::Value component_status(const std::string& name, const std::string& problem
 
 std::vector<json::Value> component_statuses(const Call& call) {
   const auto store = call.core.store.stats();
-  // Scripts look for the store under the name that it has in Kubernetes.
+  // The store is reported as etcd, because scripts look for the name that Kubernetes uses.
   return {component_status("controller-manager", problem_of_daemon(call, "controller-manager")),
           component_status("etcd-0", store.serving ? store.read_only_reason : store.not_serving_reason),
           component_status("scheduler", problem_of_daemon(call, "scheduler"))};

@@ -44,11 +44,11 @@ api::ApiResult<json::Value> read_binding(Attempt& attempt) {
   FieldErrors errors(causes);
   if (!kind.empty() && kind != "Node") errors.not_supported("target.kind", kind, {"Node"});
   const std::string node = binding.get_string_path({"target", "name"});
-  if (node.empty())
-    errors.required("target.name");
-  else  // With an invalid name, the pod could not be updated, and no controller could get its node.
+  if (node.empty()) errors.required("target.name");
+  // With an invalid node name, the pod could not be updated, and no controller could get its node.
+  else
     errors.invalid_each("target.name", node, api::check_dns1123_subdomain(node));
-  // The pod would get the mirror annotation, and its kubelet would delete the pod.
+  // A binding must not add the mirror pod annotation, because the kubelet would then delete the pod.
   if (api::mirror_annotation(binding) != nullptr)
     errors.forbidden(api::kMirrorAnnotationField, "may not add mirror pod annotation");
   if (!causes.empty()) return api::invalid({"", "Binding"}, pod, std::move(causes));

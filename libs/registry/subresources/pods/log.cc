@@ -111,8 +111,8 @@ void handle(const CallPtr& call) {
   if (!kubelet.ok()) return respond_status(call, kubelet.error());
   UserPlaces::Place place = call->core.log_places.take(call->payer);
   if (place == nullptr)
-    return respond_status(call,
-                          api::too_many_requests("too many open logs; try again when one has ended", 1));
+    return respond_status(
+        call, api::too_many_requests("too many open log streams; try again when one has ended", 1));
   auto stream = std::make_shared<LogStream>(call);
   stream->place = std::move(place);
   stream->options = std::move(*kubelet);

@@ -12,7 +12,8 @@
 namespace coxswain::registry {
 namespace {
 
-constexpr std::size_t kMostAudiences = 100;  // each is compared with all audiences of the token
+// Limits the requested audiences, because each one is compared with all audiences of the token.
+constexpr std::size_t kMostAudiences = 100;
 
 void handle(const CallPtr& call) {
   api::ApiResult<json::Value> review =
