@@ -368,13 +368,13 @@ TEST_CASE("an empty member that another member refuses does not start a new grou
   const auto refusal = [](const std::string& why) {
     return Row{why, make_error(ErrorCode::kPermissionDenied, why)};
   };
-  const Row rows[] = {
-      refusal("member 1 was removed from this cluster"),
-      refusal("it belongs to cluster a, this is a member of cluster b"),
-      refusal("the clock of member 1 is 3 h 2 min ahead of that of member 3"),
-      refusal("member 1 runs a release that is too old"),
-      refusal("that is system:store-member:4"),
-      {"not an answer", make_error(ErrorCode::kCorruption, "the peer sent an invalid answer")}};
+  const Row rows[] = {refusal("member 1 was removed from this cluster"),
+                      refusal("it belongs to cluster a, this is a member of cluster b"),
+                      refusal("the clock of member 1 is 3 h 2 min ahead of that of member 3"),
+                      refusal("member 1 runs a release that is too old"),
+                      refusal("that is system:store-member:4"),
+                      {"the peer sent an invalid answer",
+                       make_error(ErrorCode::kCorruption, "the peer sent an invalid answer")}};
   for (const Row& row : rows) {
     CAPTURE(row.why);
     Standing standing;
