@@ -9,7 +9,8 @@ namespace {
 TEST_CASE("a node's late report is not overwritten") {
   TestCluster cluster;
   cluster.api.json("POST", "/api/v1/nodes", 201,
-                   R"({"metadata":{"name":"n"},"status":{"conditions":[{"type":"Ready","status":"True"}]}})");
+                   R"({"metadata":{"name":"n"},"status":{"conditions":[{"type":"Ready","status":"True",
+                       "lastHeartbeatTime":"2026-01-01T00:00:00Z"}]}})");
   cluster.set_node_grace_ms(100);
   cluster.hold("/status");
   cluster.run("node_lifecycle");
