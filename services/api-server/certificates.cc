@@ -26,32 +26,64 @@ bool still_right(const std::string& path, const kubeconfig::Config& wanted) {
          !found->insecure_skip_verify;
 }
 
-// Ensures that a client certificate and its kubeconfig exist.
-Result<void> ensure_user(const CertificateOptions& options, const pki::KeyPair& ca, const std::string& name,
-                         const std::string& user, std::vector<std::string> groups) {
+struct User {
+  std::string file;  // the name of the kubeconfig, without ".conf"
+  std::string name;
+  std::vector<std::string> groups = {};
+};
+
+// Ensures that the user's client certificate exists, and adds the kubeconfig to `changed` if it must be
+// written.
+Result<void> prepare_user(const CertificateOptions& options, const pki::KeyPair& ca, const User& user,
+                          Kubeconfigs& changed) {
   pki::CertificateRequest request;
-  request.common_name = user;
-  request.organizations = std::move(groups);
+  request.common_name = user.name;
+  request.organizations = user.groups;
   request.client = true;
   const std::int64_t now = system_clock().unix_ms();
-  COX_ASSIGN_OR_RETURN(const pki::KeyPair pair, pki::ensure_certificate(options.data_dir + "/pki",
-                                                                        name + "-client", ca, request, now));
+  COX_ASSIGN_OR_RETURN(
+      const pki::KeyPair pair,
+      pki::ensure_certificate(options.data_dir + "/pki", user.file + "-client", ca, request, now));
   kubeconfig::Config config;
   const Endpoint server = options.endpoint.value_or(Endpoint{options.advertise_address, options.port});
   config.server = "https://" + server.host + ":" + std::to_string(server.port);
-  config.user = user;
-  config.context = user + "@coxswain";
+  config.user = user.name;
+  config.context = user.name + "@coxswain";
   COX_ASSIGN_OR_RETURN(config.ca_pem, read_file(ca.certificate_path));
   COX_ASSIGN_OR_RETURN(config.certificate_pem, read_file(pair.certificate_path));
   COX_ASSIGN_OR_RETURN(config.key_pem, read_file(pair.key_path));
-  const std::string path = options.data_dir + "/kubeconfig/" + name + ".conf";
-  if (still_right(path, config)) return {};
-  return kubeconfig::save(path, config, "coxswain");
+  const std::string path = options.data_dir + "/kubeconfig/" + user.file + ".conf";
+  if (!still_right(path, config)) changed.emplace(path, std::move(config));
+  return {};
 }
 
 void add_name(const std::string& host, pki::CertificateRequest* request) {
   std::vector<std::string>& names = api::is_ipv4(host) ? request->ip_addresses : request->dns_names;
   if (std::find(names.begin(), names.end(), host) == names.end()) names.push_back(host);
+}
+
+Result<void> prepare_node(const CertificateOptions& options, const pki::KeyPair& ca,
+                          const std::string& node_name, const std::vector<std::string>& ip_addresses,
+                          Kubeconfigs& changed) {
+  const User kubelet{"kubelet-" + node_name, pki::kNodeUserPrefix + node_name, {pki::kNodesGroup}};
+  const User dns{"coxswain-dns-" + node_name, "system:coxswain-dns", {pki::kOnNodeGroupPrefix + node_name}};
+  pki::CertificateRequest serving;
+  serving.common_name = kubelet.name;
+  serving.organizations = kubelet.groups;
+  serving.dns_names = {node_name};
+  for (const std::string& ip : ip_addresses) {
+    if (std::ranges::count(serving.ip_addresses, ip) == 0) serving.ip_addresses.push_back(ip);
+  }
+  serving.server = true;
+  COX_RETURN_IF_ERROR(pki::ensure_certificate(options.data_dir + "/pki", kubelet.file, ca, serving,
+                                              system_clock().unix_ms()));
+  COX_RETURN_IF_ERROR(prepare_user(options, ca, dns, changed));
+  return prepare_user(options, ca, kubelet, changed);
+}
+
+Result<pki::KeyPair> ensure_ca(const CertificateOptions& options) {
+  COX_RETURN_IF_ERROR(make_data_dir(options.data_dir));
+  return pki::ensure_ca(options.data_dir + "/pki", system_clock().unix_ms());
 }
 
 }  // namespace
@@ -93,11 +125,10 @@ std::string host_name() {
 }
 
 Result<ServerCertificates> ensure_server_certificates(const CertificateOptions& options) {
-  COX_RETURN_IF_ERROR(make_data_dir(options.data_dir));
   const std::string dir = options.data_dir + "/pki";
   const std::int64_t now = system_clock().unix_ms();
   ServerCertificates out;
-  COX_ASSIGN_OR_RETURN(out.ca, pki::ensure_ca(dir, now));
+  COX_ASSIGN_OR_RETURN(out.ca, ensure_ca(options));
   pki::CertificateRequest serving;
   serving.common_name = "kube-apiserver";
   serving.dns_names = {"localhost",
@@ -134,21 +165,32 @@ Result<ServerCertificates> ensure_server_certificates(const CertificateOptions& 
   return out;
 }
 
-Result<void> ensure_users(const CertificateOptions& options) {
-  COX_RETURN_IF_ERROR(make_data_dir(options.data_dir));
-  COX_ASSIGN_OR_RETURN(const pki::KeyPair ca,
-                       pki::ensure_ca(options.data_dir + "/pki", system_clock().unix_ms()));
-  COX_RETURN_IF_ERROR(ensure_user(options, ca, "admin", "kubernetes-admin", {"system:masters"}));
-  COX_RETURN_IF_ERROR(ensure_user(options, ca, "scheduler", "system:kube-scheduler", {}));
-  COX_RETURN_IF_ERROR(ensure_user(options, ca, "controller-manager", "system:kube-controller-manager", {}));
-  COX_RETURN_IF_ERROR(ensure_user(options, ca, "kube-proxy", "system:kube-proxy", {}));
-  COX_RETURN_IF_ERROR(ensure_user(options, ca, "coxswain-ingress", "system:coxswain-ingress", {}));
-  COX_RETURN_IF_ERROR(
-      ensure_user(options, ca, "cloud-controller-manager", "system:cloud-controller-manager", {}));
+Result<Kubeconfigs> prepare_users(const CertificateOptions& options) {
+  COX_ASSIGN_OR_RETURN(const pki::KeyPair ca, ensure_ca(options));
+  const User users[] = {{"admin", "kubernetes-admin", {"system:masters"}},
+                        {"scheduler", "system:kube-scheduler"},
+                        {"controller-manager", "system:kube-controller-manager"},
+                        {"kube-proxy", "system:kube-proxy"},
+                        {"coxswain-ingress", "system:coxswain-ingress"},
+                        {"cloud-controller-manager", "system:cloud-controller-manager"}};
+  Kubeconfigs changed;
+  for (const User& user : users) COX_RETURN_IF_ERROR(prepare_user(options, ca, user, changed));
+  // If the host name is not a valid node name, the kubelet needs --node-name and certificates from
+  // `issue-node`.
   if (const std::string own = host_name(); check_node_name(own).ok())
-    return ensure_node_certificates(options, own, {"127.0.0.1", options.advertise_address});
-  // A kubelet on this host needs --node-name, and `issue-node` creates its certificates.
+    COX_RETURN_IF_ERROR(prepare_node(options, ca, own, {"127.0.0.1", options.advertise_address}, changed));
+  return changed;
+}
+
+Result<void> save_kubeconfigs(const Kubeconfigs& kubeconfigs) {
+  for (const auto& [path, config] : kubeconfigs)
+    COX_RETURN_IF_ERROR(kubeconfig::save(path, config, "coxswain"));
   return {};
+}
+
+Result<void> ensure_users(const CertificateOptions& options) {
+  COX_ASSIGN_OR_RETURN(const Kubeconfigs changed, prepare_users(options));
+  return save_kubeconfigs(changed);
 }
 
 Result<void> check_node_name(const std::string& name) {
@@ -161,25 +203,10 @@ Result<void> check_node_name(const std::string& name) {
 Result<void> ensure_node_certificates(const CertificateOptions& options, const std::string& node_name,
                                       const std::vector<std::string>& ip_addresses) {
   COX_RETURN_IF_ERROR(check_node_name(node_name));
-  COX_RETURN_IF_ERROR(make_data_dir(options.data_dir));
-  const std::string dir = options.data_dir + "/pki";
-  const std::int64_t now = system_clock().unix_ms();
-  COX_ASSIGN_OR_RETURN(const pki::KeyPair ca, pki::ensure_ca(dir, now));
-  pki::CertificateRequest serving;
-  serving.common_name = pki::kNodeUserPrefix + node_name;
-  serving.organizations = {pki::kNodesGroup};
-  serving.dns_names = {node_name};
-  for (const std::string& ip : ip_addresses) {
-    bool known = false;
-    for (const std::string& other : serving.ip_addresses) known = known || other == ip;
-    if (!known) serving.ip_addresses.push_back(ip);
-  }
-  serving.server = true;
-  COX_RETURN_IF_ERROR(pki::ensure_certificate(dir, "kubelet-" + node_name, ca, serving, now));
-  COX_RETURN_IF_ERROR(ensure_user(options, ca, "coxswain-dns-" + node_name, "system:coxswain-dns",
-                                  {pki::kOnNodeGroupPrefix + node_name}));
-  return ensure_user(options, ca, "kubelet-" + node_name, pki::kNodeUserPrefix + node_name,
-                     {pki::kNodesGroup});
+  COX_ASSIGN_OR_RETURN(const pki::KeyPair ca, ensure_ca(options));
+  Kubeconfigs changed;
+  COX_RETURN_IF_ERROR(prepare_node(options, ca, node_name, ip_addresses, changed));
+  return save_kubeconfigs(changed);
 }
 
 }  // namespace coxswain::apiserver

@@ -3,11 +3,13 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
 
 #include "libs/common/base/result.h"
+#include "libs/common/kubeconfig/kubeconfig.h"
 #include "libs/common/pki/pki.h"
 
 namespace coxswain::apiserver {
@@ -49,6 +51,12 @@ Result<ServerCertificates> ensure_server_certificates(const CertificateOptions& 
 // Ensures that the kubeconfigs of this server's clients exist:
 // D/kubeconfig/{admin,scheduler,controller-manager,kube-proxy}.conf and the files of this host's kubelet.
 Result<void> ensure_users(const CertificateOptions& options);
+
+// These are the two steps of ensure_users(). The first ensures that the certificates exist, which is slow,
+// and returns the kubeconfigs that are missing or outdated. The second writes them.
+using Kubeconfigs = std::map<std::string, kubeconfig::Config>;  // by path
+Result<Kubeconfigs> prepare_users(const CertificateOptions& options);
+Result<void> save_kubeconfigs(const Kubeconfigs& kubeconfigs);
 
 // Returns kInvalidArgument if no Node can have this name.
 Result<void> check_node_name(const std::string& name);
