@@ -24,6 +24,11 @@ std::string segment_name(std::uint64_t first) {
   return std::string(name) + std::string(kSuffix);
 }
 
+// Compares each byte with the next one, because memcmp is many times as fast as a search for a non-zero byte.
+bool is_all_zero(std::string_view bytes) {
+  return bytes.empty() || (bytes[0] == '\0' && bytes.starts_with(bytes.substr(1)));
+}
+
 // Each record names the last record that was durable when it was written. So a later record can prove that a
 // damaged record had been synced, and is not a torn write. Records of the same unsynced batch cannot.
 bool proves_damage(std::string_view bytes, std::size_t from, std::uint64_t missing) {
@@ -41,7 +46,7 @@ Result<bool> is_blank(File& file) {
   COX_ASSIGN_OR_RETURN(const std::uint64_t size, file.size());
   for (std::uint64_t at = kSegmentHeaderBytes; at < size; at += kBlockBytes) {
     COX_ASSIGN_OR_RETURN(const std::string bytes, file.read_at(at, kBlockBytes));
-    if (bytes.find_first_not_of('\0') != std::string::npos) return false;
+    if (!is_all_zero(bytes)) return false;
   }
   return true;
 }
@@ -109,9 +114,10 @@ Result<std::string> Wal::skip_unfinished_segment() {
   if (segments_.empty()) return std::string();
   const Segment& last = segments_.back();
   COX_ASSIGN_OR_RETURN(std::unique_ptr<File> file, env_.open(last.path, false));
+  COX_ASSIGN_OR_RETURN(const std::string header, file->read_at(0, kSegmentHeaderBytes));
+  if (parse_segment_header(header).has_value()) return std::string();
   COX_ASSIGN_OR_RETURN(const std::uint64_t size, file->size());
   COX_ASSIGN_OR_RETURN(const std::string bytes, file->read_at(0, size));
-  if (parse_segment_header(bytes).has_value()) return std::string();
   for (std::size_t at = 0; at + kRecordHeaderBytes <= bytes.size(); at += 8) {
     if (bytes[at] != '\0' && parse_record(std::string_view(bytes).substr(at)).has_value()) {
       return damaged(last.path, "the header is damaged");
@@ -175,27 +181,28 @@ Result<void> Wal::recover_segment(std::size_t i, const Replay& replay) {
   }
   offset_ = at;
   const std::uint64_t missing = last_ + 1;
-  if (is_last && view.substr(std::min(at, view.size())).starts_with(closing_record(missing)) &&
+  const std::string_view tail = view.substr(std::min(at, view.size()));
+  const bool has_leftovers = !is_all_zero(tail);
+  if (is_last && tail.starts_with(closing_record(missing)) &&
       !raft::planted(raft::Mutant::kMissingFileAccepted))
     return damaged(options_.dir + "/" + segment_name(missing),
                    "this file of the log is missing or empty, and may have had acknowledged writes");
-  const bool lost =
-      is_last ? proves_damage(view, at, missing) && !raft::planted(raft::Mutant::kMissingFileAccepted)
-              : segments_[i + 1].first != missing;
+  const bool lost = is_last ? has_leftovers && proves_damage(view, at, missing) &&
+                                  !raft::planted(raft::Mutant::kMissingFileAccepted)
+                            : segments_[i + 1].first != missing;
   if (lost)
     return damaged(segment.path,
                    "record " + std::to_string(missing) + " at offset " + std::to_string(at) + " is damaged");
   if (!is_last) return {};
   // A crash cannot leave a truncated record: the size of a segment is durable before it gets a record, and
   // the log itself shortens a segment only between two records.
-  if (is_cut_record(view.substr(std::min(at, view.size())), missing) &&
-      !raft::planted(raft::Mutant::kCutLogAccepted))
+  if (is_cut_record(tail, missing) && !raft::planted(raft::Mutant::kCutLogAccepted))
     return damaged(
         segment.path,
         "this log file is truncated, and the missing part may have had acknowledged writes. If you copied "
         "the file, copy it again. If the store has only one member, you can give up these writes: run "
         "`truncate -s +16M` on the file. Never do that in a group of several members");
-  had_unreadable_end_ = bytes.find_first_not_of('\0', at) != std::string::npos;
+  had_unreadable_end_ = has_leftovers;
   if (options_.read_only) return {};
   if (!file_->on_disk(view.substr(0, at))) COX_RETURN_IF_ERROR(write_again(segment.path, view.substr(0, at)));
   return had_unreadable_end_ ? cut_tail(at) : Result<void>();
