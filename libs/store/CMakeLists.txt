@@ -75,11 +75,15 @@ coxswain_test(store_conformance_test SRCS conformance/conformance_test.cc confor
 coxswain_test(store_crash_test SRCS log/wal_test.cc log/raft_log_test.cc replica/crash_test.cc replica/format_test.cc member/introductions_test.cc
   member/maintenance_test.cc replica/full_disk_test.cc
   DEPS cox_store_testing TIMEOUT 300)
-coxswain_test(store_group_test SRCS replica/group_test.cc member/replica_check_test.cc replica/transfer_test.cc peer/peer_test.cc peer/test_peers.cc
+coxswain_test(store_group_test SRCS replica/group_test.cc member/replica_check_test.cc replica/transfer_test.cc
+  peer/certificates_test.cc peer/handshake_test.cc peer/hostile_peers_test.cc peer/peer_test.cc
+  peer/state_transfer_test.cc peer/test_peers.cc
   DEPS cox_files cox_store_restore cox_store_testing TIMEOUT 600)
 coxswain_test_library(store_test_group SRCS replica/test_group.cc DEPS cox_files cox_store_restore cox_store_testing)
-coxswain_test(store_membership_test SRCS replica/open_group_test.cc replica/old_copies_test.cc DEPS cox_store_test_group TIMEOUT 600)
-coxswain_test(store_empty_members_test SRCS replica/empty_members_test.cc DEPS cox_store_test_group TIMEOUT 600)
+coxswain_test(store_membership_test SRCS replica/open_group_test.cc replica/copied_machines_test.cc replica/old_copies_test.cc
+  replica/wrong_directories_test.cc DEPS cox_store_test_group TIMEOUT 600)
+coxswain_test(store_empty_members_test SRCS replica/empty_members_test.cc replica/restored_groups_test.cc
+  replica/rival_clusters_test.cc DEPS cox_store_test_group TIMEOUT 600)
 coxswain_test(store_etcd_test SRCS etcd/etcd_store_test.cc etcd/etcd_faults_test.cc DEPS cox_store_testing
   TIMEOUT 300 WRAPPER ${PROJECT_SOURCE_DIR}/tests/with-etcd)
 coxswain_test(store_local_test SRCS bench/machine.cc engine/adoption_test.cc engine/compaction_test.cc

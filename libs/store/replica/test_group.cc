@@ -4,6 +4,7 @@
 #include <sys/socket.h>
 
 #include "libs/common/pki/pki.h"
+#include "libs/store/backup/force_alone.h"
 
 namespace coxswain::store::testing {
 
@@ -277,6 +278,12 @@ bool Cluster::told(const std::string& what) {
 
 std::string Cluster::address_of(const ReservedPort& port) {
   return "127.0.0.1:" + std::to_string(port.number());
+}
+
+std::string force_alone_warning(const std::string& dir) {
+  const auto forced = ForceAlone::open(dir);
+  REQUIRE(forced.ok());
+  return (*forced)->warning();
 }
 
 }  // namespace coxswain::store::testing

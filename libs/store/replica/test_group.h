@@ -111,4 +111,6 @@ class Cluster {
   std::map<std::uint64_t, std::unique_ptr<Store>> stores_;
 };
 
+std::string force_alone_warning(const std::string& dir);
+
 }  // namespace coxswain::store::testing

@@ -131,4 +131,30 @@ std::size_t Node::running(const std::string& name) {
   return n;
 }
 
+std::string container(const std::string& name, const std::string& rest) {
+  return R"({"name":")" + name + "\"," + rest + "}";
+}
+
+std::shared_ptr<v1::Pod> pod_from(const std::string& spec) {
+  auto parsed =
+      json::parse(R"({"metadata":{"name":"web","namespace":"default","uid":"uid-1"},"spec":)" + spec + "}");
+  REQUIRE(parsed.ok());
+  auto pod = std::make_shared<v1::Pod>();
+  from_json(*parsed, *pod);
+  if (pod->spec.restartPolicy.empty()) pod->spec.restartPolicy = "Always";
+  pod->spec.hostNetwork = true;  // no bridge in a unit test
+  return pod;
+}
+
+void Node::settle() { std::this_thread::sleep_for(std::chrono::milliseconds(150)); }
+
+std::string simple() { return R"({"containers":[)" + container("c", kServe) + "]}"; }
+
+std::string full() {
+  return R"({"initContainers":[)" + container("one", R"("image":"app:1","command":["true"])") + "," +
+         container("side", kServe + std::string(R"(,"restartPolicy":"Always")")) + "," +
+         container("two", R"("image":"app:1","command":["true"])") + R"(],"containers":[)" +
+         container("a", kServe) + "," + container("b", kServe) + "]}";
+}
+
 }  // namespace coxswain::kubelet

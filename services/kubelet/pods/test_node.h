@@ -25,20 +25,9 @@ inline constexpr const char* kServe =
     R"("image":"app:1","command":["sh","-c","trap 'exit 0' TERM; while true; do sleep 1; done"])";
 inline constexpr const char* kStubborn = R"("image":"app:1","command":["sleep","1000"])";
 
-inline std::string container(const std::string& name, const std::string& rest) {
-  return R"({"name":")" + name + "\"," + rest + "}";
-}
+std::string container(const std::string& name, const std::string& rest);
 
-inline std::shared_ptr<v1::Pod> pod_from(const std::string& spec) {
-  auto parsed =
-      json::parse(R"({"metadata":{"name":"web","namespace":"default","uid":"uid-1"},"spec":)" + spec + "}");
-  REQUIRE(parsed.ok());
-  auto pod = std::make_shared<v1::Pod>();
-  from_json(*parsed, *pod);
-  if (pod->spec.restartPolicy.empty()) pod->spec.restartPolicy = "Always";
-  pod->spec.hostNetwork = true;  // no bridge in a unit test
-  return pod;
-}
+std::shared_ptr<v1::Pod> pod_from(const std::string& spec);
 
 // Calls back into the test just before a container is started or gets a signal.
 struct WatchedRuntime : FakeRuntime {
@@ -69,7 +58,7 @@ struct Node {
   // `step_ms`: how far the clock advances at each check.
   bool eventually(const std::function<bool()>& done, std::int64_t step_ms = 0);
   // Waits long enough for a relist, so that the workers have time to act.
-  void settle() { std::this_thread::sleep_for(std::chrono::milliseconds(150)); }
+  void settle();
   bool ready();
   v1::ContainerStatus status(std::size_t i = 0);
   std::string waiting();
@@ -87,13 +76,8 @@ struct Node {
   std::unique_ptr<PodManager> manager;
 };
 
-inline std::string simple() { return R"({"containers":[)" + container("c", kServe) + "]}"; }
+std::string simple();
 
-inline std::string full() {
-  return R"({"initContainers":[)" + container("one", R"("image":"app:1","command":["true"])") + "," +
-         container("side", kServe + std::string(R"(,"restartPolicy":"Always")")) + "," +
-         container("two", R"("image":"app:1","command":["true"])") + R"(],"containers":[)" +
-         container("a", kServe) + "," + container("b", kServe) + "]}";
-}
+std::string full();
 
 }  // namespace coxswain::kubelet
