@@ -71,11 +71,11 @@ class UnitsTest(unittest.TestCase):
     def test_a_statement_without_indentation_declares_nothing(self):
         self.assertEqual(units.Text("namespace {\nvoid one() {\nif (a) b();\nreturn;\n}\n}  // namespace\n").unnamed, {"one"})
 
-    def test_a_unit_has_a_size(self):
+    def test_a_unit_has_a_size_limit(self):
         files = {f"{name}.cc": "\n" * (units.MOST_BYTES // 2) for name in "abcd"}
         self.assertEqual(members(units_of(files)), [["a.cc", "b.cc"], ["c.cc", "d.cc"]])
 
-    def test_changed_and_new_files_are_alone_until_most_have_changed(self):
+    def test_changed_and_new_files_compile_separately_until_most_have_changed(self):
         files = {f"{name}.cc": source() for name in "abcd"}
         plan = units_of(files)
         files.update({"a.cc": source("int a;"), "e.cc": source()})

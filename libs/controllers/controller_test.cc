@@ -20,7 +20,7 @@ TEST_CASE("work queue: a key that is due in a thousand years causes no busy wait
   CHECK(clock.asked < 10);
 }
 
-TEST_CASE("work queue: a key that is due in years does not stay that long") {
+TEST_CASE("work queue: a delay of years is capped") {
   ManualClock clock;
   WorkQueue queue({}, clock);
   queue.add_after("deleted", 50LL * 365 * 86'400'000);

@@ -71,7 +71,7 @@ TEST_CASE("a request holds its reserved bytes until it ends") {
   CHECK(budget.held() == 0);
 }
 
-TEST_CASE("each rank has room that no number of payers of lower ranks can take") {
+TEST_CASE("each rank has a reserve that payers of lower ranks cannot use up") {
   ByteBudget budget(800, 200, 25);
   const auto fill = [&](Rank rank) {
     for (int i = 0; i < 1000; ++i) budget.take({std::to_string(i), rank}, 1);

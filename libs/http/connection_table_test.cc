@@ -30,7 +30,7 @@ TEST_CASE("among addresses with equally many connections, the longest idle one i
   CHECK(table.arrive(5, "e") == 3);
 }
 
-TEST_CASE("known clients leave a place for newcomers, and users share the rest") {
+TEST_CASE("authenticated clients leave a slot for new connections, and users share the rest") {
   ConnectionTable table(5);
   for (ConnectionId id = 1; id <= 4; ++id) {
     CHECK(table.arrive(id, "a") == 0);
@@ -51,7 +51,7 @@ TEST_CASE("known clients leave a place for newcomers, and users share the rest")
   CHECK(table.size() == 4);
 }
 
-TEST_CASE("one place is enough for one client at a time") {
+TEST_CASE("one connection slot is enough for one client at a time") {
   ConnectionTable table(1);
   CHECK(table.arrive(1, "a") == 0);
   CHECK(table.identify(1, {"x"}) == 0);
@@ -60,7 +60,7 @@ TEST_CASE("one place is enough for one client at a time") {
   CHECK(table.arrive(3, "a") == 0);
 }
 
-TEST_CASE("no number of users takes the places of nodes and of the control plane") {
+TEST_CASE("users cannot displace the connections of nodes or the control plane") {
   ConnectionTable table(17);  // 16 slots for authenticated clients; each rank is guaranteed 2
   ConnectionId last = 0;
   const auto connect = [&](const Payer& payer) {
@@ -78,7 +78,7 @@ TEST_CASE("no number of users takes the places of nodes and of the control plane
   CHECK(table.size() == 16);
 }
 
-TEST_CASE("a connection that changes its payer has one place") {
+TEST_CASE("a connection that changes its payer holds only one slot") {
   ConnectionTable table(3);
   for (ConnectionId id = 1; id <= 2; ++id) {
     CHECK(table.arrive(id, "a") == 0);

@@ -103,7 +103,7 @@ TEST_CASE("clients without a certificate get a small kernel send buffer") {
 }
 
 // Linux lets the buffer of a fast client grow to megabytes, unless a program has set its size.
-TEST_CASE("strangers get a small kernel receive buffer") {
+TEST_CASE("unauthenticated clients get a small kernel receive buffer") {
   for (const Rank rank : {Rank::kStranger, Rank::kUser}) {
     int answers = 0;
     const auto answer = [&](const std::shared_ptr<Exchange>& exchange) {

@@ -167,8 +167,8 @@ Response error_response(int status, const std::string& message);
 constexpr bool has_body(int status) { return status >= 200 && status != 204 && status != 304; }
 const std::string& http_date();
 std::size_t size_of(const std::vector<Chunk>& chunks);
-// The memory that only these chunks keep alive. A chunk that points into the store counts only with its entry
-// in the list.
+// Returns the memory that only these chunks keep alive. For a chunk that points into the store, only the
+// Chunk struct counts.
 std::size_t memory_of(const std::vector<Chunk>& chunks);
 const char* reason_phrase(int status);
 std::string status_body(int status, const std::string& message);  // a Kubernetes Status object

@@ -255,7 +255,7 @@ TEST_CASE("HTTP/2: unfinished bodies and unread answers are charged to their cli
   CHECK(client.start_of(client.get("/large")) == "200 ");
 }
 
-TEST_CASE("HTTP/2: each stream takes a place, and strangers get few") {
+TEST_CASE("HTTP/2: each stream takes a slot, and unauthenticated clients get few streams") {
   ServerOptions options;
   options.max_connections = 16;
   Served served(options);

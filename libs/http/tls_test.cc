@@ -498,7 +498,7 @@ TEST_CASE("stalled handshakes do not keep out a client with the same address") {
 }
 #endif
 
-TEST_CASE("a machine may begin more handshakes at once than there are places, and be slow") {
+TEST_CASE("a slow machine may begin more concurrent handshakes than there are slots") {
   Fixture f(false, 60'000);  // a long timeout, because sanitizers slow down the handshakes
   const std::unique_ptr<SSL_CTX, decltype(&SSL_CTX_free)> context(SSL_CTX_new(TLS_client_method()),
                                                                   SSL_CTX_free);
@@ -564,7 +564,7 @@ TEST_CASE("the error for an unusable TLS file names the file") {
   }
 }
 
-TEST_CASE("watches over TLS: many cancelled at once, and the server goes down in time") {
+TEST_CASE("many TLS watches can be cancelled at once, and the server shuts down promptly") {
   Fixture f;
   ClientOptions options;
   options.base_url = "https://127.0.0.1:" + std::to_string(f.server->port());

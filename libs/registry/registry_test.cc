@@ -465,7 +465,7 @@ TEST_CASE("tables, partial metadata and YAML") {
             .starts_with("k8s"));
 }
 
-TEST_CASE("without credentials only health and version") {
+TEST_CASE("only the health and version endpoints are served without credentials") {
   std::unique_ptr<store::Store> store = std::move(store::open_memory_store().value());
   Registry registry(*store, Options{});
   const auto status = [&](const std::string& target) {

@@ -100,16 +100,16 @@ void add_access_options(CommandLine& line, AccessOptions& options) {
   line.add_option("--oidc-ca-file", oidc.ca_file, "CA of the issuer (default: the CAs of this machine)");
   line.add_option("--oidc-username-claim", oidc.username_claim, "Claim with the user name")
       .capture_default_str();
-  line.add_option(
-      "--oidc-username-prefix", oidc.username_prefix,
-      "Prefix of user names, or - for none (default: the issuer's URL and #, but none for the claim email)");
+  line.add_option("--oidc-username-prefix", oidc.username_prefix,
+                  "Prefix of user names; '-' disables it (default: 'ISSUER_URL#', or none if the username "
+                  "claim is 'email')");
   line.add_option("--oidc-groups-claim", oidc.groups_claim, "Token claim that lists the user's groups");
   line.add_option("--oidc-groups-prefix", oidc.groups_prefix,
                   "Prefix of groups. Without one, the issuer can make users members of system:masters");
   line.add_option("--oidc-required-claim", oidc.required_claims, "KEY=VALUE that tokens must have");
   line.add_option("--authorization-mode", options.mode,
-                  "Node,RBAC; Node,RBAC,Webhook; Node,Webhook,RBAC; or AlwaysAllow: each authenticated "
-                  "client may do everything")
+                  "One of 'Node,RBAC', 'Node,RBAC,Webhook', 'Node,Webhook,RBAC' or 'AlwaysAllow'. "
+                  "AlwaysAllow permits every authenticated request, except for administering the store")
       .capture_default_str();
   line.add_option("--authorization-webhook-config-file", options.webhook_config,
                   "Kubeconfig of the authorization webhook");

@@ -187,7 +187,7 @@ TEST_CASE("the answer for a Service with very many pods has as many records as f
       names.look_up({"last-19.db.shop.svc.cluster.local", kA}).exists);  // beyond the limit of the search
 }
 
-TEST_CASE("aliases are followed, and addresses take turns") {
+TEST_CASE("aliases are followed, and the order of addresses rotates") {
   Names names("cluster.local");
   names.set_service(service("db", "None"), false);
   names.set_slice(slice("db"), false);

@@ -116,11 +116,10 @@ int main(int argc, char** argv) {
                   "own daemons use them")
       .delimiter(',')
       .capture_default_str();
-  line.add_option(
-          "--client-cidrs", options.cluster.client_cidrs,
-          "NETWORK,NETWORK,...: only pods, nodes and machines of these networks, like 192.168.0.0/16, may "
-          "connect to pods and ClusterIPs directly; others need a node port. none: only pods and nodes. By "
-          "default, all may")
+  line.add_option("--client-cidrs", options.cluster.client_cidrs,
+                  "NETWORK,NETWORK,...: networks, like 192.168.0.0/16, that may reach pods and ClusterIPs "
+                  "directly, besides pods and nodes. Other clients need a node port. 'none' allows only pods "
+                  "and nodes (default: all networks)")
       .delimiter(',');
   line.add_flag("--cleanup", options.cleanup, "Remove the nftables table and exit");
   if (const auto exit_code = line.parse(argc, argv)) return *exit_code;

@@ -36,7 +36,7 @@ int main(int argc, char** argv) {
       "Starts each daemon that has a file in DIR/wanted, and restarts it when it fails. The daemons continue "
       "when this program stops. `coxswain-supervisor ask SOCKET` is the health check of a daemon.");
   line.set_version(std::string("coxswain-supervisor ") + coxswain::kVersion);
-  line.add_option("DIR", dir, "The folder, COXSWAIN_HOME/run").required();
+  line.add_option("DIR", dir, "The supervisor's state directory, usually COXSWAIN_HOME/run").required();
   if (const auto exit_code = line.parse(argc, argv)) return *exit_code;
   // When memory is short, the kernel kills this process last, like the daemons (process.cc).
   (void)coxswain::write_setting("/proc/self/oom_score_adj", "-999");

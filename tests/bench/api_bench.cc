@@ -172,13 +172,13 @@ double watch_rate(const Target& target, const Options& options) {
 int main(int argc, char** argv) {
   Options options;
   CommandLine line("api_bench measures a running api-server");
-  line.add_option("--kubeconfig", options.kubeconfig, "Whose server to measure").required();
+  line.add_option("--kubeconfig", options.kubeconfig, "Kubeconfig of the api-server to measure").required();
   line.add_option("--seconds", options.seconds, "Length of each measurement").capture_default_str();
   line.add_option("--connections", options.connections, "Connections for creates and gets")
       .capture_default_str();
   line.add_option("--pods", options.pods, "Pods to create and list").capture_default_str();
   line.add_option("--watchers", options.watchers, "Watchers of one object").capture_default_str();
-  line.add_option("--pid", options.pid, "Of the server: also print its processor time for a request");
+  line.add_option("--pid", options.pid, "PID of the api-server; also prints its CPU time per request");
   line.add_flag("--fill-only", options.fill_only, "Only create the pods");
   if (const auto exit_code = line.parse(argc, argv)) return *exit_code;
   const Target target = target_of(options.kubeconfig);

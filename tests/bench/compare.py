@@ -135,8 +135,8 @@ def main():
     parser.add_argument("build", type=pathlib.Path)
     parser.add_argument("others", nargs="*", metavar="NAME=PROGRAM")
     parser.add_argument("--rounds", type=int, default=5)
-    parser.add_argument("--seconds", type=float, default=3600, help="begin no further round after so many")
-    parser.add_argument("--quick", action="store_true", help="only show that it runs")
+    parser.add_argument("--seconds", type=float, default=3600, help="start no new round after this many seconds")
+    parser.add_argument("--quick", action="store_true", help="only check that the benchmark runs")
     options = parser.parse_intermixed_args()
     most = resource.getrlimit(resource.RLIMIT_NOFILE)[1]
     resource.setrlimit(resource.RLIMIT_NOFILE, (most, most))  # the servers inherit this limit

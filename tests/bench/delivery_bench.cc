@@ -141,13 +141,15 @@ void measure(const Target& target, const Options& options, bool waits) {
 int main(int argc, char** argv) {
   Options options;
   CommandLine line("delivery_bench measures how fast many watchers learn of a change");
-  line.add_option("--kubeconfig", options.kubeconfig, "Whose server to measure").required();
-  line.add_option("--watchers", options.watchers, "All of one object").capture_default_str();
-  line.add_option("--changes", options.changes, "By the writer that waits for none").capture_default_str();
-  line.add_option("--waited-changes", options.waited_changes, "By the writer that waits for all")
+  line.add_option("--kubeconfig", options.kubeconfig, "Kubeconfig of the api-server to measure").required();
+  line.add_option("--watchers", options.watchers, "Number of watchers of the object").capture_default_str();
+  line.add_option("--changes", options.changes, "Number of updates sent without waiting for watchers")
       .capture_default_str();
-  line.add_option("--bytes", options.bytes, "Of the object's data").capture_default_str();
-  line.add_option("--pid", options.pid, "Of the server: also print its processor time for an event");
+  line.add_option("--waited-changes", options.waited_changes,
+                  "Number of updates that each wait for all watchers")
+      .capture_default_str();
+  line.add_option("--bytes", options.bytes, "Size of the object's data").capture_default_str();
+  line.add_option("--pid", options.pid, "PID of the api-server; also prints its CPU time per event");
   if (const auto exit_code = line.parse(argc, argv)) return *exit_code;
   if (options.watchers < 1 || options.changes < 1 || options.waited_changes < 1) fail("nothing to measure");
   const Target target = target_of(options.kubeconfig);

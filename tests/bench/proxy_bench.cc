@@ -1,6 +1,5 @@
 // Measures how fast kube-proxy turns Services into rules of the kernel. It uses real nftables in a network
-// namespace of its own, and no api-server. Prints rows of a Markdown table. Needs root. usage: proxy_bench
-// [SERVICES]
+// namespace of its own, and no api-server. Prints rows of a Markdown table. Needs root.
 #include <sched.h>
 #include <sys/resource.h>
 
@@ -8,6 +7,7 @@
 #include <chrono>
 #include <cstdio>
 #include <cstdlib>
+#include <string_view>
 
 #include "services/kube-proxy/proxy.h"
 
@@ -54,6 +54,14 @@ double milliseconds_of(Proxy& proxy, const std::vector<ServiceInput>& changed, s
 
 int main(int argc, char** argv) {
   const int services = argc > 1 ? std::atoi(argv[1]) : 10'000;
+  if (argc > 2 || services < 1) {
+    const bool help = std::string_view(argv[argc - 1]) == "--help";
+    std::fputs(
+        "usage: proxy_bench [SERVICES]   (default: 10000)\n"
+        "Measures how fast kube-proxy turns Services into nftables rules. Needs root.\n",
+        help ? stdout : stderr);
+    return help ? 0 : 1;
+  }
   auto dataplane = ::unshare(CLONE_NEWNET) == 0
                        ? make_nft_dataplane()
                        : make_error(ErrorCode::kPermissionDenied, "this needs root: run it again with sudo");

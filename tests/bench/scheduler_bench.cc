@@ -1,8 +1,9 @@
 // Measures the scheduler without an api-server: queue, decision, accounting, and the request that binds the
-// pod. Prints rows of a Markdown table. usage: scheduler_bench [NODES] [PODS]
+// pod. Prints rows of a Markdown table.
 #include <chrono>
 #include <cstdio>
 #include <cstdlib>
+#include <string_view>
 
 #include "libs/common/base/clock.h"
 #include "services/scheduler/framework.h"
@@ -104,6 +105,14 @@ void measure_preemption(int nodes, const std::string& title) {
 int main(int argc, char** argv) {
   const int nodes = argc > 1 ? std::atoi(argv[1]) : 5'000;
   const int pods = argc > 2 ? std::atoi(argv[2]) : 30'000;
+  if (argc > 3 || nodes < 1 || pods < 1) {
+    const bool help = std::string_view(argv[argc - 1]) == "--help";
+    std::fputs(
+        "usage: scheduler_bench [NODES] [PODS]   (default: 5000 nodes, 30000 pods)\n"
+        "Measures the scheduler without an api-server.\n",
+        help ? stdout : stderr);
+    return help ? 0 : 1;
+  }
   Framework framework("default-scheduler", seeded_random(1));
   for (int i = 0; i < nodes; ++i) framework.set_node(make_node(i), 1);
   for (int i = 0; i < pods; ++i) framework.set_pod(std::make_shared<const PodInfo>(make_pod(i)), 1);

@@ -214,13 +214,16 @@ void run(const Target& target, const Options& options) {
 
 int main(int argc, char** argv) {
   Options options;
-  CommandLine line("watch_bench measures what stuck watchers cost the others");
-  line.add_option("--kubeconfig", options.kubeconfig, "Whose server to measure").required();
-  line.add_option("--watchers", options.watchers, "All of them").capture_default_str();
-  line.add_option("--stuck", options.stuck, "Those that never read").capture_default_str();
-  line.add_option("--objects", options.objects, "That the measured ones watch").capture_default_str();
+  CommandLine line("watch_bench measures how stuck watchers slow down other watchers");
+  line.add_option("--kubeconfig", options.kubeconfig, "Kubeconfig of the api-server to measure").required();
+  line.add_option("--watchers", options.watchers, "Total number of watchers").capture_default_str();
+  line.add_option("--stuck", options.stuck, "Number of watchers that never read").capture_default_str();
+  line.add_option("--objects", options.objects, "Number of objects that the measured watchers watch")
+      .capture_default_str();
   line.add_option("--seconds", options.seconds, "Length of each measurement").capture_default_str();
-  line.add_option("--rounds", options.rounds, "Of one without and one with them").capture_default_str();
+  line.add_option("--rounds", options.rounds,
+                  "Number of rounds; each measures without and with stuck watchers")
+      .capture_default_str();
   if (const auto exit_code = line.parse(argc, argv)) return *exit_code;
   if (options.measured() < options.objects || options.stuck < 1 || options.rounds < 1)
     fail("too few watchers");

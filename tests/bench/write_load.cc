@@ -132,11 +132,12 @@ void write(const Target& target, const Options& options) {
 int main(int argc, char** argv) {
   Options options;
   CommandLine line("write_load writes to a running api-server without a pause");
-  line.add_option("--kubeconfig", options.kubeconfig, "Whose server").required();
-  line.add_option("--clients", options.clients, "Connections, one write at a time each")
+  line.add_option("--kubeconfig", options.kubeconfig, "Kubeconfig of the api-server to measure").required();
+  line.add_option("--clients", options.clients, "Number of connections; each sends one write at a time")
       .capture_default_str();
-  line.add_option("--bytes", options.bytes, "Of a value").capture_default_str();
-  line.add_option("--fill", options.fill, "Write so many objects, once").capture_default_str();
+  line.add_option("--bytes", options.bytes, "Size of each value").capture_default_str();
+  line.add_option("--fill", options.fill, "Write this number of objects once, then exit")
+      .capture_default_str();
   if (const auto exit_code = line.parse(argc, argv)) return *exit_code;
   const Target target = target_of(options.kubeconfig);
   options.fill > 0 ? fill(target, options) : write(target, options);

@@ -96,11 +96,11 @@ class Rules(unittest.TestCase):
         self.history.ops.remove(self.op("d1"))
         self.refuse("no inventions")
 
-    def test_a_write_that_was_told_to_have_failed(self):
+    def test_an_applied_write_reported_as_failed(self):
         self.op("w5").outcome = "failed"
         self.refuse("honest failures")
 
-    def test_a_delete_that_was_told_to_have_failed(self):
+    def test_an_applied_delete_reported_as_failed(self):
         self.op("d1").outcome = "failed"
         self.refuse("honest failures")
 
@@ -112,11 +112,11 @@ class Rules(unittest.TestCase):
         self.op("w9").expect = 12
         self.refuse("preconditions")
 
-    def test_a_create_over_what_was_there(self):
+    def test_a_create_of_an_existing_key(self):
         self.op("w9").kind = "create"
         self.refuse("preconditions")
 
-    def test_a_put_of_what_was_absent(self):
+    def test_a_put_of_a_missing_key(self):
         self.op("w3").kind = "put"
         self.refuse("preconditions")
 
@@ -135,7 +135,7 @@ class Rules(unittest.TestCase):
         self.op("r1").revision, self.op("r1").seen = 11, "v1"
         self.refuse("linearizability")
 
-    def test_a_read_beside_the_write_may_see_either(self):
+    def test_a_read_during_a_write_may_see_either_value(self):
         self.op("r1").began, self.op("r1").revision, self.op("r1").seen = 38, 11, "v1"
         for event in self.history.streams[0].events[:2]:
             event.at = 61  # no client had seen the second write yet
@@ -150,7 +150,7 @@ class Rules(unittest.TestCase):
         self.op("r2").key = "a"
         self.refuse("linearizability")
 
-    def test_a_create_that_is_refused_where_nothing_was(self):
+    def test_a_refused_create_of_a_missing_key(self):
         self.op("w6").key = "b"
         self.refuse("linearizability")
 
@@ -162,7 +162,7 @@ class Rules(unittest.TestCase):
         self.op("l1").revision, self.op("l1").items = 13, {"a": (12, "v2")}
         self.refuse("linearizability")
 
-    def test_the_same_list_where_any_age_will_do(self):
+    def test_an_old_list_is_accepted_if_stale_reads_are_allowed(self):
         self.op("l1").revision, self.op("l1").items, self.op("l1").fresh = 13, {"a": (12, "v2")}, False
         self.assertEqual(check_history(self.history), [])
 
@@ -203,12 +203,12 @@ class Rules(unittest.TestCase):
         self.history.finals[2] = (20, {"a": (20, "v9"), "b": (14, "v3")})
         self.refuse("lists")
 
-    def test_members_that_end_apart(self):
+    def test_members_with_different_final_states(self):
         self.history.finals[3] = (18, {"a": (16, "v5")})
         self.refuse("agreement")
 
     # --- watches -------------------------------------------------------------------------------------
-    def test_two_watchers_that_see_two_things(self):
+    def test_two_watchers_that_disagree(self):
         self.history.streams[1].events[0].value = "v1"
         self.refuse("one history")
 
@@ -246,24 +246,24 @@ class Rules(unittest.TestCase):
         self.history.streams[1].only = "a"
         self.refuse("watch filter")
 
-    def test_a_watcher_that_never_gets_there(self):
+    def test_a_watcher_that_never_catches_up(self):
         del self.history.streams[1].events[1]
         self.history.streams[1].bookmarks = []
         self.refuse("watch progress")
 
-    def test_a_watcher_whose_place_was_forgotten(self):
+    def test_a_watcher_whose_revision_was_compacted(self):
         self.history.streams[1].last = False
         self.refuse("watch resume")
 
-    def test_an_added_that_was_there(self):
+    def test_an_added_event_for_an_existing_key(self):
         self.history.streams[0].events[1].type = "ADDED"
         self.refuse("events")
 
-    def test_a_modified_that_was_not(self):
+    def test_a_modified_event_for_a_missing_key(self):
         self.history.streams[0].events[0].type = "MODIFIED"
         self.refuse("events")
 
-    def test_last_words_that_were_not_the_last(self):
+    def test_a_deleted_event_with_a_wrong_final_state(self):
         for stream, at in ((0, 4), (1, 1)):
             self.history.streams[stream].events[at].value = "v1"
         self.refuse("events")

@@ -31,7 +31,7 @@ ADDRESS = "192.0.2.10"  # the address of the test's isolated machine
 SERVERS = ("api-server-1", "api-server-2", "api-server-3")
 LONGEST_WRITE_S = 10  # the limit for one write while an api-server, possibly the leader, is killed
 TAKE_OVER_S = 15
-SHORT_TESTS = ("test_up", "test_what_each_container_may", "test_a_process_that_dies")
+SHORT_TESTS = ("test_up", "test_the_privileges_of_each_container", "test_a_process_that_dies")
 
 
 def missing():
@@ -149,7 +149,7 @@ def test_up(p):
         wait_until(f"a process holds {lease}", 60, lambda: p.holder(lease).startswith(lease.removeprefix("kube-")))
 
 
-def test_what_each_container_may(p):
+def test_the_privileges_of_each_container(p):
     for service in (*SERVERS, "scheduler-1", "controller-manager-2", "balancer"):
         about = p.inspect(service)
         check(about["Config"]["User"] == "coxswain" and about["HostConfig"]["ReadonlyRootfs"], f"{service}: {about['Config']}")
@@ -174,7 +174,7 @@ def survive_a_kill(p, server, kill, comes_back):
     print(f"        {len(writer.written)} writes, the longest took {writer.longest_s:.1f} s", flush=True)
 
 
-def test_the_next_command_goes_to_another_one(p):
+def test_the_next_command_goes_to_another_api_server(p):
     """Failover must work before the balancer's health checks notice. They notice after about a second, and may interrupt a command."""
     answered = 0
     for server in SERVERS:

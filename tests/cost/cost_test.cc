@@ -122,7 +122,7 @@ TEST_CASE("the cost of matching an object does not grow with the selector's term
 }
 
 // Each small pod that leaves its node is compared with the pods that wait for a host port.
-TEST_CASE("two pods are compared by the host ports of the one that has fewer") {
+TEST_CASE("the check for host port conflicts iterates over the pod with fewer ports") {
   using coxswain::scheduler::HostPorts;
   std::vector<coxswain::api::HostPort> many;
   for (int port = 1; port <= 10'000; ++port) many.push_back({"0.0.0.0", "TCP", port});

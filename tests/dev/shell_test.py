@@ -135,7 +135,7 @@ def make_cluster(home, *more, marked=True):
         (home / ".coxswain-home").write_text("x")
 
 
-def test_paths_are_compared_by_what_they_are(m):
+def test_paths_are_resolved_before_they_are_compared(m):
     (m.dir / "link").symlink_to(m.dir)
     (m.dir / "here").mkdir()
     for spelled in (f"{m.dir}/home/", f"{m.dir}//home", f"{m.dir}/link/home", f"{m.dir}/here/../home/.", "../home"):
@@ -151,7 +151,7 @@ def test_mounts_below_a_folder(m):
     check(said == ["/srv/my cluster/%b\t*", "/srv/my cluster/back\\slash\nline\n", "/srv/my cluster/kubelet/a", ""], said)
 
 
-def test_what_dockerd_mounts_is_known_from_a_disk_of_the_user(m):
+def test_mounts_of_dockerd_are_distinguished_from_disks_of_the_user(m):
     table = ("1 0 8:1 / / rw - ext4 a rw\n2 1 8:2 /sub /data rw - ext4 b rw\n{} /data/my\\040home/docker rw - ext4 b rw\n"
              "4 1 8:3 / /data/my\\040home/docker/x rw - ext4 b rw\n")
     for mount, itself in (("3 2 8:2 /sub/my\\040home/docker", True), ("3 2 8:2 /docker", False), ("3 2 8:4 /", False),
@@ -311,7 +311,7 @@ def test_sandboxes_are_stopped_one_by_one(m):
     check(said.stdout == "<><><>", said)
 
 
-def test_one_container_that_holds_up_docker_keeps_no_others(m):
+def test_a_container_that_blocks_docker_does_not_prevent_removing_others(m):
     """A container can block Docker, for example with a FIFO in place of /etc/passwd."""
     names = [f"/k8s_{name}_web_default_u-1_0" for name in ("app", "bad", "POD")]
     answers = {"containers": [{"Id": name[5:8], "Names": [name], "State": "running", "Labels": {"io.coxswain.owner": "n@/a", "io.coxswain.pod-uid": "u-1"}}
@@ -496,7 +496,7 @@ def test_only_containerd_processes_without_a_container_are_ended(m):
             shim.wait()
 
 
-def test_a_long_wait_shows_that_it_goes_on(m):
+def test_a_long_wait_prints_progress(m):
     passes = "passes() { SECONDS=$((SECONDS + 1)); [ $SECONDS -ge $1 ]; }; sleep() { :; }; SECONDS=0; wait_for 30 passes"
     check(m.output(f"{passes} 4") == "" and m.output(f"{passes} 17") == ". . . ", f"a dot for each 5 s: {m.output(f'{passes} 17')}")
     check(m.run(f"{passes} 50").returncode != 0, "the time is over")
@@ -572,7 +572,7 @@ def test_containers_need_a_dns_server_that_they_reach(m):
         own.write_text(text)
         done = m.run("node_resolv_conf; check_dns", RESOLV_CONF=str(own), RESOLVED_CONF=str(resolved))
         check(done.returncode == 0 and done.stdout == f"{used}\n", f"{text}: {done}")
-        check(("find no host names" in done.stderr) == warned and done.stderr.count("\n") == warned, f"{text}: {done}")
+        check(("cannot resolve host names" in done.stderr) == warned and done.stderr.count("\n") == warned, f"{text}: {done}")
     own.unlink()
     done = m.run("check_dns", RESOLV_CONF=str(own))
     check(done.returncode == 0 and "it names none" in done.stderr, f"without the file: {done}")
@@ -605,7 +605,7 @@ def write_state(m, name, pid, started=None, boot=None, home=None):
     (run / f"{name}.state").write_text(f"pid={pid}\nstarted={started or stat[19]}\nboot={boot}\nphase=up\nfailures=0\n")
 
 
-def test_a_daemon_is_known_by_more_than_its_number(m):
+def test_a_daemon_is_identified_by_more_than_its_pid(m):
     """After a reboot another process may have the same process id."""
     me = os.getpid()
     for name, more, known in (("good", {}, True), ("recycled", {"started": 1}, False), ("rebooted", {"boot": "earlier"}, False)):
@@ -625,13 +625,13 @@ def test_a_daemon_of_another_cluster_is_not_stopped(m):
             check((process.poll() is not None) == ours, f"{folder}: {process.poll()}")
 
 
-def test_a_later_process_with_the_same_number_is_not_killed(m):
+def test_a_later_process_with_the_same_pid_is_not_killed(m):
     """A daemon may end while ./dev waits for it, and another process may reuse its pid."""
     script = "kill() { echo kill $@; }; sleep() { :; }; process_start() { if [ -e $0.new ]; then echo 2; else echo 1; touch $0.new; fi; }; process_stop 7"
     check(m.output(script.replace("$0", f"'{m.dir}/x'")) == "kill 7\n", "it gets no SIGKILL")
 
 
-def test_ready_is_said_of_our_own_process_only(m):
+def test_only_our_own_process_is_reported_as_ready(m):
     """Another program or another cluster may use the port of the api-server."""
     answer = "ask() { echo ok; }; coxctl() { printf True; }; "
     with socket.socket() as listener:
@@ -779,7 +779,7 @@ def test_the_address_of_the_node(m):
         check(said == expected, f"{route} {addresses}: {said}")
 
 
-def test_one_cluster_a_machine(m):
+def test_only_one_cluster_runs_per_machine(m):
     other = m.dir / "other"
     machine = f'MACHINE="{m.dir}/machine"; '
     write_state(m, "api-server", os.getpid(), home=other)
@@ -993,7 +993,7 @@ def test_the_example_is_applied_once(m):
     check((m.dir / "calls").read_text().split().count("apply") == 1, "what the user has changed stays")
 
 
-def test_commands_to_try_fit_what_is_there(m):
+def test_suggested_commands_match_the_state_of_the_example(m):
     """The user may have removed or changed the example, or have no kubectl."""
     m.home.mkdir()
     (m.home / "example-applied").write_text("")
@@ -1021,7 +1021,7 @@ def test_the_command_that_installs_the_example_again_works(m):
     check(f'path: "{home}/example-guestbook"\n' in applied and "/var/lib/coxswain" not in applied, f"{said}: {applied}")
 
 
-def test_the_entries_of_the_example_are_in_the_data_directory(m):
+def test_guestbook_entries_are_stored_in_the_data_directory(m):
     home = m.dir / "my & home"
     said = m.output("example_manifest", home=home)
     check(f'path: "{home}/example-guestbook"' in said and "/var/lib/coxswain" not in said, said)

@@ -78,7 +78,7 @@ def sleeper(f, name, *more):
     return ["sh", "-c", f": {f.dir} {name}; while sleep 0.1; do {' '.join(more) or ':'}; done"]
 
 
-def test_what_is_killed_is_started_again(f):
+def test_a_killed_daemon_is_restarted(f):
     f.want("one", *sleeper(f, "one"))
     first = f.new_pid("one")
     began = time.monotonic()
@@ -91,7 +91,7 @@ def test_what_is_killed_is_started_again(f):
     f.new_pid("one", second)
 
 
-def test_the_kernel_ends_the_daemons_last(f):
+def test_the_oom_killer_chooses_the_daemons_last(f):
     """The OOM killer must choose other processes first."""
     if subprocess.run(["sh", "-c", "echo -999 > /proc/self/oom_score_adj"], capture_output=True).returncode != 0:
         print("  SKIPPED: a score below 0 needs CAP_SYS_RESOURCE")
@@ -227,7 +227,7 @@ def test_there_is_one_supervisor(f):
     check(other.returncode == 1 and "another supervisor" in other.stderr, other)
 
 
-def test_a_number_that_means_another_process_is_left_alone(f):
+def test_a_process_with_a_reused_pid_is_left_alone(f):
     stranger = subprocess.Popen(["sleep", "60"])
     f.supervisor.kill()
     f.supervisor.wait()
@@ -293,7 +293,7 @@ def test_a_daemon_is_restarted_on_a_full_disk(f):
         small.end()
 
 
-def test_what_hangs_is_started_again(f):
+def test_a_hung_daemon_is_restarted(f):
     """A process is restarted when its check fails for half a minute."""
     healthy = f.dir / "healthy"
     healthy.write_text("")
@@ -307,7 +307,7 @@ def test_what_hangs_is_started_again(f):
     check("not answered" in (f.dir / "hung.failure").read_text(), "why")
 
 
-def test_it_asks_daemons_without_another_program(f):
+def test_health_checks_need_no_helper_program(f):
     def ask(*flags):
         return subprocess.Popen([f.program, "ask", *flags, f.dir / "health"], stderr=subprocess.DEVNULL)
 

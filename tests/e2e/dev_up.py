@@ -268,7 +268,7 @@ def test_a_new_release_is_started(dev):
     check([name for name in now if now[name] != pids[name]] == ["scheduler"], f"what has changed is started again: {pids} {now}")
 
 
-def test_two_at_once(dev):
+def test_two_concurrent_runs_of_up(dev):
     """Two `./dev up` wait while a third command holds the lock, and then run one after the other."""
     pids = dev.pids()
     command = [str(ROOT / "dev"), "up"]
@@ -402,7 +402,7 @@ def test_called_with_sudo(dev):
         check(said.returncode != 0 and f"sudo COXSWAIN_HOME={escaped(dev.home)} " in said.stderr and f"./dev {command}\n" in said.stderr, f"what to do: {said}")
 
 
-def test_the_example_is_the_users(dev):
+def test_up_keeps_the_users_changes_to_the_example(dev):
     """`./dev up` does not restore the example after the user has deleted it."""
     dev.run("kubectl", "-n", "guestbook", "delete", "deployment", "frontend")
     wait_until("its pods are gone", 30, lambda: not dev.run("kubectl", "-n", "guestbook", "get", "pods", "-l", "app=frontend", "-o", "name").stdout)

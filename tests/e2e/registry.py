@@ -56,7 +56,7 @@ class Registry:
         return {"mediaType": media_type, "size": len(data), "digest": digest_of(data)}
 
     def move_tag(self, files):
-        """Lets the tag name an image with one more layer, and with an entry that makes containerd fail after it has moved the tag."""
+        """Points the tag at an image with an extra layer, and an entry that makes containerd fail after it has updated the tag."""
         layer = io.BytesIO()
         with tarfile.open(fileobj=layer, mode="w") as tar:
             for name in files:

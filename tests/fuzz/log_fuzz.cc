@@ -1,6 +1,6 @@
-// A log must be refused and left unchanged, or read the same at the next start. The first byte chooses how
-// the rest is used: as a raw segment, as a segment after a valid header, or as length-prefixed payloads of
-// valid records.
+// Opening a log must either fail and leave it unchanged, or return the same entries at the next start. The
+// first byte chooses how the rest is used: as a raw segment, as a segment after a valid header, or as
+// length-prefixed payloads of valid records.
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>

@@ -106,7 +106,7 @@ def test_no_service_keeps_the_address_of_a_deleted_pod(s):
         process.wait(20)
 
 
-def test_the_way_to_the_api_is_left_to_the_api_servers(s):
+def test_controllers_leave_the_kubernetes_endpoints_to_the_api_servers(s):
     """A selector on the Service `kubernetes` must have no effect, because all pods send their API requests to its endpoints."""
     services, slices = "/api/v1/namespaces/default/services", "/apis/discovery.k8s.io/v1/namespaces/default/endpointslices"
     merge = {"Content-Type": "application/merge-patch+json"}

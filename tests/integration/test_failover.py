@@ -112,7 +112,7 @@ def test_a_server_that_hangs(s):
     survive(s, lambda road: road.clogged.set())
 
 
-def test_addresses_that_are_none(s):
+def test_invalid_api_server_addresses_are_rejected(s):
     for daemon in DAEMONS:
         refused(run(s, daemon, "--api-servers", "https://127.0.0.1:1,127.0.0.1:2"), "127.0.0.1:2", "https://HOST:PORT")
 

@@ -77,7 +77,7 @@ def test_all_selected_parameters_count(s):
     refused(s.call("POST", f"{DEFAULT}/pods", POD), 422, "failed to configure policy")
 
 
-def test_policies_ask_for_rights_and_give_none(s):
+def test_policies_check_permissions_and_grant_none(s):
     jane = user(s, "jane", {"apiGroups": [""], "resources": ["configmaps"], "verbs": ["create", "get"]},
                 {"apiGroups": ["admissionregistration.k8s.io"], "resources": ["*"], "verbs": ["create"]})
     secret = {"apiVersion": "v1", "kind": "Secret"}

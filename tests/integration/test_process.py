@@ -53,7 +53,7 @@ def test_a_newer_format_is_refused(s):
 
 
 @starts_itself
-def test_a_supervisor_can_ask_without_the_port(s):
+def test_the_health_socket_answers_without_the_https_port(s):
     """Every connection of the HTTPS port may be taken. The socket for health still answers, and only to its owner and root."""
     path = s.home / "health"
     s.flags += ["--healthz-bind-address", f"unix:{path}"]
@@ -91,7 +91,7 @@ def test_issue_node(s):
     check("192.0.2.9" in text and "worker-2" in text, f"names of its serving certificate: {text}")
 
 
-def test_one_address_for_several(s):
+def test_one_address_for_several_api_servers(s):
     for wrong in ("1.2.3", "a_b:6443", "ha.example:0", "ha.example:70000", "[::1]:6443", "ha.example:"):
         one_line(*s.run_once("--control-plane-endpoint", wrong), "--control-plane-endpoint", wrong)
     for endpoint, name, server in (("192.0.2.77:7443", "IP Address:192.0.2.77", "https://192.0.2.77:7443"),

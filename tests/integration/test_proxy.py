@@ -100,7 +100,7 @@ def test_streams_and_upgrades_pass(s):
 
 
 @starts_itself
-def test_requests_to_a_silent_backend_leave_files_and_end_with_their_clients(s):
+def test_requests_to_a_silent_backend_leave_descriptors_free_and_end_with_their_clients(s):
     limited = s.home / "limited"
     limited.write_text(f'#!/bin/sh\nulimit -n 512\nexec "{os.path.abspath(s.binary)}" "$@"\n')
     limited.chmod(0o755)

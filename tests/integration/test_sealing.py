@@ -73,7 +73,7 @@ def use_secrets(s):
 
 
 @starts_itself
-def test_a_canary_is_nowhere(s):
+def test_no_file_contains_a_secret_in_plain_text(s):
     arguments = s.arguments
     s.arguments = lambda port: [a if a != "warning" else "debug" for a in arguments(port)]
     s.start()

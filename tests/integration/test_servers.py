@@ -74,7 +74,7 @@ def leads_to(s, members, seconds):
 
 
 @starts_itself
-def test_one_alone_waits_for_the_others(s):
+def test_the_first_server_waits_for_the_others(s):
     with Group(s) as (a, b, c):
         a.spawn()
         wait_until("it says what it waits for", 15, lambda: "waiting for the store" in a.log.read_text())
@@ -106,7 +106,7 @@ def test_one_alone_waits_for_the_others(s):
 
 
 @starts_itself
-def test_any_one_may_die(s):
+def test_any_one_server_may_die(s):
     with Group(s) as members:
         for member in members:
             member.spawn()
@@ -129,7 +129,7 @@ def test_any_one_may_die(s):
 
 
 @starts_itself
-def test_one_that_was_stopped_tells_nothing_old(s):
+def test_a_server_that_was_paused_serves_no_stale_data(s):
     with Group(s) as members:
         for member in members:
             member.spawn()

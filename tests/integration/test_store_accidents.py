@@ -200,7 +200,7 @@ def test_the_log_from_before_a_restore(s):
 
 
 @with_group
-def test_a_wrong_log_does_not_make_the_right_one_old(s, group):
+def test_a_store_accepts_its_own_log_after_a_start_with_a_wrong_log(s, group):
     """The wrong log was opened more often than the right one."""
     one, two = group.members[1], group.members[2]
     put_maps(one, "m", 5)

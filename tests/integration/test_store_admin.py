@@ -459,7 +459,7 @@ def replaced(group, old, by):
 
 
 @with_group
-def test_a_damaged_member_gets_it_all_from_the_others(s, group):
+def test_a_damaged_member_recovers_its_data_from_the_others(s, group):
     one = group.members[1]
     put_maps(one, "m", 100)
     wait_until("all agree", 20, lambda: "equal: 3 members" in coxctl(one, "store", "hash"))

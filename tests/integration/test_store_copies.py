@@ -54,7 +54,7 @@ def serves_nothing(member):
 
 
 @with_members(1)
-def test_a_founder_that_lost_its_whole_disk_makes_no_new_cluster(one):
+def test_an_initial_member_that_lost_its_whole_disk_creates_no_new_cluster(one):
     launch(one)
     one.stop()
     shutil.rmtree(one.data / "store")

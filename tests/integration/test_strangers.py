@@ -9,7 +9,7 @@ OWN_CURVE = pathlib.Path(__file__).resolve().parents[2] / "libs/common/tls/own_c
 
 # With small files, the store must open a new one every few writes.
 SMALL_FILES = ["--store-log-segment-bytes", "65536", "--store-checkpoint-log-bytes", "131072"]
-FLAGS = {"test_silent_connections_leave_files_to_the_store": SMALL_FILES}
+FLAGS = {"test_silent_connections_leave_file_descriptors_for_the_store": SMALL_FILES}
 
 
 def first_line(connection):
@@ -41,7 +41,7 @@ def test_long_headers(s):
 
 
 @starts_itself
-def test_silent_connections_leave_files_to_the_store(s):
+def test_silent_connections_leave_file_descriptors_for_the_store(s):
     limited = s.home / "limited"
     limited.write_text(f'#!/bin/sh\nulimit -n 512\nexec "{os.path.abspath(s.binary)}" "$@"\n')
     limited.chmod(0o755)
@@ -65,7 +65,7 @@ def test_silent_connections_leave_files_to_the_store(s):
     check(s.ready(), "the server is well")
 
 
-def test_strangers_take_nothing_from_clients_with_tokens(s):
+def test_unauthenticated_clients_do_not_starve_clients_with_tokens(s):
     accounts = "/api/v1/namespaces/default/serviceaccounts"
     equal(s.call("POST", accounts, {"metadata": {"name": "operator"}}).status, 201, "the ServiceAccount")
     token = s.call("POST", accounts + "/operator/token", {"spec": {}}).json()["status"]["token"]

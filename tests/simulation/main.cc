@@ -137,11 +137,11 @@ int main(int argc, char** argv) {
   std::uint64_t from = 1;
   std::uint64_t jobs = 1;
   bool verbose = false;
-  line.add_option("--seeds", seeds, "how many runs").capture_default_str();
+  line.add_option("--seeds", seeds, "number of seeds to run").capture_default_str();
   line.add_option("--from", from, "the first seed").capture_default_str();
-  line.add_option("--jobs", jobs, "processes").capture_default_str().range(1, 256);
+  line.add_option("--jobs", jobs, "number of parallel processes").capture_default_str().range(1, 256);
   line.add_flag("--verbose", verbose, "print what happens");
-  line.add_flag("--stories", only_stories, "run only the stories of operators, which every eighth seed has");
+  line.add_flag("--stories", only_stories, "run only the operator scenarios (normally every eighth seed)");
 #ifdef COXSWAIN_MUTANTS
   bool mutants = false;
   std::string mutant, known;
@@ -149,7 +149,7 @@ int main(int argc, char** argv) {
   line.add_option("--except", except, "NAME,NAME,...: planted bugs to leave out").delimiter(',');
   line.add_option("--known", known, "a file with lines NAME SEED: seeds to try first");
   line.add_flag("--mutants", mutants, "plant every bug in turn; each must be found");
-  line.add_option("--mutant", mutant, "plant only this one");
+  line.add_option("--mutant", mutant, "plant only the bug with this name");
 #endif
   if (const auto exit_code = line.parse(argc, argv)) return *exit_code;
 #ifdef COXSWAIN_MUTANTS

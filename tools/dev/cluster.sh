@@ -216,7 +216,7 @@ cluster_up() {
   # These three libraries are small, and the daemons need them anyway.
   if [ -z "${AS_BUILT:-}" ] && [ -n "$(packages_missing)" ]; then packages_install build_all cox_kubeconfig cox_flags cox_pki; else stage_done; fi
   stage "build"
-  if [ -z "${AS_BUILT:-}" ]; then build_cluster; else stage_done "the last one"; fi
+  if [ -z "${AS_BUILT:-}" ]; then build_cluster; else stage_done "using the existing build"; fi
   stage "container runtime"
   supervisor_start
   docker_start
@@ -336,7 +336,7 @@ cluster_down() {
   if [ "$purge" != no ] && [ -d "$COXSWAIN_HOME/docker" ]; then
     things=$(docker_users_things) || things="unknown, because this Docker could not be started"
     if [ "$purge" = all ] && [ -n "$things" ]; then
-      say "deleting your own things in the Docker of this cluster: $(paste -sd, <<<"$things" | sed 's/,/, /g')"
+      say "deleting your own objects in the Docker of this cluster: $(paste -sd, <<<"$things" | sed 's/,/, /g')"
       ! docker_answers "$RUN/docker.sock" || "$COXSWAIN_ROOT/tools/dev/docker-things" "$RUN/docker.sock" --remove-containers
       things=
     fi

@@ -59,7 +59,7 @@ home_check_owner() {
   # A group may write if it is the group of the present user. The mode of a link or a socket does not matter.
   found=$(find "${paths[@]}" -maxdepth 0 \( ! -uid 0 ! -uid "$(id -u)" -o \( -type f -o -type d \) \
     \( -perm -002 -o -perm -020 ! -gid "$(id -g)" \) \) -print -quit 2>/dev/null) || true
-  [ -z "$found" ] || fail "$found belongs to another user, or other users can change it, so it could make them root. Set COXSWAIN_HOME to \
+  [ -z "$found" ] || fail "$found belongs to another user, or other users can change it, so they could use it to become root. Set COXSWAIN_HOME to \
 a folder that does not exist yet. If this is your cluster, look for files that you do not know, then make root the owner: chown and chmod go-w"
 }
 
@@ -179,7 +179,7 @@ home_purge() {
     done
   done
   if [ -n "$things" ]; then
-    say "removed the cluster from $COXSWAIN_HOME. Your own things in its Docker stay:"
+    say "removed the cluster from $COXSWAIN_HOME. Your own objects in its Docker stay:"
     say "$things" | sed 's/^/  /'
     say "To use them, run ./dev up. To delete them, too, run ./dev down --purge-docker"
   elif rmdir -- "$COXSWAIN_HOME" 2>/dev/null; then

@@ -58,6 +58,6 @@ check_dns() {
   for server in $servers; do
     case "$server" in 127.* | *:*) ;; *) return 0 ;; esac
   done
-  warn "containers will find no host names, because they cannot reach the DNS servers in $file (${servers:-it names none}): \
-they have IPv4 addresses only. Give this machine a DNS server with an IPv4 address, and run ./dev up again"
+  warn "containers cannot resolve host names, because they cannot reach the DNS servers in $file (${servers:-it names none}): \
+containers have only IPv4 addresses. Give this machine a DNS server with an IPv4 address, and run ./dev up again"
 }

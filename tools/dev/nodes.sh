@@ -89,7 +89,7 @@ node_delete_pods() {
 node_remove() {
   local folder=$COXSWAIN_HOME/$1 point MOUNTS
   [ -z "$(ls -A "$folder/node/kubelet/local-volumes" 2>/dev/null)" ] ||
-    fail "$1 has the data of PersistentVolumes (see kubectl get pv), so it stays. Delete their claims, then run this again"
+    fail "$1 has the data of PersistentVolumes (see kubectl get pv), so it was not removed. Delete their claims, then run this again"
   home_mounts || fail "/proc/self/mountinfo cannot be read; $1 was not removed"
   for point in "${MOUNTS[@]}"; do
     [[ $point/ != "$folder"/* ]] || fail "$point is mounted, so $1 was not removed. Unmount it, then run this again"

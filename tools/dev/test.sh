@@ -20,7 +20,7 @@ tests_run() {
     return 8
   }
   printf '%s\n' "$first"
-  warn "these tests failed beside others, and passed alone: ${failed//$'\n'/ }. They have a race, or are too slow for a busy machine"
+  warn "these tests failed in a parallel run, and passed alone: ${failed//$'\n'/ }. They have a race, or are too slow for a busy machine"
 }
 
 # A CI service may show only the end of a long output, but the first failure is often the cause of the others.

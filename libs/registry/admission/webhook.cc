@@ -124,8 +124,7 @@ api::ApiResult<const CatalogueEntry*> match_webhook(AdmissionView& view, const W
   PolicyWork work(view);
   const Result<bool> matches = PolicyRun(work, request, *version, *conditions, nullptr).matches();
   if (matches.ok()) return *matches ? version : nullptr;
-  // If the request starts again on a worker, the error must end the plugin even with the failurePolicy
-  // Ignore.
+  // If the request will be retried on a worker thread, return the error even if failurePolicy is Ignore.
   if (settings.get_string("failurePolicy") == "Ignore" && !work.starts_again) return nullptr;
   return forbidden_request(request, matches.error().message);
 }

@@ -14,8 +14,7 @@ namespace coxswain::registry {
 struct Backend {
   http::ClientOptions server;
   std::string path;  // the path that is sent to the backend
-  // The path of the API at which clients see the root of that server. Links and redirects are rewritten for
-  // it.
+  // The API path under which clients reach the backend's root. Links and redirects get this prefix.
   std::string prefix;
   http::Headers headers;  // sent in addition to the client's headers
   // False if clients treat the server's responses as the API's own: they would follow a redirect with their

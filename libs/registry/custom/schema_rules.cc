@@ -108,8 +108,8 @@ class Rules {
     }
   }
 
-  // A property that an alternative at the root names must also be a field of the schema. As in Kubernetes,
-  // deeper ones are not checked.
+  // A property named in a root-level allOf, anyOf, oneOf or not must also be a field of the schema. As in
+  // Kubernetes, deeper ones are not checked.
   void check_complete(const json::Value& alternative, const SchemaNode* node, const DocumentPath& field,
                       const DocumentPath& place) {
     if (node == nullptr) return errors_.required(field.text(), "because it is defined in " + place.text());

@@ -5,7 +5,7 @@
 
 using namespace coxswain;  // NOLINT: a test
 
-TEST_CASE("large frames are shared, and the oldest ones make room") {
+TEST_CASE("large frames are shared, and the oldest ones are evicted from the cache") {
   registry::EncodedEvents recent;
   const std::string large(1 << 20, 'x');
   std::vector<store::EntryPtr> entries;

@@ -100,7 +100,7 @@ class LogServers {
 
 }  // namespace
 
-TEST_CASE("places are shared among users, and are released after use") {
+TEST_CASE("slots for log streams are shared among users, and are released after use") {
   UserPlaces places(3, 2);
   UserPlaces::Place first = places.take("a");
   const UserPlaces::Place second = places.take("a");
@@ -115,7 +115,7 @@ TEST_CASE("places are shared among users, and are released after use") {
   CHECK(places.take("a") != nullptr);
 }
 
-TEST_CASE("a user who follows many logs leaves places for others") {
+TEST_CASE("a user who follows many logs leaves slots for other users") {
   std::signal(SIGPIPE, SIG_IGN);  // daemons ignore it too, because clients may disconnect
   LogServers servers;
   std::vector<std::shared_ptr<LocalExchange>> logs;

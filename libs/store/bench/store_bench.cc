@@ -50,7 +50,7 @@ bool run(const Section& section, const bench::Settings& settings) {
 }  // namespace
 
 int main(int argc, char** argv) {
-  coxswain::CommandLine line("Measures the store alone, beside etcd where it is installed.");
+  coxswain::CommandLine line("Measures the store without an api-server, and also etcd if it is installed.");
   std::string dir;
   std::vector<std::string> only;
   bool quick = false;
@@ -58,7 +58,7 @@ int main(int argc, char** argv) {
   line.add_option("DIR", dir,
                   "an existing directory on the disk to measure; new files are removed afterwards")
       .required();
-  line.add_option("--only", only, "parts: one, group, updates, keys, reads").delimiter(',');
+  line.add_option("--only", only, "run only these parts: one, group, updates, keys, reads").delimiter(',');
   line.add_flag("--quick", quick, "do a hundredth of the work, only to check that the benchmark runs");
   line.add_flag("--no-etcd", no_etcd, "show earlier results for etcd instead of measuring it");
   if (const auto exit_code = line.parse(argc, argv)) return *exit_code;

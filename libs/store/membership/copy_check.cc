@@ -44,7 +44,7 @@ bool CopyCheck::takes_part() const {
 std::string CopyCheck::why_not() const {
   if (!original_.empty())
     return "its data directory was copied from a running member, which answers at " + original_ +
-           " and acknowledges writes that the copy does not have. If this machine is to replace the other "
+           " and acknowledges writes that the copy does not have. If this machine should replace the other "
            "one: stop the original permanently, bring its newest data directory here, then restart this "
            "member. To use the copy as another cluster: coxctl store member force-alone. If this member has "
            "served "

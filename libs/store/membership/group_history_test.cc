@@ -21,7 +21,7 @@ raft::Entry number(raft::Index index, std::uint64_t history) { return entry(inde
 raft::Entry write(raft::Index index) { return entry(index, {{}, {put("key", "value")}}); }
 raft::Entry first_of_leader(raft::Index index) { return {1, index, raft::EntryKind::kData, nullptr}; }
 
-TEST_CASE("a history is settled when its number is applied, or when a command follows it in the log") {
+TEST_CASE("a history is settled when its id is applied, or when a command follows it in the log") {
   struct Row {
     std::string what;
     std::vector<raft::Entry> log;
@@ -225,7 +225,7 @@ TEST_CASE("a member keeps its data when a majority begins a new history without 
   }
 }
 
-TEST_CASE("the first leader accepts no write before the history number is committed") {
+TEST_CASE("the first leader accepts no write before the history id is committed") {
   Three group;
   group.cut = true;
   for (const std::uint64_t id : {1, 2}) group.start(id);

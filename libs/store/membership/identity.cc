@@ -134,7 +134,7 @@ Result<Identity> plan_identity(const GroupStoreOptions& options, std::uint64_t d
   if (options.join) {
     if (options.cluster_id.empty()) {
       return make_error(ErrorCode::kInvalidArgument,
-                        "to join a group its cluster id is needed: `coxctl store member add` prints it");
+                        "joining a group requires its cluster id: `coxctl store member add` prints it");
     }
     return identity;
   }
@@ -163,7 +163,7 @@ Result<void> check_identity(const Identity& found, const GroupStoreOptions& opti
   }
   if (!options.cluster_id.empty() && found.cluster != options.cluster_id) {
     return refuse("has data of cluster " + found.cluster +
-                  ", and this api-server is to be a member of cluster " + options.cluster_id +
+                  ", but this api-server is configured as a member of cluster " + options.cluster_id +
                   ". Check --cluster-id. If that data is not needed: move " + options.local.dir +
                   " away, and restore the snapshot here, too, or start this api-server with the flags that "
                   "coxctl store member add prints");

@@ -117,7 +117,7 @@ TEST_CASE("a voter is removed when a majority of the others keeps up, and throug
   CHECK_FALSE(plan_configuration(now, {raft::Change::Kind::kRemove, 4})->joint());
 }
 
-TEST_CASE("a member without a configuration takes no removal for done") {
+TEST_CASE("a member without a configuration treats no removal as complete") {
   CHECK_FALSE(has_left(2, {}));
   CHECK_FALSE(is_settled(record(2, kRemoved, "b"), {}));
 }

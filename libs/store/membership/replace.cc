@@ -76,7 +76,7 @@ Result<void> check_state_is_folder(const std::string& dir) {
   return make_error(
       ErrorCode::kInvalidArgument,
       "a volume is mounted at " + state +
-          ", or it is a link, but a member of a group must be able to put another folder there. "
+          ", or it is a link, but a member of a group must be able to replace this folder. "
           "Nothing was changed. Unmount the volume, also in /etc/fstab, or replace the link by a "
           "folder. Then copy its files into the folder. The whole of " +
           dir + " may be a volume, and so may its folder raft");
@@ -111,7 +111,7 @@ Result<void> check_can_be_moved(const std::string& dir) {
           ", and this command puts another folder there. Nothing was changed. Unmount it and run the "
           "command again (force-alone needs the data: mount the volume elsewhere, and copy its files into "
           "the folder first). Then move the new files in " +
-          dir + " into the volume, and mount that again");
+          dir + " into the volume, and mount the volume again");
 }
 
 void drop_held_space(Env& env, const std::string& dir) {

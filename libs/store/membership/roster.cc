@@ -208,7 +208,8 @@ std::string Roster::alarm(std::int64_t now_ms) const {
   const std::lock_guard lock(mutex_);
   if (caller_ == 0 || now_ms - called_ms_ > kRecentMs) return "";
   return "member " + std::to_string(caller_) +
-         " of another cluster, or with a wrong data directory, counts this api-server as one of its own. "
+         " of another cluster, or with a wrong data directory, counts this api-server as a member of its "
+         "group. "
          "Clients may reach both, and each may have acknowledged writes that the other one lacks. Keep both "
          "directories, and compare their data before you choose the api-servers to stop";
 }

@@ -31,17 +31,18 @@ std::string advice_to_give_up(const std::string& other) {
 
 // A member cannot tell which of two restores is the later one.
 std::string advice_after_restore(const std::string& other) {
-  return "If a snapshot was restored here, and " + other + " still has its data from before that, stop " +
-         other + " and then restart this member, which may have the newest writes";
+  return "If you restored a snapshot on this member, and " + other +
+         " still has its data from before the restore, stop " + other +
+         " and then restart this member, which may have the newest writes";
 }
 
 std::string why_other_data(const std::string& self, const std::string& keeper, const Beginner& beginner) {
   if (!beginner.empty && !beginner.began_empty) {
     return self + " neither votes nor serves: " + keeper +
            " has data of this group, and knows another data directory of " + self + ". " +
-           advice_after_restore(keeper) + ". If the data of " + keeper +
-           " is the right one: " + replace_command(beginner.self) +
-           ", or if a majority is lost, coxctl store member force-alone on the machine of " + keeper;
+           advice_after_restore(keeper) + ". If the data of " + keeper + " is the data to keep, run " +
+           replace_command(beginner.self) +
+           ". If a majority is lost, run coxctl store member force-alone on the machine of " + keeper;
   }
   return self +
          (beginner.empty ? " has an empty data directory, but "
@@ -57,8 +58,8 @@ std::string why_other_data(const std::string& self, const std::string& keeper, c
 std::string why_refused(const std::string& self, const std::string& by, const std::string& reason) {
   return self + " has an empty data directory, and " + by + " refuses it: " + reason + ". So " + self +
          " neither votes nor serves, because " + by + " may have data. If the cluster of " + by +
-         " has a quorum, add this member to it: coxctl store member add, or replace. If a majority is lost: "
-         "coxctl store member force-alone, on the machine of " +
+         " has a quorum, run coxctl store member add or coxctl store member replace. If it has lost its "
+         "majority, run coxctl store member force-alone, on the machine of " +
          by + ". " + advice_to_give_up(by);
 }
 
@@ -220,7 +221,7 @@ DataElsewhere data_elsewhere(const Standing& standing, const Beginner& beginner)
     const std::string self = "member " + std::to_string(beginner.self), at = "member " + std::to_string(id);
     return {id, history,
             self + " has an empty data directory, and waits for " + at +
-                " or another member with the same data to lead. " + advice_to_give_up(at) +
+                " or another member with the same data to become the leader. " + advice_to_give_up(at) +
                 ". Then restart this member"};
   }
   return {};

@@ -104,14 +104,15 @@ Result<void> check_cluster(const PeerOptions& options, const Hello& hello) {
           kOtherHistory,
           "it belongs to cluster " + hello.cluster + ", and this member to cluster " + options.cluster +
               ", and their data was once the same. If one of these clusters serves clients, keep that "
-              "one: delete the data of the other one, then coxctl store member add. Only if none does, "
-              "because members were restored with different ids: restore all with the same --cluster-id");
+              "one: delete the data of the other one, then run coxctl store member add. Only if neither "
+              "does, because members were restored with different ids: restore all with the same "
+              "--cluster-id");
     }
     const bool has_data = is_settled(own) && !options.yields(objects);
     return make_error(
         has_data ? kOtherHistory : ErrorCode::kPermissionDenied,
         "it belongs to cluster " + hello.cluster + ", this is a member of cluster " + options.cluster +
-            ": check the addresses. Only if its data is not needed, and it is to join this cluster: " +
+            ": check the addresses. Only if you want to discard its data and add it to this cluster: " +
             kMoveStoreAway +
             ", run coxctl store member add, and start it with all flags that this command prints");
   }
@@ -120,8 +121,8 @@ Result<void> check_cluster(const PeerOptions& options, const Hello& hello) {
                                          ", which has the data of another cluster that began with the same "
                                          "members");
   if (hello.to != options.id)
-    return make_error(ErrorCode::kPermissionDenied, "it looks for member " + std::to_string(hello.to) +
-                                                        ", this is member " + std::to_string(options.id) +
+    return make_error(ErrorCode::kPermissionDenied, "it expects member " + std::to_string(hello.to) +
+                                                        ", but this is member " + std::to_string(options.id) +
                                                         ": check the addresses");
   return {};
 }

@@ -74,7 +74,8 @@ std::string frame(std::string_view payload) {
 }
 
 Result<std::size_t> frame_length(std::string_view head, std::size_t most) {
-  if (head.size() < kFrameHead) return make_error(ErrorCode::kCorruption, "half a frame");
+  if (head.size() < kFrameHead)
+    return make_error(ErrorCode::kCorruption, "the header of a frame is incomplete");
   const std::size_t length = get_big32(head);
   if (length > most)
     return make_error(ErrorCode::kCorruption, "a frame of " + std::to_string(length) + " bytes, where " +
@@ -84,7 +85,7 @@ Result<std::size_t> frame_length(std::string_view head, std::size_t most) {
 
 Result<void> check_frame(std::string_view head, std::string_view payload) {
   if (get_big32(head.substr(4)) == crc32c(payload)) return {};
-  return make_error(ErrorCode::kCorruption, "a frame was damaged on its way");
+  return make_error(ErrorCode::kCorruption, "a frame was damaged in transit");
 }
 
 std::string encode_hello(const Hello& hello) {

@@ -52,8 +52,8 @@ struct PeerOptions {
   // The address recorded in the data directory. set_peers() may name a different address.
   std::optional<PeerAddress> earlier_address;
   std::function<void(const std::string&, bool is_copy)> on_silence = [](const std::string&, bool) {};
-  // This member has run before. While it loads its data, and while it checks for a copy, it refuses members
-  // without data. If it were silent, they would stop waiting for it, and begin an empty cluster.
+  // True if this member has run before. During startup it then explicitly refuses members without data.
+  // Otherwise they would stop waiting for it, and create an empty cluster.
   bool has_data = false;
   std::uint8_t version = this_release().peer_version;  // the handshake version
   // Other addresses at which a member may be. They are tried from time to time while it does not answer at

@@ -151,7 +151,7 @@ struct Forgetful {
 
 }  // namespace
 
-TEST_CASE("a member that has heard of committed entries helps no member without them to lead") {
+TEST_CASE("a member helps elect no candidate that lacks entries known to be committed") {
   Forgetful member;
   SECTION("it does not lead") {
     member.hear_of_commit(5, 2);

@@ -167,7 +167,7 @@ TEST_CASE("a power cut at any step loses no acknowledged write and reuses no rev
 }
 
 // This test uses few seeds, because RocksDB waits a second after each failed flush.
-TEST_CASE("the same with RocksDB on the disk of the log, and when that disk breaks") {
+TEST_CASE("with RocksDB on the disk of the log, a power cut or disk failure loses no acknowledged write") {
   for (std::uint64_t seed = 1; seed <= 12; ++seed) {
     CAPTURE(seed);
     Machine machine(seed);

@@ -142,7 +142,7 @@ TEST_CASE("a member that is behind the leader's log gets the state, and its watc
   CHECK(content(group->member(behind)) == content(group->member(group->leader())));
 }
 
-TEST_CASE("a state over a real connection") {
+TEST_CASE("a state is transferred over a real connection") {
   const TempDir dir;
   GroupOptions options;
   options.tls = true;

@@ -172,7 +172,7 @@ TEST_CASE("failed pods of a DaemonSet are replaced more and more slowly") {
   CHECK(memory.remember("other", {failed}).empty());
 }
 
-TEST_CASE("only the latest places of failed pods are remembered") {
+TEST_CASE("only the latest back-off records of failed pods are kept") {
   FailureMemory memory([](const PodView& p) { return p.node; });
   std::vector<PodPointer> pods;
   for (std::size_t i = 0; i <= kMostPlaces; ++i) {

@@ -35,7 +35,8 @@ class WritePace {
 
   TextMap<std::int64_t> until_us_;                           // by key
   std::set<std::pair<std::int64_t, std::string>> in_order_;  // the same entries, ordered by time
-  TextMap<std::int64_t> busy_until_us_;  // by namespace: the latest time of its keys, or later
+  // For each namespace, a time no earlier than the latest until_us_ of its keys.
+  TextMap<std::int64_t> busy_until_us_;
 };
 
 }  // namespace coxswain::controllers

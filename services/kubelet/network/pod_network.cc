@@ -12,7 +12,8 @@
 namespace coxswain::kubelet {
 namespace {
 
-constexpr int kAcceptEvery = 12;  // counted in calls of keep(); a restarted runtime may have new rules
+// keep() reinstalls the accept rules on every 12th call, because a restarted runtime may have new rules.
+constexpr int kAcceptEvery = 12;
 
 std::unique_ptr<PodPorts> open_ports(const std::string& resolv_conf) {
   // If the node is itself a container, Docker's DNS server may be its only resolver, so pods must reach it.

@@ -4,7 +4,7 @@
 
 namespace coxswain::kubelet {
 
-TEST_CASE("strangers cannot lock out a client that was allowed before") {
+TEST_CASE("unauthenticated clients cannot lock out a client that was allowed before") {
   using enum ReviewBook::Step;
   const auto request = [](int host, const char* token, const char* path = "/pods") {
     return http::Request{.path = path,

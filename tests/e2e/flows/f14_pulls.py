@@ -110,7 +110,7 @@ def test_a_registry_cannot_replace_the_files_of_another_image(c):
             registry.stop()
 
 
-def test_failures_are_said_and_end(c):
+def test_failed_pulls_are_reported_and_recover(c):
     registry = Registry(saved_image(c), "team/app")
     image = f"{registry.address}/team/none:1"
     try:
@@ -144,7 +144,7 @@ def test_an_image_with_megabytes_of_labels_is_refused(c):
         registry.stop()
 
 
-def test_a_pull_that_hangs_is_no_lost_node(c):
+def test_a_hanging_pull_leaves_the_node_ready(c):
     """Without a DNS resolver, Docker's lookup of a registry takes 20 s and blocks other lookups. The node must stay ready."""
     c.kubectl("run", "lost-image", "-n", NS, "--image=registry.invalid/none:1")
     end = time.monotonic() + 25

@@ -126,7 +126,7 @@ def reachable(c, url):
         return False
 
 
-def test_no_rights_is_one_line(c):
+def test_missing_privileges_give_a_one_line_error(c):
     arguments = [str(a) for a in [c.bin / "kube-proxy", *c.arguments("kube-proxy"), "--healthz-bind-address", ""]]
     done = subprocess.run(["setpriv", "--bounding-set", "-net_admin", "--inh-caps", "-net_admin", *arguments],
                           capture_output=True, text=True, timeout=20)

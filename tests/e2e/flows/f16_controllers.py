@@ -84,7 +84,7 @@ def test_recreate_has_no_two_versions_at_once(c):
     c.kubectl("rollout", "status", "deployment/serial", "-n", NS, "--timeout=30s")
 
 
-def test_orphans_are_adopted_and_strangers_let_go(c):
+def test_orphans_are_adopted_and_non_matching_pods_are_released(c):
     rs = c.get("rs", "-n", NS, "-l", "app=web")["items"][0]
     labels = rs["spec"]["selector"]["matchLabels"]
     old = c.ready_pods(NS, "app=web")[0]["metadata"]["name"]
@@ -104,7 +104,7 @@ def test_orphans_are_adopted_and_strangers_let_go(c):
     wait_until("adopted, and one too many leaves", 20, one_again)
 
 
-def test_a_namesake_is_no_owner(c):
+def test_another_object_with_the_same_name_is_not_the_owner(c):
     """The owner is recreated with the same name but a new uid, so its old dependents are deleted."""
     c.kubectl("create", "configmap", "owner", "-n", NS)
     uid = c.get("configmap", "owner", "-n", NS)["metadata"]["uid"]

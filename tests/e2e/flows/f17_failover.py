@@ -47,7 +47,7 @@ def lose(c, victims, how, seconds, app):
     wait_until("all api-servers are ready", 30, c.api_ready)
 
 
-def test_killed_leaders_are_followed_within_their_lease(c):
+def test_killed_leaders_are_replaced_within_their_lease(c):
     c.apply(namespace(NS))
     for kind in LEASES:
         lose(c, [leading(c, kind)], signal.SIGKILL, WITHIN_S, f"after-{kind}")

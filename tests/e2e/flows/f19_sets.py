@@ -63,7 +63,7 @@ def test_a_replication_controller_scales_and_replaces_its_pods(c):
     c.wait_ready(NS, "app=old", 2)
 
 
-def test_all_take_their_pods_along(c):
+def test_deleting_each_workload_deletes_its_pods(c):
     c.kubectl("delete", "daemonset/agent", "statefulset/db", "rc/old", "-n", NS)
     wait_until("no pods", 30, lambda: not c.pods(NS, "app in (agent,db,old)"))
     c.kubectl("delete", "namespace", NS, "--wait=false")

@@ -8,7 +8,7 @@ HUGE = """  containers:
 """
 
 
-def test_insufficient_memory_is_said(c):
+def test_insufficient_memory_is_reported(c):
     c.apply(namespace(NS) + "---" + pod("huge", NS, HUGE))
 
     def message():
@@ -22,7 +22,7 @@ def test_insufficient_memory_is_said(c):
     check(any(x["type"] == "PodScheduled" and x["reason"] == "Unschedulable" for x in phase["conditions"]), "with a condition")
 
 
-def test_room_appears(c):
+def test_a_pending_pod_is_scheduled_when_capacity_is_freed(c):
     """A pod that waits for capacity is scheduled as soon as another one leaves."""
     c.kubectl("delete", "pod", "huge", "-n", NS, "--force", "--grace-period=0")
     cpus = int(c.get("node", NODE)["status"]["allocatable"]["cpu"])

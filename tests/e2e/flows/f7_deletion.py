@@ -12,7 +12,7 @@ def exists(c, *arguments):
     return c.kubectl("get", *arguments, ok=False).returncode == 0
 
 
-def test_namespace_takes_everything(c):
+def test_deleting_a_namespace_deletes_its_contents(c):
     c.apply("---".join([namespace(NS), deployment("web", NS, replicas=2), service("web", NS)]))
     c.kubectl("create", "configmap", "cm", "-n", NS)
     c.kubectl("create", "secret", "generic", "sec", "-n", NS)

@@ -54,7 +54,7 @@ def test_the_only_node_is_lost(c):
     check((LOST, "NoExecute") not in taints(c), f"no NoExecute: {taints(c)}")
     check("deletionTimestamp" not in c.get("pod", "evictme", "-n", NS)["metadata"], "the pod stays")
     events = c.kubectl("get", "events", "-A")
-    check("NodeNotReady" in events, f"the loss is told: {events[-1000:]}")
+    check("NodeNotReady" in events, f"a NodeNotReady event is recorded: {events[-1000:]}")
     check(not c.ready_pods(NS), "its pods are not ready: no Service routes to them")
 
 

@@ -12,7 +12,7 @@ def ready_condition(c):
     return next(x for x in conditions if x["type"] == "Ready")
 
 
-def test_stopped_engine_is_said_and_pods_come_back(c):
+def test_a_stopped_engine_is_reported_and_pods_come_back(c):
     c.apply(namespace(NS) + "---" + deployment("web", NS, replicas=1))
     before = c.wait_ready(NS, "app=web", 1)[0]
     c.kill(c.engine.name, signal.SIGTERM)  # without live-restore, the containers of Docker end with it

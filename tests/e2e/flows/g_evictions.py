@@ -76,7 +76,7 @@ def test_the_file_with_the_host_name_counts(c):
     check_evicted(c, "hostname", "Pod ephemeral local storage usage exceeds the total limit of containers 4Mi. ", False)
 
 
-def test_a_shortage_costs_only_the_large_pods(c):
+def test_a_shortage_evicts_only_the_large_pods(c):
     """No eviction ends this shortage, as if other programs had filled the machine. In the usual order, the pod `small` would be
     evicted before `disk`, which stays within its request. The priority of `disk` does not protect it. The pod `deleted` is large
     only if all its deleted files count: two open files and a running program. The pod `socket` holds a file whose size cannot be

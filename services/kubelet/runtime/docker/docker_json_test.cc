@@ -121,7 +121,7 @@ TEST_CASE("namespaces of a pod, as Docker names them") {
   CHECK(part(docker_create_body(debugger), "PidMode") == R"("container:c1")");
 }
 
-TEST_CASE("a container leaves processes, timers and messages to the user of the node with the same number") {
+TEST_CASE("a container cannot exhaust the processes, timers and messages of a host user with its UID") {
   ContainerSpec spec = container();
   CHECK(part(docker_create_body(spec), "Ulimits").empty());
   spec.user_limit = 100;
@@ -179,7 +179,7 @@ TEST_CASE("the header with credentials is padded base64url of every length") {
   }
 }
 
-TEST_CASE("a container's written folders are found, except folders that Docker would keep") {
+TEST_CASE("a container's writable layer and anonymous local volumes are found, but no other volumes") {
   const std::string id(64, 'a');
   const auto volume = [&](const std::string& name, const std::string& type, const std::string& driver) {
     return R"({"Type":")" + type + R"(","Name":")" + name + R"(","Driver":")" + driver +

@@ -45,7 +45,7 @@ struct TwoMounts {
 
 }  // namespace
 
-TEST_CASE("the Engine sees only harmless copies of the users of a container") {
+TEST_CASE("the Engine sees only harmless copies of a container's /etc/passwd and /etc/group") {
   if (!own_mounts()) {
     WARN("SKIPPED: this process may not mount anything");
     return;

@@ -31,7 +31,8 @@ std::string read_at(const OpenLog& log, std::int64_t from, std::int64_t bytes) {
 
 // Reads backwards, so the cost does not depend on the size of the skipped part.
 void skip_to_tail(std::deque<OpenLog>& logs, std::int64_t records) {
-  std::int64_t ends = 0;  // newlines seen; the tail begins after number `records` + 1
+  // Counts newlines from the end. The tail begins after the (records + 1)th newline.
+  std::int64_t ends = 0;
   for (auto log = logs.rbegin(); log != logs.rend(); ++log) {
     log->offset = log->size;
     while (log->offset > 0 && ends <= records) {

@@ -9,7 +9,7 @@
 
 using namespace coxswain::kubelet;
 
-TEST_CASE("a start exceeds only limits that the container wants and that runc has not set yet") {
+TEST_CASE("a starting container exceeds only requested limits that runc has not set yet") {
   const auto mount =
       std::filesystem::temp_directory_path() / ("coxswain-starts-" + std::to_string(::getpid()));
   const std::string v1 = "memory/coxswain/a/memory.", v2 = "coxswain.slice/docker-a.scope/";
