@@ -39,6 +39,8 @@ void tell_ends(const std::string& data_dir) {
 
 void renew_certificates(const CertificateOptions& server, const CertificateOptions& users,
                         const std::stop_token& stop) {
+  // Parsing all certificates would compete with the startup for the CPU.
+  if (!sleep_for_ms(200, stop)) return;
   tell_ends(server.data_dir);  // run() has just renewed this machine's certificates
   std::int64_t renewed_ms = system_clock().unix_ms();
   // Certificates expire by the wall clock, which keeps running while a machine sleeps. So the clock is

@@ -88,6 +88,16 @@ std::uint64_t reserve_to_hold(const RoomFigures& figures, const RoomLimits& limi
   return std::max(wanted, std::min(most, held + free - limits.work_bytes));  // leaves space for the log
 }
 
+std::uint64_t reserve_files_to_hold(const RoomFigures& figures) {
+  // When few inodes are free, they are left to other programs.
+  if (figures.disk_files == 0 || figures.free_files < kReserveFiles) return figures.reserve_files;
+  // Creating all files at once would delay the first start by a tenth. So the reserve grows in steps while
+  // more inodes are free than other programs can use up before the next check.
+  constexpr std::uint64_t kPlenty = 1'000'000, kStep = 16;
+  return figures.free_files < kPlenty ? kReserveFiles
+                                      : std::min(kReserveFiles, figures.reserve_files + kStep);
+}
+
 std::uint64_t most_old_bytes(const RoomFigures& figures, const RoomLimits& limits) {
   constexpr std::uint64_t kPart = 16, kLeast = 1u << 20;
   if (figures.disk_bytes == 0) return 0;

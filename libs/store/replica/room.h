@@ -45,6 +45,8 @@ std::uint64_t wanted_bytes(const RoomFigures& figures, const RoomLimits& limits)
 // The number of inodes in the reserve. Each new file needs one, and the store creates a few files each time
 // the log fills up.
 inline constexpr std::uint64_t kReserveFiles = 256;
+// Returns the number of inodes that the reserve should have now.
+std::uint64_t reserve_files_to_hold(const RoomFigures& figures);
 // Returns the size that the reserve should have now.
 std::uint64_t reserve_to_hold(const RoomFigures& figures, const RoomLimits& limits, Room before);
 

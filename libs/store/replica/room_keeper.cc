@@ -53,11 +53,9 @@ const RoomFound& RoomKeeper::look(std::uint64_t data_bytes, std::uint64_t log_by
       (void)measure(&figures);
     }
   }
-  // When few inodes are free, they are left to other programs. Inodes that the store has freed are reserved
-  // again.
-  if (limits_.with_reserve && figures.disk_files != 0 && figures.reserve_files < kReserveFiles &&
-      figures.free_files >= kReserveFiles) {
-    options_.ballast->hold_files(kReserveFiles);
+  if (const std::uint64_t wanted = reserve_files_to_hold(figures);
+      limits_.with_reserve && wanted > figures.reserve_files) {
+    options_.ballast->hold_files(wanted);
     (void)measure(&figures);
   }
   most_old_bytes_ = store::most_old_bytes(figures, limits_);

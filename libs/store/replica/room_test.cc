@@ -15,6 +15,22 @@ namespace {
 
 constexpr std::uint64_t kMiB = 1u << 20;
 
+TEST_CASE("inodes are reserved at once, unless very many or very few are free") {
+  struct Row {
+    std::uint64_t free, held, wanted;
+  };
+  for (const Row& row : {Row{255, 8, 8},
+                         {256, 0, 256},
+                         {999'999, 16, 256},
+                         {1'000'000, 0, 16},
+                         {1'000'000, 248, 256},
+                         {1'000'000, 256, 256}}) {
+    CAPTURE(row.free, row.held);
+    CHECK(reserve_files_to_hold(
+              {.disk_files = 2'000'000, .free_files = row.free, .reserve_files = row.held}) == row.wanted);
+  }
+}
+
 TEST_CASE("the room is computed from memory and disk usage") {
   struct Row {
     const char* what;
