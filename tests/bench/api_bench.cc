@@ -25,6 +25,7 @@ struct Options {
   int pods = 10'000;
   int watchers = 1'000;
   int pid = 0;
+  int pod_padding = 1000;
   bool fill_only = false;
 };
 
@@ -81,11 +82,12 @@ std::string config_map(const std::string& name) {
          std::string(950, 'y') + "\"}}";
 }
 
-std::string pod(const std::string& name) {
+std::string pod(const std::string& name, int padding) {
   return R"({"apiVersion":"v1","kind":"Pod","metadata":{"name":")" + name +
          R"(","labels":{"app":"bench","tier":"load"}},
     "spec":{"nodeName":"none","containers":[{"name":"main","image":"registry.example.com/team/app:v1.2.3","env":[{"name":"A","value":")" +
-         std::string(1000, 'a') + R"("}],"resources":{"requests":{"cpu":"100m","memory":"64Mi"}}}]}})";
+         std::string(static_cast<std::size_t>(padding), 'a') +
+         R"("}],"resources":{"requests":{"cpu":"100m","memory":"64Mi"}}}]}})";
 }
 
 // Returns the pods created per second.
@@ -98,7 +100,8 @@ double fill_pods(const Target& target, const Options& options, const std::string
       Connection connection(target);
       connected.arrive_and_wait();
       for (int n = next.fetch_add(1); n < options.pods; n = next.fetch_add(1)) {
-        const int status = connection.request(prepare("POST", path, pod("bench-" + std::to_string(n))));
+        const int status =
+            connection.request(prepare("POST", path, pod("bench-" + std::to_string(n), options.pod_padding)));
         if (status != 201 && status != 409) std::exit(1);
       }
     });
@@ -177,6 +180,11 @@ int main(int argc, char** argv) {
   line.add_option("--connections", options.connections, "Connections for creates and gets")
       .capture_default_str();
   line.add_option("--pods", options.pods, "Pods to create and list").capture_default_str();
+  line.add_option("--pod-padding", options.pod_padding,
+                  "Bytes in an environment variable of each pod. Use it to store pods of the same size on "
+                  "different servers")
+      .positive()
+      .capture_default_str();
   line.add_option("--watchers", options.watchers, "Watchers of one object").capture_default_str();
   line.add_option("--pid", options.pid, "PID of the api-server; also prints its CPU time per request");
   line.add_flag("--fill-only", options.fill_only, "Only create the pods");
