@@ -62,23 +62,33 @@ void add_name(const std::string& host, pki::CertificateRequest* request) {
   if (std::find(names.begin(), names.end(), host) == names.end()) names.push_back(host);
 }
 
-Result<void> prepare_node(const CertificateOptions& options, const pki::KeyPair& ca,
-                          const std::string& node_name, const std::vector<std::string>& ip_addresses,
-                          Kubeconfigs& changed) {
-  const User kubelet{"kubelet-" + node_name, pki::kNodeUserPrefix + node_name, {pki::kNodesGroup}};
+Result<void> prepare_node_users(const CertificateOptions& options, const pki::KeyPair& ca,
+                                const std::string& node_name, Kubeconfigs& changed) {
   const User dns{"coxswain-dns-" + node_name, "system:coxswain-dns", {pki::kOnNodeGroupPrefix + node_name}};
+  const User kubelet{"kubelet-" + node_name, pki::kNodeUserPrefix + node_name, {pki::kNodesGroup}};
+  COX_RETURN_IF_ERROR(prepare_user(options, ca, dns, changed));
+  return prepare_user(options, ca, kubelet, changed);
+}
+
+Result<pki::KeyPair> ensure_kubelet_serving(const CertificateOptions& options, const pki::KeyPair& ca,
+                                            const std::string& node_name,
+                                            const std::vector<std::string>& ip_addresses) {
   pki::CertificateRequest serving;
-  serving.common_name = kubelet.name;
-  serving.organizations = kubelet.groups;
+  serving.common_name = pki::kNodeUserPrefix + node_name;
+  serving.organizations = {pki::kNodesGroup};
   serving.dns_names = {node_name};
   for (const std::string& ip : ip_addresses) {
     if (std::ranges::count(serving.ip_addresses, ip) == 0) serving.ip_addresses.push_back(ip);
   }
   serving.server = true;
-  COX_RETURN_IF_ERROR(pki::ensure_certificate(options.data_dir + "/pki", kubelet.file, ca, serving,
-                                              system_clock().unix_ms()));
-  COX_RETURN_IF_ERROR(prepare_user(options, ca, dns, changed));
-  return prepare_user(options, ca, kubelet, changed);
+  return pki::ensure_certificate(options.data_dir + "/pki", "kubelet-" + node_name, ca, serving,
+                                 system_clock().unix_ms());
+}
+
+Result<void> save_kubeconfigs(const Kubeconfigs& kubeconfigs) {
+  for (const auto& [path, config] : kubeconfigs)
+    COX_RETURN_IF_ERROR(kubeconfig::save(path, config, "coxswain"));
+  return {};
 }
 
 Result<pki::KeyPair> ensure_ca(const CertificateOptions& options) {
@@ -165,7 +175,7 @@ Result<ServerCertificates> ensure_server_certificates(const CertificateOptions& 
   return out;
 }
 
-Result<Kubeconfigs> prepare_users(const CertificateOptions& options) {
+Result<PreparedUsers> prepare_users(const CertificateOptions& options) {
   COX_ASSIGN_OR_RETURN(const pki::KeyPair ca, ensure_ca(options));
   const User users[] = {{"admin", "kubernetes-admin", {"system:masters"}},
                         {"scheduler", "system:kube-scheduler"},
@@ -178,19 +188,20 @@ Result<Kubeconfigs> prepare_users(const CertificateOptions& options) {
   // If the host name is not a valid node name, the kubelet needs --node-name and certificates from
   // `issue-node`.
   if (const std::string own = host_name(); check_node_name(own).ok())
-    COX_RETURN_IF_ERROR(prepare_node(options, ca, own, {"127.0.0.1", options.advertise_address}, changed));
-  return changed;
+    COX_RETURN_IF_ERROR(prepare_node_users(options, ca, own, changed));
+  return PreparedUsers{ca, std::move(changed)};
 }
 
-Result<void> save_kubeconfigs(const Kubeconfigs& kubeconfigs) {
-  for (const auto& [path, config] : kubeconfigs)
-    COX_RETURN_IF_ERROR(kubeconfig::save(path, config, "coxswain"));
-  return {};
+Result<void> publish_users(const CertificateOptions& options, const PreparedUsers& prepared) {
+  if (const std::string own = host_name(); check_node_name(own).ok())
+    COX_RETURN_IF_ERROR(
+        ensure_kubelet_serving(options, prepared.ca, own, {"127.0.0.1", options.advertise_address}));
+  return save_kubeconfigs(prepared.changed);
 }
 
 Result<void> ensure_users(const CertificateOptions& options) {
-  COX_ASSIGN_OR_RETURN(const Kubeconfigs changed, prepare_users(options));
-  return save_kubeconfigs(changed);
+  COX_ASSIGN_OR_RETURN(const PreparedUsers prepared, prepare_users(options));
+  return publish_users(options, prepared);
 }
 
 Result<void> check_node_name(const std::string& name) {
@@ -205,7 +216,8 @@ Result<void> ensure_node_certificates(const CertificateOptions& options, const s
   COX_RETURN_IF_ERROR(check_node_name(node_name));
   COX_ASSIGN_OR_RETURN(const pki::KeyPair ca, ensure_ca(options));
   Kubeconfigs changed;
-  COX_RETURN_IF_ERROR(prepare_node(options, ca, node_name, ip_addresses, changed));
+  COX_RETURN_IF_ERROR(ensure_kubelet_serving(options, ca, node_name, ip_addresses));
+  COX_RETURN_IF_ERROR(prepare_node_users(options, ca, node_name, changed));
   return save_kubeconfigs(changed);
 }
 

@@ -52,11 +52,16 @@ Result<ServerCertificates> ensure_server_certificates(const CertificateOptions& 
 // D/kubeconfig/{admin,scheduler,controller-manager,kube-proxy}.conf and the files of this host's kubelet.
 Result<void> ensure_users(const CertificateOptions& options);
 
-// These are the two steps of ensure_users(). The first ensures that the certificates exist, which is slow,
-// and returns the kubeconfigs that are missing or outdated. The second writes them.
 using Kubeconfigs = std::map<std::string, kubeconfig::Config>;  // by path
-Result<Kubeconfigs> prepare_users(const CertificateOptions& options);
-Result<void> save_kubeconfigs(const Kubeconfigs& kubeconfigs);
+struct PreparedUsers {
+  pki::KeyPair ca;
+  Kubeconfigs changed;  // those that are missing or outdated
+};
+// These are the two steps of ensure_users(). The first ensures that the client certificates exist, which is
+// slow. The second writes the files that contain this server's address: the kubeconfigs, and the serving
+// certificate of this host's kubelet.
+Result<PreparedUsers> prepare_users(const CertificateOptions& options);
+Result<void> publish_users(const CertificateOptions& options, const PreparedUsers& prepared);
 
 // Returns kInvalidArgument if no Node can have this name.
 Result<void> check_node_name(const std::string& name);

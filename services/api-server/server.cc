@@ -240,7 +240,7 @@ Result<void> run(const ServerOptions& options, const std::function<void()>& wait
   COX_RETURN_IF_ERROR(check_empty_member(options));
   COX_ASSIGN_OR_RETURN(ServerCertificates certificates, ensure_server_certificates(wanted));
   // The certificates of the clients take as long as opening a small store, so another thread prepares them.
-  std::future<Result<Kubeconfigs>> prepared = std::async(prepare_users, wanted);
+  std::future<Result<PreparedUsers>> preparing = std::async(prepare_users, wanted);
   COX_ASSIGN_OR_RETURN(std::unique_ptr<store::Store> store, open_store(options, certificates, advertise));
   ::unlink((options.data_dir + kNewClusterFile).c_str());
 
@@ -267,10 +267,10 @@ Result<void> run(const ServerOptions& options, const std::function<void()>& wait
   ServerOptions real = options;
   real.port = server->port();
   COX_ASSIGN_OR_RETURN(const CertificateOptions users, certificate_options(real, advertise));
-  const Result<Kubeconfigs> changed = prepared.get();
+  const Result<PreparedUsers> prepared = preparing.get();
   // A failure is retried, because opening the store may have freed disk space.
-  COX_RETURN_IF_ERROR(changed.ok() && real.port == options.port ? save_kubeconfigs(*changed)
-                                                                : ensure_users(users));
+  COX_RETURN_IF_ERROR(prepared.ok() && real.port == options.port ? publish_users(users, *prepared)
+                                                                 : ensure_users(users));
   store = with_sealing(std::move(store), options, certificates, advertise + ":" + std::to_string(real.port));
   registry = std::make_unique<registry::Registry>(*store, registry_options);
   registry->set_front_proxy(

@@ -87,7 +87,8 @@ def test_a_late_watch_meets_damage(one):
 def test_a_deleted_store_is_saved_from_memory(one):
     launch(one)
     equal(one.put_map("first", {}).status, 201, "a write")
-    shutil.rmtree(one.data / "store")
+    while (one.data / "store").exists():  # a new store is still creating its reserve of files
+        shutil.rmtree(one.data / "store", ignore_errors=True)
     wait_until("an alarm", 20, lambda: "snapshot save FILE --local" in alarm(one))
     saved = coxctl(one, "store", "snapshot", "save", "--local", one.home / "a.snap", warns=True)
     check("this member is not serving requests" in saved, saved)
