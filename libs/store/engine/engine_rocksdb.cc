@@ -75,6 +75,7 @@ rocksdb::DBOptions db_options(rocksdb::Env* env, bool create) {
   options.skip_checking_sst_file_sizes_on_db_open = true;
   options.listeners.push_back(std::make_shared<NoAutoRecovery>());
   options.max_bgerror_resume_count = 0;
+  options.fail_if_options_file_error = false;  // rocksdb_files.cc refuses that file
   options.stats_dump_period_sec = 0;
   options.stats_persist_period_sec = 0;
   options.info_log = std::make_shared<NoLog>();

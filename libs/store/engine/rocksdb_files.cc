@@ -56,6 +56,10 @@ class Files : public rocksdb::FileSystemWrapper {
 
   IOStatus NewWritableFile(const std::string& path, const FileOptions& options,
                            std::unique_ptr<rocksdb::FSWritableFile>* file, IODebugContext* debug) override {
+    // RocksDB would write, sync and parse a copy of its options three times for a new database. The store
+    // never reads that file, and RocksDB has no option to omit it.
+    if (path.substr(path.rfind('/') + 1).starts_with("OPTIONS-"))
+      return IOStatus::NotSupported("the options are not stored");
     std::unique_ptr<rocksdb::FSWritableFile> opened;
     const IOStatus status =
         with_space([&] { return target()->NewWritableFile(path, options, &opened, debug); });
