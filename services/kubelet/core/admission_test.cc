@@ -395,6 +395,21 @@ TEST_CASE("a container cannot exhaust the process limit of a user on the node") 
   }
 }
 
+TEST_CASE("the file for the termination message never replaces a device") {
+  for (const auto& [path, mounts] : {std::pair{"", 1u},
+                                     {"/dev/termination-log", 1u},
+                                     {"/dev/null", 0u},
+                                     {"dev/console", 0u},
+                                     {"//a/../dev/pts/0", 0u}}) {
+    CAPTURE(path);
+    v1::Pod pod = pod_with(R"({"containers":[{"name":"a"}]})");
+    pod.spec.containers[0].terminationMessagePath = path;
+    ContainerRequest request{pod, pod.spec.containers[0]};
+    request.termination_message_path = "/on/the/host";
+    CHECK(container_spec(request)->mounts.size() == mounts);
+  }
+}
+
 TEST_CASE("a pod that may change packet rules is marked") {
   const auto marked = [](const std::string& more) {
     return sandbox_spec(

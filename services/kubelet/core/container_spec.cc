@@ -5,6 +5,7 @@
 
 #include "libs/common/base/strings.h"
 #include "libs/common/base/utf8.h"
+#include "services/kubelet/core/devices.h"
 #include "services/kubelet/core/memory_limits.h"
 #include "services/kubelet/core/pod_state.h"
 
@@ -335,7 +336,8 @@ Result<ContainerSpec> container_spec(const ContainerRequest& in) {
   out.working_dir = c.workingDir;
   out.runtime_handler = in.runtime_handler;
   out.mounts = in.mounts;
-  if (!in.termination_message_path.empty()) {
+  // With a path such as /dev/null, the container keeps its device and has no termination message.
+  if (!in.termination_message_path.empty() && !replaces_devices(c.terminationMessagePath)) {
     out.mounts.push_back(
         {in.termination_message_path,
          c.terminationMessagePath.empty() ? "/dev/termination-log" : c.terminationMessagePath, false, ""});

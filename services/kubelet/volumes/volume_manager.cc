@@ -21,6 +21,7 @@
 #include "libs/common/files/mounts.h"
 #include "libs/common/files/remove_tree.h"
 #include "libs/common/files/whole_file.h"
+#include "services/kubelet/core/devices.h"
 #include "services/kubelet/core/memory_limits.h"
 #include "services/kubelet/volumes/fs_group.h"
 #include "services/kubelet/volumes/sub_path.h"
@@ -109,13 +110,6 @@ Result<void> prepare_empty_dir(const std::string& dir, const v1::EmptyDirVolumeS
   COX_RETURN_IF_ERROR(set_mode(fresh, mode));
   if (::rename(fresh.c_str(), dir.c_str()) != 0) return io_error("cannot make " + dir);
   return {};
-}
-
-// runc before 1.2.8 follows symlinks that replace these devices, with the privileges of the node
-// (CVE-2025-31133, CVE-2025-52565).
-bool replaces_devices(const std::string& target) {
-  const std::string path = fs::path(target + "/").lexically_normal().string();
-  return path == "/dev/" || path == "/dev/null/" || path == "/dev/console/" || path.starts_with("/dev/pts/");
 }
 
 // An empty variable or ".." would expose more of the volume than the pod's author has intended.
