@@ -69,6 +69,7 @@ TEST_CASE("names of Services and pods") {
   names.set_service(service("web", "10.96.0.20"), false);
   names.set_service(service("db", "None"), false);
   names.set_service(service("out", "", "Example.com"), false);
+  names.set_service(service("long", "", std::string(64, 'a') + ".com"), false);
   names.set_slice(slice("db"), false);
   names.set_slice(slice("web"), false);
   struct Row {
@@ -90,6 +91,7 @@ TEST_CASE("names of Services and pods") {
            Row{"_http._tcp.db.shop.svc.cluster.local", kSrv, "record 33 of 38 record 33 of 44"},
            Row{"_http._udp.web.shop.svc.cluster.local", kSrv, "no such name"},
            Row{"out.shop.svc.cluster.local", kA, "record 5 of 13 alias example.com"},
+           Row{"long.shop.svc.cluster.local", kA, ""},
            Row{"10-1-2-3.shop.pod.cluster.local", kA, "10.1.2.3"},
            Row{"20.0.96.10.in-addr.arpa", kPtr, "record 12 of 28"},
            Row{"1.1.1.1.in-addr.arpa", kPtr, "others know it"},

@@ -123,6 +123,10 @@ void Names::add_service(const Question& question, const Known& known, Answer& ou
   const auto& spec = known.service->spec;
   out.exists = true;
   if (spec.type == "ExternalName") {
+    // The API accepts labels that are too long for DNS. A shortened label would name another host.
+    if (std::ranges::any_of(split(spec.externalName, '.'),
+                            [](const std::string& label) { return label.size() > 63; }))
+      return;
     out.records.push_back({question.name, kCname, name_data(spec.externalName)});
     if (question.type != kCname) out.alias = to_lower(spec.externalName);
     if (out.alias.ends_with('.')) out.alias.pop_back();
