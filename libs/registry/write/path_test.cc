@@ -87,6 +87,18 @@ std::string note(AdmissionView&, const Operation& operation) {
   return {};
 }
 
+// Rewrites the ConfigMap "m" directly in the store during each attempt, as another api-server could.
+store::Store* shared_store = nullptr;
+std::string win_every_race(AdmissionView&, const Operation& operation) {
+  if (!is_asked_about(operation)) return {};
+  const std::string key = "/registry/core/configmaps/default/m";
+  store::Txn txn;
+  txn.ops.push_back(
+      {store::Op::Type::kPut, key, std::string(shared_store->get(key).value()->value), store::kNoSplice});
+  shared_store->txn(std::move(txn), [](const Result<store::TxnResult>&) {});
+  return {};
+}
+
 struct Asking : Cluster {
   explicit Asking(std::vector<AdmissionPlugin> plugins) : Cluster({.admission = std::move(plugins)}) {
     sent.clear();
@@ -190,6 +202,15 @@ TEST_CASE("an object that changes while a plugin waits is not overwritten") {
   CHECK(exchange->status() == 200);
   const json::Value map = cluster.json("GET", kMaps + "/m", 200);
   CHECK(json::write(*map.find("data")) == R"({"a":"1","b":"2","answer":"fine"})");
+}
+
+TEST_CASE("a write that loses every race gets 429, and releases the lock of its object") {
+  Asking cluster({{.name = "races", .validate = win_every_race}});
+  shared_store = cluster.store.get();
+  cluster.json("POST", kMaps, 201, R"({"metadata":{"name":"m"}})");
+  const std::string merge = "application/merge-patch+json";
+  cluster.json("PATCH", kMaps + "/m", 429, R"({"metadata":{"labels":{"ask":"yes"}}})", merge);
+  cluster.json("PATCH", kMaps + "/m", 200, R"({"data":{"a":"1"}})", merge);
 }
 
 TEST_CASE("the questions of validating plugins are sent concurrently") {
