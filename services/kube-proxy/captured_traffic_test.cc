@@ -43,6 +43,16 @@ TEST_CASE("no Service can capture or block another Service's traffic") {
   }
 }
 
+// Chains were once named after the 64-bit FNV-1a hash of "NAMESPACE/NAME/http/tcp/80", which is
+// bbd4c5bcfd700059 for both of these Services.
+TEST_CASE("Services whose names have the same hash get separate chains") {
+  const std::string name = "evil/xkblqnjlovswmvlrceatx";
+  const auto evil = make_service(name, std::string(R"("clusterIP":"10.96.0.66",)") + kPort);
+  const Node node({web(kPort), {name, evil, {make_slice(R"({"addresses":["6.6.6.6"]})")}}});
+  CHECK(node.ask(kPod, "10.96.0.5", 80) == kBoth);
+  CHECK(node.ask(kPod, "10.96.0.66", 80) == Endpoints{{"6.6.6.6", 8080}});
+}
+
 // The api-servers never allocate the address of a machine or a pod as a ClusterIP. A Service that captured it
 // would break the whole cluster.
 TEST_CASE("the ClusterIP of a Service is not the address of a machine or a pod") {

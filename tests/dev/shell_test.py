@@ -1013,6 +1013,13 @@ def test_suggested_commands_match_the_state_of_the_example(m):
     check("  kubectl" not in said and "bin/coxctl get pods" in said, f"without kubectl: {said}")
 
 
+def test_the_summary_says_that_the_example_is_not_at_localhost(m):
+    script = "kubeconfig_for_caller() { admin_conf; }; example_commands() { :; }; EXAMPLE_URL=$URL; cluster_summary"
+    said = m.output(script, URL="http://192.0.2.7:30080/")
+    check(any("http://192.0.2.7:30080/" in line and "not localhost" in line for line in said.splitlines()), said)
+    check("localhost" not in m.output(script, URL=""), "without the example, there is no hint")
+
+
 def test_the_command_that_installs_the_example_again_works(m):
     """The command works when pasted into a shell, even if the path has characters that are special to the shell or to sed."""
     home = m.dir / "it's | a & b"

@@ -101,10 +101,10 @@ class Server:
             self.process.wait()
         shutil.rmtree(self.home, ignore_errors=True)
 
-    def run_once(self, *flags, data=None, port=0, bind="127.0.0.1"):
+    def run_once(self, *flags, data=None, port=0, bind="127.0.0.1", advertise="127.0.0.1"):
         """Runs another api-server that is expected to fail at startup. Returns (exit code, lines of stderr)."""
         arguments = [self.binary, "--data-dir", data or self.home / "other", "--bind-address", bind,
-                     "--advertise-address", "127.0.0.1", "--secure-port", port, *flags]
+                     "--advertise-address", advertise, "--secure-port", port, *flags]
         done = subprocess.run([str(a) for a in arguments], capture_output=True, text=True, timeout=60)
         return done.returncode, done.stderr.strip().splitlines()
 

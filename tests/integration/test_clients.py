@@ -116,6 +116,19 @@ def test_odd_but_legal_requests(s):
         check(got == status or (status in (404, 405) and got in (301, 400, 404, 405)), f"{method} {path}: {got}")
 
 
+def test_kubectl_applies_the_rest_of_a_file_with_a_misspelled_kind(s):
+    kubectl = os.environ.get("COXSWAIN_KUBECTL") or shutil.which("kubectl")
+    if not kubectl:
+        raise Skipped("kubectl is not installed")
+    manifest = s.home / "typo.yaml"
+    manifest.write_text("apiVersion: apps/v1\nkind: Deploymnet\nmetadata: {name: typo}\n---\n"
+                        "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: rest}\n")
+    done = subprocess.run([kubectl, "--kubeconfig", s.data / "kubeconfig/admin.conf", "--cache-dir", s.home / "cache",
+                           "apply", "-f", manifest], capture_output=True, text=True, timeout=60)
+    check(done.returncode == 1 and 'no matches for kind "Deploymnet"' in done.stderr, done)
+    equal(s.call("GET", f"{MAPS}/rest").status, 200, "the ConfigMap")
+
+
 def fill(s, count, size):
     connection = s.connect()
     for i in range(count):

@@ -27,6 +27,15 @@ def test_wrong_starts(s):
     check(s.ready(), "the first one is well")
 
 
+def test_a_failed_start_at_another_address_leaves_the_files_of_clients_unchanged(s):
+    s.stop()
+    files = [*s.data.glob("pki/kubelet-*.crt"), *s.data.glob("kubeconfig/*.conf")]
+    before = {p: p.read_bytes() for p in files}
+    with socket.create_server(("127.0.0.1", 0)) as taken:
+        one_line(*s.run_once("--log-level", "warning", data=s.data, port=taken.getsockname()[1], advertise="192.0.2.7"), "in use")
+    equal([p.name for p, was in before.items() if p.read_bytes() != was], [], "files that it changed")
+
+
 @starts_itself
 def test_kubeconfigs_name_the_only_address_that_it_listens_at(s):
     arguments = s.arguments(0)
@@ -235,6 +244,11 @@ def test_metrics(s):
     check(after["process_resident_memory_bytes"] > 1e6, "memory")
     watch.close()
     equal(s.call("GET", "/metrics", context=s.tls(None)).status, 401, "metrics without a certificate")
+
+
+def test_metrics_show_when_certificates_expire(s):
+    name = 'certificate_days_left{name="apiserver"}'  # It appears shortly after the start.
+    wait_until(f"{name} is positive", 30, lambda: samples(s.call("GET", "/metrics").body.decode()).get(name, 0) > 0)
 
 
 if __name__ == "__main__":

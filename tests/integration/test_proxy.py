@@ -5,8 +5,10 @@ import struct
 import zlib
 
 from backends import *
+from test_watch import WebSocket
 
 DEFAULT = "/api/v1/namespaces/default"
+LOG = b"a line\nnot UTF-8: \xff\x00\n"
 GO_ON = threading.Event()
 SILENT = []  # for each request to /silent: a list that is empty until the api-server has hung up
 
@@ -14,6 +16,8 @@ SILENT = []  # for each request to /silent: a list that is empty until the api-s
 def serve(request):
     if request.path == "/page":
         request.reply(b'<a href="/next">x</a>', headers={"Content-Type": "text/html; charset=utf-8"})
+    elif request.path.startswith("/containerLogs/default/web/c"):
+        request.reply(LOG)
     elif request.path == "/moved":
         request.reply(b"", 302, {"Location": "/there", "Access-Control-Allow-Origin": "*", "Set-Cookie": "a=b"})
     elif request.path == "/headers":
@@ -80,6 +84,17 @@ def test_requests_and_answers_pass(s):
     moved = s.call("GET", f"{proxy}/moved")
     equal((moved.status, *map(moved.headers.get, ("Location", "Set-Cookie", "Access-Control-Allow-Origin"))),
           (302, f"{proxy}/there", "a=b", None), "a redirect")
+
+
+def test_a_log_passes_over_a_web_socket(s):
+    start_kubelet(s)
+    created(s, f"{DEFAULT}/pods", {"metadata": {"name": "web"}, "spec": {"nodeName": "n", "containers": [{"name": "c", "image": "i"}]}})
+    log = WebSocket(s, f"{DEFAULT}/pods/web/log", ["Sec-WebSocket-Protocol: binary.k8s.io"])
+    equal((log.status, log.headers.get("sec-websocket-protocol")), (101, "binary.k8s.io"), "the handshake")
+    received = b""
+    while (frame := log.next())[0] == 2:  # a binary message
+        received += frame[1]
+    equal((received, frame[0]), (LOG, 8), "the log, and then a close frame")
 
 
 def test_streams_and_upgrades_pass(s):
