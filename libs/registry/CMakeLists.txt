@@ -2,7 +2,7 @@
 # subresources/*/.
 file(GLOB_RECURSE sources CONFIGURE_DEPENDS *.cc)
 set(tests ${sources})
-list(FILTER sources EXCLUDE REGEX "(_test|/test_cluster|/test_sealing)\\.cc$")
+list(FILTER sources EXCLUDE REGEX "(_test|/test_[^/]*)\\.cc$")
 list(FILTER tests INCLUDE REGEX "_test\\.cc$")
 list(FILTER tests EXCLUDE REGEX "/libs/registry/(group_test\\.cc|kinds/.*|custom/.*|sealing/.*)$")
 coxswain_list(registry_kinds kinds/*/*.cc)
@@ -20,7 +20,6 @@ file(GLOB_RECURSE tests_of_kinds CONFIGURE_DEPENDS kinds/*_test.cc)
 coxswain_test(kinds_test SRCS ${tests_of_kinds} DEPS cox_registry)
 file(GLOB custom_tests CONFIGURE_DEPENDS custom/*_test.cc)
 coxswain_test(custom_test SRCS ${custom_tests} DEPS cox_registry_testing)
-coxswain_test(sealing_test SRCS sealing/ring_repair_test.cc sealing/key_rotation_test.cc sealing/kms_test.cc
-  sealing/lost_keys_test.cc sealing/sealing_test.cc
-  sealing/test_sealing.cc DEPS cox_registry cox_files cox_grpc_testing)
+file(GLOB sealing_tests CONFIGURE_DEPENDS sealing/*_test.cc sealing/test_*.cc)
+coxswain_test(sealing_test SRCS ${sealing_tests} DEPS cox_registry cox_files cox_grpc_testing)
 coxswain_test(registry_group_test SRCS group_test.cc DEPS cox_registry_testing cox_store_testing TIMEOUT 300)

@@ -5,10 +5,9 @@ coxswain_optimise_less(-Og)
 coxswain_folder(kubelet_core core TEST kubelet_core_test TEST_DEPS cox_api_patch cox_api_schema
   DEPS cox_api_rules cox_api_types cox_base cox_json PRIVATE_DEPS cox_api_meta)
 # The other folders form only two libraries, because large units compile faster (decision 0062).
-coxswain_folder(kubelet_runtime network runtime/cri runtime/docker runtime/host EXCEPT runtime/docker/test_engine.cc
+coxswain_folder(kubelet_runtime network runtime/cri runtime/docker runtime/host
   DEPS cox_files cox_grpc cox_http_client cox_kubelet_core cox_netfilter cox_pause_binary PRIVATE_DEPS cox_http_server cox_log OpenSSL::Crypto)
-coxswain_folder(kubelet node pods policies server volumes
-  EXCEPT pods/fake_pod_api.cc pods/test_hostile_pods.cc pods/test_image_registry.cc pods/test_node.cc volumes/test_disk.cc
+coxswain_folder(kubelet node pods policies server volumes EXCEPT pods/fake_pod_api.cc
   DEPS cox_client cox_controllers cox_kubelet_runtime PRIVATE_DEPS cox_http_server cox_log cox_threads OpenSSL::Crypto)
 
 coxswain_executable(kubelet SRCS main.cc DEPS cox_kubelet cox_log)
