@@ -395,7 +395,7 @@ TEST_CASE("a container cannot exhaust the process limit of a user on the node") 
   }
 }
 
-TEST_CASE("the file for the termination message never replaces a device") {
+TEST_CASE("the file for the termination message replaces no device that the runtime needs") {
   for (const auto& [path, mounts] : {std::pair{"", 1u},
                                      {"/dev/termination-log", 1u},
                                      {"/dev/null", 0u},
