@@ -158,7 +158,9 @@ def main():
                 for name in list(servers)[::-1 if number % 2 else 1]:
                     results[name].append(measure(options.build, servers[name], options.quick))
     finally:
-        for server in servers.values():
+        for name, server in servers.items():
+            if server.process is not None and server.process.poll():
+                print(f"{name} has ended with status {server.process.returncode}:\n{server.log.read_text()[-5000:]}")
             server.remove()
     if all(results.values()):
         print_table(results)
