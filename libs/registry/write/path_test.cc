@@ -7,6 +7,7 @@
 #include <thread>
 #include <catch2/catch.hpp>
 
+#include "libs/registry/documents/stored_object.h"
 #include "libs/registry/test_cluster.h"
 #include "libs/registry/write/commit_group.h"
 
@@ -91,10 +92,10 @@ std::string note(AdmissionView&, const Operation& operation) {
 store::Store* shared_store = nullptr;
 std::string win_every_race(AdmissionView&, const Operation& operation) {
   if (!is_asked_about(operation)) return {};
-  const std::string key = "/registry/core/configmaps/default/m";
+  const Encoded same = encode(json::Value(*operation.old));
   store::Txn txn;
   txn.ops.push_back(
-      {store::Op::Type::kPut, key, std::string(shared_store->get(key).value()->value), store::kNoSplice});
+      {store::Op::Type::kPut, "/registry/core/configmaps/default/m", same.bytes, same.splice_at});
   shared_store->txn(std::move(txn), [](const Result<store::TxnResult>&) {});
   return {};
 }
