@@ -121,6 +121,9 @@ TEST_CASE("a mirror pod has no service account") {
   pod["spec"].set("serviceAccountName", "a");
   CHECK(run_admission(Context{}, none, {"", "pods"}, pod) ==
         "a mirror pod may not reference service accounts");
+  pod.set("spec", parsed(R"({"volumes":[{},{"projected":{"sources":[{},{"serviceAccountToken":{}}]}}]})"));
+  CHECK(run_admission(Context{}, none, {"", "pods"}, pod) ==
+        "a mirror pod may not use ServiceAccountToken volume projections");
 }
 
 TEST_CASE("a pod gets the scheduling constraints of its RuntimeClass") {

@@ -12,13 +12,27 @@ namespace {
 
 constexpr std::size_t kMostSecrets = 100;
 
+std::string check_mirror_pod(const json::Value& spec) {
+  if (!spec.get_string("serviceAccountName").empty())
+    return "a mirror pod may not reference service accounts";
+  for (const json::Value& volume : list_at(spec, "volumes")) {
+    const json::Value* projected = json::object_at(volume, "projected");
+    if (projected == nullptr) continue;
+    for (const json::Value& source : list_at(*projected, "sources")) {
+      if (json::object_at(source, "serviceAccountToken") != nullptr)
+        return "a mirror pod may not use ServiceAccountToken volume projections";
+    }
+  }
+  return {};
+}
+
 std::string mutate(AdmissionView& view, Operation& operation) {
   if (!operation.writes("", "pods") || operation.old != nullptr) return {};
   json::Value& pod = operation.object;
   const std::string ns = pod.get_string_path({"metadata", "namespace"});
   json::Value& spec = pod["spec"];
   std::string name = spec.get_string("serviceAccountName");
-  if (api::is_mirror_pod(pod)) return name.empty() ? "" : "a mirror pod may not reference service accounts";
+  if (api::is_mirror_pod(pod)) return check_mirror_pod(spec);
   if (name.empty()) name = "default";
   const json::Value* account = view.find("", "serviceaccounts", ns, name);
   if (account == nullptr) {
