@@ -402,7 +402,7 @@ status_problems() {
     [ -z "$text" ] || printf '\n%s stopped by itself at %s\n%s\n' "$name" "$(head -1 <<<"$text")" "$(sed -n '2,16s/^/    /p' <<<"$text")"
   done
   supervisor_pid >/dev/null || warn "the supervisor is not running, so daemons that stop are not restarted. Run ./dev up"
-  had=$(sed -n '/^command=--node-ip$/{n;s/^command=//p}' "$RUN/wanted/kubelet" 2>/dev/null)
+  had=$(sed -n '/^command=--node-ip$/{n;s/^command=//p}' "$RUN/wanted/kubelet" 2>/dev/null || true)
   check_node_ip warn
   [ -z "$had" ] || [ "$had" = "$(node_ip)" ] ||
     warn "this machine's address is $(node_ip) now, and was $had. Run ./dev up to give the node its new address"
@@ -418,7 +418,7 @@ cluster_logs() {
     [[ " $known " != *" $name "* ]] || fail "$name has no log, because ./dev up has not started it"
     fail "'$name' is not the name of a daemon. Run ./dev logs with one of these names: $known"
   fi
-  if [ "${2:-}" = -f ]; then
+  if [ "${2:-}" = -f ] || [ "${2:-}" = --follow ]; then
     tail -n 100 -f "$COXSWAIN_HOME/logs/$name.log"
   else
     tail -n 200 "$COXSWAIN_HOME/logs/$name.log"
