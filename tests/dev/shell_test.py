@@ -752,6 +752,7 @@ def test_another_address_restarts_the_kubelet(m):
     make_cluster(m.home)
     script = "docker_socket() { echo /docker.sock; }; daemon_pid() { return 1; }; supervisor_pid() { :; }; node_ip() { echo $ADDRESS; }; "
     wanted = m.home / "run/wanted/kubelet"
+    check(m.run(script + "status_problems", ADDRESS="192.0.2.1").returncode == 0, "the status works before the kubelet has started")
     m.output(script + "daemon_launch kubelet", ADDRESS="192.0.2.1")
     before = wanted.read_text()
     check("address" not in m.run(script + "status_problems", ADDRESS="192.0.2.1").stderr, "the same address")
