@@ -1,7 +1,7 @@
 coxswain_executable(api_bench SRCS api_bench.cc connection.cc
   DEPS cox_kubeconfig cox_base cox_flags OpenSSL::SSL OpenSSL::Crypto)
-coxswain_executable(scheduler_bench SRCS scheduler_bench.cc DEPS cox_scheduler)
-coxswain_executable(proxy_bench SRCS proxy_bench.cc DEPS cox_proxy)
+coxswain_executable(scheduler_bench SRCS scheduler_bench.cc DEPS cox_flags cox_scheduler)
+coxswain_executable(proxy_bench SRCS proxy_bench.cc DEPS cox_flags cox_proxy)
 foreach(name IN ITEMS delivery_bench watch_bench write_load)
   coxswain_executable(${name} SRCS ${name}.cc connection.cc readers.cc
     DEPS cox_kubeconfig cox_base cox_flags OpenSSL::SSL OpenSSL::Crypto)

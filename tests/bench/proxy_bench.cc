@@ -7,8 +7,8 @@
 #include <chrono>
 #include <cstdio>
 #include <cstdlib>
-#include <string_view>
 
+#include "libs/common/flags/command_line.h"
 #include "services/kube-proxy/proxy.h"
 
 namespace {
@@ -53,15 +53,10 @@ double milliseconds_of(Proxy& proxy, const std::vector<ServiceInput>& changed, s
 }  // namespace
 
 int main(int argc, char** argv) {
-  const int services = argc > 1 ? std::atoi(argv[1]) : 10'000;
-  if (argc > 2 || services < 1) {
-    const bool help = std::string_view(argv[argc - 1]) == "--help";
-    std::fputs(
-        "usage: proxy_bench [SERVICES]   (default: 10000)\n"
-        "Measures how fast kube-proxy turns Services into nftables rules. Needs root.\n",
-        help ? stdout : stderr);
-    return help ? 0 : 1;
-  }
+  int services = 10'000;
+  coxswain::CommandLine line("Measures how fast kube-proxy turns Services into nftables rules. Needs root.");
+  line.add_option("services", services, "The number of Services").positive().capture_default_str();
+  if (const auto exit_code = line.parse(argc, argv)) return *exit_code;
   auto dataplane = ::unshare(CLONE_NEWNET) == 0
                        ? make_nft_dataplane()
                        : make_error(ErrorCode::kPermissionDenied, "this needs root: run it again with sudo");

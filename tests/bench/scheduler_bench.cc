@@ -3,9 +3,9 @@
 #include <chrono>
 #include <cstdio>
 #include <cstdlib>
-#include <string_view>
 
 #include "libs/common/base/clock.h"
+#include "libs/common/flags/command_line.h"
 #include "services/scheduler/framework.h"
 
 namespace {
@@ -103,16 +103,11 @@ void measure_preemption(int nodes, const std::string& title) {
 }  // namespace
 
 int main(int argc, char** argv) {
-  const int nodes = argc > 1 ? std::atoi(argv[1]) : 5'000;
-  const int pods = argc > 2 ? std::atoi(argv[2]) : 30'000;
-  if (argc > 3 || nodes < 1 || pods < 1) {
-    const bool help = std::string_view(argv[argc - 1]) == "--help";
-    std::fputs(
-        "usage: scheduler_bench [NODES] [PODS]   (default: 5000 nodes, 30000 pods)\n"
-        "Measures the scheduler without an api-server.\n",
-        help ? stdout : stderr);
-    return help ? 0 : 1;
-  }
+  int nodes = 5'000, pods = 30'000;
+  coxswain::CommandLine line("Measures the scheduler without an api-server.");
+  line.add_option("nodes", nodes, "The number of nodes").positive().capture_default_str();
+  line.add_option("pods", pods, "The number of pods").positive().capture_default_str();
+  if (const auto exit_code = line.parse(argc, argv)) return *exit_code;
   Framework framework("default-scheduler", seeded_random(1));
   for (int i = 0; i < nodes; ++i) framework.set_node(make_node(i), 1);
   for (int i = 0; i < pods; ++i) framework.set_pod(std::make_shared<const PodInfo>(make_pod(i)), 1);
