@@ -87,8 +87,12 @@ def test_a_late_watch_meets_damage(one):
 def test_a_deleted_store_is_saved_from_memory(one):
     launch(one)
     equal(one.put_map("first", {}).status, 201, "a write")
-    while (one.data / "store").exists():  # a new store is still creating its reserve of files
+
+    def delete_store():  # a new store is still creating its reserve of files, so one attempt can fail
         shutil.rmtree(one.data / "store", ignore_errors=True)
+        return not (one.data / "store").exists()
+
+    wait_until("the store is deleted", 20, delete_store, 0.01)
     wait_until("an alarm", 20, lambda: "snapshot save FILE --local" in alarm(one))
     saved = coxctl(one, "store", "snapshot", "save", "--local", one.home / "a.snap", warns=True)
     check("this member is not serving requests" in saved, saved)
