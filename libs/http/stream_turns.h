@@ -27,7 +27,8 @@ class StreamTurns {
   // Schedules a call on the I/O thread: serve() after the work that is queued there, or look() after a delay.
   // A new delay replaces the previous one. May throw when there is no memory.
   using Schedule = std::function<void(std::int64_t delay_ms)>;
-  static constexpr std::size_t kAtATime = 8;
+  // With smaller batches, one writer gets so far ahead of its watchers that their events come late.
+  static constexpr std::size_t kAtATime = 32;
   // A batch of turns also ends after this time, so a request waits behind at most one slow stream task.
   static constexpr std::int64_t kBatchMs = 3;
 

@@ -26,10 +26,10 @@ constexpr std::size_t kMaxBatch = 256;
 // Matching an object against a selector with more bytes than this can take milliseconds.
 constexpr std::size_t kLongSelector = 1024;
 constexpr std::size_t kMaxQueuedBytes = 512 * 1024;  // a watch stops reading while more than this is unsent
-// With many watchers, each one pauses after a write, and then sends the accumulated events in one write. With
-// few watchers or rare events, there is no delay.
+// With many watchers, a watch that has had to send several events at once pauses, and then sends the
+// accumulated events in one write. A watch that keeps up with the writers has no delay.
 constexpr std::int64_t kManyWatchers = 256;
-constexpr std::int64_t kCoalesceMs = 20;
+constexpr std::int64_t kCoalesceMs = 30;
 constexpr std::int64_t kLongSearchMs = 2;
 // A store that is unavailable for longer than this has lost its quorum.
 constexpr std::int64_t kElectionMs = 5'000;
@@ -58,7 +58,7 @@ struct Watch : std::enable_shared_from_this<Watch> {
   store::Revision bookmarked = 0;
   store::Revision repeats = 0;     // this revision's first event is skipped: see repeat_shared_revision()
   ParsedInTurn turn;               // the parsing done since pump() was called
-  std::int64_t pumped_ms = 0;      // when events were last sent
+  std::int64_t pause_end_ms = 0;   // see kCoalesceMs
   std::int64_t framed = 0;         // events in the current batch
   std::size_t looked_objects = 0;  // objects examined since pump() was called, sent or not
   std::size_t looked_bytes = 0;    // the size of those objects
@@ -454,7 +454,7 @@ struct Watch : std::enable_shared_from_this<Watch> {
       call->core.parse_shares->parsed(call->payer, began_ms, ended_ms);
     call->core.metrics.watch_events.fetch_add(framed, std::memory_order_relaxed);
     if (!out.empty()) {
-      pumped_ms = ended_ms;
+      if (framed > 1) pause_end_ms = ended_ms + kCoalesceMs;
       if (!call->exchange->write(std::move(out))) {
         finish();
         return false;
@@ -491,7 +491,7 @@ struct Watch : std::enable_shared_from_this<Watch> {
     if (retired) return finish();
     is_current = true;
     if (call->core.metrics.watchers.load(std::memory_order_relaxed) > kManyWatchers) {
-      const std::int64_t rest_ms = pumped_ms + kCoalesceMs - call->core.clock.now_ms();
+      const std::int64_t rest_ms = pause_end_ms - call->core.clock.now_ms();
       if (rest_ms > 0) return pump_in(rest_ms);
     }
     std::weak_ptr<Watch> weak = shared_from_this();

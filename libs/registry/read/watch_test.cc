@@ -201,35 +201,43 @@ TEST_CASE("a watch of quotas that was interrupted within a revision misses none 
   CHECK(events_after(before + 1) == Seen{"one", "two"});
 }
 
-TEST_CASE("with many watches of a busy object, each batches 20 ms of events into one turn and write") {
+TEST_CASE("many watches that keep up with the writer send each event at once") {
   BusyObject busy;
-  busy.write(1);
-  busy.expect(2, 1, 1);  // the first event is sent at once; then the watch pauses
+  for (int round = 1; round <= 3; ++round) {
+    busy.write(1);
+    busy.expect(1, 1, round);
+  }
+}
+
+TEST_CASE("with many watches of a busy object, each batches 30 ms of events into one turn and write") {
+  BusyObject busy;
+  busy.write(2);
+  busy.expect(2, 1, 2);  // the first events are sent at once; then the watch pauses
   for (int round = 1; round <= 10; ++round) {
     busy.write(5);
-    busy.expect(0, 0, 1 + 5 * (round - 1));
-    busy.pass_ms(20);
-    busy.expect(1, 1, 1 + 5 * round);
+    busy.expect(0, 0, 2 + 5 * (round - 1));
+    busy.pass_ms(30);
+    busy.expect(1, 1, 2 + 5 * round);
   }
-  busy.pass_ms(20);
-  busy.expect(0, 0, 51);  // no event arrived, so the watch now waits for the store to wake it
+  busy.pass_ms(30);
+  busy.expect(0, 0, 52);  // no event arrived, so the watch now waits for the store to wake it
   busy.write(1);
-  busy.expect(2, 1, 52);
+  busy.expect(1, 1, 53);
 }
 
 TEST_CASE("an event that comes while a watch writes waits for the next write") {
   BusyObject busy;
-  busy.write(1);
-  busy.expect(2, 1, 1);
-  busy.write(1);
+  busy.write(2);
+  busy.expect(2, 1, 2);
+  busy.write(2);
   CountingExchange& first = *busy.watches.front();
   first.while_writing = [&] { busy.write(1); };
-  busy.pass_ms(20);
+  busy.pass_ms(30);
   CHECK(first.writes == 1);
-  CHECK(first.events() == 2);
-  busy.pass_ms(20);
+  CHECK(first.events() == 4);
+  busy.pass_ms(30);
   CHECK(first.writes == 2);
-  CHECK(first.events() == 3);
+  CHECK(first.events() == 5);
 }
 
 TEST_CASE("protobuf watches of one change each get their own type and shape") {
