@@ -399,5 +399,18 @@ def test_an_old_folder_is_refused_when_no_other_member_could_tell(s, group):
     equal(len([n for n in maps(away) if n.startswith("new-")]), 50, "everything that was acknowledged")
 
 
+def test_a_paused_server_does_not_blame_its_disk(s):
+    clients = [s.connect() for _ in range(16)]
+    for client in clients:
+        s.call("GET", MAPS, connection=client)
+    time.sleep(1)  # the server finishes its own first writes
+    s.process.send_signal(signal.SIGSTOP)
+    for i, client in enumerate(clients):
+        client.request("POST", MAPS, json.dumps({"metadata": {"name": f"m{i}"}}), JSON)
+    time.sleep(5.5)  # longer than the store waits for its disk
+    s.process.send_signal(signal.SIGCONT)
+    equal({client.getresponse().status for client in clients}, {201}, "the writes that have waited")
+
+
 if __name__ == "__main__":
     main(globals())

@@ -1,6 +1,7 @@
 // The two threads of a Replica. One passes the queued work to the member, and the other flushes the engine.
 #include <algorithm>
 #include <chrono>
+#include <limits>
 
 #include "libs/common/base/check.h"
 #include "libs/store/replica/disk_check.h"
@@ -43,6 +44,8 @@ Replica::Mail Replica::take() {
       transport_ == nullptr ? kPauseMs : std::max<std::int64_t>(0, tick_at_ms_ - clock_.now_ms());
   const std::int64_t pause_ms = member_.busy() ? 0 : std::min(kPauseMs, until_tick);
   std::unique_lock lock(mutex_);
+  // A thread that waits for work does not hang, even if the whole process is paused meanwhile.
+  round_ms_ = std::numeric_limits<std::int64_t>::max();
   arrived_.wait_for(lock, std::chrono::milliseconds(pause_ms),
                     [this] { return stopping_ || !mail_.empty(); });
   round_ms_ = system_clock().now_ms();
