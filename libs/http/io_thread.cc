@@ -4,6 +4,7 @@
 #include <utility>
 #include <boost/asio/post.hpp>
 
+#include "libs/common/base/crash.h"
 #include "libs/common/log/contain.h"
 
 namespace coxswain::http {
@@ -28,6 +29,7 @@ void IoThread::stop(std::function<void()> last) {
 
 // Connections catch their own exceptions. Any other exception ends one task, not this thread.
 void IoThread::run() {
+  report_stack_overflows();
   const auto serve = [this] {
     if (!timer_set_) sweep();
     io_.run();

@@ -12,6 +12,8 @@
 #include <cstring>
 #include <ctime>
 #include <exception>
+#include <memory>
+#include <new>
 #include <string>
 #include <typeinfo>
 
@@ -134,6 +136,21 @@ void on_crash(int signal) {
   std::abort();
 }
 
+// The stack on which a thread's signal handler runs, because the thread's own stack may be full.
+class SignalStack {
+ public:
+  SignalStack() { use(0); }
+  ~SignalStack() { use(SS_DISABLE); }
+
+ private:
+  static constexpr std::size_t kBytes = 64 << 10;
+  void use(int flags) const {
+    const stack_t stack{.ss_sp = memory_.get(), .ss_flags = flags, .ss_size = kBytes};
+    if (memory_ != nullptr) sigaltstack(&stack, nullptr);
+  }
+  const std::unique_ptr<char[]> memory_{new (std::nothrow) char[kBytes]};
+};
+
 }  // namespace
 
 bool note_crash_reason(std::string_view reason) {
@@ -145,15 +162,18 @@ bool note_crash_reason(std::string_view reason) {
   return true;
 }
 
+void report_stack_overflows() {
+  if (program_name[0] == '\0') return;
+  thread_local const SignalStack stack;
+}
+
 void install_crash_report(std::string_view program) {
   if (kSanitized) return;
   program.copy(program_name.data(), program_name.size() - 1);
   std::set_terminate(on_terminate);
   void* frame = nullptr;
   backtrace(&frame, 1);  // the first call loads a library, which a signal handler must not do
-  static std::array<char, 64 << 10> stack;
-  const stack_t alternative{.ss_sp = stack.data(), .ss_flags = 0, .ss_size = stack.size()};
-  sigaltstack(&alternative, nullptr);
+  report_stack_overflows();
   struct sigaction action {};
   action.sa_handler = on_crash;
   action.sa_flags = SA_ONSTACK;

@@ -11,9 +11,12 @@
 namespace coxswain {
 
 // Installs the report for an uncaught exception, a failed COX_CHECK, abort() and memory faults. Call it first
-// in main. The process still dies from the same signal. A stack overflow is reported for the calling thread
-// only.
+// in main. The process still dies from the same signal. A stack overflow is reported for the calling thread.
 void install_crash_report(std::string_view program);
+
+// Extends the report to stack overflows of the calling thread. Threads that parse the input of clients call
+// it.
+void report_stack_overflows();
 
 // Sets the reason in the crash report; the first call counts. False when no report is installed.
 bool note_crash_reason(std::string_view reason);

@@ -71,6 +71,14 @@ TEST_CASE("a crash logs its reason and stack, and the process dies from the orig
       {"abort", [] { std::abort(); }, SIGABRT, "signal=\"SIGABRT\"\n"},
       {"memory", [] { *static_cast<volatile int*>(nullptr) = 1; }, SIGSEGV, "signal=\"SIGSEGV\"\n"},
       {"stack overflow", [] { overflow(1); }, SIGSEGV, "signal=\"SIGSEGV\"\n"},
+      {"stack overflow on another thread",
+       [] {
+         std::thread([] {
+           coxswain::report_stack_overflows();
+           overflow(1);
+         }).join();
+       },
+       SIGSEGV, "signal=\"SIGSEGV\"\n"},
       {"many threads at once",
        [] {
          std::thread others[4];

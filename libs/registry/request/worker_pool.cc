@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "libs/common/base/crash.h"
 #include "libs/common/log/contain.h"
 
 namespace coxswain::registry {
@@ -65,6 +66,7 @@ FairQueue* WorkerPool::next_lane(bool system_only) {
 }
 
 void WorkerPool::run(bool system_only) {
+  report_stack_overflows();
   is_worker = true;
   std::unique_lock lock(mutex_);
   while (true) {
