@@ -136,5 +136,13 @@ def test_restores_and_lost_keys(s):
             other.remove()
 
 
+def test_the_error_for_a_patch_does_not_quote_a_secret(s):
+    path = "/api/v1/namespaces/default/secrets"
+    s.call("POST", path, {"metadata": {"name": "a"}})
+    answer = s.call("PATCH", path + "/a?fieldValidation=Strict", {"stringDatta": {"password": "hunter2"}},
+                    {"Content-Type": "application/merge-patch+json"})
+    equal((answer.status, b"stringDatta" in answer.body, b"hunter2" in answer.body), (422, True, False), "only the field is named")
+
+
 if __name__ == "__main__":
     main(globals())

@@ -30,11 +30,13 @@ api::ApiResult<void> decode(Attempt& attempt, PatchType type, FieldValidation va
       kMaxDefaultBytesWithStatus);  // the object has its status, which daemons have written into it
   if (settled.ok()) return {};
   // An invalid result is blamed on the patch: 422, not the 400 of a bad body.
+  // Clients print this error, often into the log of a pipeline.
+  const bool is_secret = attempt.resource().group.empty() && attempt.resource().plural == "secrets";
+  const json::Value shown(is_secret ? "<secret contents redacted>" : patch);
   Causes causes;
-  causes.push_back(
-      {"FieldValueInvalid",
-       "Invalid value: " + json::write_start(json::Value(patch), 2048) + ": " + settled.error().message,
-       "patch"});
+  causes.push_back({"FieldValueInvalid",
+                    "Invalid value: " + json::write_start(shown, 2048) + ": " + settled.error().message,
+                    "patch"});
   return api::invalid({}, "", std::move(causes));
 }
 
