@@ -10,7 +10,11 @@
 namespace coxswain::api::apply {
 namespace {
 
-using Part = Parts::Part;
+// A part with its shape. Parts does not keep the shapes, because they would double its memory.
+struct Part : Parts::Part {
+  Part(const Parts& parts, std::size_t i) : Parts::Part(parts[i]), shape(parts.shape_of(parts[i])) {}
+  const Shape shape;
+};
 
 bool is_metadata(const Part& part) { return part.shape.depth() == 1 && part.name == "metadata"; }
 
@@ -47,14 +51,14 @@ class Comparer {
   void compare_parts(const Shape& shape, const json::Value* before, const json::Value& after,
                      bool in_metadata) {
     Parts left(shape, before), right(shape, &after);
-    if (before == nullptr && !how_.applied) right.add_implied(shape, after);
+    if (before == nullptr && !how_.applied) right.add_implied(after);
     left.sort();
     right.sort();
     for (std::size_t l = 0, r = 0; l < left.size() || r < right.size();) {
       const int order = l == left.size() ? 1 : r == right.size() ? -1 : left[l].name.compare(right[r].name);
       const Group was{left, l, order <= 0 ? left.next_name(l) : l};
       const Group is{right, r, order >= 0 ? right.next_name(r) : r};
-      const Part& part = order <= 0 ? left[l] : right[r];
+      const Part part = order <= 0 ? Part(left, l) : Part(right, r);
       l = was.end;
       r = is.end;
       if (has_no_owner(part, in_metadata)) continue;
@@ -106,7 +110,7 @@ void write_fields(const Shape& shape, const json::Value& value, bool in_metadata
   Parts parts(shape, &value);
   parts.sort();
   for (std::size_t i = 0; i < parts.size(); i = parts.next_name(i)) {
-    const Part& part = parts[i];
+    const Part part(parts, i);
     if (has_no_owner(part, in_metadata)) continue;
     const json::Value& given = *part.value;
     if (part.shape.form(given) == Form::kAtomic || parts.next_name(i) > i + 1) {
@@ -139,7 +143,7 @@ void prune_parts(const Shape& shape, const FieldSet& given_up, const FieldSet* o
   const Parts parts(shape, &value);
   std::vector<bool> goes(parts.size());
   for (std::size_t i = 0; i < parts.size(); ++i) {
-    const Part& part = parts[i];
+    const Part part(parts, i);
     const FieldSet* last = given_up.find(parts.kind(), part.name);
     // Clients may write managedFields, so a field set can name fields that no manager may own.
     if (last == nullptr || has_no_owner(part, in_metadata)) continue;

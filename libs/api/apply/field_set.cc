@@ -13,6 +13,7 @@ namespace {
 
 constexpr std::string_view kSelf = R"(".":{})";
 constexpr std::size_t kMaxPathBytes = 1024;
+constexpr std::size_t kManyChildren = 256;
 
 char kind_of(const FieldSet& node) { return node.key().front(); }
 std::string_view name_of(const FieldSet& node) { return node.key().substr(2); }
@@ -144,6 +145,7 @@ const std::vector<FieldSet>& FieldSet::children() const {
     if (key.size() >= 2) children_->emplace_back(key, text_.substr(value, end - value));
     at = end + 1;
   }
+  if (children_->size() > kManyChildren) children_->shrink_to_fit();
   return *children_;
 }
 

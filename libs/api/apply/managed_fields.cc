@@ -230,8 +230,8 @@ ApiResult<ApplyResult> apply_configuration(const KindSchema& kind, const json::V
   if (!last.empty() && last != own.fields) {
     std::vector<std::string_view> sets;
     for (const Manager& manager : managers.all()) sets.push_back(manager.fields);
-    const std::string owned = unite_all(sets);
-    prune(kind, FieldSet(last), FieldSet(owned), object);
+    const std::string united = sets.size() == 1 ? "" : unite_all(sets);
+    prune(kind, FieldSet(last), FieldSet(sets.size() == 1 ? sets.front() : united), object);
   }
   if (old == nullptr || !(object == *old)) own.time = writer.time;
 

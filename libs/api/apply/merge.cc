@@ -133,7 +133,7 @@ class Checker {
       if (parts.size() > 1 && !seen.insert(part.name).second)
         add(place,
             "duplicate entries for key " + path_step(parts.kind(), utf8_start(part.name, kShownBytes)));
-      check(part.shape, *part.value, {&place, parts.kind(), part.name});
+      check(parts.shape_of(part), *part.value, {&place, parts.kind(), part.name});
     }
   }
 
@@ -146,7 +146,7 @@ void add_atomic_parts(const Shape& shape, const json::Value& value, const MergeP
   if (shape.form(value) == Form::kAtomic) return paths.push_back(place.text());
   const Parts parts(shape, &value);
   for (std::size_t i = 0; i < parts.size(); ++i)
-    add_atomic_parts(parts[i].shape, *parts[i].value, {&place, parts.kind(), parts[i].name}, paths);
+    add_atomic_parts(parts.shape_of(parts[i]), *parts[i].value, {&place, parts.kind(), parts[i].name}, paths);
 }
 
 // --- merging ---------------------------------------------------------------------------------------

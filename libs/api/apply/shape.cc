@@ -213,15 +213,14 @@ std::string_view Shape::default_of_key() const {
   return takes() == Takes::kString ? "\"\"" : takes() == Takes::kNumber ? "0" : "";
 }
 
-Parts::Parts(const Shape& shape, const json::Value* value) {
+Parts::Parts(const Shape& shape, const json::Value* value) : shape_(shape) {
   const Form form = value == nullptr ? Form::kAtomic : shape.form(*value);
   if (form == Form::kAtomic) return;
   kind_ = form == Form::kObject ? 'f' : form == Form::kSet ? 'v' : 'k';
   if (value->is_object()) {
     parts_.reserve(value->as_object().size());
     for (const auto& [name, member] : value->as_object())
-      parts_.push_back(
-          {needs_escapes(name) ? keep(escaped(name)) : std::string_view(name), &member, shape.member(name)});
+      parts_.push_back(needs_escapes(name) ? Part{keep(escaped(name)), &member, &name} : Part{name, &member});
   } else if (value->is_array()) {
     std::vector<std::string_view> keys = shape.keys();
     std::sort(keys.begin(), keys.end());
@@ -233,17 +232,29 @@ Parts::Parts(const Shape& shape, const json::Value* value) {
         append_escaped(element, name);
       else
         name = name_by_keys(inner, keys, element);
-      parts_.push_back({keep(std::move(name)), &element, inner});
+      parts_.push_back({keep(name), &element});
     }
   }
 }
 
-std::string_view Parts::keep(std::string name) { return names_.emplace_front(std::move(name)); }
+// A block never grows, so the names in it stay where they are.
+std::string_view Parts::keep(std::string_view name) {
+  constexpr std::size_t kBlockBytes = 512;
+  if (names_.empty() || names_.front().capacity() - names_.front().size() < name.size())
+    names_.emplace_front().reserve(std::max(kBlockBytes, name.size()));
+  const std::string_view block = names_.front().append(name);
+  return block.substr(block.size() - name.size());
+}
 
-void Parts::add_implied(const Shape& shape, const json::Value& value) {
+Shape Parts::shape_of(const Part& part) const {
+  if (kind_ != 'f') return shape_.element();
+  return shape_.member(part.key == nullptr ? part.name : std::string_view(*part.key));
+}
+
+void Parts::add_implied(const json::Value& value) {
   std::vector<std::string_view> names;
-  shape.add_implied(value, names);
-  for (const std::string_view name : names) parts_.push_back({name, &null_value(), shape.member(name)});
+  shape_.add_implied(value, names);
+  for (const std::string_view name : names) parts_.push_back({name, &null_value()});
 }
 
 void Parts::sort() {

@@ -70,8 +70,8 @@ class Parts {
  public:
   struct Part {
     std::string_view name;
-    const json::Value* value;  // never null; a JSON null for an implied member
-    Shape shape;
+    const json::Value* value;          // never null; a JSON null for an implied member
+    const std::string* key = nullptr;  // the key of a member, if `name` differs from it
   };
 
   // In the order of the value. Null and atomic values have no parts.
@@ -79,22 +79,24 @@ class Parts {
   Parts(const Parts&) = delete;  // names refer to names_
   Parts& operator=(const Parts&) = delete;
 
-  void add_implied(const Shape& shape, const json::Value& value);
+  void add_implied(const json::Value& value);
   // Sorts by name. Elements with the same name keep their order.
   void sort();
 
   char kind() const { return kind_; }
   std::size_t size() const { return parts_.size(); }
   const Part& operator[](std::size_t i) const { return parts_[i]; }
+  Shape shape_of(const Part& part) const;
   // Returns the index of the next part with a different name. Call sort() first.
   std::size_t next_name(std::size_t i) const;
 
  private:
-  std::string_view keep(std::string name);
+  std::string_view keep(std::string_view name);
 
+  const Shape shape_;
   char kind_ = 'f';
   std::vector<Part> parts_;
-  std::forward_list<std::string> names_;  // names that do not appear verbatim in the value
+  std::forward_list<std::string> names_;  // blocks of the names that do not appear verbatim in the value
 };
 
 }  // namespace coxswain::api::apply
