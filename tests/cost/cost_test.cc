@@ -24,14 +24,20 @@ constexpr std::size_t kFirst = 48 * 1024;
 // Twice the input may cost a little more than twice as much, because of sorting and growing vectors.
 constexpr double kMaxGrowth = 2.6;
 constexpr std::size_t kMaxBytesPerByte = 20;
-// An extra memory allowance for test cases whose body cannot reach kLargestBody. See "How is Coxswain
-// protected against new faults?" in docs/security.md.
+// A small body may take this much more, because its defaults and compiled rules have fixed limits (decision
+// 0067).
 constexpr std::size_t kFreeBytes = 8 * 1024 * 1024;
 
-Usage measure_row(const Row& row, std::size_t bytes, std::size_t* body_bytes) {
+void check_memory(const Row& row, const Usage& usage, std::size_t body) {
+  INFO(row.name << ": " << usage.peak_bytes << " bytes of memory for a body of " << body);
+  CHECK(usage.peak_bytes < kMaxBytesPerByte * body + (body < kLargestBody / 2 ? kFreeBytes : 0));
+}
+
+Usage measure_row(const Row& row, std::size_t bytes) {
   const Work work = row.prepare(bytes);
-  *body_bytes = work.body_bytes;
-  return measure(work.run);
+  const Usage usage = measure(work.run);
+  check_memory(row, usage, work.body_bytes);
+  return usage;
 }
 
 bool is_linear(const Usage& once, const Usage& twice) {
@@ -41,15 +47,13 @@ bool is_linear(const Usage& once, const Usage& twice) {
 // The counters also include the occasional background work of a server. That only adds operations, so a
 // number that looks too large is measured again.
 Usage measure_after(const Usage& before, const Row& row, std::size_t bytes) {
-  std::size_t body = 0;
-  const Usage first = measure_row(row, bytes, &body);
-  return is_linear(before, first) ? first : measure_row(row, bytes, &body);
+  const Usage first = measure_row(row, bytes);
+  return is_linear(before, first) ? first : measure_row(row, bytes);
 }
 
 void check_growth(const std::vector<Row>& all) {
   for (const Row& row : all) {
-    std::size_t body = 0;
-    const Usage once = measure_row(row, kFirst, &body);
+    const Usage once = measure_row(row, kFirst);
     const Usage twice = measure_after(once, row, 2 * kFirst);
     const Usage four_times = measure_after(twice, row, 4 * kFirst);
     INFO(row.name << ": " << once.operations << ", " << twice.operations << ", " << four_times.operations
@@ -57,9 +61,11 @@ void check_growth(const std::vector<Row>& all) {
     const bool linear = is_linear(once, twice) && is_linear(twice, four_times);
     CHECK(linear);
     if (!linear) continue;  // the largest body could take hours
-    const Usage largest = measure_row(row, kLargestBody, &body);
-    INFO(row.name << ": " << largest.peak_bytes << " bytes of memory for a body of " << body);
-    CHECK(largest.peak_bytes < kMaxBytesPerByte * body + (body < kLargestBody / 2 ? kFreeBytes : 0));
+    // The largest body is often refused early, so the most expensive one can have a medium size.
+    if (four_times.peak_bytes > kMaxBytesPerByte * 3 / 4 * (4 * kFirst)) {
+      for (const std::size_t factor : {6, 8, 12, 16, 24, 32}) measure_row(row, factor * kFirst);
+    }
+    const Usage largest = measure_row(row, kLargestBody);
     CHECK(static_cast<double>(largest.operations) <
           static_cast<double>(four_times.operations) * 16 * 1.5);  // the input is 16 times as large
   }

@@ -209,7 +209,7 @@ def test_limits_hold_for_all_versions_together(s):
 
     rules = {"type": "string", "maxLength": 1, "x-kubernetes-validations": [{"rule": "self.matches('" + "a{1000}" * 40 + "')"}]}
     patterns = {"type": "string", "allOf": [{"pattern": "a{1000}"}] * 100}
-    for field, refusal in ((rules, "need more than 32 MiB"), (patterns, "need too much memory")):
+    for field, refusal in ((rules, "need more than 8 MiB"), (patterns, "need too much memory")):
         equal(check_versions(3, lambda n: field).status, 201, "a few versions")
         for what, make in (("equal", lambda n: field), ("different", lambda n: {**field, "title": str(n)})):
             answer = check_versions(100, make)

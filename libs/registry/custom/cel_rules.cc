@@ -22,9 +22,9 @@ namespace cel = api::cel;
 constexpr std::uint64_t kMostRuleCost = 10'000'000, kMostSchemaCost = 100'000'000;
 constexpr std::size_t kMostMessageBytes = 5 * 1024;
 constexpr std::uint64_t kRequestBytes = 3 * 1024 * 1024;
-constexpr std::size_t kMostProgramBytes = 32u << 20;  // the total for all rules of a definition
-constexpr std::size_t kBytesOfRule = 512;             // a rule's overhead, excluding its program
-constexpr std::size_t kOldSelf = 1;                   // the index of `oldSelf` among the inputs
+constexpr std::size_t kMostProgramBytes = 8u << 20;  // the total for all rules of a definition
+constexpr std::size_t kBytesOfRule = 512;            // a rule's overhead, excluding its program
+constexpr std::size_t kOldSelf = 1;                  // the index of `oldSelf` among the inputs
 
 struct Rule {
   std::string text, message, reason;
@@ -141,7 +141,7 @@ class Compiler {
       return make_error(ErrorCode::kInvalidArgument, std::move(why));
     };
     constexpr char kTooLarge[] =
-        "the rules of all versions of this definition need more than 32 MiB of memory";
+        "the rules of all versions of this definition need more than 8 MiB of memory";
     if (bytes_ > kMostProgramBytes) return error(kTooLarge);
     const bool is_rule = key == "rule";
     Result<cel::Program> program = cel::Program::compile(settings.get_string(key), environment);

@@ -306,7 +306,7 @@ TEST_CASE("the limit on compiled rules also applies to stored definitions") {
   api::StatusCauses causes;
   std::vector<std::string> warnings;
   CelRules(schema, root, cost).check(parsed("{'a':1}"), nullptr, causes, warnings);
-  expect(causes, "need more than 32 MiB");
+  expect(causes, "need more than 8 MiB");
 }
 
 TEST_CASE("the keys of a list and their defaults are short") {

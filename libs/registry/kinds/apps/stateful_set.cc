@@ -207,9 +207,10 @@ Kind apps_stateful_set() {
            .validate_update = validate_update,
            .validate_status_update = validate_status,
            .table_cell = table_cell},
+          // The defaults create the spec and the status, and a new object reserves space for several members.
           {{"io.k8s.api.core.v1.PersistentVolumeClaim", 3},
-           {"io.k8s.api.core.v1.PersistentVolumeClaimSpec", 1},
-           {"io.k8s.api.core.v1.PersistentVolumeClaimStatus", 1}}};
+           {"io.k8s.api.core.v1.PersistentVolumeClaimSpec", 3},
+           {"io.k8s.api.core.v1.PersistentVolumeClaimStatus", 3}}};
 }
 
 }  // namespace coxswain::registry
