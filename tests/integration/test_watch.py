@@ -1,5 +1,7 @@
 #!/usr/bin/env python3
 """Watches and documents over the wire: initial events, bookmarks, resume, media types, ETags."""
+import gzip
+
 from server import *
 
 
@@ -74,14 +76,19 @@ def test_media_types(s):
         equal(s.call("POST", MAPS, body, {"Content-Type": body_type}).status, status, f"{body_type} {body!r}")
 
 
-def test_compression_and_etags(s):
+def test_large_answers_are_compressed_except_on_loopback(s):
+    with socket.socket(type=socket.SOCK_DGRAM) as probe:
+        if probe.connect_ex(("192.0.2.1", 9)) != 0 or probe.getsockname()[0].startswith("127."):  # this sends no packet
+            raise Skipped("this machine has only a loopback address")
+        remote = s.connect()
+        remote.source_address = (probe.getsockname()[0], 0)
     s.put_map("big", {"v": "x" * 300000})
-    answer = s.call("GET", MAPS, headers={"Accept-Encoding": "gzip"})
-    if answer.headers.get("Content-Encoding") == "gzip":
-        import gzip
-        answer.body = gzip.decompress(answer.body)
-        check(len(answer.body) > 300000, "unpacked")
-    check(any(i["metadata"]["name"] == "big" for i in answer.json()["items"]), "the list")
+    plain, packed = (s.call("GET", MAPS + "/big", headers={"Accept-Encoding": "gzip"}, connection=c) for c in (None, remote))
+    equal([answer.headers.get("Content-Encoding") for answer in (plain, packed)], [None, "gzip"], "the encodings")
+    check(gzip.decompress(packed.body) == plain.body, "both answers have the same content")
+
+
+def test_openapi_has_etags(s):
     for path in ("/openapi/v2", "/openapi/v3", "/openapi/v3/apis/apps/v1"):
         first = s.call("GET", path)
         etag = first.headers["ETag"]
