@@ -1,0 +1,236 @@
+#!/usr/bin/env python3
+"""Measures the api-server of BUILD_DIR, and other servers in turn, on the work for which docs/benchmarks.md has goals.
+
+usage: api_goals.py BUILD_DIR [--quick] [--rounds N] [--only REGEX] [--definitions FILE] [NAME=PROGRAM...]
+
+PROGRAM and the table are as in compare.py. The client is an ordinary user with a ClusterRole. Each group of measurements gets
+a new server with an empty store. A kube-apiserver gets a tenth of the requests for rates, and skips the two largest groups.
+"""
+import argparse
+import json
+import os
+import pathlib
+import re
+import statistics
+import struct
+import subprocess
+import time
+
+from compare import KUBECONFIG, KubeApiserver
+from processes import Server, check, wait_until
+from server import processor_seconds
+
+CORE = "/api/v1/namespaces/default"
+RBAC = "/apis/rbac.authorization.k8s.io/v1"
+ADMISSION = "/apis/admissionregistration.k8s.io/v1"
+DEFINITIONS = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions"
+CONTAINER = {"name": "c", "image": "k8s.gcr.io/pause:3.2", "resources": {"requests": {"cpu": "10m", "memory": "16Mi"}}}
+
+
+def named(name, **members):
+    return {"metadata": {"name": name, "labels": {"app": "bench"}}, **members}
+
+
+class Bench:
+    """A running server and its ordinary user."""
+
+    def __init__(self, options, server):
+        self.options, self.server = options, server
+        self.is_peer = isinstance(server, KubeApiserver)
+        pki = server.data / "pki"
+        subprocess.run("openssl req -x509 -CA ca.crt -CAkey ca.key -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes "
+                       "-subj /CN=jane -addext basicConstraints=CA:FALSE -addext extendedKeyUsage=clientAuth "
+                       "-keyout jane.key -out jane.crt".split(), cwd=pki, check=True, capture_output=True)
+        self.kubeconfig = server.home / "jane.conf"
+        self.kubeconfig.write_text(KUBECONFIG.format(port=server.port, pki=pki).replace("admin-client", "jane"))
+        self.create(f"{RBAC}/clusterroles", named("jane", rules=[{"apiGroups": ["*"], "verbs": ["*"], "resources": [
+            "configmaps", "pods", "deployments", "customresourcedefinitions"]}]))
+        self.create(f"{RBAC}/clusterrolebindings", named("jane", roleRef={"kind": "ClusterRole", "name": "jane"},
+                                                         subjects=[{"kind": "User", "name": "jane"}]))
+        self.create(f"{CORE}/serviceaccounts", named("default"))
+        wait_until("the role is in effect", 30,
+                   lambda: server.call("GET", f"{CORE}/pods", context=server.tls("jane")).status == 200, 0.02)
+
+    def create(self, path, body):
+        answer = self.server.call("POST", path, body)
+        check(answer.status in (201, 409), f"{path}: {answer.body}")
+
+    def size(self, count):
+        return max(count // 500, 3) if self.options.quick else count
+
+    def seconds(self, count, method, path, body=None, *flags):
+        return float(subprocess.check_output([
+            self.options.build / "bin/repeat_request", "--kubeconfig", self.kubeconfig, "--count", str(count), "--method", method,
+            "--path", path, *(["--body", json.dumps(body, separators=(",", ":"))] if body else []), *flags], timeout=600))
+
+    def rate(self, count, *request):
+        """Returns the requests per second, and the microseconds of CPU time that the server and its etcd need for one."""
+        def used():
+            return self.server.processor_seconds() + (processor_seconds(self.server.etcd) if self.is_peer else 0)
+        count = self.size(count // 10 if self.is_peer else count)
+        before = used()
+        return count / self.seconds(count, *request), (used() - before) / count * 1e6
+
+    def list_ms(self, path, count):
+        return self.seconds(count, "GET", path, None, "--connections", "1") / count * 1000
+
+    def memory_kib(self):
+        return int(re.search(r"VmRSS:\s*(\d+)", pathlib.Path(f"/proc/{self.server.process.pid}/status").read_text())[1])
+
+    def create_maps(self, prefix, count):
+        return self.rate(count, "POST", f"{CORE}/configmaps", named(f"{prefix}-@", data={"payload": "x" * 1024}))
+
+
+def config_maps(b):
+    rate, cpu = b.create_maps("plain", 20_000)
+    yield "create a ConfigMap, per second", rate
+    yield "create a ConfigMap, us of CPU time", cpu
+    yield "GET, per second", b.rate(50_000, "GET", f"{CORE}/configmaps/plain-0")[0]
+    yield "GET with resourceVersion=0, per second", b.rate(50_000, "GET", f"{CORE}/configmaps/plain-0?resourceVersion=0")[0]
+    hard = {"count/configmaps": "1M"}
+    b.create(f"{CORE}/resourcequotas", named("q", spec={"hard": hard}))
+    b.server.call("PUT", f"{CORE}/resourcequotas/q/status", named("q", status={"hard": hard, "used": {"count/configmaps": "0"}}))
+    yield "create a ConfigMap under a ResourceQuota, per second", b.create_maps("counted", 5_000)[0]
+    used = b.server.call("GET", f"{CORE}/resourcequotas/q").json()["status"]["used"]
+    check(used["count/configmaps"] != "0", "the quota has counted the ConfigMaps")
+
+
+def policies(b):
+    """One policy costs less than the noise of a measurement, so this divides the cost of twenty."""
+    def add(number):
+        b.create(f"{ADMISSION}/validatingadmissionpolicies", named(f"p{number}", spec={
+            "matchConstraints": {"resourceRules": [
+                {"apiGroups": [""], "apiVersions": ["v1"], "operations": ["CREATE"], "resources": ["configmaps"]}]},
+            "validations": [{"expression": f"object.metadata.name != 'no{number}' && object.data.size() < 100"}]}))
+        b.create(f"{ADMISSION}/validatingadmissionpolicybindings",
+                 named(f"p{number}", spec={"policyName": f"p{number}", "validationActions": ["Deny"]}))
+
+    def wait_for(number):
+        refused = named(f"no{number}", data={"a": "b"})
+        wait_until("the policy acts", 30, lambda: b.server.call("POST", f"{CORE}/configmaps?dryRun=All", refused).status == 422, 0.05)
+
+    without = b.create_maps("none", 10_000)[1]
+    add(0)
+    wait_for(0)
+    yield "create a ConfigMap with one policy, per second", b.create_maps("one", 10_000)[0]
+    for number in range(1, 20):
+        add(number)
+    wait_for(19)
+    yield "each of 20 policies, us of CPU time", (b.create_maps("twenty", 10_000)[1] - without) / 20
+
+
+def pods(b):
+    count = b.size(10_000)
+    yield "create a pod, per second", count / b.seconds(count, "POST", f"{CORE}/pods", named("p-@", spec={"containers": [CONTAINER]}))
+    yield "LIST 10,000 pods, ms", b.list_ms(f"{CORE}/pods", 3 if b.is_peer else 30)
+
+
+def applies(b):
+    def deployment(value):
+        container = {**CONTAINER, "env": [{"name": f"V{i}", "value": value} for i in range(45)]}
+        return named("d-@", apiVersion="apps/v1", kind="Deployment", spec={
+            "selector": {"matchLabels": {"a": "b"}}, "template": {"metadata": {"labels": {"a": "b"}}, "spec": {"containers": [container]}}})
+    path = "/apis/apps/v1/namespaces/default/deployments/d-@?fieldManager=bench"
+    for verb in ("creates", "changes"):
+        yield (f"an apply that {verb} a Deployment with 100 fields, per second",
+               b.rate(3_000, "PATCH", path, deployment(verb), "--type", "application/apply-patch+yaml")[0])
+
+
+def open_watches(server, count):
+    """Returns an HTTP/2 connection on which `count` watches have got the status 200."""
+    def frame(kind, flags, stream, payload=b""):
+        return struct.pack(">IBI", len(payload) << 8 | kind, flags, stream) + payload
+    headers, settings, acknowledges, ends_request = 1, 4, 1, 5
+    fields = b"".join(bytes([0, len(name)]) + name.encode() + bytes([len(value)]) + value.encode() for name, value in (
+        (":method", "GET"), (":scheme", "https"), (":authority", "localhost"), (":path", f"{CORE}/pods?watch=1")))
+    context = server.tls("jane")
+    context.set_alpn_protocols(["h2"])
+    connection = server.raw(context)
+    connection.sendall(b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n" + frame(settings, 0, 0) +
+                       b"".join(frame(headers, ends_request, 2 * i + 1, fields) for i in range(count)))
+    answers = connection.makefile("rb")
+    while count:
+        head, flags, _ = struct.unpack(">IBI", answers.read(9))
+        payload = answers.read(head >> 8)
+        if head & 0xff == settings and not flags:
+            connection.sendall(frame(settings, acknowledges, 0))
+        if head & 0xff == headers:
+            check(b"\x88" in payload[:4], "a watch has got the status 200")  # its code in HPACK's static table
+            count -= 1
+    return connection
+
+
+def idle_watches(b):
+    before = b.memory_kib()
+    connections = [open_watches(b.server, 100) for _ in range(b.size(40))]
+    yield "an idle watch over HTTP/2, KiB", (b.memory_kib() - before) / (100 * len(connections))
+
+
+def selectors(b):
+    if b.is_peer:
+        return
+    b.seconds(b.size(300_000), "POST", f"{CORE}/configmaps", named("m-@"))
+    for work, selector, count in (("the first LIST with `app=none`", "app%3Dnone", 1), ("a later LIST with `app=none`", "app%3Dnone", 20),
+                                  ("a later LIST with `!app`", "!app", 3)):
+        yield f"{work} over 300,000 objects, ms", b.list_ms(f"{CORE}/configmaps?labelSelector={selector}", count)
+
+
+def definitions(b):
+    if b.is_peer or not b.options.definitions:
+        return
+    specs = [json.loads(line)["spec"] for line in b.options.definitions.read_text().splitlines()]
+    copies = [{**specs[i % len(specs)], "group": f"g{i}.example.com"} for i in range(b.size(324))]
+    bodies = [json.dumps(named(f"{spec['names']['plural']}.{spec['group']}", spec=spec), separators=(",", ":")) for spec in copies]
+    connection = b.server.connect(b.server.tls("jane"))
+    began = time.monotonic()
+    for body in bodies:
+        answer = b.server.call("POST", DEFINITIONS, body, {"Content-Type": "application/json"}, connection=connection)
+        check(answer.status == 201, f"a definition was refused: {answer.body[:500]}")
+    wait_until("the last kind is served", 60, lambda: b.server.call("GET", f"/apis/{copies[-1]['group']}").status == 200, 0.01)
+    yield "create 324 CustomResourceDefinitions, s", time.monotonic() - began
+    time.sleep(5)
+    yield "memory with 324 CustomResourceDefinitions, MiB", b.memory_kib() / 1024
+
+
+def print_table(names, results):
+    def shown(number):
+        return f"{number:,.{0 if number >= 100 else 1}f}"
+    print("| work |", " | ".join(names), "|\n" + "|---" * (len(names) + 1) + "|")
+    for work, of in results.items():
+        ours = of[names[0]]
+        cells = [f"{shown(statistics.median(ours))} ({shown(min(ours))} to {shown(max(ours))})"]
+        for name in names[1:]:
+            ratios = [mine / other for mine, other in zip(ours, of.get(name, [])) if other]
+            cells.append(f"{shown(statistics.median(of[name]))} ({statistics.median(ratios):.2f}x)" if ratios else "not run")
+        print(f"| {work} |", " | ".join(cells), "|")
+
+
+def main():
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("build", type=pathlib.Path)
+    parser.add_argument("others", nargs="*", metavar="NAME=PROGRAM")
+    parser.add_argument("--rounds", type=int, default=3)
+    groups = (config_maps, policies, pods, applies, idle_watches, selectors, definitions)
+    parser.add_argument("--only", default="", help="run only the groups that match: " + ", ".join(g.__name__ for g in groups))
+    parser.add_argument("--definitions", type=pathlib.Path, help="CustomResourceDefinitions to copy, one line of JSON for each")
+    parser.add_argument("--quick", action="store_true", help="only check that the benchmark runs")
+    options = parser.parse_intermixed_args()
+    programs = {"this build": options.build / "bin/api-server", **dict(other.split("=", 1) for other in options.others)}
+    results = {}
+    for group in (group for group in groups if re.search(options.only, group.__name__)):
+        print(f"measuring {group.__name__}", flush=True)
+        for number in range(1 if options.quick else options.rounds):
+            for name, program in list(programs.items())[::-1 if number % 2 else 1]:
+                server = (KubeApiserver if "kube-apiserver" in pathlib.Path(program).name else Server)(os.path.abspath(program))
+                try:
+                    for work, result in group(Bench(options, server.start())):
+                        results.setdefault(work, {}).setdefault(name, []).append(result)
+                finally:
+                    if server.process is not None and server.process.poll():
+                        print(f"{name} has ended with status {server.process.returncode}:\n{server.log.read_text()[-5000:]}")
+                    server.remove()
+    print_table(list(programs), results)
+
+
+if __name__ == "__main__":
+    main()
