@@ -1,6 +1,7 @@
 #include "libs/registry/policies/invocations.h"
 
-#include <algorithm>
+#include <map>
+#include <unordered_map>
 #include <utility>
 
 #include "libs/api/rules/selector.h"
@@ -94,18 +95,37 @@ Result<void> add_binding(AdmissionView& view, const AdmissionRequest& request, c
   return {};
 }
 
-void add_policy(AdmissionView& view, const AdmissionRequest& request, const json::Value& policy,
-                const ObjectList& bindings, std::vector<Invocation>& to) {
+// remembered_policy() compares the whole spec, which costs more than most expressions. But a parsed policy
+// never changes, so each thread remembers the result by the policy's address.
+std::shared_ptr<const CompiledPolicy> compiled_form(const ObjectList::value_type& policy,
+                                                    const json::Value& spec) {
+  struct Known {
+    std::weak_ptr<const json::Value> policy;  // expires before the address can be reused
+    std::weak_ptr<const CompiledPolicy> compiled;
+  };
+  constexpr std::size_t kMostKnown = 2048;
+  thread_local std::unordered_map<const json::Value*, Known> all;
+  if (all.size() >= kMostKnown) all.clear();
+  Known& known = all[policy.get()];
+  std::shared_ptr<const CompiledPolicy> compiled = known.compiled.lock();
+  if (compiled != nullptr && !known.policy.expired()) return compiled;
+  compiled = remembered_policy(policy->get_string_path({"metadata", "uid"}), spec);
+  known = {policy, compiled};
+  return compiled;
+}
+
+// The bindings by the name of their policy. Those of one policy keep their order.
+using BindingsOfPolicies = std::multimap<std::string_view, const json::Value*>;
+
+void add_policy(AdmissionView& view, const AdmissionRequest& request, const ObjectList::value_type& stored,
+                const BindingsOfPolicies& bindings, std::vector<Invocation>& to) {
+  const json::Value& policy = *stored;
   const Result<const CatalogueEntry*> version =
       match(view, policy.find_path({"spec", "matchConstraints"}), request);
   if (version.ok() && *version == nullptr) return;
   Invocation invocation{.policy = &policy};
-  const json::Value* name = policy.find_path({"metadata", "name"});
-  const auto binds = [&](const auto& binding) {
-    const json::Value* bound = binding->find_path({"spec", "policyName"});
-    return bound != nullptr && name != nullptr && *bound == *name;
-  };
-  if (policy.find("spec") == nullptr || std::none_of(bindings.begin(), bindings.end(), binds)) return;
+  const auto [first, end] = bindings.equal_range(policy.get_string_path({"metadata", "name"}));
+  if (policy.find("spec") == nullptr || first == end) return;
   const json::Value* param_kind = json::object_at(invocation.spec(), "paramKind");
   const CatalogueEntry* kind =
       param_kind == nullptr ? nullptr : find_param_kind(*request.catalogue, *param_kind);
@@ -118,14 +138,13 @@ void add_policy(AdmissionView& view, const AdmissionRequest& request, const json
     return to.push_back(std::move(invocation));
   }
   invocation.version = *version;
-  invocation.compiled = remembered_policy(policy.get_string_path({"metadata", "uid"}), invocation.spec());
-  for (const auto& binding : bindings) {
-    if (!binds(binding)) continue;
-    invocation.binding = binding.get();
+  invocation.compiled = compiled_form(stored, invocation.spec());
+  for (auto bound = first; bound != end; ++bound) {
+    invocation.binding = bound->second;
     invocation.failure = why_not_convertible(request, invocation);
     if (const Result<void> added = add_binding(view, request, kind, invocation, to); !added.ok()) {
       to.push_back({.policy = &policy,
-                    .binding = binding.get(),
+                    .binding = invocation.binding,
                     .failure = "failed to configure binding: " + added.error().message});
     }
   }
@@ -144,8 +163,13 @@ std::vector<Invocation> find_invocations(AdmissionView& view, const AdmissionReq
   std::vector<Invocation> found;
   const ObjectList& all_bindings = view.list(kAdmissionGroup, bindings, "");
   if (all_bindings.empty()) return found;
+  BindingsOfPolicies by_policy;
+  for (const auto& binding : all_bindings) {
+    const json::Value* name = binding->find_path({"spec", "policyName"});
+    if (name != nullptr && name->is_string()) by_policy.emplace(name->as_string(), binding.get());
+  }
   for (const auto& policy : view.list(kAdmissionGroup, policies, ""))
-    add_policy(view, request, *policy, all_bindings, found);
+    add_policy(view, request, policy, by_policy, found);
   return found;
 }
 
