@@ -12,10 +12,12 @@ namespace {
 
 constexpr std::size_t kMostSecrets = 100;
 
-std::string check_mirror_pod(const json::Value& spec) {
-  if (!spec.get_string("serviceAccountName").empty())
+std::string check_mirror_pod(const json::Value& pod) {
+  if (!pod.get_string_path({"spec", "serviceAccountName"}).empty())
     return "a mirror pod may not reference service accounts";
-  for (const json::Value& volume : list_at(spec, "volumes")) {
+  for (const PodReference& used : references_of(pod))
+    if (used.resource == "secrets") return "a mirror pod may not reference secrets";
+  for (const json::Value& volume : json::list_at_path(pod, {"spec", "volumes"})) {
     const json::Value* projected = json::object_at(volume, "projected");
     if (projected == nullptr) continue;
     for (const json::Value& source : list_at(*projected, "sources")) {
@@ -32,7 +34,7 @@ std::string mutate(AdmissionView& view, Operation& operation) {
   const std::string ns = pod.get_string_path({"metadata", "namespace"});
   json::Value& spec = pod["spec"];
   std::string name = spec.get_string("serviceAccountName");
-  if (api::is_mirror_pod(pod)) return check_mirror_pod(spec);
+  if (api::is_mirror_pod(pod)) return check_mirror_pod(pod);
   if (name.empty()) name = "default";
   const json::Value* account = view.find("", "serviceaccounts", ns, name);
   if (account == nullptr) {
@@ -81,10 +83,17 @@ std::string check_mountable_secrets(AdmissionView& view, const Operation& operat
   return {};
 }
 
+// A mirror pod is checked again, because a webhook or a policy may have changed it.
+std::string check_references(AdmissionView& view, const Operation& operation) {
+  if (operation.writes("", "pods") && operation.old == nullptr && api::is_mirror_pod(operation.object))
+    return check_mirror_pod(operation.object);
+  return check_mountable_secrets(view, operation);
+}
+
 }  // namespace
 
 AdmissionPlugin service_account() {
-  return {.name = "ServiceAccount", .order = 20, .mutate = mutate, .validate = check_mountable_secrets};
+  return {.name = "ServiceAccount", .order = 20, .mutate = mutate, .validate = check_references};
 }
 
 }  // namespace coxswain::registry

@@ -242,8 +242,10 @@ TEST_CASE("a node cannot make its pods name other objects") {
   };
   for (const Use& use : kUses) {
     CAPTURE(use.spec);
-    CHECK(mirror(use.spec)->body().find(R"(node \"n1\" can not create pods that reference )" +
-                                        use.object.substr(0, use.object.find('/'))) != std::string::npos);
+    const std::string resource = use.object.substr(0, use.object.find('/'));
+    const std::string refusal = resource == "secrets" ? "a mirror pod may not reference "
+                                                      : R"(node \"n1\" can not create pods that reference )";
+    CHECK(mirror(use.spec)->body().find(refusal + resource) != std::string::npos);
   }
   REQUIRE(mirror(volume(R"("hostPath":{"path":"/a"})"))->status() == 201);
   const auto write_status = [&](const std::string& pod, const std::string& patch) {
@@ -267,8 +269,8 @@ TEST_CASE("a node cannot make its pods name other objects") {
   cluster.json("POST", kPods, 201,
                R"({"metadata":{"name":"old","annotations":{"kubernetes.io/config.mirror":"x"}},)"
                R"("spec":{"nodeName":"n1",)" +
-                   volume(R"("secret":{"secretName":"x"})") + "}}");
-  CHECK(cluster.get("n1", kDefault + "/secrets/x") == 403);
+                   volume(R"("configMap":{"name":"x"})") + "}}");
+  CHECK(cluster.get("n1", kDefault + "/configmaps/x") == 403);
 }
 
 TEST_CASE("a node gets tokens only for the audiences that the pod names") {
