@@ -9,6 +9,7 @@
 #include "libs/registry/documents/entry_limit.h"
 #include "libs/registry/documents/metadata_rules.h"
 #include "libs/registry/documents/schema_walk.h"
+#include "libs/registry/validation/ratcheted_pod_rules.h"
 #include "libs/registry/write/admission.h"
 #include "libs/registry/write/claims.h"
 #include "libs/registry/write/deletion.h"
@@ -83,6 +84,9 @@ void run_rules_of_kind(const Attempt& attempt, Causes& causes) {
   } else if (strategy.validate_create != nullptr) {
     strategy.validate_create(context, object, causes);
   }
+  if (attempt.resource().custom || attempt.rules == Rules::kStatus) return;
+  FieldErrors errors(causes);
+  validate_ratcheted_pod_rules(attempt.resource().kind, old, object, errors);
 }
 
 // Whether the object is a request body whose types were checked when it was decoded, and that only the
