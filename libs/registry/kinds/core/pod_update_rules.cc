@@ -240,6 +240,46 @@ void validate_ips(const json::Value& status, const char* list, FieldErrors& erro
   }
 }
 
+void validate_status_users(const json::Value& pod, FieldErrors& errors) {
+  const auto validate_id = [&](const std::string& path, std::int64_t id) {
+    if (id < 0 || id > INT32_MAX) errors.invalid(path, id, "must be between 0 and 2147483647, inclusive");
+  };
+  for (const char* list : {"containerStatuses", "initContainerStatuses", "ephemeralContainerStatuses"}) {
+    const json::Array& statuses = list_at_path(pod, {"status", list});
+    for (std::size_t i = 0; i < statuses.size(); ++i) {
+      const json::Value* user = object_at(part_of(statuses[i], "user"), "linux");
+      if (user == nullptr) continue;
+      const std::string at = indexed(std::string("status.") + list, i) + ".user.linux";
+      if (pod.get_string_path({"spec", "os", "name"}) == "windows") {
+        errors.forbidden(at, "cannot be set for a windows pod");
+        continue;
+      }
+      for (const char* key : {"uid", "gid"}) validate_id(at + "." + key, user->get_int(key));
+      const json::Array& groups = list_at(*user, "supplementalGroups");
+      for (std::size_t j = 0; j < groups.size(); ++j)
+        if (groups[j].type() == json::Type::kInt)
+          validate_id(indexed(at + ".supplementalGroups", j), groups[j].as_int());
+    }
+  }
+}
+
+void validate_claim_statuses(const json::Value& pod, FieldErrors& errors) {
+  TextSet claims, seen;
+  for (const json::Value& claim : list_at_path(pod, {"spec", "resourceClaims"}))
+    claims.insert(claim.get_string("name"));
+  std::size_t index = 0;
+  for (const json::Value& status : list_at_path(pod, {"status", "resourceClaimStatuses"})) {
+    const std::string at = indexed("status.resourceClaimStatuses", index++);
+    const std::string name = status.get_string("name");
+    if (!claims.contains(name))
+      errors.invalid(at + ".name", name, "must match the name of an entry in `spec.resourceClaims`");
+    if (!seen.insert(name).second) errors.duplicate(at + ".name", name);
+    if (const json::Value* claim = status.find("resourceClaimName"); claim && claim->is_string())
+      errors.invalid_each(at + ".resourceClaimName", *claim,
+                          api::check_dns1123_subdomain(claim->as_string()));
+  }
+}
+
 }  // namespace
 
 void validate_pod_update(const json::Value& old_spec, const json::Value& spec, FieldErrors& errors) {
@@ -283,6 +323,13 @@ void validate_pod_status(const json::Value& old, const json::Value& pod, FieldEr
   if (!hosts.empty() && hosts[0].get_string("ip") != status->get_string("hostIP"))
     errors.invalid("status.hostIPs[0].ip", hosts[0].get_string("ip"), "must be equal to `hostIP`");
   validate_ips(*status, "hostIPs", errors);
+  // An earlier release may have stored a status that breaks these rules. It must not block the kubelet.
+  for (const auto rule : {validate_claim_statuses, validate_status_users}) {
+    Causes causes;
+    FieldErrors old_errors(causes);
+    rule(old, old_errors);
+    if (causes.empty()) rule(pod, errors);
+  }
 }
 
 }  // namespace coxswain::registry
