@@ -10,6 +10,7 @@
 #include "libs/registry/documents/zero_structs.h"
 #include "libs/registry/validation/field_errors.h"
 #include "libs/registry/write/managers.h"
+#include "libs/registry/write/status_scope.h"
 
 namespace coxswain::registry {
 namespace {
@@ -79,13 +80,13 @@ void restore_metadata(const json::Value& old, json::Value& object) {
   metadata.erase("selfLink");
 }
 
-// A status update changes only the status, labels, annotations and finalizers. For a custom object, it
+// A status update changes only the status, labels, annotations and finalizers. With `keeps_metadata`, it
 // changes only the status.
-json::Value status_update(const json::Value& old, const json::Value& object, bool is_custom) {
+json::Value status_update(const json::Value& old, const json::Value& object, bool keeps_metadata) {
   json::Value result = old;
   copy_member(object, result, "status");
   json::Value& metadata = result["metadata"];
-  if (const json::Value* from = object.find("metadata"); from != nullptr && !is_custom) {
+  if (const json::Value* from = object.find("metadata"); from != nullptr && !keeps_metadata) {
     for (const char* key : {"labels", "annotations", "finalizers"}) copy_member(*from, metadata, key);
   }
   return result;
@@ -104,7 +105,7 @@ api::ApiResult<void> complete_changed(Attempt& attempt) {
   const Strategy& strategy = attempt.strategy();
   const Context context = attempt.call.context();
   if (attempt.rules == Rules::kStatus) {
-    object = status_update(old, object, custom_kind(attempt.resource()) != nullptr);
+    object = status_update(old, object, status_keeps_metadata(attempt.resource()));
     if (strategy.prepare_status_update != nullptr) strategy.prepare_status_update(context, old, object);
     return {};
   }
