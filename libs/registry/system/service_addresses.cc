@@ -132,6 +132,8 @@ std::string first_ip(const json::Value& spec) {
 std::string wanted_ip(const json::Value* old, const json::Value& spec, Causes& out) {
   const std::string single = spec.get_string("clusterIP");
   const std::string listed = first_ip(spec);
+  if (old == nullptr && single.empty() && !listed.empty())
+    refuse(out, "spec.clusterIPs", "[\"" + listed + "\"]", "must be empty when `clusterIP` is not specified");
   if (single.empty() || listed.empty() || single == listed) return single.empty() ? listed : single;
   if (old == nullptr) {
     refuse(out, "spec.clusterIPs", "[\"" + listed + "\"]", "first value must match `clusterIP`");
