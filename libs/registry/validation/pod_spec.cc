@@ -29,10 +29,8 @@ void validate_host_ports(const json::Value& container, const std::string& path, 
 void validate_restart_rule(const json::Value& rule, const std::string& path, FieldErrors& errors) {
   constexpr std::size_t kMostCodes = 255;
   const std::string action = rule.get_string("action");
-  if (action == "RestartAllContainers")
-    errors.forbidden(path + ".action", "Coxswain does not support RestartAllContainers yet; use Restart");
-  else if (action != "Restart")
-    errors.not_supported(path + ".action", action, {"Restart"});
+  if (action != "Restart" && action != "RestartAllContainers")
+    errors.not_supported(path + ".action", action, {"Restart", "RestartAllContainers"});
   const json::Value* codes = object_at(rule, "exitCodes");
   if (codes == nullptr) return errors.required(path + ".exitCodes", "must be specified");
   if (const std::string op = codes->get_string("operator"); op != "In" && op != "NotIn")

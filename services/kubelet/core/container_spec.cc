@@ -322,6 +322,7 @@ Result<ContainerSpec> container_spec(const ContainerRequest& in) {
   set_identity(in.pod, in.attempt, out);
   out.name = c.name;
   out.backoff_ms = in.backoff_ms;
+  out.round = in.round;
   out.sandbox_id = in.sandbox_id;
   out.spec_hash = container_hash(c);
   out.image_digest = in.image_digest;

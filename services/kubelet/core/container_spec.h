@@ -30,6 +30,7 @@ struct ContainerRequest {
   const v1::Container& container;
   int attempt = 0;
   std::int64_t backoff_ms = 0;
+  int round = 0;
   std::string sandbox_id;
   std::string runtime_handler;  // ObservedContainer::runtime_handler of the sandbox
   std::string target_id;        // the container whose PID namespace it joins; "": the pod's spec decides

@@ -18,14 +18,20 @@ constexpr const char* kSandboxChanged = "Pod sandbox changed, it will be killed 
 class Planner {
  public:
   Planner(const v1::Pod& pod, const ObservedPod& observed, const PodMemory& memory, Now now)
-      : pod_(pod), observed_(observed), memory_(memory), now_ms_(now.ms), unix_ms_(now.unix_ms) {}
+      : pod_(pod),
+        observed_(observed),
+        memory_(memory),
+        now_ms_(now.ms),
+        unix_ms_(now.unix_ms),
+        round_(current_round(pod, observed, memory, now.unix_ms)) {}
 
   Plan run() {
     if (memory_.removed || pod_.metadata.deletionTimestamp) {
       tear_down(true);
     } else if (pod_.status.phase == "Failed" || pod_.status.phase == "Succeeded" ||
-               deadline_exceeded(pod_, memory_, unix_ms_) || containers_finished(pod_, observed_, memory_) ||
-               memory_.ended || !refusal(pod_).empty()) {
+               deadline_exceeded(pod_, memory_, unix_ms_) ||
+               containers_finished(pod_, observed_, memory_, round_.number) || memory_.ended ||
+               !refusal(pod_).empty()) {
       tear_down(false);
     } else {
       wake_for_deadline();
@@ -197,8 +203,26 @@ class Planner {
     }
     remove_leftovers(*sandbox);
     start_ephemeral_containers(*sandbox);
-    if (!start_init_containers(*sandbox)) return;
+    if (!end_earlier_rounds() || !start_init_containers(*sandbox)) return;
     for (const auto& c : pod_.spec.containers) drive(c, false, *sandbox);
+  }
+
+  // Returns true when the current round may start containers. As in Kubernetes, the containers get no grace
+  // period and no preStop hook, and ephemeral containers keep running.
+  bool end_earlier_rounds() {
+    bool running = false;
+    for (const auto& c : observed_.containers) {
+      if (c.round >= round_.number || c.state != RunState::kRunning || !find_container(pod_, c.name))
+        continue;
+      kill(c, 0, "Stopping container " + c.name + ", because all containers of the pod restart", true);
+      running = true;
+    }
+    if (round_.wait_ms > 0) wake_at(now_ms_ + round_.wait_ms);
+    return !running && round_.wait_ms == 0;
+  }
+
+  bool is_current(const ObservedContainer& c, const ObservedContainer& sandbox) const {
+    return c.sandbox_id == sandbox.id && c.round >= round_.number;
   }
 
   // The containers of a dead sandbox have lost their network: they are removed, and all of them start again.
@@ -251,10 +275,10 @@ class Planner {
   }
 
   bool start_init_containers(const ObservedContainer& sandbox) {
-    const bool done = initialized(pod_, observed_, memory_);
+    const bool done = initialized(pod_, observed_, memory_, round_.number);
     for (const auto& c : pod_.spec.initContainers) {
       const auto* latest = observed_.latest(c.name);
-      const bool here = latest && latest->sandbox_id == sandbox.id;
+      const bool here = latest && is_current(*latest, sandbox);
       if (is_sidecar(c)) {
         drive(c, true, sandbox);
         if (!done && !(here && is_started(c, latest, memory_))) return false;
@@ -274,7 +298,7 @@ class Planner {
       if (init || !ended_before_loss(pod_, c)) start(c, nullptr);
       return;
     }
-    const bool here = latest->sandbox_id == sandbox.id;
+    const bool here = is_current(*latest, sandbox);
     switch (latest->state) {
       case RunState::kRunning:
         return watch_running(c, *latest, here, init && !is_sidecar(c));
@@ -286,7 +310,8 @@ class Planner {
       case RunState::kExited:
         break;
     }
-    const bool rerun_init = init && !here;  // a new sandbox runs init containers again
+    if (latest->round < round_.number) return start(c, latest);  // the round has waited for its back-off
+    const bool rerun_init = init && !here;                       // a new sandbox runs init containers again
     if (!rerun_init && !starts_again(pod_, c, init, *latest, memory_)) return;
     if (const std::int64_t left = backoff_left_ms(c, *latest, unix_ms_); left > 0) {
       wake_at(now_ms_ + left);
@@ -329,6 +354,7 @@ class Planner {
   // on this: the hook of a proxy returns when the proxy is ready.
   void add_start(const v1::Container& c, Action action) {
     if (starts_wait_) return;
+    action.round = round_.number;
     add(std::move(action));
     starts_wait_ = c.lifecycle && c.lifecycle->postStart;
   }
@@ -379,6 +405,7 @@ class Planner {
   const ObservedPod& observed_;
   const PodMemory& memory_;
   const std::int64_t now_ms_, unix_ms_;
+  const Round round_;
   bool starts_wait_ = false;       // a postStart hook runs, or will when this plan is carried out
   std::set<std::string> ensured_;  // several containers may wait for the image of one volume
   Plan plan_;

@@ -17,7 +17,7 @@ enum class ActionKind {
   kPrepareVolumes,
   kCreateSandbox,    // attempt (each comment lists the Action fields that are used)
   kEnsureImage,      // container: its name, or image_note_name() of a volume
-  kStartContainer,   // container, attempt, backoff_ms
+  kStartContainer,   // container, attempt, backoff_ms, round
   kResizeContainer,  // container, id
   kBeginKill,        // id, grace_ms, reason, message: hook, then SIGTERM
   kSendTerm,         // id
@@ -35,6 +35,7 @@ struct Action {
   std::string id;
   int attempt = 0;
   std::int64_t backoff_ms = 0;
+  int round = 0;
   std::int64_t grace_ms = 0;
   std::string message;
   bool restart = false;   // kBeginKill: the container restarts regardless of its exit code

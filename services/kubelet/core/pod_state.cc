@@ -95,14 +95,62 @@ std::string container_hash(const v1::Container& container) {
   return std::to_string(fnv1a_64(container.name + "\n" + container.image));
 }
 
-bool restarts(const v1::Pod& pod, const v1::Container& container, bool init, int exit_code) {
-  if (init && is_sidecar(container)) return true;
-  if (init && exit_code == 0) return false;
+namespace {
+const v1::ContainerRestartRule* matching_rule(const v1::Container& container, int exit_code) {
   for (const v1::ContainerRestartRule& rule : container.restartPolicyRules) {
     if (!container.restartPolicy || !rule.exitCodes) continue;  // earlier releases did not validate rules
     const bool is_listed = std::ranges::count(rule.exitCodes->values, exit_code) != 0;
-    if (api::restart_rule_matches(rule.exitCodes->operator_, is_listed)) return true;
+    if (api::restart_rule_matches(rule.exitCodes->operator_, is_listed)) return &rule;
   }
+  return nullptr;
+}
+
+bool restarts_all(const v1::ContainerRestartRule& rule) { return rule.action == "RestartAllContainers"; }
+
+// The exit of a sidecar must not revive a pod that had already finished.
+bool had_finished(const v1::Pod& pod, const ObservedPod& observed, const PodMemory& memory,
+                  const ObservedContainer& sidecar) {
+  for (const auto* list : {&pod.spec.initContainers, &pod.spec.containers}) {
+    for (const auto& c : *list) {
+      const auto* latest = observed.latest(c.name);
+      if (latest && !is_sidecar(c) && latest->finished_ms > sidecar.finished_ms) return false;
+    }
+  }
+  return containers_finished(pod, observed, memory, sidecar.round);
+}
+}  // namespace
+
+bool may_restart_all(const v1::Pod& pod) {
+  const auto has_rule = [](const auto& c) { return std::ranges::any_of(c.restartPolicyRules, restarts_all); };
+  return std::ranges::any_of(pod.spec.initContainers, has_rule) ||
+         std::ranges::any_of(pod.spec.containers, has_rule);
+}
+
+Round current_round(const v1::Pod& pod, const ObservedPod& observed, const PodMemory& memory,
+                    std::int64_t unix_ms) {
+  Round round;
+  if (!may_restart_all(pod)) return round;
+  for (const auto& c : observed.containers) round.number = std::clamp(c.round, round.number, kMostRestarts);
+  if (memory.ending_since_ms || memory.ended || pod.metadata.deletionTimestamp) return round;
+  const ObservedContainer* first = nullptr;
+  for (const auto* list : {&pod.spec.initContainers, &pod.spec.containers}) {
+    for (const auto& c : *list) {
+      const auto* dead = observed.latest(c.name);
+      if (!dead || dead->state != RunState::kExited || dead->round != round.number) continue;
+      const auto* rule = matching_rule(c, dead->exit_code);
+      if (!rule || !restarts_all(*rule)) continue;
+      if (!first || dead->finished_ms < first->finished_ms) first = dead;
+      round.wait_ms = std::max(round.wait_ms, backoff_left_ms(c, *dead, unix_ms));
+    }
+  }
+  if (!first || had_finished(pod, observed, memory, *first)) return {.number = round.number};
+  return {.number = round.number + 1, .is_pending = true, .wait_ms = round.wait_ms};
+}
+
+bool restarts(const v1::Pod& pod, const v1::Container& container, bool init, int exit_code) {
+  if (init && is_sidecar(container)) return true;
+  if (init && exit_code == 0) return false;
+  if (matching_rule(container, exit_code)) return true;
   return api::policy_restarts(container.restartPolicy.value_or(pod.spec.restartPolicy), exit_code != 0);
 }
 
@@ -135,7 +183,7 @@ api::Box<v1::ContainerStateTerminated> lost_end(const v1::ContainerStatus& statu
 bool ended_before_loss(const v1::Pod& pod, const v1::Container& container) {
   const auto* status = reported(pod, container.name);
   const auto lost = status ? lost_end(*status) : api::Box<v1::ContainerStateTerminated>();
-  return lost && !restarts(pod, container, false, lost->exitCode);
+  return lost && lost->reason != kRestartingAll && !restarts(pod, container, false, lost->exitCode);
 }
 
 int next_attempt(const v1::Pod& pod, const std::string& name, const ObservedContainer* latest) {
@@ -175,18 +223,18 @@ bool is_started(const v1::Container& container, const ObservedContainer* observe
   return it != memory.probes.end() && it->second.started;
 }
 
-// Init containers belong to a sandbox: a new one runs them again. Once an application container exists in it
-// they are done, even if their dead containers were removed.
-bool initialized(const v1::Pod& pod, const ObservedPod& observed, const PodMemory& memory) {
+// Init containers belong to a sandbox and a round: a new one runs them again. Once an application container
+// exists in it they are done, even if their dead containers were removed.
+bool initialized(const v1::Pod& pod, const ObservedPod& observed, const PodMemory& memory, int round) {
   if (pod.spec.initContainers.empty()) return true;
   const ObservedContainer* sandbox = observed.sandbox();
   for (const auto& c : pod.spec.containers) {
     const auto* latest = observed.latest(c.name);
-    if (latest && (!sandbox || latest->sandbox_id == sandbox->id)) return true;
+    if (latest && latest->round >= round && (!sandbox || latest->sandbox_id == sandbox->id)) return true;
   }
   for (const auto& c : pod.spec.initContainers) {
     const auto* latest = observed.latest(c.name);
-    if (!latest || (sandbox && latest->sandbox_id != sandbox->id)) return false;
+    if (!latest || latest->round < round || (sandbox && latest->sandbox_id != sandbox->id)) return false;
     if (is_sidecar(c)) {
       if (!is_started(c, latest, memory)) return false;
     } else if (latest->state != RunState::kExited || latest->exit_code != 0) {
@@ -196,21 +244,23 @@ bool initialized(const v1::Pod& pod, const ObservedPod& observed, const PodMemor
   return true;
 }
 
-bool init_failed(const v1::Pod& pod, const ObservedPod& observed) {
+bool init_failed(const v1::Pod& pod, const ObservedPod& observed, int round) {
   for (const auto& c : pod.spec.initContainers) {
     const auto* latest = observed.latest(c.name);
     if (!latest || latest->state != RunState::kExited || latest->exit_code == 0) continue;
-    if (!restarts(pod, c, true, latest->exit_code)) return true;
+    if (latest->round >= round && !restarts(pod, c, true, latest->exit_code)) return true;
   }
   return false;
 }
 
-bool containers_finished(const v1::Pod& pod, const ObservedPod& observed, const PodMemory& memory) {
-  if (init_failed(pod, observed)) return true;
+bool containers_finished(const v1::Pod& pod, const ObservedPod& observed, const PodMemory& memory,
+                         int round) {
+  if (init_failed(pod, observed, round)) return true;
   if (pod.spec.containers.empty()) return false;
   for (const auto& c : pod.spec.containers) {
     const auto* latest = observed.latest(c.name);
     if (latest) {
+      if (latest->round < round) return false;
       if (latest->state != RunState::kExited || starts_again(pod, c, false, *latest, memory)) return false;
       continue;
     }

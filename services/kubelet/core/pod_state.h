@@ -62,11 +62,24 @@ std::int64_t owed_backoff_ms(const ObservedContainer& dead);  // the delay befor
 std::int64_t backoff_left_ms(const v1::Container& container, const ObservedContainer& dead,
                              std::int64_t unix_ms);
 std::int64_t next_backoff_ms(const ObservedContainer* dead);  // the back-off to record in the next attempt
-bool initialized(const v1::Pod& pod, const ObservedPod& observed, const PodMemory& memory);
+
+// The action RestartAllContainers begins a new round, in which the pod starts from the beginning in the same
+// sandbox. The runtime stores the round of each container, so a new kubelet continues an interrupted restart.
+struct Round {
+  int number = 0;            // the containers of earlier rounds must run again
+  bool is_pending = false;   // a rule has matched, and this round has no container yet
+  std::int64_t wait_ms = 0;  // the remaining back-off of the containers whose rules have matched
+};
+inline constexpr const char* kRestartingAll = "RestartingAllContainers";  // a reason in container statuses
+bool may_restart_all(const v1::Pod& pod);
+Round current_round(const v1::Pod& pod, const ObservedPod& observed, const PodMemory& memory,
+                    std::int64_t unix_ms);
+
+bool initialized(const v1::Pod& pod, const ObservedPod& observed, const PodMemory& memory, int round);
 bool is_started(const v1::Container& container, const ObservedContainer* observed, const PodMemory& memory);
-bool init_failed(const v1::Pod& pod, const ObservedPod& observed);  // failed, with no retry
+bool init_failed(const v1::Pod& pod, const ObservedPod& observed, int round);  // failed, with no retry
 // Whether all containers have ended and none will restart.
-bool containers_finished(const v1::Pod& pod, const ObservedPod& observed, const PodMemory& memory);
+bool containers_finished(const v1::Pod& pod, const ObservedPod& observed, const PodMemory& memory, int round);
 bool deadline_exceeded(const v1::Pod& pod, const PodMemory& memory, std::int64_t unix_ms);
 std::string refusal(const v1::Pod& pod);  // why this kubelet refuses to run the pod; empty: it may run
 std::int64_t start_time_ms(const v1::Pod& pod, const PodMemory& memory);

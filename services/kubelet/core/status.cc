@@ -34,7 +34,8 @@ v1::ContainerStateTerminated terminated(const ObservedContainer& c) {
 
 class StatusBuilder {
  public:
-  explicit StatusBuilder(const StatusInput& in) : in_(in) {}
+  explicit StatusBuilder(const StatusInput& in)
+      : in_(in), round_(current_round(in.pod, in.observed, in.memory, in.unix_ms)) {}
 
   v1::PodStatus run() {
     out_.observedGeneration = in_.pod.metadata.generation;
@@ -180,7 +181,23 @@ class StatusBuilder {
         if (end && end->containerID != status.containerID) status.lastState.terminated = end;
     }
     fill_state(c, init, *latest, status);
+    if (latest->round < round_.number && !ending() && !is_over(old()) && !why_ended())
+      wait_for_round(c, init, *latest, status);
     return status;
+  }
+
+  void wait_for_round(const v1::Container& c, bool init, const ObservedContainer& latest,
+                      v1::ContainerStatus& status) const {
+    status.ready = false;
+    if (latest.state != RunState::kExited) return;
+    v1::ContainerStateTerminated end = terminated(latest);
+    // If the runtime loses the container, only this reason says that it must run again.
+    if (!restarts(in_.pod, c, init, latest.exit_code)) end.reason = kRestartingAll;
+    status.lastState.terminated = end;
+    status.state = {};
+    const std::string message = round_.wait_ms > 0 ? "back-off restarting all containers" : "";
+    status.state.waiting =
+        obstacle(c.name) ? waiting(c.name, init) : v1::ContainerStateWaiting{kRestartingAll, message};
   }
 
   void fill_state(const v1::Container& c, bool init, const ObservedContainer& latest,
@@ -247,7 +264,8 @@ class StatusBuilder {
   v1::ContainerStateWaiting waiting(const std::string& container, bool init) const {
     if (const StartNote* note = obstacle(container)) return {note->reason, note->message};
     const bool has_init = !in_.pod.spec.initContainers.empty();
-    const bool wait_for_init = has_init && (init || !initialized(in_.pod, in_.observed, in_.memory));
+    const bool wait_for_init =
+        has_init && (init || !initialized(in_.pod, in_.observed, in_.memory, round_.number));
     return {wait_for_init ? "PodInitializing" : "ContainerCreating", ""};
   }
 
@@ -272,7 +290,7 @@ class StatusBuilder {
       out_.message = ended->message;
       return;
     }
-    if (init_failed(in_.pod, in_.observed)) {
+    if (init_failed(in_.pod, in_.observed, round_.number)) {
       out_.phase = "Failed";
       return;
     }
@@ -291,7 +309,7 @@ class StatusBuilder {
   }
 
   std::string phase_of_containers() const {
-    if (!initialized(in_.pod, in_.observed, in_.memory) && !any_app_status()) return "Pending";
+    if (!initialized(in_.pod, in_.observed, in_.memory, round_.number) && !any_app_status()) return "Pending";
     int running = 0, waiting = 0, failed = 0;
     for (std::size_t i = 0; i < out_.containerStatuses.size(); ++i) {
       const auto& s = out_.containerStatuses[i];
@@ -302,7 +320,7 @@ class StatusBuilder {
         const int code = (*last)->exitCode;
         if (code != 0) ++failed;
         // A container that will restart counts as running, unless the pod is terminating.
-        if (!ending() && goes_on(in_.pod.spec.containers[i], code)) ++running;
+        if (!ending() && goes_on(in_.pod.spec.containers[i])) ++running;
       } else {
         ++waiting;
       }
@@ -312,9 +330,10 @@ class StatusBuilder {
     return failed > 0 ? "Failed" : "Succeeded";
   }
 
-  bool goes_on(const v1::Container& c, int exit_code) const {
+  bool goes_on(const v1::Container& c) const {
     const auto* latest = in_.observed.latest(c.name);
-    if (!latest) return restarts(in_.pod, c, false, exit_code);
+    if (!latest) return !ended_before_loss(in_.pod, c);
+    if (latest->round < round_.number) return true;
     return latest->state != RunState::kExited || starts_again(in_.pod, c, false, *latest, in_.memory);
   }
 
@@ -371,7 +390,8 @@ class StatusBuilder {
     }
     if (out_.phase == "Succeeded") {
       condition("Initialized", true, "PodCompleted");
-    } else if (incomplete.empty() || initialized(in_.pod, in_.observed, in_.memory)) {
+    } else if (incomplete.empty() || (round_.number > 0 && any_app_status()) ||
+               initialized(in_.pod, in_.observed, in_.memory, round_.number)) {
       condition("Initialized", true);
     } else {
       condition("Initialized", false, "ContainersNotInitialized",
@@ -398,6 +418,11 @@ class StatusBuilder {
     condition("ContainersReady", all_ready, all_ready ? "" : reason, all_ready || over ? "" : unready_text);
     condition("PodScheduled", true);
     if (!over) resize_conditions();
+    if (round_.is_pending && !over)
+      condition("AllContainersRestarting", true, "RestartAllContainersStarted",
+                "container exited with restart policy rule");
+    else if (may_restart_all(in_.pod))
+      condition("AllContainersRestarting", false, over ? over_reason : "");
     const std::optional<Ended>& ended = in_.memory.ended;
     const bool disrupted = over && ended && ended->disruption && out_.reason == ended->reason;
     if (disrupted) condition("DisruptionTarget", true, "TerminationByKubelet", ended->message);
@@ -408,6 +433,7 @@ class StatusBuilder {
   }
 
   const StatusInput& in_;
+  const Round round_;
   v1::PodStatus out_;
 };
 

@@ -22,9 +22,14 @@ constexpr const char* kOwnedFields[] = {"observedGeneration",
                                         "qosClass",
                                         "resources"};
 
-constexpr std::string_view kOwnedConditions[] = {
-    "PodReadyToStartContainers", "Initialized",        "Ready", "ContainersReady", "PodScheduled",
-    "PodResizePending",          "PodResizeInProgress"};
+constexpr std::string_view kOwnedConditions[] = {"PodReadyToStartContainers",
+                                                 "Initialized",
+                                                 "Ready",
+                                                 "ContainersReady",
+                                                 "PodScheduled",
+                                                 "PodResizePending",
+                                                 "PodResizeInProgress",
+                                                 "AllContainersRestarting"};
 
 }  // namespace
 

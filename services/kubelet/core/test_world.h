@@ -69,6 +69,7 @@ struct World {
     c.name = a.container;
     c.attempt = a.attempt;
     c.backoff_ms = a.backoff_ms;
+    c.round = a.round;
     c.sandbox_id = observed.sandbox()->id;
     const auto* spec = find_container(pod, a.container);
     if (spec) c.spec_hash = container_hash(*spec);

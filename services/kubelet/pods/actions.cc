@@ -319,6 +319,7 @@ Result<ContainerSpec> PodActions::make_spec(PodEntry& entry, const v1::Container
   ContainerRequest request{*entry.pod, c};
   request.attempt = action.attempt;
   request.backoff_ms = action.backoff_ms;
+  request.round = action.round;
   request.sandbox_id = sandbox->id;
   request.runtime_handler = sandbox->runtime_handler;
   request.node = options_.node;

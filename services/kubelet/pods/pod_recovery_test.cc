@@ -33,6 +33,23 @@ TEST_CASE("a pod recovers from an externally removed container, an OOM kill and 
   CHECK(node.cluster.all_events().find("SandboxChanged: Pod sandbox changed") != std::string::npos);
 }
 
+TEST_CASE("RestartAllContainers replaces each container once") {
+  Node node;
+  const std::string rule = R"(,"restartPolicy":"Never","restartPolicyRules":[
+    {"action":"RestartAllContainers","exitCodes":{"operator":"In","values":[42]}}])";
+  node.run(pod_from(R"({"restartPolicy":"Never","containers":[)" + container("a", kStubborn + rule) + "," +
+                    container("b", kStubborn) + "]}"));
+  REQUIRE(node.eventually([&] { return node.ready(); }));
+  for (const int count : {1, 2}) {
+    node.runtime.end_container(node.runtime.id_of("a"), 42);
+    REQUIRE(node.eventually([&] { return node.status(1).restartCount == count && node.ready(); }, 1000));
+    CHECK(node.status(0).restartCount == count);
+    const auto all = node.runtime.list();
+    for (const auto& c : *all)
+      if (!c.sandbox) CHECK(c.round == c.attempt);
+  }
+}
+
 TEST_CASE("all running containers get their limits, also after a restart of the kubelet") {
   Node node;
   std::mutex mutex;

@@ -26,6 +26,7 @@ struct ContainerRecord {
   std::string name;                      // the container's name in the pod; "" for a sandbox
   int attempt = 0;                       // the restart count at creation
   std::int64_t backoff_ms = 0;           // how long the next attempt waits if this one exits early
+  int round = 0;                         // how often RestartAllContainers had restarted the pod at creation
   std::string sandbox_id;                // the sandbox whose namespaces the container has joined
   bool own_rules = false;                // sandboxes: the pod may have packet rules of its own
   std::string spec_hash;                 // container_hash() at creation

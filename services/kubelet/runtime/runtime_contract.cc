@@ -74,6 +74,7 @@ class RuntimeContract {
     static_cast<ContainerRecord&>(out) = sandbox("1", 3);
     out.name = name;
     out.backoff_ms = 20'000;
+    out.round = 2;
     out.sandbox_id = sandbox_id_;
     out.spec_hash = "abc";
     out.image_digest = "r.io/a@sha256:12";
@@ -183,6 +184,7 @@ class RuntimeContract {
     CHECK(made->name == "life");
     CHECK(made->attempt == 3);
     CHECK(made->backoff_ms == 20'000);
+    CHECK(made->round == 2);
     CHECK(made->spec_hash == "abc");
     CHECK(made->sandbox_id == sandbox_id_);
     CHECK(made->image_digest == wanted.image_digest);

@@ -196,6 +196,8 @@ void validate_states(const json::Value& old, const json::Value& pod, const char*
     for (const json::Value& container : list_at_path(old, {"spec", containers})) {
       if (container.find("restartPolicy") != nullptr)
         with_own_policy.emplace(container.get_string("name"), &container);
+      for (const json::Value& rule : list_at(container, "restartPolicyRules"))
+        if (!ephemeral && rule.get_string("action") == "RestartAllContainers") return;
     }
   }
   // Init containers run again in a new sandbox. If that status were refused, the pod would keep the address

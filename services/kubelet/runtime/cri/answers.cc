@@ -27,6 +27,7 @@ Described read_record(const Reader& item, std::uint32_t labels_field, std::uint3
   out.name = labels["io.kubernetes.container.name"];
   out.attempt = small_number(note("attempt"));
   out.backoff_ms = number("backoff-ms");
+  out.round = small_number(note("round"));
   out.sandbox_id = note("sandbox-id");
   out.own_rules = note("own-rules") == "true";
   out.spec_hash = note("spec-hash");

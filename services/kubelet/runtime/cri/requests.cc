@@ -46,6 +46,7 @@ TextMap labels_for(const ContainerRecord& record, const Placement& placement) {
 TextMap annotations_for(const ContainerRecord& record, TextMap notes) {
   notes.insert({{"attempt", std::to_string(record.attempt)},
                 {"backoff-ms", std::to_string(record.backoff_ms)},
+                {"round", std::to_string(record.round)},
                 {"sandbox-id", record.sandbox_id},
                 {"own-rules", record.own_rules ? "true" : ""},
                 {"spec-hash", record.spec_hash},

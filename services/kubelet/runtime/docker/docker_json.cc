@@ -54,6 +54,7 @@ json::Value labels_of(const ContainerRecord& record, bool sandbox) {
   if (sandbox) return out;
   set("container", record.name);
   set("backoff-ms", std::to_string(record.backoff_ms));
+  set("round", std::to_string(record.round));
   set("sandbox-id", record.sandbox_id);
   set("spec-hash", record.spec_hash);
   set("image-digest", record.image_digest);
@@ -70,6 +71,7 @@ void read_labels(const json::Value* labels, ObservedContainer& out) {
   out.sandbox = label(labels, "kind") == "sandbox";
   out.attempt = static_cast<int>(parse_int64(label(labels, "attempt")).value_or(0));
   out.backoff_ms = parse_int64(label(labels, "backoff-ms")).value_or(0);
+  out.round = static_cast<int>(parse_int64(label(labels, "round")).value_or(0));
   out.sandbox_id = label(labels, "sandbox-id");
   out.own_rules = label(labels, "own-rules") == "true";
   out.spec_hash = label(labels, "spec-hash");

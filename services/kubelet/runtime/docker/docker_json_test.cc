@@ -17,6 +17,7 @@ ContainerSpec container() {
   out.name = "app";
   out.attempt = 2;
   out.backoff_ms = 20'000;
+  out.round = 4;
   out.sandbox_id = "s1";
   out.spec_hash = "abc";
   out.image_digest = "r.io/a@sha256:12";
@@ -39,7 +40,7 @@ TEST_CASE("names and labels of containers never change") {
           "io.coxswain.pod-name":"web","io.coxswain.pod-namespace":"ns","io.coxswain.attempt":"2",
           "io.coxswain.container":"app","io.coxswain.backoff-ms":"20000","io.coxswain.sandbox-id":"s1",
           "io.coxswain.spec-hash":"abc","io.coxswain.image-digest":"r.io/a@sha256:12",
-          "io.coxswain.termination-message":"/x/message"})"));
+          "io.coxswain.round":"4","io.coxswain.termination-message":"/x/message"})"));
   SandboxSpec sandbox;
   sandbox.pod_uid = "u-1";
   sandbox.pod_name = "web";
