@@ -7,6 +7,7 @@
 #include <tuple>
 
 #include "libs/common/base/strings.h"
+#include "libs/common/base/text_map.h"
 #include "libs/registry/custom/definition.h"
 
 namespace coxswain::registry {
@@ -109,6 +110,43 @@ std::uint32_t sieve_term(std::string_view key, std::string_view value) {
   return 31 * fnv1a_32(key) + fnv1a_32(value.substr(0, kMostHashed));
 }
 
+enum class TraitKind : char { kLabel, kLabelValue, kField };
+
+// Leaves out long and numerous traits, which is safe: the store then skips fewer objects.
+void add_trait(TraitKind kind, std::string_view key, std::string_view value, store::Traits& out) {
+  constexpr std::size_t kMostTraits = 48, kMostBytes = 254;
+  static_assert(sizeof(hash_text("")) == sizeof(out[0]));
+  if (out.size() >= kMostTraits || key.size() + value.size() > kMostBytes) return;
+  char text[2 + kMostBytes] = {static_cast<char>(kind), static_cast<char>(key.size())};
+  const char* end = std::copy(value.begin(), value.end(), std::copy(key.begin(), key.end(), text + 2));
+  out.push_back(hash_text({text, static_cast<std::size_t>(end - text)}));
+}
+
+void list_traits(const Selectable& selectable, std::string_view text, store::Traits& out) {
+  constexpr std::size_t kMostLabels = 20;
+  for (const auto& [name, value] : selectable.fields()) add_trait(TraitKind::kField, name, value, out);
+  for (std::size_t i = 0; i < std::min(selectable.labels(), kMostLabels); ++i) {
+    const auto [key, value] = selectable.label_at(text, i);
+    add_trait(TraitKind::kLabel, key, "", out);
+    add_trait(TraitKind::kLabelValue, key, value, out);
+  }
+}
+
+store::Traits unwanted_traits(std::span<const api::Requirement> labels,
+                              std::span<const api::FieldTerm> fields) {
+  store::Traits traits;
+  for (const api::FieldTerm& term : fields) {
+    if (!term.equals && !term.field.starts_with("metadata."))
+      add_trait(TraitKind::kField, term.field, term.value, traits);
+  }
+  for (const api::Requirement& label : labels) {
+    if (label.op == Op::kNotExists) add_trait(TraitKind::kLabel, label.key, "", traits);
+    if (label.op != Op::kNotIn) continue;
+    for (const std::string& value : label.values) add_trait(TraitKind::kLabelValue, label.key, value, traits);
+  }
+  return traits;
+}
+
 auto place_of(const api::FieldTerm& term) {
   return std::make_tuple(!term.equals, std::string_view(term.field), std::string_view(term.value));
 }
@@ -160,6 +198,10 @@ store::Sieve Selection::sieve(const api::schema::Resource& resource, const Strat
     }
     for (const auto& [name, value] : selectable->fields()) out.push_back(sieve_term(name, value));
   };
+  sieve.list_traits = [&resource, &strategy](const store::Entry& entry, store::Traits& out) {
+    list_traits(*selectable_of(resource, strategy, entry), entry.value, out);
+  };
+  sieve.unwanted = unwanted_traits(labels_, fields_);
   for (const api::FieldTerm& term : fields_) {
     if (term.equals && !term.value.empty() && !term.field.starts_with("metadata."))
       sieve.wanted.push_back({sieve_term(term.field, term.value)});

@@ -34,6 +34,13 @@ TEST_CASE("selectors find all objects of a long list, in pages and while the obj
   CHECK(names("labelSelector=k0%3D,n!%3D1200,!other") == "1500 ");
   CHECK(names("labelSelector=n%3E1349,n%3C1351") == "1350 ");
   CHECK(names("fieldSelector=spec.nodeName%3Dn1350,status.podIP%3D,metadata.namespace%3Ddefault") == "1350 ");
+  const auto others = {"labelSelector=!n", "fieldSelector=status.phase!%3DPending"};
+  for (const char* query : others) CHECK(names(query) == "");
+  cluster.json("PATCH", pods + "/1333/status", 200,
+               R"({"metadata":{"labels":{"n":null}},"status":{"phase":"Failed"}})",
+               "application/merge-patch+json");
+  for (const char* query : others) CHECK(names(query) == "1333 ");
+  CHECK(names("labelSelector=k0,n!%3D,status.phase!%3DPending") == "1200 1500 ");
   const auto move_label = [&] {
     const char* type = "application/merge-patch+json";
     cluster.json("PATCH", pods + "/1500", 200, R"({"metadata":{"labels":{"k0":null}}})", type);

@@ -22,12 +22,15 @@ struct Index::Node {
 
   // leaf: the sorted terms of all entries, or null. The first reader with a Sieve sets them.
   mutable std::atomic<const Terms*> terms{nullptr};
+  mutable std::atomic<const Traits*> traits{nullptr};  // leaf: the traits that all entries share, or null
 
   ~Node() { forget_terms(); }
   // No other thread may use the node.
   void forget_terms() {
     delete terms.load(std::memory_order_relaxed);
     terms.store(nullptr, std::memory_order_relaxed);
+    delete traits.load(std::memory_order_relaxed);
+    traits.store(nullptr, std::memory_order_relaxed);
   }
   std::size_t size() const { return leaf ? entries.size() : children.size(); }
 };
@@ -180,6 +183,35 @@ void remove(Node* node, std::string_view key) {
 constexpr std::size_t kMostTerms = 4096;
 constexpr std::uint32_t kAnyTerm = 0;
 
+// Returns the cached value, which another reader may have stored first.
+template <typename T>
+const T& cache(std::atomic<const T*>& slot, const T& value) {
+  auto made = std::make_unique<const T>(value);  // a copy has no spare capacity
+  const T* known = nullptr;
+  return slot.compare_exchange_strong(known, made.get(), std::memory_order_acq_rel) ? *made.release()
+                                                                                    : *known;
+}
+
+bool is_unwanted(const Node& leaf, const Sieve& sieve) {
+  if (sieve.unwanted.empty()) return false;
+  const auto has_unwanted = [&](const Traits& traits) {
+    return std::find_first_of(traits.begin(), traits.end(), sieve.unwanted.begin(), sieve.unwanted.end()) !=
+           traits.end();
+  };
+  if (const Traits* known = leaf.traits.load(std::memory_order_acquire)) return has_unwanted(*known);
+  Traits shared, own;
+  for (const EntryPtr& entry : leaf.entries) {
+    own.clear();
+    sieve.list_traits(*entry, own);
+    if (entry == leaf.entries.front()) shared = own;
+    std::erase_if(shared,
+                  [&](std::uint64_t trait) { return std::find(own.begin(), own.end(), trait) == own.end(); });
+    // Most selectors exclude few entries, and get here with the first one.
+    if (!has_unwanted(shared)) return false;
+  }
+  return has_unwanted(cache(leaf.traits, shared));
+}
+
 const Terms& terms_of(const Node& leaf, const Sieve& sieve) {
   const Terms* known = leaf.terms.load(std::memory_order_acquire);
   if (known != nullptr) return *known;
@@ -189,12 +221,13 @@ const Terms& terms_of(const Node& leaf, const Sieve& sieve) {
   }
   if (all.size() > kMostTerms) all = {kAnyTerm};
   std::sort(all.begin(), all.end());
-  auto made = std::make_unique<const Terms>(all.begin(), std::unique(all.begin(), all.end()));
-  return leaf.terms.compare_exchange_strong(known, made.get(), std::memory_order_acq_rel) ? *made.release()
-                                                                                          : *known;
+  all.erase(std::unique(all.begin(), all.end()), all.end());
+  return cache(leaf.terms, all);
 }
 
-bool may_be_wanted(const Terms& terms, const Sieve& sieve) {
+bool may_be_wanted(const Node& leaf, const Sieve& sieve) {
+  if (sieve.wanted.empty()) return true;
+  const Terms& terms = terms_of(leaf, sieve);
   if (!terms.empty() && terms.front() == kAnyTerm) return true;
   const auto is_present = [&](std::uint32_t term) {
     return std::binary_search(terms.begin(), terms.end(), term);
@@ -215,7 +248,8 @@ bool sift_node(const Node& node, std::int64_t first, std::int64_t end, const Sie
   }
   if (!node.leaf) return true;
   // The sieve cannot describe entries outside of its range, so the leaves at both ends are never skipped.
-  if (first <= 0 && end >= node.count && !may_be_wanted(terms_of(node, sieve), sieve)) return true;
+  if (first <= 0 && end >= node.count && (!may_be_wanted(node, sieve) || is_unwanted(node, sieve)))
+    return true;
   for (std::int64_t i = std::max<std::int64_t>(first, 0); i < std::min(end, node.count); ++i) {
     if (!visit(node.entries[static_cast<std::size_t>(i)])) return false;
   }

@@ -69,6 +69,29 @@ TEST_CASE("a sieve finds every wanted entry of a changing index, and looks at fe
   CHECK(described < in_range / 3);
 }
 
+TEST_CASE("a sieve skips leaves whose entries share an unwanted trait, until one entry changes") {
+  Index index;
+  for (std::uint64_t i = 0; i < 1000; ++i) index.put(entry(key_of(i), 1));
+  int listed = 0;
+  const auto list_traits = [&](const Entry& e, Traits& out) {
+    ++listed;
+    out.push_back(static_cast<std::uint64_t>(e.mod_revision));
+  };
+  const auto visited_without = [&](std::uint64_t trait) {
+    Model visited;
+    index.sift(0, index.size(), {{}, {}, list_traits, {trait}},
+               [&](const EntryPtr& e) { return visited.emplace(e->key, e->mod_revision).second; });
+    return visited;
+  };
+  CHECK(visited_without(1).empty());
+  CHECK(visited_without(1).empty());
+  CHECK(visited_without(2).size() == 1000);
+  CHECK(listed == 1000);
+  index.put(entry(key_of(500), 2));
+  CHECK(visited_without(1).contains(key_of(500)));
+  CHECK(visited_without(1).size() <= 64);
+}
+
 TEST_CASE("a sieve gives up on entries with thousands of terms, and still finds them") {
   Index index;
   for (std::uint64_t i = 0; i < 1000; ++i) index.put(entry(key_of(i), 1));
