@@ -218,7 +218,8 @@ cluster_kubeconfig() {
         dir=$HOME/.kube
       fi
       merge_kubeconfig "$user" "$conf" "$dir"
-      say "kubectl now uses this cluster (context $MERGED_NAME); your earlier kubeconfig is saved as $dir/config.before-coxswain"
+      say "kubectl now uses this cluster (context $MERGED_NAME)"
+      [ ! -s "$dir/config.before-coxswain" ] || say "your earlier kubeconfig is saved as $dir/config.before-coxswain"
       ;;
     *) fail "unknown option '$1'; usage: ./dev kubeconfig [--merge]" ;;
   esac
