@@ -68,7 +68,7 @@ def test_another_version_does_not_bypass_a_policy(s):
     wait_until("the kind is served", 30, lambda: s.call("GET", "/apis/x.io/v2/ts").status == 200, 0.02)
     deny_unless(s, "x.io", "ts", "CREATE", "!has(object.root)")
     answer = s.call("POST", "/apis/x.io/v2/ts", {"apiVersion": "x.io/v2", "kind": "T", "metadata": {"name": "a"}, "renamedRoot": True})
-    check(answer.status == 422 and b"needs this object in x.io/v1" in answer.body, answer.body)
+    check(answer.status == 422 and b"failed to convert object version" in answer.body, answer.body)
 
 
 def test_the_right_to_impersonate_accounts_covers_no_malformed_name(s):

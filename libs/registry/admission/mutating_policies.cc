@@ -74,6 +74,7 @@ api::ApiResult<void> invoke(PolicyWork& work, AdmissionRequest& request, const I
   std::string key = "policy " + invocation.names();
   if (invocation.params != nullptr) key += invocation.params->get_string_path({"metadata", "uid"});
   if (!has_turn(request, key, invocation.spec().get_string("reinvocationPolicy"))) return {};
+  COX_RETURN_IF_ERROR(convert_objects(request, *invocation.version));
   const Result<bool> matches =
       PolicyRun(work, request, *invocation.version, *invocation.compiled, invocation.params).matches();
   if (!matches.ok()) return failed(matches.error().message, "Invalid");

@@ -33,6 +33,7 @@ api::ApiResult<void> mutate(AdmissionView& view, AdmissionRequest& request) {
       COX_ASSIGN_OR_RETURN(const CatalogueEntry* const version, match_webhook(view, webhook, request));
       if (version == nullptr || !has_turn(request, webhook.key(), settings.get_string("reinvocationPolicy")))
         continue;
+      COX_RETURN_IF_ERROR(convert_objects(request, *version));
       std::optional<WebhookVerdict> verdict = consult_webhook(view, webhook, request, *version);
       if (!verdict) return {};
       if (verdict->denial) return *verdict->denial;

@@ -5,6 +5,7 @@
 
 #include "libs/common/json/string_list.h"
 #include "libs/registry/authentication/user_document.h"
+#include "libs/registry/custom/definition.h"
 #include "libs/registry/documents/incoming_object.h"
 #include "libs/registry/documents/schema_walk.h"
 #include "libs/registry/documents/stored_object.h"
@@ -22,6 +23,12 @@ json::Value convert(const AdmissionRequest& request, json::Value object, const C
   object = served_form(*to.resource, *to.strategy, std::move(object));
   object.set("apiVersion", api_version(*to.resource));
   return object;
+}
+
+bool needs_conversion_webhook(const AdmissionRequest& request, const CatalogueEntry& version) {
+  if (&version == request.entry || !request.body.kind.empty()) return false;
+  const CustomKind* kind = custom_kind(*version.resource);
+  return kind != nullptr && !kind->definition.webhook.is_null();
 }
 
 json::Value kind_of(const AdmissionRequest& request, const api::schema::Resource& resource) {
@@ -67,9 +74,24 @@ api::ApiResult<json::Value> checked(const AdmissionRequest& request, const Catal
 
 }  // namespace
 
+api::ApiResult<void> convert_objects(const AdmissionRequest& request, const CatalogueEntry& version) {
+  if (!needs_conversion_webhook(request, version)) return {};
+  if (request.old != nullptr && !request.converted_old.contains(&version)) {
+    COX_ASSIGN_OR_RETURN(json::Value old, request.convert(version, *request.old));
+    request.converted_old.emplace(&version, std::move(old));
+  }
+  if (request.object != nullptr && !request.converted.contains(&version)) {
+    COX_ASSIGN_OR_RETURN(json::Value object, request.convert(version, object_as(request, *request.entry)));
+    request.converted.emplace(&version, std::move(object));
+  }
+  return {};
+}
+
 json::Value object_as(const AdmissionRequest& request, const CatalogueEntry& version) {
   if (request.object == nullptr) return nullptr;
-  json::Value object = convert(request, *request.object, *request.entry, version);
+  json::Value object = needs_conversion_webhook(request, version)
+                           ? request.converted.at(&version)
+                           : convert(request, *request.object, *request.entry, version);
   json::Value* metadata = object.find("metadata");
   if (!request.is_new || metadata == nullptr) return object;
   for (const char* member : {"uid", "creationTimestamp", "generation"}) metadata->erase(member);
@@ -79,6 +101,7 @@ json::Value object_as(const AdmissionRequest& request, const CatalogueEntry& ver
 
 json::Value old_object_as(const AdmissionRequest& request, const CatalogueEntry& version) {
   if (request.old == nullptr) return nullptr;
+  if (needs_conversion_webhook(request, version)) return request.converted_old.at(&version);
   return convert(request, *request.old, *request.entry, version);
 }
 
@@ -106,7 +129,16 @@ api::ApiResult<void> change_object(AdmissionRequest& request, const CatalogueEnt
   api::ApiResult<json::Value> object = checked(request, version, wanted);
   if (!object.ok()) return api::internal_error(object.error().message);
   if (*object == object_as(request, version)) return {};
-  request.changed = convert(request, *std::move(object), version, *request.entry);
+  request.converted.clear();
+  if (needs_conversion_webhook(request, version)) {
+    COX_ASSIGN_OR_RETURN(const json::Value back, request.convert(*request.entry, *object));
+    request.converted.emplace(&version, *std::move(object));  // saves a call for the next plugin
+    object = checked(request, *request.entry, back);
+    if (!object.ok()) return api::internal_error(object.error().message);
+    request.changed = *std::move(object);
+  } else {
+    request.changed = convert(request, *std::move(object), version, *request.entry);
+  }
   request.object = &request.changed;
   ++request.changes;
   return {};

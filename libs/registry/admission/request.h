@@ -38,6 +38,11 @@ struct AdmissionRequest {
   // CreateOptions, UpdateOptions or DeleteOptions; null for CONNECT.
   std::function<json::Value()> options;
 
+  // --- only for custom kinds with a conversion webhook -----------------------------------------
+  // Calls that webhook. While its answer is pending, this fails with a status other than 500.
+  std::function<api::ApiResult<json::Value>(const CatalogueEntry& to, json::Value object)> convert;
+  mutable std::map<const CatalogueEntry*, json::Value> converted, converted_old;  // see convert_objects()
+
   // --- only while plugins change the object ----------------------------------------------------
   // Plugins see a new object without its uid, creationTimestamp and generated name, which the server sets.
   bool is_new = false;
@@ -48,6 +53,10 @@ struct AdmissionRequest {
   std::map<std::string, int> seen;  // the value of `changes` after each webhook or policy ran
   json::Value changed;
 };
+
+// Call it before the functions below. It asks the conversion webhook for the objects if `version` needs that.
+// Returns 500 if the webhook has failed. A plugin must return any other error, whatever its failurePolicy is.
+api::ApiResult<void> convert_objects(const AdmissionRequest& request, const CatalogueEntry& version);
 
 // In the functions below, `version` is `request.entry`, or another version of the resource that a rule names
 // (matching.h). These two return null if the request has no such object.

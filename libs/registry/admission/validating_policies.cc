@@ -115,12 +115,19 @@ api::ApiResult<void> validate(AdmissionView& view, const AdmissionRequest& reque
   PolicyWork work(view);
   json::Value audited = json::Value::array();
   std::vector<std::string>* warnings = view.context.warnings;
-  for (const Invocation& invocation :
+  for (Invocation& invocation :
        find_invocations(view, request, "validatingadmissionpolicies", "validatingadmissionpolicybindings")) {
     const auto has_action = [&](std::string_view action) {
       return json::has_string(json::list_at_path(*invocation.binding, {"spec", "validationActions"}), action);
     };
     COX_RETURN_IF_ERROR(work.check_budget(request, invocation));
+    if (invocation.failure.empty()) {
+      const api::ApiResult<void> converted = convert_objects(request, *invocation.version);
+      if (!converted.ok() && converted.error().code != 500) return converted;
+      if (!converted.ok())
+        invocation.failure =
+            "failed to configure binding: failed to convert object version: " + converted.error().message;
+    }
     const std::vector<Violation> violations = violations_of(work, request, invocation);
     if (work.starts_again) return {};
     for (const Violation& violation : violations) {

@@ -16,7 +16,9 @@ api::ApiResult<void> validate(AdmissionView& view, const AdmissionRequest& reque
     for (const json::Value& settings : json::list_at(*configuration, "webhooks")) {
       const Webhook webhook{*configuration, settings, false};
       COX_ASSIGN_OR_RETURN(const CatalogueEntry* const version, match_webhook(view, webhook, request));
-      if (version != nullptr) matched.emplace_back(webhook, version);
+      if (version == nullptr) continue;
+      COX_RETURN_IF_ERROR(convert_objects(request, *version));
+      matched.emplace_back(webhook, version);
     }
   }
   api::ApiResult<void> outcome;

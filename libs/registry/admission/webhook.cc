@@ -11,7 +11,6 @@
 #include "libs/registry/admission/matching.h"
 #include "libs/registry/audit/record.h"
 #include "libs/registry/backends/webhook_caller.h"
-#include "libs/registry/custom/definition.h"
 #include "libs/registry/documents/incoming_object.h"
 #include "libs/registry/policies/invocations.h"
 #include "libs/registry/policies/policy_run.h"
@@ -110,16 +109,9 @@ api::ApiResult<const CatalogueEntry*> match_webhook(AdmissionView& view, const W
       match_rules(json::list_at(settings, "rules"), settings.get_string("matchPolicy"), request);
   if (version == nullptr) return version;
   COX_ASSIGN_OR_RETURN(const bool is_selected, match_selectors(view, settings, request));
-  // The webhook must not be skipped, and must not receive an object that was not converted to its version.
-  const CustomKind* kind = custom_kind(*version->resource);
-  if (is_selected && version != request.entry && kind != nullptr && !kind->definition.webhook.is_null() &&
-      request.body.kind.empty()) {
-    return api::internal_error(
-        "admission webhook \"" + webhook.name() + "\" needs this object in " + kind->api_version +
-        ", and Coxswain cannot call a conversion webhook for it yet: send the request in that version");
-  }
   if (!is_selected || json::list_at(settings, "matchConditions").empty())
     return is_selected ? version : nullptr;
+  COX_RETURN_IF_ERROR(convert_objects(request, *version));
   const std::shared_ptr<const CompiledPolicy> conditions = remembered_policy(webhook.key(), settings);
   PolicyWork work(view);
   const Result<bool> matches = PolicyRun(work, request, *version, *conditions, nullptr).matches();

@@ -32,7 +32,7 @@ struct WebhookVerdict {
 };
 
 // Calls the webhook, and passes its warnings on to the client. Returns nullopt while the response is pending.
-// A failed call is a denial, or an empty verdict with the failurePolicy Ignore.
+// A failed call is a denial, or an empty verdict with the failurePolicy Ignore. Call convert_objects() first.
 std::optional<WebhookVerdict> consult_webhook(AdmissionView& view, const Webhook& webhook,
                                               const AdmissionRequest& request, const CatalogueEntry& version);
 

@@ -64,8 +64,11 @@ std::string adopt(const CustomKind& to, const json::Value& original, json::Value
   }
   api::StatusCauses causes;
   FieldErrors errors(causes);
-  validate_labels(metadata.find("labels"), "metadata.labels", errors);
-  validate_annotations(metadata.find("annotations"), "metadata.annotations", errors);
+  // Mutating admission converts objects that are not validated yet. Their mistakes are not the webhook's.
+  if (!(metadata == *original.find("metadata"))) {
+    validate_labels(metadata.find("labels"), "metadata.labels", errors);
+    validate_annotations(metadata.find("annotations"), "metadata.annotations", errors);
+  }
   if (!causes.empty()) return causes.front().field + ": " + causes.front().message;
   converted.set("metadata", std::move(metadata));
   converted = to.served_form(std::move(converted));

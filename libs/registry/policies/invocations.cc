@@ -6,26 +6,12 @@
 
 #include "libs/api/rules/selector.h"
 #include "libs/common/json/members.h"
-#include "libs/common/json/string_list.h"
 #include "libs/registry/admission/matching.h"
 #include "libs/registry/custom/definition.h"
 #include "libs/registry/documents/stored_object.h"
 
 namespace coxswain::registry {
 namespace {
-
-// A policy that can deny or change a request must not run on an object that was not converted to the API
-// version which the policy expects.
-std::string why_not_convertible(const AdmissionRequest& request, const Invocation& invocation) {
-  const CustomKind* kind = custom_kind(*invocation.version->resource);
-  if (kind == nullptr || invocation.version == request.entry || kind->definition.webhook.is_null() ||
-      !request.body.kind.empty())
-    return {};
-  const json::Array& actions = json::list_at_path(*invocation.binding, {"spec", "validationActions"});
-  if (!actions.empty() && !json::has_string(actions, "Deny")) return {};
-  return "it needs this object in " + kind->api_version +
-         ", and Coxswain cannot call a conversion webhook for it yet: send the request in that version";
-}
 
 Error failure(std::string message) { return make_error(ErrorCode::kInvalidArgument, std::move(message)); }
 
@@ -141,7 +127,6 @@ void add_policy(AdmissionView& view, const AdmissionRequest& request, const Obje
   invocation.compiled = compiled_form(stored, invocation.spec());
   for (auto bound = first; bound != end; ++bound) {
     invocation.binding = bound->second;
-    invocation.failure = why_not_convertible(request, invocation);
     if (const Result<void> added = add_binding(view, request, kind, invocation, to); !added.ok()) {
       to.push_back({.policy = &policy,
                     .binding = invocation.binding,

@@ -1,5 +1,6 @@
 #include "libs/registry/write/definition.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "libs/common/base/text_map.h"
@@ -19,6 +20,7 @@ Question question_for(Attempt& attempt, std::string key, std::string uid, std::s
   std::shared_ptr<void>& hold = attempt.remembered.holds[key];
   return {std::move(key), [&call = attempt.call, &hold, uid = std::move(uid),
                            review = std::move(review)](Question::Answer answer) {
+            call.on_worker = true;  // the answer may be large even for a small request
             send_conversion_review(call, review, hold, [uid, answer](Result<json::Value> result) {
               json::Value out = json::Value::object({{"uid", uid}});
               if (result.ok()) {
@@ -32,22 +34,31 @@ Question question_for(Attempt& attempt, std::string key, std::string uid, std::s
           }};
 }
 
-api::ApiResult<json::Value> convert(Attempt& attempt, const CustomKind& to, json::Value object) {
-  const std::string prefix = "conversion " + to.api_version + " ";
-  std::string key = prefix + std::to_string(hash_text(json::write(object)));
+// A new call discards the earlier answers for the same `purpose`, except those whose keys continue with
+// `kept`.
+api::ApiResult<json::Value> convert(Attempt& attempt, const CustomKind& to, json::Value object,
+                                    const std::string& purpose = "storage", const std::string& kept = {}) {
+  const std::string prefix = "conversion for " + purpose + " " + to.api_version + " ";
+  std::string key = prefix + kept + std::to_string(hash_text(json::write(object)));
   json::Array objects;
   objects.push_back(std::move(object));
   const auto known = attempt.remembered.answers.find(key);
   if (known == attempt.remembered.answers.end()) {
+    const api::Status waiting(503, kWaiting, "the conversion webhook has not answered yet");
+    // Validating policies and validating webhooks can need the same conversion in one attempt.
+    if (std::ranges::any_of(attempt.questions, [&](const Question& asked) { return asked.key == key; }))
+      return waiting;
     // After a conflict, the conversions of the object's previous version must no longer count against the
     // user's memory budget.
-    const auto is_outdated = [&](const auto& entry) { return entry.first.starts_with(prefix); };
+    const auto is_outdated = [&](const auto& entry) {
+      return entry.first.starts_with(prefix) && (kept.empty() || !entry.first.starts_with(prefix + kept));
+    };
     std::erase_if(attempt.remembered.answers, is_outdated);
     std::erase_if(attempt.remembered.holds, is_outdated);
     const std::string uid = make_uuid(attempt.call.core.random);
     attempt.questions.push_back(
         question_for(attempt, std::move(key), uid, conversion_review(to, uid, objects)));
-    return api::Status(503, kWaiting, "the conversion webhook has not answered yet");
+    return waiting;
   }
   const json::Value& answer = known->second;
   Result<json::Value> review =
@@ -94,6 +105,14 @@ api::ApiResult<void> convert_to_storage(Attempt& attempt) {
   if (kind == &storage || attempt.removes) return {};
   COX_ASSIGN_OR_RETURN(attempt.converted, convert(attempt, storage, attempt.operation.object));
   return {};
+}
+
+// Each attempt repeats all mutations, so it needs all conversions that belong to the stored revision.
+api::ApiResult<json::Value> convert_for_admission(Attempt& attempt, const CatalogueEntry& to,
+                                                  json::Value object) {
+  const store::Revision revision = attempt.current == nullptr ? 0 : attempt.current->mod_revision;
+  return convert(attempt, *custom_kind(*to.resource), std::move(object), "admission",
+                 std::to_string(revision) + " ");
 }
 
 bool is_waiting_for_conversion(const api::Status& status) { return status.reason == kWaiting; }

@@ -1,6 +1,7 @@
 // The steps of the write path (path.h) for objects of custom kinds. They do nothing for other kinds.
 #pragma once
 
+#include "libs/registry/catalogue/catalogue.h"
 #include "libs/registry/write/attempt.h"
 
 namespace coxswain::registry {
@@ -17,6 +18,10 @@ api::ApiResult<json::Value> convert_from_storage(Attempt& attempt, json::Value s
 
 // Sets `attempt.converted` if converting to the storage version needs the webhook.
 api::ApiResult<void> convert_to_storage(Attempt& attempt);
+
+// Implements AdmissionRequest::convert.
+api::ApiResult<json::Value> convert_for_admission(Attempt& attempt, const CatalogueEntry& to,
+                                                  json::Value object);
 
 // Whether an attempt has ended to wait for the conversion webhook. The write is retried with the answer.
 bool is_waiting_for_conversion(const api::Status& status);

@@ -4,6 +4,7 @@
 
 #include "libs/registry/subresources/subresource.h"
 #include "libs/registry/write/defaults.h"
+#include "libs/registry/write/definition.h"
 #include "libs/registry/write/delete_options.h"
 
 namespace coxswain::registry {
@@ -83,6 +84,9 @@ ShownWrite::ShownWrite(Attempt& attempt, bool is_mutating) : attempt_(attempt) {
                                                              : "DELETE";
   request_.dry_run = operation.dry_run;
   request_.is_new = is_mutating && operation.action == Action::kCreate;
+  request_.convert = [&attempt](const CatalogueEntry& to, json::Value object) {
+    return convert_for_admission(attempt, to, std::move(object));
+  };
   request_.old = operation.old;
   if (operation.old != nullptr && is_presented(attempt.call)) {
     presented_old_ = attempt.call.subresource->present(attempt.resource(), *operation.old);
@@ -121,7 +125,9 @@ api::ApiResult<void> ShownWrite::take_changes() {
 void ShownWrite::show_again() {
   const json::Value before = object_as(request_, *request_.entry);
   show_object();
-  if (!(before == object_as(request_, *request_.entry))) ++request_.changes;
+  if (before == object_as(request_, *request_.entry)) return;
+  ++request_.changes;
+  request_.converted.clear();
 }
 
 }  // namespace coxswain::registry
