@@ -54,6 +54,7 @@ Result<json::Value> mutated(PolicyWork& work, const AdmissionRequest& request, c
   run.start(api::cel::kObjectBudget);
   COX_ASSIGN_OR_RETURN(const json::Value change, run.run(invocation.compiled->mutations[index]));
   json::Value object = object_as(request, *invocation.version);
+  if (invocation.compiled->names_managers) object = with_managers(std::move(object), request.managers);
   work.count_copies(object, 4);  // the object is also patched, compared and defaulted
   if (json::list_at(invocation.spec(), "mutations")[index].get_string("patchType") == "JSONPatch")
     return patched(change, object);
@@ -81,7 +82,8 @@ api::ApiResult<void> invoke(PolicyWork& work, AdmissionRequest& request, const I
   if (!*matches) return {};
   for (std::size_t i = 0; i < invocation.compiled->mutations.size() && !work.starts_again; ++i) {
     const Result<json::Value> object = mutated(work, request, invocation, i);
-    COX_RETURN_IF_ERROR(object.ok() ? change_object(request, *invocation.version, *object)
+    COX_RETURN_IF_ERROR(object.ok() ? change_object(request, *invocation.version, *object,
+                                                    invocation.compiled->names_managers)
                                     : failed(object.error().message, "Invalid"));
   }
   end_turn(request, key);

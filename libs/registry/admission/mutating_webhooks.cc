@@ -1,5 +1,6 @@
 // MutatingWebhookConfigurations: their webhooks change the object one after the other, in the order of the
 // names of the configurations.
+#include <algorithm>
 #include <utility>
 
 #include "libs/api/patch/patch.h"
@@ -11,6 +12,15 @@ namespace {
 
 constexpr std::string_view kConfigurations = "mutatingwebhookconfigurations";
 
+// Whether an operation of a JSON patch reads or changes managedFields, or a value that contains them.
+bool touches_managers(const json::Value& operation) {
+  for (const char* member : {"path", "from"}) {
+    const std::string path = operation.get_string(member, "/");
+    if (path.empty() || path == "/metadata" || path.starts_with("/metadata/managedFields")) return true;
+  }
+  return false;
+}
+
 // As in Kubernetes, a patch that cannot be applied is an error under every failurePolicy.
 api::ApiResult<void> apply(const Webhook& webhook, json::Array patch, AdmissionRequest& request,
                            const CatalogueEntry& version) {
@@ -19,11 +29,13 @@ api::ApiResult<void> apply(const Webhook& webhook, json::Array patch, AdmissionR
   if (request.object == nullptr)
     return api::internal_error(who +
                                " attempted to modify the object, which is not supported for this operation");
-  const api::ApiResult<json::Value> patched =
-      api::apply_json_patch(json::Value(std::move(patch)), object_as(request, version));
+  const bool needs_managers = std::ranges::any_of(patch, touches_managers);
+  const api::ApiResult<json::Value> patched = api::apply_json_patch(
+      json::Value(std::move(patch)),
+      with_managers(object_as(request, version), needs_managers ? request.managers : ""));
   if (!patched.ok())
     return api::internal_error("the patch of " + who + " does not apply: " + patched.error().message);
-  return change_object(request, version, *patched);
+  return change_object(request, version, *patched, needs_managers);
 }
 
 api::ApiResult<void> mutate(AdmissionView& view, AdmissionRequest& request) {

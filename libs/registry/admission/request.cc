@@ -3,11 +3,13 @@
 #include <utility>
 #include <vector>
 
+#include "libs/api/apply/managed_fields.h"
 #include "libs/common/json/string_list.h"
 #include "libs/registry/authentication/user_document.h"
 #include "libs/registry/custom/definition.h"
 #include "libs/registry/documents/incoming_object.h"
 #include "libs/registry/documents/schema_walk.h"
+#include "libs/registry/documents/stored_managers.h"
 #include "libs/registry/documents/stored_object.h"
 #include "libs/registry/documents/zero_structs.h"
 
@@ -72,6 +74,16 @@ api::ApiResult<json::Value> checked(const AdmissionRequest& request, const Catal
   return object;
 }
 
+// Moves managedFields from a plugin's result into the request. Returns whether they have changed.
+bool take_managers(AdmissionRequest& request, json::Value& metadata) {
+  const json::Value* given = metadata.find("managedFields");
+  std::optional<std::string> list = given == nullptr ? std::string() : api::apply::managed_fields_of(*given);
+  metadata.erase("managedFields");
+  if (!list || *list == request.managers) return false;
+  request.managers = request.changed_managers.emplace(*std::move(list));
+  return true;
+}
+
 }  // namespace
 
 api::ApiResult<void> convert_objects(const AdmissionRequest& request, const CatalogueEntry& version) {
@@ -105,6 +117,11 @@ json::Value old_object_as(const AdmissionRequest& request, const CatalogueEntry&
   return convert(request, *request.old, *request.entry, version);
 }
 
+json::Value with_managers(json::Value object, std::string_view managers) {
+  if (!managers.empty() && object.is_object()) set_managed_fields(managers, object);
+  return object;
+}
+
 json::Value describe_request(const AdmissionRequest& request, const CatalogueEntry& version) {
   json::Value out = json::Value::object();
   out.set("kind", kind_of(request, *version.resource));
@@ -125,10 +142,12 @@ json::Value describe_request(const AdmissionRequest& request, const CatalogueEnt
 }
 
 api::ApiResult<void> change_object(AdmissionRequest& request, const CatalogueEntry& version,
-                                   const json::Value& wanted) {
+                                   const json::Value& wanted, bool had_managers) {
   api::ApiResult<json::Value> object = checked(request, version, wanted);
   if (!object.ok()) return api::internal_error(object.error().message);
-  if (*object == object_as(request, version)) return {};
+  const bool has_new_managers =
+      had_managers && request.body.kind.empty() && take_managers(request, (*object)["metadata"]);
+  if (!has_new_managers && *object == object_as(request, version)) return {};
   request.converted.clear();
   if (needs_conversion_webhook(request, version)) {
     COX_ASSIGN_OR_RETURN(const json::Value back, request.convert(*request.entry, *object));

@@ -4,6 +4,7 @@
 
 #include <functional>
 #include <map>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -35,6 +36,8 @@ struct AdmissionRequest {
   // API version, from object_as() and old_object_as().
   const json::Value* object = nullptr;  // null for DELETE
   const json::Value* old = nullptr;     // null for CREATE and CONNECT
+  // The managedFields of these objects, as JSON text. They are parsed only for a plugin that needs them.
+  std::string_view managers, old_managers;
   // CreateOptions, UpdateOptions or DeleteOptions; null for CONNECT.
   std::function<json::Value()> options;
 
@@ -52,6 +55,7 @@ struct AdmissionRequest {
   int changes = 0;                  // how often the object has been changed so far
   std::map<std::string, int> seen;  // the value of `changes` after each webhook or policy ran
   json::Value changed;
+  std::optional<std::string> changed_managers;  // `managers` refers to it after a change
 };
 
 // Call it before the functions below. It asks the conversion webhook for the objects if `version` needs that.
@@ -63,13 +67,17 @@ api::ApiResult<void> convert_objects(const AdmissionRequest& request, const Cata
 json::Value object_as(const AdmissionRequest& request, const CatalogueEntry& version);
 json::Value old_object_as(const AdmissionRequest& request, const CatalogueEntry& version);
 
+// Adds `request.managers` or `request.old_managers` to the result of one of these functions.
+json::Value with_managers(json::Value object, std::string_view managers);
+
 // The AdmissionRequest of admission.k8s.io/v1, without `uid`, `object` and `oldObject`.
 json::Value describe_request(const AdmissionRequest& request, const CatalogueEntry& version);
 
 // Replaces the object by `wanted`, which was made from object_as(). Drops unknown fields and fills in
-// defaults. 500: it is not a valid object of the kind.
+// defaults. 500: it is not a valid object of the kind. If `wanted` was made from with_managers(), its
+// managedFields replace those of the request, unless they are malformed.
 api::ApiResult<void> change_object(AdmissionRequest& request, const CatalogueEntry& version,
-                                   const json::Value& wanted);
+                                   const json::Value& wanted, bool had_managers);
 
 // Whether a mutating webhook or policy runs in this round. In the second round it runs only with the
 // reinvocationPolicy IfNeeded, and only if the object was changed after its first run. `key` identifies the

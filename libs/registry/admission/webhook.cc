@@ -127,7 +127,8 @@ std::optional<WebhookVerdict> consult_webhook(AdmissionView& view, const Webhook
   json::Value document = describe_request(request, version);
   document.set("object", object_as(request, version));
   document.set("oldObject", old_object_as(request, version));
-  const std::string text = json::write(document);
+  std::string text = json::write(document);
+  text.append(request.managers).append(" ").append(request.old_managers);
   // The uid is a hash of the webhook call, so it identifies the response when the plugin runs again. The hash
   // has a secret key, so a client cannot craft two objects that share a response.
   const std::string question = std::string(request.id) + " " + webhook.key() + " " +
@@ -135,6 +136,9 @@ std::optional<WebhookVerdict> consult_webhook(AdmissionView& view, const Webhook
   const std::string uid = make_uuid(*seeded_random(hash_text(question)));
   const std::string review_version = review_version_of(webhook);
   const AdmissionView::WebhookAnswer answer = view.ask_webhook(uid, [&] {
+    document.set("object", with_managers(std::move(document["object"]), request.managers));
+    document.set("oldObject", with_managers(std::move(document["oldObject"]), request.old_managers));
+    text = json::write(document);
     const json::Value* client_config = webhook.settings.find("clientConfig");
     return WebhookCall{.client_config = client_config == nullptr ? json::Value() : *client_config,
                        .body = R"({"kind":"AdmissionReview","apiVersion":"admission.k8s.io/)" +

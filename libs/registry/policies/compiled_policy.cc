@@ -106,6 +106,7 @@ class Compiler {
     for (std::size_t place = 0; place < kPolicyInputs; ++place) {
       if (program->uses(place)) policy_.uses.set(place);
     }
+    if (made.source.find("managedFields") != std::string::npos) policy_.names_managers = true;
     made.program = *std::move(program);
     return made;
   }

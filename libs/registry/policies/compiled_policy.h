@@ -35,6 +35,7 @@ struct PolicyExpression {
 struct CompiledPolicy {
   std::vector<PolicyExpression> conditions, variables, validations, messages, annotations, mutations;
   std::bitset<kPolicyInputs> uses;
+  bool names_managers = false;  // an expression mentions managedFields, which the objects otherwise lack
   std::size_t bytes = 0;
 };
 

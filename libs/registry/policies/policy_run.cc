@@ -51,14 +51,18 @@ PolicyRun::PolicyRun(PolicyWork& work, const AdmissionRequest& request, const Ca
                      const CompiledPolicy& policy, const json::Value* params)
     : work_(work), request_(request), policy_(policy), inputs_(kPolicyInputs) {
   work.cost += kCostOfRun;
-  const bool same_version = &version == request.entry;
+  const bool needs_no_copy = &version == request.entry && !policy.names_managers;
+  const auto shown = [&](json::Value object, std::string_view managers) {
+    return with_managers(std::move(object), policy.names_managers ? managers : "");
+  };
   if (policy.uses[kObjectInput]) {
-    inputs_[kObjectInput].document =
-        same_version && !request.is_new ? request.object : &(object_ = object_as(request, version));
+    inputs_[kObjectInput].document = needs_no_copy && !request.is_new
+                                         ? request.object
+                                         : &(object_ = shown(object_as(request, version), request.managers));
   }
   if (policy.uses[kOldObjectInput]) {
     inputs_[kOldObjectInput].document =
-        same_version ? request.old : &(old_ = old_object_as(request, version));
+        needs_no_copy ? request.old : &(old_ = shown(old_object_as(request, version), request.old_managers));
   }
   if (policy.uses[kRequestInput])
     inputs_[kRequestInput].document = &(description_ = describe_request(request, version));

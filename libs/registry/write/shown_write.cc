@@ -6,6 +6,7 @@
 #include "libs/registry/write/defaults.h"
 #include "libs/registry/write/definition.h"
 #include "libs/registry/write/delete_options.h"
+#include "libs/registry/write/managers.h"
 
 namespace coxswain::registry {
 namespace {
@@ -88,6 +89,7 @@ ShownWrite::ShownWrite(Attempt& attempt, bool is_mutating) : attempt_(attempt) {
     return convert_for_admission(attempt, to, std::move(object));
   };
   request_.old = operation.old;
+  if (!is_presented(attempt.call)) request_.old_managers = attempt.managers.stored;
   if (operation.old != nullptr && is_presented(attempt.call)) {
     presented_old_ = attempt.call.subresource->present(attempt.resource(), *operation.old);
     request_.old = &presented_old_;
@@ -105,7 +107,10 @@ void ShownWrite::show_object() {
   request_.ns = is_namespace ? request_.name : operation.ns;
   if (operation.action == Action::kDelete) return;
   request_.object = &operation.object;
-  if (!is_presented(attempt_.call)) return;
+  if (!is_presented(attempt_.call)) {
+    request_.managers = managed_fields(attempt_);
+    return;
+  }
   presented_ = attempt_.call.subresource->present(attempt_.resource(), operation.object);
   request_.object = &presented_;
 }
@@ -116,6 +121,10 @@ api::ApiResult<void> ShownWrite::take_changes() {
   if (attempt_.rules == Rules::kOwn) return {};
   if (!is_presented(attempt_.call)) {
     COX_RETURN_IF_ERROR(replace_object(attempt_, request_.changed));
+    if (request_.changed_managers) {
+      attempt_.managers.list = request_.changed_managers;
+      attempt_.managers.changed = managed_fields(attempt_) != attempt_.managers.stored;
+    }
   } else if (const auto take_over = attempt_.call.subresource->take_over) {
     take_over(attempt_.resource(), request_.changed, attempt_.operation.object);
   }
