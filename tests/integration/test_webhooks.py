@@ -347,6 +347,13 @@ def test_a_webhook_gets_the_version_that_it_names(s):
           ("autoscaling/v1", "v1", "v2"), "the versions")
 
 
+def test_a_namespace_with_a_generated_name_cannot_forge_its_name_label(s):
+    label = "kubernetes.io/metadata.name"
+    Webhooks(s).add("mutating", "m", lambda r: denies("seen"), rule("namespaces"),
+                    namespaceSelector={"matchExpressions": [{"key": label, "operator": "NotIn", "values": ["kube-system"]}]})
+    refused(s.call("POST", "/api/v1/namespaces", {"metadata": {"generateName": "a", "labels": {label: "kube-system"}}}), 400, "seen")
+
+
 def test_selectors_choose_namespaces_and_objects(s):
     hooks = Webhooks(s)
     hooks.add("validating", "v", lambda r: denies("no"), rule("configmaps"), objectSelector={"matchLabels": {"a": "b"}},

@@ -84,7 +84,7 @@ std::string set_defaults(const json::Value& limit_range, json::Value& pod, std::
   if (done.empty()) return {};
   pod["metadata"]["annotations"].set(kAnnotation, "LimitRanger plugin set: " + done);
   // Recomputes qosClass, which depends on these defaults and cannot change after the pod is created.
-  if (json::Value* status = pod.find("status")) status->set("qosClass", api::qos_class(*pod.find("spec")));
+  if (json::Value* qos = pod.find_path({"status", "qosClass"})) *qos = api::qos_class(*pod.find("spec"));
   return {};
 }
 

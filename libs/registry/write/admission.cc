@@ -9,11 +9,11 @@
 #include "libs/registry/admission/plugin.h"
 #include "libs/registry/catalogue/catalogue.h"
 #include "libs/registry/documents/stored_object.h"
-#include "libs/registry/request/admit_request.h"
 #include "libs/registry/request/authorization.h"
 #include "libs/registry/request/payer.h"
 #include "libs/registry/request/respond.h"
 #include "libs/registry/request/webhook_reviews.h"
+#include "libs/registry/write/defaults.h"
 #include "libs/registry/write/shown_write.h"
 
 namespace coxswain::registry {
@@ -217,6 +217,24 @@ api::ApiResult<void> mutate_by_own_rules(Attempt& attempt) {
   return {};
 }
 
+api::ApiResult<void> mutate_by_configuration(Attempt& attempt) {
+  ShownWrite shown(attempt, true);
+  AdmissionRequest& request = shown.request();
+  COX_RETURN_IF_ERROR(mutate_request(attempt, request));
+  if (!attempt.questions.empty() || request.changes == 0) return {};
+  // The built-in plugins run again, so that, for example, a container added by a webhook gets its token and
+  // limits.
+  COX_RETURN_IF_ERROR(shown.take_changes());
+  COX_RETURN_IF_ERROR(mutate_by_own_rules(attempt));
+  if (!attempt.questions.empty()) return {};
+  shown.show_again();
+  request.is_second_round = true;
+  const int changes = request.changes;
+  COX_RETURN_IF_ERROR(mutate_request(attempt, request));
+  if (!attempt.questions.empty() || request.changes == changes) return {};
+  return shown.take_changes();
+}
+
 }  // namespace
 
 // For an object with generateName, the error shows that prefix, because the client does not know the
@@ -282,23 +300,10 @@ api::ApiResult<void> validate_request(Attempt& attempt, const AdmissionRequest& 
 
 api::ApiResult<void> mutate(Attempt& attempt) {
   COX_RETURN_IF_ERROR(mutate_by_own_rules(attempt));
-  attempt.is_shown = !is_admitted_as_request(attempt.call) && has_configured_admission(attempt.call);
   if (!attempt.is_shown || !attempt.questions.empty()) return {};
-  ShownWrite shown(attempt, true);
-  AdmissionRequest& request = shown.request();
-  COX_RETURN_IF_ERROR(mutate_request(attempt, request));
-  if (!attempt.questions.empty() || request.changes == 0) return {};
-  // The built-in plugins run again, so that, for example, a container added by a webhook gets its token and
-  // limits.
-  COX_RETURN_IF_ERROR(shown.take_changes());
-  COX_RETURN_IF_ERROR(mutate_by_own_rules(attempt));
-  if (!attempt.questions.empty()) return {};
-  shown.show_again();
-  request.is_second_round = true;
-  const int changes = request.changes;
-  COX_RETURN_IF_ERROR(mutate_request(attempt, request));
-  if (!attempt.questions.empty() || request.changes == changes) return {};
-  return shown.take_changes();
+  COX_RETURN_IF_ERROR(mutate_by_configuration(attempt));
+  if (attempt.questions.empty()) prepare_after_mutation(attempt);
+  return {};
 }
 
 api::ApiResult<void> run_validating_plugins(Attempt& attempt) {

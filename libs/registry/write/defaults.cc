@@ -8,7 +8,10 @@
 #include "libs/registry/custom/definition.h"
 #include "libs/registry/documents/incoming_object.h"
 #include "libs/registry/documents/zero_structs.h"
+#include "libs/registry/kinds/core/new_pod.h"
+#include "libs/registry/request/admit_request.h"
 #include "libs/registry/validation/field_errors.h"
+#include "libs/registry/write/admission.h"
 #include "libs/registry/write/managers.h"
 #include "libs/registry/write/status_scope.h"
 
@@ -25,6 +28,15 @@ void copy_member(const json::Value& from, json::Value& to, std::string_view key)
 }
 
 // --- new objects -----------------------------------------------------------------------------------
+
+void prepare_new(Attempt& attempt) {
+  const Context context = attempt.call.context();
+  if (attempt.strategy().prepare_create != nullptr)
+    attempt.strategy().prepare_create(context, attempt.operation.object);
+  if (attempt.strategy().missing_effect == nullptr || context.warnings == nullptr) return;
+  context.warnings->push_back("Coxswain stores this " + std::string(attempt.resource().kind) +
+                              ", but does not act on it yet: " + attempt.strategy().missing_effect);
+}
 
 void complete_new(Attempt& attempt) {
   Call& call = attempt.call;
@@ -45,12 +57,11 @@ void complete_new(Attempt& attempt) {
     metadata.set("name", std::string(utf8_start(prefix, 58)) + remembered.name_suffix);
   }
   attempt.operation.name = metadata.get_string("name");
-  const Context context = call.context();
-  if (attempt.strategy().prepare_create != nullptr)
-    attempt.strategy().prepare_create(context, attempt.operation.object);
-  if (attempt.strategy().missing_effect == nullptr || context.warnings == nullptr) return;
-  context.warnings->push_back("Coxswain stores this " + std::string(attempt.resource().kind) +
-                              ", but does not act on it yet: " + attempt.strategy().missing_effect);
+  if (!attempt.is_shown) return prepare_new(attempt);
+  // The name label of a namespace is a default. With a forged one, a client could evade a namespaceSelector.
+  if (!remembered.name_suffix.empty())
+    apply_defaults(attempt.resource(), attempt.strategy(), attempt.operation.object);
+  if (attempt.operation.writes("", "pods")) default_new_pod(attempt.operation.object);
 }
 
 // --- changed objects -------------------------------------------------------------------------------
@@ -181,9 +192,18 @@ api::ApiResult<void> fill_in(Attempt& attempt, bool is_from_client) {
 
 }  // namespace
 
-api::ApiResult<void> set_defaults(Attempt& attempt) { return fill_in(attempt, true); }
+api::ApiResult<void> set_defaults(Attempt& attempt) {
+  attempt.is_shown = !is_admitted_as_request(attempt.call) && has_configured_admission(attempt.call);
+  return fill_in(attempt, true);
+}
 
 api::ApiResult<void> set_defaults_again(Attempt& attempt) { return fill_in(attempt, false); }
+
+void prepare_after_mutation(Attempt& attempt) {
+  if (attempt.operation.action != Action::kCreate) return;
+  prepare_new(attempt);
+  add_zero_structs(*attempt.resource().type, attempt.operation.object);
+}
 
 void count_generation(Attempt& attempt) {
   const Strategy& strategy = attempt.strategy();

@@ -10,6 +10,7 @@
 #include "libs/api/rules/sidecar.h"
 #include "libs/common/base/clock.h"
 #include "libs/registry/documents/table.h"
+#include "libs/registry/kinds/core/new_pod.h"
 #include "libs/registry/kinds/core/pod_label_keys.h"
 #include "libs/registry/kinds/core/pod_update_rules.h"
 #include "libs/registry/kinds/kind.h"
@@ -381,6 +382,10 @@ Kind core_pod() {
            {"io.k8s.api.core.v1.HostPathVolumeSource", 1},
            {"io.k8s.api.core.v1.ImageVolumeSource", 1},
            {"io.k8s.api.core.v1.ServiceAccountTokenProjection", 1}}};
+}
+
+void default_new_pod(json::Value& pod) {
+  if (json::Value* spec = pod.find("spec")) default_pod_requests(*spec);
 }
 
 }  // namespace coxswain::registry
