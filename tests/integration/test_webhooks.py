@@ -292,6 +292,24 @@ def test_failures_follow_the_failure_policy(s):
     end.set()
 
 
+def test_the_advice_for_a_dead_webhook_works(s):
+    hooks = Webhooks(s)
+    for kind in ("mutating", "validating"):
+        hooks.add(kind, "dead", None, rule("*/*", group="*"), clientConfig={"service": {"namespace": "default", "name": "gone"}})
+    for kind in ("mutating", "validating"):
+        answer = s.put_map("m", {})
+        refused(answer, 500, 'failed calling webhook "dead.example.com"')
+        equal(json.loads(answer.headers["Warning"].removeprefix("299 - ")),
+              'webhook "dead.example.com" blocks this request until its server works. If that prevents the repair, an administrator '
+              f"can run `kubectl edit {kind}webhookconfiguration dead` and set failurePolicy to Ignore. "
+              "Requests then pass unchecked, so undo it afterwards", "the advice")
+        configuration = s.call("GET", CONFIGURATIONS % kind + "/dead").json()
+        configuration["webhooks"][0]["failurePolicy"] = "Ignore"
+        equal(s.call("PUT", CONFIGURATIONS % kind + "/dead", configuration).status, 200, "following the advice")
+    answer = s.put_map("m", {})
+    equal((answer.status, answer.headers["Warning"]), (201, None), "the request afterwards")
+
+
 def test_the_server_starts_while_a_webhook_for_everything_is_gone(s):
     created(s, CONFIGURATIONS % "mutating", {"metadata": {"name": "x"}, "webhooks": [{
         "name": "x.example.com", "sideEffects": "None", "admissionReviewVersions": ["v1"], "rules": [rule("*/*", group="*")],
