@@ -52,6 +52,29 @@ def test_endless_chunk_framing_ends_the_check_of_a_server(s):
     check("too large" in condition["message"], condition["message"])
 
 
+def test_servers_that_hang_do_not_delay_the_check_of_another(s):
+    waiting = set()
+
+    def hang_or_serve(request):
+        if not request.path.startswith("/apis/a"):
+            return serve(request)
+        waiting.add(request.path)
+        try:
+            request.rfile.read()
+        finally:
+            waiting.discard(request.path)
+
+    server = Backend(hang_or_serve, certificate=issue(s, "/CN=server", "DNS:server.default.svc"))
+    created(s, f"{DEFAULT}/services", {"metadata": {"name": "server"}, "spec": {"type": "ExternalName", "externalName": "localhost"}})
+    for group in ("a1.test", "a2.test", "a3.test", "example.com"):
+        add_api(s, group, service={"namespace": "default", "name": "server", "port": server.port}, caBundle=ca_bundle(s))
+    wait_until("three checks wait at the same time", 30, lambda: len(waiting) == 3, 0.02)
+    wait_for_reason(s, "example.com", "Passed")
+    s.call("DELETE", f"{API_SERVICES}/v1.a1.test")
+    patch(s, f"{API_SERVICES}/v1.a2.test", {"spec": {"service": {"name": "gone"}}})
+    wait_for_reason(s, "a2.test", "ServiceNotFound")
+
+
 def test_a_server_serves_its_group(s):
     trust = s.call("GET", "/api/v1/namespaces/kube-system/configmaps/extension-apiserver-authentication").json()["data"]
     server = Backend(serve, certificate=issue(s, "/CN=server", "DNS:server.default.svc"),

@@ -1,11 +1,14 @@
 #include "libs/registry/aggregation/api_service_watch.h"
 
 #include <algorithm>
+#include <atomic>
+#include <thread>
 #include <utility>
 #include <vector>
 
 #include "libs/common/base/utf8.h"
 #include "libs/common/json/members.h"
+#include "libs/common/log/contain.h"
 #include "libs/registry/aggregation/extension_apis.h"
 #include "libs/registry/aggregation/extension_server.h"
 #include "libs/registry/aggregation/local_api_services.h"
@@ -27,6 +30,7 @@ constexpr std::int64_t kAnswerMs = 5'000;
 // The pause keeps api-servers that disagree about a status from overwriting each other in a tight loop.
 constexpr std::int64_t kPauseMs = 100;
 constexpr std::size_t kMostListBytes = 1024 * 1024;
+constexpr std::size_t kMostRunningChecks = 32;
 
 json::Value available(bool is_available, const char* reason, const std::string& message) {
   return json::Value::object({{"type", "Available"},
@@ -106,10 +110,36 @@ Result<json::Value> read_resource_list(const http::ClientOptions& server, const 
 
 }  // namespace
 
+// Each server is asked on a thread of its own, so that one that hangs does not delay the others.
+struct ApiServiceWatch::Check {
+  Findings found;  // belongs to the thread until `is_done` is set
+  std::atomic<bool> is_done = false;
+  std::jthread thread;  // last, because it uses the other members
+
+  void ask(const http::ClientOptions& server, const json::Value& spec, const std::stop_token& stop) {
+    const Result<json::Value> list = read_resource_list(server, spec, stop);
+    if (!list.ok()) {
+      found = {
+          available(false, "FailedDiscoveryCheck",
+                    "failing or missing response from " + server.base_url + ": " + list.error().message)};
+      return;
+    }
+    found.resources = resources_for_discovery(*list, spec.get_string("group"), spec.get_string("version"));
+    found.condition = available(true, "Passed", "all checks passed");
+    if (const Result<json::Value> index = read_document(server, "/openapi/v3", stop); index.ok())
+      found.has_openapi = index->find_path({"paths", path_of_version(spec)}) != nullptr;
+  }
+};
+
 ApiServiceWatch::ApiServiceWatch(Core& core, OwnCall call)
     : core_(core),
       call_(std::move(call)),
       follower_(core.store, kPrefix, [this](const std::stop_token& stop) { return look(stop); }) {}
+
+void ApiServiceWatch::stop() {
+  follower_.stop();
+  for (auto& [key, known] : known_) known.running = nullptr;
+}
 
 Result<void> ApiServiceWatch::read() {
   COX_ASSIGN_OR_RETURN(const store::RangeResult all, core_.store.range({.prefix = std::string(kPrefix)}));
@@ -122,7 +152,11 @@ Result<void> ApiServiceWatch::read() {
     Known& known = now[key];
     if (before != known_.end()) known = before->second;
     // The server's last known state is kept until the next check, so that discovery does not flicker.
-    if (known.object != nullptr && !(spec_of(*known.object) == spec_of(**object))) known.due_ms = 0;
+    if (known.object != nullptr && !(spec_of(*known.object) == spec_of(**object))) {
+      known.due_ms = 0;
+      known.running = nullptr;
+      known.found.condition = nullptr;
+    }
     known.object = *object;
   }
   known_ = std::move(now);
@@ -158,48 +192,67 @@ void ApiServiceWatch::publish() const {
   for (const auto& [key, known] : known_) {
     const json::Value& spec = spec_of(*known.object);
     if (json::object_at(spec, "service") == nullptr || !is_open_to_others(spec.get_string("group"))) continue;
-    apis.push_back(
-        {spec.get_string("group"), spec.get_string("version"), spec, known.resources, known.has_openapi});
+    apis.push_back({spec.get_string("group"), spec.get_string("version"), spec, known.found.resources,
+                    known.found.has_openapi});
   }
   add_metrics_api(apis);
   core_.extensions->publish(std::move(apis));
 }
 
-void ApiServiceWatch::check(Known& known, std::stop_token stop) const {
-  const json::Value& spec = spec_of(*known.object);
-  const std::string group = spec.get_string("group");
-  const json::Value* service = json::object_at(spec, "service");
-  known.resources = nullptr;
-  const bool had_openapi = std::exchange(known.has_openapi, false);
-  if (service == nullptr) {
-    known.condition = available(true, "Local", "Local APIServices are always available");
-  } else if (!is_open_to_others(group)) {
-    known.condition = available(false, "BuiltInGroup", "the api-server serves this group itself");
-  } else if (has_no_endpoints(core_, *service)) {
-    known.condition = available(false, "EndpointsNotFound",
-                                "cannot find endpointslices for service/" + service->get_string("name") +
-                                    " in " + json::write(service->get_string("namespace")));
-  } else if (const Result<http::ClientOptions> server = client_of_extension(core_, spec); !server.ok()) {
-    known.condition = condition_of_service(core_, *service, server.error().message);
-  } else if (const Result<json::Value> list = read_resource_list(*server, spec, stop); !list.ok()) {
-    known.condition =
-        available(false, "FailedDiscoveryCheck",
-                  "failing or missing response from " + server->base_url + ": " + list.error().message);
-  } else {
-    known.condition = available(true, "Passed", "all checks passed");
-    known.resources = resources_for_discovery(*list, group, spec.get_string("version"));
-    const Result<json::Value> index = read_document(*server, "/openapi/v3", stop);
-    known.has_openapi =
-        index.ok() ? index->find_path({"paths", path_of_version(spec)}) != nullptr : had_openapi;
-  }
-  const bool is_available = known.condition.get_string("status") == "True";
+void ApiServiceWatch::end_check(Known& known, Findings found) {
+  known.found = std::move(found);
+  known.running = nullptr;
+  const bool is_available = known.found.condition.get_string("status") == "True";
   known.due_ms = system_clock().now_ms() + (is_available ? kAvailableMs : kUnavailableMs);
+}
+
+void ApiServiceWatch::start_check(Known& known) {
+  const json::Value& spec = spec_of(*known.object);
+  const json::Value* service = json::object_at(spec, "service");
+  if (service == nullptr)
+    return end_check(known, {available(true, "Local", "Local APIServices are always available")});
+  if (!is_open_to_others(spec.get_string("group")))
+    return end_check(known, {available(false, "BuiltInGroup", "the api-server serves this group itself")});
+  if (has_no_endpoints(core_, *service)) {
+    return end_check(
+        known, {available(false, "EndpointsNotFound",
+                          "cannot find endpointslices for service/" + service->get_string("name") + " in " +
+                              json::write(service->get_string("namespace")))});
+  }
+  const Result<http::ClientOptions> server = client_of_extension(core_, spec);
+  if (!server.ok()) return end_check(known, {condition_of_service(core_, *service, server.error().message)});
+  const auto check = std::make_shared<Check>();
+  check->found = known.found;
+  check->thread = std::jthread([this, &own = *check, options = *server, spec](const std::stop_token& stop) {
+    contain("check of an APIService", [&] { own.ask(options, spec, stop); });
+    own.is_done = true;
+    follower_.wake();
+  });
+  known.running = check;
+}
+
+// The check that has waited longest starts first, so each one gets its turn even if many servers hang.
+void ApiServiceWatch::start_due_checks() {
+  std::multimap<std::int64_t, Known*> due;
+  std::size_t running = 0;
+  for (auto& [key, known] : known_) {
+    if (known.running != nullptr)
+      ++running;
+    else if (known.due_ms <= system_clock().now_ms())
+      due.emplace(known.due_ms, &known);
+  }
+  for (const auto& [due_ms, known] : due) {
+    if (running == kMostRunningChecks) return;
+    start_check(*known);
+    if (known->running != nullptr) ++running;
+  }
 }
 
 // Messages contain times and addresses, so a changed message alone does not cause a write. After a conflict,
 // the change of the object wakes the thread again.
 void ApiServiceWatch::report(const Known& known, std::stop_token stop) const {
-  json::Value condition = known.condition;
+  json::Value condition = known.found.condition;
+  if (condition.is_null()) return;
   condition.set("lastTransitionTime", format_rfc3339(core_.clock.unix_ms()));
   for (const json::Value& stored : json::list_at_path(*known.object, {"status", "conditions"})) {
     const auto same = [&](const char* member) {
@@ -216,18 +269,19 @@ void ApiServiceWatch::report(const Known& known, std::stop_token stop) const {
 Result<PrefixFollower::Next> ApiServiceWatch::look(const std::stop_token& stop) {
   COX_RETURN_IF_ERROR(read());
   keep_local(stop);
-  PrefixFollower::Next next{.earliest_ms = kPauseMs};
-  std::int64_t due_ms = system_clock().now_ms() + next.latest_ms;
+  const std::int64_t began_ms = system_clock().now_ms();
   for (auto& [key, known] : known_) {
-    const bool is_due = known.due_ms <= system_clock().now_ms();
-    if (is_due) check(known, stop);
-    if (stop.stop_requested()) {  // a check that was cancelled says nothing about the server
-      known.due_ms = 0;
-      return next;
-    }
-    if (is_due && spec_of(*known.object).find("service") != nullptr) publish();
+    if (known.running != nullptr && known.running->is_done) end_check(known, std::move(known.running->found));
+  }
+  start_due_checks();
+  publish();
+  PrefixFollower::Next next{.earliest_ms = kPauseMs};
+  std::int64_t due_ms = began_ms + next.latest_ms;
+  for (const auto& [key, known] : known_) {
+    if (stop.stop_requested()) return next;
     report(known, stop);
-    due_ms = std::min(due_ms, known.due_ms);
+    // A check that is overdue is running or waits for another one. The end of a check wakes this thread.
+    if (known.due_ms > began_ms) due_ms = std::min(due_ms, known.due_ms);
   }
   next.latest_ms = due_ms - system_clock().now_ms();
   return next;

@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <map>
+#include <memory>
 #include <stop_token>
 #include <string>
 
@@ -17,6 +18,7 @@ class ApiServiceWatch {
  public:
   // `core` must outlive this object.
   ApiServiceWatch(Core& core, OwnCall call);
+  ~ApiServiceWatch() { stop(); }
 
   // Call it before the first request is served, and not after start(). It does not contact the extension
   // servers.
@@ -25,19 +27,27 @@ class ApiServiceWatch {
   void keep_local(const std::stop_token& stop) const;
   void catalogue_changed() { follower_.wake(); }  // any thread
   void start() { follower_.start(); }
-  void stop() { follower_.stop(); }
+  void stop();
 
  private:
+  // The result of a check. ExtensionApi explains the members.
+  struct Findings {
+    json::Value condition;  // null: not checked yet
+    json::Value resources;
+    bool has_openapi = false;
+  };
+  struct Check;
   struct Known {
     ParsedObjects::Pointer object;
-    bool has_openapi = false;
+    Findings found;
     std::int64_t due_ms = 0;  // the time of the next check
-    json::Value condition;    // null: not checked yet
-    json::Value resources;    // see ExtensionApi
+    std::shared_ptr<Check> running;
   };
   Result<PrefixFollower::Next> look(const std::stop_token& stop);
   void publish() const;
-  void check(Known& known, std::stop_token stop) const;
+  void start_due_checks();
+  void start_check(Known& known);
+  static void end_check(Known& known, Findings found);
   void report(const Known& known, std::stop_token stop) const;
 
   Core& core_;
