@@ -4,6 +4,8 @@
 #include <cstdint>
 #include <string>
 
+#include "libs/api/openapi/extension_part.h"
+#include "libs/api/openapi/gnostic.h"
 #include "libs/api/rules/cidr.h"
 #include "libs/api/rules/cron_schedule.h"
 #include "libs/api/rules/job_indexes.h"
@@ -59,6 +61,7 @@ void read_answer(const std::string& text) {
   const Result<json::Value> answer = json::parse(text);
   if (!answer.ok()) return;
   (void)registry::resources_for_discovery(*answer, "a.b", "v1");
+  (void)api::openapi::openapi_v2_protobuf(api::openapi::extension_part(*answer, "a.b", "v1"));
   const json::Value settings = json::Value::object({{"name", "a.b"}});
   for (const char* version : {"v1", "v1beta1"}) {
     const auto verdict = registry::read_verdict({settings, settings, true}, version, "u", *answer);

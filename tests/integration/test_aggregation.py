@@ -113,6 +113,51 @@ def test_a_server_serves_its_group(s):
     wait_until("the group is gone", 30, lambda: discovered(s) == [] and s.call("GET", THINGS).status == 404, 0.02)
 
 
+def test_openapi_v2_has_only_the_sound_parts_of_each_server(s):
+    def ref(name):
+        return {"$ref": f"#/definitions/{name}"}
+
+    kinds, pod = "x-kubernetes-group-version-kind", "io.k8s.api.core.v1.Pod"
+    groups = ("example.com", "other.test")
+    thing, other_thing = ({"group": group, "version": "v1", "kind": "Thing"} for group in groups)
+    pod_kind = {"group": "", "version": "v1", "kind": "Pod"}
+    dry_run = {"name": "dryRun", "in": "query", "type": "string"}
+    sound = {"pod": ref(pod), "loop": ref("Loop"), "map": {"type": "object", "additionalProperties": {"type": "string"}},
+             "list": {"type": "array", "items": ref("Thing"), "description": "Some more things.",
+                      "x-kubernetes-list-type": "map", "x-kubernetes-list-map-keys": ["a"]}}
+    repaired = {"a": (ref("Missing"), {}), "b": ({"$ref": "https://a/"}, {}), "c": ({**ref(pod), "type": "object"}, ref(pod)), "d": (7, {}),
+                "e": ({"type": "array", "x-kubernetes-list-type": "map"}, {"type": "array", "items": {}}),
+                "f": ({"type": ["a", 1], "description": 1, "required": [1], "properties": [], "default": "\x7f"}, {})}
+    item = {"get": 1, "patch": {"parameters": [{"$ref": "#/parameters/p"}, {"$ref": "#/parameters/no"}, 1], kinds: pod_kind,
+                                "responses": {"200": {"description": "OK", "schema": ref("Thing")}}}}
+    document = {
+        "parameters": {"p": dry_run},
+        "paths": {path: item for path in ("/api/v1/pods", "/apis/example.com/v10/a", *(f"/apis/{group}/v1/things" for group in groups))},
+        "definitions": {pod: {"type": "string"}, "Unused": {}, "Loop": {**ref("Loop"), kinds: [thing]}, "Thing": {
+            kinds: [pod_kind, thing, other_thing], "properties": {**sound, **{name: pair[0] for name, pair in repaired.items()}}}}}
+    server = Backend(lambda request: request.reply(document if request.path == "/openapi/v2" else {"resources": []}),
+                     certificate=issue(s, "/CN=server", "DNS:server.default.svc"))
+    before = s.call("GET", "/openapi/v2").json()
+    created(s, f"{DEFAULT}/services", {"metadata": {"name": "server"}, "spec": {"type": "ExternalName", "externalName": "localhost"}})
+    for group in groups:
+        add_api(s, group, service={"namespace": "default", "name": "server", "port": server.port}, caBundle=ca_bundle(s))
+        wait_for_reason(s, group, "Passed")
+    merged = s.call("GET", "/openapi/v2").json()
+    paths, definitions = ({name: value for name, value in merged[part].items() if before[part].get(name) != value}
+                          for part in ("paths", "definitions"))
+    equal(sorted(definitions), ["Loop", "Loop_v2", "Thing", "Thing_v2"], "the definitions that are new or changed")
+    equal(definitions["Thing"], {kinds: [thing], "properties": {**sound, **{name: pair[1] for name, pair in repaired.items()}}}, "the kind")
+    equal((definitions["Loop"], definitions["Thing_v2"][kinds]), ({}, [other_thing]), "the other definitions")
+    equal(paths, {f"/apis/{group}/v1/things": {"patch": {
+        "operationId": f"patch/apis/{group}/v1/things", "parameters": [dry_run],
+        "responses": {"200": {"description": "OK", "schema": ref(name)}}}} for group, name in zip(groups, ("Thing", "Thing_v2"))}, "the paths")
+    protobuf = s.call("GET", "/openapi/v2", None, {"Accept": "application/com.github.proto-openapi.spec.v2@v1.0+protobuf"}).body
+    check(b"\x22\x11Some more things." in protobuf, "the protobuf form has the description")
+    for group in groups:
+        s.call("DELETE", f"{API_SERVICES}/v1.{group}")
+    wait_until("the kinds are gone", 30, lambda: s.call("GET", "/openapi/v2").json() == before, 0.1)
+
+
 def test_requests_for_its_objects_are_authorized_and_audited(s):
     server = Backend(serve, certificate=issue(s, "/CN=server", "DNS:server.default.svc"))
     created(s, f"{DEFAULT}/services", {"metadata": {"name": "server"}, "spec": {"type": "ExternalName", "externalName": "localhost"}})

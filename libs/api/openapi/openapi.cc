@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "libs/api/openapi/discovery.h"
+#include "libs/api/openapi/extension_part.h"
 #include "libs/api/openapi/gnostic.h"
 #include "libs/api/openapi/schemas.h"
 #include "libs/common/base/strings.h"
@@ -297,9 +298,19 @@ json::Value openapi_v2(const Resources& resources, const CustomSchemas& custom) 
 
 // `definitions` is the last member of the JSON document. In protobuf, repeated occurrences of a field are
 // merged.
-std::string write_openapi_v2(const Resources& resources, const CustomSchemas& custom, bool protobuf) {
-  std::string out = protobuf ? openapi_v2_protobuf(openapi_v2(resources, custom))
-                             : json::write(openapi_v2(resources, custom));
+std::string write_openapi_v2(const Resources& resources, const CustomSchemas& custom,
+                             const std::vector<std::string_view>& extension_parts, bool protobuf) {
+  json::Value document = openapi_v2(resources, custom);
+  TextSet own_names;
+  for (const json::Member& definition : document["definitions"].as_object())
+    own_names.insert(definition.first);
+  for (const Resource* resource : resources) own_names.emplace(resource->type->name);
+  for (const std::string_view text : extension_parts) {
+    if (Result<json::Value> part = json::parse(text); part.ok())
+      merge_extension_part(*std::move(part), own_names, document);
+  }
+  std::string out = protobuf ? openapi_v2_protobuf(document) : json::write(document);
+  document = nullptr;
   if (!protobuf) out.resize(out.size() - 2);
   for (const Resource* resource : resources) {
     if (!custom.has(*resource)) continue;

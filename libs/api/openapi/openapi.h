@@ -42,8 +42,10 @@ json::Value openapi_v3_root(const std::vector<const schema::Resource*>& resource
 json::Value openapi_v2(const std::vector<const schema::Resource*>& resources,
                        const CustomSchemas& custom = {});
 // The whole document as JSON text, or in protobuf. The schemas of custom kinds can be tens of megabytes, so
-// only one of them is in memory as a tree at a time.
+// only one of them is in memory as a tree at a time. `extension_parts` are results of extension_part() as
+// JSON text, for group versions that are not in `resources`.
 std::string write_openapi_v2(const std::vector<const schema::Resource*>& resources,
-                             const CustomSchemas& custom, bool protobuf);
+                             const CustomSchemas& custom,
+                             const std::vector<std::string_view>& extension_parts, bool protobuf);
 
 }  // namespace coxswain::api::openapi

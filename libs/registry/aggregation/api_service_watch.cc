@@ -6,6 +6,7 @@
 #include <utility>
 #include <vector>
 
+#include "libs/api/openapi/extension_part.h"
 #include "libs/common/base/utf8.h"
 #include "libs/common/json/members.h"
 #include "libs/common/log/contain.h"
@@ -30,6 +31,7 @@ constexpr std::int64_t kAnswerMs = 5'000;
 // The pause keeps api-servers that disagree about a status from overwriting each other in a tight loop.
 constexpr std::int64_t kPauseMs = 100;
 constexpr std::size_t kMostListBytes = 1024 * 1024;
+constexpr std::size_t kMostOpenApiBytes = 8 * 1024 * 1024, kMostOpenApiValues = 250'000;
 constexpr std::size_t kMostRunningChecks = 32;
 
 json::Value available(bool is_available, const char* reason, const std::string& message) {
@@ -85,16 +87,24 @@ std::string path_of_version(const json::Value& spec) {
   return "apis/" + spec.get_string("group") + "/" + spec.get_string("version");
 }
 
-Result<json::Value> read_document(const http::ClientOptions& server, const std::string& path,
-                                  std::stop_token stop) {
+Result<http::ClientResponse> get_from_server(const http::ClientOptions& server, const std::string& path,
+                                             std::size_t most_bytes, const std::string& etag,
+                                             std::stop_token stop) {
   COX_ASSIGN_OR_RETURN(const std::unique_ptr<http::Client> client, http::make_client(server));
   http::ClientRequest request;
   request.target = path;
   request.headers = identity_headers({"system:kube-aggregator", {"system:masters"}});
   request.headers.emplace_back("Accept", "application/json");
   request.timeout_ms = kAnswerMs;
-  request.max_body_bytes = kMostListBytes;
-  COX_ASSIGN_OR_RETURN(const http::ClientResponse response, client->send(request, std::move(stop)));
+  request.max_body_bytes = most_bytes;
+  if (!etag.empty()) request.headers.emplace_back("If-None-Match", etag);
+  return client->send(request, std::move(stop));
+}
+
+Result<json::Value> read_document(const http::ClientOptions& server, const std::string& path,
+                                  std::stop_token stop) {
+  COX_ASSIGN_OR_RETURN(const http::ClientResponse response,
+                       get_from_server(server, path, kMostListBytes, "", std::move(stop)));
   if (response.status != 200)
     return make_error(ErrorCode::kIo, "bad status " + std::to_string(response.status));
   return parse_json(response.body);
@@ -128,6 +138,28 @@ struct ApiServiceWatch::Check {
     found.condition = available(true, "Passed", "all checks passed");
     if (const Result<json::Value> index = read_document(server, "/openapi/v3", stop); index.ok())
       found.has_openapi = index->find_path({"paths", path_of_version(spec)}) != nullptr;
+    read_openapi_v2(server, spec, stop);
+  }
+
+  // After a failure, the previous document stays.
+  void read_openapi_v2(const http::ClientOptions& server, const json::Value& spec,
+                       const std::stop_token& stop) {
+    const Result<http::ClientResponse> response =
+        get_from_server(server, "/openapi/v2", kMostOpenApiBytes, found.openapi_v2_etag, stop);
+    if (response.ok() && response->status == 404) {
+      found.openapi_v2 = nullptr;
+      found.openapi_v2_etag.clear();
+    }
+    if (!response.ok() || response->status != 200) return;
+    const Result<json::Value> document = json::parse(response->body, {.max_values = kMostOpenApiValues});
+    if (!document.ok()) return;
+    std::string part = json::write(
+        api::openapi::extension_part(*document, spec.get_string("group"), spec.get_string("version")));
+    if (part.size() > kMostOpenApiBytes) return;
+    // A new pointer would discard the cached discovery documents.
+    if (found.openapi_v2 == nullptr || *found.openapi_v2 != part)
+      found.openapi_v2 = std::make_shared<const std::string>(std::move(part));
+    found.openapi_v2_etag = http::find_header(response->headers, "ETag");
   }
 };
 
@@ -156,6 +188,7 @@ Result<void> ApiServiceWatch::read() {
       known.due_ms = 0;
       known.running = nullptr;
       known.found.condition = nullptr;
+      known.found.openapi_v2_etag.clear();
     }
     known.object = *object;
   }
@@ -193,7 +226,7 @@ void ApiServiceWatch::publish() const {
     const json::Value& spec = spec_of(*known.object);
     if (json::object_at(spec, "service") == nullptr || !is_open_to_others(spec.get_string("group"))) continue;
     apis.push_back({spec.get_string("group"), spec.get_string("version"), spec, known.found.resources,
-                    known.found.has_openapi});
+                    known.found.has_openapi, known.found.openapi_v2});
   }
   add_metrics_api(apis);
   core_.extensions->publish(std::move(apis));

@@ -35,6 +35,8 @@ class ApiServiceWatch {
     json::Value condition;  // null: not checked yet
     json::Value resources;
     bool has_openapi = false;
+    std::shared_ptr<const std::string> openapi_v2;
+    std::string openapi_v2_etag;
   };
   struct Check;
   struct Known {

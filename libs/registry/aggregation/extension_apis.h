@@ -19,6 +19,7 @@ struct ExtensionApi {
   json::Value spec;          // the APIService's spec; it has no `service` for usage/metrics_api.h
   json::Value resources;     // in the form of aggregated discovery; null: its server does not answer
   bool has_openapi = false;  // its server has a document at openapi_path()
+  std::shared_ptr<const std::string> openapi_v2{};  // the text of its extension_part(), or null
 
   std::string openapi_path() const { return "/openapi/v3/apis/" + group + "/" + version; }
   bool operator==(const ExtensionApi&) const = default;

@@ -1,5 +1,6 @@
 #include "libs/registry/read/nonresource.h"
 
+#include <algorithm>
 #include <array>
 
 #include "libs/api/openapi/discovery.h"
@@ -250,6 +251,25 @@ json::Value openapi_document(const Catalogue& catalogue, const std::string& path
   return nullptr;
 }
 
+DocumentCache::Document openapi_v2_document(const Call& call, bool protobuf) {
+  const auto& served = call.catalogue->served();
+  const std::shared_ptr<const ExtensionApis::Snapshot> extensions = call.core.extensions->get();
+  std::vector<std::string_view> parts;
+  if (extensions != nullptr) {
+    for (const ExtensionApi& one : extensions->apis) {
+      // As in discovery, a CustomResourceDefinition for the same version takes precedence.
+      const auto is_same = [&](const auto* own) {
+        return own->group == one.group && own->version == one.version;
+      };
+      if (one.openapi_v2 != nullptr && std::ranges::none_of(served, is_same))
+        parts.push_back(*one.openapi_v2);
+    }
+  }
+  return call.core.extensions->documents(extensions, call.catalogue)
+      ->get(protobuf ? "/openapi/v2#protobuf" : "/openapi/v2",
+            [&] { return api::openapi::write_openapi_v2(served, custom_schemas(), parts, protobuf); });
+}
+
 bool handle_openapi(const CallPtr& call, std::string_view path) {
   const std::string_view accept = http::find_header(call->request().headers, "Accept");
   const bool json_ok = accept.empty() || accept.find("json") != std::string_view::npos ||
@@ -268,10 +288,7 @@ bool handle_openapi(const CallPtr& call, std::string_view path) {
       return respond_document(call,
                               cached(call, key, [&] { return openapi_document(*call->catalogue, key); }),
                               "application/json");
-    const auto make = [&] {
-      return api::openapi::write_openapi_v2(call->catalogue->served(), custom_schemas(), protobuf);
-    };
-    respond_document(call, call->catalogue->documents().get(protobuf ? key + "#protobuf" : key, make),
+    respond_document(call, openapi_v2_document(*call, protobuf),
                      protobuf ? api::openapi::kGnosticContentType : "application/json");
   };
   call->on_worker = true;
