@@ -90,6 +90,7 @@ TEST_CASE("the counters see quadratic work") {
 TEST_CASE("work and memory grow with the body, and no faster") { check_growth(rows()); }
 TEST_CASE("the cost of custom resources grows linearly") { check_growth(custom_resource_rows()); }
 TEST_CASE("the cost of binary protocols grows linearly") { check_growth(frame_rows()); }
+TEST_CASE("the cost of the answers of other servers grows linearly") { check_growth(answer_rows()); }
 
 TEST_CASE("searches do not make a small pattern large") {
   std::string text;
