@@ -22,9 +22,8 @@ namespace cel = api::cel;
 constexpr std::uint64_t kMostRuleCost = 10'000'000, kMostSchemaCost = 100'000'000;
 constexpr std::size_t kMostMessageBytes = 5 * 1024;
 constexpr std::uint64_t kRequestBytes = 3 * 1024 * 1024;
-constexpr std::size_t kMostProgramBytes = 8u << 20;  // the total for all rules of a definition
-constexpr std::size_t kBytesOfRule = 512;            // a rule's overhead, excluding its program
-constexpr std::size_t kOldSelf = 1;                  // the index of `oldSelf` among the inputs
+constexpr std::size_t kBytesOfRule = 512;  // a rule's overhead, excluding its program
+constexpr std::size_t kOldSelf = 1;        // the index of `oldSelf` among the inputs
 
 struct Rule {
   std::string text, message, reason;
@@ -78,7 +77,10 @@ struct Scope {
 class Compiler {
  public:
   Compiler(DefinitionCost& cost, api::StatusCauses& out)
-      : bytes_(cost.program_bytes), copies_(cost.copies), errors_(out) {}
+      : most_bytes_(cost.most_program_bytes),
+        bytes_(cost.program_bytes),
+        copies_(cost.copies),
+        errors_(out) {}
 
   CelRules::Compiled compile(const json::Value& schema, const SchemaNode& root, const DocumentPath& place) {
     walk(schema, root, {.is_root = true}, place);
@@ -99,7 +101,7 @@ class Compiler {
     for (const json::Value& settings : json::list_at(schema, "x-kubernetes-validations")) {
       compiled_.by_node[&node].push_back(compile_rule(
           settings, schema, node, scope, place.member("x-kubernetes-validations").element(index++)));
-      if (bytes_ > kMostProgramBytes) break;  // this rule has no program, and refuses all values
+      if (bytes_ > most_bytes_) break;  // this rule has no program, and refuses all values
     }
     for (const SchemaNode& property : node.properties) {
       walk(*schema.find_path({"properties", property.name}), property,
@@ -140,18 +142,20 @@ class Compiler {
     const auto error = [](std::string why) {
       return make_error(ErrorCode::kInvalidArgument, std::move(why));
     };
-    constexpr char kTooLarge[] =
-        "the rules of all versions of this definition need more than 8 MiB of memory";
-    if (bytes_ > kMostProgramBytes) return error(kTooLarge);
+    const auto too_large = [&] {
+      return error("the rules of all versions of this definition need more than " +
+                   std::to_string(most_bytes_ >> 20) + " MiB of memory");
+    };
+    if (bytes_ > most_bytes_) return too_large();
     const bool is_rule = key == "rule";
     Result<cel::Program> program = cel::Program::compile(settings.get_string(key), environment);
     // A failed compilation takes time, too. Its cost is chosen so that the budget runs out once there are as
     // many errors as one response can report.
-    bytes_ += program.ok() ? copies_ * (kBytesOfRule + program->bytes())
-                           : kMostProgramBytes / api::StatusCauses::kMax;
+    bytes_ +=
+        program.ok() ? copies_ * (kBytesOfRule + program->bytes()) : most_bytes_ / api::StatusCauses::kMax;
     if (!program.ok())
       return error((is_rule ? "" : key + " ") + "compilation failed: " + program.error().message);
-    if (bytes_ > kMostProgramBytes) return error(kTooLarge);
+    if (bytes_ > most_bytes_) return too_large();
     if (program->result_type()->kind != (is_rule ? cel::Kind::kBool : cel::Kind::kString))
       return error(is_rule ? "cel expression must evaluate to a bool"
                            : "messageExpression must evaluate to a string");
@@ -211,6 +215,7 @@ class Compiler {
     return rule;
   }
 
+  const std::size_t most_bytes_;
   std::size_t& bytes_;
   const std::size_t copies_;
   FieldErrors errors_;

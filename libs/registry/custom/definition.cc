@@ -298,7 +298,7 @@ void Definition::compile() const {
   const api::ApiResult<json::Value> object = decode_stored(*entry);
   // These bytes were parsed successfully before, so only a lack of memory can cause a failure.
   if (!object.ok()) throw std::bad_alloc();
-  custom::DefinitionCost cost;
+  custom::DefinitionCost cost{.most_program_bytes = 32u << 20};  // earlier releases accepted this much
   auto kind = versions_.begin();
   for (const json::Value& settings : json::list_at_path(*object, {"spec", "versions"})) {
     const json::Value& schema = value_at(settings, {"schema", "openAPIV3Schema"});

@@ -12,6 +12,7 @@ namespace coxswain::registry::custom {
 struct DefinitionCost {
   // The number of versions that share the current schema. It is checked once, but compiled for each version.
   std::size_t copies = 1;
+  std::size_t most_program_bytes = 8u << 20;
 
   std::size_t program_bytes = 0;       // the size of the compiled rules
   std::size_t different_patterns = 0;  // includes invalid patterns
