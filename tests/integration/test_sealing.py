@@ -142,6 +142,9 @@ def test_the_error_for_a_patch_does_not_quote_a_secret(s):
     answer = s.call("PATCH", path + "/a?fieldValidation=Strict", {"stringDatta": {"password": "hunter2"}},
                     {"Content-Type": "application/merge-patch+json"})
     equal((answer.status, b"stringDatta" in answer.body, b"hunter2" in answer.body), (422, True, False), "only the field is named")
+    answer = s.call("PATCH", path + "/a?fieldManager=m", {"apiVersion": "v1", "kind": "Secret", "stringData": {"pin": 987654}},
+                    {"Content-Type": "application/apply-patch+yaml"})
+    equal((b".stringData.pin" in answer.body, b"987654" in answer.body), (True, False), "an apply names only the field, too")
 
 
 if __name__ == "__main__":

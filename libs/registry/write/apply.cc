@@ -84,11 +84,13 @@ api::ApiResult<json::Value> read_configuration(Call& call, const api::apply::Kin
   const json::Value* list = configuration.find_path({"metadata", "managedFields"});
   if (list != nullptr && !list->is_null()) return api::bad_request("metadata.managedFields must be nil");
   if (const Result<void> checked = api::apply::check_configuration(schema, configuration); !checked.ok()) {
+    std::string why = checked.error().message;
+    if (kind == "Secret") why = why.substr(0, why.find(", got "));  // the value follows
     return api::Status(500, "",
                        "failed to create typed patch object (" +
                            shown(configuration.get_string_path({"metadata", "namespace"})) + "/" +
                            shown(configuration.get_string_path({"metadata", "name"})) + "; " +
-                           kind_text(configuration) + "): " + checked.error().message);
+                           kind_text(configuration) + "): " + why);
   }
   COX_RETURN_IF_ERROR(report_duplicates(call, duplicates));
   return configuration;
