@@ -206,8 +206,8 @@ bool is_unwanted(const Node& leaf, const Sieve& sieve) {
     if (entry == leaf.entries.front()) shared = own;
     std::erase_if(shared,
                   [&](std::uint64_t trait) { return std::find(own.begin(), own.end(), trait) == own.end(); });
-    // Most selectors exclude few entries, and get here with the first one.
-    if (!has_unwanted(shared)) return false;
+    // Most selectors exclude few entries, so it is not worth looking at the others.
+    if (entry == leaf.entries.front() && !has_unwanted(shared)) return false;
   }
   return has_unwanted(cache(leaf.traits, shared));
 }
