@@ -1,6 +1,7 @@
 #include "libs/registry/policies/invocations.h"
 
 #include <map>
+#include <span>
 #include <unordered_map>
 #include <utility>
 
@@ -101,16 +102,32 @@ std::shared_ptr<const CompiledPolicy> compiled_form(const ObjectList::value_type
 }
 
 // The bindings by the name of their policy. Those of one policy keep their order.
-using BindingsOfPolicies = std::multimap<std::string_view, const json::Value*>;
+class BindingsOfPolicies {
+ public:
+  explicit BindingsOfPolicies(const ObjectList& bindings) : unsorted_(bindings) {}
+
+  // The first call builds the index, because most requests match no policy.
+  auto of(std::string_view policy) {
+    for (const auto& binding : std::exchange(unsorted_, {})) {
+      const json::Value* name = binding->find_path({"spec", "policyName"});
+      if (name != nullptr && name->is_string()) by_policy_.emplace(name->as_string(), binding.get());
+    }
+    return by_policy_.equal_range(policy);
+  }
+
+ private:
+  std::span<const ObjectList::value_type> unsorted_;
+  std::multimap<std::string_view, const json::Value*> by_policy_;
+};
 
 void add_policy(AdmissionView& view, const AdmissionRequest& request, const ObjectList::value_type& stored,
-                const BindingsOfPolicies& bindings, std::vector<Invocation>& to) {
+                BindingsOfPolicies& bindings, std::vector<Invocation>& to) {
   const json::Value& policy = *stored;
   const Result<const CatalogueEntry*> version =
       match(view, policy.find_path({"spec", "matchConstraints"}), request);
   if (version.ok() && *version == nullptr) return;
   Invocation invocation{.policy = &policy};
-  const auto [first, end] = bindings.equal_range(policy.get_string_path({"metadata", "name"}));
+  const auto [first, end] = bindings.of(policy.get_string_path({"metadata", "name"}));
   if (policy.find("spec") == nullptr || first == end) return;
   const json::Value* param_kind = json::object_at(invocation.spec(), "paramKind");
   const CatalogueEntry* kind =
@@ -148,11 +165,7 @@ std::vector<Invocation> find_invocations(AdmissionView& view, const AdmissionReq
   std::vector<Invocation> found;
   const ObjectList& all_bindings = view.list(kAdmissionGroup, bindings, "");
   if (all_bindings.empty()) return found;
-  BindingsOfPolicies by_policy;
-  for (const auto& binding : all_bindings) {
-    const json::Value* name = binding->find_path({"spec", "policyName"});
-    if (name != nullptr && name->is_string()) by_policy.emplace(name->as_string(), binding.get());
-  }
+  BindingsOfPolicies by_policy(all_bindings);
   for (const auto& policy : view.list(kAdmissionGroup, policies, ""))
     add_policy(view, request, policy, by_policy, found);
   return found;
