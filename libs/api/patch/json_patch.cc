@@ -225,7 +225,7 @@ class Applier {
     if (source == nullptr) return settle(operation, false);
     // Without this limit, repeated copies could grow the document exponentially.
     copied_bytes_ += json::write(*source).size();
-    if (copied_bytes_ > kMaxPatchCopyBytes) return request_too_large("the patch copies more than 3 MiB");
+    if (copied_bytes_ > kMaxPatchCopyBytes) return does_not_apply("the patch copies more than 3 MiB");
     return insert(operation, json::Value(*source));
   }
 

@@ -19,7 +19,7 @@ inline constexpr std::size_t kMaxPatchWork = 4'000'000;
 inline constexpr std::size_t kMaxPatchRepetitions = 100'000;
 
 // Applies a JSON patch (RFC 6902). Fails with 400 if the patch is malformed, with 413 if it has too many
-// operations or copies too much, and with 422 if an operation fails, including `test`.
+// operations, and with 422 if it copies too much or an operation fails, including `test`.
 ApiResult<json::Value> apply_json_patch(const json::Value& patch, json::Value document);
 
 // RFC 7386. The patch must be an object (400).

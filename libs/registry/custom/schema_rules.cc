@@ -220,7 +220,8 @@ class Rules {
                          "must not be empty if x-kubernetes-embedded-resource is true without "
                          "x-kubernetes-preserve-unknown-fields");
       }
-    } else if (type.empty() && !schema.get_bool(kIntOrString) && !schema.get_bool(kKeepsUnknown)) {
+    } else if (type.empty() && !schema.get_bool(kIntOrString) && !schema.get_bool(kKeepsUnknown) &&
+               !is_set(schema, "$ref")) {
       errors_.required(at.text(), level == Level::kRoot   ? "must not be empty at the root"
                                   : level == Level::kItem ? "must not be empty for specified array items"
                                                           : "must not be empty for specified object fields");
