@@ -112,7 +112,8 @@ Outcome plan_create(Attempt& attempt) {
   return std::optional<Written>();
 }
 
-// Watches receive the final state of the object.
+// Watches receive the final state of the object. An update that removes the last finalizer is never stored,
+// so only its own client sees its result.
 Outcome plan_removal(Attempt& attempt) {
   Operation& operation = attempt.operation;
   Encoded encoded = encode(storage_form(attempt, operation.object));
@@ -120,6 +121,12 @@ Outcome plan_removal(Attempt& attempt) {
   set_managed_fields(managed_fields(attempt), operation.object);
   if (operation.dry_run)
     return std::optional(Written{.object = std::move(operation.object), .removed = true});
+  if (operation.action == Action::kUpdate) {
+    COX_ASSIGN_OR_RETURN(const json::Value stored,
+                         decode_without(attempt.current->value, attempt.managers.stored));
+    encoded = encode(stored);
+    attempt.managers.list = std::string(attempt.managers.stored);
+  }
   add_object(attempt.txn, std::string(attempt.current->key), attempt.current->mod_revision, Op::Type::kDelete,
              std::move(encoded));
   close_namespace(attempt);
