@@ -123,6 +123,23 @@ void check_families(const json::Value& spec, Causes& out) {
   }
 }
 
+// A headless Service without a selector needs no address of the cluster, so it may have both families, and
+// has them by default.
+void complete_families(const json::Value* old, bool may_have_both, json::Value& spec) {
+  std::string policy = spec.get_string("ipFamilyPolicy");
+  if (policy.empty() && old != nullptr) policy = old->get_string_path({"spec", "ipFamilyPolicy"});
+  if (policy.empty()) policy = may_have_both ? "RequireDualStack" : "SingleStack";
+  json::Array families = json::list_at(spec, "ipFamilies");
+  if (families.empty()) families.emplace_back("IPv4");
+  if (policy == "SingleStack") {
+    if (old != nullptr && families == json::list_at_path(*old, {"spec", "ipFamilies"})) families.resize(1);
+  } else if (may_have_both && families.size() == 1) {
+    families.emplace_back(families.front() == json::Value("IPv4") ? "IPv6" : "IPv4");
+  }
+  spec.set("ipFamilies", std::move(families));
+  spec.set("ipFamilyPolicy", policy);
+}
+
 std::string first_ip(const json::Value& spec) {
   const json::Array& ips = json::list_at(spec, "clusterIPs");
   return ips.empty() || !ips.front().is_string() ? std::string() : ips.front().as_string();
@@ -174,14 +191,14 @@ void allocate_cluster_ip(const Context& context, const json::Value* old, json::V
     return;
   }
   std::string ip = wanted_ip(old, spec, out);
-  // A headless Service without a selector needs no address of the cluster. Kubernetes exports it as
-  // dual-stack.
-  if (ip != "None" || spec.find("selector") != nullptr) check_families(spec, out);
-  if (!out.empty()) return;
   // If the old type uses no cluster IP, the old clusterIP may be any unvalidated string.
   const bool had_ip = old != nullptr && uses_cluster_ip(old->get_string_path({"spec", "type"}));
   const std::string old_ip = had_ip ? old->get_string_path({"spec", "clusterIP"}) : "";
   if (ip.empty() && !old_ip.empty()) ip = old_ip;
+  const bool may_have_both = ip == "None" && spec.find("selector") == nullptr;
+  complete_families(had_ip ? old : nullptr, may_have_both, spec);
+  if (!may_have_both) check_families(spec, out);
+  if (!out.empty()) return;
   const std::vector<Ipv4Range> ranges = cluster_ip_ranges(context);
   if (ip.empty()) {
     ip = pick_cluster_ip(ranges, service, taken);
@@ -215,8 +232,6 @@ void allocate_cluster_ip(const Context& context, const json::Value* old, json::V
   }
   spec.set("clusterIP", ip);
   spec.set("clusterIPs", json::Value::array({ip}));
-  if (spec.find("ipFamilies") == nullptr) spec.set("ipFamilies", json::Value::array({"IPv4"}));
-  if (spec.get_string("ipFamilyPolicy").empty()) spec.set("ipFamilyPolicy", "SingleStack");
 }
 
 constexpr std::int64_t kKeptPorts = 256;
