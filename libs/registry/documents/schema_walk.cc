@@ -257,6 +257,12 @@ bool fits(schema::Kind kind, const json::Value& value) {
   }
 }
 
+// `time` is valid in RFC 3339.
+bool has_microseconds(std::string_view time) {
+  const std::size_t dot = time.find('.');
+  return dot != std::string_view::npos && time.find_first_not_of("0123456789", dot + 1) == dot + 7;
+}
+
 // Validates strings that encode other types.
 void check_text(const Checked& at, const json::Value& value, Causes& out) {
   constexpr std::size_t kShownBytes = 256;
@@ -269,7 +275,13 @@ void check_text(const Checked& at, const json::Value& value, Causes& out) {
     case schema::Kind::kTime:
     case schema::Kind::kMicroTime: {
       std::int64_t unix_ms = 0;
-      if (parse_rfc3339(value.as_string(), &unix_ms)) return;
+      if (parse_rfc3339(value.as_string(), &unix_ms)) {
+        if (at.field.kind == schema::Kind::kTime || has_microseconds(value.as_string())) return;
+        return unreadable(at,
+                          "parsing time " + json::write_start(value, kShownBytes) +
+                              " as \"2006-01-02T15:04:05.000000Z07:00\": the seconds need six decimal places",
+                          out);
+      }
       return unreadable(at,
                         "parsing time " + json::write_start(value, kShownBytes) +
                             " as \"2006-01-02T15:04:05Z07:00\": not a time of the years 1 to 9999",
