@@ -163,15 +163,17 @@ api::ApiResult<void> settle_unknown_fields(const schema::Resource& resource, jso
   return report(resource, std::move(unknown), duplicates, validation, warnings);
 }
 
-void apply_defaults(const schema::Resource& resource, const Strategy& strategy, json::Value& object) {
+bool apply_defaults(const schema::Resource& resource, const Strategy& strategy, json::Value& object) {
+  bool has_rounded = false;
   // An empty field gets its default in a second pass, which few objects need.
   for (int pass = 0; pass < 2; ++pass) {
-    set_schema_defaults(*resource.type, object);
+    has_rounded |= set_schema_defaults(*resource.type, object);
     if (const CustomKind* kind = custom_kind(resource))
       custom::set_defaults(kind->schema(), object, kMaxDefaultBytesWithStatus);
     if (strategy.default_object != nullptr) strategy.default_object(object);
-    if (!omit_empty_fields(*resource.type, object) || resource.custom) return;
+    if (!omit_empty_fields(*resource.type, object) || resource.custom) break;
   }
+  return has_rounded;
 }
 
 api::ApiResult<json::Value> apply_patch(const api::schema::Type& type, PatchType kind,

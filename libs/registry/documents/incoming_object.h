@@ -42,7 +42,8 @@ api::ApiResult<void> settle_unknown_fields(const api::schema::Resource& resource
                                            std::vector<std::string>* warnings,
                                            std::size_t most_default_bytes = kMaxDefaultBytes);
 
-void apply_defaults(const api::schema::Resource& resource, const Strategy& strategy, json::Value& object);
+// Returns whether it has rounded a quantity.
+bool apply_defaults(const api::schema::Resource& resource, const Strategy& strategy, json::Value& object);
 
 // Applies a patch in any of the formats that PATCH takes.
 api::ApiResult<json::Value> apply_patch(const api::schema::Type& type, PatchType kind,

@@ -1,6 +1,7 @@
 #include "libs/registry/documents/schema_walk.h"
 
 #include <algorithm>
+#include <cstdlib>
 #include <unordered_map>
 
 #include "libs/api/meta/quantity.h"
@@ -137,7 +138,28 @@ void canonicalize_all(const schema::Field& field, json::Value& value) {
   }
 }
 
-void defaults_at(const schema::Type& type, json::Value& object) {
+// Kubernetes rounds the quantities in a ResourceList of the core group, and no others.
+bool is_resource_list(const schema::Type& type, const schema::Field& field) {
+  return field.kind == schema::Kind::kQuantity && field.container == schema::Container::kMap &&
+         type.name.starts_with("io.k8s.api.core.");
+}
+
+// Rounds a canonical quantity up to thousandths. Returns whether it has changed.
+bool round_to_milli(json::Value& value) {
+  if (!value.is_string()) return false;
+  const std::string& text = value.as_string();
+  const bool has_exponent = text.ends_with("e-6") || text.ends_with("e-9");
+  if (!has_exponent && !text.ends_with('u') && !text.ends_with('n')) return false;
+  const auto exact = api::Quantity::parse(text);
+  if (!exact.ok() || std::abs(exact->milli_value()) == INT64_MAX) return false;
+  using Format = api::Quantity::Format;
+  value = api::Quantity::from_milli(exact->milli_value(),
+                                    has_exponent ? Format::kDecimalExponent : Format::kDecimalSi)
+              .to_string();
+  return true;
+}
+
+void defaults_at(const schema::Type& type, json::Value& object, bool& has_rounded) {
   if (!object.is_object()) return;
   for (const schema::Field& field : type.fields) {
     const bool may_change =
@@ -150,9 +172,13 @@ void defaults_at(const schema::Type& type, json::Value& object) {
       value = object.find(field.name);
     }
     if (value != nullptr && has_spellings(field.kind)) canonicalize_all(field, *value);
+    if (value != nullptr && is_resource_list(type, field) && value->is_object()) {
+      for (json::Member& member : value->as_object()) has_rounded |= round_to_milli(member.second);
+    }
     if (value == nullptr || field.kind != schema::Kind::kStruct || field.type == nullptr) continue;
-    for_each_value(field, *value, DocumentPath{},
-                   [&](json::Value& item, const DocumentPath&) { defaults_at(*field.type, item); });
+    for_each_value(field, *value, DocumentPath{}, [&](json::Value& item, const DocumentPath&) {
+      defaults_at(*field.type, item, has_rounded);
+    });
   }
 }
 
@@ -351,7 +377,11 @@ std::size_t prune_unknown(const schema::Type& type, json::Value& object, std::ve
   return seen.default_bytes;
 }
 
-void set_schema_defaults(const schema::Type& type, json::Value& object) { defaults_at(type, object); }
+bool set_schema_defaults(const schema::Type& type, json::Value& object) {
+  bool has_rounded = false;
+  defaults_at(type, object, has_rounded);
+  return has_rounded;
+}
 
 void check_schema(const schema::Type& type, const json::Value& object, Causes& out) {
   if (object.is_object()) check_at(type, object, DocumentPath{}, out);

@@ -17,8 +17,9 @@ inline constexpr std::size_t kMaxUnknownFields = 100;
 // kilobyte when it has its defaults.)
 std::size_t prune_unknown(const api::schema::Type& type, json::Value& object,
                           std::vector<std::string>& unknown);
-// Also brings times and quantities into their canonical spelling. Idempotent.
-void set_schema_defaults(const api::schema::Type& type, json::Value& object);
+// Also brings times and quantities into their canonical spelling. Idempotent. Returns whether it has rounded
+// a quantity.
+bool set_schema_defaults(const api::schema::Type& type, json::Value& object);
 // Checks field types and required fields, and appends a cause for each error.
 void check_schema(const api::schema::Type& type, const json::Value& object, Causes& out);
 

@@ -171,7 +171,7 @@ api::ApiResult<void> fill_in(Attempt& attempt, bool is_from_client) {
   const CustomKind* kind = custom_kind(attempt.resource());
   if (kind != nullptr && kind->has_status && attempt.operation.action == Action::kCreate)
     object.erase("status");
-  apply_defaults(attempt.resource(), attempt.strategy(), object);
+  const bool has_rounded = apply_defaults(attempt.resource(), attempt.strategy(), object);
   drop_repeated_owners(attempt);
   // The field manager owns defaulted fields. It does not own fields that the server adds to a new object, or
   // fields that the request may not change.
@@ -179,8 +179,9 @@ api::ApiResult<void> fill_in(Attempt& attempt, bool is_from_client) {
     if (is_from_client) record_manager(attempt);
     complete_new(attempt);
   } else {
-    // An earlier release may have stored other zero values, which must not count as changes.
-    if (omit_empty_fields(*attempt.resource().type, attempt.old))
+    // An earlier release may have stored other zero values or finer quantities, which must not count as
+    // changes.
+    if (omit_empty_fields(*attempt.resource().type, attempt.old) || has_rounded)
       apply_defaults(attempt.resource(), attempt.strategy(), attempt.old);
     add_zero_structs(*attempt.resource().type, attempt.old);
     COX_RETURN_IF_ERROR(complete_changed(attempt));

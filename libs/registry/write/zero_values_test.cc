@@ -61,4 +61,22 @@ TEST_CASE("zero values: an object that an earlier release stored with them can b
         1);
 }
 
+TEST_CASE("a pod that an earlier release stored with an unrounded quantity can be updated") {
+  Cluster cluster;
+  const std::string pods = "/api/v1/namespaces/default/pods";
+  json::Value old = cluster.json("POST", pods, 201, R"({"metadata":{"name":"p"},"spec":{"containers":[
+      {"name":"c","image":"i","resources":{"requests":{"cpu":"1m"}}}]}})");
+  old["spec"]["containers"].as_array().front()["resources"]["requests"].set("cpu", "100u");
+  old["metadata"].erase("managedFields");
+  Encoded encoded = encode(old);
+  store::Txn txn;
+  txn.ops.push_back(
+      {store::Op::Type::kPut, "/registry/core/pods/default/p", std::move(encoded.bytes), encoded.splice_at});
+  REQUIRE(cluster.store->txn_wait(std::move(txn)).ok());
+  json::Value pod = cluster.json("GET", pods + "/p", 200);
+  REQUIRE_THAT(json::write(pod), Catch::Contains("100u"));
+  pod["metadata"]["labels"].set("a", "b");
+  CHECK(cluster.json("PUT", pods + "/p", 200, json::write(pod))["metadata"].get_int("generation") == 1);
+}
+
 }  // namespace coxswain::registry
