@@ -126,6 +126,18 @@ class WebSocket:
         return opcode, self.bytes.read(length)
 
 
+def test_protobuf_over_web_socket(s):
+    names(s, "first", "second")
+    for shape, kind in (("", b"ConfigMap"), (";as=PartialObjectMetadata;g=meta.k8s.io;v=v1", b"PartialObjectMetadata")):
+        watch = WebSocket(s, MAPS + "?watch=1&fieldSelector=metadata.name!%3Dkube-root-ca.crt",
+                          ["Origin: http://localhost", "Accept: application/vnd.kubernetes.protobuf" + shape])
+        equal(watch.status, 101, "the handshake")
+        for name in (b"first", b"second"):
+            opcode, event = watch.next()
+            equal((opcode, event[:8]), (2, b"\x0a\x05ADDED\x12"), "a binary message without a length before the event")
+            check(event.count(b"k8s\0") == 1 and kind in event and name in event, f"one object in each message: {event}")
+
+
 def test_web_socket(s):
     names(s, "a", "b")
     path = MAPS + "?watch=1&resourceVersion=0&labelSelector="

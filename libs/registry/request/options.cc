@@ -12,11 +12,10 @@ Offered offered_for(const Call& call, const http::Request& head) {
   // Reviews are not stored and have no printer columns, so they cannot be shown as a Table.
   const bool is_review =
       call.subresource != nullptr && call.subresource->name.empty() && head.method == "POST";
-  const bool is_binary = http::find_header(head.headers, "Upgrade").empty();  // WebSocket events are text
   const bool is_custom = call.resource != nullptr && call.resource->custom;
   return {.table = !is_review,
-          .protobuf = is_binary && !is_custom,
-          .protobuf_metadata = is_binary,
+          .protobuf = !is_custom,
+          .protobuf_metadata = true,
           .is_list = call.info.verb == "list"};
 }
 

@@ -14,9 +14,10 @@ using http::websocket::Opcode;
 
 // How the stream is split into messages.
 enum class Messages {
-  kEvents,     // each event of a watch, as text
-  kBytes,      // each piece of a log, as it is
-  kBase64Text  // each piece of a log, for clients that read only text
+  kEvents,          // each event of a watch, as text
+  kProtobufEvents,  // each event of a watch, which arrives as one chunk
+  kBytes,           // each piece of a log, as it is
+  kBase64Text       // each piece of a log, for clients that read only text
 };
 
 class WebSocketExchange final : public http::Exchange, public http::Pausable {
@@ -45,7 +46,8 @@ class WebSocketExchange final : public http::Exchange, public http::Pausable {
   void begin(int, http::Headers) override {
     inner_->begin(101, std::move(handshake_));
     // Upstream begins a log with an empty message, which tells the client that the pod was found.
-    if (messages_ != Messages::kEvents) inner_->write({http::Chunk::of(frame_head(opcode(), 0))});
+    if (messages_ == Messages::kBytes || messages_ == Messages::kBase64Text)
+      inner_->write({http::Chunk::of(frame_head(opcode(), 0))});
   }
 
   bool write(std::vector<http::Chunk> chunks) override {
@@ -53,9 +55,12 @@ class WebSocketExchange final : public http::Exchange, public http::Pausable {
     out.reserve(chunks.size() * 2);
     std::vector<http::Chunk> message;
     for (http::Chunk& chunk : chunks) {
-      const bool ends_event = chunk.bytes.ends_with('\n');
+      const bool is_protobuf = messages_ == Messages::kProtobufEvents;
+      // A message has a length of its own, so the event loses the four bytes that hold its length.
+      if (is_protobuf) chunk.bytes = chunk.bytes.substr(4);
+      const bool ends_event = is_protobuf || (messages_ == Messages::kEvents && chunk.bytes.ends_with('\n'));
       message.push_back(std::move(chunk));
-      if (messages_ == Messages::kEvents && ends_event) add_message(std::exchange(message, {}), out);
+      if (ends_event) add_message(std::exchange(message, {}), out);
     }
     if (!message.empty()) add_message(std::move(message), out);
     return inner_->write(std::move(out));
@@ -68,7 +73,10 @@ class WebSocketExchange final : public http::Exchange, public http::Pausable {
   }
 
  private:
-  Opcode opcode() const { return messages_ == Messages::kBytes ? Opcode::kBinary : Opcode::kText; }
+  Opcode opcode() const {
+    return messages_ == Messages::kBytes || messages_ == Messages::kProtobufEvents ? Opcode::kBinary
+                                                                                   : Opcode::kText;
+  }
 
   void add_message(std::vector<http::Chunk> message, std::vector<http::Chunk>& out) const {
     if (messages_ == Messages::kBase64Text) {
@@ -105,7 +113,9 @@ api::ApiResult<void> open_web_socket(Call& call) {
                ? api::forbidden(call.group_resource(), call.info.name, handshake.error().message)
                : api::bad_request(handshake.error().message);
   }
-  const Messages messages = is_watch                         ? Messages::kEvents
+  const Messages events =
+      call.output.type == BodyType::kProtobuf ? Messages::kProtobufEvents : Messages::kEvents;
+  const Messages messages = is_watch                         ? events
                             : handshake->protocol == kBase64 ? Messages::kBase64Text
                                                              : Messages::kBytes;
   call.exchange = std::make_shared<WebSocketExchange>(std::move(call.exchange), handshake->headers, messages);
