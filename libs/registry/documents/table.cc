@@ -136,9 +136,9 @@ json::Value table_column_definitions(const api::schema::Resource& resource) {
   return columns;
 }
 
-json::Value partial_metadata(const json::Value& object) {
-  json::Value out =
-      json::Value::object({{"kind", "PartialObjectMetadata"}, {"apiVersion", "meta.k8s.io/v1"}});
+json::Value partial_metadata(const json::Value& object, bool is_beta) {
+  json::Value out = json::Value::object({{"kind", "PartialObjectMetadata"},
+                                         {"apiVersion", is_beta ? "meta.k8s.io/v1beta1" : "meta.k8s.io/v1"}});
   const json::Value* metadata = object.find("metadata");
   out.set("metadata", metadata == nullptr ? json::Value::object() : *metadata);
   return out;
@@ -154,13 +154,14 @@ std::string partial_metadata_text(std::string_view stored) {
 }
 
 json::Value table_row(const api::schema::Resource& resource, const Strategy& strategy,
-                      const json::Value& object, std::string_view include_object, std::int64_t now_unix_ms) {
+                      const json::Value& object, std::string_view include_object, std::int64_t now_unix_ms,
+                      bool is_beta) {
   json::Value row = json::Value::object();
   row.set("cells", cells_of(resource, strategy, object, now_unix_ms));
   if (include_object == "Object") {
     row.set("object", object);
   } else if (include_object != "None") {
-    row.set("object", partial_metadata(object))["metadata"].erase("managedFields");
+    row.set("object", partial_metadata(object, is_beta))["metadata"].erase("managedFields");
   }
   return row;
 }

@@ -26,8 +26,9 @@ json::Value table_head(const api::schema::Resource& resource, const std::string&
 json::Value table_column_definitions(const api::schema::Resource& resource);
 // One row. `include_object`: "Metadata" (default), "Object" or "None".
 json::Value table_row(const api::schema::Resource& resource, const Strategy& strategy,
-                      const json::Value& object, std::string_view include_object, std::int64_t now_unix_ms);
-json::Value partial_metadata(const json::Value& object);
+                      const json::Value& object, std::string_view include_object, std::int64_t now_unix_ms,
+                      bool is_beta = false);
+json::Value partial_metadata(const json::Value& object, bool is_beta = false);
 // Like partial_metadata(), but from stored text to text, without parsing.
 std::string partial_metadata_text(std::string_view stored);
 

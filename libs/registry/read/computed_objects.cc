@@ -13,7 +13,7 @@ json::Value in_wanted_shape(const Call& call, const ComputedKind& kind, json::Va
   if (call.output.shape == Output::Shape::kPartial) return partial_metadata(object);
   if (!wants_table(call)) return object;
   return table_row(kind.resource, kind.strategy, object, call.request().query_value("includeObject"),
-                   call.now_unix_ms);
+                   call.now_unix_ms, call.output.is_beta_table);
 }
 
 json::Value head_of_computed_list(const Call& call, const ComputedKind& kind) {
@@ -30,9 +30,11 @@ json::Value head_of_computed_list(const Call& call, const ComputedKind& kind) {
 }  // namespace
 
 void respond_computed(const CallPtr& call, const ComputedKind& kind, json::Value object) {
+  const std::string revision = object.get_string_path({"metadata", "resourceVersion"});
   object = in_wanted_shape(*call, kind, std::move(object));
   if (!wants_table(*call)) return respond_json(call, 200, object);
   json::Value table = head_of_computed_list(*call, kind);
+  if (!revision.empty()) table["metadata"].set("resourceVersion", revision);
   table["rows"].push_back(std::move(object));
   respond_json(call, 200, table);
 }

@@ -136,7 +136,8 @@ void respond_shaped_list(const CallPtr& call, Page page) {
   const std::string_view include = call->request().query_value("includeObject");
   ListWriter list(*call->exchange, call->output, head, table ? "rows" : "items", page.own_bytes);
   std::optional<TableRowWriter> rows;  // for the Tables that kubectl asks for
-  if (table && call->output.is_compact_json() && (include.empty() || include == "Metadata"))
+  if (table && !call->output.is_beta_table && call->output.is_compact_json() &&
+      (include.empty() || include == "Metadata"))
     rows.emplace(*call->resource, *call->strategy, call->now_unix_ms);
   for (store::EntryPtr& each : page.entries) {
     const store::EntryPtr entry = std::move(each);
@@ -158,10 +159,10 @@ void respond_shaped_list(const CallPtr& call, Page page) {
         decode_without(entry->value, hides_managers ? managed_fields_text(entry->value) : "");
     if (!read.ok()) return respond_status(call, read.error());
     json::Value object = served_form(*call->resource, *call->strategy, std::move(*read));
-    const bool has_room =
-        table     ? list.add(table_row(*call->resource, *call->strategy, object, include, call->now_unix_ms))
-        : partial ? list.add(partial_metadata(object))
-                  : list.add(std::move(object));
+    const bool has_room = table     ? list.add(table_row(*call->resource, *call->strategy, object, include,
+                                                         call->now_unix_ms, call->output.is_beta_table))
+                          : partial ? list.add(partial_metadata(object))
+                                    : list.add(std::move(object));
     if (!has_room) return respond_status(call, no_room());
   }
   respond_raw(call, list.finish());

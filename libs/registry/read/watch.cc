@@ -116,7 +116,7 @@ struct Watch : std::enable_shared_from_this<Watch> {
     first_row = false;
     result["rows"].push_back(table_row(*call->resource, *call->strategy, object,
                                        call->request().query_value("includeObject"),
-                                       call->core.clock.unix_ms()));
+                                       call->core.clock.unix_ms(), call->output.is_beta_table));
     return result;
   }
 
@@ -219,7 +219,8 @@ struct Watch : std::enable_shared_from_this<Watch> {
     if (table) {
       json::Value head = table_head(*call->resource, std::to_string(revision), call->output.is_beta_table);
       head.set("rows", json::Value::array({json::Value::object(
-                           {{"cells", json::Value::array()}, {"object", partial_metadata(object)}})}));
+                           {{"cells", json::Value::array()},
+                            {"object", partial_metadata(object, call->output.is_beta_table)}})}));
       object = std::move(head);
     } else if (call->output.shape == Output::Shape::kPartial) {
       object = partial_metadata(object);

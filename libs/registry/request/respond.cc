@@ -145,7 +145,8 @@ void respond_object(const CallPtr& call, int code, const json::Value& object) {
       const std::string revision = object.get_string_path({"metadata", "resourceVersion"});
       json::Value table = table_head(*call->resource, revision, call->output.is_beta_table);
       table["rows"].push_back(table_row(*call->resource, *call->strategy, object,
-                                        call->request().query_value("includeObject"), call->now_unix_ms));
+                                        call->request().query_value("includeObject"), call->now_unix_ms,
+                                        call->output.is_beta_table));
       respond_json(call, code, table);
       return;
     }
