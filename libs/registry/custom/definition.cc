@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <set>
 #include <utility>
 
 #include "libs/api/meta/group_version.h"
@@ -150,6 +151,29 @@ void bring_into_shape(const custom::SchemaNode& schema, json::Value& object) {
   custom::set_defaults(schema, object, kMaxDefaultBytesWithStatus);
 }
 
+// Built-in kinds refuse these names.
+void warn_of_finalizers(const json::Value* old, const json::Value& object,
+                        std::vector<std::string>& warnings) {
+  constexpr std::size_t kMostWarnings = 50;
+  const auto names_without_path = [](const json::Value& of) {
+    std::set<std::string_view> names;
+    for (const json::Value& name : json::list_at_path(of, {"metadata", "finalizers"})) {
+      if (name.is_string() && name.as_string().find('/') == std::string::npos) names.insert(name.as_string());
+    }
+    return names;
+  };
+  const auto known = old == nullptr ? std::set<std::string_view>() : names_without_path(*old);
+  for (const std::string_view name : names_without_path(object)) {
+    if (warnings.size() >= kMostWarnings) return;
+    if (known.contains(name) || name == "kubernetes" || name == "orphan" || name == "foregroundDeletion")
+      continue;
+    warnings.push_back("metadata.finalizers: \"" + std::string(name) +
+                       "\": prefer a domain-qualified finalizer name" +
+                       (name.find('.') == std::string_view::npos ? "" : " including a path (/)") +
+                       " to avoid accidental conflicts with other finalizer writers");
+  }
+}
+
 }  // namespace
 
 CustomKind::CustomKind(const Definition& of, const json::Value& settings_in)
@@ -250,6 +274,7 @@ void CustomKind::check(const json::Value* old, const json::Value& object, bool o
   rules_->check(object, old, out, warnings);
   FieldErrors errors(out);
   if (!only_status) refuse_other_spellings(old, object, errors);
+  if (!only_status && out.empty()) warn_of_finalizers(old, object, warnings);
   if (!scale) return;
   if (!only_status) check_replicas(object, scale->spec_replicas, errors);
   check_replicas(object, scale->status_replicas, errors);

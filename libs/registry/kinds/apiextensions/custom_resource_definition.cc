@@ -1,10 +1,12 @@
 // CustomResourceDefinitions: kinds that users add. libs/registry/custom serves them.
 #include <algorithm>
+#include <set>
 
 #include "libs/common/base/strings.h"
 #include "libs/common/base/text_map.h"
 #include "libs/common/json/string_list.h"
 #include "libs/registry/custom/definition_status.h"
+#include "libs/registry/custom/formats.h"
 #include "libs/registry/kinds/apiextensions/version_rules.h"
 #include "libs/registry/kinds/kind.h"
 #include "libs/registry/validation/webhook_client.h"
@@ -169,9 +171,54 @@ void check(const json::Value* old, const json::Value& object, Causes& out) {
   check_approval(old, object, errors);
 }
 
-void validate_create(const Context&, const json::Value& object, Causes& out) { check(nullptr, object, out); }
+bool is_format_of(std::string_view type, std::string_view format) {
+  if (type == "integer") return format == "int32" || format == "int64";
+  if (type == "number") return format == "float" || format == "double";
+  return (type.empty() || type == "string") && custom::find_format(format) != nullptr;
+}
 
-void validate_update(const Context&, const json::Value& old, const json::Value& object, Causes& out) {
+void add_unknown_formats(const json::Value& schema, std::set<std::string>& formats) {
+  if (!schema.is_object()) return;
+  for (const json::Member& member : schema.as_object()) {
+    const std::string_view key = member.first;
+    const json::Value& value = member.second;
+    if (key == "format" && value.is_string() && !value.as_string().empty()) {
+      if (!is_format_of(schema.get_string("type"), value.as_string())) formats.insert(value.as_string());
+    } else if (key == "items" || key == "additionalProperties" || key == "not") {
+      add_unknown_formats(value, formats);
+    } else if (key == "properties" && value.is_object()) {
+      for (const json::Member& property : value.as_object()) add_unknown_formats(property.second, formats);
+    } else if ((key == "allOf" || key == "anyOf" || key == "oneOf") && value.is_array()) {
+      for (const json::Value& each : value.as_array()) add_unknown_formats(each, formats);
+    }
+  }
+}
+
+std::set<std::string> unknown_formats(const json::Value& definition) {
+  std::set<std::string> formats;
+  for (const json::Value& version : json::list_at_path(definition, {"spec", "versions"}))
+    add_unknown_formats(part_of(version, {"schema", "openAPIV3Schema"}), formats);
+  return formats;
+}
+
+// An unknown format accepts every value, which its author would not notice.
+void warn_of_formats(const Context& context, const std::set<std::string>& earlier,
+                     const json::Value& object) {
+  constexpr std::size_t kMostWarnings = 50, kShownBytes = 256;
+  if (context.warnings == nullptr) return;
+  for (const std::string& format : unknown_formats(object)) {
+    if (context.warnings->size() < kMostWarnings && !earlier.contains(format))
+      context.warnings->push_back("unrecognized format " +
+                                  json::write_start(json::Value(format), kShownBytes));
+  }
+}
+
+void validate_create(const Context& context, const json::Value& object, Causes& out) {
+  check(nullptr, object, out);
+  if (out.empty()) warn_of_formats(context, {}, object);
+}
+
+void validate_update(const Context& context, const json::Value& old, const json::Value& object, Causes& out) {
   check(&old, object, out);
   FieldErrors errors(out);
   const auto immutable = [&](const char* path, std::initializer_list<std::string_view> at) {
@@ -183,6 +230,7 @@ void validate_update(const Context&, const json::Value& old, const json::Value& 
   }
   immutable("spec.group", {"spec", "group"});
   immutable("spec.names.plural", {"spec", "names", "plural"});
+  if (out.empty()) warn_of_formats(context, unknown_formats(old), object);
 }
 
 void validate_status_update(const Context&, const json::Value&, const json::Value& object, Causes& out) {
