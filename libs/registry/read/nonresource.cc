@@ -12,6 +12,7 @@
 #include "libs/registry/aggregation/extension_apis.h"
 #include "libs/registry/audit/auditor.h"
 #include "libs/registry/audit/search.h"
+#include "libs/registry/custom/definition.h"
 #include "libs/registry/custom/published_schema.h"
 #include "libs/registry/flow/flow_control.h"
 #include "libs/registry/request/fairness.h"
@@ -19,6 +20,7 @@
 #include "libs/registry/sealing/sealed_store.h"
 #include "libs/registry/store_admin/store_admin.h"
 #include "libs/registry/subresources/subresource.h"
+#include "libs/store/backup/sha256.h"
 #include "libs/store/health.h"
 
 namespace coxswain::registry {
@@ -188,6 +190,48 @@ bool wants_aggregated(const http::Request& request) {
          accept.find("g=apidiscovery.k8s.io") != std::string_view::npos;
 }
 
+// `bindings` is not in the catalogue, because its requests are handled as those for pods/binding.
+std::vector<const api::schema::Resource*> discoverable(const Catalogue& catalogue) {
+  static constexpr std::string_view kCreate[] = {"create"};
+  static const api::schema::Resource bindings{
+      .version = "v1", .kind = "Binding", .plural = "bindings", .singular = "binding", .verbs = kCreate};
+  std::vector<const api::schema::Resource*> all = catalogue.served();
+  all.insert(all.begin(), &bindings);
+  return all;
+}
+
+const api::schema::Resource& stored_kind(const api::schema::Resource& resource) {
+  if (const CustomKind* kind = custom_kind(resource)) return kind->definition.storage_version();
+  for (const CatalogueEntry& other : Catalogue::built_in()->entries()) {
+    if (other.resource->served && other.resource->plural == resource.plural &&
+        other.resource->storage_group == resource.storage_group && other.strategy->to_storage == nullptr)
+      return *other.resource;
+  }
+  return resource;
+}
+
+// When this hash changes, a storage version migrator writes all objects of the kind again.
+std::string storage_version_hash(const api::schema::Resource& resource) {
+  const api::schema::Resource& stored = stored_kind(resource);
+  store::Sha256 hash;
+  hash.add(std::string(stored.group).append("/").append(stored.version).append("/").append(stored.kind));
+  return base64_encode(hash.finish().substr(0, 8));
+}
+
+json::Value resources_of_version(const Catalogue& catalogue, std::string_view group,
+                                 std::string_view version) {
+  json::Value list =
+      api::openapi::api_resource_list(discoverable(catalogue), group, version, describe_subresource);
+  if (list.is_null()) return list;
+  for (json::Value& entry : list["resources"].as_array()) {
+    const CatalogueEntry* kind = catalogue.find(group, version, entry.get_string("name"));
+    const bool is_stored =
+        kind != nullptr && std::ranges::count(kind->resource->verbs, std::string_view("watch")) != 0;
+    if (is_stored) entry.set("storageVersionHash", storage_version_hash(*kind->resource));
+  }
+  return list;
+}
+
 bool handle_discovery(const CallPtr& call, std::string_view path) {
   const auto& served = call->catalogue->served();
   const std::string key(path);
@@ -195,7 +239,9 @@ bool handle_discovery(const CallPtr& call, std::string_view path) {
   const bool core = parts[0] == "api";
   if ((!core && parts[0] != "apis") || parts.size() > (core ? 2 : 3)) return false;
   if (parts.size() == 1 && wants_aggregated(call->request())) {
-    const auto make = [&] { return api::openapi::aggregated_discovery(served, core, describe_subresource); };
+    const auto make = [&] {
+      return api::openapi::aggregated_discovery(discoverable(*call->catalogue), core, describe_subresource);
+    };
     respond_document(
         call, core ? cached(call, key + "#aggregated", make) : cached_groups(call, key + "#aggregated", make),
         "application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList");
@@ -210,8 +256,7 @@ bool handle_discovery(const CallPtr& call, std::string_view path) {
     });
   } else if (core || parts.size() == 3) {
     document = cached(call, key, [&] {
-      return api::openapi::api_resource_list(served, core ? "" : parts[1], parts.back(),
-                                             describe_subresource);
+      return resources_of_version(*call->catalogue, core ? "" : parts[1], parts.back());
     });
   } else if (const auto extensions = call->core.extensions->get();
              parts.size() == 2 && (extensions == nullptr || !extensions->has_group(parts[1]))) {
