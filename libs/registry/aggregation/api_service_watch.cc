@@ -204,8 +204,14 @@ void ApiServiceWatch::keep_local(const std::stop_token& stop) const {
   for (const auto& [key, known] : known_) {
     const json::Value& object = *known.object;
     const std::string name = key.substr(kPrefix.size());
-    if (missing.erase(name) != 0 ||
-        object.get_string_path({"metadata", "labels", kAutomanagedLabel}) != "true" ||
+    if (const auto wanted = missing.extract(name)) {
+      const json::Value restored = restored_api_service(object, wanted.mapped());
+      if (!restored.is_null() &&
+          call_("PUT", kApiServicesPath + ("/" + name), json::write(restored), stop).code >= 500)
+        return;
+      continue;
+    }
+    if (object.get_string_path({"metadata", "labels", kAutomanagedLabel}) != "true" ||
         spec_of(object).find("service") != nullptr || !has_all_definitions(*catalogue, core_.store))
       continue;
     json::Value options;

@@ -23,7 +23,7 @@ class ApiServiceWatch {
   // Call it before the first request is served, and not after start(). It does not contact the extension
   // servers.
   Result<void> read();
-  // Creates and deletes the APIServices of local_api_services.h. Call it after read(), and not after start().
+  // Maintains the APIServices of local_api_services.h. Call it after read(), and not after start().
   void keep_local(const std::stop_token& stop) const;
   void catalogue_changed() { follower_.wake(); }  // any thread
   void start() { follower_.start(); }

@@ -1,5 +1,7 @@
 #include "libs/registry/aggregation/local_api_services.h"
 
+#include "libs/registry/kinds/object_parts.h"
+
 namespace coxswain::registry {
 namespace {
 
@@ -56,6 +58,16 @@ std::map<std::string, json::Value> local_api_services(const Catalogue& catalogue
                                             {"versionPriority", priority.version}}));
   }
   return all;
+}
+
+json::Value restored_api_service(const json::Value& stored, const json::Value& wanted) {
+  const auto is_kept = [](const json::Value& object) {
+    return object.get_string_path({"metadata", "labels", kAutomanagedLabel}) == "true";
+  };
+  if (!is_kept(stored) || !is_kept(wanted) || spec_of(stored) == spec_of(wanted)) return nullptr;
+  json::Value restored = stored;
+  restored.set("spec", spec_of(wanted));
+  return restored;
 }
 
 }  // namespace coxswain::registry

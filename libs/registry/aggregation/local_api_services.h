@@ -15,4 +15,8 @@ inline constexpr const char* kAutomanagedLabel = "kube-aggregator.kubernetes.io/
 // Returns the APIServices by name.
 std::map<std::string, json::Value> local_api_services(const Catalogue& catalogue);
 
+// Returns `stored` with the spec of `wanted`, or null if it needs no repair. A user takes over the APIService
+// of a custom group by removing kAutomanagedLabel.
+json::Value restored_api_service(const json::Value& stored, const json::Value& wanted);
+
 }  // namespace coxswain::registry
