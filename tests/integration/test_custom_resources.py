@@ -51,6 +51,25 @@ def test_whole_numbers_and_the_kind_stay_readable_for_go(s):
     equal(create("b", '"kinds":5,"spec":{"Kind":5}').status, 201, "other members")
 
 
+def test_a_definition_is_published_within_a_second(s):
+    aggregated = {"Accept": "application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList"}
+    documents = [("/apis", {}, b'"example.com/v1"'), ("/apis", aggregated, b'"servers"'), ("/apis/example.com/v1", {}, b'"servers"'),
+                 ("/openapi/v3", {}, b'"apis/example.com/v1"'), ("/openapi/v3/apis/example.com/v1", {}, b'"com.example.v1.Server"'),
+                 ("/openapi/v2", {}, b'"com.example.v1.Server"')]
+
+    def published():
+        return [text in s.call("GET", path, headers=headers).body for path, headers, text in documents]
+    seconds = []
+    while min(seconds, default=1) >= 1:
+        check(len(seconds) < 3, f"publishing took {seconds} seconds")  # a busy machine can spoil a single round
+        wait_until("the cached documents lack the kind", 60, lambda: not any(published()), 0.01)
+        began = time.monotonic()
+        define(s, version("v1", "address"))
+        wait_until("all documents have the kind", 60, lambda: all(published()), 0.01)
+        seconds.append(time.monotonic() - began)
+        equal(s.call("DELETE", DEFINITIONS + "/servers.example.com").status, 200, "the deletion")
+
+
 def test_coxctl_and_restart(s):
     define(s, version("v1", "address"))
     for address in ("a:1", "b:2"):
