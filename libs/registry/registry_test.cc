@@ -89,7 +89,7 @@ TEST_CASE("bad requests change nothing and say what is wrong") {
       {"POST", kMaps + "?dryRun=Some", config_map("a"), "application/json", 422, "dryRun"},
       {"POST", "/api/v1/namespaces/none/configmaps", config_map("a"), "application/json", 404,
        "namespaces \"none\" not found"},
-      {"POST", kMaps, R"({"metadata":{"name":"a","resourceVersion":"1"}})", "application/json", 400,
+      {"POST", kMaps, R"({"metadata":{"name":"a","resourceVersion":"1"}})", "application/json", 500,
        "resourceVersion should not be set"},
       {"PUT", kMaps + "/zz", config_map("zz"), "application/json", 404, "not found"},
       {"PUT", kMaps + "/zz", config_map("yy"), "application/json", 400, "does not match"},

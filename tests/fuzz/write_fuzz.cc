@@ -47,8 +47,10 @@ class Server {
     registry_.handle(exchange);
     COX_CHECK(exchange->wait_done());
     answer_ = exchange->body();
-    // Kubernetes, too, answers 500 to an applied object that does not fit the schema.
-    expect(exchange->status() != 500 || answer_.find("typed patch object") != answer_.npos);
+    // Kubernetes, too, answers 500 to an applied object that does not fit the schema, and to a new object
+    // with a resourceVersion.
+    expect(exchange->status() != 500 || answer_.find("typed patch object") != answer_.npos ||
+           answer_.find("resourceVersion should not be set") != answer_.npos);
     return exchange->status();
   }
   const std::string& answer() const { return answer_; }

@@ -98,7 +98,8 @@ class Attack:
             if process.poll() is not None:
                 raise Failure(f"{name} has ended after {json.dumps(self.accepted[-3:])}\n{self.s.log.read_text(errors='replace')[-4000:]}")
         answer = self.s.call(method, path, body, connection=self.connection)
-        check(answer.status != 500, f"{method} {path} {body}: {answer.body}" if answer.status == 500 else "")
+        check(answer.status != 500 or b"resourceVersion should not be set" in answer.body,  # as in Kubernetes
+              f"{method} {path} {body}: {answer.body}" if answer.status == 500 else "")
         if method != "GET" and answer.status < 300:
             self.accepted.append((method, path, body))
         return answer

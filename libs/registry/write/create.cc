@@ -6,8 +6,8 @@
 namespace coxswain::registry {
 namespace {
 
-// Puts the object into the namespace of the URL. Returns 400 if the body names another one, or has a
-// resourceVersion.
+// Puts the object into the namespace of the URL. Returns 400 if the body names another one, and 500 if it has
+// a resourceVersion.
 api::ApiResult<void> put_into_namespace(const Attempt& attempt, json::Value& object) {
   json::Value& metadata = object["metadata"];
   if (!metadata.is_object()) metadata = json::Value::object();
@@ -22,7 +22,8 @@ api::ApiResult<void> put_into_namespace(const Attempt& attempt, json::Value& obj
     metadata.erase("namespace");
   }
   if (!metadata.get_string("resourceVersion").empty()) {
-    return api::bad_request("resourceVersion should not be set on objects to be created");
+    // Kubernetes notices this only in its storage layer, whose errors have the code 500 and no reason.
+    return api::Status(500, "", "resourceVersion should not be set on objects to be created");
   }
   return {};
 }
