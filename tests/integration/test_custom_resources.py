@@ -133,10 +133,12 @@ def start_converter(s):
 
 def test_conversion_webhook(s):
     define(s, version("v1", "address"), version("v2", "host", "port"), conversion=start_converter(s))
-    equal(s.call("POST", V1, {"metadata": {"name": "a"}, "address": "x:1"}).status, 201, "an object of the stored version")
+    equal(s.call("POST", V1, {"apiVersion": "example.com/v1", "kind": "Server", "metadata": {"name": "a"}, "address": "x:1"}).status,
+          201, "an object of the stored version")
     watch = Watch(s, V2 + "?watch=true&fieldSelector=host%3Dx")
     equal(watch.next()["object"]["port"], "1", "the first event")
-    made = s.call("POST", V2, {"metadata": {"name": "b", "finalizers": ["example.com/f"]}, "host": "y", "port": "2"}).json()
+    made = s.call("POST", V2, {"apiVersion": "example.com/v2", "kind": "Server",
+                               "metadata": {"name": "b", "finalizers": ["example.com/f"]}, "host": "y", "port": "2"}).json()
     equal((made.get("host"), made["metadata"].get("generation")), ("y", 1), f"an object of the other version: {made}")
     equal(s.call("GET", V1 + "/b").json()["address"], "y:2", "what is stored")
     equal([one["port"] for one in s.call("GET", V2 + "?fieldSelector=host%3Dy").json()["items"]], ["2"], "a selected list")

@@ -57,8 +57,9 @@ struct Shop : Cluster {
     ask("POST", kDefinitions, 201, definition("shirts", "'kind':'Shirt','shortNames':['sh']"));
     wait_for("shirts", "Established", "InitialNamesAccepted");
   }
-  json::Value ask(const std::string& method, const std::string& target, int code,
-                  const std::string& body = {}) {
+  json::Value ask(const std::string& method, const std::string& target, int code, std::string body = {}) {
+    if ((method == "POST" || method == "PUT") && target.starts_with(kShirts))
+      body.insert(1, "'apiVersion':'example.com/v1','kind':'Shirt',");
     const char* type = method != "PATCH"       ? "application/json"
                        : body.starts_with('[') ? "application/json-patch+json"
                                                : "application/merge-patch+json";
@@ -158,7 +159,8 @@ TEST_CASE("server-side apply merges custom objects according to their schema") {
 
 TEST_CASE("all versions of a custom kind show the same objects") {
   Shop shop;
-  const auto made = shop.send("POST", kShirtsV2, R"({"metadata":{"name":"a"}})");
+  const auto made = shop.send(
+      "POST", kShirtsV2, R"({"apiVersion":"example.com/v2beta1","kind":"Shirt","metadata":{"name":"a"}})");
   CHECK_THAT(made->body(), Contains(R"("apiVersion":"example.com/v2beta1","metadata")"));
   CHECK(http::find_header(made->headers(), "Warning") ==
         R"(299 - "example.com/v2beta1 Shirt is deprecated; use example.com/v1 Shirt")");
@@ -297,7 +299,8 @@ TEST_CASE("a custom kind may have the plural of a built-in one") {
   Shop shop;
   shop.ask("POST", kDefinitions, 201, definition("tokenreviews", "'kind':'TokenReview'"));
   shop.wait_for("tokenreviews", "Established", "InitialNamesAccepted");
-  shop.ask("POST", "/apis/example.com/v1/namespaces/default/tokenreviews", 201, "{'metadata':{'name':'a'}}");
+  shop.ask("POST", "/apis/example.com/v1/namespaces/default/tokenreviews", 201,
+           "{'apiVersion':'example.com/v1','kind':'TokenReview','metadata':{'name':'a'}}");
   CHECK(shop.count("/apis/example.com/v1/tokenreviews") == 1);
 }
 

@@ -128,6 +128,11 @@ api::ApiResult<json::Value> decode_object(const schema::Resource& resource, std:
   } else {
     COX_ASSIGN_OR_RETURN(object, decode_any(body, type));
   }
+  if (resource.custom && object.is_object()) {
+    if (object.get_string("kind").empty()) return undecodable(resource, "Object 'Kind' is missing");
+    if (object.get_string("apiVersion").empty())
+      return undecodable(resource, "Object 'apiVersion' is missing");
+  }
   COX_RETURN_IF_ERROR(check_kind(resource, object));
   COX_RETURN_IF_ERROR(settle_unknown_fields(resource, object, std::move(duplicates), validation, warnings,
                                             most_default_bytes));

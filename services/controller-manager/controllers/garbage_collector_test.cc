@@ -143,15 +143,19 @@ TEST_CASE("the garbage collector follows kinds that come, change their version a
   cluster.api.json("PATCH", kDefinitions + "/shirts.example.com", 200,
                    R"({"spec":{"versions":)" + shirt_versions(false) + "}}", "application/merge-patch+json");
   for (const std::string name : {"kept", "deleted"})
-    add_dependent(
-        name, cluster.api.json("POST", shirts, 201, map_of(name, "")).get_string_path({"metadata", "uid"}));
+    add_dependent(name, cluster.api
+                            .json("POST", shirts, 201,
+                                  R"({"apiVersion":"example.com/v1","kind":"Shirt","metadata":{"name":")" +
+                                      name + "\"}}")
+                            .get_string_path({"metadata", "uid"}));
   cluster.api.json("DELETE", shirts + "/deleted?propagationPolicy=Foreground", 200);
   REQUIRE(eventually([&] { return !exists(kMaps + "/deleted") && !exists(shirts + "/deleted"); }));
   CHECK(exists(kMaps + "/kept"));
 
   // As in Kubernetes, only a watch reports the deletion of a removed kind's objects. So far the collector may
   // only have listed v1, so another deletion proves that its watch has started.
-  cluster.api.json("POST", shirts, 201, map_of("watched", ""));
+  cluster.api.json("POST", shirts, 201,
+                   R"({"apiVersion":"example.com/v1","kind":"Shirt","metadata":{"name":"watched"}})");
   cluster.api.json("DELETE", shirts + "/watched?propagationPolicy=Foreground", 200);
   REQUIRE(eventually([&] { return !exists(shirts + "/watched"); }));
   cluster.api.json("DELETE", kDefinitions + "/shirts.example.com", 200);
