@@ -8,6 +8,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   static const json::Value object = *json::parse(R"({"n":1,"s":"é a","l":[1,"b",[2.5]],"m":{"k":null}})");
   cel::Environment environment;
   environment.builds_patches = true;
+  environment.has_bind = true;
   environment.declare("object", cel::simple_type(cel::Kind::kDyn));
   const auto program = cel::Program::compile(grow({reinterpret_cast<const char*>(data), size}), environment);
   if (!program.ok()) {

@@ -34,6 +34,17 @@ Error refusal(std::vector<Mistake> mistakes, std::string_view source) {
   return make_error(ErrorCode::kInvalidArgument, utf8_repaired(text));
 }
 
+Result<std::shared_ptr<Compiled>> parse_and_check(std::string_view source, const Environment& environment,
+                                                  bool is_strict) {
+  auto compiled = std::make_shared<Compiled>();
+  const Result<SyntaxNode, Mistake> root = parse(source, compiled->arena);
+  if (!root.ok()) return refusal({root.error()}, source);
+  compiled->root = *root;
+  std::vector<Mistake> mistakes = check(*compiled, environment, is_strict);
+  if (!mistakes.empty()) return refusal(std::move(mistakes), source);
+  return compiled;
+}
+
 }  // namespace
 
 std::size_t Environment::declare(std::string name, TypePtr type) {
@@ -53,15 +64,12 @@ Result<Program> Program::compile(std::string_view source, const Environment& env
                       "ERROR: <input>:-1:0: expression code point size exceeds limit: size: " +
                           std::to_string(source.size()) + ", limit " + std::to_string(kMaxSourceBytes));
   }
-  auto compiled = std::make_shared<Compiled>();
-  const Result<SyntaxNode, Mistake> root = parse(source, compiled->arena);
-  if (!root.ok()) return refusal({root.error()}, source);
-  compiled->root = *root;
-  if (std::vector<Mistake> mistakes = check(*compiled, environment); !mistakes.empty()) {
-    return refusal(std::move(mistakes), source);
-  }
+  auto compiled = parse_and_check(source, environment, environment.checks != Checks::kLax);
+  if (!compiled.ok() && environment.checks == Checks::kEither)
+    compiled = parse_and_check(source, environment, false);
+  if (!compiled.ok()) return compiled.error();
   Program program;
-  program.compiled_ = std::move(compiled);
+  program.compiled_ = *std::move(compiled);
   return program;
 }
 

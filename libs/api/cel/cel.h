@@ -31,6 +31,14 @@ inline constexpr std::uint64_t kExpressionBudget = 1'000'000;
 inline constexpr std::uint64_t kObjectBudget = 10'000'000;
 inline constexpr std::uint64_t kMatchConditionsBudget = 2'500'000;
 
+// Earlier releases accepted some expressions that Kubernetes refuses, such as `[object.name, 'a']`. Those
+// that are already stored or configured must keep working.
+enum class Checks : std::uint8_t {
+  kStrict,  // as in Kubernetes
+  kLax,     // as in earlier releases
+  kEither,  // lax if the strict checks fail
+};
+
 // The variables that expressions may use.
 class Environment {
  public:
@@ -41,6 +49,10 @@ class Environment {
 
   // Whether expressions may write `Object{...}`, `Object.spec{...}` and `JSONPatch{...}`.
   bool builds_patches = false;
+  bool has_bind = false;  // whether expressions may use cel.bind()
+  // Whether literal patterns have the limits of Regex::compile_small(), because ordinary users write them.
+  bool has_small_patterns = false;
+  Checks checks = Checks::kEither;
 
  private:
   TextMap<std::size_t> places_;

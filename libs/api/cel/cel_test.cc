@@ -41,6 +41,8 @@ const json::Value& document() {
 Result<Program> compiled(std::string_view source) {
   Environment environment;
   environment.builds_patches = true;
+  environment.has_bind = true;
+  environment.checks = Checks::kStrict;
   const TypePtr self = SchemaTypes().of(thing_schema(), true);
   environment.declare("self", self);
   environment.declare("object", simple_type(Kind::kDyn));
@@ -97,6 +99,23 @@ TEST_CASE("a mistake is shown with its line and column") {
         "refused: ERROR: <input>:2:6: undefined field 'nam'\n |  self.nam == x\n | .....^\n"
         "ERROR: <input>:2:14: undeclared reference to 'x' (in container '')\n |  self.nam == x\n | "
         ".............^");
+}
+
+TEST_CASE("expressions that only earlier releases accepted still compile when they are stored") {
+  for (const char* source :
+       {"[dyn(1), 2]", "'%d'.format([1, 2])", "true || int('a') > 0", "dyn([]) + ['a'] + [1]"}) {
+    INFO(source);
+    CHECK_FALSE(compiled(source).ok());
+    CHECK(Program::compile(source, Environment()).ok());
+  }
+}
+
+TEST_CASE("the typed arguments of a call decide its result type") {
+  const auto type_of = [](const char* source) { return to_string(*compiled(source)->result_type()); };
+  CHECK(type_of("object.labels[?'a'].orValue(true)") == "bool");
+  CHECK(type_of("object.?labels['a'].orValue('')") == "string");
+  CHECK(type_of("object.?name.orValue('')") == "dyn");
+  CHECK(type_of("[JSONPatch{}] + object.more") == "list(JSONPatch)");
 }
 
 TEST_CASE("deep expressions are refused, and long flat ones are not") {

@@ -30,6 +30,9 @@ bool is_vague(const Type& type) {
   return type.kind == Kind::kDyn || type.kind == Kind::kUnknown || type.kind == Kind::kError;
 }
 std::string quoted(const Type& type) { return "'" + to_string(type) + "'"; }
+bool is_literal_text(const SyntaxNode& node) {
+  return node.op == Op::kLiteral && node.value.kind == Kind::kString;
+}
 
 bool is_small(const Type& type, int& parts) {
   return ++parts <= kMaxTypeParts && (!type.key || is_small(*type.key, parts)) &&
@@ -59,9 +62,17 @@ TypePtr common_type(const TypePtr& a, const TypePtr& b) {
       Type{.kind = a->kind, .key = key, .element = element, .max_size = size});
 }
 
+// Whether two items of a literal have the same type. Here, dyn and null fit only themselves.
+bool is_alike(const Type& a, const Type& b) {
+  if (a.kind != b.kind) return (is_vague(a) && a.kind != Kind::kDyn) || (is_vague(b) && b.kind != Kind::kDyn);
+  return (!a.key || is_alike(*a.key, *b.key)) && (!a.element || is_alike(*a.element, *b.element));
+}
+
 // The types that a signature's type parameters A and B are bound to in one call.
 class Parameters {
  public:
+  explicit Parameters(bool is_strict) : is_strict_(is_strict) {}
+
   bool bind(const TypePtr& parameter, const TypePtr& argument) {
     if (parameter->kind == Kind::kParameter) {
       TypePtr& bound = bound_[parameter->name == "A" ? 0 : 1];
@@ -69,6 +80,8 @@ class Parameters {
       return bound != nullptr;
     }
     if (!parameter->element) return common_type(parameter, argument) != nullptr;
+    // The other arguments decide: in Kubernetes, `object.names + ['a']` is a list of strings.
+    if (is_strict_ && argument->kind == Kind::kDyn) return true;
     if (is_vague(*argument)) return bind(parameter->element, argument->kind == Kind::kDyn ? dyn() : argument);
     return parameter->kind == argument->kind && bind(parameter->element, argument->element) &&
            (!parameter->key || bind(parameter->key, argument->key));
@@ -81,6 +94,7 @@ class Parameters {
   }
 
  private:
+  const bool is_strict_;
   std::array<TypePtr, 2> bound_ = {unknown(), unknown()};
 };
 
@@ -180,8 +194,8 @@ bool names_type(std::string_view name) {
 
 class Checker {
  public:
-  Checker(Compiled& compiled, const Environment& environment)
-      : compiled_(compiled), environment_(environment), machine_(compiled.arena) {
+  Checker(Compiled& compiled, const Environment& environment, bool is_strict)
+      : compiled_(compiled), environment_(environment), is_strict_(is_strict), machine_(compiled.arena) {
     machine_.meter.limit = kExpressionBudget;
   }
   Checked check(SyntaxNode& node);
@@ -214,7 +228,10 @@ class Checker {
   Checked choice(SyntaxNode& node);
   Checked call(SyntaxNode& node);
   Checked function(SyntaxNode& node);
-  void check_literal_argument(SyntaxNode& node);
+  Checked bind(SyntaxNode& node);
+  void compile_pattern(SyntaxNode& node);
+  void check_conversion(const SyntaxNode& node);
+  void check_clauses(const SyntaxNode& node);
   TypePtr entry_type(const SyntaxNode& entry, const TypePtr& type);
   TypePtr widen(const TypePtr& so_far, const SyntaxNode& entry, const TypePtr& type);
   Checked collection(SyntaxNode& node);
@@ -226,9 +243,11 @@ class Checker {
 
   Compiled& compiled_;
   const Environment& environment_;
+  const bool is_strict_;
   Machine machine_;
   std::vector<std::pair<std::string_view, TypePtr>> locals_;
-  int formats_ = 0;  // the nesting depth of format() calls, whose lists may mix types
+  int formats_ = 0;                    // the nesting depth of format() calls, whose lists may mix types
+  std::vector<TypePtr> format_items_;  // the item types of the latest list inside such a call
   std::vector<Mistake> mistakes_;
 };
 
@@ -387,6 +406,12 @@ Checked Checker::index(SyntaxNode& node) {
     type = owner.element;
   } else if (!is_vague(owner)) {
     return no_overload(node, types);
+  } else if (is_strict_ && owner.kind == Kind::kDyn) {
+    // In Kubernetes, the result is dyn if several overloads fit. Only an optional map has a single one.
+    if (!in_optional || common_type(simple_type(Kind::kInt), types[1])) return {dyn(), cost};
+    type = unknown();
+  } else if (is_strict_) {
+    type = unknown();
   }
   return {in_optional || node.is_optional ? optional_type(type) : type, cost};
 }
@@ -403,6 +428,8 @@ Checked Checker::choice(SyntaxNode& node) {
 Checked Checker::call(SyntaxNode& node) {
   if (!node.is_method) return node.name == "has" && node.children.size() == 1 ? has(node) : function(node);
   if (const std::optional<std::string> library = dotted_name(node.children[0], 1)) {
+    if (environment_.has_bind && *library == "cel" && node.name == "bind" && node.children.size() == 4)
+      return bind(node);
     if (const std::string name = *library + "." + std::string(node.name); !overloads_of(name).empty()) {
       node.name = compiled_.arena.copy_text(name);
       node.is_method = false;
@@ -431,7 +458,7 @@ Checked Checker::function(SyntaxNode& node) {
   Checked result;
   for (const Overload& overload : overloads) {
     if (overload.is_method != node.is_method || overload.parameters.size() != arguments.size()) continue;
-    Parameters parameters;
+    Parameters parameters(is_strict_);
     if (!std::equal(arguments.begin(), arguments.end(), overload.parameters.begin(),
                     [&](const TypePtr& argument, const TypePtr& wanted) {
                       return parameters.bind(wanted, argument);
@@ -448,23 +475,56 @@ Checked Checker::function(SyntaxNode& node) {
   }
   if (fitting.empty()) return no_overload(node, arguments);
   node.overloads = compiled_.arena.copy(std::span<const Overload* const>(fitting));
-  check_literal_argument(node);
+  if (mistakes_.empty()) {
+    compile_pattern(node);
+    check_conversion(node);
+    if (is_strict_ && node.name == "format") check_clauses(node);
+  }
   return {result.type, plus(cost, result.cost)};
 }
 
-// An invalid literal is reported at compile time.
-void Checker::check_literal_argument(SyntaxNode& node) {
-  const bool takes_pattern = node.overloads[0]->definition->cost == Cost::kRegex;
-  if (!takes_pattern && node.name != "duration" && node.name != "timestamp") return;
-  const SyntaxNode& argument = node.children[takes_pattern ? 1 : 0];
-  if (argument.op != Op::kLiteral || argument.value.kind != Kind::kString || !mistakes_.empty()) return;
+Checked Checker::bind(SyntaxNode& node) {
+  const SyntaxNode& variable = node.children[1];
+  if (variable.op != Op::kName) return fail(variable, "cel.bind() variable names must be simple identifiers");
+  node.op = Op::kBind;
+  node.place = static_cast<std::uint32_t>(locals_.size());
+  node.children = node.children.subspan(2);
+  const Checked value = check(node.children[0]);
+  locals_.emplace_back(variable.name, value.type);
+  compiled_.locals = std::max(compiled_.locals, locals_.size());
+  const Checked body = check(node.children[1]);
+  locals_.pop_back();
+  return {body.type, plus(plus(value.cost, 10), body.cost)};
+}
+
+// A literal that cannot be converted is reported at compile time.
+void Checker::check_conversion(const SyntaxNode& node) {
+  const bool is_time = node.name == "duration" || node.name == "timestamp";
+  if (!is_time && !names_type(node.name)) return;
+  const SyntaxNode& argument = node.children[0];
+  const Overload& overload = *node.overloads[0];
+  if (argument.op != Op::kLiteral || argument.value.kind != overload.parameters[0]->kind) return;
+  if (!is_strict_ && !(is_time && is_literal_text(argument))) return;
+  const Value arguments[kMaxArguments] = {argument.value};
+  if (const Value result = overload.definition->run(machine_, arguments); result.is_error())
+    fail(argument, is_time ? "invalid " + std::string(node.name) + " argument" : std::string(result.text()));
+}
+
+void Checker::check_clauses(const SyntaxNode& node) {
+  const SyntaxNode& list = node.children[1];
+  const bool is_written_out =
+      list.op == Op::kList || (list.op == Op::kLiteral && list.value.kind == Kind::kList);
+  if (!is_literal_text(node.children[0]) || !is_written_out) return;
+  if (const std::optional<FormatMistake> mistake = check_format(node.children[0].value.text(), format_items_))
+    fail(mistake->item ? list.children[*mistake->item] : node, mistake->message);
+}
+
+void Checker::compile_pattern(SyntaxNode& node) {
+  if (node.overloads[0]->definition->cost != Cost::kRegex || !is_literal_text(node.children[1])) return;
+  const SyntaxNode& argument = node.children[1];
   const std::string invalid = "invalid " + std::string(node.name) + " argument";
-  if (!takes_pattern) {
-    const Value arguments[kMaxArguments] = {argument.value};
-    if (node.overloads[0]->definition->run(machine_, arguments).is_error()) fail(argument, invalid);
-    return;
-  }
-  Result<Regex> pattern = Regex::compile(argument.value.text());
+  const std::string_view text = argument.value.text();
+  Result<Regex> pattern = environment_.has_small_patterns ? Regex::compile_small(text) : Regex::compile(text);
   if (pattern.ok()) compiled_.pattern_size += pattern->size();
   if (!pattern.ok() || compiled_.pattern_size > kMaxPatternSize) {
     fail(argument, pattern.ok() ? "the regular expressions are too large" : invalid);
@@ -480,7 +540,8 @@ TypePtr Checker::entry_type(const SyntaxNode& entry, const TypePtr& type) {
 
 TypePtr Checker::widen(const TypePtr& so_far, const SyntaxNode& entry, const TypePtr& type) {
   const TypePtr own = entry_type(entry, type);
-  if (TypePtr both = common_type(so_far, own)) return both;
+  const TypePtr both = common_type(so_far, own);
+  if (both && (!is_strict_ || formats_ > 0 || is_alike(*so_far, *own))) return both;
   return formats_ > 0 ? dyn() : mismatch(entry, *so_far, *own).type;
 }
 
@@ -497,6 +558,7 @@ Checked Checker::collection(SyntaxNode& node) {
     if (child.op == Op::kLiteral && !child.is_optional_entry) literals.push_back(child.value);
   }
   if (!is_list) return {map_type(key, element, types.size() / 2), cost};
+  if (formats_ > 0) format_items_ = types;
   if (literals.size() == types.size()) {
     node.op = Op::kLiteral;
     node.value = machine_.list(literals);
@@ -532,8 +594,9 @@ Checked Checker::object(SyntaxNode& node) {
 }
 
 std::optional<std::array<TypePtr, 2>> Checker::variable_types(const SyntaxNode& node, const TypePtr& target) {
-  if (is_vague(*target)) return std::array{dyn(), dyn()};
-  if (node.macro == Macro::kOptMap || node.macro == Macro::kOptFlatMap) {
+  const bool of_optional = node.macro == Macro::kOptMap || node.macro == Macro::kOptFlatMap;
+  if (is_vague(*target)) return std::array{is_strict_ && of_optional ? unknown() : dyn(), dyn()};
+  if (of_optional) {
     if (target->kind == Kind::kOptional) return std::array{target->element, dyn()};
     no_overload(node, {target});
     return std::nullopt;
@@ -554,22 +617,24 @@ TypePtr Checker::macro_result(const SyntaxNode& node, const TypePtr& target, con
     if (is_vague(*body)) return wanted;
     return body->kind == wanted->kind ? body : mismatch(node.children.back(), *wanted, *body).type;
   };
+  const TypePtr& any = is_strict_ ? unknown() : dyn();
   switch (node.macro) {
     case Macro::kFilter:
       body_as(boolean());
       return list_type(variable, target->max_size);
     case Macro::kSortBy:
+      if (is_strict_ && target->kind == Kind::kDyn && body->kind == Kind::kDyn) return dyn();
       return list_type(variable, target->max_size);
     case Macro::kMap:
       return list_type(body, target->max_size);
     case Macro::kTransformMap:
       return map_type(variable, body, target->max_size);
     case Macro::kTransformMapEntry:
-      return with_max_size(body_as(map_type(dyn(), dyn())), target->max_size);
+      return with_max_size(body_as(map_type(any, any)), target->max_size);
     case Macro::kOptMap:
       return optional_type(body);
     case Macro::kOptFlatMap:
-      return body_as(optional_type(dyn()));
+      return is_strict_ && body->kind == Kind::kDyn ? body : body_as(optional_type(any));
     default:
       return body_as(boolean());
   }
@@ -582,7 +647,9 @@ Checked Checker::macro(SyntaxNode& node, const MacroForm& form) {
   node.place = static_cast<std::uint32_t>(locals_.size());
   const std::span<SyntaxNode> variables = node.children.subspan(1, form.variables);
   for (const SyntaxNode& variable : variables) {
-    if (variable.op != Op::kName) return fail(variable, "argument must be a simple name");
+    if (variable.op == Op::kName) continue;
+    return fail(variable, form.name == "map" || form.name == "filter" ? "argument is not an identifier"
+                                                                      : "argument must be a simple name");
   }
   if (variables.size() == 2 && variables[0].name == variables[1].name) {
     return fail(variables[1], "duplicate variable name: " + std::string(variables[0].name));
@@ -604,8 +671,8 @@ Checked Checker::macro(SyntaxNode& node, const MacroForm& form) {
 
 }  // namespace
 
-std::vector<Mistake> check(Compiled& compiled, const Environment& environment) {
-  Checker checker(compiled, environment);
+std::vector<Mistake> check(Compiled& compiled, const Environment& environment, bool is_strict) {
+  Checker checker(compiled, environment, is_strict);
   const Checked checked = checker.check(compiled.root);
   compiled.result_type = checked.type->kind == Kind::kUnknown ? dyn() : checked.type;
   compiled.max_cost = checked.cost;

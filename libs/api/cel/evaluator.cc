@@ -141,6 +141,11 @@ Value Evaluator::dispatch(const SyntaxNode& node) {
       return collection(node);
     case Op::kMacro:
       return macro(node);
+    case Op::kBind: {
+      const Value value = evaluate(node.children[0]);  // an error counts only if the body uses the variable
+      local(node.place) = value;
+      return evaluate(node.children[1]);
+    }
     default:
       return node.value;
   }
@@ -245,7 +250,7 @@ Value Evaluator::logical(const SyntaxNode& node) {
 
 Value Evaluator::or_else(const SyntaxNode& node) {
   const Value first = evaluate(node.children[0]);
-  if (first.kind != Kind::kOptional) return first.is_error() ? first : no_overload();
+  if (first.kind != Kind::kOptional) return first;
   if (first.size == 0) return evaluate(node.children[1]);
   return node.name == "or" ? first : *first.items;
 }
@@ -269,7 +274,7 @@ Value Evaluator::collection(const SyntaxNode& node) {
   if (node.op == Op::kList) return machine_.list(items);
   std::vector<Entry> entries;
   for (std::size_t i = 0; i < items.size(); i += 2) entries.emplace_back(items[i], items[i + 1]);
-  Value made = machine_.map(std::move(entries));
+  Value made = machine_.map(std::move(entries), Machine::Repeated::kReplaces);
   if (!made.is_error()) made.type = node.value.type;
   return made;
 }

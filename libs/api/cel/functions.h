@@ -2,7 +2,9 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <span>
+#include <string>
 #include <string_view>
 #include <vector>
 
@@ -89,5 +91,12 @@ Value access_value(Machine& machine, const Input& input, const Type& type);
 Value add(const Value& a, const Value& b);  // numbers or durations of the same kind
 Value sorted_by(Machine& machine, const std::vector<Value>& items, const std::vector<Value>& keys);
 bool is_request_uri(std::string_view text);
+
+// Compares the clauses of a text for format() with the types of its items.
+struct FormatMistake {
+  std::string message;
+  std::optional<std::size_t> item = {};  // the index of the item that has the wrong type
+};
+std::optional<FormatMistake> check_format(std::string_view text, std::span<const TypePtr> items);
 
 }  // namespace coxswain::api::cel

@@ -37,6 +37,7 @@ enum class Op : std::uint8_t {
   kHas,     // like kSelect
   kOrElse,  // or() and orValue() of an optional: the second child runs only when it is needed
   kMacro,   // children: the target, the variables, perhaps a condition, and the body
+  kBind,    // children: the value of the variable, and the body
 };
 
 enum class Macro : std::uint8_t {
@@ -91,6 +92,6 @@ inline constexpr int kMaxHeight = 250;
 
 Result<SyntaxNode, Mistake> parse(std::string_view source, Arena& arena);
 // Type-checks the parsed tree in `compiled`, and fills in the remaining fields.
-std::vector<Mistake> check(Compiled& compiled, const Environment& environment);
+std::vector<Mistake> check(Compiled& compiled, const Environment& environment, bool is_strict);
 
 }  // namespace coxswain::api::cel

@@ -138,25 +138,27 @@ Value Machine::some(const Value& value) {
   return value.is_error() ? value : container(Kind::kOptional, {&value, 1}, 1);
 }
 
-Value Machine::map(std::vector<Entry> entries) {
+Value Machine::map(std::vector<Entry> entries, Repeated repeated) {
   std::uint64_t key_bytes = 0;
   for (const Entry& entry : entries) {
     if (!is_key(entry.first)) return error("unsupported key type: " + std::string(type_name(entry.first)));
     key_bytes += entry.first.size;
   }
   if (!scan(key_bytes)) return stop();
-  std::sort(entries.begin(), entries.end(),
-            [&](const Entry& a, const Entry& b) { return compare_keys(*this, a.first, b.first) < 0; });
+  std::stable_sort(entries.begin(), entries.end(),
+                   [&](const Entry& a, const Entry& b) { return compare_keys(*this, a.first, b.first) < 0; });
   std::vector<Value> items;
   items.reserve(2 * entries.size());
   for (const auto& [key, value] : entries) {
     if (!items.empty() && compare_keys(*this, items[items.size() - 2], key) == 0) {
-      return error("insert failed: key " + *scalar_text(key) + " already exists");
+      if (repeated == Repeated::kFails)
+        return error("insert failed: key " + *scalar_text(key) + " already exists");
+      items.resize(items.size() - 2);
     }
     items.push_back(key);
     items.push_back(value);
   }
-  return container(Kind::kMap, items, entries.size());
+  return container(Kind::kMap, items, items.size() / 2);
 }
 
 Value Machine::read_text(const std::string& text, const Type* type) {

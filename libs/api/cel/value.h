@@ -116,7 +116,8 @@ class Machine {
   Value text(std::string_view text, Kind kind = Kind::kString);
   Value error(std::string_view message);
   Value list(std::span<const Value> items);
-  Value map(std::vector<Entry> entries);  // a repeated key is an error
+  enum class Repeated : std::uint8_t { kFails, kReplaces };  // what a repeated key does
+  Value map(std::vector<Entry> entries, Repeated repeated = Repeated::kFails);
   Value some(const Value& value);
   template <typename T>
   Value opaque(const TypePtr& type, const T& content) {

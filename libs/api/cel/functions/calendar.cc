@@ -54,7 +54,10 @@ Value part(Machine& machine, Arguments a) {
   return integer_value(time.*kPart + kPlus);
 }
 
-Value milliseconds(Machine&, Arguments a) { return integer_value(a[0].size / 1'000'000); }
+Value milliseconds(Machine& machine, Arguments a) {
+  const Value seconds = part<&std::tm::tm_sec>(machine, a);  // fails for an unknown zone
+  return seconds.is_error() ? seconds : integer_value(a[0].size / 1'000'000);
+}
 
 template <std::int64_t kNanos>
 Value whole(Machine&, Arguments a) {

@@ -19,6 +19,8 @@ bool is_zero(const Value& value) {
     case Kind::kList:
     case Kind::kMap:
       return value.size == 0;
+    case Kind::kTimestamp:
+      return value.integer == -62'135'596'800 && value.size == 0;  // the start of the year 1
     default:
       return false;
   }

@@ -54,10 +54,16 @@ Value char_at(Machine& machine, Arguments a) {
                         : text_view(text.substr(at, next_character(text, at) - at));
 }
 
+// The result of a search that starts at no character of the text.
+Value search_outside(Machine& machine, Arguments a) {
+  if (a[1].size == 0) return integer_value(a[2].integer);
+  return a[2].integer < 0 ? out_of_range(machine, a[2].integer) : integer_value(-1);
+}
+
 Value index_of(Machine& machine, Arguments a) {
   const std::string_view text = a[0].text();
   const std::size_t from = offset_of(text, a[2].integer);
-  if (from == kNowhere) return out_of_range(machine, a[2].integer);
+  if (from >= text.size()) return search_outside(machine, a);
   const std::size_t at = search(text, a[1].text(), from);
   return integer_value(at == kNowhere ? -1 : characters(text.substr(0, at)));
 }
@@ -65,7 +71,7 @@ Value index_of(Machine& machine, Arguments a) {
 Value last_index_of(Machine& machine, Arguments a) {
   const std::string_view text = a[0].text();
   const std::size_t from = a[2].kind == Kind::kInt ? offset_of(text, a[2].integer) : text.size();
-  if (from == kNowhere) return out_of_range(machine, a[2].integer);
+  if (a[2].kind == Kind::kInt && from >= text.size()) return search_outside(machine, a);
   if (!machine.scan(times(text.size(), a[1].size) / 16)) return Machine::stop();
   const std::size_t at = text.rfind(a[1].text(), from);
   return integer_value(at == kNowhere ? -1 : characters(text.substr(0, at)));
