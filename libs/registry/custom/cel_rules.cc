@@ -77,8 +77,8 @@ struct Scope {
 
 class Compiler {
  public:
-  Compiler(DefinitionCost& cost, api::StatusCauses& out)
-      : bytes_(cost.program_bytes), copies_(cost.copies), errors_(out) {}
+  Compiler(cel::Checks checks, DefinitionCost& cost, api::StatusCauses& out)
+      : checks_(checks), bytes_(cost.program_bytes), copies_(cost.copies), errors_(out) {}
 
   CelRules::Compiled compile(const json::Value& schema, const SchemaNode& root, const DocumentPath& place) {
     walk(schema, root, {.is_root = true}, place);
@@ -183,6 +183,7 @@ class Compiler {
     }
     if (type == nullptr || rule.text.empty()) return rule;
     cel::Environment environment;
+    environment.checks = checks_;
     environment.declare("self", type);
     environment.declare("oldSelf", rule.optional_old ? cel::optional_type(type) : type);
     const std::uint64_t values = scope.most_values.value_or(kRequestBytes / (type->min_json_bytes + 1));
@@ -211,6 +212,7 @@ class Compiler {
     return rule;
   }
 
+  const cel::Checks checks_;
   std::size_t& bytes_;
   const std::size_t copies_;
   FieldErrors errors_;
@@ -377,7 +379,7 @@ CelRules::CelRules(const json::Value& schema, const SchemaNode& root, Definition
   if (!root.has_rules) return;
   api::StatusCauses told_when_it_was_written;
   compiled_ = std::make_shared<const Compiled>(
-      Compiler(cost, told_when_it_was_written).compile(schema, root, DocumentPath()));
+      Compiler(cel::Checks::kEither, cost, told_when_it_was_written).compile(schema, root, DocumentPath()));
 }
 
 void CelRules::check(const json::Value& object, const json::Value* old, api::StatusCauses& out,
@@ -395,7 +397,7 @@ void CelRules::check(const json::Value& object, const json::Value* old, api::Sta
 
 void check_cel_rules(const json::Value& schema, const SchemaNode& root, const DocumentPath& place,
                      DefinitionCost& cost, api::StatusCauses& out) {
-  const CelRules::Compiled compiled = Compiler(cost, out).compile(schema, root, place);
+  const CelRules::Compiled compiled = Compiler(cel::Checks::kStrict, cost, out).compile(schema, root, place);
   if (!out.empty()) return;
   std::vector<std::string> warnings;
   Runner runner(compiled, out, warnings, cost.cost_for_defaults);

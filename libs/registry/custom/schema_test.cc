@@ -188,6 +188,7 @@ TEST_CASE("rules in CEL") {
       {"'rule':'false','message':'no','fieldPath':'.n','reason':'FieldValueForbidden'", "{}",
        "a.n: Forbidden: no"},
       {"'rule':'false','messageExpression':'string(self.n)'", "{'n':7}", "a: Invalid value: 7"},
+      {"'rule':'self.n in [dyn(1), 2]'", "{'n':1}", ""},  // only earlier releases accepted this rule
       {"'rule':'self.n > oldSelf.n'", "{'n':1}", ""},
       {"'rule':'self.n > oldSelf.n'", "{'n':1}", "failed rule", "{'n':1}"},
       {"'rule':'oldSelf.hasValue()','optionalOldSelf':true", "{}", "failed rule"},

@@ -39,6 +39,24 @@ cel::Environment environment_of(const PolicyTypes& types, bool has_params, bool 
   return environment;
 }
 
+// In Kubernetes, a variable keeps only scalar types, lists and maps.
+cel::TypePtr variable_type(const cel::TypePtr& type) {
+  if (type->kind == cel::Kind::kList) return cel::list_type(variable_type(type->element));
+  if (type->kind == cel::Kind::kMap)
+    return cel::map_type(variable_type(type->key), variable_type(type->element));
+  return type->kind < cel::Kind::kList ? type : cel::simple_type(cel::Kind::kDyn);
+}
+
+bool has_mistakes(const CompiledPolicy& policy) {
+  for (const auto* list : {&policy.conditions, &policy.variables, &policy.validations, &policy.messages,
+                           &policy.annotations, &policy.mutations}) {
+    for (const PolicyExpression& expression : *list) {
+      if (!expression.mistake.empty()) return true;
+    }
+  }
+  return false;
+}
+
 class Compiler {
  public:
   Compiler(const json::Value& spec, const PolicyTypes& types)
@@ -47,7 +65,8 @@ class Compiler {
         all_(environment_of(types, json::object_at(spec, "paramKind") != nullptr, true)),
         for_messages_(environment_of(types, json::object_at(spec, "paramKind") != nullptr, false)) {}
 
-  CompiledPolicy compile() {
+  CompiledPolicy compile(cel::Checks checks) {
+    all_.checks = for_messages_.checks = checks;
     for (const json::Value& condition : json::list_at(spec_, "matchConditions"))
       policy_.conditions.push_back(expression(condition.get_string("expression"), all_, {"bool"}));
     declare("variables", cel::object_type("kubernetes.variables", {}));
@@ -55,8 +74,10 @@ class Compiler {
     for (const json::Value& variable : json::list_at(spec_, "variables")) {
       const PolicyExpression& made =
           policy_.variables.emplace_back(expression(variable.get_string("expression"), all_, {}));
+      const cel::TypePtr type =
+          made.program ? made.program->result_type() : cel::simple_type(cel::Kind::kDyn);
       declare("variables." + variable.get_string("name"),
-              made.program ? made.program->result_type() : nullptr);
+              checks == cel::Checks::kStrict ? variable_type(type) : type);
     }
     for (const json::Value& validation : json::list_at(spec_, "validations")) {
       policy_.validations.push_back(expression(validation.get_string("expression"), all_, {"bool"}));
@@ -124,7 +145,14 @@ struct RememberedPolicy {
 }  // namespace
 
 CompiledPolicy compile_policy(const json::Value& spec, const PolicyTypes& types) {
-  return Compiler(spec, types).compile();
+  CompiledPolicy policy = Compiler(spec, types).compile(cel::Checks::kStrict);
+  if (types.object != nullptr || !has_mistakes(policy)) return policy;
+  // The checks also decide the types of the variables, so all expressions need the same checks.
+  return Compiler(spec, types).compile(cel::Checks::kLax);
+}
+
+CompiledPolicy compile_new_policy(const json::Value& spec) {
+  return Compiler(spec, {}).compile(cel::Checks::kStrict);
 }
 
 std::shared_ptr<const CompiledPolicy> remembered_policy(const std::string& name, const json::Value& spec) {

@@ -45,6 +45,8 @@ struct PolicyTypes {
 
 // `spec` is the spec of a validating or mutating policy, or a webhook. It need not be valid. Pure.
 CompiledPolicy compile_policy(const json::Value& spec, const PolicyTypes& types = {});
+// Like compile_policy(), but refuses the expressions that only earlier releases accepted (api::cel::Checks).
+CompiledPolicy compile_new_policy(const json::Value& spec);
 
 // Like compile_policy(), but caches the result while `name` has the same spec. Thread-safe.
 std::shared_ptr<const CompiledPolicy> remembered_policy(const std::string& name, const json::Value& spec);

@@ -38,6 +38,7 @@ Kind admissionregistration_mutating_admission_policy() {
            .allow_unconditional_update = false,
            .default_object = default_policy,
            .validate_create = validate<validate_policy>,
+           .validate_update = validate_changed_policy<validate<validate_policy>>,
            .table_cell = policy_cell}};
 }
 

@@ -10,6 +10,7 @@ Kind admissionregistration_mutating_webhook_configuration() {
            .allow_unconditional_update = false,
            .default_object = [](json::Value& object) { default_webhooks(object, true); },
            .validate_create = validate<validate_webhooks>,
+           .validate_update = validate_webhooks_update,
            .table_cell = webhooks_cell},
           {{"io.k8s.api.admissionregistration.v1.MutatingWebhook", 6},
            {"io.k8s.api.admissionregistration.v1.RuleWithOperations", 1},

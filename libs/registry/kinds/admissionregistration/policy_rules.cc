@@ -151,7 +151,7 @@ CompiledPolicy validate_policy_spec(const json::Value& spec, bool is_mutating, F
   } else {
     errors.required("spec.matchConstraints");
   }
-  CompiledPolicy compiled = compile_policy(spec);
+  CompiledPolicy compiled = compile_new_policy(spec);
   validate_match_conditions(spec, compiled, "spec.matchConditions", errors);
   const json::Array& variables = list_at(spec, "variables");
   for (std::size_t i = 0; i < variables.size(); ++i) {

@@ -16,6 +16,13 @@ void default_policy_binding(json::Value& binding);
 // Returns the spec, or an empty object if there is none.
 const json::Value& spec_of_policy(const json::Value& object);
 
+// An update that keeps the spec is valid, even if only an earlier release accepted its expressions.
+template <auto kValidate>
+void validate_changed_policy(const Context& context, const json::Value& old, const json::Value& policy,
+                             Causes& out) {
+  if (!(spec_of_policy(old) == spec_of_policy(policy))) kValidate(context, policy, out);
+}
+
 // Validates the fields that both kinds of policy have. Returns the compiled expressions for further,
 // kind-specific checks.
 CompiledPolicy validate_policy_spec(const json::Value& spec, bool is_mutating, FieldErrors& errors);

@@ -81,6 +81,7 @@ Kind admissionregistration_validating_admission_policy() {
            .prepare_create = [](const Context&,
                                 json::Value& policy) { policy.set("status", json::Value::object()); },
            .validate_create = validate_policy,
+           .validate_update = validate_changed_policy<validate_policy>,
            .validate_status_update = validate_status,
            .table_cell = policy_cell},
           {{"io.k8s.api.admissionregistration.v1.NamedRuleWithOperations", 1}}};

@@ -10,6 +10,7 @@ Kind admissionregistration_validating_webhook_configuration() {
            .allow_unconditional_update = false,
            .default_object = [](json::Value& object) { default_webhooks(object, false); },
            .validate_create = validate<validate_webhooks>,
+           .validate_update = validate_webhooks_update,
            .table_cell = webhooks_cell},
           {{"io.k8s.api.admissionregistration.v1.ValidatingWebhook", 5}}};
 }

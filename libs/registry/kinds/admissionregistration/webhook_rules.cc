@@ -51,7 +51,16 @@ void validate_review_versions(const json::Value& webhook, const std::string& pat
                    "must include at least one of v1, v1beta1");
 }
 
-void validate_webhook(const json::Value& webhook, const std::string& path, FieldErrors& errors) {
+std::string conditions_text(const json::Value& webhook) {
+  std::string text;
+  for (const json::Value& condition : list_at(webhook, "matchConditions"))
+    text += json::write(condition.get_string("name")) + json::write(condition.get_string("expression"));
+  return text;
+}
+
+// Stored conditions stay valid, so that stricter checks of CEL cannot prevent the renewal of a caBundle.
+void validate_webhook(const json::Value& webhook, const TextSet& stored_conditions, const std::string& path,
+                      FieldErrors& errors) {
   validate_name(webhook.get_string("name"), path + ".name", errors);
   const json::Array& rules = list_at(webhook, "rules");
   for (std::size_t i = 0; i < rules.size(); ++i)
@@ -73,9 +82,21 @@ void validate_webhook(const json::Value& webhook, const std::string& path, Field
   static const json::Value none;
   const json::Value* client = object_at(webhook, "clientConfig");
   validate_webhook_client(client == nullptr ? none : *client, path + ".clientConfig", errors);
-  if (!list_at(webhook, "matchConditions").empty())
-    validate_match_conditions(webhook, compile_policy(webhook), path + ".matchConditions", errors);
+  if (!list_at(webhook, "matchConditions").empty() && !stored_conditions.contains(conditions_text(webhook)))
+    validate_match_conditions(webhook, compile_new_policy(webhook), path + ".matchConditions", errors);
   validate_review_versions(webhook, path + ".admissionReviewVersions", errors);
+}
+
+void validate_each_webhook(const json::Value& configuration, const TextSet& stored_conditions,
+                           FieldErrors& errors) {
+  const json::Array& webhooks = list_at(configuration, "webhooks");
+  TextSet names;
+  for (std::size_t i = 0; i < webhooks.size(); ++i) {
+    const std::string path = indexed("webhooks", i);
+    validate_webhook(webhooks[i], stored_conditions, path, errors);
+    const std::string name = webhooks[i].get_string("name");
+    if (!name.empty() && !names.insert(name).second) errors.duplicate(path + ".name", name);
+  }
 }
 
 }  // namespace
@@ -97,14 +118,16 @@ void default_webhooks(json::Value& configuration, bool is_mutating) {
 }
 
 void validate_webhooks(const json::Value& configuration, FieldErrors& errors) {
-  const json::Array& webhooks = list_at(configuration, "webhooks");
-  TextSet names;
-  for (std::size_t i = 0; i < webhooks.size(); ++i) {
-    const std::string path = indexed("webhooks", i);
-    validate_webhook(webhooks[i], path, errors);
-    const std::string name = webhooks[i].get_string("name");
-    if (!name.empty() && !names.insert(name).second) errors.duplicate(path + ".name", name);
-  }
+  validate_each_webhook(configuration, {}, errors);
+}
+
+void validate_webhooks_update(const Context&, const json::Value& old, const json::Value& configuration,
+                              Causes& out) {
+  TextSet stored_conditions;
+  for (const json::Value& webhook : list_at(old, "webhooks"))
+    stored_conditions.insert(conditions_text(webhook));
+  FieldErrors errors(out);
+  validate_each_webhook(configuration, stored_conditions, errors);
 }
 
 json::Value webhooks_cell(const json::Value& configuration, std::string_view column, std::int64_t) {
