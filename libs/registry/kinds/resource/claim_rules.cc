@@ -48,20 +48,22 @@ void validate_toleration(const json::Value& toleration, const std::string& path,
 }
 
 // Validates the fields that `exactly` and each element of `firstAvailable` have in common.
-void validate_wanted(const json::Value& request, const std::string& path, FieldErrors& errors) {
+void validate_wanted(const json::Value& request, const std::string& path, std::size_t& compiled_bytes,
+                     FieldErrors& errors) {
   const std::string name = request.get_string("deviceClassName");
   if (name.empty())
     errors.required(path + ".deviceClassName");
   else
     errors.invalid_each(path + ".deviceClassName", name, api::check_dns1123_subdomain(name));
-  validate_device_selectors(request, path + ".selectors", errors);
+  validate_device_selectors(request, path + ".selectors", compiled_bytes, errors);
   validate_count(request, path, errors);
   std::size_t index = 0;
   for (const json::Value& toleration : list_at(request, "tolerations"))
     validate_toleration(toleration, indexed(path + ".tolerations", index++), errors);
 }
 
-void validate_request(const json::Value& request, const std::string& path, FieldErrors& errors) {
+void validate_request(const json::Value& request, const std::string& path, std::size_t& compiled_bytes,
+                      FieldErrors& errors) {
   validate_device_label(request, "name", path, errors);
   const json::Value* exactly = object_at(request, "exactly");
   const bool has_alternatives = !list_at(request, "firstAvailable").empty();
@@ -72,12 +74,12 @@ void validate_request(const json::Value& request, const std::string& path, Field
         path, json::Value(),
         "exactly one of `exactly` or `firstAvailable` is required, but multiple fields are set");
   }
-  if (exactly != nullptr) return validate_wanted(*exactly, path + ".exactly", errors);
+  if (exactly != nullptr) return validate_wanted(*exactly, path + ".exactly", compiled_bytes, errors);
   const std::string at = path + ".firstAvailable";
   const json::Array& alternatives = bounded_list(request, "firstAvailable", kMostAlternatives, at, errors);
   for (std::size_t i = 0; i < alternatives.size(); ++i) {
     validate_device_label(alternatives[i], "name", indexed(at, i), errors);
-    validate_wanted(alternatives[i], indexed(at, i), errors);
+    validate_wanted(alternatives[i], indexed(at, i), compiled_bytes, errors);
   }
   validate_unique(alternatives, "name", at, errors);
 }
@@ -155,8 +157,9 @@ void validate_claim(const json::Value& spec, const std::string& path, FieldError
     return bounded_list(devices, key, kMostDeviceParts, base + "." + key, errors);
   };
   const json::Array& requests = part("requests");
+  std::size_t compiled_bytes = 0;
   for (std::size_t i = 0; i < requests.size(); ++i)
-    validate_request(requests[i], indexed(base + ".requests", i), errors);
+    validate_request(requests[i], indexed(base + ".requests", i), compiled_bytes, errors);
   validate_unique(requests, "name", base + ".requests", errors);
   std::size_t index = 0;
   for (const json::Value& constraint : part("constraints")) {

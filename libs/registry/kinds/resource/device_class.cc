@@ -6,7 +6,8 @@ namespace {
 
 void rules(const json::Value& object, FieldErrors& errors) {
   const json::Value& spec = spec_of(object);
-  validate_device_selectors(spec, "spec.selectors", errors);
+  std::size_t compiled_bytes = 0;
+  validate_device_selectors(spec, "spec.selectors", compiled_bytes, errors);
   const json::Array& configs = bounded_list(spec, "config", kMostDeviceParts, "spec.config", errors);
   for (std::size_t i = 0; i < configs.size(); ++i)
     validate_opaque_config(configs[i], indexed("spec.config", i), errors);
@@ -15,10 +16,18 @@ void rules(const json::Value& object, FieldErrors& errors) {
     errors.invalid("spec.extendedResourceName", *name, "must be a valid extended resource name");
 }
 
+// Earlier releases stored selectors without compiling them.
+void validate_update(const Context&, const json::Value& old, const json::Value& object, Causes& out) {
+  FieldErrors errors(out);
+  if (!(spec_of(old) == spec_of(object))) rules(object, errors);
+}
+
 }  // namespace
 
 Kind resource_device_class() {
-  return {"resource.k8s.io", "DeviceClass", {.has_generation = true, .validate_create = validate<rules>}};
+  return {"resource.k8s.io",
+          "DeviceClass",
+          {.has_generation = true, .validate_create = validate<rules>, .validate_update = validate_update}};
 }
 
 }  // namespace coxswain::registry

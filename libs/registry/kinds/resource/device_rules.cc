@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "libs/api/cel/cel.h"
 #include "libs/common/base/strings.h"
 #include "libs/common/base/text_map.h"
 
@@ -12,6 +13,8 @@ constexpr std::size_t kMostDataBytes = 10 * 1024;  // the limit for an expressio
 constexpr std::size_t kMostPoolBytes = 253;
 constexpr std::size_t kMostIdBytes = 32;
 constexpr std::size_t kMostBindingConditions = 4;
+// The time to compile is proportional to this size. A failed compilation takes time, too.
+constexpr std::size_t kMostSelectorBytes = 16 << 20, kBytesOfWrongSelector = 2 << 20;
 
 constexpr const char* kIdentifierRule =
     "a valid C identifier must start with alphabetic character or '_', followed by a string of alphanumeric "
@@ -33,6 +36,46 @@ void validate_identifier(const std::string& id, const std::string& path, FieldEr
 
 bool contains(const json::Array& list, const json::Value& item) {
   return std::find(list.begin(), list.end(), item) != list.end();
+}
+
+// The sizes are the limits of a ResourceSlice. The estimate of the cost depends on them.
+api::cel::Environment device_environment() {
+  namespace cel = api::cel;
+  const auto sized = [](cel::Kind kind, std::size_t most) {
+    return cel::with_max_size(cel::simple_type(kind), most);
+  };
+  const cel::TypePtr domain = sized(cel::Kind::kString, 63), id = sized(cel::Kind::kString, kMostIdBytes);
+  const auto by_domain = [&](const cel::TypePtr& value) {
+    return cel::map_type(domain, cel::map_type(id, value, kMostDeviceParts), kMostDeviceParts);
+  };
+  cel::Environment environment;
+  environment.has_bind = environment.has_small_patterns = true;
+  environment.checks = cel::Checks::kStrict;
+  environment.declare("device",
+                      cel::object_type("kubernetes.DRADevice",
+                                       {{"driver", domain},
+                                        {"allowMultipleAllocations", cel::simple_type(cel::Kind::kBool)},
+                                        {"attributes", by_domain(sized(cel::Kind::kDyn, 64))},
+                                        {"capacity", by_domain(cel::opaque_type("quantity"))}}));
+  return environment;
+}
+
+void validate_device_expression(const std::string& source, const std::string& path,
+                                std::size_t& compiled_bytes, FieldErrors& errors) {
+  namespace cel = api::cel;
+  static const cel::Environment environment = device_environment();
+  if (source.size() > kMostDataBytes) return errors.too_long(path, kMostDataBytes);
+  if (compiled_bytes > kMostSelectorBytes)
+    return errors.forbidden(
+        path, "the expressions before this one are too large, or have too many compilation errors");
+  const Result<cel::Program> program = cel::Program::compile(source, environment);
+  compiled_bytes += program.ok() ? program->bytes() : kBytesOfWrongSelector;
+  if (!program.ok()) return errors.invalid(path, source, "compilation failed: " + program.error().message);
+  const cel::Type& type = *program->result_type();
+  if (type.kind != cel::Kind::kBool && type.kind != cel::Kind::kDyn)
+    errors.invalid(path, source, "must evaluate to bool or the unknown type, not " + cel::to_string(type));
+  else if (program->max_cost() > cel::kExpressionBudget)
+    errors.forbidden(path, "too complex, exceeds cost limit");
 }
 
 }  // namespace
@@ -81,7 +124,8 @@ void validate_attribute_name(const std::string& name, const std::string& path, F
     validate_identifier(name.substr(slash + 1), path, errors);
 }
 
-void validate_device_selectors(const json::Value& object, const std::string& path, FieldErrors& errors) {
+void validate_device_selectors(const json::Value& object, const std::string& path,
+                               std::size_t& compiled_bytes, FieldErrors& errors) {
   const json::Array& selectors = bounded_list(object, "selectors", kMostDeviceParts, path, errors);
   for (std::size_t i = 0; i < selectors.size(); ++i) {
     const std::string at = indexed(path, i) + ".cel";
@@ -90,9 +134,7 @@ void validate_device_selectors(const json::Value& object, const std::string& pat
       errors.required(at);
       continue;
     }
-    const std::string expression = cel->get_string("expression");
-    if (expression.empty()) errors.invalid(at + ".expression", "", "must not be empty");
-    if (expression.size() > kMostDataBytes) errors.too_long(at + ".expression", kMostDataBytes);
+    validate_device_expression(cel->get_string("expression"), at + ".expression", compiled_bytes, errors);
   }
 }
 

@@ -1,6 +1,4 @@
 // Rules that the kinds of resource.k8s.io have in common: how devices are named, chosen and configured.
-//
-// CEL expressions are not compiled here, so only the scheduler detects an invalid expression.
 #pragma once
 
 #include "libs/registry/kinds/kind.h"
@@ -22,8 +20,10 @@ void validate_pool_name(const std::string& name, const std::string& path, FieldE
 // The name of an attribute or of a capacity: "name", or "domain/name".
 void validate_attribute_name(const std::string& name, const std::string& path, FieldErrors& errors);
 
-// The member `selectors`, and the member `opaque` of a configuration.
-void validate_device_selectors(const json::Value& object, const std::string& path, FieldErrors& errors);
+// The member `selectors`. `compiled_bytes` adds up the sizes of all expressions of one object.
+void validate_device_selectors(const json::Value& object, const std::string& path,
+                               std::size_t& compiled_bytes, FieldErrors& errors);
+// The member `opaque` of a configuration.
 void validate_opaque_config(const json::Value& config, const std::string& path, FieldErrors& errors);
 // Data of a driver: any JSON object of a limited size.
 void validate_driver_data(const json::Value* data, const std::string& path, FieldErrors& errors);

@@ -20,7 +20,8 @@ void rules(const json::Value& object, FieldErrors& errors) {
 
 void validate_update(const Context&, const json::Value& old, const json::Value& object, Causes& out) {
   FieldErrors errors(out);
-  rules(object, errors);
+  // Earlier releases stored selectors without compiling them.
+  if (!(spec_of(old) == spec_of(object))) rules(object, errors);
   errors.immutable("spec", old.find("spec"), object.find("spec"));
 }
 
