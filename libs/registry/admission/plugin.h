@@ -66,7 +66,7 @@ class AdmissionView {
   virtual const Catalogue& catalogue() const = 0;
   // Whether the user who makes this write is also authorized for `access`.
   virtual bool user_may(const Access& access) = 0;
-  virtual bool other_user_may(const UserInfo& user, const Access& access) = 0;
+  virtual AccessDecision decide(const UserInfo& user, const Access& access) = 0;
   // Returns the rules of all roles that the user has in `ns`, or cluster-wide if `ns` is empty.
   virtual std::vector<PolicyRule> rules_of_user(std::string_view ns) = 0;
   // Starts an asynchronous call. Returns its response, or null while the call is pending. The plugin may then

@@ -53,7 +53,7 @@ class FoundObjects : public AdmissionView {
   }
   const Catalogue& catalogue() const override { return *Catalogue::built_in(); }
   bool user_may(const Access&) override { return false; }
-  bool other_user_may(const UserInfo&, const Access&) override { return false; }
+  AccessDecision decide(const UserInfo&, const Access&) override { return {}; }
   std::vector<PolicyRule> rules_of_user(std::string_view) override { return {}; }
   const json::Value* ask(Question) override { return nullptr; }
   WebhookAnswer ask_webhook(const std::string&, const std::function<WebhookCall()>&) override { return {}; }

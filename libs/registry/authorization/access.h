@@ -20,6 +20,11 @@ struct Access {
   std::string_view name;  // "": the request names no object
 };
 
+struct AccessDecision {
+  bool allowed = false;
+  std::string reason{};  // may be empty
+};
+
 // Returns the value that the selector requires of `field`, or "" if it allows several.
 std::string selected_value(std::string_view field_selector, std::string_view field);
 

@@ -32,6 +32,31 @@ std::string subject_of(const json::Value& subject, std::string_view ns) {
   return subject_key('u', ns, account_user_name(home, name));
 }
 
+// How a user has a role.
+struct RoleGrant {
+  char kind;  // see subject_key()
+  std::string_view subject, role;
+  const std::multiset<std::string_view>& bindings;
+};
+
+std::string describe_grant(const RoleGrant& grant) {
+  const auto in_quotes = [](std::string_view text) { return json::write(std::string(text)); };
+  const auto name_first = [&](std::string_view key, std::size_t cut) {
+    return in_quotes(std::string(key.substr(cut + 1)) + "/" + std::string(key.substr(0, cut)));
+  };
+  const std::string_view binding = *grant.bindings.begin();
+  std::string text = binding.starts_with('/') ? "ClusterRoleBinding " + in_quotes(binding.substr(1))
+                                              : "RoleBinding " + name_first(binding, binding.find('/'));
+  text += grant.role.starts_with('/') ? " of ClusterRole " : " of Role ";
+  text += in_quotes(grant.role.substr(grant.role.find('/') + 1));
+  constexpr std::string_view kOfAccount = "system:serviceaccount:";
+  const std::size_t colon = grant.subject.find(':', kOfAccount.size());
+  if (grant.kind == 'u' && grant.subject.starts_with(kOfAccount) && colon != std::string_view::npos)
+    return text + " to ServiceAccount " +
+           name_first(grant.subject.substr(kOfAccount.size()), colon - kOfAccount.size());
+  return text + (grant.kind == 'u' ? " to User " : " to Group ") + in_quotes(grant.subject);
+}
+
 }  // namespace
 
 void RoleBindings::remove_binding(const std::string& key) {
@@ -40,7 +65,8 @@ void RoleBindings::remove_binding(const std::string& key) {
   for (const std::string& subject : found->second.subjects) {
     const auto roles = roles_by_subject_.find(subject);
     const auto role = roles->second.find(found->second.role);
-    if (--role->second == 0) roles->second.erase(role);
+    role->second.erase(role->second.find(key));
+    if (role->second.empty()) roles->second.erase(role);
     if (roles->second.empty()) roles_by_subject_.erase(roles);
   }
   bindings_.erase(found);
@@ -69,8 +95,10 @@ void RoleBindings::set(std::string_view resource, std::string_view ns, std::stri
   }
   const std::lock_guard lock(mutex_);
   remove_binding(key);
-  for (const std::string& subject : binding.subjects) ++roles_by_subject_[subject][binding.role];
-  if (object != nullptr) bindings_.insert_or_assign(key, std::move(binding));
+  if (object == nullptr) return;
+  const auto& [stored_key, stored] = *bindings_.emplace(key, std::move(binding)).first;
+  for (const std::string& subject : stored.subjects)
+    roles_by_subject_[subject][stored.role].insert(stored_key);
 }
 
 // Calls `visit` with the rules of each role that the user has, until it returns true. Cluster-wide roles come
@@ -83,12 +111,12 @@ bool RoleBindings::any_rules(const UserInfo& user, std::string_view ns, const Vi
     const auto any_of_subject = [&](char kind, std::string_view name) {
       const auto found = roles_by_subject_.find(subject_key(kind, scope, name));
       if (found == roles_by_subject_.end()) return false;
-      for (const auto& [key, count] : found->second) {
+      for (const auto& [key, bindings] : found->second) {
         if (++roles > kMostRoles) return false;
         const auto role = roles_.find(key);
         if (role == roles_.end() || texts + role->second.texts > kMostTexts) continue;
         texts += role->second.texts;
-        if (visit(role->second.rules)) return true;
+        if (visit(role->second.rules, RoleGrant{kind, name, key, bindings})) return true;
       }
       return false;
     };
@@ -100,15 +128,26 @@ bool RoleBindings::any_rules(const UserInfo& user, std::string_view ns, const Vi
 }
 
 bool RoleBindings::allows(const UserInfo& user, const Access& access) const {
-  return any_rules(user, access.ns, [&](const std::vector<PolicyRule>& rules) {
+  return any_rules(user, access.ns, [&](const std::vector<PolicyRule>& rules, const RoleGrant&) {
     return std::any_of(rules.begin(), rules.end(),
                        [&](const PolicyRule& rule) { return registry::allows(rule, access); });
   });
 }
 
+std::string RoleBindings::reason_for(const UserInfo& user, const Access& access) const {
+  std::string reason;
+  any_rules(user, access.ns, [&](const std::vector<PolicyRule>& rules, const RoleGrant& grant) {
+    if (std::any_of(rules.begin(), rules.end(),
+                    [&](const PolicyRule& rule) { return registry::allows(rule, access); }))
+      reason = "RBAC: allowed by " + describe_grant(grant);
+    return !reason.empty();
+  });
+  return reason;
+}
+
 std::vector<PolicyRule> RoleBindings::rules_of(const UserInfo& user, std::string_view ns) const {
   std::vector<PolicyRule> out;
-  any_rules(user, ns, [&](const std::vector<PolicyRule>& rules) {
+  any_rules(user, ns, [&](const std::vector<PolicyRule>& rules, const RoleGrant&) {
     out.insert(out.end(), rules.begin(), rules.end());
     return false;
   });

@@ -3,6 +3,7 @@
 
 #include <cstddef>
 #include <map>
+#include <set>
 #include <shared_mutex>
 #include <string>
 #include <string_view>
@@ -25,6 +26,8 @@ class RoleBindings {
   // cluster-wide. Roles beyond these limits allow nothing.
   static constexpr std::size_t kMostRoles = 1'000, kMostTexts = 20'000;
   bool allows(const UserInfo& user, const Access& access) const;
+  // Names a binding that allows the access, in the words of Kubernetes. Empty if there is none.
+  std::string reason_for(const UserInfo& user, const Access& access) const;
   // Returns the user's rules in `ns`, or cluster-wide if `ns` is empty.
   std::vector<PolicyRule> rules_of(const UserInfo& user, std::string_view ns) const;
 
@@ -45,8 +48,8 @@ class RoleBindings {
   // Guarded by mutex_.
   TextMap<Role> roles_;
   TextMap<Binding> bindings_;
-  // For each subject, the number of its bindings to each role.
-  TextMap<std::map<std::string, std::size_t>> roles_by_subject_;
+  // For each subject, its bindings to each role. The views refer to the keys of bindings_.
+  TextMap<std::map<std::string, std::multiset<std::string_view>>> roles_by_subject_;
 };
 
 }  // namespace coxswain::registry

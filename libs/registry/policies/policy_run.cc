@@ -90,11 +90,12 @@ cel::AccessAnswer PolicyRun::authorize(const cel::AccessQuestion& question) cons
                       .subresource = question.subresource,
                       .ns = question.namespace_name,
                       .name = question.name};
-  if (question.account_name.empty()) return {.allowed = work_.view.user_may(access)};
   const std::string ns(question.account_namespace);
   const UserInfo account{.name = "system:serviceaccount:" + ns + ":" + std::string(question.account_name),
                          .groups = {"system:serviceaccounts", "system:serviceaccounts:" + ns}};
-  return {.allowed = work_.view.other_user_may(account, access)};
+  const AccessDecision decision =
+      work_.view.decide(question.account_name.empty() ? *request_.user : account, access);
+  return {.allowed = decision.allowed, .reason = decision.reason};
 }
 
 void PolicyRun::start(std::uint64_t budget) {

@@ -45,6 +45,12 @@ Permission permission(const Call& call, const UserInfo& user, const Access& acce
                                                                             : Permission::kRefused;
 }
 
+bool is_permitted(const Call& call, const UserInfo& user, const Access& access, WebhookDecision& said) {
+  const Permission found = permission(call, user, access, {}, said);
+  if (found != Permission::kIfRelated) return found == Permission::kAllowed;
+  return call.core.node_relations->find(*call.catalogue, *node_of(user), access);
+}
+
 // A WebSocket begins with a GET, but read-only roles must not allow commands in containers.
 // `nodes/proxy` can run such commands, too.
 bool reaches_into_pod(const RequestInfo& info, const http::Request& head) {
@@ -86,11 +92,15 @@ bool is_administrator(const UserInfo& user) {
 }
 
 bool may(const Call& call, const UserInfo& user, const Access& access) {
-  const Core& core = call.core;
   WebhookDecision said;
-  const Permission found = permission(call, user, access, {}, said);
-  if (found != Permission::kIfRelated) return found == Permission::kAllowed;
-  return core.node_relations->find(*call.catalogue, *node_of(user), access);
+  return is_permitted(call, user, access, said);
+}
+
+AccessDecision decide_access(const Call& call, const UserInfo& user, const Access& access) {
+  WebhookDecision said;
+  const bool allowed = is_permitted(call, user, access, said);
+  const bool by_roles = allowed && !is_administrator(user) && said.reason.empty();
+  return {allowed, by_roles ? call.core.roles.reason_for(user, access) : said.reason};
 }
 
 api::ApiResult<void> authorize(Call& call, const http::Request& head) {

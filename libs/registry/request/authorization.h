@@ -20,6 +20,8 @@ bool is_administrator(const UserInfo& user);
 // Whether `user` is authorized for `access`, which may differ from the request. A false result is provisional
 // if has_open_review() is true (webhook_reviews.h).
 bool may(const Call& call, const UserInfo& user, const Access& access);
+// Like may(), with the reason of the webhook or of RBAC.
+AccessDecision decide_access(const Call& call, const UserInfo& user, const Access& access);
 
 // The name in the URL, or in the field selector of a list or watch.
 std::string selected_name(const RequestInfo& info, const http::Request& head);

@@ -75,18 +75,20 @@ void answer_access_review(const CallPtr& call, const char* kind, const UserInfo*
                     group = text(kObject, "group"), resource = text(kObject, "resource"),
                     subresource = text(kObject, "subresource"), ns = text(kObject, "namespace"),
                     name = text(kObject, "name");
-  const bool allowed = may(*call, *other,
-                           {.verb = verb,
-                            .path = path,
-                            .group = group,
-                            .resource = resource,
-                            .subresource = subresource,
-                            .ns = ns,
-                            .name = name});
+  const AccessDecision decision = decide_access(*call, *other,
+                                                {.verb = verb,
+                                                 .path = path,
+                                                 .group = group,
+                                                 .resource = resource,
+                                                 .subresource = subresource,
+                                                 .ns = ns,
+                                                 .name = name});
   if (has_open_review(*call)) return send_open_review(call, [call] { call->handler(call); });
   review->set("kind", kind);
   review->set("apiVersion", "authorization.k8s.io/v1");
-  review->set("status", json::Value::object({{"allowed", allowed}}));
+  json::Value status = json::Value::object({{"allowed", decision.allowed}});
+  if (!decision.reason.empty()) status.set("reason", decision.reason);
+  review->set("status", std::move(status));
   respond_json(call, 201, *review);
 }
 

@@ -109,7 +109,7 @@ class View : public AdmissionView {
     return find(group, plural, holder.ns, std::string(holder.name));
   }
 
-  bool user_may(const Access& access) override { return other_user_may(attempt_.call.user, access); }
+  bool user_may(const Access& access) override { return decide(attempt_.call.user, access).allowed; }
   std::vector<PolicyRule> rules_of_user(std::string_view ns) override {
     return attempt_.call.core.roles.rules_of(attempt_.call.user, ns);
   }
@@ -143,11 +143,11 @@ class View : public AdmissionView {
   }
 
   const Catalogue& catalogue() const override { return *attempt_.call.catalogue; }
-  bool other_user_may(const UserInfo& user, const Access& access) override {
-    const bool allowed = may(attempt_.call, user, access);
+  AccessDecision decide(const UserInfo& user, const Access& access) override {
+    AccessDecision decision = decide_access(attempt_.call, user, access);
     if (has_open_review(attempt_.call))
       failed_ = api::service_unavailable("the authorization webhook has not answered yet", 1);
-    return allowed;
+    return decision;
   }
   bool is_on_worker() const override { return attempt_.call.on_worker; }
   void continue_on_worker() override {
