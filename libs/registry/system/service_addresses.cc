@@ -131,7 +131,7 @@ void complete_families(const json::Value* old, bool may_have_both, json::Value& 
   if (policy.empty()) policy = may_have_both ? "RequireDualStack" : "SingleStack";
   json::Array families = json::list_at(spec, "ipFamilies");
   if (families.empty()) families.emplace_back("IPv4");
-  if (policy == "SingleStack") {
+  if (policy == "SingleStack" || (policy == "PreferDualStack" && !may_have_both)) {
     if (old != nullptr && families == json::list_at_path(*old, {"spec", "ipFamilies"})) families.resize(1);
   } else if (may_have_both && families.size() == 1) {
     families.emplace_back(families.front() == json::Value("IPv4") ? "IPv6" : "IPv4");
