@@ -30,7 +30,7 @@ class Planner {
       tear_down(true);
     } else if (pod_.status.phase == "Failed" || pod_.status.phase == "Succeeded" ||
                deadline_exceeded(pod_, memory_, unix_ms_) ||
-               containers_finished(pod_, observed_, memory_, round_.number) || memory_.ended ||
+               containers_finished(pod_, observed_, memory_, round_) || memory_.ended ||
                !refusal(pod_).empty()) {
       tear_down(false);
     } else {
@@ -295,7 +295,7 @@ class Planner {
   void drive(const v1::Container& c, bool init, const ObservedContainer& sandbox) {
     const ObservedContainer* latest = observed_.latest(c.name);
     if (!latest) {
-      if (init || !ended_before_loss(pod_, c)) start(c, nullptr);
+      if (init || !ended_before_loss(pod_, c, round_)) start(c, nullptr);
       return;
     }
     const bool here = is_current(*latest, sandbox);
@@ -392,13 +392,20 @@ class Planner {
     return note.image == ImageStep::kPresent;
   }
 
+  std::int64_t backoff_after(const v1::Container& c, const ObservedContainer* dead) const {
+    if (!dead || dead->spec_hash != container_hash(c)) return 0;
+    // The back-off is kept, not reset: otherwise two containers that fail in turn would never wait.
+    if (dead->round < round_.number && !ended_its_round(pod_, observed_, *dead))
+      return owed_backoff_ms(*dead);
+    return next_backoff_ms(dead);
+  }
+
   void start(const v1::Container& c, const ObservedContainer* dead) {
     if (!has_images(c.name)) return;
-    const bool is_new = !dead || dead->spec_hash != container_hash(c);
     add_start(c, {.kind = ActionKind::kStartContainer,
                   .container = c.name,
                   .attempt = next_attempt(pod_, c.name, dead),
-                  .backoff_ms = next_backoff_ms(is_new ? nullptr : dead)});
+                  .backoff_ms = backoff_after(c, dead)});
   }
 
   const v1::Pod& pod_;

@@ -5,6 +5,7 @@
 #include "libs/api/rules/restart_rules.h"
 #include "libs/common/base/strings.h"
 #include "services/kubelet/core/pod_references.h"
+#include "services/kubelet/core/status.h"
 
 namespace coxswain::kubelet {
 
@@ -107,6 +108,30 @@ const v1::ContainerRestartRule* matching_rule(const v1::Container& container, in
 
 bool restarts_all(const v1::ContainerRestartRule& rule) { return rule.action == "RestartAllContainers"; }
 
+bool exit_restarts_all(const v1::Container& container, int exit_code) {
+  const auto* rule = matching_rule(container, exit_code);
+  return rule && restarts_all(*rule);
+}
+
+// This holds until the API has a newer status, also if the lost container has been replaced already. That
+// status gives the other lost containers the reason kRestartingAll, so it does not matter when it is written.
+bool loss_restarts_all(const v1::Pod& pod, const ObservedPod& observed) {
+  const auto is_done = [&](const v1::Container& c) {
+    return ended_before_loss(pod, c, {}) && reported(pod, c.name)->state.terminated;
+  };
+  if (is_over(pod.status) || std::ranges::all_of(pod.spec.containers, is_done)) return false;
+  const auto matches = [&](const v1::Container& c) {
+    const auto* status = reported(pod, c.name);
+    if (!status || status->containerID.empty()) return false;
+    for (const auto& seen : observed.containers)
+      if (seen.name == c.name && container_id(seen) == status->containerID) return false;
+    const auto end = lost_end(*status);
+    return end && exit_restarts_all(c, end->exitCode);
+  };
+  return std::ranges::any_of(pod.spec.initContainers, matches) ||
+         std::ranges::any_of(pod.spec.containers, matches);
+}
+
 // The exit of a sidecar must not revive a pod that had already finished.
 bool had_finished(const v1::Pod& pod, const ObservedPod& observed, const PodMemory& memory,
                   const ObservedContainer& sidecar) {
@@ -116,7 +141,7 @@ bool had_finished(const v1::Pod& pod, const ObservedPod& observed, const PodMemo
       if (latest && !is_sidecar(c) && latest->finished_ms > sidecar.finished_ms) return false;
     }
   }
-  return containers_finished(pod, observed, memory, sidecar.round);
+  return containers_finished(pod, observed, memory, {.number = sidecar.round});
 }
 }  // namespace
 
@@ -132,19 +157,32 @@ Round current_round(const v1::Pod& pod, const ObservedPod& observed, const PodMe
   if (!may_restart_all(pod)) return round;
   for (const auto& c : observed.containers) round.number = std::clamp(c.round, round.number, kMostRestarts);
   if (memory.ending_since_ms || memory.ended || pod.metadata.deletionTimestamp) return round;
+  round.reruns_lost = !deadline_exceeded(pod, memory, unix_ms) && loss_restarts_all(pod, observed);
   const ObservedContainer* first = nullptr;
   for (const auto* list : {&pod.spec.initContainers, &pod.spec.containers}) {
     for (const auto& c : *list) {
       const auto* dead = observed.latest(c.name);
       if (!dead || dead->state != RunState::kExited || dead->round != round.number) continue;
-      const auto* rule = matching_rule(c, dead->exit_code);
-      if (!rule || !restarts_all(*rule)) continue;
+      if (!exit_restarts_all(c, dead->exit_code)) continue;
       if (!first || dead->finished_ms < first->finished_ms) first = dead;
-      round.wait_ms = std::max(round.wait_ms, backoff_left_ms(c, *dead, unix_ms));
     }
   }
-  if (!first || had_finished(pod, observed, memory, *first)) return {.number = round.number};
-  return {.number = round.number + 1, .is_pending = true, .wait_ms = round.wait_ms};
+  if (!first || had_finished(pod, observed, memory, *first)) return round;
+  ++round.number;
+  round.is_pending = true;
+  round.wait_ms = backoff_left_ms(*find_container(pod, first->name), *first, unix_ms);
+  return round;
+}
+
+bool ended_its_round(const v1::Pod& pod, const ObservedPod& observed, const ObservedContainer& dead) {
+  const auto matches = [&](const ObservedContainer& c) {
+    const auto* spec = find_container(pod, c.name);
+    return spec && c.state == RunState::kExited && exit_restarts_all(*spec, c.exit_code);
+  };
+  const auto matched_earlier = [&](const ObservedContainer& c) {
+    return c.round == dead.round && c.finished_ms < dead.finished_ms && matches(c);
+  };
+  return matches(dead) && std::ranges::none_of(observed.containers, matched_earlier);
 }
 
 bool restarts(const v1::Pod& pod, const v1::Container& container, bool init, int exit_code) {
@@ -180,7 +218,8 @@ api::Box<v1::ContainerStateTerminated> lost_end(const v1::ContainerStatus& statu
   return unknown;
 }
 
-bool ended_before_loss(const v1::Pod& pod, const v1::Container& container) {
+bool ended_before_loss(const v1::Pod& pod, const v1::Container& container, const Round& round) {
+  if (round.reruns_lost) return false;
   const auto* status = reported(pod, container.name);
   const auto lost = status ? lost_end(*status) : api::Box<v1::ContainerStateTerminated>();
   return lost && lost->reason != kRestartingAll && !restarts(pod, container, false, lost->exitCode);
@@ -254,17 +293,17 @@ bool init_failed(const v1::Pod& pod, const ObservedPod& observed, int round) {
 }
 
 bool containers_finished(const v1::Pod& pod, const ObservedPod& observed, const PodMemory& memory,
-                         int round) {
-  if (init_failed(pod, observed, round)) return true;
+                         const Round& round) {
+  if (init_failed(pod, observed, round.number)) return true;
   if (pod.spec.containers.empty()) return false;
   for (const auto& c : pod.spec.containers) {
     const auto* latest = observed.latest(c.name);
     if (latest) {
-      if (latest->round < round) return false;
+      if (latest->round < round.number) return false;
       if (latest->state != RunState::kExited || starts_again(pod, c, false, *latest, memory)) return false;
       continue;
     }
-    if (!ended_before_loss(pod, c)) return false;
+    if (!ended_before_loss(pod, c, round)) return false;
   }
   return true;
 }

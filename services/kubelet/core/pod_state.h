@@ -52,8 +52,6 @@ bool starts_again(const v1::Pod& pod, const v1::Container& container, bool init,
 const v1::ContainerStatus* reported(const v1::Pod& pod, const std::string& name);
 // How the last run of a lost container ended; nullopt: it never ran.
 api::Box<v1::ContainerStateTerminated> lost_end(const v1::ContainerStatus& status);
-// Whether an application container that the runtime has lost must not start again.
-bool ended_before_loss(const v1::Pod& pod, const v1::Container& container);
 // The restart count of the next container with this name. `latest` is the newest attempt in the runtime, or
 // null.
 int next_attempt(const v1::Pod& pod, const std::string& name, const ObservedContainer* latest);
@@ -68,18 +66,24 @@ std::int64_t next_backoff_ms(const ObservedContainer* dead);  // the back-off to
 struct Round {
   int number = 0;            // the containers of earlier rounds must run again
   bool is_pending = false;   // a rule has matched, and this round has no container yet
-  std::int64_t wait_ms = 0;  // the remaining back-off of the containers whose rules have matched
+  std::int64_t wait_ms = 0;  // the remaining back-off of the container whose rule has matched first
+  bool reruns_lost = false;  // the rule of a lost container has matched, so all lost containers run again
 };
 inline constexpr const char* kRestartingAll = "RestartingAllContainers";  // a reason in container statuses
 bool may_restart_all(const v1::Pod& pod);
 Round current_round(const v1::Pod& pod, const ObservedPod& observed, const PodMemory& memory,
                     std::int64_t unix_ms);
+// Whether this exit was the first in its round to match a rule. The restart itself causes later ones.
+bool ended_its_round(const v1::Pod& pod, const ObservedPod& observed, const ObservedContainer& dead);
+// Whether an application container that the runtime has lost must not start again.
+bool ended_before_loss(const v1::Pod& pod, const v1::Container& container, const Round& round);
 
 bool initialized(const v1::Pod& pod, const ObservedPod& observed, const PodMemory& memory, int round);
 bool is_started(const v1::Container& container, const ObservedContainer* observed, const PodMemory& memory);
 bool init_failed(const v1::Pod& pod, const ObservedPod& observed, int round);  // failed, with no retry
 // Whether all containers have ended and none will restart.
-bool containers_finished(const v1::Pod& pod, const ObservedPod& observed, const PodMemory& memory, int round);
+bool containers_finished(const v1::Pod& pod, const ObservedPod& observed, const PodMemory& memory,
+                         const Round& round);
 bool deadline_exceeded(const v1::Pod& pod, const PodMemory& memory, std::int64_t unix_ms);
 std::string refusal(const v1::Pod& pod);  // why this kubelet refuses to run the pod; empty: it may run
 std::int64_t start_time_ms(const v1::Pod& pod, const PodMemory& memory);

@@ -71,12 +71,31 @@ TEST_CASE("an earlier rule wins over RestartAllContainers") {
 TEST_CASE("RestartAllContainers backs off, unless the container has run for long") {
   RestartingWorld w;
   CHECK(w.after_exit("a", 42) == "init");
+  CHECK(w.after_exit("init", 42) == "init");
   CHECK(w.after_exit("init", 42) == "");
   CHECK(w.plan().wake_at_ms == w.now - 1 + kBackoffFirstMs);
   CHECK(w.after_ms(kBackoffFirstMs) == "init");
   CHECK(w.after_exit("init", 0) == "side a b");
   CHECK(w.after_ms(kBackoffResetMs) == "");
   CHECK(w.after_exit("a", 42) == "init");
+}
+
+TEST_CASE("RestartAllContainers backs off only for the container that has caused it") {
+  RestartingWorld w;
+  for (const int wait_ms : {0, 10'000, 20'000}) {
+    if (wait_ms == 0) {
+      REQUIRE(w.after_exit("a", 42) == "init");
+    } else {
+      REQUIRE(w.after_exit("a", 42) == "");
+      CHECK(w.after_ms(wait_ms - 2) == "");
+      REQUIRE(w.after_ms(2) == "init");
+    }
+    REQUIRE(w.after_exit("init", 0) == "side a b");
+  }
+  for (const char* name : {"init", "side", "b"}) CHECK(w.observed.latest(name)->backoff_ms == 0);
+  REQUIRE(w.after_exit("side", 42) == "init");  // although "a" is killed, which matches its rule
+  REQUIRE(w.after_exit("init", 0) == "side a b");
+  CHECK(w.observed.latest("a")->backoff_ms == 40'000);
 }
 
 TEST_CASE("RestartAllContainers does not revive a finished pod when its sidecar is stopped") {
@@ -102,6 +121,44 @@ TEST_CASE("RestartAllContainers continues when the runtime has lost the pod") {
   w.restart_kubelet();
   CHECK(w.after_ms(1) == "init");
   CHECK(w.after_exit("init", 0) == "side a b");
+}
+
+TEST_CASE("the loss of a running pod triggers RestartAllContainers once") {
+  const std::string done = GENERATE("", "a", "b");
+  const bool status_is_late = GENERATE(false, true);
+  CAPTURE(done, status_is_late);
+  RestartingWorld w;
+  if (!done.empty()) w.after_exit(done, 0);
+  w.observed = {};
+  w.restart_kubelet();
+  if (status_is_late) {
+    w.settle();
+    REQUIRE(w.observed.latest("init"));
+    w.exit("init", 0);
+    w.memory.notes["b"].image = ImageStep::kPulling;
+    w.settle();
+    w.memory.notes.clear();
+    REQUIRE(w.after_ms(1) == "b");
+  } else {
+    REQUIRE(w.after_ms(1) == "init");
+    CHECK(w.pod.status.phase == "Running");
+    REQUIRE(w.after_exit("init", 0) == "side a b");
+  }
+  CHECK(w.condition_of("Ready") == "True");
+  CHECK(w.pod.status.containerStatuses[1].restartCount == 1);
+  CHECK(w.after_exit("b", 0) == "");
+  std::erase_if(w.observed.containers, [](const auto& c) { return c.name == "b"; });
+  CHECK(w.after_ms(1) == "");
+}
+
+TEST_CASE("RestartAllContainers does not revive a finished pod when its sidecar is lost") {
+  RestartingWorld w;
+  w.exit("b", 0);
+  w.after_exit("a", 0);
+  w.observed = {};
+  w.restart_kubelet();
+  CHECK(w.after_ms(1) == "");
+  CHECK(w.pod.status.phase == "Succeeded");
 }
 
 TEST_CASE("RestartAllContainers leaves ephemeral containers running") {

@@ -148,9 +148,10 @@ class StatusBuilder {
     const auto* previous = in_.observed.previous(c.name);
     const auto* before = reported(in_.pod, c.name);
     if (!latest) {
+      const bool reruns = !init && round_.reruns_lost;
       // The dead container may have been removed while the API still knows how it ended.
-      if (before && before->state.terminated) return *before;
-      if (!init && ended_before_loss(in_.pod, c)) {
+      if (before && before->state.terminated && !reruns) return *before;
+      if (!init && ended_before_loss(in_.pod, c, round_)) {
         status.state.terminated = lost_end(*before);
         status.restartCount = before->restartCount;
         status.started = false;
@@ -162,6 +163,8 @@ class StatusBuilder {
         const auto& known = before->lastState.terminated;
         status.lastState.terminated =
             known && restarts(in_.pod, c, init, known->exitCode) ? known : lost_end(*before);
+        auto& end = status.lastState.terminated;
+        if (reruns && end && !restarts(in_.pod, c, init, end->exitCode)) end->reason = kRestartingAll;
       }
       status.restartCount = next_attempt(in_.pod, c.name, nullptr);
       status.state.waiting = waiting(c.name, init);
@@ -332,7 +335,7 @@ class StatusBuilder {
 
   bool goes_on(const v1::Container& c) const {
     const auto* latest = in_.observed.latest(c.name);
-    if (!latest) return !ended_before_loss(in_.pod, c);
+    if (!latest) return !ended_before_loss(in_.pod, c, round_);
     if (latest->round < round_.number) return true;
     return latest->state != RunState::kExited || starts_again(in_.pod, c, false, *latest, in_.memory);
   }
