@@ -76,6 +76,33 @@ def test_restart_rules(c):
     check((status["restartCount"], status["state"]["terminated"]["exitCode"]) == (1, 1), f"one restart: {status}")
 
 
+def test_restart_all_containers(c):
+    """In the first round, `trigger` exits once `other` runs. In the second round, both succeed."""
+    c.apply(pod("all", NS, """  restartPolicy: Never
+  volumes: [{name: v}]
+  initContainers:
+  - name: init
+    image: "coxswain/e2e:1"
+    command: [/bin/sh, -c, "if test -e /v/ran; then touch /v/again; fi"]
+    volumeMounts: [{name: v, mountPath: /v}]
+  containers:
+  - name: other
+    image: "coxswain/e2e:1"
+    command: [/bin/sh, -c, "test -e /v/again && exit 0; touch /v/ran; sleep 600"]
+    volumeMounts: [{name: v, mountPath: /v}]
+  - name: trigger
+    image: "coxswain/e2e:1"
+    command: [/bin/sh, -c, "test -e /v/again && exit 0; until test -e /v/ran; do sleep 1; done; exit 42"]
+    volumeMounts: [{name: v, mountPath: /v}]
+    restartPolicy: Never
+    restartPolicyRules: [{action: RestartAllContainers, exitCodes: {operator: In, values: [42]}}]
+"""))
+    wait_until("the pod ends", 60, lambda: c.get("pod", "all", "-n", NS)["status"]["phase"] in ("Succeeded", "Failed"))
+    status = c.get("pod", "all", "-n", NS)["status"]
+    counts = [s["restartCount"] for s in status["initContainerStatuses"] + status["containerStatuses"]]
+    check((status["phase"], counts) == ("Succeeded", [1, 1, 1]), f"each container has run twice: {status}")
+
+
 def test_restart_policy_never(c):
     c.apply(pod("once", NS, """  restartPolicy: Never
   containers:
