@@ -14,10 +14,11 @@ struct Settings {
   std::int64_t node_monitor_grace_ms = 50'000;
   std::int64_t node_monitor_period_ms = 5'000;
   std::int64_t terminated_pod_threshold = 12'500;
-  std::string root_ca_pem;  // published as kube-root-ca.crt; "" publishes nothing
+  std::int64_t namespace_deletion_delay_ms = 5'000;
+  std::string root_ca_pem = {};  // published as kube-root-ca.crt; "" publishes nothing
   // The CA that signs approved CertificateSigningRequests; "": none is signed.
-  std::string signing_certificate_file;
-  std::string signing_key_file;
+  std::string signing_certificate_file = {};
+  std::string signing_key_file = {};
 };
 
 struct Context : Tools {

@@ -24,6 +24,9 @@ int main(int argc, char** argv) {
       .capture_default_str();
   line.add_option("--node-monitor-period", period, "How often the status of nodes is checked")
       .capture_default_str();
+  std::string delay = seconds(options.settings.namespace_deletion_delay_ms);
+  line.add_option("--namespace-deletion-delay", delay, "How long a deleted namespace keeps its objects")
+      .capture_default_str();
   line.add_option("--terminated-pod-gc-threshold", options.settings.terminated_pod_threshold,
                   "How many finished pods are kept; 0 keeps all")
       .capture_default_str();
@@ -41,6 +44,7 @@ int main(int argc, char** argv) {
   };
   options.settings.node_monitor_grace_ms = duration("--node-monitor-grace-period", grace);
   options.settings.node_monitor_period_ms = duration("--node-monitor-period", period);
+  options.settings.namespace_deletion_delay_ms = duration("--namespace-deletion-delay", delay);
   return coxswain::run_daemon(daemon_options, [&](coxswain::Daemon& daemon) -> coxswain::Result<void> {
     if (!bad.empty()) return coxswain::make_error(coxswain::ErrorCode::kInvalidArgument, bad);
     return coxswain::controllers::run_manager(daemon, options);

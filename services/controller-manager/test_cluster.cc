@@ -107,7 +107,7 @@ class TestCluster::Parts {
   client::ApiClient client{transport, {}};
   client::InformerSet informers{client};
   client::EventRecorder events{client, "test"};
-  Settings settings;
+  Settings settings{.namespace_deletion_delay_ms = 0};
   Context context{{client, informers, events, system_clock()}, settings};
   std::vector<std::unique_ptr<Loop>> loops;
 };

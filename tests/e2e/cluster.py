@@ -50,6 +50,7 @@ class Cluster:
         if kind == "api-server":
             return self.plane.flags(name) + self.extra.get(kind, [])
         flags = {
+            "controller-manager": ["--namespace-deletion-delay", "0s"],  # most flows wait for the deletion of their namespace
             "kube-proxy": ["--node-name", NODE, "--cluster-cidr", "10.244.0.0/16"],
             "coxswain-dns": ["--node-name", NODE, "--node-ip", NODE_IP],
             "kubelet": ["--node-name", NODE, "--node-ip", NODE_IP, "--root-dir", self.home / "kubelet", *self.engine.kubelet_flags,
@@ -57,7 +58,7 @@ class Cluster:
                         "--client-ca-file", pki / "ca.crt", "--eviction-hard", self.eviction_hard, "--cluster-dns", "10.96.0.10"],
         }.get(kind, [])
         if number(name) > 1:
-            flags = ["--healthz-bind-address", health_address(name)]
+            flags += ["--healthz-bind-address", health_address(name)]
         config = conf / (f"{kind}-{NODE}.conf" if kind in ("kubelet", "coxswain-dns") else f"{kind}.conf")
         return ["--kubeconfig", config, *flags, *self.plane.flags_of_clients(name), *self.extra.get(kind, [])]
 

@@ -239,6 +239,23 @@ def test_long_headers_end_no_daemon(s):
             process.wait(20)
 
 
+def test_a_deleted_namespace_keeps_its_objects_for_five_seconds(s):
+    namespace = "/api/v1/namespaces/shop"
+    s.call("POST", "/api/v1/namespaces", {"metadata": {"name": "shop"}})
+    equal(s.call("POST", f"{namespace}/configmaps", {"metadata": {"name": "a"}}).status, 201, "the creation of the ConfigMap")
+    process = subprocess.Popen(arguments(s, "controller-manager"), stderr=subprocess.DEVNULL)
+    try:
+        wait_until("the controllers work", 60, lambda: s.call("GET", f"{namespace}/serviceaccounts/default").status == 200)
+        began = time.monotonic()
+        s.call("DELETE", namespace)
+        wait_until("the ConfigMap is gone", 60, lambda: s.call("GET", f"{namespace}/configmaps/a").status == 404)
+        check(time.monotonic() - began > 4.9, "`kubectl delete -f` has time to delete the ConfigMap itself")
+        wait_until("the namespace is gone", 60, lambda: s.call("GET", namespace).status == 404)
+    finally:
+        process.terminate()
+        equal(process.wait(20), 0, "the exit code")
+
+
 @starts_itself
 def test_defaults_of_flags(s):
     for daemon, flag, default in (("api-server", "--history-retention-seconds", "300"),

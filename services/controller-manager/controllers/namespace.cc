@@ -46,9 +46,10 @@ struct PodsSeen {
   bool operator==(const PodsSeen&) const = default;
 };
 
-// The findings of earlier rounds for one namespace. This cache only saves requests, so it may be lost.
+// The findings of earlier rounds for one namespace. Losing them only costs time and requests.
 struct Progress {
   std::string uid;
+  std::int64_t seen_deleted_ms = 0;
   EmptyResources known_empty = {};
   // The pods that the informer showed before the last round, if that round could only wait for deleted pods.
   std::optional<PodsSeen> waits_for = {};
@@ -66,10 +67,18 @@ class Namespaces {
     Progress progress = take_progress(name);
     const auto shown = namespaces_.get("", name);
     if (!shown || !shown->metadata.deletionTimestamp) return Requeue::none();
-    if (progress.uid != shown->metadata.uid) progress = {shown->metadata.uid};
+    const std::int64_t now_ms = context_.clock.now_ms();
+    if (progress.uid != shown->metadata.uid) progress = {shown->metadata.uid, now_ms};
+    // Most manifests begin with their namespace. `kubectl delete -f` fails if their other objects are gone
+    // before it reaches them.
+    const std::int64_t delay_ms =
+        progress.seen_deleted_ms + context_.settings.namespace_deletion_delay_ms - now_ms;
     const PodsSeen pods = pods_in(name);
     ReconcileResult result = Requeue::after(progress.pause_ms);
-    if (pods.count == 0 || progress.waits_for != pods) result = run_round(name, pods, progress);
+    if (delay_ms > 0)
+      result = Requeue::after(delay_ms);
+    else if (pods.count == 0 || progress.waits_for != pods)
+      result = run_round(name, pods, progress);
     // Progress is dropped after a connection error, because the api-server may come back restored from a
     // snapshot.
     if (result.ok() || !client::is_connection_error(result.error())) {
