@@ -26,6 +26,10 @@ set_tests_properties(e2e e2e_three e2e_etcd dev_up dev_nodes PROPERTIES LABELS e
 set_tests_properties(e2e PROPERTIES TIMEOUT 1500)
 set_tests_properties(e2e_three e2e_etcd PROPERTIES TIMEOUT 600)
 set_tests_properties(dev_up dev_nodes PROPERTIES TIMEOUT 900)
-# The first run downloads the client libraries and compiles client-go.
-add_test(NAME e2e_operators COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/operators/run.py ${PROJECT_BINARY_DIR})
+set(operators ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/operators/run.py ${PROJECT_BINARY_DIR})
+# CI always runs the operator in Python, which downloads nothing.
+add_test(NAME e2e_operator_python COMMAND ${operators} python)
+set_tests_properties(e2e_operator_python PROPERTIES LABELS e2e SKIP_RETURN_CODE 77 TIMEOUT 300)
+# The first run downloads the client libraries and compiles client-go. One test for both keeps the rotation of CI short.
+add_test(NAME e2e_operators COMMAND ${operators} go javascript)
 set_tests_properties(e2e_operators PROPERTIES LABELS e2e SKIP_RETURN_CODE 77 RUN_SERIAL TRUE TIMEOUT 1500)
