@@ -1,0 +1,4 @@
+# CI checks the largest example. Published manifests are not part of this repository: pass their folder to run.py by hand.
+add_test(NAME manifests_shop
+  COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/run.py ${PROJECT_BINARY_DIR} ${PROJECT_SOURCE_DIR}/examples/shop)
+set_tests_properties(manifests_shop PROPERTIES TIMEOUT 300 LABELS integration SKIP_RETURN_CODE 77)
