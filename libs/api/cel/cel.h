@@ -50,8 +50,8 @@ class Environment {
   // Whether expressions may write `Object{...}`, `Object.spec{...}` and `JSONPatch{...}`.
   bool builds_patches = false;
   bool has_bind = false;  // whether expressions may use cel.bind()
-  // Whether literal patterns have the limits of Regex::compile_small(), because ordinary users write them.
-  bool has_small_patterns = false;
+  // Whether literal patterns are left unchecked until they run. Even a short one can take 60 ms to compile.
+  bool defers_patterns = false;
   Checks checks = Checks::kEither;
 
  private:

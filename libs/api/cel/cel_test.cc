@@ -148,6 +148,18 @@ TEST_CASE("the largest cost follows from the limits of the schema") {
   CHECK_FALSE(compiled("[1].all(oldSelf, oldSelf > 0)")->uses(2));
 }
 
+TEST_CASE("a part of a dyn value can have any size, whatever type is inferred for it") {
+  for (const char* source :
+       {"dyn(optional.of(lists.range(9999))).optMap(l, l.all(a, l.all(b, true))).hasValue()",
+        "object[?'a'].orValue([]).all(a, true)", "object[?'a'].orValue([[1]])[0].all(a, true)",
+        "object.?a['b'].value().all(a, true)", "object[?'a'].value()[0].all(a, true)",
+        "(object.a + ['a'])[0].contains('b')", "[1].transformMapEntry(i, v, object).a.all(a, true)"}) {
+    INFO(source);
+    CHECK(compiled(source)->max_cost() > kObjectBudget);
+  }
+  CHECK(compiled("([] + ['a']).all(a, a.contains(a))")->max_cost() < 100);
+}
+
 TEST_CASE("a variable is computed once, when it is used, and all programs share the budget") {
   Environment environment;
   const Program large = *Program::compile("lists.range(1000).size()", environment);

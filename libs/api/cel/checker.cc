@@ -25,6 +25,11 @@ struct Checked {
 
 const TypePtr& dyn() { return simple_type(Kind::kDyn); }
 const TypePtr& unknown() { return simple_type(Kind::kUnknown); }
+// The type of a part of a dyn value. Its use decides its kind, but says nothing about its size.
+const TypePtr& inferred() {
+  static const TypePtr type = with_max_size(unknown(), kUnbounded);
+  return type;
+}
 const TypePtr& boolean() { return simple_type(Kind::kBool); }
 bool is_vague(const Type& type) {
   return type.kind == Kind::kDyn || type.kind == Kind::kUnknown || type.kind == Kind::kError;
@@ -44,10 +49,20 @@ bool may_be_null(const Type& type) {
          type.kind == Kind::kDuration || type.kind == Kind::kTimestamp;
 }
 
+TypePtr unbounded(const TypePtr& type) {
+  if (!type->element) return with_max_size(type, kUnbounded);
+  return std::make_shared<const Type>(Type{.kind = type->kind,
+                                           .key = type->key ? unbounded(type->key) : nullptr,
+                                           .element = unbounded(type->element),
+                                           .max_size = kUnbounded});
+}
+
 // Returns a type that covers both `a` and `b`, or null if they are incompatible.
 TypePtr common_type(const TypePtr& a, const TypePtr& b) {
-  if (a == b || b->kind == Kind::kUnknown || a->kind == Kind::kError) return a;
-  if (a->kind == Kind::kUnknown || b->kind == Kind::kError) return b;
+  if (a == b || a->kind == Kind::kError) return a;
+  if (b->kind == Kind::kError) return b;
+  if (b->kind == Kind::kUnknown) return b->max_size == kUnbounded ? unbounded(a) : a;
+  if (a->kind == Kind::kUnknown) return common_type(b, a);
   const std::uint64_t size = std::max(a->max_size, b->max_size);
   if (a->kind == Kind::kDyn || b->kind == Kind::kDyn) return with_max_size(dyn(), size);
   if (b->kind == Kind::kNull && may_be_null(*a)) return a;
@@ -81,7 +96,7 @@ class Parameters {
     }
     if (!parameter->element) return common_type(parameter, argument) != nullptr;
     // The other arguments decide: in Kubernetes, `object.names + ['a']` is a list of strings.
-    if (is_strict_ && argument->kind == Kind::kDyn) return true;
+    if (is_strict_ && argument->kind == Kind::kDyn) return bind(parameter->element, inferred());
     if (is_vague(*argument)) return bind(parameter->element, argument->kind == Kind::kDyn ? dyn() : argument);
     return parameter->kind == argument->kind && bind(parameter->element, argument->element) &&
            (!parameter->key || bind(parameter->key, argument->key));
@@ -409,9 +424,9 @@ Checked Checker::index(SyntaxNode& node) {
   } else if (is_strict_ && owner.kind == Kind::kDyn) {
     // In Kubernetes, the result is dyn if several overloads fit. Only an optional map has a single one.
     if (!in_optional || common_type(simple_type(Kind::kInt), types[1])) return {dyn(), cost};
-    type = unknown();
+    type = inferred();
   } else if (is_strict_) {
-    type = unknown();
+    type = inferred();
   }
   return {in_optional || node.is_optional ? optional_type(type) : type, cost};
 }
@@ -476,7 +491,7 @@ Checked Checker::function(SyntaxNode& node) {
   if (fitting.empty()) return no_overload(node, arguments);
   node.overloads = compiled_.arena.copy(std::span<const Overload* const>(fitting));
   if (mistakes_.empty()) {
-    compile_pattern(node);
+    if (!environment_.defers_patterns) compile_pattern(node);
     check_conversion(node);
     if (is_strict_ && node.name == "format") check_clauses(node);
   }
@@ -523,8 +538,7 @@ void Checker::compile_pattern(SyntaxNode& node) {
   if (node.overloads[0]->definition->cost != Cost::kRegex || !is_literal_text(node.children[1])) return;
   const SyntaxNode& argument = node.children[1];
   const std::string invalid = "invalid " + std::string(node.name) + " argument";
-  const std::string_view text = argument.value.text();
-  Result<Regex> pattern = environment_.has_small_patterns ? Regex::compile_small(text) : Regex::compile(text);
+  Result<Regex> pattern = Regex::compile(argument.value.text());
   if (pattern.ok()) compiled_.pattern_size += pattern->size();
   if (!pattern.ok() || compiled_.pattern_size > kMaxPatternSize) {
     fail(argument, pattern.ok() ? "the regular expressions are too large" : invalid);
@@ -595,7 +609,7 @@ Checked Checker::object(SyntaxNode& node) {
 
 std::optional<std::array<TypePtr, 2>> Checker::variable_types(const SyntaxNode& node, const TypePtr& target) {
   const bool of_optional = node.macro == Macro::kOptMap || node.macro == Macro::kOptFlatMap;
-  if (is_vague(*target)) return std::array{is_strict_ && of_optional ? unknown() : dyn(), dyn()};
+  if (is_vague(*target)) return std::array{is_strict_ && of_optional ? inferred() : dyn(), dyn()};
   if (of_optional) {
     if (target->kind == Kind::kOptional) return std::array{target->element, dyn()};
     no_overload(node, {target});
@@ -617,7 +631,7 @@ TypePtr Checker::macro_result(const SyntaxNode& node, const TypePtr& target, con
     if (is_vague(*body)) return wanted;
     return body->kind == wanted->kind ? body : mismatch(node.children.back(), *wanted, *body).type;
   };
-  const TypePtr& any = is_strict_ ? unknown() : dyn();
+  const TypePtr& any = is_strict_ ? inferred() : dyn();
   switch (node.macro) {
     case Macro::kFilter:
       body_as(boolean());

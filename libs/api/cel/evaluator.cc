@@ -18,6 +18,22 @@ bool fits(const Value& value, const Type& parameter) {
   return value.kind == parameter.kind && (value.kind != Kind::kOpaque || value.type == &parameter);
 }
 
+const Overload* overload_for(const SyntaxNode& call, std::span<const Value> arguments) {
+  const auto takes_arguments = [&](const Overload& overload) {
+    return std::equal(arguments.begin(), arguments.end(), overload.parameters.begin(),
+                      overload.parameters.end(),
+                      [](const Value& value, const TypePtr& type) { return fits(value, *type); });
+  };
+  for (const Overload* overload : call.overloads) {
+    if (takes_arguments(*overload)) return overload;
+  }
+  // An inferred type can be wrong: `object[?'ratio'].orValue(0)` is checked as an int, but may give 0.5.
+  for (const Overload& overload : overloads_of(call.name)) {
+    if (overload.is_method == call.is_method && takes_arguments(overload)) return &overload;
+  }
+  return nullptr;
+}
+
 std::uint64_t size_of(const Value& value) {
   const bool has_size = value.kind == Kind::kString || value.kind == Kind::kBytes ||
                         value.kind == Kind::kList || value.kind == Kind::kMap;
@@ -220,20 +236,16 @@ Value Evaluator::call(const SyntaxNode& node) {
     arguments[i] = evaluate(node.children[i]);
     if (arguments[i].is_error()) return arguments[i];
   }
-  for (const Overload* overload : node.overloads) {
-    std::size_t fitting = 0;
-    while (fitting < count && fits(arguments[fitting], *overload->parameters[fitting])) ++fitting;
-    if (fitting < count) continue;
-    const FunctionDefinition& definition = *overload->definition;
-    // Kubernetes converts a literal list to a set, so searching it costs 1.
-    const bool in_literal = definition.cost == Cost::kItemsOfSecond && node.children[1].op == Op::kLiteral;
-    if (!machine_.charge(in_literal ? 1
-                                    : cost_of(definition.cost, size_of(arguments[0]), size_of(arguments[1]))))
-      break;
-    machine_.literal_pattern = node.pattern;
-    return definition.run(machine_, arguments.data());
-  }
-  return no_overload();
+  const Overload* overload = overload_for(node, std::span(arguments).first(count));
+  if (overload == nullptr) return no_overload();
+  const FunctionDefinition& definition = *overload->definition;
+  // Kubernetes converts a literal list to a set, so searching it costs 1.
+  const bool in_literal = definition.cost == Cost::kItemsOfSecond && node.children[1].op == Op::kLiteral;
+  if (!machine_.charge(in_literal ? 1
+                                  : cost_of(definition.cost, size_of(arguments[0]), size_of(arguments[1]))))
+    return Machine::stop();
+  machine_.literal_pattern = node.pattern;
+  return definition.run(machine_, arguments.data());
 }
 
 // An operand that decides the result overrides errors of the other operands, whatever their order.

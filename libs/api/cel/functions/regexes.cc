@@ -13,13 +13,42 @@ bool pay_for_search(Machine& machine, const Regex& regex, std::size_t bytes) {
   return machine.work(4 + times(bytes, regex.size()) / 64);
 }
 
+// With the flag `i`, RE2 looks up the other case of each letter in a range, and a range beyond ASCII can have
+// thousands.
+std::uint64_t folded_ranges_in(std::string_view pattern) {
+  std::uint64_t count = 0;
+  for (std::size_t i = pattern.find("(?"); i < pattern.size(); ++i) {
+    const std::string_view pair = pattern.substr(i, 2);
+    const bool ends_beyond_ascii =
+        pair[0] == '-' && ((pair.back() & 0x80) != 0 || pattern.substr(i, 3) == "-\\x");
+    if (ends_beyond_ascii || pair == "\\p" || pair == "\\P") ++count;
+  }
+  return count;
+}
+
+// Estimates how many branches can lead to one place, such as the end of `a{0,1000}`. RE2 may visit all of
+// them for each part of the pattern that it compiles.
+std::uint64_t branches_in(std::string_view pattern) {
+  std::uint64_t count = 0, number = 0;
+  for (const char c : pattern) {
+    if (c == '?' || c == '*' || c == '|') ++count;
+    if (c == '}') count += number;
+    number = c >= '0' && c <= '9' ? std::min<std::uint64_t>(number * 10 + (c - '0'), 1'000) : 0;
+  }
+  return count;
+}
+
 template <Value (*kSearch)(Machine&, const Regex&, Arguments)>
 Value with_pattern(Machine& machine, Arguments a) {
   if (machine.literal_pattern != nullptr) return kSearch(machine, *machine.literal_pattern, a);
-  if (!machine.work(200 + 64 * std::uint64_t{a[1].size})) return Machine::stop();
-  const Result<Regex> regex = Regex::compile_small(a[1].text());
+  const std::string_view text = a[1].text();
+  if (!machine.work(200 + 64 * text.size()) || !machine.work(8'000 * folded_ranges_in(text)))
+    return Machine::stop();
+  const Result<Regex> regex = Regex::compile_small(text);
   // Refusing a pattern that is too large also takes a long time, so a failure is charged too.
-  if (!machine.work(regex.ok() ? 16 * regex->size() : 1'000'000)) return Machine::stop();
+  if (!machine.work(regex.ok() ? std::max<std::uint64_t>(16, branches_in(text) / 4) * regex->size()
+                               : 1'000'000))
+    return Machine::stop();
   return regex.ok() ? kSearch(machine, *regex, a) : machine.error(regex.error().message);
 }
 

@@ -14,7 +14,7 @@ constexpr std::size_t kMostPoolBytes = 253;
 constexpr std::size_t kMostIdBytes = 32;
 constexpr std::size_t kMostBindingConditions = 4;
 // The time to compile is proportional to this size. A failed compilation takes time, too.
-constexpr std::size_t kMostSelectorBytes = 16 << 20, kBytesOfWrongSelector = 2 << 20;
+constexpr std::size_t kMostSelectorBytes = 8 << 20, kBytesOfWrongSelector = 1 << 20;
 
 constexpr const char* kIdentifierRule =
     "a valid C identifier must start with alphabetic character or '_', followed by a string of alphanumeric "
@@ -49,7 +49,8 @@ api::cel::Environment device_environment() {
     return cel::map_type(domain, cel::map_type(id, value, kMostDeviceParts), kMostDeviceParts);
   };
   cel::Environment environment;
-  environment.has_bind = environment.has_small_patterns = true;
+  environment.has_bind = true;
+  environment.defers_patterns = true;  // ordinary users write selectors, and nothing runs them
   environment.checks = cel::Checks::kStrict;
   environment.declare("device",
                       cel::object_type("kubernetes.DRADevice",
