@@ -12,9 +12,7 @@
 namespace coxswain::registry {
 namespace {
 
-// Internal Status reasons, which never reach a client.
-constexpr char kChanged[] = "DefinitionChanged";
-constexpr char kWaiting[] = "WaitingForConversion";
+constexpr char kQuestionPrefix[] = "conversion for ";
 
 Question question_for(Attempt& attempt, std::string key, std::string uid, std::string review) {
   std::shared_ptr<void>& hold = attempt.remembered.holds[key];
@@ -38,13 +36,13 @@ Question question_for(Attempt& attempt, std::string key, std::string uid, std::s
 // `kept`.
 api::ApiResult<json::Value> convert(Attempt& attempt, const CustomKind& to, json::Value object,
                                     const std::string& purpose = "storage", const std::string& kept = {}) {
-  const std::string prefix = "conversion for " + purpose + " " + to.api_version + " ";
+  const std::string prefix = kQuestionPrefix + purpose + " " + to.api_version + " ";
   std::string key = prefix + kept + std::to_string(hash_text(json::write(object)));
   json::Array objects;
   objects.push_back(std::move(object));
   const auto known = attempt.remembered.answers.find(key);
   if (known == attempt.remembered.answers.end()) {
-    const api::Status waiting(503, kWaiting, "the conversion webhook has not answered yet");
+    const api::Status waiting = api::service_unavailable("the conversion webhook has not answered yet", 1);
     // Validating policies and validating webhooks can need the same conversion in one attempt.
     if (std::ranges::any_of(attempt.questions, [&](const Question& asked) { return asked.key == key; }))
       return waiting;
@@ -75,7 +73,7 @@ api::ApiResult<void> hold_definition(Attempt& attempt) {
   const CustomKind* kind = custom_kind(attempt.resource());
   if (kind == nullptr) return {};
   if (!has_current_definition(attempt.call))
-    return api::Status(503, kChanged, "the CustomResourceDefinition has changed");
+    return api::service_unavailable("the CustomResourceDefinition has changed", 1);
   const DefinitionState state = attempt.call.catalogue->definition(kind->definition.name);
   if (state.terminating && attempt.operation.action == Action::kCreate) {
     return api::forbidden(attempt.call.group_resource(),
@@ -85,8 +83,6 @@ api::ApiResult<void> hold_definition(Attempt& attempt) {
   attempt.txn.compares.push_back({std::string(kDefinitionPrefix) + kind->definition.name, state.revision});
   return {};
 }
-
-bool is_definition_changed(const api::Status& status) { return status.reason == kChanged; }
 
 api::ApiResult<json::Value> convert_from_storage(Attempt& attempt, json::Value stored) {
   const CustomKind* kind = custom_kind(attempt.resource());
@@ -115,6 +111,9 @@ api::ApiResult<json::Value> convert_for_admission(Attempt& attempt, const Catalo
                  std::to_string(revision) + " ");
 }
 
-bool is_waiting_for_conversion(const api::Status& status) { return status.reason == kWaiting; }
+bool is_waiting_for_conversion(const Attempt& attempt) {
+  return std::ranges::any_of(attempt.questions,
+                             [](const Question& asked) { return asked.key.starts_with(kQuestionPrefix); });
+}
 
 }  // namespace coxswain::registry

@@ -10,9 +10,6 @@ namespace coxswain::registry {
 // definition are being deleted (403), and each object fits the schema that was current when it was stored.
 api::ApiResult<void> hold_definition(Attempt& attempt);
 
-// Whether an attempt has failed because the definition has changed. The request starts again then.
-bool is_definition_changed(const api::Status& status);
-
 // Converts a stored object to the version of the request. This may need the conversion webhook.
 api::ApiResult<json::Value> convert_from_storage(Attempt& attempt, json::Value stored);
 
@@ -24,6 +21,6 @@ api::ApiResult<json::Value> convert_for_admission(Attempt& attempt, const Catalo
                                                   json::Value object);
 
 // Whether an attempt has ended to wait for the conversion webhook. The write is retried with the answer.
-bool is_waiting_for_conversion(const api::Status& status);
+bool is_waiting_for_conversion(const Attempt& attempt);
 
 }  // namespace coxswain::registry

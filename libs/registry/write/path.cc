@@ -129,8 +129,10 @@ struct RunningWrite : std::enable_shared_from_this<RunningWrite> {
     if (call->audit != nullptr && call->info.verb == "create") call->audit->set_name(attempt->operation.name);
     if (call->audit != nullptr && write.dry_run) call->audit->annotate("coxswain.io/dry-run", "true");
     if (!passed.ok()) {
-      if (is_definition_changed(passed.error())) return start_again(call);
-      if (!is_waiting_for_conversion(passed.error())) return end(passed.error());
+      // Nothing here may depend on the content of the error, because a webhook can choose it.
+      const bool is_about_definition = next_step > 0 && kSteps[next_step - 1] == Step{hold_definition};
+      if (is_about_definition && !has_current_definition(*call)) return start_again(call);
+      if (!is_waiting_for_conversion(*attempt)) return end(passed.error());
     }
     // Ends the write if its client has disconnected. Its lock would expire at once, so it could keep racing
     // with other writes.
@@ -139,7 +141,7 @@ struct RunningWrite : std::enable_shared_from_this<RunningWrite> {
       turn.reset();
       if (!take_turn(std::string(attempt->current->key), &RunningWrite::hold_object)) return;
     }
-    if (!attempt->questions.empty()) return ask(*attempt);
+    if (!passed.ok() || !attempt->questions.empty()) return ask(*attempt);
     api::ApiResult<std::optional<Written>> planned = plan_commit(*attempt);
     if (!planned.ok()) return end(planned.error());
     if (*planned) return end(std::move(**planned));
