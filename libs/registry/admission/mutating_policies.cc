@@ -21,7 +21,9 @@ Error failure(std::string message) { return make_error(ErrorCode::kInvalidArgume
 Result<json::Value> patched(const json::Value& patch, const json::Value& object) {
   api::ApiResult<json::Value> result = api::apply_json_patch(patch, object);
   if (result.ok()) return *std::move(result);
-  if (result.error().message.ends_with("test failed")) return object;
+  // Other errors end with a path, which can come from the object. So only the beginning is reliable.
+  const auto& causes = result.error().causes;
+  if (!causes.empty() && causes.front().message.starts_with("testing value ")) return object;
   return failure("JSON Patch: " + result.error().message);
 }
 
@@ -75,7 +77,11 @@ api::ApiResult<void> invoke(PolicyWork& work, AdmissionRequest& request, const I
   std::string key = "policy " + invocation.names();
   if (invocation.params != nullptr) key += invocation.params->get_string_path({"metadata", "uid"});
   if (!has_turn(request, key, invocation.spec().get_string("reinvocationPolicy"))) return {};
-  COX_RETURN_IF_ERROR(convert_objects(request, *invocation.version));
+  // Only the webhook's own failures have the code 500. A user must not evade a policy by causing a 429.
+  if (const api::ApiResult<void> converted = convert_objects(request, *invocation.version); !converted.ok()) {
+    if (converted.error().code != 500) return converted;
+    return failed("failed to configure policy: " + converted.error().message, "Forbidden");
+  }
   const Result<bool> matches =
       PolicyRun(work, request, *invocation.version, *invocation.compiled, invocation.params).matches();
   if (!matches.ok()) return failed(matches.error().message, "Invalid");
