@@ -55,6 +55,17 @@ def refused(answer, code, *parts):
         check(part in answer.json()["message"], f"{part!r} is not in {answer.body}")
 
 
+def test_pod_level_requests_follow_a_limit_range_without_any_webhook(s):
+    """This needs a server of its own, because any webhook changes the order of the steps of a creation."""
+    default = "/api/v1/namespaces/default"
+    created(s, f"{default}/limitranges", {"metadata": {"name": "a"}, "spec": {"limits": [{"type": "Container", "defaultRequest": {"cpu": "100m"}}]}})
+    for limits in ({"memory": "1Gi"}, {"cpu": "1"}):
+        pod = s.call("POST", f"{default}/pods", {"metadata": {"generateName": "a-"}, "spec": {
+            "resources": {"limits": limits}, "containers": [{"name": "a", "image": "a"}]}}).json()
+        equal(pod["spec"]["resources"]["requests"], {"cpu": "100m", **limits}, "the requests")
+        equal(pod["status"]["qosClass"], "Burstable", "the class")
+
+
 def test_a_webhook_sees_each_write_and_can_deny_it(s):
     hooks = Webhooks(s)
     hooks.add("validating", "v", lambda r: denies("it is bad", code=403) if r["name"] == "bad" else {"warnings": ["careful"]},

@@ -300,8 +300,7 @@ api::ApiResult<void> validate_request(Attempt& attempt, const AdmissionRequest& 
 
 api::ApiResult<void> mutate(Attempt& attempt) {
   COX_RETURN_IF_ERROR(mutate_by_own_rules(attempt));
-  if (!attempt.is_shown || !attempt.questions.empty()) return {};
-  COX_RETURN_IF_ERROR(mutate_by_configuration(attempt));
+  if (attempt.is_shown && attempt.questions.empty()) COX_RETURN_IF_ERROR(mutate_by_configuration(attempt));
   if (attempt.questions.empty()) prepare_after_mutation(attempt);
   return {};
 }

@@ -38,6 +38,14 @@ void prepare_new(Attempt& attempt) {
                               ", but does not act on it yet: " + attempt.strategy().missing_effect);
 }
 
+// Pod-level requests are derived from the containers' requests, to which a LimitRange can add.
+bool is_prepared_late(const Attempt& attempt) {
+  if (attempt.is_shown) return true;
+  if (!attempt.operation.writes("", "pods")) return false;
+  const json::Value* limits = attempt.operation.object.find_path({"spec", "resources", "limits"});
+  return limits != nullptr && limits->is_object() && !limits->as_object().empty();
+}
+
 void complete_new(Attempt& attempt) {
   Call& call = attempt.call;
   json::Value& metadata = attempt.operation.object["metadata"];
@@ -57,7 +65,7 @@ void complete_new(Attempt& attempt) {
     metadata.set("name", std::string(utf8_start(prefix, 58)) + remembered.name_suffix);
   }
   attempt.operation.name = metadata.get_string("name");
-  if (!attempt.is_shown) return prepare_new(attempt);
+  if (!is_prepared_late(attempt)) return prepare_new(attempt);
   // The name label of a namespace is a default. With a forged one, a client could evade a namespaceSelector.
   if (!remembered.name_suffix.empty())
     apply_defaults(attempt.resource(), attempt.strategy(), attempt.operation.object);
@@ -201,7 +209,7 @@ api::ApiResult<void> set_defaults(Attempt& attempt) {
 api::ApiResult<void> set_defaults_again(Attempt& attempt) { return fill_in(attempt, false); }
 
 void prepare_after_mutation(Attempt& attempt) {
-  if (attempt.operation.action != Action::kCreate) return;
+  if (attempt.operation.action != Action::kCreate || !is_prepared_late(attempt)) return;
   prepare_new(attempt);
   add_zero_structs(*attempt.resource().type, attempt.operation.object);
 }

@@ -13,9 +13,9 @@ api::ApiResult<void> set_defaults(Attempt& attempt);
 // own the fields that webhooks, policies or the server have added.
 api::ApiResult<void> set_defaults_again(Attempt& attempt);
 
-// If webhooks and policies see the write (Attempt::is_shown), the two functions above leave
-// Strategy::prepare_create to this one. It derives fields, such as the selector of a Job, from others that a
-// mutation may still change.
+// If webhooks and policies see the write (Attempt::is_shown), or a pod has pod-level limits, the two
+// functions above leave Strategy::prepare_create to this one. It derives fields, such as the selector of a
+// Job, from others that a mutation may still change.
 void prepare_after_mutation(Attempt& attempt);
 
 // metadata.generation counts the changes of the specification. Call it when the object is complete.
