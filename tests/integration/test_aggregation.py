@@ -158,6 +158,30 @@ def test_openapi_v2_has_only_the_sound_parts_of_each_server(s):
     wait_until("the kinds are gone", 30, lambda: s.call("GET", "/openapi/v2").json() == before, 0.1)
 
 
+def test_openapi_v2_limits_depth_texts_and_the_sum_of_all_servers(s):
+    def nested(levels):
+        return {"additionalProperties": nested(levels - 1)} if levels else {}
+
+    def wide(count):
+        return {"properties": {f"p{i}": {"description": "a" * 16000} for i in range(count)}}
+
+    large = wide(280)
+    schemas = {"a.test": {**large, "description": "The largest."}, "b.test": large,
+               "c.test": {**nested(75), "description": "€" * 9000, "required": ["a" * 257], "properties": {"a" * 257: {}}}}
+    created(s, f"{DEFAULT}/services", {"metadata": {"name": "server"}, "spec": {"type": "ExternalName", "externalName": "localhost"}})
+    certificate = issue(s, "/CN=server", "DNS:server.default.svc")
+    for group, schema in schemas.items():
+        document = {"definitions": {group: schema},
+                    "paths": {f"/apis/{group}/v1/a": {"get": {"responses": {"200": {"schema": {"$ref": f"#/definitions/{group}"}}}}}}}
+        server = Backend(lambda request, own=document: request.reply(own if request.path == "/openapi/v2" else {"resources": []}),
+                         certificate=certificate)
+        add_api(s, group, service={"namespace": "default", "name": "server", "port": server.port}, caBundle=ca_bundle(s))
+        wait_for_reason(s, group, "Passed")
+    definitions = s.call("GET", "/openapi/v2").json()["definitions"]
+    equal([group for group in schemas if group in definitions], ["b.test", "c.test"], "the parts that fit")
+    equal(definitions["c.test"], {**nested(6), "description": "€" * (16384 // 3)}, "the shortened schema")
+
+
 def test_requests_for_its_objects_are_authorized_and_audited(s):
     server = Backend(serve, certificate=issue(s, "/CN=server", "DNS:server.default.svc"))
     created(s, f"{DEFAULT}/services", {"metadata": {"name": "server"}, "spec": {"type": "ExternalName", "externalName": "localhost"}})

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "libs/api/openapi/schemas.h"
+#include "libs/common/base/utf8.h"
 #include "libs/common/json/members.h"
 
 namespace coxswain::api::openapi {
@@ -15,7 +16,9 @@ using json::Value;
 
 constexpr std::string_view kDefinitions = "#/definitions/", kSharedParameters = "#/parameters/";
 constexpr std::string_view kKindMember = "x-kubernetes-group-version-kind";
-constexpr std::size_t kMostNameBytes = 256;
+constexpr std::size_t kMostNameBytes = 256, kMostTextBytes = 16 * 1024;
+// The protobuf encoder copies a schema for each level above it. Real servers nest their types by references.
+constexpr int kMostDepth = 6;
 // Shared parameters are copied into each operation, so their number needs a limit. A kind has about 80.
 constexpr std::size_t kMostParameters = 20'000;
 
@@ -57,12 +60,13 @@ std::string_view referred_name(const Value& object, std::string_view prefix) {
 }
 
 void copy_text(const Value& from, std::string_view key, Value& to) {
-  if (const std::string_view text = text_in(from, key); !text.empty()) to.set(key, text);
+  if (const std::string_view text = text_in(from, key); !text.empty())
+    to.set(key, utf8_start(text, kMostTextBytes));
 }
 
 void copy_texts(const Value& from, std::string_view key, Value& to) {
   for (const Value& item : json::list_at(from, key)) {
-    if (item.is_string()) to[key].push_back(item);
+    if (item.is_string() && text_in(item).size() <= kMostNameBytes) to[key].push_back(item);
   }
 }
 
@@ -136,30 +140,33 @@ class PartBuilder {
     return reference_to(name, Dialect::kV2);
   }
 
-  Value structure(const Value& given) {
+  Value structure(const Value& given, int depth) {
     Value out = Value::object();
     copy_choice(given, "type", {"object", "array", "string", "integer", "number", "boolean"}, out);
     copy_name(given, "format", out);
     copy_texts(given, "required", out);
-    if (text_in(given, "type") == "array") out.set("items", copy_schema(member_at(given, "items")));
+    if (text_in(given, "type") == "array")
+      out.set("items", copy_schema(member_at(given, "items"), depth + 1));
     if (const Value* values = json::object_at(given, "additionalProperties"))
-      out.set("additionalProperties", copy_schema(*values));
+      out.set("additionalProperties", copy_schema(*values, depth + 1));
     json::Object properties;
-    for (const auto& [name, property] : members_at(given, "properties"))
-      properties.append(name, copy_schema(property));
+    for (const auto& [name, property] : members_at(given, "properties")) {
+      if (name.size() <= kMostNameBytes) properties.append(name, copy_schema(property, depth + 1));
+    }
     if (!properties.empty()) out.set("properties", std::move(properties));
     return out;
   }
 
-  Value copy_schema(const Value& given) {
-    Value out = given.find("$ref") != nullptr ? reference(given) : structure(given);
+  Value copy_schema(const Value& given, int depth) {
+    if (depth > kMostDepth) return Value::object();
+    Value out = given.find("$ref") != nullptr ? reference(given) : structure(given, depth);
     copy_text(given, "description", out);
     copy_merge_rules(given, out);
     return out;
   }
 
   Value definition(const Value& given) {
-    Value out = copy_schema(given);
+    Value out = copy_schema(given, 1);
     out.erase("$ref");  // clients would follow a cycle of such references forever
     for (const Value& claimed : json::list_at(given, kKindMember)) {
       Value kind = own_kind(claimed);
@@ -192,7 +199,7 @@ class PartBuilder {
       const Value* response = given.find_path({"responses", code});
       if (response == nullptr) continue;
       Value& copy = out["responses"][code];
-      copy.set("description", text_in(*response, "description"));
+      copy.set("description", utf8_start(text_in(*response, "description"), kMostTextBytes));
       if (const Value* body = response->find("schema")) copy.set("schema", reference(*body));
     }
     if (out.is_null()) return out;  // OpenAPI requires a response

@@ -270,6 +270,22 @@ void ApiServiceWatch::start_check(Known& known) {
   known.running = check;
 }
 
+// Drops the largest parts until the rest fits, so that one server cannot displace the smaller parts of
+// others.
+void ApiServiceWatch::limit_openapi_v2() {
+  std::multimap<std::size_t, Findings*> by_size;
+  for (auto& [key, known] : known_) {
+    if (known.found.openapi_v2 != nullptr) by_size.emplace(known.found.openapi_v2->size(), &known.found);
+  }
+  std::size_t total = 0;
+  for (const auto& [size, found] : by_size) {
+    total += size;
+    if (total <= kMostOpenApiBytes) continue;
+    found->openapi_v2 = nullptr;
+    found->openapi_v2_etag.clear();  // there may be room at the next check
+  }
+}
+
 // The check that has waited longest starts first, so each one gets its turn even if many servers hang.
 void ApiServiceWatch::start_due_checks() {
   std::multimap<std::int64_t, Known*> due;
@@ -312,6 +328,7 @@ Result<PrefixFollower::Next> ApiServiceWatch::look(const std::stop_token& stop) 
   for (auto& [key, known] : known_) {
     if (known.running != nullptr && known.running->is_done) end_check(known, std::move(known.running->found));
   }
+  limit_openapi_v2();
   start_due_checks();
   publish();
   PrefixFollower::Next next{.earliest_ms = kPauseMs};

@@ -47,6 +47,7 @@ class ApiServiceWatch {
   };
   Result<PrefixFollower::Next> look(const std::stop_token& stop);
   void publish() const;
+  void limit_openapi_v2();
   void start_due_checks();
   void start_check(Known& known);
   static void end_check(Known& known, Findings found);
