@@ -15,7 +15,7 @@
 //           -> prepare_update -> plugins that change it -> metadata and schema checks -> allocate
 //           -> validate_update -> plugins that refuse it -> [generation] -> claims -> commit
 //   status: as an update, with prepare_status_update and validate_status_update, without allocate
-//           and claims. [All but status, labels, annotations and finalizers is restored.]
+//           and claims. [All but the status is restored; see also status_keeps_metadata.]
 //   delete: forbids_deletion -> grace_period_seconds, may_be_removed -> on_terminating
 //           -> plugins -> successor -> claims -> commit
 //
@@ -89,6 +89,8 @@ using FieldValues = std::vector<std::pair<std::string, std::string>>;
 
 struct Strategy {
   // --- declarative -----------------------------------------------------------------------------
+  bool status_keeps_metadata =
+      false;  // a write to the status cannot change labels, annotations or finalizers
   NameRule name_rule = NameRule::kDnsSubdomain;
   bool has_generation = false;             // metadata.generation: 1, then +1 when spec changes
   bool generation_of_annotations = false;  // annotation changes also increment it (Deployment)
@@ -107,6 +109,11 @@ struct Strategy {
   // Defaults that the schema's static ones cannot express (imagePullPolicy from the tag...). Must be
   // idempotent: also runs on updates and on status writes.
   void (*default_object)(json::Value& object) = nullptr;
+  // The part of prepare_create that plugins must see even if prepare_create runs after them.
+  void (*default_new_object)(json::Value& object) = nullptr;
+  // Whether prepare_create must run after the plugins that change the object. It always does if webhooks or
+  // policies see the write. Built-in plugins must not change the result.
+  bool (*prepares_after_mutation)(const json::Value& object) = nullptr;
   // Resets the fields that users may not set, such as the status of kinds for which Kubernetes drops it.
   void (*prepare_create)(const Context&, json::Value& object) = nullptr;
   // Appends causes; the schema's checks (types, required, enumerations) have been done already.

@@ -57,6 +57,7 @@ struct Attempt {
 
   const api::schema::Resource& resource() const { return *call.resource; }
   const Strategy& strategy() const { return *call.strategy; }
+  bool status_keeps_metadata() const { return resource().custom || strategy().status_keeps_metadata; }
   std::string key() const;
 };
 

@@ -8,12 +8,10 @@
 #include "libs/registry/custom/definition.h"
 #include "libs/registry/documents/incoming_object.h"
 #include "libs/registry/documents/zero_structs.h"
-#include "libs/registry/kinds/core/new_pod.h"
 #include "libs/registry/request/admit_request.h"
 #include "libs/registry/validation/field_errors.h"
 #include "libs/registry/write/admission.h"
 #include "libs/registry/write/managers.h"
-#include "libs/registry/write/status_scope.h"
 
 namespace coxswain::registry {
 namespace {
@@ -38,12 +36,9 @@ void prepare_new(Attempt& attempt) {
                               ", but does not act on it yet: " + attempt.strategy().missing_effect);
 }
 
-// Pod-level requests are derived from the containers' requests, to which a LimitRange can add.
 bool is_prepared_late(const Attempt& attempt) {
-  if (attempt.is_shown) return true;
-  if (!attempt.operation.writes("", "pods")) return false;
-  const json::Value* limits = attempt.operation.object.find_path({"spec", "resources", "limits"});
-  return limits != nullptr && limits->is_object() && !limits->as_object().empty();
+  const auto is_late = attempt.strategy().prepares_after_mutation;
+  return attempt.is_shown || (is_late != nullptr && is_late(attempt.operation.object));
 }
 
 void complete_new(Attempt& attempt) {
@@ -69,7 +64,8 @@ void complete_new(Attempt& attempt) {
   // The name label of a namespace is a default. With a forged one, a client could evade a namespaceSelector.
   if (!remembered.name_suffix.empty())
     apply_defaults(attempt.resource(), attempt.strategy(), attempt.operation.object);
-  if (attempt.operation.writes("", "pods")) default_new_pod(attempt.operation.object);
+  if (attempt.strategy().default_new_object != nullptr)
+    attempt.strategy().default_new_object(attempt.operation.object);
 }
 
 // --- changed objects -------------------------------------------------------------------------------
@@ -124,7 +120,7 @@ api::ApiResult<void> complete_changed(Attempt& attempt) {
   const Strategy& strategy = attempt.strategy();
   const Context context = attempt.call.context();
   if (attempt.rules == Rules::kStatus) {
-    object = status_update(old, object, status_keeps_metadata(attempt.resource()));
+    object = status_update(old, object, attempt.status_keeps_metadata());
     if (strategy.prepare_status_update != nullptr) strategy.prepare_status_update(context, old, object);
     return {};
   }

@@ -10,7 +10,6 @@
 #include "libs/registry/custom/definition.h"
 #include "libs/registry/subresources/subresource.h"
 #include "libs/registry/validation/field_errors.h"
-#include "libs/registry/write/status_scope.h"
 
 namespace coxswain::registry {
 namespace {
@@ -61,7 +60,7 @@ class RequestWriter {
                                  std::find(names.begin(), names.end(), "status") != names.end(),
                .only = subresource == nullptr ? std::string_view() : subresource->writes,
                .renamed = attempt.strategy().renamed_fields};
-    if (attempt.rules == Rules::kStatus && status_keeps_metadata(attempt.resource()))
+    if (attempt.rules == Rules::kStatus && attempt.status_keeps_metadata())
       writer_.only = R"({"f:status":{}})";
   }
   RequestWriter(const RequestWriter&) = delete;

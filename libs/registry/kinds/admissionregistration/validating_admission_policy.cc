@@ -75,7 +75,8 @@ void validate_status(const Context&, const json::Value&, const json::Value& poli
 Kind admissionregistration_validating_admission_policy() {
   return {"admissionregistration.k8s.io",
           "ValidatingAdmissionPolicy",
-          {.has_generation = true,
+          {.status_keeps_metadata = true,
+           .has_generation = true,
            .allow_unconditional_update = false,
            .default_object = default_policy,
            .prepare_create = [](const Context&,

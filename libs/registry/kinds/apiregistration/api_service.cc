@@ -90,7 +90,8 @@ json::Value table_cell(const json::Value& object, std::string_view column, std::
 Kind apiregistration_api_service() {
   return {"apiregistration.k8s.io",
           "APIService",
-          {.name_rule = NameRule::kPathSegment,
+          {.status_keeps_metadata = true,
+           .name_rule = NameRule::kPathSegment,
            .allow_unconditional_update = false,
            .default_object = default_object,
            .prepare_create = prepare_create,

@@ -10,7 +10,6 @@
 #include "libs/api/rules/sidecar.h"
 #include "libs/common/base/clock.h"
 #include "libs/registry/documents/table.h"
-#include "libs/registry/kinds/core/new_pod.h"
 #include "libs/registry/kinds/core/pod_label_keys.h"
 #include "libs/registry/kinds/core/pod_update_rules.h"
 #include "libs/registry/kinds/kind.h"
@@ -93,6 +92,16 @@ void default_pod_requests(json::Value& spec) {
       spec["resources"]["requests"].set(name, found->second.to_string());
   }
   default_requests(spec);
+}
+
+void default_new_pod(json::Value& pod) {
+  if (json::Value* spec = pod.find("spec")) default_pod_requests(*spec);
+}
+
+// Pod-level requests are derived from the containers' requests, to which a LimitRange can add.
+bool has_pod_limits(const json::Value& pod) {
+  const json::Value* limits = pod.find_path({"spec", "resources", "limits"});
+  return limits != nullptr && limits->is_object() && !limits->as_object().empty();
 }
 
 void prepare_create(const Context& context, json::Value& object) {
@@ -359,6 +368,8 @@ Kind core_pod() {
           {.has_generation = true,
            .deletion_returns_object = true,
            .default_object = default_object,
+           .default_new_object = default_new_pod,
+           .prepares_after_mutation = has_pod_limits,
            .prepare_create = prepare_create,
            .validate_create = validate_create,
            .validate_update = validate_update,
@@ -382,10 +393,6 @@ Kind core_pod() {
            {"io.k8s.api.core.v1.HostPathVolumeSource", 1},
            {"io.k8s.api.core.v1.ImageVolumeSource", 1},
            {"io.k8s.api.core.v1.ServiceAccountTokenProjection", 1}}};
-}
-
-void default_new_pod(json::Value& pod) {
-  if (json::Value* spec = pod.find("spec")) default_pod_requests(*spec);
 }
 
 }  // namespace coxswain::registry

@@ -194,7 +194,8 @@ json::Value table_cell(const json::Value& object, std::string_view column, std::
 Kind flowcontrol_flow_schema() {
   return {"flowcontrol.apiserver.k8s.io",
           "FlowSchema",
-          {.has_generation = true,
+          {.status_keeps_metadata = true,
+           .has_generation = true,
            .default_object = default_object,
            .prepare_create = clear_status,
            .validate_create = validate<rules>,

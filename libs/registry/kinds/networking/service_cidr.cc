@@ -87,7 +87,8 @@ json::Value table_cell(const json::Value& object, std::string_view column, std::
 Kind networking_service_cidr() {
   return {"networking.k8s.io",
           "ServiceCIDR",
-          {.prepare_create = set_readiness,
+          {.status_keeps_metadata = true,
+           .prepare_create = set_readiness,
            .validate_create = validate_create,
            .validate_update = validate_update,
            .table_cell = table_cell}};

@@ -32,7 +32,8 @@ json::Value table_cell(const json::Value& object, std::string_view column, std::
 Kind resource_resource_claim() {
   return {"resource.k8s.io",
           "ResourceClaim",
-          {.missing_effect = "no device is allocated",
+          {.status_keeps_metadata = true,
+           .missing_effect = "no device is allocated",
            .default_object = default_object,
            .prepare_create = clear_status,
            .validate_create = validate<rules>,

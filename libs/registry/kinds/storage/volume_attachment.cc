@@ -69,7 +69,8 @@ json::Value table_cell(const json::Value& object, std::string_view column, std::
 Kind storage_volume_attachment() {
   return {"storage.k8s.io",
           "VolumeAttachment",
-          {.allow_unconditional_update = false,
+          {.status_keeps_metadata = true,
+           .allow_unconditional_update = false,
            .prepare_create = clear_status,
            .validate_create = validate<rules>,
            .validate_update = validate_update,
