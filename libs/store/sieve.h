@@ -13,8 +13,8 @@ namespace coxswain::store {
 struct Entry;
 
 using Terms = std::vector<std::uint32_t>;
-// A collision of two traits would hide an entry. So they must be hashes with a secret key, and are wider than
-// terms.
+// A trait is the hash of a label or field by which a selector can exclude an entry. A collision would hide
+// entries, so traits have 64 bits and must use a secret key.
 using Traits = std::vector<std::uint64_t>;
 
 struct Sieve {

@@ -23,9 +23,9 @@ api::ApiResult<FieldValidation> parse_field_validation(std::string_view text);
 inline constexpr std::size_t kMaxDefaultBytes = 8 * 1024 * 1024;
 inline constexpr std::size_t kMaxDefaultBytesWithStatus = 10 * 1024 * 1024;
 
-// Decodes a request body as an object of `resource`. The body may leave out its kind and apiVersion, but not
-// specify different ones (400). Unknown fields are dropped. Each unknown field and each duplicate key is a
-// warning, or an error (400) when the validation is strict.
+// Decodes a request body as an object of `resource`. A built-in object may leave out its kind and apiVersion,
+// but not specify different ones (400). Unknown fields are dropped. Each unknown field and each duplicate key
+// is a warning, or an error (400) when the validation is strict.
 api::ApiResult<json::Value> decode_object(const api::schema::Resource& resource, std::string_view body,
                                           BodyType type, FieldValidation validation,
                                           std::vector<std::string>* warnings,
@@ -42,7 +42,7 @@ api::ApiResult<void> settle_unknown_fields(const api::schema::Resource& resource
                                            std::vector<std::string>* warnings,
                                            std::size_t most_default_bytes = kMaxDefaultBytes);
 
-// Returns whether it has rounded a quantity.
+// Sets the defaults of the schema and of the kind. Returns whether a quantity was rounded.
 bool apply_defaults(const api::schema::Resource& resource, const Strategy& strategy, json::Value& object);
 
 // Applies a patch in any of the formats that PATCH takes.

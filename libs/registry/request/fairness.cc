@@ -132,7 +132,7 @@ std::size_t bytes_to_parse(const Call& call) {
   // The patterns, rules and defaults of a schema can take seconds for a small body.
   const bool runs_schema =
       custom_kind(*call.resource) != nullptr || call.resource->group == "apiextensions.k8s.io";
-  // The same holds for the patterns in selectors of devices.
+  // Compiling the CEL selectors of devices can also be slow.
   const bool compiles_selectors = call.resource->group == "resource.k8s.io" && call.info.subresource.empty();
   if ((runs_schema || compiles_selectors) && verb != "delete") return kUnknown;
   return plus(request.body.size(), call.info.name.empty() ? 0 : stored_bytes(call, call.key()));

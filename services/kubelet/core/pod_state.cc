@@ -113,8 +113,9 @@ bool exit_restarts_all(const v1::Container& container, int exit_code) {
   return rule && restarts_all(*rule);
 }
 
-// This holds until the API has a newer status, also if the lost container has been replaced already. That
-// status gives the other lost containers the reason kRestartingAll, so it does not matter when it is written.
+// Whether a lost container matches a RestartAllContainers rule. That stays true until the API has a newer
+// status, even if the lost container has been replaced already. That status gives the other lost containers
+// the reason kRestartingAll, so it does not matter when it is written.
 bool loss_restarts_all(const v1::Pod& pod, const ObservedPod& observed) {
   const auto is_done = [&](const v1::Container& c) {
     return ended_before_loss(pod, c, {}) && reported(pod, c.name)->state.terminated;
