@@ -97,6 +97,8 @@ api::ApiResult<json::Array> converted_objects(const CustomKind& to, const std::s
   };
   if (!answer.ok() && answer.error().code == ErrorCode::kResourceExhausted)
     return api::too_many_requests(answer.error().message, 1);
+  if (!answer.ok() && answer.error().code == ErrorCode::kCancelled)
+    return api::service_unavailable(answer.error().message, 1);
   if (!answer.ok()) return error("failed: " + answer.error().message);
   if (const std::string failure = failure_of(to, uid, *answer); !failure.empty())
     return error("failed: " + failure);

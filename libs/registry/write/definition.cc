@@ -7,6 +7,7 @@
 #include "libs/registry/custom/conversion_review.h"
 #include "libs/registry/custom/definition.h"
 #include "libs/registry/request/conversion.h"
+#include "libs/registry/request/deadline.h"
 #include "libs/registry/request/definition.h"
 
 namespace coxswain::registry {
@@ -62,6 +63,8 @@ api::ApiResult<json::Value> convert(Attempt& attempt, const CustomKind& to, json
   Result<json::Value> review =
       make_error(static_cast<ErrorCode>(answer.get_int("code")), answer.get_string("failure"));
   if (const json::Value* given = answer.find("review")) review = *given;
+  // The client chooses the deadline, so this must not count as a failure that a policy ignores.
+  if (!review.ok() && time_left_ms(attempt.call).value_or(1) <= 0) return deadline_exceeded();
   COX_ASSIGN_OR_RETURN(json::Array converted,
                        converted_objects(to, answer.get_string("uid"), objects, std::move(review)));
   return std::move(converted.front());
