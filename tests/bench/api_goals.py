@@ -170,9 +170,9 @@ def selectors(b):
     if b.is_peer:
         return
     b.seconds(b.size(300_000), "POST", f"{CORE}/configmaps", named("m-@"))
-    for work, selector, count in (("the first LIST with `app=none`", "app%3Dnone", 1), ("a later LIST with `app=none`", "app%3Dnone", 20),
-                                  ("a later LIST with `!app`", "!app", 3)):
-        yield f"{work} over 300,000 objects, ms", b.list_ms(f"{CORE}/configmaps?labelSelector={selector}", count)
+    for selector in ("app=none", "!app"):
+        for which, count in (("the first", 1), ("a later", 20)):
+            yield f"{which} LIST with `{selector}` over 300,000 objects, ms", b.list_ms(f"{CORE}/configmaps?labelSelector={selector}", count)
 
 
 def definitions(b):
