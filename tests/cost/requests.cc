@@ -315,6 +315,8 @@ void add_patches(std::vector<Row>& rows) {
   };
   rows.push_back(patch_row("JSON patch: remove", api::apply_json_patch, key, "{", "}",
                            operation(R"("op":"remove")"), "[", "]"));
+  rows.push_back(patch_row("JSON patch: a path of slashes", api::apply_json_patch, key, "{", "}",
+                           always(std::string(99, '/')), R"([{"op":"remove","path":")", R"("}])"));
   rows.push_back(patch_row("JSON patch: add", api::apply_json_patch, always("0"), "{\"l\":[", "]}",
                            operation(R"("op":"add","value":1)"), "[", "]"));
   rows.push_back(patch_row(
@@ -417,6 +419,8 @@ auto pod_adder(std::vector<Row>& rows) {
 void add_containers_and_volumes(std::vector<Row>& rows) {
   const auto add = pod_adder(rows);
   const std::string container = R"("spec":{"containers":[{"name":"c","image":"i",)";
+  add("pod: a path of slashes", R"("spec":{"volumes":[{"name":"v","hostPath":{"path":")",
+      always(std::string(99, '/')), R"("}}]})");
   add("pod: empty containers", R"("spec":{"containers":[)", always("{}"), "]}");
   add(
       "pod: containers", R"("spec":{"containers":[)",
@@ -521,6 +525,8 @@ void add_other_kinds(std::vector<Row>& rows) {
   add(
       "ConfigMap: keys of the wrong form", maps, R"("metadata":{"name":"x","namespace":"d"},"data":{)",
       [](std::size_t i) { return "\"/" + number(i) + "\":\"v\""; }, "}");
+  add("webhook: a path of slashes", {"admissionregistration.k8s.io", "v1", "validatingwebhookconfigurations"},
+      R"("webhooks":[{"clientConfig":{"service":{"path":")", always(std::string(99, '/')), R"("}}}])");
   add("Secret: texts", {"", "v1", "secrets"}, R"("metadata":{"name":"x","namespace":"d"},"stringData":{)",
       member, "}");
   add(

@@ -1,6 +1,7 @@
 #include <algorithm>
 
 #include "libs/api/patch/patch.h"
+#include "libs/common/base/parts_of.h"
 #include "libs/common/base/strings.h"
 
 namespace coxswain::api {
@@ -19,9 +20,11 @@ Status does_not_apply(const std::string& why) {
 
 // Parses a JSON pointer (RFC 6901). Returns false if it is malformed.
 bool parse_pointer(const std::string& text, Path& out) {
+  constexpr std::size_t kMostParts = 1000;  // far more than the depth of any document
   if (text.empty()) return true;
   if (text[0] != '/') return false;
-  for (const std::string& raw : split(std::string_view(text).substr(1), '/')) {
+  for (const std::string_view raw : PartsOf(std::string_view(text).substr(1), '/')) {
+    if (out.size() == kMostParts) return false;
     std::string part;
     for (std::size_t i = 0; i < raw.size(); ++i) {
       if (raw[i] != '~') {

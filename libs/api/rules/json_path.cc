@@ -4,6 +4,7 @@
 #include <optional>
 #include <utility>
 
+#include "libs/common/base/parts_of.h"
 #include "libs/common/base/strings.h"
 
 namespace coxswain::api {
@@ -138,15 +139,14 @@ class Path {
 
   // Index or start:end, negative counts from the end.
   Result<Nodes> slice(const Nodes& nodes, std::string_view inside) {
-    const auto parts = split(inside, ':');
     std::vector<std::optional<std::int64_t>> numbers;
-    for (const std::string& part : parts) {
+    for (const std::string_view part : PartsOf(inside, ':')) {
       const auto number = parse_int64(part);
-      if (!number && !part.empty()) return bad("'" + std::string(inside) + "' is not an index");
+      if ((!number && !part.empty()) || numbers.size() == 2)
+        return bad("'" + std::string(inside) + "' is not an index");
       numbers.push_back(number);
     }
-    if (numbers.size() > 2 || (numbers.size() == 1 && !numbers[0]))
-      return bad("'" + std::string(inside) + "' is not an index");
+    if (numbers.size() == 1 && !numbers[0]) return bad("'" + std::string(inside) + "' is not an index");
     Nodes out;
     for (const json::Value* node : nodes) {
       if (!node->is_array()) continue;

@@ -23,6 +23,7 @@ std::string ipv4_text(Ipv4Address address) {
 }
 
 Ipv4Range Ipv4Range::parse(std::string_view cidr) {
+  if (cidr.find('/') != cidr.rfind('/')) return {};
   const auto parts = split(cidr, '/');
   if (parts.size() != 2) return {};
   const auto address = parse_ipv4(parts[0]);

@@ -1,6 +1,7 @@
 #include "libs/registry/authentication/bootstrap_tokens.h"
 
 #include "libs/common/base/clock.h"
+#include "libs/common/base/parts_of.h"
 #include "libs/common/base/strings.h"
 #include "libs/common/json/json.h"
 #include "libs/common/pki/joining.h"
@@ -42,11 +43,11 @@ std::optional<UserInfo> bootstrap_user(std::string_view token, std::string_view 
     return std::nullopt;
   UserInfo user{"system:bootstrap:" + id, {"system:bootstrappers"}};
   if (const std::string groups = value("auth-extra-groups"); !groups.empty()) {
-    for (std::string& group : split(groups, ',')) {
+    for (const std::string_view group : PartsOf(groups, ',')) {
       // Only bootstrap groups are allowed. Otherwise any user who may write this Secret could become an
       // administrator.
       if (!group.starts_with("system:bootstrappers:")) return std::nullopt;
-      user.groups.push_back(std::move(group));
+      user.groups.emplace_back(group);
     }
   }
   user.groups.emplace_back("system:authenticated");

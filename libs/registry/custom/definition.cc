@@ -10,6 +10,7 @@
 #include "libs/api/openapi/discovery.h"
 #include "libs/api/rules/json_path.h"
 #include "libs/common/base/clock.h"
+#include "libs/common/base/parts_of.h"
 #include "libs/common/base/strings.h"
 #include "libs/common/base/utf8.h"
 #include "libs/common/json/members.h"
@@ -373,7 +374,7 @@ void Definition::on_retired(const std::shared_ptr<std::function<void()>>& listen
 const json::Value* find_scale_value(const json::Value& object, std::string_view path) {
   if (path.empty()) return nullptr;
   const json::Value* at = &object;
-  for (const std::string& name : split(path.substr(1), '.')) {
+  for (const std::string_view name : PartsOf(path.substr(1), '.')) {
     if (at != nullptr) at = at->find(name);
   }
   return at == nullptr || at->is_null() ? nullptr : at;

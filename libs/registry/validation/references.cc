@@ -1,6 +1,7 @@
 // References from a pod to its own fields, and the paths of files in volumes.
 #include "libs/api/meta/quantity.h"
 #include "libs/api/rules/addresses.h"
+#include "libs/common/base/parts_of.h"
 #include "libs/common/base/strings.h"
 #include "libs/registry/validation/pod_parts.h"
 
@@ -127,7 +128,7 @@ void validate_file_name(const std::string& target, const std::string& path, Fiel
 }
 
 void validate_no_backsteps(const std::string& target, const std::string& path, FieldErrors& errors) {
-  for (const std::string& part : split(target, '/')) {
+  for (const std::string_view part : PartsOf(target, '/')) {
     if (part == "..") return errors.invalid(path, target, "must not contain '..'");
   }
 }

@@ -4,6 +4,7 @@
 #include <string_view>
 #include <vector>
 
+#include "libs/common/base/parts_of.h"
 #include "libs/common/base/strings.h"
 
 namespace coxswain::registry {
@@ -40,11 +41,11 @@ void validate_path(const std::string& text, const std::string& path, FieldErrors
   if (text.front() != '/') errors.invalid(path, text, "must start with a '/'");
   std::string_view inner = std::string_view(text).substr(1);
   if (inner.ends_with('/')) inner.remove_suffix(1);
-  const std::vector<std::string> segments = split(inner, '/');
-  for (std::size_t i = 0; i < segments.size(); ++i) {
-    const std::string segment = indexed("segment", i);
-    if (segments[i].empty()) return errors.invalid(path, text, segment + " may not be empty");
-    const api::NameErrors wrong = api::check_dns1123_subdomain(segments[i]);
+  std::size_t index = 0;
+  for (const std::string_view part : PartsOf(inner, '/')) {
+    const std::string segment = indexed("segment", index++);
+    if (part.empty()) return errors.invalid(path, text, segment + " may not be empty");
+    const api::NameErrors wrong = api::check_dns1123_subdomain(part);
     if (!wrong.empty()) return errors.invalid(path, text, segment + ": " + wrong.front());
   }
 }

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <sstream>
 
+#include "libs/common/base/parts_of.h"
 #include "libs/common/base/strings.h"
 #include "libs/common/base/text_map.h"
 #include "services/kubelet/core/container_spec.h"
@@ -47,7 +48,7 @@ void add_options(std::vector<std::string>& list, const std::vector<v1::PodDNSCon
     if (seen.insert(o->name).second)
       own.push_back(o->value && !o->value->empty() ? o->name + ":" + *o->value : o->name);
   }
-  std::erase_if(list, [&](const std::string& old) { return seen.count(split(old, ':').front()) > 0; });
+  std::erase_if(list, [&](const std::string& old) { return seen.count(*PartsOf(old, ':')) > 0; });
   list.insert(list.end(), own.rbegin(), own.rend());
 }
 

@@ -72,6 +72,7 @@ bool label_matches(std::string_view pattern, std::string_view label) {
 }
 
 bool host_matches(const std::string& pattern, const std::vector<std::string>& labels) {
+  if (std::ranges::count(pattern, '.') + 1 != std::ssize(labels)) return false;
   return std::ranges::equal(split(pattern, '.'), labels, label_matches);
 }
 

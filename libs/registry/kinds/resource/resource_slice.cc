@@ -34,6 +34,7 @@ bool is_part(std::string_view text, bool may_be_word) {
 
 // A version of semver.org 2.0.0: "1.2.3-beta.1+build".
 bool is_version(const std::string& text) {
+  if (text.size() > 1024) return false;  // splitting it would take too much memory
   const std::size_t plus = text.find('+');
   const std::string core = text.substr(0, plus);
   const std::size_t dash = core.find('-');
