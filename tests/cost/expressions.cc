@@ -11,7 +11,7 @@ namespace {
 
 Work compile(json::Value spec) {
   const auto shared = std::make_shared<const json::Value>(std::move(spec));
-  return {json::write(*shared).size(), [shared] { (void)registry::compile_policy(*shared); }};
+  return {json::write(*shared).size(), [shared] { (void)registry::compile_new_policy(*shared); }};
 }
 
 // Each of 32 expressions has `head`, and then `part` as often as it fits.

@@ -148,6 +148,7 @@ struct RememberedPolicy {
 CompiledPolicy compile_policy(const json::Value& spec, const PolicyTypes& types) {
   CompiledPolicy policy = Compiler(spec, types).compile(cel::Checks::kStrict);
   if (types.object != nullptr || !has_mistakes(policy)) return policy;
+  policy = {};  // frees its memory
   // The checks also decide the types of the variables, so all expressions need the same checks.
   return Compiler(spec, types).compile(cel::Checks::kLax);
 }
