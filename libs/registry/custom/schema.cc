@@ -27,6 +27,7 @@ std::optional<double> number_at(const json::Value& schema, std::string_view key)
 
 std::vector<SchemaNode> compile_all(const json::Value& schema, std::string_view key) {
   std::vector<SchemaNode> nodes;
+  nodes.reserve(json::list_at(schema, key).size());
   for (const json::Value& each : json::list_at(schema, key)) nodes.push_back(compile(each));
   return nodes;
 }
