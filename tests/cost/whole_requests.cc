@@ -147,6 +147,16 @@ void add_pod_changes(std::vector<Row>& rows) {
         {"PATCH", kCore + "pods/x", fill(half, head, reversed(R"({"image":"j","name":"c)", "\"}"), "]}}"),
          "application/strategic-merge-patch+json"}};
   }));
+  rows.push_back(request_row("PATCH: status of a Pod with many empty arguments", [](std::size_t bytes) {
+    // The largest pods of this shape still take too much (decision 0067).
+    const std::string pod = fill(
+        std::min(bytes, kMostStored / 2),
+        R"({"metadata":{"name":"x"},"spec":{"containers":[{"name":"c","image":"i","args":[)",
+        [](std::size_t) { return R"("")"; }, "]}]}}");
+    return Scene{{{"POST", kCore + "pods", pod}},
+                 {"PATCH", kCore + "pods/x/status", R"({"status":{"message":"a"}})",
+                  "application/strategic-merge-patch+json"}};
+  }));
   rows.push_back(request_row("POST: annotations of a Binding", [](std::size_t bytes) {
     const std::string pod = R"({"metadata":{"name":"x"},"spec":{"containers":[{"name":"c","image":"i"}]}})";
     return Scene{{{"POST", kCore + "pods", pod}},

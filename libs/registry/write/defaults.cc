@@ -97,7 +97,8 @@ void restore_metadata(const json::Value& old, json::Value& object) {
 
 // A status update changes only the status, labels, annotations and finalizers. With `keeps_metadata`, it
 // changes only the status.
-json::Value status_update(const json::Value& old, const json::Value& object, bool keeps_metadata) {
+json::Value status_update(const json::Value& old, json::Value object, bool keeps_metadata) {
+  object.erase("spec");  // otherwise it would be in memory three times
   json::Value result = old;
   copy_member(object, result, "status");
   json::Value& metadata = result["metadata"];
@@ -120,7 +121,7 @@ api::ApiResult<void> complete_changed(Attempt& attempt) {
   const Strategy& strategy = attempt.strategy();
   const Context context = attempt.call.context();
   if (attempt.rules == Rules::kStatus) {
-    object = status_update(old, object, attempt.status_keeps_metadata());
+    object = status_update(old, std::move(object), attempt.status_keeps_metadata());
     if (strategy.prepare_status_update != nullptr) strategy.prepare_status_update(context, old, object);
     return {};
   }
