@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "libs/common/base/parts_of.h"
 #include "libs/common/base/strings.h"
 
 namespace coxswain::kubelet {
@@ -74,14 +75,14 @@ std::string target_of(std::string_view path) {
 // Resolves "." and ".." in the path of a target that begins with a slash (RFC 3986, section 5.2.4).
 std::string without_dots(const std::string& target) {
   const std::size_t query = std::min(target.find('?'), target.size());
-  const std::vector<std::string> parts = split(target.substr(1, query - 1), '/');
-  std::vector<std::string> kept;
-  for (const std::string& part : parts) {
-    if (part == ".." && !kept.empty()) kept.pop_back();
-    const bool is_dots = part == "." || part == "..";
-    if (!is_dots || &part == &parts.back()) kept.push_back(is_dots ? "" : part);
+  std::string out;
+  bool is_dots = false;
+  for (const std::string_view part : PartsOf(std::string_view(target).substr(1, query - 1), '/')) {
+    if (part == ".." && !out.empty()) out.resize(out.rfind('/'));
+    is_dots = part == "." || part == "..";
+    if (!is_dots) (out += '/') += part;
   }
-  return "/" + join(kept, "/") + target.substr(query);
+  return out + (is_dots ? "/" : "") + target.substr(query);
 }
 
 }  // namespace
@@ -128,6 +129,9 @@ Result<HttpProbe> http_probe(const v1::HTTPGetAction& action, const v1::Containe
 }
 
 std::optional<HttpProbe> redirected(const HttpProbe& from, std::string_view location) {
+  // The pod chooses the location, but the kubelet pays for it. Relative locations add up.
+  constexpr std::size_t kMostBytes = 8192;
+  if (location.size() > kMostBytes || from.target.size() > kMostBytes) return std::nullopt;
   HttpProbe out = from;
   const auto scheme = location.find("://");
   if (scheme != std::string_view::npos && scheme < location.find_first_of("/?#")) {

@@ -28,7 +28,7 @@ Result<int> container_port(const api::IntOrString& port, const v1::Container& co
 Result<HttpProbe> http_probe(const v1::HTTPGetAction& action, const v1::Container& container,
                              const std::string& ip);
 // Returns the target of a redirect, or nullopt if it is on another host. As in Kubernetes, probes do not
-// follow such redirects.
+// follow such redirects. A very long location is not followed either.
 std::optional<HttpProbe> redirected(const HttpProbe& from, std::string_view location);
 
 }  // namespace coxswain::kubelet

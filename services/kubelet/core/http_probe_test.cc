@@ -105,6 +105,8 @@ TEST_CASE("http probe: redirects are followed within the host") {
   CHECK(leads("x") == "http://10.1.2.3:80/a/x");
   CHECK(leads("./x/") == "http://10.1.2.3:80/a/x/");
   CHECK(leads("../../x//y/..?/../z") == "http://10.1.2.3:80/x//?/../z");
+  CHECK(leads("/a" + std::string(9000, '/')) == "nowhere");
+  CHECK(leads("/..") == "http://10.1.2.3:80/");
   CHECK(leads("?z") == "http://10.1.2.3:80/a/b?z");
   CHECK(leads("https://10.1.2.3/x") == "https://10.1.2.3:443/x");
   CHECK(leads("http://10.1.2.3:81") == "http://10.1.2.3:81/");
