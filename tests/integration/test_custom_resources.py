@@ -70,6 +70,20 @@ def test_a_definition_is_published_within_a_second(s):
         equal(s.call("DELETE", DEFINITIONS + "/servers.example.com").status, 200, "the deletion")
 
 
+def test_the_timeout_of_a_client_cannot_skip_a_policy(s):
+    """This is not a conformance case, because kube-apiserver may close the connection instead of answering."""
+    policies = "/apis/admissionregistration.k8s.io/v1/validatingadmissionpolic"
+    rule = {"apiGroups": ["example.com"], "apiVersions": ["v2"], "operations": ["CREATE"], "resources": ["servers"]}
+    policy = {"failurePolicy": "Ignore", "matchConstraints": {"resourceRules": [rule]}, "validations": [{"expression": "has(object.host)"}]}
+    for path, spec in ((policies + "ies", policy), (policies + "ybindings", {"policyName": "a", "validationActions": ["Deny"]})):
+        equal(s.call("POST", path, {"metadata": {"name": "a"}, "spec": spec}).status, 201, path)
+    with socket.create_server(("127.0.0.1", 0)) as silent:
+        webhook = {"conversionReviewVersions": ["v1"], "clientConfig": {"url": f"https://127.0.0.1:{silent.getsockname()[1]}/"}}
+        define(s, version("v1", "address"), version("v2", "host"), conversion={"strategy": "Webhook", "webhook": webhook})
+        answer = s.call("POST", V1 + "?timeout=1s", {"apiVersion": "example.com/v1", "kind": "Server", "metadata": {"name": "a"}})
+    equal((answer.status, s.call("GET", V1 + "/a").status), (504, 404), "the write has timed out")
+
+
 def test_coxctl_and_restart(s):
     define(s, version("v1", "address"))
     for address in ("a:1", "b:2"):
