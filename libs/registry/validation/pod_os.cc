@@ -1,6 +1,7 @@
 // The fields of a pod that depend on its operating system.
 #include <algorithm>
 
+#include "libs/common/base/parts_of.h"
 #include "libs/common/base/strings.h"
 #include "libs/registry/validation/ratcheted_pod_rules.h"
 
@@ -14,11 +15,8 @@ bool is_windows_domain(std::string_view domain) {
   if (domain.empty() || domain.front() == '.') return false;
   const auto characters = std::ranges::count_if(domain, [](char c) { return (c & 0xc0) != 0x80; });
   if (characters <= 15) return domain.find_first_of("/:*?\"<>|") == std::string_view::npos;
-  for (std::size_t start = 0; start <= domain.size();) {
-    const std::size_t end = std::min(domain.find('.', start), domain.size());
-    if (!api::check_dns1123_label(to_lower(std::string(domain.substr(start, end - start)))).empty())
-      return false;
-    start = end + 1;
+  for (const std::string_view label : PartsOf(domain, '.')) {
+    if (!api::check_dns1123_label(to_lower(label)).empty()) return false;
   }
   return true;
 }
