@@ -18,6 +18,23 @@ namespace {
 constexpr int kMostFailures = 5;                      // further failures do not lengthen the delay
 constexpr std::size_t kMostStatusBytes = 1536 << 10;  // the size limit of an API object
 
+constexpr std::uint64_t kWritesWithoutPause = 20;  // enough for a pod to start
+constexpr std::size_t kMostBytesWithoutPause = 128 << 10;
+constexpr std::size_t kBytesPerSecond = 32 << 10;
+
+// Each write makes the api-server and all watchers process the whole pod, and the pod's user does not pay for
+// that.
+std::chrono::seconds pause_after_write(const v1::Pod& pod, std::uint64_t writes) {
+  if (writes < kWritesWithoutPause) return {};
+  const std::size_t bytes = json::write(to_json(pod)).size();
+  return std::chrono::seconds(bytes <= kMostBytesWithoutPause ? 0 : bytes / kBytesPerSecond);
+}
+
+bool reports_ready(const v1::PodStatus& status) {
+  return std::ranges::any_of(status.conditions,
+                             [](const auto& c) { return c.type == "Ready" && c.status == "True"; });
+}
+
 // Whether the API has rejected the status permanently, so that a retry would not help.
 bool is_refused(const api::Status& answer) {
   return answer.code == 400 || answer.code == 413 || answer.code == 422;
@@ -76,6 +93,9 @@ void StatusWriter::set(std::shared_ptr<const v1::Pod> pod, v1::PodStatus status)
   if (is_new) item.turn = turns_;
   item.pod = std::move(pod);  // frees the old version, even if the status is unchanged
   if (item.text == text) return;
+  // Services must not send traffic to a pod that has failed or has lost its address.
+  item.is_urgent |= status.phase != item.status.phase || status.podIP != item.status.podIP ||
+                    (item.was_sent_ready && !reports_ready(status));
   item.status = std::move(status);
   item.text = std::move(text);
   changed_.notify_all();
@@ -83,6 +103,10 @@ void StatusWriter::set(std::shared_ptr<const v1::Pod> pod, v1::PodStatus status)
 
 bool StatusWriter::flush(const std::string& uid, std::int64_t timeout_ms) {
   std::unique_lock lock(mutex_);
+  if (const auto it = items_.find(uid); it != items_.end() && it->second.text != it->second.sent) {
+    it->second.is_urgent = true;
+    changed_.notify_all();
+  }
   return changed_.wait_for(lock, std::chrono::milliseconds(timeout_ms), [&] {
     const auto it = items_.find(uid);
     return it == items_.end() || it->second.text == it->second.sent;
@@ -102,7 +126,7 @@ v1::PodStatus StatusWriter::latest(const std::string& uid) const {
 
 // Serves the namespaces round-robin in name order, and the pods of each namespace round-robin, because new
 // statuses may arrive faster than they can be written. Pods whose write has just failed come last.
-std::string StatusWriter::next() const {
+std::string StatusWriter::next(Clock::time_point now) const {
   const auto rank = [this](const Item& item) {
     const std::string_view ns = item.pod->metadata.namespace_;
     const bool has_failed = item.turn > turns_;
@@ -112,6 +136,7 @@ std::string StatusWriter::next() const {
   const std::pair<const std::string, Item>* best = nullptr;
   for (const auto& entry : items_) {
     if (entry.second.text == entry.second.sent) continue;
+    if (!entry.second.is_urgent && now < entry.second.paused_until) continue;
     if (!best || rank(entry.second) < rank(best->second)) best = &entry;
   }
   return best ? best->first : "";
@@ -120,21 +145,24 @@ std::string StatusWriter::next() const {
 void StatusWriter::loop(std::stop_token stop) {
   std::unique_lock lock(mutex_);
   while (true) {
-    const std::string uid = next();
+    const bool is_stopping = stop.stop_requested();
+    const std::string uid = next(is_stopping ? Clock::time_point::max() : Clock::now());
     bool failing = false;
     if (uid.empty()) {
-      if (stop.stop_requested()) return;
+      if (is_stopping) return;
       changed_.wait(lock, stop, [&] {
-        return std::any_of(items_.begin(), items_.end(),
-                           [](const auto& i) { return i.second.text != i.second.sent; });
+        return std::ranges::any_of(items_, [](const auto& i) { return i.second.text != i.second.sent; });
       });
-      if (stop.stop_requested() && items_.empty()) return;
+      changed_.wait_for(lock, stop, std::chrono::seconds(1), [&] { return !next(Clock::now()).empty(); });
       continue;
     }
     const Item item = items_[uid];
+    items_[uid].is_urgent = false;
+    items_[uid].was_sent_ready = reports_ready(item.status);
     last_namespace_ = item.pod->metadata.namespace_;
     lock.unlock();
     const auto written = write_what_is_accepted(pod_api_, *item.pod, item.status, item.text.size());
+    const std::chrono::seconds pause = pause_after_write(*item.pod, item.writes);
     lock.lock();
     const auto it = items_.find(uid);
     if (it == items_.end()) continue;
@@ -147,9 +175,13 @@ void StatusWriter::loop(std::stop_token stop) {
       }
       it->second.sent = item.text;
       it->second.failures = 0;
+      ++it->second.writes;
+      it->second.paused_until = Clock::now() + pause;
+      if (it->second.text == item.text) it->second.is_urgent = false;  // flush() may have set it again
       changed_.notify_all();
     } else {
       failing = true;
+      it->second.paused_until = {};
       // Other pods are written first, but this pod's delay is bounded.
       it->second.failures = std::min(it->second.failures + 1, kMostFailures);
       it->second.turn += std::uint64_t{8} << it->second.failures;

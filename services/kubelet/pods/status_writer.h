@@ -1,7 +1,8 @@
 // Sends pod statuses to the API from a thread of its own. It sends only the latest status of each pod, and
-// only if it has changed.
+// only if it has changed. A very large pod whose status keeps changing is written less often.
 #pragma once
 
+#include <chrono>
 #include <condition_variable>
 #include <cstdint>
 #include <map>
@@ -27,15 +28,20 @@ class StatusWriter {
   v1::PodStatus latest(const std::string& uid) const;  // empty if the pod has no status yet
 
  private:
+  using Clock = std::chrono::steady_clock;
   struct Item {
     std::shared_ptr<const v1::Pod> pod;
     v1::PodStatus status;
     std::string text;  // `status` as JSON
     std::string sent;  // the last status that the API has accepted
     int failures = 0;
+    std::uint64_t writes = 0;
+    bool was_sent_ready = false;
+    bool is_urgent = false;  // `status` does not wait for `paused_until`
+    Clock::time_point paused_until;
     std::uint64_t turn = 0;  // within a namespace, the pod with the lowest number is written next
   };
-  std::string next() const;  // the uid of the pod to write now; "": none
+  std::string next(Clock::time_point now) const;  // the uid of the pod to write now; "": none
   void loop(std::stop_token stop);
 
   PodApi& pod_api_;

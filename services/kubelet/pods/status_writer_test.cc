@@ -2,6 +2,7 @@
 
 #include <catch2/catch.hpp>
 
+#include <atomic>
 #include <string>
 
 #include "services/kubelet/pods/fake_pod_api.h"
@@ -88,4 +89,45 @@ TEST_CASE("status writer: the phase and the address arrive even if the status of
   writer.stop();
   CHECK(cluster.statuses["0"].phase == "Running");
   CHECK(cluster.statuses["0"].podIP == "10.0.0.2");
+}
+
+TEST_CASE("status writer: a large pod whose status keeps changing waits, unless the change is urgent") {
+  struct Counting : FakePodApi {
+    api::ApiResult<void> write_status(const v1::Pod& pod, const v1::PodStatus&) override {
+      if (pod.metadata.uid == "0") ++writes;
+      return {};
+    }
+    std::atomic<int> writes = 0;
+  } cluster;
+  using Change = void (*)(v1::PodStatus&);
+  const auto [name, bytes, change, waits] = GENERATE(table<const char*, int, Change, bool>({
+      {"a small pod", 1'000, [](v1::PodStatus& s) { s.message = "new"; }, false},
+      {"a large pod", 1'000'000, [](v1::PodStatus& s) { s.message = "new"; }, true},
+      {"a new phase", 1'000'000, [](v1::PodStatus& s) { s.phase = "Failed"; }, false},
+      {"a new address", 1'000'000, [](v1::PodStatus& s) { s.podIP = "10.0.0.3"; }, false},
+      {"not ready", 1'000'000, [](v1::PodStatus& s) { s.conditions[0].status = "False"; }, false},
+  }));
+  INFO(name);
+  auto pod = std::make_shared<v1::Pod>(*pod_with_uid("0"));
+  pod->spec.hostname.assign(bytes, 'x');
+  v1::PodStatus status;
+  status.conditions.emplace_back().type = "Ready";
+  status.conditions[0].status = "True";
+  StatusWriter writer(cluster);
+  writer.start();
+  for (int i = 0; i < 25; ++i) {
+    status.message = std::to_string(i);
+    writer.set(pod, status);
+    REQUIRE(writer.flush("0", 10'000));
+  }
+  change(status);
+  writer.set(pod, status);
+  // Pods are written in turn, so the first pod has had its turn after these writes.
+  for (const char* message : {"a", "b"}) {
+    writer.set(pod_with_uid("1"), status_with(message));
+    REQUIRE(writer.flush("1", 10'000));
+  }
+  CHECK(cluster.writes == (waits ? 25 : 26));
+  writer.stop();
+  CHECK(cluster.writes == 26);
 }
