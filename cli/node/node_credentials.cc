@@ -12,6 +12,7 @@
 #include "libs/common/files/descriptor.h"
 #include "libs/common/files/whole_file.h"
 #include "libs/common/json/members.h"
+#include "libs/common/pki/authorities.h"
 #include "libs/common/pki/identities.h"
 #include "libs/common/pki/joining.h"
 #include "libs/common/pki/signer.h"
@@ -178,24 +179,43 @@ Result<void> renew_once(const std::string& data_dir) {
   if (options.name.empty())
     return make_error(ErrorCode::kNotFound, "no node is set up in " + data_dir + ": check --data-dir");
   if (valid_for_ms(data_dir + "/pki/kubelet") <= 0 && !read_file(data_dir + "/pki/kubelet.new.crt").ok())
-    return make_error(
-        ErrorCode::kUnauthenticated,
-        "the certificate of this node has expired, or its key is damaged: join again with a new token");
+    return make_error(ErrorCode::kUnauthenticated,
+                      "the certificate of this node has expired, or its key is damaged: run `coxctl node "
+                      "token` on the control plane, then run the printed command on this machine, with the "
+                      "flags of the first join. The node keeps its name and its data");
   COX_ASSIGN_OR_RETURN(const kubeconfig::Config config,
                        kubeconfig::load(data_dir + "/kubeconfig/kubelet.conf"));
   options.server = config.server;
   return ensure_node_credentials(options, config.ca_pem);
 }
 
+Result<http::ClientResponse> download_ca(const http::ClientOptions& server, const std::string& target) {
+  COX_ASSIGN_OR_RETURN(const auto client, http::make_client(server));
+  return client->send({.target = target, .max_body_bytes = 64 * 1024});
+}
+
+// Writes the CA with which the kubelet verifies its clients. The pinned CA vouches for the server that sends
+// it.
+Result<void> ensure_client_ca(const NodeOptions& options, const std::string& ca_pem) {
+  const std::string path = options.data_dir + "/pki/client-ca.crt";
+  if (!pki::is_serving_ca(ca_pem)) return write_when_changed(path, ca_pem, 0644);
+  // Until the node has joined, the file may be left from an attempt to join another cluster.
+  if (!joined_name(options.data_dir).empty() && pki::pin_ca(read_file(path).value_or("")).ok()) return {};
+  COX_ASSIGN_OR_RETURN(const http::ClientResponse answer,
+                       download_ca({.base_url = options.server, .ca_pem = ca_pem}, "/cacerts?clients"));
+  const Result<pki::PinnedCa> ca = pki::pin_ca(answer.body);
+  if (answer.status != 200 || !ca.ok())
+    return make_error(ErrorCode::kUnavailable, options.server + " did not return the client CA (status " +
+                                                   std::to_string(answer.status) +
+                                                   "): try again when it is ready");
+  return write_when_changed(path, ca->pem, 0644);
+}
+
 // A mistyped api-server address must not replace the working address in the node's kubeconfigs.
 Result<void> check_new_server(const NodeOptions& options, const std::string& ca_pem) {
   const Result<kubeconfig::Config> used = kubeconfig::load(options.data_dir + "/kubeconfig/kubelet.conf");
   if (!used.ok() || used->server == options.server) return {};
-  http::ClientOptions server;
-  server.base_url = options.server;
-  server.ca_pem = ca_pem;
-  COX_ASSIGN_OR_RETURN(const auto client, http::make_client(server));
-  const auto answer = client->send({.target = "/cacerts", .max_body_bytes = 64 * 1024});
+  const auto answer = download_ca({.base_url = options.server, .ca_pem = ca_pem}, "/cacerts");
   if (answer.ok()) return {};
   return make_error(ErrorCode::kUnavailable, "the cluster does not answer at " + options.server + " (" +
                                                  answer.error().message + "), so this node keeps using " +
@@ -218,9 +238,7 @@ Result<std::string> find_pinned_ca(const NodeOptions& options) {
   http::ClientOptions server;
   server.base_url = options.server;
   server.insecure_skip_verify = true;  // nothing secret is sent, and the CA's hash is checked below
-  COX_ASSIGN_OR_RETURN(const auto client, http::make_client(server));
-  COX_ASSIGN_OR_RETURN(const http::ClientResponse answer,
-                       client->send({.target = "/cacerts", .max_body_bytes = 64 * 1024}));
+  COX_ASSIGN_OR_RETURN(const http::ClientResponse answer, download_ca(server, "/cacerts"));
   const Result<pki::PinnedCa> ca = pki::pin_ca(answer.body);
   if (answer.status != 200 || !ca.ok())
     return make_error(ErrorCode::kUnavailable, options.server + " did not return a cluster CA (status " +
@@ -250,6 +268,7 @@ Result<void> ensure_node_credentials(const NodeOptions& options, const std::stri
   cluster.server = options.server;
   cluster.ca_pem = ca_pem;
   COX_RETURN_IF_ERROR(write_when_changed(keys + "ca.crt", ca_pem, 0644));
+  COX_RETURN_IF_ERROR(ensure_client_ca(options, ca_pem));
   const std::vector<NodeCertificate> certificates = certificates_of_node(options.name);
   for (const NodeCertificate& each : certificates) COX_RETURN_IF_ERROR(install_new_pair(keys + each.file));
   COX_RETURN_IF_ERROR(keep_join_key(keys));

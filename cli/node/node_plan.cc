@@ -146,12 +146,12 @@ std::vector<NodeDaemon> plan_node_daemons(const NodeOptions& options, const Node
   const std::string ports = reserved_ports_flag(options.server), ip = "node-ip=" + options.ip;
   const std::string resolv_conf = "resolv-conf=" + machine.resolv_conf;
   const std::string dns = std::string("cluster-dns=") + kNameServer;
-  add_daemon(
-      "kubelet", "10248",
-      {ip, ports, resolv_conf, dns, "root-dir=" + dir + "/kubelet", "docker-socket=" + options.docker_socket,
-       "tls-cert-file=" + dir + "/pki/kubelet-serving.crt",
-       "tls-private-key-file=" + dir + "/pki/kubelet-serving.key", "client-ca-file=" + dir + "/pki/ca.crt"},
-      options.kubelet_flags);
+  add_daemon("kubelet", "10248",
+             {ip, ports, resolv_conf, dns, "root-dir=" + dir + "/kubelet",
+              "docker-socket=" + options.docker_socket, "tls-cert-file=" + dir + "/pki/kubelet-serving.crt",
+              "tls-private-key-file=" + dir + "/pki/kubelet-serving.key",
+              "client-ca-file=" + dir + "/pki/client-ca.crt"},
+             options.kubelet_flags);
   // Machines that are not nodes reach pods through node ports only.
   add_daemon("kube-proxy", "10256", {ports, "client-cidrs=none"}, options.proxy_flags);
   add_daemon("coxswain-dns", "10254", {ip, resolv_conf, dns, std::string("client-cidrs=") + kPodRange},

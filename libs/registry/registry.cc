@@ -80,7 +80,7 @@ Registry::Registry(store::Store& store, Options options)
   settings.make_objects = make_objects_ = [this, ask](std::stop_token stop) -> Result<void> {
     const KnownObjects known = core_->bootstrapped ? KnownObjects::kAsTheyAre : KnownObjects::kUpdated;
     const Result<void> made = make_system_objects(core_->options, ask, known, stop);
-    if (made.ok()) keep_authentication_map(core_->extensions->front_proxy.ca_pem, ask, stop);
+    if (made.ok()) keep_authentication_map(core_->extensions->front_proxy, ask, stop);
     if (!made.ok() || core_->bootstrapped) return made;
     COX_RETURN_IF_ERROR(core_->flow_control->read(core_->store, core_->options.seats, ask, stop));
     return repair_ip_addresses(core_->store, ask, kRepairsAtStart, stop);

@@ -34,7 +34,7 @@ struct User {
 
 // Ensures that the user's client certificate exists, and adds the kubeconfig to `changed` if it must be
 // written.
-Result<void> prepare_user(const CertificateOptions& options, const pki::KeyPair& ca, const User& user,
+Result<void> prepare_user(const CertificateOptions& options, const pki::Authorities& ca, const User& user,
                           Kubeconfigs& changed) {
   pki::CertificateRequest request;
   request.common_name = user.name;
@@ -43,13 +43,13 @@ Result<void> prepare_user(const CertificateOptions& options, const pki::KeyPair&
   const std::int64_t now = system_clock().unix_ms();
   COX_ASSIGN_OR_RETURN(
       const pki::KeyPair pair,
-      pki::ensure_certificate(options.data_dir + "/pki", user.file + "-client", ca, request, now));
+      pki::ensure_certificate(options.data_dir + "/pki", user.file + "-client", ca.client, request, now));
   kubeconfig::Config config;
   const Endpoint server = options.endpoint.value_or(Endpoint{options.advertise_address, options.port});
   config.server = "https://" + server.host + ":" + std::to_string(server.port);
   config.user = user.name;
   config.context = user.name + "@coxswain";
-  COX_ASSIGN_OR_RETURN(config.ca_pem, read_file(ca.certificate_path));
+  COX_ASSIGN_OR_RETURN(config.ca_pem, read_file(ca.serving.certificate_path));
   COX_ASSIGN_OR_RETURN(config.certificate_pem, read_file(pair.certificate_path));
   COX_ASSIGN_OR_RETURN(config.key_pem, read_file(pair.key_path));
   const std::string path = options.data_dir + "/kubeconfig/" + user.file + ".conf";
@@ -62,7 +62,7 @@ void add_name(const std::string& host, pki::CertificateRequest* request) {
   if (std::find(names.begin(), names.end(), host) == names.end()) names.push_back(host);
 }
 
-Result<void> prepare_node_users(const CertificateOptions& options, const pki::KeyPair& ca,
+Result<void> prepare_node_users(const CertificateOptions& options, const pki::Authorities& ca,
                                 const std::string& node_name, Kubeconfigs& changed) {
   const User dns{"coxswain-dns-" + node_name, "system:coxswain-dns", {pki::kOnNodeGroupPrefix + node_name}};
   const User kubelet{"kubelet-" + node_name, pki::kNodeUserPrefix + node_name, {pki::kNodesGroup}};
@@ -70,7 +70,7 @@ Result<void> prepare_node_users(const CertificateOptions& options, const pki::Ke
   return prepare_user(options, ca, kubelet, changed);
 }
 
-Result<pki::KeyPair> ensure_kubelet_serving(const CertificateOptions& options, const pki::KeyPair& ca,
+Result<pki::KeyPair> ensure_kubelet_serving(const CertificateOptions& options, const pki::Authorities& ca,
                                             const std::string& node_name,
                                             const std::vector<std::string>& ip_addresses) {
   pki::CertificateRequest serving;
@@ -81,7 +81,7 @@ Result<pki::KeyPair> ensure_kubelet_serving(const CertificateOptions& options, c
     if (std::ranges::count(serving.ip_addresses, ip) == 0) serving.ip_addresses.push_back(ip);
   }
   serving.server = true;
-  return pki::ensure_certificate(options.data_dir + "/pki", "kubelet-" + node_name, ca, serving,
+  return pki::ensure_certificate(options.data_dir + "/pki", "kubelet-" + node_name, ca.serving, serving,
                                  system_clock().unix_ms());
 }
 
@@ -91,9 +91,9 @@ Result<void> save_kubeconfigs(const Kubeconfigs& kubeconfigs) {
   return {};
 }
 
-Result<pki::KeyPair> ensure_ca(const CertificateOptions& options) {
+Result<pki::Authorities> ensure_authorities(const CertificateOptions& options) {
   COX_RETURN_IF_ERROR(make_data_dir(options.data_dir));
-  return pki::ensure_ca(options.data_dir + "/pki", system_clock().unix_ms());
+  return pki::ensure_authorities(options.data_dir + "/pki", system_clock().unix_ms());
 }
 
 }  // namespace
@@ -138,7 +138,7 @@ Result<ServerCertificates> ensure_server_certificates(const CertificateOptions& 
   const std::string dir = options.data_dir + "/pki";
   const std::int64_t now = system_clock().unix_ms();
   ServerCertificates out;
-  COX_ASSIGN_OR_RETURN(out.ca, ensure_ca(options));
+  COX_ASSIGN_OR_RETURN(out.authorities, ensure_authorities(options));
   pki::CertificateRequest serving;
   serving.common_name = "kube-apiserver";
   serving.dns_names = {"localhost",
@@ -153,30 +153,32 @@ Result<ServerCertificates> ensure_server_certificates(const CertificateOptions& 
   }
   if (options.endpoint) add_name(options.endpoint->host, &serving);
   serving.server = true;
-  COX_ASSIGN_OR_RETURN(out.serving, pki::ensure_certificate(dir, "apiserver", out.ca, serving, now));
+  COX_ASSIGN_OR_RETURN(out.serving,
+                       pki::ensure_certificate(dir, "apiserver", out.authorities.serving, serving, now));
   pki::CertificateRequest client;
   client.common_name = pki::kKubeletClientUser;
   client.organizations = {pki::kKubeletClientGroup};
   client.client = true;
-  COX_ASSIGN_OR_RETURN(out.kubelet_client,
-                       pki::ensure_certificate(dir, "apiserver-kubelet-client", out.ca, client, now));
+  COX_ASSIGN_OR_RETURN(out.kubelet_client, pki::ensure_certificate(dir, "apiserver-kubelet-client",
+                                                                   out.authorities.client, client, now));
   client.common_name = pki::kFrontProxyUser;
   client.organizations.clear();
-  COX_ASSIGN_OR_RETURN(out.front_proxy,
-                       pki::ensure_certificate(dir, "front-proxy-client", out.ca, client, now));
+  COX_ASSIGN_OR_RETURN(out.front_proxy, pki::ensure_certificate(dir, "front-proxy-client",
+                                                                out.authorities.front_proxy, client, now));
   if (options.member_id != 0) {
     pki::CertificateRequest member;
     member.common_name = store::member_name(options.member_id);
     member.organizations = {store::kMembersOrganization};
     member.server = member.client = true;
     const std::string name = "store-member-" + std::to_string(options.member_id);
-    COX_ASSIGN_OR_RETURN(out.store_member, pki::ensure_certificate(dir, name, out.ca, member, now));
+    COX_ASSIGN_OR_RETURN(out.store_member,
+                         pki::ensure_certificate(dir, name, out.authorities.peer, member, now));
   }
   return out;
 }
 
 Result<PreparedUsers> prepare_users(const CertificateOptions& options) {
-  COX_ASSIGN_OR_RETURN(const pki::KeyPair ca, ensure_ca(options));
+  COX_ASSIGN_OR_RETURN(const pki::Authorities ca, ensure_authorities(options));
   const User users[] = {{"admin", "kubernetes-admin", {"system:masters"}},
                         {"scheduler", "system:kube-scheduler"},
                         {"controller-manager", "system:kube-controller-manager"},
@@ -195,7 +197,7 @@ Result<PreparedUsers> prepare_users(const CertificateOptions& options) {
 Result<void> publish_users(const CertificateOptions& options, const PreparedUsers& prepared) {
   if (const std::string own = host_name(); check_node_name(own).ok())
     COX_RETURN_IF_ERROR(
-        ensure_kubelet_serving(options, prepared.ca, own, {"127.0.0.1", options.advertise_address}));
+        ensure_kubelet_serving(options, prepared.authorities, own, {"127.0.0.1", options.advertise_address}));
   return save_kubeconfigs(prepared.changed);
 }
 
@@ -214,7 +216,7 @@ Result<void> check_node_name(const std::string& name) {
 Result<void> ensure_node_certificates(const CertificateOptions& options, const std::string& node_name,
                                       const std::vector<std::string>& ip_addresses) {
   COX_RETURN_IF_ERROR(check_node_name(node_name));
-  COX_ASSIGN_OR_RETURN(const pki::KeyPair ca, ensure_ca(options));
+  COX_ASSIGN_OR_RETURN(const pki::Authorities ca, ensure_authorities(options));
   Kubeconfigs changed;
   COX_RETURN_IF_ERROR(ensure_kubelet_serving(options, ca, node_name, ip_addresses));
   COX_RETURN_IF_ERROR(prepare_node_users(options, ca, node_name, changed));

@@ -10,7 +10,7 @@
 
 #include "libs/common/base/result.h"
 #include "libs/common/kubeconfig/kubeconfig.h"
-#include "libs/common/pki/pki.h"
+#include "libs/common/pki/authorities.h"
 
 namespace coxswain::apiserver {
 
@@ -34,7 +34,7 @@ struct CertificateOptions {
 };
 
 struct ServerCertificates {
-  pki::KeyPair ca;
+  pki::Authorities authorities;
   pki::KeyPair serving;
   pki::KeyPair kubelet_client;
   pki::KeyPair front_proxy;
@@ -44,8 +44,8 @@ struct ServerCertificates {
 // Creates D, D/pki and D/kubeconfig, accessible only to their owner.
 Result<void> make_data_dir(const std::string& data_dir);
 
-// Ensures that this server's certificates exist:
-// D/pki/{ca,apiserver,apiserver-kubelet-client,front-proxy-client,store-member-N}.
+// Ensures that the CAs and this server's certificates exist:
+// D/pki/{apiserver,apiserver-kubelet-client,front-proxy-client,store-member-N}.
 Result<ServerCertificates> ensure_server_certificates(const CertificateOptions& options);
 
 // Ensures that the kubeconfigs of this server's clients exist:
@@ -54,7 +54,7 @@ Result<void> ensure_users(const CertificateOptions& options);
 
 using Kubeconfigs = std::map<std::string, kubeconfig::Config>;  // by path
 struct PreparedUsers {
-  pki::KeyPair ca;
+  pki::Authorities authorities;
   Kubeconfigs changed;  // those that are missing or outdated
 };
 // These are the two steps of ensure_users(). The first ensures that the client certificates exist, which is

@@ -54,7 +54,7 @@ Result<std::unique_ptr<store::Store>> open_group(const ServerOptions& options,
   group.cluster_id = options.cluster_id;
   group.client_url = "https://" + advertise_address + ":" + std::to_string(options.port);
   group.listen_address = options.peer_bind_address;
-  group.ca_path = certificates.ca.certificate_path;
+  group.ca_path = certificates.authorities.peer.certificate_path;
   group.certificate_path = certificates.store_member.certificate_path;
   group.key_path = certificates.store_member.key_path;
   group.election_timeout_ms = options.election_timeout_ms;
@@ -131,7 +131,8 @@ std::unique_ptr<store::Store> with_sealing(std::unique_ptr<store::Store> store, 
                                            const std::string& server) {
   namespace sealing = registry::sealing;
   auto masters = options.secrets_key_file.empty()
-                     ? sealing::open_key_file(options.data_dir + "/pki/secrets.key", certificates.ca.key_path)
+                     ? sealing::open_key_file(options.data_dir + "/pki/secrets.key",
+                                              certificates.authorities.serving.key_path)
                      : sealing::open_key_file(options.secrets_key_file, "");
   if (!options.kms_endpoint.empty()) {
     const grpc::CallRequest plugin{

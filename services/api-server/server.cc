@@ -159,7 +159,7 @@ Result<std::unique_ptr<http::Server>> listen(const ServerOptions& options,
   edge.max_connections = std::min(
       edge.max_connections, descriptors_for_connections(limit) - registry::descriptors_for_backends(limit));
   edge.tls = {certificates.serving.certificate_path, certificates.serving.key_path,
-              certificates.ca.certificate_path, false};
+              certificates.authorities.client.certificate_path, false};
   edge.on_own_error = [&gate](int status) {
     if (registry::Registry* ready = gate.load(std::memory_order_acquire)) ready->note_transport_error(status);
   };
@@ -178,6 +178,16 @@ Result<std::unique_ptr<http::Server>> listen(const ServerOptions& options,
       },
       registry::payer_of_request,
       options.disable_http2 ? http::Protocols::kHttp1 : http::Protocols::kHttp1AndHttp2);
+}
+
+Result<registry::FrontProxy> front_proxy_of(const ServerCertificates& certificates) {
+  registry::FrontProxy out;
+  out.certificate_path = certificates.front_proxy.certificate_path;
+  out.key_path = certificates.front_proxy.key_path;
+  COX_ASSIGN_OR_RETURN(out.ca_pem, read_file(certificates.authorities.front_proxy.certificate_path));
+  COX_ASSIGN_OR_RETURN(out.client_ca_pem, read_file(certificates.authorities.client.certificate_path));
+  COX_ASSIGN_OR_RETURN(out.serving_ca_pem, read_file(certificates.authorities.serving.certificate_path));
+  return out;
 }
 
 // `issue-cluster` writes this file, and the api-server deletes it when it next starts.
@@ -251,10 +261,10 @@ Result<void> run(const ServerOptions& options, const std::function<void()>& wait
   registry_options.event_ttl_ms = options.event_ttl_s * 1000;
   registry_options.several_servers = may_share_store(options);
   registry_options.store_admin = store::admin_of(*store);
-  registry_options.kubelet_client.ca_pem_path = certificates.ca.certificate_path;
+  registry_options.kubelet_client.ca_pem_path = certificates.authorities.serving.certificate_path;
   registry_options.kubelet_client.certificate_pem_path = certificates.kubelet_client.certificate_path;
   registry_options.kubelet_client.key_pem_path = certificates.kubelet_client.key_path;
-  COX_ASSIGN_OR_RETURN(const std::string ca_pem, read_file(certificates.ca.certificate_path));
+  COX_ASSIGN_OR_RETURN(const registry::FrontProxy front_proxy, front_proxy_of(certificates));
 
   // The kernel may choose the port, and objects and kubeconfigs must contain the real port. So the server
   // listens first, and `gate` holds requests off until the registry exists.
@@ -273,8 +283,7 @@ Result<void> run(const ServerOptions& options, const std::function<void()>& wait
                                                                  : ensure_users(users));
   store = with_sealing(std::move(store), options, certificates, advertise + ":" + std::to_string(real.port));
   registry = std::make_unique<registry::Registry>(*store, registry_options);
-  registry->set_front_proxy(
-      {certificates.front_proxy.certificate_path, certificates.front_proxy.key_path, ca_pem});
+  registry->set_front_proxy(front_proxy);
   gate.store(registry.get(), std::memory_order_release);
   const std::jthread renewal([&](const std::stop_token& stop) { renew_certificates(wanted, users, stop); });
   std::jthread notes([&](const std::stop_token& stop) {

@@ -32,7 +32,8 @@ int main(int argc, char** argv) {
       .capture_default_str();
   line.add_option("--cluster-signing-cert-file", options.settings.signing_certificate_file,
                   "Certificate of the CA that signs approved CertificateSigningRequests");
-  line.add_option("--cluster-signing-key-file", options.settings.signing_key_file, "Key of that CA");
+  line.add_option("--cluster-signing-key-file", options.settings.signing_key_file,
+                  "Key of that CA: pki/signing.key of an api-server, or pki/ca.key if there is no such file");
   coxswain::client::add_leader_election_flags(line, options.election);
   if (const auto exit_code = line.parse(argc, argv)) return *exit_code;
 

@@ -11,6 +11,7 @@
 #include "libs/common/files/whole_file.h"
 #include "libs/common/flags/command_line.h"
 #include "libs/common/log/log.h"
+#include "libs/common/pki/authorities.h"
 #include "services/kubelet/network/pod_network.h"
 #include "services/kubelet/node/claims.h"
 #include "services/kubelet/node/kernel_limits.h"
@@ -258,6 +259,11 @@ int main_with(int argc, char** argv) {
     std::cerr
         << "kubelet: --kubeconfig, --tls-cert-file, --tls-private-key-file and --client-ca-file are needed; "
            "`api-server issue-node NAME` makes them\n";
+    return 1;
+  }
+  if (pki::is_serving_ca(read_file(flags.client_ca).value_or(""))) {
+    std::cerr
+        << "kubelet: --client-ca-file is the CA of the servers: use pki/client-ca.crt of an api-server\n";
     return 1;
   }
   return run_daemon(flags.daemon, [&](Daemon& daemon) { return run(flags, daemon); });

@@ -38,7 +38,8 @@ class Bench:
         self.options, self.server = options, server
         self.is_peer = isinstance(server, KubeApiserver)
         pki = server.data / "pki"
-        subprocess.run("openssl req -x509 -CA ca.crt -CAkey ca.key -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes "
+        ca = "client-ca" if (pki / "client-ca.crt").exists() else "ca"
+        subprocess.run(f"openssl req -x509 -CA {ca}.crt -CAkey {ca}.key -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes "
                        "-subj /CN=jane -addext basicConstraints=CA:FALSE -addext extendedKeyUsage=clientAuth "
                        "-keyout jane.key -out jane.crt".split(), cwd=pki, check=True, capture_output=True)
         self.kubeconfig = server.home / "jane.conf"

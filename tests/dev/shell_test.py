@@ -762,6 +762,16 @@ def test_another_address_restarts_the_kubelet(m):
     check(wanted.read_text() == before.replace("192.0.2.1", "192.0.2.2") != before, "the supervisor restarts it with the new address")
 
 
+def test_daemons_get_the_files_of_separate_cas_if_there_are_any(m):
+    make_cluster(m.home)
+    script = "docker_socket() { :; }; daemon_arguments controller-manager; daemon_arguments kubelet"
+    for key, certificate in (("ca.key", "ca.crt"), ("signing.key", "client-ca.crt")):
+        for name in (key, certificate):
+            (m.home / "pki" / name).touch()
+        out = m.output(script)
+        check(f"signing-key-file\n{m.home}/pki/{key}\n" in out and f"client-ca-file\n{m.home}/pki/{certificate}\n" in out, out)
+
+
 def test_only_daemons_that_do_not_belong_are_stopped(m):
     """The list of daemons may be long. `daemons | grep -q` fails then, because grep ends at the first match."""
     (m.home / "run/wanted").mkdir(parents=True)

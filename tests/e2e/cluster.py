@@ -55,7 +55,7 @@ class Cluster:
             "coxswain-dns": ["--node-name", NODE, "--node-ip", NODE_IP],
             "kubelet": ["--node-name", NODE, "--node-ip", NODE_IP, "--root-dir", self.home / "kubelet", *self.engine.kubelet_flags,
                         "--tls-cert-file", pki / f"kubelet-{NODE}.crt", "--tls-private-key-file", pki / f"kubelet-{NODE}.key",
-                        "--client-ca-file", pki / "ca.crt", "--eviction-hard", self.eviction_hard, "--cluster-dns", "10.96.0.10"],
+                        "--client-ca-file", pki / "client-ca.crt", "--eviction-hard", self.eviction_hard, "--cluster-dns", "10.96.0.10"],
         }.get(kind, [])
         if number(name) > 1:
             flags += ["--healthz-bind-address", health_address(name)]

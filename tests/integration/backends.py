@@ -23,12 +23,12 @@ def restart_with(s, *flags):
     s.start()
 
 
-def issue(s, subject, names="IP:127.0.0.1"):
-    """Issues a certificate from the cluster's CA. Returns the certificate file and the key file."""
+def issue(s, subject, names="IP:127.0.0.1", ca="ca"):
+    """Issues a certificate from a CA of the cluster, by default for a server. Returns the certificate file and the key file."""
     base = pathlib.Path(tempfile.mkdtemp(dir=s.home))
     subprocess.run(["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-days", "1",
                     "-subj", subject, "-addext", f"subjectAltName={names}", "-addext", "basicConstraints=CA:FALSE",
-                    "-CA", s.data / "pki/ca.crt", "-CAkey", s.data / "pki/ca.key", "-keyout", base / "key", "-out", base / "crt"],
+                    "-CA", s.data / f"pki/{ca}.crt", "-CAkey", s.data / f"pki/{ca}.key", "-keyout", base / "key", "-out", base / "crt"],
                    check=True, capture_output=True)
     return base / "crt", base / "key"
 
@@ -40,7 +40,7 @@ def user(s, name, *rules):
     created(s, f"{rbac}/clusterrolebindings", {"metadata": {"name": name}, "subjects": [{"kind": "User", "name": name}],
                                                "roleRef": {"kind": "ClusterRole", "name": name}})
     context = s.tls(None)
-    context.load_cert_chain(*issue(s, f"/CN={name}"))
+    context.load_cert_chain(*issue(s, f"/CN={name}", ca="client-ca"))
     rule = rules[0]
     resource, _, subresource = rule["resources"][0].partition("/")
     review = {"spec": {"user": name, "resourceAttributes": {"verb": rule["verbs"][0], "group": rule["apiGroups"][0],

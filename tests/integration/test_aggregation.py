@@ -107,7 +107,6 @@ def test_a_server_serves_its_group(s):
     equal(s.call("GET", f"{THINGS}/..%2Fothers", context=reader).status, 404, "a path that could mean something else")
     equal(s.call("POST", THINGS, "x" * 200_000).json()["size"], 200_000, "a body")
     equal(s.call("GET", f"{THINGS}/moved").status, 502, "a redirect")
-    equal(s.call("GET", "/apis", context=s.tls("front-proxy-client")).status, 403, "the front proxy as a user")
 
     s.call("DELETE", f"{API_SERVICES}/v1.example.com")
     wait_until("the group is gone", 30, lambda: discovered(s) == [] and s.call("GET", THINGS).status == 404, 0.02)

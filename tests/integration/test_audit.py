@@ -47,7 +47,7 @@ def test_changes_are_recorded_by_default(s):
 
 def test_floods_of_refusals_and_reads_leave_the_changes_alone(s):
     node = s.tls(None)
-    node.load_cert_chain(*issue(s, "/O=system:nodes/CN=system:node:n"))
+    node.load_cert_chain(*issue(s, "/O=system:nodes/CN=system:node:n", ca="client-ca"))
     for method, target, context in (("DELETE", "pods/p", s.tls(None)), ("GET", "secrets/s", node), ("GET", "secrets/s", None)):
         connection = s.connect(context)
         for _ in range(200):

@@ -16,7 +16,7 @@ def certificate(s, name, ca_dir, days=1, begin=None):
     base = s.home / name
     openssl("req", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-keyout", f"{base}.key",
             "-out", f"{base}.csr", "-subj", "/O=system:masters/CN=kubernetes-admin")
-    openssl("x509", "-req", "-in", f"{base}.csr", "-CA", ca_dir / "ca.crt", "-CAkey", ca_dir / "ca.key", "-CAcreateserial",
+    openssl("x509", "-req", "-in", f"{base}.csr", "-CA", ca_dir / "client-ca.crt", "-CAkey", ca_dir / "client-ca.key", "-CAcreateserial",
             "-days", days, "-out", f"{base}.crt")
     context = s.tls(None)
     context.load_cert_chain(f"{base}.crt", f"{base}.key")
@@ -41,8 +41,8 @@ def test_certificates(s):
     check(s.call("GET", "/api/v1/pods", context=certificate(s, "mine", s.data / "pki")).status == 200, "our own CA is trusted")
     other = s.home / "other-ca"
     other.mkdir()
-    openssl("req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-keyout", other / "ca.key",
-            "-out", other / "ca.crt", "-subj", "/CN=kubernetes-ca", "-days", "1")
+    openssl("req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-keyout", other / "client-ca.key",
+            "-out", other / "client-ca.crt", "-subj", "/CN=kubernetes-ca", "-days", "1")
     check(refused(s, certificate(s, "stranger", other)), "another CA's certificate is refused")
     check(refused(s, certificate(s, "expired", s.data / "pki", days=-1)), "an expired certificate is refused")
     serving = s.tls(None)

@@ -26,7 +26,7 @@ def arguments(s, daemon, *flags, config=None, port=None, health=None):
         node = kubeconfig(s, daemon).stem
         out += ["--root-dir", s.home / "kubelet", "--docker-socket", s.home / "no.sock", "--node-ip", "127.0.0.1",
                 "--port", port or free_port(), "--tls-cert-file", s.data / f"pki/{node}.crt",
-                "--tls-private-key-file", s.data / f"pki/{node}.key", "--client-ca-file", s.data / "pki/ca.crt"]
+                "--tls-private-key-file", s.data / f"pki/{node}.key", "--client-ca-file", s.data / "pki/client-ca.crt"]
     return [str(a) for a in [*out, *flags]]
 
 

@@ -181,7 +181,7 @@ def test_tls_with_client_certificates(s):
         maker.stop()
         pki = maker.data / "pki"
         etcd = Etcd(s.home, tls=[f"--cert-file={pki}/apiserver.crt", f"--key-file={pki}/apiserver.key",
-                                 f"--trusted-ca-file={pki}/ca.crt", "--client-cert-auth"]).start()
+                                 f"--trusted-ca-file={pki}/client-ca.crt", "--client-cert-auth"]).start()
         files = [f"--etcd-cafile={pki}/ca.crt", f"--etcd-certfile={pki}/admin-client.crt",
                  f"--etcd-keyfile={pki}/admin-client.key"]
         code, lines = s.run_once(*etcd.flags(), files[0])

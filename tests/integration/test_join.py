@@ -12,11 +12,11 @@ MERGE = {"Content-Type": "application/merge-patch+json"}
 
 
 @contextlib.contextmanager
-def controllers(s):
+def controllers(s, key="signing.key"):
     process = subprocess.Popen([str(word) for word in (
         pathlib.Path(s.binary).parent / "controller-manager", "--kubeconfig", s.data / "kubeconfig/controller-manager.conf",
         "--no-leader-elect", "--healthz-bind-address", "", "--cluster-signing-cert-file", s.data / "pki/ca.crt",
-        "--cluster-signing-key-file", s.data / "pki/ca.key")], stderr=subprocess.DEVNULL)
+        "--cluster-signing-key-file", s.data / "pki" / key)], stderr=subprocess.DEVNULL)
     try:
         yield
     finally:
@@ -87,7 +87,7 @@ def test_a_machine_joins_renews_and_leaves(s):
         succeeds(join(s, "a", "worker", token, server, ca_hash))  # a node can join again with the same key and name
 
         request = openssl("req", "-new", "-key", pki / "kubelet.key", "-subj", "/O=system:nodes/CN=system:node:worker")
-        ending = openssl("x509", "-req", "-days", "5", "-CA", s.data / "pki/ca.crt", "-CAkey", s.data / "pki/ca.key", stdin=request)
+        ending = openssl("x509", "-req", "-days", "5", "-CA", s.data / "pki/client-ca.crt", "-CAkey", s.data / "pki/client-ca.key", stdin=request)
         (pki / "kubelet.crt").write_bytes(ending)
         succeeds(node(s, "renew", "--data-dir", s.home / "a"))
         openssl("x509", "-checkend", 300 * 86400, "-in", pki / "kubelet.crt")
@@ -115,7 +115,7 @@ def test_a_renewal_replaces_the_key(s):
         old_key = (pki / "kubelet.key").read_bytes()
         (pki / "join.key").unlink(missing_ok=True)  # earlier builds did not write it
         request = openssl("req", "-new", "-key", pki / "kubelet.key", "-subj", "/O=system:nodes/CN=system:node:worker")
-        ending = openssl("x509", "-req", "-days", "5", "-CA", s.data / "pki/ca.crt", "-CAkey", s.data / "pki/ca.key", stdin=request)
+        ending = openssl("x509", "-req", "-days", "5", "-CA", s.data / "pki/client-ca.crt", "-CAkey", s.data / "pki/client-ca.key", stdin=request)
         (pki / "kubelet.crt").write_bytes(ending)
         new_key = renew()
         check(new_key != old_key, "the key is new")
@@ -285,4 +285,5 @@ def test_a_token_and_a_node_get_no_other_power(s):
                      context=identity(s, "a", "coxswain-dns")).status, status, f"the name server writes {name} for the node {on}")
 
 
-main(globals())
+if __name__ == "__main__":
+    main(globals())

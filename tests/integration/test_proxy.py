@@ -59,7 +59,7 @@ def add_node(s, name, ip, port):
 
 def start_kubelet(s):
     kubelet = Backend(serve, certificate=issue(s, "/O=system:nodes/CN=system:node:n", "DNS:n,DNS:other"),
-                      client_ca=(s.data / "pki/ca.crt").read_text())
+                      client_ca=(s.data / "pki/client-ca.crt").read_text())
     add_node(s, "n", "127.0.0.1", kubelet.port)
     return kubelet, "/api/v1/nodes/n/proxy"
 
@@ -231,7 +231,7 @@ def test_a_backend_that_does_not_read_learns_that_its_client_has_gone(s):
 def test_pods_and_services(s):
     start_in_own_network(s)
     plain = Backend(serve, POD_IP)
-    secure = Backend(serve, POD_IP, issue(s, "/CN=pod"), (s.data / "pki/ca.crt").read_text())
+    secure = Backend(serve, POD_IP, issue(s, "/CN=pod"), (s.data / "pki/client-ca.crt").read_text())
     add_pod(s, "p", POD_IP, plain.port)
     secrets = {"Authorization": "Bearer secret", "Impersonate-User": "secret", "Impersonate-Group": "system:masters",
                "X-Remote-User": "secret", "Sec-WebSocket-Protocol": "a, base64url.bearer.authorization.k8s.io.secret"}
@@ -260,4 +260,5 @@ def test_pods_and_services(s):
     equal(s.call("GET", f"{DEFAULT}/pods/p/proxy/").status, 400, "an address of the api-server's machine")
 
 
-main(globals())
+if __name__ == "__main__":
+    main(globals())

@@ -28,7 +28,7 @@ def denies(message, **status):
 
 class Webhooks(Backend):
     def __init__(self, s, address="127.0.0.1", names="IP:127.0.0.1"):
-        super().__init__(self.review, address, issue(s, "/CN=webhook", names), (s.data / "pki/ca.crt").read_text())
+        super().__init__(self.review, address, issue(s, "/CN=webhook", names), (s.data / "pki/client-ca.crt").read_text())
         self.s, self.functions, self.seen = s, {}, []
 
     def add(self, kind, name, function, *rules, **more):

@@ -15,6 +15,9 @@ daemon_program() { case "$1" in api-server-*) printf api-server ;; *) printf '%s
 admin_conf() { printf '%s/kubeconfig/admin.conf' "$COXSWAIN_HOME"; }
 coxctl() { KUBECONFIG=$(admin_conf) "$BUILD_DIR/bin/coxctl" "$@"; }
 
+# ca_file NAME: prints the path of this file in pki. A cluster with one CA has ca.crt or ca.key instead.
+ca_file() { if [ -e "$COXSWAIN_HOME/pki/$1" ]; then say "$COXSWAIN_HOME/pki/$1"; else say "$COXSWAIN_HOME/pki/ca.${1##*.}"; fi; }
+
 # daemon_arguments NAME: prints the arguments of a daemon, one per line.
 daemon_arguments() {
   local conf=$COXSWAIN_HOME/kubeconfig pki=$COXSWAIN_HOME/pki node
@@ -30,7 +33,7 @@ daemon_arguments() {
   case "$1" in
     controller-manager)
       printf '%s\n' --kubeconfig "$conf/$1.conf" \
-        --cluster-signing-cert-file "$COXSWAIN_HOME/pki/ca.crt" --cluster-signing-key-file "$COXSWAIN_HOME/pki/ca.key"
+        --cluster-signing-cert-file "$COXSWAIN_HOME/pki/ca.crt" --cluster-signing-key-file "$(ca_file signing.key)"
       ;;
     scheduler) printf '%s\n' --kubeconfig "$conf/$1.conf" ;;
     kube-proxy)
@@ -58,7 +61,7 @@ daemon_arguments() {
         --reserved-ports "$(reserved_ports | sort -nu | paste -sd,)" \
         --root-dir "$COXSWAIN_HOME/kubelet" --docker-socket "$(docker_socket)" --resolv-conf "$(node_resolv_conf)" --cluster-dns "$CLUSTER_DNS" \
         --tls-cert-file "$pki/kubelet-$node.crt" --tls-private-key-file "$pki/kubelet-$node.key" \
-        --client-ca-file "$pki/ca.crt"
+        --client-ca-file "$(ca_file client-ca.crt)"
       ;;
   esac
 }

@@ -9,10 +9,12 @@
 #include <algorithm>
 #include <ctime>
 #include <filesystem>
+#include <map>
 #include <memory>
 #include <mutex>
 
 #include "libs/common/files/whole_file.h"
+#include "libs/common/pki/authorities.h"
 #include "libs/common/pki/openssl_parts.h"
 
 namespace coxswain::pki {
@@ -22,6 +24,7 @@ constexpr std::int64_t kDayS = 24 * 3600;
 constexpr std::int64_t kCaDays = 3650;
 constexpr std::int64_t kLeafDays = 365;
 constexpr std::int64_t kRenewDays = 30;
+constexpr std::size_t kMostParsedCas = 8;
 // A machine may boot with a clock that is far ahead. Certificates that it signs then must also be valid when
 // the clock is corrected, so all certificates begin on 2019-01-01. Apple limits the lifetime of certificates
 // that begin after June 2019.
@@ -174,12 +177,16 @@ bool is_current(X509* certificate, EVP_PKEY* key, const CertificateRequest& requ
          names_in(certificate) == names_in(wanted.get());
 }
 
-Result<void> write_pair(const KeyPair& paths, EVP_PKEY* key, X509* certificate, Durability durability) {
+Result<PemPair> encode_pair(EVP_PKEY* key, X509* certificate) {
   COX_ASSIGN_OR_RETURN(const std::string key_text, key_pem(key));
   COX_ASSIGN_OR_RETURN(const std::string certificate_text, certificate_pem(certificate));
+  return PemPair{certificate_text, key_text};
+}
+
+Result<void> write_pair(const KeyPair& paths, const PemPair& pair, Durability durability) {
   // The key is written first, because a certificate without its key would count as damaged and be replaced.
-  COX_RETURN_IF_ERROR(write_file_atomic(paths.key_path, key_text, 0600, durability));
-  return write_file_atomic(paths.certificate_path, certificate_text, 0644, durability);
+  COX_RETURN_IF_ERROR(write_file_atomic(paths.key_path, pair.key, 0600, durability));
+  return write_file_atomic(paths.certificate_path, pair.certificate, 0644, durability);
 }
 
 Result<void> make_directory(const std::string& dir) {
@@ -191,24 +198,25 @@ Result<void> make_directory(const std::string& dir) {
 }
 
 struct ParsedCa {
-  std::string text;         // both files
   Certificate certificate;  // null if it is damaged
   Key key;                  // null if it is damaged
 };
 
 // OpenSSL 3.0 needs more than a millisecond to parse a CA, and a starting api-server asks for it 16 times. So
-// the last result is reused while the files have the same content.
+// results are reused while the files have the same content.
 Result<std::shared_ptr<const ParsedCa>> read_ca(const KeyPair& paths) {
   COX_ASSIGN_OR_RETURN(const std::string certificate, read_file(paths.certificate_path));
   COX_ASSIGN_OR_RETURN(const std::string key, read_file(paths.key_path));
   const std::string text = certificate + '\0' + key;
   static std::mutex mutex;
-  static auto& last =
-      *new std::shared_ptr<const ParsedCa>;  // never destroyed, because OpenSSL may exit first
+  // The map is never destroyed, because OpenSSL may exit first.
+  static auto& known = *new std::map<std::string, std::shared_ptr<const ParsedCa>>;
   const std::lock_guard lock(mutex);
-  if (last == nullptr || last->text != text)
-    last = std::make_shared<const ParsedCa>(ParsedCa{text, parse_certificate(certificate), parse_key(key)});
-  return last;
+  if (known.size() > kMostParsedCas) known.clear();
+  std::shared_ptr<const ParsedCa>& ca = known[text];
+  if (ca == nullptr)
+    ca = std::make_shared<const ParsedCa>(ParsedCa{parse_certificate(certificate), parse_key(key)});
+  return ca;
 }
 
 }  // namespace
@@ -237,14 +245,19 @@ Result<KeyPair> ensure_ca(const std::string& dir, std::int64_t now_unix_ms) {
     return make_error(ErrorCode::kNotFound,
                       paths.key_path + " is missing: restore it, or remove ca.crt to create a new CA");
   }
+  COX_ASSIGN_OR_RETURN(const PemPair ca, make_ca("coxswain-ca", now_unix_ms));
+  COX_RETURN_IF_ERROR(write_pair(paths, ca, Durability::kSynced));
+  return paths;
+}
+
+Result<PemPair> make_ca(const std::string& common_name, std::int64_t now_unix_ms) {
   const Key key(EVP_EC_gen("P-256"));
   if (key == nullptr) return openssl_failed("cannot generate a key");
   CertificateRequest request;
-  request.common_name = "coxswain-ca";
+  request.common_name = common_name;
   COX_ASSIGN_OR_RETURN(const Certificate certificate,
                        make_certificate(request, key.get(), {nullptr, key.get()}, now_unix_ms));
-  COX_RETURN_IF_ERROR(write_pair(paths, key.get(), certificate.get(), Durability::kSynced));
-  return paths;
+  return encode_pair(key.get(), certificate.get());
 }
 
 Result<KeyPair> ensure_certificate(const std::string& dir, const std::string& name, const KeyPair& ca,
@@ -252,8 +265,10 @@ Result<KeyPair> ensure_certificate(const std::string& dir, const std::string& na
   COX_RETURN_IF_ERROR(make_directory(dir));
   COX_ASSIGN_OR_RETURN(const auto parsed, read_ca(ca));
   const Issuer issuer{parsed->certificate.get(), parsed->key.get()};
-  if (issuer.certificate == nullptr || issuer.key == nullptr)
-    return make_error(ErrorCode::kCorruption, "the CA " + ca.certificate_path + " is damaged");
+  if (issuer.certificate == nullptr || issuer.key == nullptr ||
+      X509_check_private_key(issuer.certificate, issuer.key) != 1)
+    return make_error(ErrorCode::kCorruption, "the CA " + ca.certificate_path +
+                                                  " is damaged: restore ca.crt and ca.key from a backup");
   const KeyPair paths{dir + "/" + name + ".crt", dir + "/" + name + ".key"};
   Key key;
   if (auto text = read_file(paths.key_path); text.ok()) key = parse_key(*text);
@@ -265,7 +280,8 @@ Result<KeyPair> ensure_certificate(const std::string& dir, const std::string& na
   if (key == nullptr) key.reset(EVP_EC_gen("P-256"));
   if (key == nullptr) return openssl_failed("cannot generate a key");
   COX_ASSIGN_OR_RETURN(const Certificate wanted, make_certificate(request, key.get(), issuer, now_unix_ms));
-  COX_RETURN_IF_ERROR(write_pair(paths, key.get(), wanted.get(), Durability::kRemade));
+  COX_ASSIGN_OR_RETURN(const PemPair pair, encode_pair(key.get(), wanted.get()));
+  COX_RETURN_IF_ERROR(write_pair(paths, pair, Durability::kRemade));
   return paths;
 }
 

@@ -5,6 +5,7 @@
 
 #include "libs/common/base/strings.h"
 #include "libs/common/files/whole_file.h"
+#include "libs/common/pki/authorities.h"
 #include "libs/common/pki/openssl_parts.h"
 #include "libs/common/pki/signing_request.h"
 #include "libs/common/tls/context.h"
@@ -47,10 +48,14 @@ struct Authority {
   Key key;
 };
 
-Result<Authority> load(const KeyPair& ca) {
-  COX_ASSIGN_OR_RETURN(const std::string certificate, read_file(ca.certificate_path));
-  COX_ASSIGN_OR_RETURN(const std::string key, read_file(ca.key_path));
-  Authority authority{parse_certificate(certificate), parse_key(key)};
+Result<Authority> load(const KeyPair& ca, bool for_clients) {
+  PemPair pem;
+  COX_ASSIGN_OR_RETURN(pem.certificate, read_file(ca.certificate_path));
+  COX_ASSIGN_OR_RETURN(pem.key, read_file(ca.key_path));
+  if (for_clients) {
+    COX_ASSIGN_OR_RETURN(pem, client_ca_of(pem));
+  }
+  Authority authority{parse_certificate(pem.certificate), parse_key(pem.key)};
   if (authority.certificate != nullptr && authority.key != nullptr &&
       X509_check_private_key(authority.certificate.get(), authority.key.get()) == 1)
     return authority;
@@ -94,7 +99,7 @@ Result<RequestedNames> requested_names(const std::string& pem) {
 }
 
 Result<std::string> sign_request(const KeyPair& ca, const std::string& pem, const Grant& grant) {
-  COX_ASSIGN_OR_RETURN(const Authority authority, load(ca));
+  COX_ASSIGN_OR_RETURN(const Authority authority, load(ca, grant.client));
   COX_ASSIGN_OR_RETURN(const Certificate certificate, draft_of(pem));
   X509* const issuer = authority.certificate.get();
   const ASN1_TIME* const last = X509_get0_notAfter(issuer);
@@ -114,8 +119,7 @@ Result<std::string> sign_request(const KeyPair& ca, const std::string& pem, cons
 }
 
 Result<void> check_signer(const KeyPair& ca) {
-  const Result<Authority> authority = load(ca);
-  if (!authority.ok()) return authority.error();
+  for (const bool for_clients : {false, true}) COX_RETURN_IF_ERROR(load(ca, for_clients));
   return {};
 }
 

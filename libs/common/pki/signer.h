@@ -30,7 +30,8 @@ struct Grant {
 };
 
 // A certificate in PEM with the key, the subject and the alternative names of the request. All other
-// extensions that the request asks for are left out, so the result is never a CA.
+// extensions that the request asks for are left out, so the result is never a CA. If `ca` has separate
+// CAs (authorities.h), the client CA signs for clients, and the serving CA for servers.
 Result<std::string> sign_request(const KeyPair& ca, const std::string& pem, const Grant& grant);
 
 // Fails when the files cannot be read, or do not belong together.

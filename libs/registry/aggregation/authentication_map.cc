@@ -3,6 +3,7 @@
 #include <string>
 
 #include "libs/common/pki/identities.h"
+#include "libs/registry/aggregation/extension_apis.h"
 
 namespace coxswain::registry {
 namespace {
@@ -11,11 +12,10 @@ using json::Value;
 
 constexpr char kName[] = "extension-apiserver-authentication";
 
-// This CA also signs the certificates of all users, so only the list of allowed names keeps users from
-// forging the identity headers.
-Value content_of(const std::string& ca_pem) {
-  return Value::object({{"client-ca-file", ca_pem},
-                        {"requestheader-client-ca-file", ca_pem},
+// In a cluster with one CA, only the list of allowed names keeps users from forging the identity headers.
+Value content_of(const FrontProxy& proxy) {
+  return Value::object({{"client-ca-file", proxy.client_ca_pem},
+                        {"requestheader-client-ca-file", proxy.ca_pem},
                         {"requestheader-allowed-names", json::write(Value::array({pki::kFrontProxyUser}))},
                         {"requestheader-username-headers", R"(["X-Remote-User"])"},
                         {"requestheader-uid-headers", R"(["X-Remote-Uid"])"},
@@ -25,10 +25,10 @@ Value content_of(const std::string& ca_pem) {
 
 }  // namespace
 
-void keep_authentication_map(const std::string& ca_pem, const OwnCall& call, std::stop_token stop) {
-  if (ca_pem.empty()) return;
+void keep_authentication_map(const FrontProxy& proxy, const OwnCall& call, std::stop_token stop) {
+  if (proxy.ca_pem.empty()) return;
   const std::string maps = "/api/v1/namespaces/kube-system/configmaps";
-  const Value content = content_of(ca_pem);
+  const Value content = content_of(proxy);
   const Registry::Answer stored = call("GET", maps + "/" + kName, {}, stop);
   if (stored.code == 404) {
     const Value map = Value::object({{"metadata", Value::object({{"name", kName}})}, {"data", content}});

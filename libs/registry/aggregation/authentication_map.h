@@ -3,7 +3,6 @@
 #pragma once
 
 #include <stop_token>
-#include <string>
 
 #include "libs/registry/registry.h"
 #include "libs/registry/system/own_call.h"
@@ -11,7 +10,7 @@
 namespace coxswain::registry {
 
 // Creates the ConfigMap and the Role for its readers if they are missing, and restores its content. The next
-// call retries anything that failed. Does nothing without `ca_pem`.
-void keep_authentication_map(const std::string& ca_pem, const OwnCall& call, std::stop_token stop);
+// call retries anything that failed. Does nothing if `proxy` has no CA.
+void keep_authentication_map(const FrontProxy& proxy, const OwnCall& call, std::stop_token stop);
 
 }  // namespace coxswain::registry

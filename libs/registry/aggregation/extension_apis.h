@@ -34,11 +34,14 @@ json::Value resources_for_discovery(const json::Value& list, const std::string& 
 // priorities. Pure.
 void add_to_discovery(const std::vector<ExtensionApi>& apis, json::Value& document);
 
-// The files of a client certificate, and the CA that has signed it.
+// The files of a client certificate, the CA that has signed it, and the other CAs that the api-server
+// publishes.
 struct FrontProxy {
   std::string certificate_path;
   std::string key_path;
   std::string ca_pem;
+  std::string client_ca_pem;
+  std::string serving_ca_pem;
 };
 
 // Thread-safe.

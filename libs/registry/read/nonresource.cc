@@ -374,7 +374,10 @@ void handle_nonresource(const CallPtr& call) {
   if (path == "/") return respond_root(call);
   if (path == kAuditSearchPath) return handle_audit_search(call);
   if (path == "/version") return respond_version(call);
-  if (path == "/cacerts") return respond_text(call, 200, call->core.extensions->front_proxy.ca_pem);
+  if (path == "/cacerts") {
+    const FrontProxy& proxy = call->core.extensions->front_proxy;
+    return respond_text(call, 200, request.has_query("clients") ? proxy.client_ca_pem : proxy.serving_ca_pem);
+  }
   if (path == "/.well-known/openid-configuration") return respond_json(call, 200, AccountTokens::discovery());
   if (path == "/openid/v1/jwks") {
     const Result<json::Value> keys = call->core.account_tokens.public_keys();

@@ -15,9 +15,8 @@ constexpr std::int64_t kShortestSeconds = 600;
 constexpr std::int64_t kLongestSeconds = 365 * 24 * 3600;
 constexpr std::int64_t kBackdateMs = 5 * 60'000;  // allows for clock skew
 
-// One CA signs all certificates of a cluster. With these names, a user could do more than any role allows:
-// impersonate an api-server towards kubelets and aggregated API servers, or read the whole store as one of
-// its members.
+// With these names, a user could do more than any role allows, such as impersonate an api-server towards
+// kubelets. In a cluster with one CA, the user could also act as the front proxy or as a member of the store.
 bool is_reserved(const std::string& name) {
   return name == "system:masters" || name == "system:apiserver" || name == pki::kKubeletClientUser ||
          name == pki::kKubeletClientGroup || name == pki::kFrontProxyUser ||
