@@ -772,6 +772,21 @@ def test_daemons_get_the_files_of_separate_cas_if_there_are_any(m):
         check(f"signing-key-file\n{m.home}/pki/{key}\n" in out and f"client-ca-file\n{m.home}/pki/{certificate}\n" in out, out)
 
 
+def test_the_status_shows_the_days_left_of_certificates(m):
+    def status_in(hours):
+        return m.run(f'date() {{ command date -d "{hours} hours" "$@"; }}; status_certificates')
+
+    make_cluster(m.home)
+    for path, days in (("pki/ca", 900), ("pki/apiserver", 50), ("pki/admin-client", 50), ("pki/kubelet-gone", 1), ("node-2/node/pki/kubelet", 9)):
+        (m.home / path).parent.mkdir(parents=True, exist_ok=True)
+        subprocess.run(["openssl", "req", "-x509", "-newkey", "ed25519", "-nodes", "-subj", "/CN=a", "-days", str(days),
+                        "-keyout", m.dir / "key", "-out", m.home / f"{path}.crt"], check=True, capture_output=True)
+    done = status_in(12)
+    check(done.stdout.split()[3:] == "8 node-2/node/pki/kubelet.crt 49 pki/apiserver.crt and 1 more 899 pki/ca.crt".split() and not done.stderr, done)
+    done = status_in(240)
+    check(done.returncode == 0 and "expired    node-2/" in done.stdout and "./dev down, then ./dev up" in done.stderr, done)
+
+
 def test_only_daemons_that_do_not_belong_are_stopped(m):
     """The list of daemons may be long. `daemons | grep -q` fails then, because grep ends at the first match."""
     (m.home / "run/wanted").mkdir(parents=True)

@@ -209,6 +209,7 @@ def test_status_and_logs(dev):
     for name in DAEMONS:
         check(re.search(rf"^{name} +\d+ +ready +\d+ MiB", out, re.M), f"{name} in {out}")
     check("guestbook" in out and "Running" in out, f"pods: {out}")
+    check(re.search(r"^36\d +pki/apiserver.crt and \d+ more", out, re.M), f"the days left of certificates: {out}")
     for name in (*DAEMONS, "dockerd"):
         check(dev.run("logs", name).stdout, f"the log of {name}")
     wrong = dev.run("logs", "nobody", ok=False)

@@ -380,6 +380,7 @@ cluster_status() {
       printf '%-25s %-9s %-10s %-9s %s\n' "$name" - stopped - "$(state_value "$name" restarts)"
     fi
   done
+  status_certificates
   status_problems
   if coxctl get nodes >/dev/null 2>&1; then
     in_group && { say ""; coxctl store status; }
@@ -396,6 +397,34 @@ cluster_status() {
 
 # daemon_memory NAME PID: prints how much memory the daemon uses. The process of an extra node is only a shell.
 daemon_memory() { if [[ $1 == node-* ]]; then printf -- -; else awk '/^VmRSS/ { printf "%d MiB", $2 / 1024 }' "/proc/$2/status"; fi; }
+
+# certificates_in_use: prints the paths of certificates, relative to COXSWAIN_HOME and without ".crt". Some may not exist. The folders also have
+# certificates that nothing here uses or renews, for example those for an earlier host name.
+certificates_in_use() {
+  local name node
+  node=$(node_name)
+  printf 'pki/%s\n' {,client-,peer-,front-proxy-}ca apiserver "kubelet-$node" {kubelet,coxswain-dns}"-$node-client" \
+    {admin,apiserver-kubelet,front-proxy,scheduler,controller-manager,kube-proxy,cloud-controller-manager,coxswain-ingress}-client
+  for name in $(api_servers | sed 1d); do say "$name/pki/apiserver"; done
+  for name in $(extra_nodes); do printf '%s\n' "$name"/node/pki/{kubelet,kubelet-serving,kube-proxy,coxswain-dns}; done
+}
+
+# status_certificates: prints how many days the certificates have left. Those that expire on the same day share a line.
+status_certificates() {
+  local path end days now
+  local -A first=() more=()
+  now=$(date +%s)
+  for path in $(certificates_in_use); do
+    [ -f "$COXSWAIN_HOME/$path.crt" ] || continue
+    end=$(openssl x509 -noout -enddate -in "$COXSWAIN_HOME/$path.crt" 2>/dev/null) && end=$(date -d "${end#*=}" +%s) || continue
+    if [ "$end" -le "$now" ]; then days=expired; else days=$(((end - now) / 86400)); fi
+    if [ -z "${first[$days]:-}" ]; then first[$days]=$path.crt; else more[$days]=$((${more[$days]:-0} + 1)); fi
+  done
+  [ ${#first[@]} != 0 ] || return 0
+  printf '\n%-10s %s\n' "DAYS LEFT" CERTIFICATES
+  for days in "${!first[@]}"; do printf '%-10s %s\n' "$days" "${first[$days]}${more[$days]:+ and ${more[$days]} more}"; done | sort -n
+  [ -z "${first[expired]:-}" ] || warn "certificates have expired. To renew all but those of the CAs, run ./dev down, then ./dev up"
+}
 
 # status_problems: prints why daemons crashed, and problems that the user must solve.
 status_problems() {
