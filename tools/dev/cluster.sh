@@ -15,6 +15,9 @@ daemon_program() { case "$1" in api-server-*) printf api-server ;; *) printf '%s
 admin_conf() { printf '%s/kubeconfig/admin.conf' "$COXSWAIN_HOME"; }
 coxctl() { KUBECONFIG=$(admin_conf) "$BUILD_DIR/bin/coxctl" "$@"; }
 
+# ca_file NAME: prints the path of this file in pki. A cluster with one CA has ca.crt or ca.key instead.
+ca_file() { if [ -e "$COXSWAIN_HOME/pki/$1" ]; then say "$COXSWAIN_HOME/pki/$1"; else say "$COXSWAIN_HOME/pki/ca.${1##*.}"; fi; }
+
 # daemon_arguments NAME: prints the arguments of a daemon, one per line.
 daemon_arguments() {
   local conf=$COXSWAIN_HOME/kubeconfig pki=$COXSWAIN_HOME/pki node
@@ -30,7 +33,7 @@ daemon_arguments() {
   case "$1" in
     controller-manager)
       printf '%s\n' --kubeconfig "$conf/$1.conf" \
-        --cluster-signing-cert-file "$COXSWAIN_HOME/pki/ca.crt" --cluster-signing-key-file "$COXSWAIN_HOME/pki/ca.key"
+        --cluster-signing-cert-file "$COXSWAIN_HOME/pki/ca.crt" --cluster-signing-key-file "$(ca_file signing.key)"
       ;;
     scheduler) printf '%s\n' --kubeconfig "$conf/$1.conf" ;;
     kube-proxy)
@@ -58,7 +61,7 @@ daemon_arguments() {
         --reserved-ports "$(reserved_ports | sort -nu | paste -sd,)" \
         --root-dir "$COXSWAIN_HOME/kubelet" --docker-socket "$(docker_socket)" --resolv-conf "$(node_resolv_conf)" --cluster-dns "$CLUSTER_DNS" \
         --tls-cert-file "$pki/kubelet-$node.crt" --tls-private-key-file "$pki/kubelet-$node.key" \
-        --client-ca-file "$pki/ca.crt"
+        --client-ca-file "$(ca_file client-ca.crt)"
       ;;
   esac
 }
@@ -377,6 +380,7 @@ cluster_status() {
       printf '%-25s %-9s %-10s %-9s %s\n' "$name" - stopped - "$(state_value "$name" restarts)"
     fi
   done
+  status_certificates
   status_problems
   if coxctl get nodes >/dev/null 2>&1; then
     in_group && { say ""; coxctl store status; }
@@ -393,6 +397,34 @@ cluster_status() {
 
 # daemon_memory NAME PID: prints how much memory the daemon uses. The process of an extra node is only a shell.
 daemon_memory() { if [[ $1 == node-* ]]; then printf -- -; else awk '/^VmRSS/ { printf "%d MiB", $2 / 1024 }' "/proc/$2/status"; fi; }
+
+# certificates_in_use: prints the paths of certificates, relative to COXSWAIN_HOME and without ".crt". Some may not exist. The folders also have
+# certificates that nothing here uses or renews, for example those for an earlier host name.
+certificates_in_use() {
+  local name node
+  node=$(node_name)
+  printf 'pki/%s\n' {,client-,peer-,front-proxy-}ca apiserver "kubelet-$node" {kubelet,coxswain-dns}"-$node-client" \
+    {admin,apiserver-kubelet,front-proxy,scheduler,controller-manager,kube-proxy,cloud-controller-manager,coxswain-ingress}-client
+  for name in $(api_servers | sed 1d); do say "$name/pki/apiserver"; done
+  for name in $(extra_nodes); do printf '%s\n' "$name"/node/pki/{kubelet,kubelet-serving,kube-proxy,coxswain-dns}; done
+}
+
+# status_certificates: prints how many days the certificates have left. Those that expire on the same day share a line.
+status_certificates() {
+  local path end days now
+  local -A first=() more=()
+  now=$(date +%s)
+  for path in $(certificates_in_use); do
+    [ -f "$COXSWAIN_HOME/$path.crt" ] || continue
+    end=$(openssl x509 -noout -enddate -in "$COXSWAIN_HOME/$path.crt" 2>/dev/null) && end=$(date -d "${end#*=}" +%s) || continue
+    if [ "$end" -le "$now" ]; then days=expired; else days=$(((end - now) / 86400)); fi
+    if [ -z "${first[$days]:-}" ]; then first[$days]=$path.crt; else more[$days]=$((${more[$days]:-0} + 1)); fi
+  done
+  [ ${#first[@]} != 0 ] || return 0
+  printf '\n%-10s %s\n' "DAYS LEFT" CERTIFICATES
+  for days in "${!first[@]}"; do printf '%-10s %s\n' "$days" "${first[$days]}${more[$days]:+ and ${more[$days]} more}"; done | sort -n
+  [ -z "${first[expired]:-}" ] || warn "certificates have expired. To renew all but those of the CAs, run ./dev down, then ./dev up"
+}
 
 # status_problems: prints why daemons crashed, and problems that the user must solve.
 status_problems() {
