@@ -32,6 +32,13 @@ def wait_until(what, seconds, predicate, interval=0.1):
     raise Failure(f"{what}: not within {seconds} s (last: {str(last)[:500]})")
 
 
+def refusals_of_daemons(folder):
+    """Returns the lines in which an api-server logs that it has refused a real daemon, and not a test that uses a daemon's certificate."""
+    pattern = r"lacks a permission\W+agent\W+(kube-|kubelet|coxswain-|cloud-)"
+    logs = [log for name in ("*log", "*/log") for log in folder.glob(name) if log.is_file()]
+    return [line for log in logs for line in log.read_text(errors="replace").splitlines() if re.search(pattern, line)]
+
+
 reserved = []  # the sockets of free_port()
 
 

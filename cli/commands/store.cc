@@ -195,7 +195,7 @@ Command store_command() {
           "  coxctl store status\n"
           "  coxctl store snapshot save cluster.snap\n"
           "  coxctl store member add four --peer-address 10.0.0.4:2380\n\n"
-          "Only the group system:masters may do this. For an external etcd use etcdctl, except for `keys`.",
+          "This needs a role such as cluster-admin. For an external etcd use etcdctl, except for `keys`.",
       .commands = {asks(o, "status", "Show the role, revision, lag, size and health of each member",
                         "Examples:\n  coxctl store status\n  coxctl store status -o json", {output_of(o)},
                         &run_store_status),

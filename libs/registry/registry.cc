@@ -79,7 +79,7 @@ Registry::Registry(store::Store& store, Options options)
   settings.shared = core_->options.several_servers;
   settings.make_objects = make_objects_ = [this, ask](std::stop_token stop) -> Result<void> {
     const KnownObjects known = core_->bootstrapped ? KnownObjects::kAsTheyAre : KnownObjects::kUpdated;
-    const Result<void> made = make_system_objects(core_->options, ask, known, stop);
+    const Result<void> made = make_system_objects(core_->options, core_->store, ask, known, stop);
     if (made.ok()) keep_authentication_map(core_->extensions->front_proxy.ca_pem, ask, stop);
     if (!made.ok() || core_->bootstrapped) return made;
     COX_RETURN_IF_ERROR(core_->flow_control->read(core_->store, core_->options.seats, ask, stop));
@@ -157,20 +157,25 @@ Registry::Answer Registry::call(const std::string& method, const std::string& ta
   return await_answer(begin_call(method, target, body), stop);
 }
 
-// A new cluster needs about a hundred objects. Sent together, they share a few syncs of the disk, unless each
-// request must first wait for other members of the store. Errors can be ignored, because bootstrap() then
-// checks each object.
+// A new cluster needs about two hundred objects. Sent together, they share a few syncs of the disk, unless
+// each request must first wait for other members of the store. Errors can be ignored, because bootstrap()
+// then checks each object.
 void Registry::fill_new_cluster(const std::stop_token& stop) {
   if (call("GET", "/api/v1/namespaces/default", {}, stop).code != 404) return;
-  std::vector<std::shared_ptr<LocalExchange>> open;
-  for (const Creation& one : objects_of_new_cluster())
-    open.push_back(begin_call("POST", one.collection, json::write(one.object)));
+  const std::vector<Creation> objects = objects_of_new_cluster();
   bool is_available = true;
-  for (const auto& exchange : open) {
-    if (is_available)
-      is_available = await_answer(exchange, stop).code < 500;
-    else if (exchange != nullptr)
-      exchange->close();
+  for (const bool is_namespaced : {false, true}) {
+    std::vector<std::shared_ptr<LocalExchange>> open;
+    for (const Creation& one : objects) {
+      if (is_available && one.is_namespaced == is_namespaced)
+        open.push_back(begin_call("POST", one.collection, json::write(one.object)));
+    }
+    for (const auto& exchange : open) {
+      if (is_available)
+        is_available = await_answer(exchange, stop).code < 500;
+      else if (exchange != nullptr)
+        exchange->close();
+    }
   }
 }
 

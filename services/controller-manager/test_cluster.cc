@@ -48,6 +48,8 @@ std::shared_ptr<registry::LocalExchange> begin(registry::Registry& registry,
                                                const http::ClientRequest& sent) {
   http::Request request = registry::make_request(sent.method, sent.target);
   request.headers = sent.headers;
+  // A controller whose request is missing from default_roles.cc must fail its tests.
+  request.headers.push_back({"Impersonate-User", "system:kube-controller-manager"});
   request.body = sent.body;
   auto exchange = std::make_shared<registry::LocalExchange>(std::move(request));
   registry.handle(exchange);

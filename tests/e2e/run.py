@@ -28,6 +28,7 @@ import unittest
 HERE = pathlib.Path(__file__).resolve().parent
 sys.path.insert(0, str(HERE))
 from cluster import KINDS, RUNTIMES, Cluster  # noqa: E402
+from checks import refusals_of_daemons  # noqa: E402
 SKIPPED = 77
 
 
@@ -145,6 +146,7 @@ def main():
         cluster.start()
         print(f"control plane {options.control_plane}, started in {time.monotonic() - began:.1f} s", flush=True)
         passed, failures = run_flows(cluster, options.flows or flow_names())
+        failures += refusals_of_daemons(cluster.home)
         if failures:
             show_logs(cluster)
     except Exception as error:

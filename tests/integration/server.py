@@ -20,7 +20,7 @@ import time
 import traceback
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1]))
-from checks import Failure, check, free_port, wait_until  # noqa: E402
+from checks import Failure, check, free_port, refusals_of_daemons, wait_until  # noqa: E402
 
 MAPS = "/api/v1/namespaces/default/configmaps"
 JSON = {"Content-Type": "application/json"}
@@ -188,6 +188,7 @@ def main(tests):
             if not getattr(tests[name], "starts_itself", False):
                 s.start()
             tests[name](s)
+            equal(refusals_of_daemons(s.home), [], "the refused requests of daemons")
             print(f"  ok    {name} ({time.monotonic() - began:.1f} s)", flush=True)
         except Skipped as reason:
             skipped += 1

@@ -25,6 +25,22 @@ def coxctl_audit(s, *words):
     return [line.split()[1:] for line in subprocess.run(command, check=True, capture_output=True, text=True).stdout.splitlines()[1:]]
 
 
+def test_an_event_says_why_the_request_was_allowed(s):
+    def decision(answer, file="audit.log"):
+        notes = events_of(s, answer, file)[0].get("annotations", {})
+        return [notes.get(f"authorization.k8s.io/{key}") for key in ("decision", "reason")]
+
+    alice = user(s, "alice", {"apiGroups": [""], "resources": ["configmaps"], "verbs": ["create"]})
+    equal(decision(s.put_map("a", {}, context=alice)),
+          ["allow", 'RBAC: allowed by ClusterRoleBinding "alice" of ClusterRole "alice" to User "alice"'], "a role")
+    equal(decision(s.put_map("b", {})), ["allow", ""], "an administrator")
+    equal(decision(s.call("DELETE", MAPS, context=alice), "refused.log"), ["forbid", ""], "no role")
+    equal(decision(s.call("DELETE", MAPS, context=s.tls(None)), "refused.log"), [None, None], "a stranger")
+    node = {"Impersonate-User": "system:node:n", "Impersonate-Group": "system:nodes"}
+    equal(decision(s.call("GET", f"{DEFAULT}/secrets/s", headers=node), "refused.log"),
+          ["forbid", "no relationship found between node 'n' and this object"], "a node")
+
+
 def test_changes_are_recorded_by_default(s):
     alice = user(s, "alice", {"apiGroups": [""], "resources": ["configmaps"], "verbs": ["*"]})
     made = s.call("POST", f"{DEFAULT}/configmaps", {"metadata": {"generateName": "m-"}},
@@ -96,7 +112,7 @@ def test_bodies_are_recorded_but_never_credentials(s):
     _, event = events_of(s, made)
     equal(event["requestObject"], {"metadata": {"name": "m"}}, "the request")
     equal({"uid", "managedFields"} & set(event["responseObject"]["metadata"]), {"uid"}, "the answer")
-    equal(events_of(s, s.put_map("large", {"k": "x" * 200_000}))[1]["annotations"], {"audit.k8s.io/truncated": "true"}, "a large body")
+    equal(events_of(s, s.put_map("large", {"k": "x" * 200_000}))[1]["annotations"]["audit.k8s.io/truncated"], "true", "a large body")
     watch = s.call("GET", f"{DEFAULT}/secrets?watch=1&timeoutSeconds=1")
     equal([event["stage"] for event in events_of(s, watch, "reads.log")], ["RequestReceived", "ResponseStarted", "ResponseComplete"], "a watch")
     stranger = s.call("DELETE", f"{DEFAULT}/pods/p", context=s.tls(None))

@@ -112,6 +112,8 @@ def test_a_webhook_decides_all_checks_that_roles_leave_open(s):
                       "resourceAttributes": {"namespace": "default", "verb": "list", "version": "v1", "resource": "configmaps"}}, "the review")
     review = {"spec": {"user": "x", "extra": {"k": ["v"]}, "resourceAttributes": {"verb": "list", "resource": "pods"}}}
     check(created(s, "/apis/authorization.k8s.io/v1/subjectaccessreviews", review)["status"]["allowed"] and specs[-1]["extra"] == {"k": ["v"]}, specs[-1])
+    asked = len(specs)
+    equal((s.call("GET", "/store/v1/snapshot", context=bob).status, len(specs)), (403, asked), "the webhook cannot open the store")
     deny_unless(s, "", "configmaps", "CREATE", "!authorizer.group('').resource('pods').check('list').allowed()")
     equal(s.put_map("n", {}, context=bob).status, 422, "a policy waits for the decision")
 

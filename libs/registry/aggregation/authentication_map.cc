@@ -38,16 +38,6 @@ void keep_authentication_map(const std::string& ca_pem, const OwnCall& call, std
     map->set("data", content);
     call("PUT", maps + "/" + kName, json::write(*map), stop);
   }
-  const std::string roles = "/apis/rbac.authorization.k8s.io/v1/namespaces/kube-system/roles";
-  const std::string reader = std::string(kName) + "-reader";
-  if (call("GET", roles + "/" + reader, {}, stop).code != 404) return;
-  const Value rule = Value::object({{"apiGroups", Value::array({""})},
-                                    {"resources", Value::array({"configmaps"})},
-                                    {"resourceNames", Value::array({kName})},
-                                    {"verbs", Value::array({"get", "list", "watch"})}});
-  const Value role =
-      Value::object({{"metadata", Value::object({{"name", reader}})}, {"rules", Value::array({rule})}});
-  call("POST", roles, json::write(role), stop);
 }
 
 }  // namespace coxswain::registry

@@ -10,7 +10,7 @@
 
 namespace coxswain::registry {
 
-// Creates the ConfigMap and the Role for its readers if they are missing, and restores its content. The next
+// Creates the ConfigMap if it is missing, and restores its content. The next
 // call retries anything that failed. Does nothing without `ca_pem`.
 void keep_authentication_map(const std::string& ca_pem, const OwnCall& call, std::stop_token stop);
 

@@ -71,8 +71,8 @@ const UserInfo& sender_of(const Call& call) {
 
 }  // namespace
 
-std::shared_ptr<AuditRecord> AuditRecord::begin(const Call& call, const http::Request& head,
-                                                bool is_refusal) {
+std::shared_ptr<AuditRecord> AuditRecord::begin(const Call& call, const http::Request& head, bool is_refusal,
+                                                const std::optional<AccessDecision>& authorization) {
   const Auditor* auditor = call.core.options.auditor.get();
   if (auditor == nullptr || call.from_inside) return nullptr;
   const RequestInfo& info = call.info;
@@ -81,7 +81,9 @@ std::shared_ptr<AuditRecord> AuditRecord::begin(const Call& call, const http::Re
   const Access access = has_resource ? access_to(info, name) : Access{.verb = verb, .path = head.path};
   const AuditDecision decision = auditor->settings.policy.decide(sender_of(call), access);
   if (decision.level == AuditLevel::kNone) return nullptr;
-  return std::make_shared<AuditRecord>(call, head, access, decision, is_refusal);
+  auto record = std::make_shared<AuditRecord>(call, head, access, decision, is_refusal);
+  if (authorization) record->authorization_ = with_reason(call, call.user, access, *authorization);
+  return record;
 }
 
 AuditRecord::AuditRecord(const Call& call, const http::Request& head, const Access& access,
@@ -94,7 +96,7 @@ AuditRecord::AuditRecord(const Call& call, const http::Request& head, const Acce
       payer_(call.payer),
       class_(is_refusal ? AuditClass::kRefusal : audit_class_of(access)),
       name_(access.name.substr(0, kAuditNameBytes)) {
-  head_.reserve(896);
+  head_.reserve(1000);
   head_.append(R"({"kind":"Event","apiVersion":"audit.k8s.io/v1","level":")").append(name_of(decision.level));
   head_.append(R"(","auditID":")").append(id);
   head_.append(R"(","requestReceivedTimestamp":")")
@@ -128,13 +130,16 @@ void AuditRecord::set_name(std::string_view name) {
 }
 
 void AuditRecord::annotate(std::string_view key, std::string_view value) {
+  if (key.starts_with("authorization.k8s.io/"))
+    return;  // a webhook with this name must not forge the decision
   const std::lock_guard lock(mutex_);
   if (!value.empty() && annotations_.size() < kAuditAnnotations)
     annotations_[std::string(key.substr(0, 2 * kAuditNameBytes))] = value.substr(0, kAnnotationBytes);
 }
 
-void AuditRecord::mark_refused() {
+void AuditRecord::mark_refused(std::string reason) {
   const std::lock_guard lock(mutex_);
+  authorization_ = {false, std::move(reason)};
   class_ = AuditClass::kRefusal;
 }
 
@@ -191,11 +196,18 @@ void AuditRecord::emit(AuditStage stage, std::vector<AuditEvent::Body> bodies) {
   if (code_ != 0)
     text.append(R"(,"responseStatus":{"metadata":{},"code":)").append(std::to_string(code_)).push_back('}');
   const char* label = R"(,"annotations":{)";
+  if (authorization_) {
+    text.append(std::exchange(label, ",")).append(R"("authorization.k8s.io/decision":)");
+    text.append(authorization_->allowed ? R"("allow")" : R"("forbid")");
+    constexpr std::string_view kReason = R"(,"authorization.k8s.io/reason":)";
+    if (authorization_->reason.empty()) text.append(kReason).append(R"("")");
+    add_text(text, kReason, authorization_->reason, 4 * kAuditNameBytes);
+  }
   for (const auto& [key, value] : annotations_) {
     add_text(text, std::exchange(label, ","), key, key.size());
     add_text(text, ":", value, value.size());
   }
-  if (!annotations_.empty()) text += '}';
+  if (authorization_ || !annotations_.empty()) text += '}';
   auditor_->add({std::move(text), std::move(bodies), class_, decision_.omits_managed_fields}, payer_);
 }
 

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <map>
+#include <optional>
 
 #include "libs/registry/audit/auditor.h"
 #include "libs/registry/request/call.h"
@@ -12,7 +13,8 @@ namespace coxswain::registry {
 class AuditRecord {
  public:
   // Returns null if the policy does not record the request.
-  static std::shared_ptr<AuditRecord> begin(const Call& call, const http::Request& head, bool is_refusal);
+  static std::shared_ptr<AuditRecord> begin(const Call& call, const http::Request& head, bool is_refusal,
+                                            const std::optional<AccessDecision>& authorization = {});
   AuditRecord(const Call& call, const http::Request& head, const Access& access, AuditDecision decision,
               bool is_refusal);
   // Completes the record of a stream, or of a request whose client has disconnected. Such a write may have
@@ -24,7 +26,7 @@ class AuditRecord {
   static constexpr std::size_t kAnnotationBytes = 4096;  // longer values are cut off
   void annotate(std::string_view key, std::string_view value);
 
-  void mark_refused();  // for a request that is refused after its body has arrived
+  void mark_refused(std::string reason);  // for a request that is refused after its body has arrived
   void stream_started(int code);
   // `request` is null if its body was not read.
   void answered(const http::Request* request, const http::Response& response);
@@ -46,6 +48,7 @@ class AuditRecord {
   AuditClass class_;
   std::string name_;
   std::map<std::string, std::string> annotations_;
+  std::optional<AccessDecision> authorization_;
   int code_ = 0;  // 0: there was no answer
   bool is_complete_ = false;
 };

@@ -34,9 +34,12 @@ bool has_resource(const Names& list, const Access& access) {
   });
 }
 
-// An entry of `list` is a path such as "/healthz", or a prefix pattern such as "/healthz/*".
+// An entry of `list` is a path such as "/healthz", or a prefix pattern such as "/healthz/*". Many published
+// roles allow `get` on "*", and their authors did not mean snapshots. So a rule for the store must name it.
 bool has_path(const Names& list, std::string_view path) {
+  constexpr std::string_view kStore = "/store/";
   return std::any_of(list.begin(), list.end(), [&](std::string_view one) {
+    if (path.starts_with(kStore) && !one.starts_with(kStore)) return false;
     return one == path || (one.ends_with('*') && path.starts_with(one.substr(0, one.size() - 1)));
   });
 }

@@ -4,6 +4,7 @@
 
 #include "libs/common/json/members.h"
 #include "libs/registry/authorization/access.h"
+#include "libs/registry/kinds/rbac/default_roles.h"
 
 namespace coxswain::registry {
 namespace {
@@ -12,6 +13,16 @@ constexpr const char* kAutoupdate = "rbac.authorization.kubernetes.io/autoupdate
 
 bool is_protected(const json::Value& known) {
   return known.get_string_path({"metadata", "annotations", kAutoupdate}) == "false";
+}
+
+// Returns whether it has changed the role.
+bool remove_retired_rules(json::Value& role) {
+  json::Value* rules = role.find("rules");
+  if (rules == nullptr || !rules->is_array()) return false;
+  std::size_t removed = 0;
+  for (const json::Value& retired : retired_rules(role.get_string_path({"metadata", "name"})))
+    removed += std::erase(rules->as_array(), retired);
+  return removed > 0;
 }
 
 // Each of these functions adds what is missing, and returns whether it has changed the object.
@@ -34,6 +45,8 @@ bool add_labels_and_annotations(json::Value& object, const json::Value& wanted) 
 }
 
 bool add_rules(json::Value& role, const json::Value& wanted) {
+  if (json::list_at(role, "rules") == json::list_at(wanted, "rules"))
+    return false;  // saves time at each start
   const std::vector<PolicyRule> owned = rules_of_role(role);
   bool added = false;
   for (const PolicyRule& rule : rules_of_role(wanted)) {
@@ -87,6 +100,7 @@ std::optional<json::Value> update_default_role(const json::Value& known, const j
   if (is_protected(known)) return std::nullopt;
   json::Value role = known;
   bool changed = add_labels_and_annotations(role, wanted);
+  changed |= remove_retired_rules(role);
   changed |= add_rules(role, wanted);
   changed |= add_selectors(role, wanted);
   if (!changed) return std::nullopt;

@@ -1,8 +1,9 @@
-// Updates the default ClusterRoles and ClusterRoleBindings that an earlier release created (Kubernetes:
+// Updates the default roles and bindings that an earlier release created (Kubernetes:
 // auto-reconciliation). Pure.
 //
-// Rules, subjects, labels and annotations that are missing are added. Additions and changes by users are
-// kept. An object whose annotation `rbac.authorization.kubernetes.io/autoupdate` is "false" is never changed.
+// Rules, subjects, labels and annotations that are missing are added, and retired_rules() are removed.
+// Additions and changes by users are kept. An object whose annotation
+// `rbac.authorization.kubernetes.io/autoupdate` is "false" is never changed.
 #pragma once
 
 #include <optional>

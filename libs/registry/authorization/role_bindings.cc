@@ -39,22 +39,32 @@ struct RoleGrant {
   const std::multiset<std::string_view>& bindings;
 };
 
+// Each audit event needs this text, so it is built in one buffer.
 std::string describe_grant(const RoleGrant& grant) {
-  const auto in_quotes = [](std::string_view text) { return json::write(std::string(text)); };
-  const auto name_first = [&](std::string_view key, std::size_t cut) {
-    return in_quotes(std::string(key.substr(cut + 1)) + "/" + std::string(key.substr(0, cut)));
+  std::string text;
+  text.reserve(192);
+  const auto add = [&](std::string_view label, std::string_view name, std::string_view ns = {}) {
+    text += label;
+    json::write_string(name, text);
+    if (ns.empty()) return;
+    text.back() = '/';
+    text.append(ns).push_back('"');
   };
   const std::string_view binding = *grant.bindings.begin();
-  std::string text = binding.starts_with('/') ? "ClusterRoleBinding " + in_quotes(binding.substr(1))
-                                              : "RoleBinding " + name_first(binding, binding.find('/'));
-  text += grant.role.starts_with('/') ? " of ClusterRole " : " of Role ";
-  text += in_quotes(grant.role.substr(grant.role.find('/') + 1));
+  const std::size_t slash = binding.find('/');
+  text += "RBAC: allowed by ";
+  add(slash == 0 ? "ClusterRoleBinding " : "RoleBinding ", binding.substr(slash + 1),
+      binding.substr(0, slash));
+  add(grant.role.starts_with('/') ? " of ClusterRole " : " of Role ",
+      grant.role.substr(grant.role.find('/') + 1));
   constexpr std::string_view kOfAccount = "system:serviceaccount:";
   const std::size_t colon = grant.subject.find(':', kOfAccount.size());
   if (grant.kind == 'u' && grant.subject.starts_with(kOfAccount) && colon != std::string_view::npos)
-    return text + " to ServiceAccount " +
-           name_first(grant.subject.substr(kOfAccount.size()), colon - kOfAccount.size());
-  return text + (grant.kind == 'u' ? " to User " : " to Group ") + in_quotes(grant.subject);
+    add(" to ServiceAccount ", grant.subject.substr(colon + 1),
+        grant.subject.substr(0, colon).substr(kOfAccount.size()));
+  else
+    add(grant.kind == 'u' ? " to User " : " to Group ", grant.subject);
+  return text;
 }
 
 }  // namespace
@@ -139,7 +149,7 @@ std::string RoleBindings::reason_for(const UserInfo& user, const Access& access)
   any_rules(user, access.ns, [&](const std::vector<PolicyRule>& rules, const RoleGrant& grant) {
     if (std::any_of(rules.begin(), rules.end(),
                     [&](const PolicyRule& rule) { return registry::allows(rule, access); }))
-      reason = "RBAC: allowed by " + describe_grant(grant);
+      reason = describe_grant(grant);
     return !reason.empty();
   });
   return reason;

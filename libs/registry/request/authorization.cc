@@ -3,6 +3,8 @@
 #include <algorithm>
 
 #include "libs/common/base/strings.h"
+#include "libs/common/log/log.h"
+#include "libs/common/log/throttle.h"
 #include "libs/common/pki/identities.h"
 #include "libs/registry/audit/record.h"
 #include "libs/registry/authorization/node_access.h"
@@ -17,18 +19,34 @@
 namespace coxswain::registry {
 namespace {
 
+constexpr std::string_view kControllerManagerUser = "system:kube-controller-manager";
+
 // The authorization webhook may run in a pod. These daemons must be able to replace that pod while it is
 // down.
 bool is_needed_for_pods(const UserInfo& user) {
-  return node_of(user) || user.name == "system:kube-controller-manager" ||
-         user.name == "system:kube-scheduler" || user.name == "system:kube-proxy";
+  return node_of(user) || user.name == kControllerManagerUser || user.name == "system:kube-scheduler" ||
+         user.name == "system:kube-proxy";
+}
+
+// The garbage collector needs a rule for all resources. In RBAC, such a rule also matches all subresources,
+// such as proxies, logs and ephemeral containers.
+bool is_beyond_controllers(const UserInfo& user, const Access& access) {
+  constexpr std::string_view kUsed[] = {"status", "scale", "finalize", "token", "approval"};
+  return !access.subresource.empty() && user.name == kControllerManagerUser &&
+         std::ranges::count(kUsed, access.subresource) == 0 &&
+         access.group != "custom.metrics.k8s.io";  // there, the subresource is the name of a metric
 }
 
 // Sets `said` if the webhook is consulted.
 Permission permission(const Call& call, const UserInfo& user, const Access& access,
                       const Selectors& selectors, WebhookDecision& said) {
   const Core& core = call.core;
-  if (is_administrator(user) || !core.options.authorize) return Permission::kAllowed;
+  if (is_administrator(user)) return Permission::kAllowed;
+  // Only a role opens the store, because a webhook that was written for Kubernetes may allow all paths.
+  if (is_store_admin_path(access.path) && !(core.options.authorize && core.roles.allows(user, access)))
+    return Permission::kRefused;
+  if (!core.options.authorize) return Permission::kAllowed;
+  if (is_beyond_controllers(user, access)) return Permission::kRefused;
   const std::optional<std::string_view> node = node_of(user);
   const Permission as_node = node ? node_may(*node, access, selectors) : Permission::kRefused;
   if (as_node == Permission::kAllowed) return as_node;
@@ -68,6 +86,16 @@ bool is_secret_beyond_ingress(const UserInfo& user, const RequestInfo& info, con
          (!info.name.empty() || selected_value(selectors.fields, "type") != "kubernetes.io/tls");
 }
 
+// A daemon that lacks a permission may only retry in silence. The tests look for this message, too.
+void warn_if_daemon(const Call& call, const http::Request& head, const std::string& refusal) {
+  static LogThrottle throttle(10'000);
+  if (!head.peer.common_name.starts_with("system:") || call.impersonator != nullptr || !throttle.due())
+    return;
+  log_warning("a component of the cluster lacks a permission",
+              {{"agent", std::string(http::find_header(head.headers, "User-Agent").substr(0, 64))},
+               {"error", refusal.substr(0, 512)}});
+}
+
 }  // namespace
 
 // A rule may allow a list or watch of one object by its name. Other requests ignore the selector,
@@ -99,11 +127,17 @@ bool may(const Call& call, const UserInfo& user, const Access& access) {
 AccessDecision decide_access(const Call& call, const UserInfo& user, const Access& access) {
   WebhookDecision said;
   const bool allowed = is_permitted(call, user, access, said);
-  const bool by_roles = allowed && !is_administrator(user) && said.reason.empty();
-  return {allowed, by_roles ? call.core.roles.reason_for(user, access) : said.reason};
+  return with_reason(call, user, access, {allowed, said.reason});
 }
 
-api::ApiResult<void> authorize(Call& call, const http::Request& head) {
+AccessDecision with_reason(const Call& call, const UserInfo& user, const Access& access,
+                           AccessDecision decision) {
+  if (decision.allowed && decision.reason.empty() && !is_administrator(user))
+    decision.reason = call.core.roles.reason_for(user, access);
+  return decision;
+}
+
+api::ApiResult<void> authorize(Call& call, const http::Request& head, std::string& reason) {
   const UserInfo& user = call.user;
   if (is_public_path(head.path)) return {};
   if (user.name == pki::kKubeletClientUser)
@@ -116,12 +150,7 @@ api::ApiResult<void> authorize(Call& call, const http::Request& head) {
         "User \"" + user.name +
             "\" may only send requests to the servers of APIServices: use another client certificate");
   if (is_administrator(user)) return {};
-  if (is_store_admin_path(head.path)) {
-    return api::forbidden(
-        {"", "store"}, "",
-        "User \"" + user.name + "\" may not administer the store: only the group system:masters may");
-  }
-  if (!call.core.options.authorize) return {};
+  if (!call.core.options.authorize && !is_store_admin_path(head.path)) return {};
   if (!call.core.bootstrapped) return api::service_unavailable("the server is starting", 1);
   const RequestInfo& info = call.info;
   const Selectors selectors{head.query_value("fieldSelector"), head.query_value("labelSelector")};
@@ -136,14 +165,17 @@ api::ApiResult<void> authorize(Call& call, const http::Request& head) {
   }
   if (is_secret_beyond_ingress(user, info, selectors)) found = Permission::kRefused;
   call.needs_relation = found == Permission::kIfRelated;
+  reason = std::move(said.reason);
   if (found != Permission::kRefused) return {};
   if (said.verdict == WebhookDecision::Verdict::kFailed)
     return api::internal_error("the authorization webhook gave no decision: see the log of the api-server");
   const api::GroupResource about =
       info.is_resource ? api::GroupResource{info.group, info.resource} : api::GroupResource{};
-  return api::forbidden(
-      about, info.name,
-      describe_refusal(user.name, access) + (said.reason.empty() ? "" : ": " + said.reason));
+  if (reason.empty() && is_store_admin_path(head.path))
+    reason = "administering the store needs a ClusterRole with a nonResourceURL that begins with /store/";
+  const std::string refusal = describe_refusal(user.name, access) + (reason.empty() ? "" : ": " + reason);
+  warn_if_daemon(call, head, refusal);
+  return api::forbidden(about, info.name, refusal);
 }
 
 void when_related(const CallPtr& call, void (*go_on)(const CallPtr&)) {
@@ -156,11 +188,10 @@ void when_related(const CallPtr& call, void (*go_on)(const CallPtr&)) {
     const Access access = access_to(call->info, name);
     if (call->core.node_relations->find(*call->catalogue, node, access))
       return call->exchange->post(0, [call, go_on] { go_on(call); });
-    if (call->audit != nullptr) call->audit->mark_refused();
-    respond_status(call,
-                   api::forbidden({call->info.group, call->info.resource}, name,
-                                  describe_refusal(call->user.name, access) +
-                                      ": no relationship found between node '" + node + "' and this object"));
+    const std::string reason = "no relationship found between node '" + node + "' and this object";
+    if (call->audit != nullptr) call->audit->mark_refused(reason);
+    respond_status(call, api::forbidden({call->info.group, call->info.resource}, name,
+                                        describe_refusal(call->user.name, access) + ": " + reason));
   };
   if (!call->core.workers.submit(Lane::kOrdinary, call->payer, search))
     respond_status(call, too_many_waiting());

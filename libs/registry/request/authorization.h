@@ -8,8 +8,9 @@
 
 namespace coxswain::registry {
 
-// A step of the request chain that runs before the body is read. Fails with 403.
-api::ApiResult<void> authorize(Call& call, const http::Request& head);
+// A step of the request chain that runs before the body is read. Fails with 403. Sets `reason` for the audit
+// log, unless that would take a search: see with_reason().
+api::ApiResult<void> authorize(Call& call, const http::Request& head, std::string& reason);
 
 // The step after when_fresh(). A node may read most kinds only when it is related to the object, and the
 // store must be fresh to decide that. Calls `go_on`, at once or on the connection's thread, or answers 403.
@@ -22,6 +23,9 @@ bool is_administrator(const UserInfo& user);
 bool may(const Call& call, const UserInfo& user, const Access& access);
 // Like may(), with the reason of the webhook or of RBAC.
 AccessDecision decide_access(const Call& call, const UserInfo& user, const Access& access);
+// Names the binding that has allowed the access, unless the decision already has a reason.
+AccessDecision with_reason(const Call& call, const UserInfo& user, const Access& access,
+                           AccessDecision decision);
 
 // The name in the URL, or in the field selector of a list or watch.
 std::string selected_name(const RequestInfo& info, const http::Request& head);

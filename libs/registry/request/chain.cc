@@ -23,18 +23,20 @@
 namespace coxswain::registry {
 namespace {
 
-api::ApiResult<void> read_info(Call& call, const http::Request& head) {
+// Sets `decision` if the request is allowed or forbidden, and not if it fails before that.
+api::ApiResult<void> pass_head_steps(Call& call, const http::Request& head,
+                                     std::optional<AccessDecision>& decision) {
+  COX_RETURN_IF_ERROR(identify(call, head));
+  COX_RETURN_IF_ERROR(refuse_foreign_page(call, head));
   call.info = parse_request_info(*call.catalogue, head);
-  return {};
-}
-
-using Step = api::ApiResult<void> (*)(Call& call, const http::Request& head);
-constexpr Step kHeadSteps[] = {identify,  refuse_foreign_page, read_info,   check_room,
-                               authorize, find_route,          read_options};
-
-api::ApiResult<void> pass_head_steps(Call& call, const http::Request& head) {
-  for (const Step step : kHeadSteps) COX_RETURN_IF_ERROR(step(call, head));
-  return {};
+  COX_RETURN_IF_ERROR(check_room(call, head));
+  if (api::ApiResult<void> allowed = authorize(call, head, decision.emplace().reason); !allowed.ok()) {
+    if (allowed.error().code != 403) decision.reset();
+    return allowed;
+  }
+  decision->allowed = true;
+  COX_RETURN_IF_ERROR(find_route(call, head));
+  return read_options(call, head);
 }
 
 // A step that runs after the body has arrived may be asynchronous. It either calls `go_on`, at once or later,
@@ -100,11 +102,12 @@ api::ApiResult<void> pass_head(Call& call, const http::Request& head) {
   call.output.pretty = wants_pretty(head);
   if (call.reviews == nullptr && call.core.options.authorization_webhook != nullptr)
     call.reviews = std::make_shared<WebhookReviews>();
-  api::ApiResult<void> passed = pass_head_steps(call, head);
+  std::optional<AccessDecision> decision;
+  api::ApiResult<void> passed = pass_head_steps(call, head, decision);
   // Refused requests are recorded, too. They may not have reached the step that reads their URL.
   if (!passed.ok() && !call.info.is_resource) call.info = parse_request_info(*call.catalogue, head);
   if (has_open_review(call)) return {};  // pass_body() asks the webhook, and repeats these steps
-  if (call.audit == nullptr) call.audit = AuditRecord::begin(call, head, !passed.ok());
+  if (call.audit == nullptr) call.audit = AuditRecord::begin(call, head, !passed.ok(), decision);
   return passed;
 }
 

@@ -337,7 +337,7 @@ api::Status bad_store_field(const std::string& what, const std::string& field, c
 }
 
 bool is_store_admin_path(std::string_view path) {
-  return path == kRoot || path.rfind(std::string(kRoot) + "/", 0) == 0;
+  return path.starts_with(kRoot) && (path.size() == kRoot.size() || path[kRoot.size()] == '/');
 }
 
 void handle_store_admin(const CallPtr& call) {

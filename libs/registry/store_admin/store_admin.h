@@ -1,4 +1,4 @@
-// /store/v1/...: the administration API of the built-in store, for members of system:masters. The routes and
+// /store/v1/...: the administration API of the built-in store. The routes and
 // their bodies are in docs/store-api.md.
 #pragma once
 

@@ -268,7 +268,7 @@ TEST_CASE("bad requests to the store name their field and change nothing") {
   CHECK(cluster.admin.asked.empty());
 }
 
-TEST_CASE("only system:masters may administer the store") {
+TEST_CASE("strangers and nodes may not administer the store") {
   Administered cluster(true, true);
   const http::PeerIdentity node{"system:node:n1", {"system:nodes"}};
   for (const char* path : {"/store/v1/status", "/store/v1/snapshot", "/store/v1/nothing", "/store/v1"}) {

@@ -1,5 +1,7 @@
 #include "libs/registry/system/bootstrap.h"
 
+#include <algorithm>
+
 #include "libs/common/base/strings.h"
 #include "libs/common/log/log.h"
 #include "libs/registry/aggregation/local_api_services.h"
@@ -186,9 +188,27 @@ std::vector<SystemObject> system_objects(const Catalogue& catalogue) {
   return objects;
 }
 
-std::string collection_of(const api::schema::Resource& resource) {
-  return (resource.group.empty() ? "/api/" : "/apis/") + api_version(resource) + "/" +
-         std::string(resource.plural);
+std::string collection_of(const SystemObject& object) {
+  const api::schema::Resource& resource = *object.kind->resource;
+  const std::string ns = object.document.get_string_path({"metadata", "namespace"});
+  return (resource.group.empty() ? "/api/" : "/apis/") + api_version(resource) +
+         (ns.empty() ? "" : "/namespaces/" + ns) + "/" + std::string(resource.plural);
+}
+
+std::string stored_key_of(const SystemObject& object) {
+  return object_key(*object.kind->resource, object.document.get_string_path({"metadata", "namespace"}),
+                    object.document.get_string_path({"metadata", "name"}));
+}
+
+// An idle api-server asks this every few seconds, so it neither builds the objects nor sends requests.
+bool has_system_objects(store::Store& store) {
+  static const std::vector<std::string> keys = [] {
+    std::vector<std::string> all;
+    for (const SystemObject& object : system_objects(*Catalogue::built_in()))
+      all.push_back(stored_key_of(object));
+    return all;
+  }();
+  return std::ranges::all_of(keys, [&](const std::string& key) { return store.get(key).ok(); });
 }
 
 }  // namespace
@@ -196,7 +216,7 @@ std::string collection_of(const api::schema::Resource& resource) {
 std::vector<Creation> objects_of_new_cluster() {
   std::vector<Creation> all;
   for (SystemObject& object : system_objects(*Catalogue::built_in()))
-    all.push_back({collection_of(*object.kind->resource), std::move(object.document)});
+    all.push_back({collection_of(object), std::move(object.document), object.kind->resource->namespaced});
   for (auto& [name, object] : local_api_services(*Catalogue::built_in()))
     all.push_back({kApiServicesPath, std::move(object)});
   return all;
@@ -216,7 +236,7 @@ std::vector<std::string> vital_keys() {
   const Catalogue& catalogue = *Catalogue::built_in();
   for (const SystemObject& object : system_objects(catalogue)) {
     const std::string name = object.document.get_string_path({"metadata", "name"});
-    keys.push_back(object_key(*object.kind->resource, "", name));
+    keys.push_back(stored_key_of(object));
     if (object.kind->resource->plural == "namespaces") keys.push_back(claim_key("namespace/" + name));
     if (object.kind->strategy->companions == nullptr) continue;
     for (const json::Value& companion : object.kind->strategy->companions(object.document))
@@ -225,12 +245,15 @@ std::vector<std::string> vital_keys() {
   return keys;
 }
 
-Result<void> make_system_objects(const Options& options, const OwnCall& call, KnownObjects known,
-                                 std::stop_token stop) {
+Result<void> make_system_objects(const Options& options, store::Store& store, const OwnCall& call,
+                                 KnownObjects known, std::stop_token stop) {
   COX_ASSIGN_OR_RETURN(const Ipv4Range range, service_range(options.settings));
   Result<void> result;
-  for (const SystemObject& object : system_objects(*Catalogue::built_in())) {
-    const std::string collection = collection_of(*object.kind->resource);
+  std::vector<SystemObject> objects;
+  if (known == KnownObjects::kUpdated || !has_system_objects(store))
+    objects = system_objects(*Catalogue::built_in());
+  for (const SystemObject& object : objects) {
+    const std::string collection = collection_of(object);
     const Result<std::string> stored = make_object(call, collection, object.document, stop);
     Result<void> made;
     if (!stored.ok()) made = stored.error();
@@ -238,7 +261,9 @@ Result<void> make_system_objects(const Options& options, const OwnCall& call, Kn
     if (stored.ok() && !stored->empty() && update != nullptr && known == KnownObjects::kUpdated)
       made = update_object(call, collection, object.document, update, *stored, stop);
     if (!made.ok() && made.error().code == ErrorCode::kUnavailable) return made;
-    if (result.ok()) result = made;
+    // A quota may refuse an object in a namespace. The cluster works without it, and the next call tries
+    // again.
+    if (result.ok() && !object.kind->resource->namespaced) result = made;
   }
   const Result<void> told =
       make_service_cidr(call, ipv4_text(range.network) + "/" + std::to_string(range.length), known, stop);

@@ -19,14 +19,15 @@ enum class KnownObjects { kUpdated, kAsTheyAre };
 // Creates the objects that are missing, and restores the Service if it no longer routes to the API. When one
 // object is refused, the others are still created, and the result is the first error. An object that cannot
 // be brought up to date stays as it is, and the log says why.
-Result<void> make_system_objects(const Options& options, const OwnCall& call, KnownObjects known,
-                                 std::stop_token stop);
+Result<void> make_system_objects(const Options& options, store::Store& store, const OwnCall& call,
+                                 KnownObjects known, std::stop_token stop);
 
 struct Creation {
   std::string collection;  // the path for POST
   json::Value object;
+  bool is_namespaced = false;
 };
-// The objects of a new cluster that can be created in any order.
+// The objects of a new cluster. They can be created in any order, but those in namespaces must come last.
 std::vector<Creation> objects_of_new_cluster();
 
 // The keys that api-servers must be able to write when the store is full: for StoreLimits::vital_keys.

@@ -297,7 +297,7 @@ TEST_CASE("a full store still accepts writes of vital keys") {
 }
 
 TEST_CASE("a server starts with a full store, so that clients can make room") {
-  constexpr std::size_t kQuota = 1'000'000;
+  constexpr std::size_t kQuota = 2'000'000;  // a fifth of it must hold the system objects
   store::MemoryStoreOptions full;
   full.limits.max_data_bytes = kQuota;
   full.limits.vital_keys = vital_keys();
@@ -308,7 +308,7 @@ TEST_CASE("a server starts with a full store, so that clients can make room") {
   };
   // The store checks its free space periodically, and refuses new keys once it finds too little.
   const auto fill = [&](std::size_t bytes) {
-    REQUIRE(put("/x", bytes));
+    for (const char* key : {"/w", "/x"}) REQUIRE(put(key, bytes / 2));
     for (int i = 0; put("/y" + std::to_string(i), 1); ++i)
       std::this_thread::sleep_for(std::chrono::milliseconds(5));
   };

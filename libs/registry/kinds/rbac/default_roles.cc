@@ -6,6 +6,7 @@
 
 #include "libs/common/base/strings.h"
 #include "libs/common/pki/joining.h"
+#include "libs/registry/kinds/rbac/controller_roles.h"
 
 namespace coxswain::registry {
 namespace {
@@ -13,12 +14,13 @@ namespace {
 constexpr const char* kRead = "get,list,watch";
 constexpr const char* kWrite = "create,delete,deletecollection,patch,update";
 constexpr const char* kReadWrite = "get,list,watch,create,delete,deletecollection,patch,update";
+constexpr const char* kManagerRole = "system:kube-controller-manager";
 constexpr const char* kNewNodeRole = "system:certificates.k8s.io:certificatesigningrequests:nodeclient";
 constexpr const char* kOwnNodeRole = "system:certificates.k8s.io:certificatesigningrequests:selfnodeclient";
 
 // Lists are separated by commas. The group "core" stands for "".
 struct Line {
-  const char* role;
+  const char* role;  // NAME, or NAMESPACE/NAME for a Role
   const char* verbs;
   const char* groups;  // "": the resources are paths
   const char* resources;
@@ -28,6 +30,7 @@ struct Line {
 constexpr Line kLines[] = {
     {"cluster-admin", "*", "*", "*"},
     {"cluster-admin", "*", "", "*"},
+    {"cluster-admin", "*", "", "/store/*"},  // "*" does not match these paths
 
     // Roles for every user.
     {"system:discovery", "get", "",
@@ -39,7 +42,8 @@ constexpr Line kLines[] = {
     {"system:service-account-issuer-discovery", "get", "",
      "/.well-known/openid-configuration,/.well-known/openid-configuration/,/openid/v1/jwks,/openid/v1/jwks/"},
     {"system:monitoring", "get", "",
-     "/metrics,/metrics/slis,/livez,/readyz,/healthz,/livez/*,/readyz/*,/healthz/*"},
+     "/metrics,/metrics/slis,/livez,/readyz,/healthz,/livez/*,/readyz/*,/healthz/*,/flagz,/statusz"},
+    {"system:monitoring", "get", "core", "nodes/metrics"},
 
     // Roles for users of a namespace.
     {"system:aggregate-to-view", kRead, "core",
@@ -125,8 +129,9 @@ constexpr Line kLines[] = {
     {kNewNodeRole, "create", "certificates.k8s.io", "certificatesigningrequests/nodeclient"},
     {kOwnNodeRole, "create", "certificates.k8s.io", "certificatesigningrequests/selfnodeclient"},
 
-    {"system:node-proxier", kRead, "core", "services,endpoints,nodes"},
-    {"system:node-proxier", kRead, "discovery.k8s.io", "endpointslices"},
+    {"system:node-proxier", kRead, "core", "nodes"},
+    {"system:node-proxier", "list,watch", "core", "services,endpoints"},
+    {"system:node-proxier", "list,watch", "discovery.k8s.io", "endpointslices"},
     {"system:node-proxier", "list,watch", "networking.k8s.io", "servicecidrs"},
     {"system:node-proxier", "create,patch,update", "core,events.k8s.io", "events"},
 
@@ -135,8 +140,9 @@ constexpr Line kLines[] = {
     {"system:kube-scheduler", "get,update,list,watch", "coordination.k8s.io", "leases", "kube-scheduler"},
     {"system:kube-scheduler", kRead, "core",
      "nodes,namespaces,services,replicationcontrollers,persistentvolumeclaims,persistentvolumes"},
-    {"system:kube-scheduler", "update,patch", "core", "persistentvolumeclaims"},
-    {"system:kube-scheduler", "patch", "core", "persistentvolumes"},
+    {"system:kube-scheduler", kReadWrite, "coordination.k8s.io", "leasecandidates"},
+    {"system:kube-scheduler", "update", "core", "pods/finalizers"},
+    {"system:kube-scheduler", kRead, "extensions", "replicasets"},
     {"system:kube-scheduler", "get,list,watch,delete", "core", "pods"},
     {"system:kube-scheduler", "create", "core", "pods/binding,bindings"},
     {"system:kube-scheduler", "patch,update", "core", "pods/status"},
@@ -145,20 +151,42 @@ constexpr Line kLines[] = {
     {"system:kube-scheduler", "create", "authentication.k8s.io", "tokenreviews"},
     {"system:kube-scheduler", "create", "authorization.k8s.io", "subjectaccessreviews"},
     {"system:kube-scheduler", kRead, "storage.k8s.io",
-     "storageclasses,csinodes,csidrivers,csistoragecapacities,volumeattachments"},
+     "csinodes,csidrivers,csistoragecapacities,volumeattachments"},
     {"system:kube-scheduler", kRead, "resource.k8s.io", "deviceclasses,resourceclaims,resourceslices"},
+    {"system:kube-scheduler", "create,delete,patch,update", "resource.k8s.io", "resourceclaims"},
+    {"system:kube-scheduler", "patch,update", "resource.k8s.io", "resourceclaims/binding"},
+    {"system:kube-scheduler", "get,list,watch,patch,update", "resource.k8s.io", "resourceclaims/status"},
 
-    // The controller-manager has one role for all of its controllers, which delete and change objects of
-    // every kind.
-    {"system:kube-controller-manager", kReadWrite, "*", "*"},
-    {"system:kube-controller-manager", "escalate,bind", "rbac.authorization.k8s.io", "clusterroles,roles"},
-    {"system:kube-controller-manager", "sign", "certificates.k8s.io", "signers"},
-    {"system:kube-controller-manager", "approve", "certificates.k8s.io", "signers",
-     "kubernetes.io/kube-apiserver-client,kubernetes.io/kube-apiserver-client-kubelet,kubernetes.io/"
-     "kubelet-serving"},
+    // The controller-manager has one role for all of its controllers (decision 0069). The garbage collector
+    // and the namespace controller need the first rule. request/authorization.cc limits its subresources.
+    {kManagerRole, "get,list,watch,patch,delete,deletecollection", "*", "*"},
+    {kManagerRole, "update", "*", "*/scale"},
+    {kManagerRole, "create", "core", "pods,nodes,endpoints,events,configmaps"},
+    {kManagerRole, "create", "core", "persistentvolumeclaims,persistentvolumes"},
+    {kManagerRole, "create", "core", "serviceaccounts,serviceaccounts/token"},
+    {kManagerRole, "update", "core", "endpoints,namespaces/finalize,resourcequotas/status"},
+    {kManagerRole, "update", "core", "configmaps", "kube-root-ca.crt"},
+    {kManagerRole, "create", "apps", "replicasets,controllerrevisions"},
+    {kManagerRole, "update", "apps", "deployments/status"},
+    {kManagerRole, "create", "batch", "jobs"},
+    {kManagerRole, "update", "batch", "jobs/status,cronjobs/status"},
+    {kManagerRole, "update", "policy", "poddisruptionbudgets/status"},
+    {kManagerRole, "create,update", "discovery.k8s.io", "endpointslices"},
+    {kManagerRole, "create,update", "networking.k8s.io", "ipaddresses"},
+    {kManagerRole, "create", "coordination.k8s.io", "leases"},
+    {kManagerRole, "update", "coordination.k8s.io", "leases", "kube-controller-manager"},
+    {kManagerRole, "escalate", "rbac.authorization.k8s.io", "clusterroles"},  // for aggregated roles
+    {kManagerRole, "create", "authorization.k8s.io", "subjectaccessreviews"},
+    {kManagerRole, "update", "certificates.k8s.io",
+     "certificatesigningrequests/approval,certificatesigningrequests/status"},
+    {kManagerRole, "approve,sign", "certificates.k8s.io", "signers",
+     "kubernetes.io/kube-apiserver-client,kubernetes.io/kube-apiserver-client-kubelet,"
+     "kubernetes.io/kubelet-serving"},
 
+    {"system:heapster", kRead, "core", "events,namespaces,nodes,pods"},
+    {"system:heapster", kRead, "extensions", "deployments"},
+    {"system:kube-aggregator", kRead, "core", "endpoints,services"},
     {"system:kube-dns", "list,watch", "core", "endpoints,services"},
-    {"system:kube-dns", "list,watch", "discovery.k8s.io", "endpointslices"},
     {"system:coxswain-dns", "get,list,watch,create", "core", "services"},
     {"system:coxswain-dns", "get,list,watch,create,update", "discovery.k8s.io", "endpointslices"},
     {"system:cloud-controller-manager", "list,watch", "core", "nodes"},
@@ -186,7 +214,8 @@ constexpr Line kLines[] = {
     {"system:persistent-volume-provisioner", "get,list,watch,create,delete", "core", "persistentvolumes"},
     {"system:persistent-volume-provisioner", "get,list,watch,update", "core", "persistentvolumeclaims"},
     {"system:persistent-volume-provisioner", kRead, "storage.k8s.io", "storageclasses"},
-    {"system:persistent-volume-provisioner", "watch,create,patch,update", "core", "events"},
+    {"system:persistent-volume-provisioner", "watch", "core", "events"},
+    {"system:persistent-volume-provisioner", "create,patch,update", "core,events.k8s.io", "events"},
     {"system:node-problem-detector", "get", "core", "nodes"},
     {"system:node-problem-detector", "patch", "core", "nodes/status"},
     {"system:node-problem-detector", "create,patch,update", "core,events.k8s.io", "events"},
@@ -206,6 +235,29 @@ constexpr Line kLines[] = {
      "signers", "kubernetes.io/kube-apiserver-client-kubelet"},
 };
 
+constexpr Line kNamespacedLines[] = {
+    {"kube-public/system:controller:bootstrap-signer", kRead, "core", "configmaps"},
+    {"kube-public/system:controller:bootstrap-signer", "update", "core", "configmaps", "cluster-info"},
+    {"kube-public/system:controller:bootstrap-signer", "create,patch,update", "core,events.k8s.io", "events"},
+    {"kube-system/extension-apiserver-authentication-reader", kRead, "core", "configmaps",
+     "extension-apiserver-authentication"},
+    {"kube-system/system::leader-locking-kube-controller-manager", "get,list,watch,create,update",
+     "coordination.k8s.io", "leases,leasecandidates"},
+    {"kube-system/system::leader-locking-kube-scheduler", "get,list,watch,create,update",
+     "coordination.k8s.io", "leases,leasecandidates"},
+    {"kube-system/system:controller:bootstrap-signer", kRead, "core", "secrets"},
+    {"kube-system/system:controller:cloud-provider", "get,list,watch,create", "core", "configmaps"},
+    {"kube-system/system:controller:token-cleaner", "get,list,watch,delete", "core", "secrets"},
+    {"kube-system/system:controller:token-cleaner", "create,patch,update", "core,events.k8s.io", "events"},
+};
+
+// These lines must stay exactly as earlier releases had them.
+constexpr Line kRetiredLines[] = {
+    {kManagerRole, kReadWrite, "*", "*"},
+    {kManagerRole, "escalate,bind", "rbac.authorization.k8s.io", "clusterroles,roles"},
+    {kManagerRole, "sign", "certificates.k8s.io", "signers"},
+};
+
 // Aggregated roles. A controller collects their rules from all ClusterRoles with the label.
 struct Collected {
   const char* role;
@@ -214,9 +266,10 @@ struct Collected {
 constexpr Collected kCollected[] = {{"admin", ""}, {"edit", "admin"}, {"view", "edit"}};
 
 struct Subject {
-  const char* role;
-  const char* kind;
+  const char* binding;  // NAME, or NAMESPACE/NAME for a RoleBinding
+  const char* kind;     // "": the binding has no subjects
   const char* name;
+  const char* role = nullptr;  // null: the role has the name of the binding
 };
 constexpr Subject kSubjects[] = {
     {"cluster-admin", "Group", "system:masters"},
@@ -236,8 +289,28 @@ constexpr Subject kSubjects[] = {
     {"system:cloud-controller-manager", "User", "system:cloud-controller-manager"},
     {"system:coxswain-ingress", "User", "system:coxswain-ingress"},
     {"system:service-account-issuer-discovery", "Group", "system:serviceaccounts"},
+    {"system:volume-scheduler", "User", "system:kube-scheduler"},
+    {"system:node", "", ""},
+};
+constexpr Subject kNamespacedSubjects[] = {
+    {"kube-public/system:controller:bootstrap-signer", "ServiceAccount", "bootstrap-signer"},
+    {"kube-system/system::extension-apiserver-authentication-reader", "User",
+     "system:kube-controller-manager", "extension-apiserver-authentication-reader"},
+    {"kube-system/system::extension-apiserver-authentication-reader", "User", "system:kube-scheduler",
+     "extension-apiserver-authentication-reader"},
+    {"kube-system/system::leader-locking-kube-controller-manager", "User", "system:kube-controller-manager"},
+    {"kube-system/system::leader-locking-kube-controller-manager", "ServiceAccount",
+     "kube-controller-manager"},
+    {"kube-system/system::leader-locking-kube-controller-manager", "ServiceAccount",
+     "leader-election-controller"},
+    {"kube-system/system::leader-locking-kube-scheduler", "User", "system:kube-scheduler"},
+    {"kube-system/system::leader-locking-kube-scheduler", "ServiceAccount", "kube-scheduler"},
+    {"kube-system/system:controller:bootstrap-signer", "ServiceAccount", "bootstrap-signer"},
+    {"kube-system/system:controller:cloud-provider", "ServiceAccount", "cloud-provider"},
+    {"kube-system/system:controller:token-cleaner", "ServiceAccount", "token-cleaner"},
 };
 
+constexpr const char* kControllerRolePrefix = "system:controller:";
 constexpr const char* kAggregateTo = "rbac.authorization.k8s.io/aggregate-to-";
 constexpr const char* kGroup = "rbac.authorization.k8s.io";
 
@@ -268,16 +341,50 @@ json::Value object_named(const std::string& name) {
 }
 
 // Returns the last object if it has this name, and otherwise appends a new one.
-json::Value& object_at_end(std::vector<json::Value>& objects, const std::string& name) {
-  if (objects.empty() || objects.back().get_string_path({"metadata", "name"}) != name)
+json::Value& object_at_end(std::vector<json::Value>& objects, const std::string& full_name) {
+  const std::size_t slash = full_name.find('/');
+  const std::string ns = slash == std::string::npos ? "" : full_name.substr(0, slash);
+  const std::string name = ns.empty() ? full_name : full_name.substr(slash + 1);
+  if (objects.empty() || objects.back().get_string_path({"metadata", "name"}) != name ||
+      objects.back().get_string_path({"metadata", "namespace"}) != ns) {
     objects.push_back(object_named(name));
+    if (!ns.empty()) objects.back()["metadata"].set("namespace", ns);
+  }
   return objects.back();
+}
+
+void add_controller_roles(std::vector<json::Value>& roles) {
+  for (const std::string& text : split(trim(kControllerRoles), '\n')) {
+    if (!text.starts_with(' ')) {
+      roles.push_back(object_named(kControllerRolePrefix + text));
+      continue;
+    }
+    std::vector<std::string> words = split(trim(text), ' ');
+    words.resize(4);
+    const Line line{"", words[0].c_str(), words[1].c_str(), words[2].c_str(), words[3].c_str()};
+    roles.back()["rules"].push_back(to_json(rule_of(line)));
+  }
+}
+
+void add_subject(std::vector<json::Value>& bindings, const char* role_kind, const Subject& subject) {
+  json::Value& binding = object_at_end(bindings, subject.binding);
+  const std::string role =
+      subject.role != nullptr ? subject.role : binding.get_string_path({"metadata", "name"});
+  binding.set("roleRef", json::Value::object({{"apiGroup", kGroup}, {"kind", role_kind}, {"name", role}}));
+  if (*subject.kind == '\0') return;
+  json::Value one = json::Value::object({{"kind", subject.kind}, {"name", subject.name}});
+  if (std::string_view(subject.kind) == "ServiceAccount")
+    one.set("namespace", "kube-system");
+  else
+    one.set("apiGroup", kGroup);
+  binding["subjects"].push_back(std::move(one));
 }
 
 }  // namespace
 
 std::vector<json::Value> default_cluster_roles() {
   std::vector<json::Value> out;
+  add_controller_roles(out);
   for (const Line& line : kLines) {
     json::Value& role = object_at_end(out, line.role);
     const std::string_view name = line.role;
@@ -300,17 +407,32 @@ std::vector<json::Value> default_cluster_roles() {
 
 std::vector<json::Value> default_cluster_role_bindings() {
   std::vector<json::Value> out;
-  for (const Subject& subject : kSubjects) {
-    json::Value& binding = object_at_end(out, subject.role);
-    binding.set("roleRef",
-                json::Value::object({{"apiGroup", kGroup}, {"kind", "ClusterRole"}, {"name", subject.role}}));
-    json::Value one = json::Value::object({{"kind", subject.kind}, {"name", subject.name}});
-    if (std::string_view(subject.kind) == "ServiceAccount")
-      one.set("namespace", "kube-system");
-    else
-      one.set("apiGroup", kGroup);
-    binding["subjects"].push_back(std::move(one));
+  for (const Subject& subject : kSubjects) add_subject(out, "ClusterRole", subject);
+  for (const std::string& text : split(trim(kControllerRoles), '\n')) {
+    if (text.starts_with(' ')) continue;
+    const std::string role = kControllerRolePrefix + text;
+    add_subject(out, "ClusterRole", {role.c_str(), "ServiceAccount", text.c_str()});
   }
+  return out;
+}
+
+std::vector<json::Value> default_roles() {
+  std::vector<json::Value> out;
+  for (const Line& line : kNamespacedLines)
+    object_at_end(out, line.role)["rules"].push_back(to_json(rule_of(line)));
+  return out;
+}
+
+std::vector<json::Value> default_role_bindings() {
+  std::vector<json::Value> out;
+  for (const Subject& subject : kNamespacedSubjects) add_subject(out, "Role", subject);
+  return out;
+}
+
+std::vector<json::Value> retired_rules(std::string_view role) {
+  std::vector<json::Value> out;
+  for (const Line& line : kRetiredLines)
+    if (line.role == role) out.push_back(to_json(rule_of(line)));
   return out;
 }
 

@@ -1,4 +1,6 @@
 // Roles.
+#include "libs/registry/authorization/default_role_updates.h"
+#include "libs/registry/kinds/rbac/default_roles.h"
 #include "libs/registry/kinds/rbac/role_rules.h"
 
 namespace coxswain::registry {
@@ -13,7 +15,9 @@ Kind rbac_role() {
           "Role",
           {.name_rule = NameRule::kPathSegment,
            .allow_create_on_update = true,
-           .validate_create = validate<rules>}};
+           .validate_create = validate<rules>,
+           .system_objects = default_roles,
+           .update_system_object = update_default_role}};
 }
 
 }  // namespace coxswain::registry

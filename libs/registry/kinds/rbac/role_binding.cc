@@ -1,4 +1,6 @@
 // RoleBindings.
+#include "libs/registry/authorization/default_role_updates.h"
+#include "libs/registry/kinds/rbac/default_roles.h"
 #include "libs/registry/kinds/rbac/role_rules.h"
 
 namespace coxswain::registry {
@@ -21,6 +23,8 @@ Kind rbac_role_binding() {
            .allow_create_on_update = true,
            .default_object = default_binding,
            .validate_create = validate<rules>,
+           .system_objects = default_role_bindings,
+           .update_system_object = update_default_binding,
            .validate_update = validate_update,
            .table_cell = binding_cell},
           {{"io.k8s.api.rbac.v1.Subject", 1}}};

@@ -1,0 +1,83 @@
+"""The default roles, the permissions of daemons, and roles for the store."""
+from backends import *
+from permissions import facts_of, read_facts, write_facts
+
+RBAC = "/apis/rbac.authorization.k8s.io/v1"
+MANAGER = f"{RBAC}/clusterroles/system:kube-controller-manager"
+MERGE = {"Content-Type": "application/merge-patch+json"}
+
+
+def served_facts(s):
+    return facts_of({**item, "kind": kind} for kind in ("ClusterRole", "ClusterRoleBinding", "Role", "RoleBinding")
+                    for item in s.call("GET", f"{RBAC}/{kind.lower()}s").json()["items"])
+
+
+def test_the_default_roles_are_those_of_kubernetes(s):
+    recorded, listed = (read_facts((pathlib.Path(__file__).parent / "roles" / name).read_text()) for name in ("kubernetes.txt", "differences.txt"))
+    served = served_facts(s)
+    found = {(f"{sign} {name}", *rest) for sign, facts in (("+", served - recorded), ("-", recorded - served)) for name, *rest in facts}
+    check(found == listed, f"roles/differences.txt lacks:\n{write_facts(found - listed)}\nand wrongly lists:\n{write_facts(listed - found)}")
+
+
+def test_an_upgrade_takes_the_wide_rules_from_the_controller_manager(s):
+    before = served_facts(s)
+    rules = [{"verbs": "get list watch create delete deletecollection patch update".split(), "apiGroups": ["*"], "resources": ["*"]},
+             {"verbs": ["escalate", "bind"], "apiGroups": ["rbac.authorization.k8s.io"], "resources": ["clusterroles", "roles"]},
+             {"verbs": ["sign"], "apiGroups": ["certificates.k8s.io"], "resources": ["signers"]},
+             {"verbs": ["get"], "nonResourceURLs": ["/mine"]}]
+    equal(s.call("PATCH", MANAGER, {"rules": rules}, MERGE).status, 200, "the role of an earlier release")
+    equal(s.call("DELETE", f"{RBAC}/namespaces/kube-system/roles").status, 200, "the Roles that it lacked")
+    restart_with(s)
+    equal(served_facts(s) ^ before, {("ClusterRole system:kube-controller-manager", "get", "/mine")}, "the difference from a new cluster")
+
+
+def test_a_running_server_restores_a_deleted_role(s):
+    role = f"{RBAC}/namespaces/kube-system/roles/extension-apiserver-authentication-reader"
+    equal(s.call("DELETE", role).status, 200, "the deletion")
+    s.call("DELETE", "/api/v1/namespaces/default/services/kubernetes")  # this makes the server check its objects at once
+    wait_until("the Role is back", 30, lambda: s.call("GET", role).status == 200, 0.02)
+
+
+def test_the_controller_manager_cannot_do_what_no_controller_does(s):
+    manager, default = s.tls("controller-manager-client"), "/api/v1/namespaces/default"
+    for method, path in [*(("GET", f"{default}/pods/p/{part}") for part in ("exec", "attach", "portforward", "proxy", "log")),
+                         ("GET", "/api/v1/nodes/n/proxy/pods"), ("DELETE", f"{default}/services/s/proxy"),
+                         ("PATCH", f"{default}/pods/p/ephemeralcontainers"), ("POST", f"{default}/secrets"), ("PUT", f"{MAPS}/m"),
+                         ("POST", f"{RBAC}/clusterrolebindings"), ("POST", "/apis/admissionregistration.k8s.io/v1/mutatingwebhookconfigurations")]:
+        equal(s.call(method, path, context=manager).status, 403, f"{method} {path}")
+    equal(s.call("GET", MAPS, headers={"Impersonate-User": "jane"}, context=manager).status, 403, "impersonation")
+    equal(s.call("GET", "/apis/custom.metrics.k8s.io/v1beta2/namespaces/default/pods/*/log", context=manager).status, 404, "a custom metric")
+    for path in ("clusterrolebindings/cluster-admin", "namespaces/kube-system/roles/system:controller:cloud-provider"):
+        equal(s.call("PATCH", f"{RBAC}/{path}", {"metadata": {"finalizers": ["orphan"]}}, MERGE, manager).status, 200, f"a finalizer of {path}")
+    subjects = {"subjects": [{"kind": "User", "name": "eve"}]}
+    equal(s.call("PATCH", f"{RBAC}/clusterrolebindings/cluster-admin", subjects, MERGE, manager).status, 403, "a new administrator")
+
+
+def test_the_refusal_of_a_daemon_is_noticed(s):
+    s.call("GET", "/api/v1/secrets", headers={"User-Agent": "kube-scheduler"}, context=s.tls("scheduler-client"))
+    wait_until("the log names it", 30, lambda: "secrets" in refusals_of_daemons(s.home)[0], 0.02)
+    s.log.write_text("")
+
+
+def test_only_a_rule_that_names_the_store_opens_it(s):
+    roles = {"apiGroups": ["rbac.authorization.k8s.io"], "resources": ["clusterroles"], "verbs": ["create"]}
+    snapshots = {"verbs": ["get"], "nonResourceURLs": ["/store/v1/snapshot"]}
+    wide, backup = user(s, "wide", roles, {"verbs": ["*"], "nonResourceURLs": ["*", "/*", "/store*"]}), user(s, "backup", roles, snapshots)
+
+    def statuses(*request):
+        return [s.call(*request, context=who).status for who in (wide, backup)]
+
+    equal(statuses("GET", "/metrics"), [200, 403], "the metrics")
+    equal(statuses("GET", "/store/v1/snapshot"), [403, 200], "a snapshot")
+    equal(statuses("POST", "/store/v1/keys/rotate"), [403, 403], "a rotation")
+    for path in ("//store/v1/snapshot", "/%73tore/v1/snapshot", "/x/../store/v1/snapshot", "/store%2Fv1/snapshot"):
+        check(statuses("GET", path)[0] >= 400, path)
+    equal(statuses("POST", f"{RBAC}/clusterroles", {"metadata": {"name": "r"}, "rules": [snapshots]}), [403, 201], "granting the rule")
+    created(s, f"{RBAC}/clusterrolebindings", {"metadata": {"name": "b"}, "subjects": [{"kind": "User", "name": "wide"}],
+                                               "roleRef": {"kind": "ClusterRole", "name": "cluster-admin"}})
+    wait_until("cluster-admin is enough", 30, lambda: statuses("GET", "/store/v1/status") == [200, 403], 0.02)
+    restart_with(s, "--authorization-mode=AlwaysAllow")
+    equal(statuses("GET", "/store/v1/snapshot"), [403, 403], "when every user can write roles")
+
+
+main(globals())
