@@ -3,6 +3,7 @@
 
 Each file gets a new api-server and controller-manager, once for server-side and once for client-side apply. There are no nodes, so
 no pod runs. The file must be accepted, the second apply must change nothing, and the deletion must leave nothing behind.
+Its ServiceAccounts must be allowed what their roles say, and nothing else.
 A file may be too large for client-side apply. Namespaces that a file only uses are created for it.
 """
 import argparse
@@ -15,7 +16,8 @@ import sys
 import time
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "integration"))
-from server import Failure, Server, check, equal, wait_until  # noqa: E402
+from accounts import check_accounts  # noqa: E402
+from server import Failure, Server, check, equal, refusals_of_daemons, wait_until  # noqa: E402
 from test_daemons import arguments  # noqa: E402
 
 MODES = {"server-side": ["--server-side"], "client-side": []}
@@ -144,12 +146,14 @@ def try_file(c, file, mode):
         time.sleep(1)  # the times in managedFields count seconds, so an earlier apply could hide a needless write
     names, namespaces = installed
     changes = apply_again(c, apply, names)  # without controllers, whose writes would look like those of kubectl
+    check_accounts(c, names)
     for key, paths in changes.items():
         c.note(f"changed: {key}: {' '.join(paths)}")
     for event in c.call("GET", "/api/v1/events").json()["items"]:
         c.note(f"event: {event.get('type')} {event.get('reason')} {event['involvedObject'].get('name')}: {event.get('message')}")
     with c.controllers():
         delete(c, file, names, original | namespaces)
+    equal(refusals_of_daemons(c.home), [], "the refused requests of controllers")
     equal({key: paths for key, paths in changes.items() if not re.fullmatch(AS_IN_KUBERNETES, " ".join(sorted(paths)))}, {},
           "the changes of the second apply")
     return f"only managedFields changed, in {len(changes)} of the objects" if changes else "unchanged"
