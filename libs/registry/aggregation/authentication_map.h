@@ -9,7 +9,7 @@
 
 namespace coxswain::registry {
 
-// Creates the ConfigMap and the Role for its readers if they are missing, and restores its content. The next
+// Creates the ConfigMap if it is missing, and restores its content. The next
 // call retries anything that failed. Does nothing if `proxy` has no CA.
 void keep_authentication_map(const FrontProxy& proxy, const OwnCall& call, std::stop_token stop);
 
