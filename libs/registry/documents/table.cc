@@ -136,11 +136,18 @@ json::Value table_column_definitions(const api::schema::Resource& resource) {
   return columns;
 }
 
+// In a Secret, this annotation repeats the values. Clients such as the garbage collector ask for metadata so
+// that they never hold them.
+constexpr std::string_view kAppliedValues = "kubectl.kubernetes.io/last-applied-configuration";
+
 json::Value partial_metadata(const json::Value& object, bool is_beta) {
   json::Value out = json::Value::object({{"kind", "PartialObjectMetadata"},
                                          {"apiVersion", is_beta ? "meta.k8s.io/v1beta1" : "meta.k8s.io/v1"}});
   const json::Value* metadata = object.find("metadata");
   out.set("metadata", metadata == nullptr ? json::Value::object() : *metadata);
+  if (object.get_string("kind") == "Secret" && object.get_string("apiVersion") == "v1" &&
+      object.find_path({"metadata", "annotations", kAppliedValues}) != nullptr)
+    out["metadata"]["annotations"].erase(kAppliedValues);
   return out;
 }
 
@@ -148,6 +155,11 @@ std::string partial_metadata_text(std::string_view stored) {
   constexpr std::string_view kHead =
       R"({"kind":"PartialObjectMetadata","apiVersion":"meta.k8s.io/v1","metadata":)";
   const std::string_view metadata = metadata_text(stored);
+  if (stored.starts_with(R"({"kind":"Secret","apiVersion":"v1",)") &&
+      metadata.find(kAppliedValues) != metadata.npos) {
+    if (const Result<json::Value> object = json::parse(stored); object.ok())
+      return json::write(partial_metadata(*object));
+  }
   std::string out;
   out.reserve(kHead.size() + metadata.size() + 1);
   return out.append(kHead).append(metadata).append("}");
