@@ -287,6 +287,13 @@ void RaftLog::expire_cache(raft::Index index) {
   if (wal_ != nullptr) trim_cache(index);
 }
 
+Result<void> RaftLog::retire_segments() {
+  if (wal_ == nullptr) return {};
+  COX_RETURN_IF_ERROR(wal_->end_segment());
+  last_retired_ = wal_->last_number();
+  return {};
+}
+
 Result<void> RaftLog::truncate_prefix(raft::Index index, std::size_t most_segments) {
   if (wal_ == nullptr || index <= base_) return {};
   std::uint64_t number = number_of(std::min(index, last_));

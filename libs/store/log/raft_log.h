@@ -66,6 +66,10 @@ class RaftLog : public raft::LogReader {
   // Why entries() returned too few entries: a lack of descriptors or memory, which may be temporary.
   const std::string& starved() const { return starved_; }
 
+  // Begins a new segment, so that truncate_prefix() can delete all present records. The errors are those of
+  // reserve().
+  Result<void> retire_segments();
+  bool has_retired_segments() const { return wal_ != nullptr && wal_->first_number() <= last_retired_; }
   // Deletes at most `most_segments` old segments. The durable state must contain all entries up to `index`.
   Result<void> truncate_prefix(raft::Index index, std::size_t most_segments = SIZE_MAX);
   // Allows the entries up to `index` to leave the cache. Entries that are not cached are read from disk.
@@ -112,7 +116,8 @@ class RaftLog : public raft::LogReader {
   raft::Index base_ = 0;  // the entry before the first one
   std::optional<raft::Term> base_term_ = 0;
   raft::Index last_ = 0;
-  bool has_mark_ = false;  // whether the log has its very first record
+  bool has_mark_ = false;           // whether the log has its very first record
+  std::uint64_t last_retired_ = 0;  // the last record before retire_segments()
   std::deque<Run> runs_;
   std::deque<raft::Entry> cache_;  // the newest entries, without a gap, up to last_
   std::size_t cache_bytes_ = 0;

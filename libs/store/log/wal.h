@@ -47,6 +47,8 @@ class Wal {
   // short, it creates a new one, or uses a spare one if that fails. kResourceExhausted: there is no spare
   // segment either, and nothing has changed. After kIo the log must not be used.
   Result<void> reserve(std::size_t bytes);
+  // Makes the next record the first of its segment. The errors are those of reserve().
+  Result<void> end_segment() { return segment_is_empty() ? Result<void>() : roll(0); }
   // Appends and numbers a group of records, after reserve(). kResourceExhausted: the file system did not
   // honour the reservation, and the log is durably unchanged. After kIo the log must not be used.
   Result<void> append(const std::vector<Piece>& group);

@@ -255,6 +255,29 @@ void Member::shorten_log() {
   if (flush_helps && !writer_.flushing()) writer_.flush_at(0);
 }
 
+bool Member::retire_log() {
+  const Result<void> retired = log_->retire_segments();
+  if (retired.ok())
+    retired_index_ = log_->last_index();
+  else if (retired.error().code != ErrorCode::kResourceExhausted)
+    stop(retired.error());
+  return retired.ok();
+}
+
+bool Member::delete_retired_log() {
+  if (!log_->has_retired_segments()) return true;
+  // A segment may end with records that are not entries, so only a later entry is certain to be beyond it.
+  const raft::Index later = std::max(retired_index_ + 1, log_->first_index());
+  if (log_->last_index() < later) {
+    if (raft_->leader() != raft::kNoMember) propose_own(encode_compact(0));  // an entry without an effect
+  } else if (writer_.durable_index() < later) {
+    if (writer_.index() >= later && !writer_.flushing()) flush_soon();
+  } else if (needed_by_others() >= later && !deleting_up_to_) {
+    delete_old_segments(later);
+  }
+  return !log_->has_retired_segments();
+}
+
 void Member::flushed(Result<void> outcome) {
   const std::uint64_t index = writer_.end_flush();
   if (outcome.ok()) {

@@ -184,6 +184,10 @@ class Member : private raft::LogReader {
   // Limits the size of old versions; 0 means no limit.
   void set_most_old_bytes(std::uint64_t bytes) { upkeep_.set_most_old_bytes(bytes); }
   void set_met_levels(MetLevels met) { met_levels_ = std::move(met); }
+  // Begins a new segment of the log. Returns false if that is not possible now. The member must be serving.
+  bool retire_log();
+  // Takes the next step to delete the segments from before retire_log(). Returns true when they are gone.
+  bool delete_retired_log();
   void flush_soon() { writer_.flush_at(0); }
   void flushed(Result<void> outcome);
   void process_ready();  // does everything that the Raft core has ready
@@ -352,6 +356,7 @@ class Member : private raft::LogReader {
 
   Upkeep upkeep_{options_.limits.retention_ms};
   bool needs_room_ = false;
+  raft::Index retired_index_ = 0;              // the last entry before retire_log()
   std::optional<raft::Index> deleting_up_to_;  // set while old segments are being deleted in steps
   bool deletion_failed_ = false;               // the last step failed, and the operator has been told
 

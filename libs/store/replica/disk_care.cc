@@ -1,8 +1,9 @@
 // Reads the whole state from the disk, for snapshots, for other members and as a check. When that fails, the
-// member repairs its state from memory.
+// member repairs its state from memory. Also erases old versions from the disk on request.
 #include <algorithm>
 #include <utility>
 
+#include "libs/store/erasure.h"
 #include "libs/store/replica/disk_check.h"
 #include "libs/store/replica/replica.h"
 
@@ -10,6 +11,7 @@ namespace coxswain::store {
 namespace {
 
 constexpr std::int64_t kDiskRetryMs = 1000;
+constexpr std::int64_t kErasureStepMs = 250;
 constexpr int kLastRepairs = 3;
 constexpr std::chrono::seconds kLastCheckPatience(3);  // supervisors kill a process that is slow to stop
 
@@ -35,6 +37,7 @@ void Replica::send_state(raft::Message message) {
 
 void Replica::care_for_disk() {
   check_disk();
+  erase_old_versions();
   if (const std::optional<Error> error = history_->take_read_error()) disk_damage_->record(*error);
   const bool log_failed = member_.needs_restart() && member_.damage().empty();
   if (!disk_damage_->found() && !member_.engine_is_behind() && !log_failed) return disk_damage_->drop_kept();
@@ -79,6 +82,36 @@ void Replica::repair_disk() {
   repair_at_ms_ = next_attempt_ms(began_ms, clock_.now_ms());
   if (repaired.ok()) disk_damage_->repaired();
   if (repaired.ok() || disk_damage_->repair_failed(repaired.error())) noticed(disk_damage_->alarm());
+}
+
+// Waits for the ordinary compaction, so that no watch ends early, and members that lag a little still find
+// their entries. After a restart, all steps are repeated.
+void Replica::erase_old_versions() {
+  if (member_.health() != Health::kServing || !member_.damage().empty() || member_.engine_is_behind() ||
+      member_.needs_repair() || engine_->has_copy()) {
+    merges_to_erase_ = false;  // the next engine may have the swept rows again
+    return;
+  }
+  const std::int64_t now_ms = clock_.now_ms();
+  if (now_ms < erase_at_ms_ || withheld_) return;
+  erase_at_ms_ = now_ms + kErasureStepMs;
+  Revision revision = 0, compacted = 0;
+  const EntryPtr request = state_.find(kErasureKey, &revision, &compacted);
+  if (request == nullptr) return;
+  Op report{Op::Type::kPut, erased_key(member_.raft().id()), std::to_string(request->mod_revision)};
+  const EntryPtr reported = state_.find(report.key, &revision, &compacted);
+  if (reported != nullptr && reported->value == report.value) return;
+  if (erasing_ != request->mod_revision) {
+    if (!member_.retire_log()) return;
+    erasing_ = request->mod_revision;
+    merges_to_erase_ = false;
+  }
+  if (member_.applied().swept < erasing_ || !member_.delete_retired_log()) return;
+  // A merge keeps the rows that an open image can see, and the image keeps the old files.
+  if (keeper_.is_merging() || disk_damage_->watches_images()) return;
+  if (durable_ && !std::exchange(merges_to_erase_, true)) return keeper_.start_merge();
+  if (member_.raft().leader() != raft::kNoMember)
+    submit({{}, {std::move(report)}}, [](const Result<TxnResult>&) {});
 }
 
 // Runs after the replica's thread has ended.

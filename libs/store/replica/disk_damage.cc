@@ -9,7 +9,13 @@ namespace coxswain::store {
 class DiskDamage::WatchedImage : public EngineImage {
  public:
   WatchedImage(std::unique_ptr<EngineImage> image, std::shared_ptr<DiskDamage> damage)
-      : image_(std::move(image)), damage_(std::move(damage)) {}
+      : image_(std::move(image)), damage_(std::move(damage)) {
+    ++damage_->images_;
+  }
+  ~WatchedImage() override {
+    image_.reset();
+    --damage_->images_;
+  }
 
   Result<EngineBatch> next(std::size_t max_bytes) override {
     Result<EngineBatch> rows = image_->next(max_bytes);
@@ -18,7 +24,7 @@ class DiskDamage::WatchedImage : public EngineImage {
   }
 
  private:
-  const std::unique_ptr<EngineImage> image_;
+  std::unique_ptr<EngineImage> image_;
   const std::shared_ptr<DiskDamage> damage_;
 };
 

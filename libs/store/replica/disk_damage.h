@@ -21,6 +21,7 @@ class DiskDamage : public std::enable_shared_from_this<DiskDamage> {
  public:
   // Returns an image with the same rows, whose read errors this object records.
   std::unique_ptr<EngineImage> watch(std::unique_ptr<EngineImage> image);
+  bool watches_images() const { return images_ > 0; }  // whether such an image still exists
 
   // Returns false, and records nothing, if the error does not mean damage, such as a full disk.
   bool record(const Error& error);
@@ -44,6 +45,7 @@ class DiskDamage : public std::enable_shared_from_this<DiskDamage> {
   class WatchedImage;
 
   std::atomic<bool> found_{false};
+  std::atomic<int> images_{0};
   mutable std::mutex mutex_;  // guards the rest
   std::string error_;
   std::string repair_error_;

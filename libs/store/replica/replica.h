@@ -170,6 +170,7 @@ class Replica : public Store,
   void care_for_disk();
   void check_disk();
   void repair_disk();
+  void erase_old_versions();
   void check_disk_before_exit();
 
   // room_care.cc: the replica's thread
@@ -233,6 +234,9 @@ class Replica : public Store,
   std::int64_t disk_check_at_ms_ = 0;
   bool checks_for_restart_ = false;
   std::int64_t repair_at_ms_ = 0;  // the earliest time of the next repair
+  Revision erasing_ = 0;           // the request (erasure.h) for which the log was retired
+  bool merges_to_erase_ = false;   // the merge for that request has begun
+  std::int64_t erase_at_ms_ = 0;   // the earliest time of the next step
 
   mutable std::mutex mutex_;  // guards the rest
   std::condition_variable arrived_;

@@ -66,6 +66,10 @@ const RoomFound& RoomKeeper::look(std::uint64_t data_bytes, std::uint64_t log_by
 void RoomKeeper::reclaim(Revision swept) {
   if (options_.env == nullptr || swept <= reclaimed_ || reclaiming_) return;
   reclaimed_ = swept;
+  start_merge();
+}
+
+void RoomKeeper::start_merge() {
   if (reclaimer_.joinable()) reclaimer_.join();
   reclaiming_ = true;
   reclaimer_ = std::jthread([this](std::stop_token stop) {

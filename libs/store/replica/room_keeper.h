@@ -35,6 +35,9 @@ class RoomKeeper {
 
   // Frees the disk space of the history that was swept up to `swept`, once for each value of `swept`.
   void reclaim(Revision swept);
+  // Starts a merge even if nothing was swept since the last one. No merge may be running.
+  void start_merge();
+  bool is_merging() const { return reclaiming_; }
 
  private:
   bool measure(RoomFigures* figures) const;
