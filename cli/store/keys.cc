@@ -5,6 +5,7 @@
 #include "cli/object_format.h"
 #include "cli/store/store.h"
 #include "libs/common/base/clock.h"
+#include "libs/common/base/strings.h"
 #include "libs/common/json/members.h"
 #include "libs/common/json/string_list.h"
 
@@ -30,13 +31,18 @@ long long secrets_before_key(const json::Value& status, long long number) {
 
 void say_keys(const json::Value& status) {
   if (newest_data_key(status) != 0) {
-    sayf("%-10s %-22s %s\n", "DATA KEY", "CREATED", "SECRETS");
+    sayf("%-10s %-22s %s\n", "DATA KEY", "CREATED", "OBJECTS");
     for (const json::Value& key : json::list_at(status, "dataKeys")) {
       sayf("%-10lld %-22s %lld\n", static_cast<long long>(key.get_int("number")),
            key.get_string("created").c_str(), static_cast<long long>(key.get_int("secrets")));
     }
     sayf("\nmaster key: %s\n", status.get_string("masterKey").c_str());
+    if (const auto names = json::strings_in(json::list_at(status, "resources")); !names.empty())
+      sayf("encrypted: %s%s\n", join(names, ", ").c_str(),
+           status.get_int("dataKeyOfTokens") != 0 ? ", the key that signs tokens" : "");
   }
+  if (const auto ids = json::strings_in(json::list_at(status, "erasingMembers")); !ids.empty())
+    sayf("members that have yet to erase old versions from their files: %s\n", join(ids, ", ").c_str());
   const std::string master = status.get_string("masterKey");
   if (master.starts_with("kms:"))
     sayf("This KMS key is needed to decrypt the Secrets in a snapshot: keep it as long as the snapshot.\n");
@@ -46,9 +52,9 @@ void say_keys(const json::Value& status) {
   if (!master.empty() && !masters.empty() && masters[0] != master && status.get_string("problem").empty())
     sayf("The master key %s is not in use yet: run `coxctl store keys rotate`.\n", masters[0].c_str());
   if (const long long plain = status.get_int("plainSecrets"); plain > 0)
-    sayf("Secrets in plain text: %lld\n", plain);
+    sayf("Objects in plain text: %lld\n", plain);
   if (const long long lost = status.get_int("secretsWithoutKey"); lost > 0)
-    sayf("Secrets whose data key is lost: %lld\n", lost);
+    sayf("Objects whose data key is lost: %lld\n", lost);
 }
 
 // Behind a load balancer, an answer may come from an api-server that does not have the new key yet.
@@ -115,16 +121,17 @@ int run_keys_reset(const GlobalOptions& global, const StoreOptions& options) {
   const long long count = answer->get_int("unreadableSecrets");
   if (options.yes) {
     sayf(
-        "Secrets that were deleted: %lld. The log of the api-server names them. The cluster has a new key: "
+        "Secrets and other objects that were deleted: %lld. The log of the api-server names them. The "
+        "cluster has a new key: "
         "back up the key file, unless you use a KMS.\n",
         count);
     return 0;
   }
-  return fail(
-      make_error(ErrorCode::kConflict,
-                 "Secrets that cannot be decrypted, and would be deleted: " + std::to_string(count) +
-                     ". Nothing was changed. If you cannot get the master key back, save a snapshot, and run "
-                     "this again with --yes"));
+  return fail(make_error(
+      ErrorCode::kConflict,
+      "Secrets and other objects that cannot be decrypted, and would be deleted: " + std::to_string(count) +
+          ". Nothing was changed. If you cannot get the master key back, save a snapshot, and run "
+          "this again with --yes"));
 }
 
 }  // namespace coxswain::cli

@@ -184,7 +184,7 @@ void warn_of_missing_writes(const json::Value& status, const store::SnapshotHead
 struct SecretsInSnapshot {
   Result<void> take(const store::Entry& entry) {
     namespace sealing = registry::sealing;
-    if (sealing::is_sealed(entry.value)) ++encrypted;
+    if (sealing::is_sealed(entry.value) && entry.key.starts_with("/registry/")) ++encrypted;
     if (entry.key == sealing::kKeyRingKey || entry.key == sealing::kKeyRingCopyKey) has_keys = true;
     return {};
   }

@@ -188,7 +188,6 @@ Result<void> Registry::bootstrap(std::stop_token stop) {
       if (made.ok()) made = role_watch_->read();
       if (made.ok()) made = api_service_watch_->read();
       if (made.ok()) api_service_watch_->keep_local(stop);
-      if (made.ok()) made = core_->account_tokens.load(core_->store);
       if (made.ok()) break;
       why = made.error().message;
       if (made.error().code != ErrorCode::kUnavailable) {
@@ -205,6 +204,12 @@ Result<void> Registry::bootstrap(std::stop_token stop) {
     if (throttle.due()) log_info("waiting for the store", {{"reason", why}});
     sleep_for_ms(kRetryMs, stop);
   }
+  // The server must start without this key, because the operator needs it to repair the encryption keys. A
+  // new group can store the key only when its members have agreed on sealing.
+  if (const Result<void> loaded =
+          core_->account_tokens.load(core_->store, core_->options.several_servers ? 100 : 5'000);
+      !loaded.ok())
+    log_info("tokens cannot be issued yet", {{"reason", loaded.error().message}});
   core_->bootstrapped = true;
   api_service_watch_->start();
   address_repair_->start();

@@ -18,6 +18,9 @@ void add_store_options(coxswain::CommandLine& line, coxswain::apiserver::ServerO
   line.add_option("--secrets-key-file", options.secrets_key_file,
                   "File with the master keys that encrypt Secrets, the same for all api-servers (default: "
                   "pki/secrets.key in --data-dir, which is created at first startup)");
+  line.add_option("--encrypt-resources", options.encrypt_resources,
+                  "Resources to encrypt like Secrets, such as configmaps,widgets.example.com. This applies "
+                  "to the whole cluster, and cannot be undone");
   line.add_option("--kms-endpoint", options.kms_endpoint,
                   "unix:///PATH of a KMS v2 plugin that holds the master key. An existing cluster begins to "
                   "use it at `coxctl store keys rotate`");

@@ -7,6 +7,7 @@
 #include <csignal>
 
 #include "libs/common/log/log.h"
+#include "libs/registry/authentication/signing_keys.h"
 #include "libs/registry/sealing/key_file.h"
 #include "libs/registry/sealing/kms.h"
 #include "libs/registry/sealing/sealed_store.h"
@@ -127,8 +128,8 @@ Result<std::unique_ptr<store::Store>> open_store(const ServerOptions& options,
 }
 
 std::unique_ptr<store::Store> with_sealing(std::unique_ptr<store::Store> store, const ServerOptions& options,
-                                           const ServerCertificates& certificates,
-                                           const std::string& server) {
+                                           const ServerCertificates& certificates, const std::string& server,
+                                           std::vector<std::string> prefixes) {
   namespace sealing = registry::sealing;
   auto masters = options.secrets_key_file.empty()
                      ? sealing::open_key_file(options.data_dir + "/pki/secrets.key", certificates.ca.key_path)
@@ -138,7 +139,8 @@ std::unique_ptr<store::Store> with_sealing(std::unique_ptr<store::Store> store, 
         .timeout_ms = 3'000, .unix_socket = options.kms_endpoint.substr(std::string_view("unix://").size())};
     masters = sealing::open_kms({plugin, options.kms_decrypt_only}, std::move(masters), *store);
   }
-  sealing::SealingOptions settings;
+  sealing::SealingOptions settings{.prefixes = std::move(prefixes)};
+  settings.prefixes.emplace_back(registry::kSigningKeyRow);
   if (may_share_store(options)) settings.server = server;
   settings.kms_key_is_lost = options.kms_key_is_lost;
   settings.admin = store::admin_of(*store);

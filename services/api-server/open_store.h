@@ -3,6 +3,7 @@
 
 #include <memory>
 #include <string>
+#include <vector>
 
 #include "libs/store/open.h"
 #include "services/api-server/certificates.h"
@@ -21,7 +22,9 @@ Result<std::unique_ptr<store::Store>> open_store(const ServerOptions& options,
                                                  const std::string& advertise_address);
 
 // Wraps `store` in the layer that encrypts Secrets. `server` is the address in this api-server's lease.
+// `prefixes` are those of --encrypt-resources.
 std::unique_ptr<store::Store> with_sealing(std::unique_ptr<store::Store> store, const ServerOptions& options,
-                                           const ServerCertificates& certificates, const std::string& server);
+                                           const ServerCertificates& certificates, const std::string& server,
+                                           std::vector<std::string> prefixes);
 
 }  // namespace coxswain::apiserver

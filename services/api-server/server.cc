@@ -26,6 +26,7 @@
 #include "libs/registry/registry.h"
 #include "libs/registry/request/backend_descriptors.h"
 #include "libs/registry/request/payer.h"
+#include "libs/registry/sealing/sealed_prefixes.h"
 #include "libs/registry/system/service_addresses.h"
 #include "libs/store/env/env.h"
 #include "libs/store/open.h"
@@ -233,6 +234,8 @@ Result<void> run(const ServerOptions& options, const std::function<void()>& wait
   COX_RETURN_IF_ERROR(configure_access(options.access, registry_options));
   if (!options.kms_endpoint.empty() && !options.kms_endpoint.starts_with("unix:///"))
     return make_error(ErrorCode::kInvalidArgument, "--kms-endpoint must look like unix:///run/kms.sock");
+  COX_ASSIGN_OR_RETURN(const auto sealed,
+                       registry::sealing::prefixes_of_resources(options.encrypt_resources));
   const std::string advertise = advertised(options);
   COX_RETURN_IF_ERROR(make_data_dir(options.data_dir));
   COX_ASSIGN_OR_RETURN(const auto lock, store::posix_env().lock(options.data_dir + "/LOCK"));
@@ -271,7 +274,8 @@ Result<void> run(const ServerOptions& options, const std::function<void()>& wait
   // A failure is retried, because opening the store may have freed disk space.
   COX_RETURN_IF_ERROR(prepared.ok() && real.port == options.port ? publish_users(users, *prepared)
                                                                  : ensure_users(users));
-  store = with_sealing(std::move(store), options, certificates, advertise + ":" + std::to_string(real.port));
+  store = with_sealing(std::move(store), options, certificates, advertise + ":" + std::to_string(real.port),
+                       sealed);
   registry = std::make_unique<registry::Registry>(*store, registry_options);
   registry->set_front_proxy(
       {certificates.front_proxy.certificate_path, certificates.front_proxy.key_path, ca_pem});

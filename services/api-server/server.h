@@ -30,8 +30,9 @@ struct ServerOptions {
   std::string control_plane_endpoint;  // HOST[:PORT] of a load balancer for several api-servers; empty: none
   std::uint16_t shared_port = 0;       // a port that all api-servers on this machine share; 0: none
 
-  std::string secrets_key_file;  // empty: pki/secrets.key, which is created if it is missing
-  std::string kms_endpoint;      // unix:///PATH; empty: no KMS plugin
+  std::string secrets_key_file;   // empty: pki/secrets.key, which is created if it is missing
+  std::string kms_endpoint;       // unix:///PATH; empty: no KMS plugin
+  std::string encrypt_resources;  // RESOURCE[.GROUP],...
   bool kms_decrypt_only = false, kms_key_is_lost = false;
   AuditOptions audit;
   AccessOptions access;

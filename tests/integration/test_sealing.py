@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 """Secrets are encrypted at rest: on the disk, in snapshots and in etcd; rotation, restores and lost keys."""
 from server import *
+from test_daemons import arguments as daemon_arguments
 from test_etcd import On
 from test_store_admin import coxctl, restored_server
 
@@ -26,6 +27,36 @@ def secrets(s, query=""):
 
 def keys(s):
     return s.call("GET", "/store/v1/keys").json()
+
+
+def ask_for_token(s):
+    accounts = "/api/v1/namespaces/default/serviceaccounts"
+    s.call("POST", accounts, {"metadata": {"name": "a"}})
+    return s.call("POST", accounts + "/a/token", {"spec": {}})
+
+
+def new_token(s):
+    return wait_until("a token", 30, lambda: (answer := ask_for_token(s)).status == 201 and answer.json()["status"]["token"])
+
+
+def accepts(s, token):
+    return s.call("GET", "/api", headers={"Authorization": "Bearer " + token}, context=s.tls(None)).status == 200
+
+
+def in_memory(process, *texts):
+    """Returns those of the texts that are in the writable memory of a child process."""
+    found = set()
+    with open(f"/proc/{process.pid}/mem", "rb", 0) as memory:
+        for line in pathlib.Path(f"/proc/{process.pid}/maps").read_text().splitlines():
+            begin, end = (int(n, 16) for n in line.split()[0].split("-"))
+            if " rw" not in line or end - begin > 1 << 30:  # larger regions belong to sanitizers
+                continue
+            try:
+                content = os.pread(memory.fileno(), end - begin, begin)
+            except OSError:  # the region was freed meanwhile
+                continue
+            found.update(text for text in texts if text.encode() in content)
+    return found
 
 
 def files_with(folder, text):
@@ -86,6 +117,8 @@ def test_no_file_contains_a_secret_in_plain_text(s):
         equal(answer.status, 403, f"{path} for others than the administrator")
     s.stop()
     check("a.snap" in files_with(s.home, "control-5d1e"), "the ConfigMap is in the snapshot")
+    equal(files_with(s.data / "store", "PRIVATE KEY"), [], "files with the key that signs tokens")
+    check("a.snap" not in files_with(s.home, "PRIVATE KEY"), "the snapshot does not allow forging tokens")
     equal(files_with(s.home, CANARY), [], "files with the Secret")
 
 
@@ -100,9 +133,73 @@ def test_in_an_external_etcd(s):
         equal(files_with(s.home, CANARY), [], "files with the Secret")
 
 
+def test_other_daemons_have_no_secret_in_their_memory(s):
+    def apply(name):  # like kubectl, which repeats the values in an annotation
+        note = {"kubectl.kubernetes.io/last-applied-configuration": json.dumps({"stringData": {"v": CANARY * 20}})}
+        equal(s.call("POST", SECRETS, {"metadata": {"name": name, "annotations": note}, "stringData": {"v": CANARY * 20}}).status, 201, name)
+    apply("listed-4c1d")
+    quotas = "/api/v1/namespaces/default/resourcequotas"
+    manager, scheduler = (subprocess.Popen(daemon_arguments(s, name), stderr=subprocess.DEVNULL) for name in ("controller-manager", "scheduler"))
+    try:
+        s.call("POST", quotas, {"metadata": {"name": "q"}, "spec": {"hard": {"secrets": "9"}}})
+        wait_until("the Secret is counted", 30, lambda: s.call("GET", quotas + "/q").json()["status"]["used"]["secrets"] == "1")
+        wait_until("the scheduler leads", 30,
+                   lambda: s.call("GET", "/apis/coordination.k8s.io/v1/namespaces/kube-system/leases/kube-scheduler").status == 200)
+        apply("watched-9e2b")
+        wait_until("the garbage collector knows the name", 30, lambda: in_memory(manager, "watched-9e2b"))
+        for daemon in (manager, scheduler):
+            equal(in_memory(daemon, CANARY, encoded(CANARY * 3)), set(), f"the memory of {daemon.args[0]}")
+    finally:
+        for daemon in (manager, scheduler):
+            daemon.kill()
+            daemon.wait()
+
+
+def test_other_kinds_are_encrypted_and_their_plain_versions_are_erased(s):
+    widgets = "/apis/example.com/v1/widgets"
+    s.call("POST", "/apis/apiextensions.k8s.io/v1/customresourcedefinitions", {"metadata": {"name": "widgets.example.com"}, "spec": {
+        "group": "example.com", "scope": "Cluster", "names": {"plural": "widgets", "kind": "Widget"},
+        "versions": [{"name": "v1", "served": True, "storage": True,
+                      "schema": {"openAPIV3Schema": {"type": "object", "properties": {"v": {"type": "string"}}}}}]}})
+    value = "Zq#8!Kx~3@Wj^5&Yv"  # it repeats nothing, so RocksDB cannot hide it by compression
+    widget = {"apiVersion": "example.com/v1", "kind": "Widget", "metadata": {"name": "w"}, "v": value}
+    wait_until("a Widget", 30, lambda: s.call("POST", widgets, widget).status == 201)
+    connection = s.connect()
+    for n in range(300):  # enough for a selector to skip leaves of the index
+        s.call("POST", MAPS, {"metadata": {"name": f"m{n:03}", "labels": {"n": str(n)}}, "data": {"v": value}}, connection=connection)
+    connection.close()
+    equal(s.call("DELETE", MAPS + "/m000").status, 200, "a deletion")
+    s.stop()
+    equal({name[-3:] for name in files_with(s.home, value)}, {"wal", "sst"}, "files with plain text")
+
+    s.flags = ["--encrypt-resources", "configmaps,widgets.example.com", "--history-retention-seconds", "1"]
+    s.start()
+    wait_until("the erasure", 60, lambda: len((status := keys(s))["resources"]) == 3 and not status["erasingMembers"])
+    equal(files_with(s.home, value), [], "files with plain text")
+    s.stop(signal.SIGKILL)
+    s.flags = []
+    s.start()
+    equal(s.put_map("later", {"v": value}).status, 201, "a write without the flag")
+    coxctl(s, "store", "keys", "rotate")
+    check("secrets, configmaps, widgets.example.com, the key that signs" in coxctl(s, "store", "keys", "status"), "the status")
+    for selector, count in (("", 300), ("n%3D150", 1), ("n!%3D150", 299)):
+        equal([m["data"]["v"] for m in s.call("GET", f"{MAPS}?labelSelector={selector}").json()["items"]], [value] * count, selector)
+    equal(s.call("PUT", widgets + "/w", {**s.call("GET", widgets + "/w").json(), "v": value * 2}).status, 200, "an update")
+    coxctl(s, "store", "snapshot", "save", s.home / "a.snap")
+    equal(files_with(s.home, value), [], "files with plain text")
+
+    s.stop()
+    (s.data / "pki/secrets.key").write_text(encoded("x" * 32))
+    s.start()
+    equal(s.call("GET", widgets).status, 500, "a list without the master key")
+    coxctl(s, "store", "keys", "reset", "--yes")
+    equal(s.call("GET", widgets).json()["items"], [], "after a reset")
+
+
 def test_restores_and_lost_keys(s):
     file = s.data / "pki/secrets.key"
     equal(put_secret(s, "a").status, 201, "a Secret")
+    token = new_token(s)
     coxctl(s, "store", "snapshot", "save", s.home / "before.snap")
     first = keys(s)["masterKey"]
     file.write_text(base64.b64encode(os.urandom(32)).decode() + "\n" + file.read_text())
@@ -119,6 +216,8 @@ def test_restores_and_lost_keys(s):
             if snapshot == "after":
                 for answer in (other.call("GET", SECRETS + "/a"), other.call("GET", SECRETS), put_secret(other, "b")):
                     check(answer.status == 500 and second.encode() in answer.body and b"pki/secrets.key" in answer.body, f"why: {answer.body}")
+                check(accepts(other, token) and not accepts(other, token[:-9] + "A" * 9), "tokens are verified without the master key")
+                equal(ask_for_token(other).status, 503, "a new token")
                 check(other.ready() and other.put_map("m", {}).status == 201, "other kinds work")
                 check(second in coxctl(other, "store", "keys", "status", code=1), "the status says why")
                 coxctl(other, "store", "keys", "rotate", code=1)
@@ -132,6 +231,8 @@ def test_restores_and_lost_keys(s):
                 equal(put_secret(other, "b").status, 201, "a new Secret")
                 equal(secrets(other), {"b": CANARY}, "after the reset")
             coxctl(other, "store", "keys", "status")
+            check(accepts(other, new_token(other)) and accepts(other, token), "new and old tokens")
+            equal(len(other.call("GET", "/openid/v1/jwks").json()["keys"]), 1 if comes_back else 2, "the published keys")
         finally:
             other.remove()
 

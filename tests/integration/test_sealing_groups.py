@@ -7,7 +7,7 @@ import concurrent.futures
 import threading
 
 from server import *
-from test_sealing import CANARY, MERGE, SECRETS, encoded, files_with, keys, put_secret, secrets
+from test_sealing import CANARY, MERGE, SECRETS, accepts, encoded, files_with, keys, new_token, put_secret, secrets
 from test_store_admin import Group, coxctl, with_group
 
 
@@ -117,7 +117,7 @@ def test_a_rolling_upgrade(s):
     if not pathlib.Path(older).exists():
         raise Skipped(f"{older} is not built")
     s.start().stop()
-    group = Group(s)
+    group = Group(s, flags=["--history-retention-seconds", "1"])
     one, two, three = group.members.values()
     try:
         for member in (one, two, three):
@@ -125,8 +125,13 @@ def test_a_rolling_upgrade(s):
         group.start()
         # The tests' older api-server delays the first write of a Secret in a cluster.
         equal(put_secret(three, "0").status, 201, "a Secret of the earlier release")
+        token = new_token(three)
+        equal(three.put_map("m", {"v": CANARY}).status, 201, "a ConfigMap")
+        one.flags += ["--encrypt-resources", "configmaps"]
         for n, member in enumerate((one, two, three), 1):
             equal(secrets(three), {str(i): CANARY for i in range(n)}, "what the earlier release reads")
+            equal(three.call("GET", MAPS + "/m").json()["data"], {"v": CANARY}, "the ConfigMap")
+            check(accepts(three, new_token(one)), "the earlier release accepts new tokens")
             member.stop()
             member.binary = s.binary
             start_again(member)
@@ -136,6 +141,13 @@ def test_a_rolling_upgrade(s):
                 equal(keys(member)["plainSecrets"], n + 1, "Secrets in plain text")
         wait_until("all are rewritten", 60, lambda: all_have_key(one, 1))
         equal(secrets(three), {str(i): CANARY for i in range(3)}, "after the upgrade")
+        wait_until("the erasure", 60, lambda: "configmaps" in (status := keys(one))["resources"] and not status["erasingMembers"])
+        for member in (one, two, three):
+            check(accepts(member, token), "a token from before the upgrade")
+            equal(member.put_map(f"m{member.id}", {"v": CANARY}).status, 201, "a ConfigMap, whatever the flags are")
+            for text in (CANARY, "PRIVATE KEY"):
+                equal(files_with(member.data / "store", text), [], f"files of member {member.id} with {text}")
+        coxctl(one, "store", "hash")
         coxctl(one, "store", "snapshot", "save", s.home / "a.snap")
         check(encoded(CANARY).encode() not in (s.home / "a.snap").read_bytes(), "a new snapshot has no plain Secret")
     finally:

@@ -4,11 +4,11 @@
 #include "libs/common/json/members.h"
 #include "libs/common/json/string_list.h"
 #include "libs/registry/authentication/account_user.h"
+#include "libs/registry/authentication/signing_keys.h"
 
 namespace coxswain::registry {
 namespace {
 
-constexpr const char* kStoreKey = "/coxswain/service-account-key";  // PEM
 constexpr std::size_t kMostTokenBytes = 8 * 1024;
 constexpr std::size_t kMostVerified = 4096;
 constexpr const char* kPrivateClaim = "kubernetes.io";
@@ -72,36 +72,49 @@ std::shared_ptr<const UserDetails> details_of(const TokenClaims& claims) {
   return details;
 }
 
+std::string key_id_in(std::string_view head) {
+  const Result<json::Value> value = json::parse(base64url_decode(head).value_or(""));
+  return value.ok() ? value->get_string("kid") : "";
+}
+
+Error no_signing_key_yet() {
+  return make_error(ErrorCode::kUnavailable,
+                    "the key that signs tokens is not stored yet: try again, and run `coxctl store keys "
+                    "status` if this lasts");
+}
+
+Result<std::shared_ptr<const SigningKeys::Private>> signing_key_of(SigningKeys& keys) {
+  auto key = keys.current();
+  if (key.ok()) return key;
+  if (key.error().code == ErrorCode::kNotFound) return no_signing_key_yet();
+  return make_error(ErrorCode::kUnavailable,
+                    "the key that signs tokens cannot be read: " + key.error().message);
+}
+
 }  // namespace
 
-Result<void> AccountTokens::load(store::Store& store) {
-  Result<store::EntryPtr> known = store.get(kStoreKey);
-  if (!known.ok() && known.error().code == ErrorCode::kNotFound) {
-    COX_ASSIGN_OR_RETURN(const std::string pem, pki::TokenKey::make_pem());
-    store::Txn txn;
-    txn.compares.push_back({kStoreKey, 0});  // another api-server may create the key first
-    txn.ops.push_back({store::Op::Type::kPut, kStoreKey, pem, store::kNoSplice});
-    COX_RETURN_IF_ERROR(store.txn_wait(std::move(txn)));
-    known = store.get(kStoreKey);
+Result<void> AccountTokens::load(store::Store& store, std::int64_t patience_ms) {
+  const auto loaded = std::make_shared<SigningKeys>(store);
+  loaded->complete().wait_for(std::chrono::milliseconds(patience_ms));
+  {
+    const std::lock_guard lock(mutex_);
+    keys_ = loaded;
   }
-  if (!known.ok()) return known.error();
-  COX_ASSIGN_OR_RETURN(pki::TokenKey key, pki::TokenKey::from_pem((*known)->value));
-  COX_ASSIGN_OR_RETURN(const pki::TokenKey::Point point, key.public_point());
-  auto loaded = std::make_shared<const Key>(Key{std::move(key), base64url_encode(point.x)});
-  const std::lock_guard lock(mutex_);
-  key_ = std::move(loaded);
+  COX_RETURN_IF_ERROR(signing_key_of(*loaded));
   return {};
 }
 
-std::shared_ptr<const AccountTokens::Key> AccountTokens::key() const {
+std::shared_ptr<SigningKeys> AccountTokens::keys() const {
   const std::lock_guard lock(mutex_);
-  return key_;
+  return keys_;
 }
 
 Result<std::string> AccountTokens::issue(const TokenClaims& claims) const {
-  const std::shared_ptr<const Key> known = key();
-  if (known == nullptr) return make_error(ErrorCode::kUnavailable, "the server is starting");
-  const json::Value head = json::Value::object({{"alg", "ES256"}, {"kid", known->id}});
+  const std::shared_ptr<SigningKeys> all = keys();
+  if (all == nullptr) return make_error(ErrorCode::kUnavailable, "the server is starting");
+  all->complete();
+  COX_ASSIGN_OR_RETURN(const auto known, signing_key_of(*all));
+  const json::Value head = json::Value::object({{"alg", "ES256"}, {"kid", known->point.x}});
   const std::string text = part(head) + "." + part(to_json(claims));
   COX_ASSIGN_OR_RETURN(const std::string signature, known->key.sign(text));
   return text + "." + base64url_encode(signature);
@@ -112,11 +125,11 @@ std::shared_ptr<const TokenClaims> AccountTokens::verify(std::string_view token,
   const auto current = [now_s](std::shared_ptr<const TokenClaims> claims) {
     return claims != nullptr && now_s < claims->expires_s ? claims : nullptr;
   };
-  std::shared_ptr<const Key> known;
+  std::shared_ptr<SigningKeys> known;
   {
     const std::lock_guard lock(mutex_);
     if (const auto found = verified_.find(token); found != verified_.end()) return current(found->second);
-    known = key_;
+    known = keys_;
   }
   // The cheap checks come first, because clients without any permissions can send tokens, too.
   const std::size_t end = token.rfind('.'), middle = token.find('.');
@@ -124,7 +137,7 @@ std::shared_ptr<const TokenClaims> AccountTokens::verify(std::string_view token,
   const std::optional<TokenClaims> claims = parse_claims(token.substr(middle + 1, end - middle - 1));
   const std::optional<std::string> signature = base64url_decode(token.substr(end + 1));
   if (!claims || !signature || claims->expires_s <= now_s ||
-      !known->key.has_signed(token.substr(0, end), *signature))
+      !known->has_signed(key_id_in(token.substr(0, middle)), token.substr(0, end), *signature))
     return nullptr;
   auto verified = std::make_shared<TokenClaims>(*claims);
   verified->details = details_of(*claims);
@@ -140,17 +153,16 @@ bool AccountTokens::remembers(std::string_view token) const {
 }
 
 Result<json::Value> AccountTokens::public_keys() const {
-  const std::shared_ptr<const Key> known = key();
-  if (known == nullptr) return make_error(ErrorCode::kUnavailable, "the server is starting");
-  COX_ASSIGN_OR_RETURN(const pki::TokenKey::Point point, known->key.public_point());
-  const json::Value one = json::Value::object({{"use", "sig"},
-                                               {"kty", "EC"},
-                                               {"kid", known->id},
-                                               {"crv", "P-256"},
-                                               {"alg", "ES256"},
-                                               {"x", base64url_encode(point.x)},
-                                               {"y", base64url_encode(point.y)}});
-  return json::Value::object({{"keys", json::Value::array({one})}});
+  const std::shared_ptr<SigningKeys> all = keys();
+  if (all == nullptr) return make_error(ErrorCode::kUnavailable, "the server is starting");
+  all->complete();
+  COX_ASSIGN_OR_RETURN(const std::vector<SigningKeys::Public> points, all->published());
+  if (points.empty()) return no_signing_key_yet();
+  json::Value list = json::Value::array();
+  for (const auto& [x, y] : points)
+    list.push_back(json::Value::object(
+        {{"use", "sig"}, {"kty", "EC"}, {"kid", x}, {"crv", "P-256"}, {"alg", "ES256"}, {"x", x}, {"y", y}}));
+  return json::Value::object({{"keys", std::move(list)}});
 }
 
 json::Value AccountTokens::discovery() {

@@ -13,7 +13,6 @@
 #include "libs/common/base/result.h"
 #include "libs/common/base/text_map.h"
 #include "libs/common/json/json.h"
-#include "libs/common/pki/token_key.h"
 #include "libs/registry/catalogue/strategy.h"
 #include "libs/store/store.h"
 
@@ -36,11 +35,14 @@ struct TokenClaims {
   std::string secret{}, secret_uid{};            // if set, the token is valid while this Secret exists
 };
 
+class SigningKeys;
+
 // Thread-safe.
 class AccountTokens {
  public:
-  // Reads the key, or creates it if there is none. Call it before the first request is served.
-  Result<void> load(store::Store& store);
+  // Reads the key, or creates it and waits up to `patience_ms` for that. After an error, the other functions
+  // try again. The store must outlive their calls.
+  Result<void> load(store::Store& store, std::int64_t patience_ms = 5'000);
 
   Result<std::string> issue(const TokenClaims& claims) const;
   // Returns null if this cluster did not issue the token, or if the token has expired.
@@ -52,15 +54,11 @@ class AccountTokens {
   static json::Value discovery();
 
  private:
-  struct Key {
-    pki::TokenKey key;
-    std::string id;
-  };
-  std::shared_ptr<const Key> key() const;
+  std::shared_ptr<SigningKeys> keys() const;
 
   mutable std::mutex mutex_;
   // Guarded by mutex_.
-  std::shared_ptr<const Key> key_;
+  std::shared_ptr<SigningKeys> keys_;
   // A cache, because verifying a signature costs more than all other checks.
   TextMap<std::shared_ptr<const TokenClaims>> verified_;
 };

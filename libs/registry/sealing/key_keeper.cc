@@ -5,8 +5,10 @@
 #include <mutex>
 
 #include "libs/common/log/log.h"
+#include "libs/registry/authentication/signing_keys.h"
 #include "libs/registry/sealing/ring_repair.h"
 #include "libs/registry/system/server_endpoints_plan.h"
+#include "libs/store/erasure.h"
 #include "libs/store/membership/levels.h"
 
 namespace coxswain::registry::sealing {
@@ -16,6 +18,8 @@ constexpr std::int64_t kLookSoonMs = 50, kLookAgainMs = 1'000, kLookIdleMs = 60'
 // Limits for the transactions that are sent at once. The writes of clients wait behind them.
 constexpr std::size_t kBatchValues = 100, kBatchValueBytes = 256u << 10;
 constexpr int kRingAttempts = 5;
+constexpr const char* kPrefixesWait =
+    "the key that signs tokens, or a resource of --encrypt-resources, is not encrypted yet: ";
 
 // Gives `ask` a callback, and waits until the store has called it.
 template <typename T, typename Ask>
@@ -130,6 +134,31 @@ Result<void> check_all_members_run(const store::GroupStatus& group, const std::v
                  "`coxctl store status` names them");
 }
 
+store::Revision last_erasure_request(const store::Store& store) {
+  const Result<store::EntryPtr> row = store.get(store::kErasureKey);
+  return row.ok() ? (*row)->mod_revision : 0;
+}
+
+// Deleted objects of a new prefix have plain versions, too. A new cluster, which gets its prefixes together
+// with its ring, has none.
+bool prefixes_need_erasure(const store::Store& store, const DataKeys& keys, store::Revision prefixes) {
+  return prefixes > std::max(last_erasure_request(store), keys.row->create_revision);
+}
+
+// With `is_due`, the values are still being rewritten, and the request will follow.
+std::vector<std::string> members_that_erase(const store::Store& store, const store::GroupStatus& group,
+                                            bool is_due) {
+  std::vector<std::string> ids;
+  const store::Revision request = last_erasure_request(store);
+  for (const store::MemberStatus& member : group.members) {
+    if ((request == 0 && !is_due) || !member.in_group) continue;
+    const Result<store::EntryPtr> done = store.get(store::erased_key(member.record.id));
+    if (is_due || !done.ok() || (*done)->value != std::to_string(request))
+      ids.push_back(std::to_string(member.record.id));
+  }
+  return ids;
+}
+
 }  // namespace
 
 KeyKeeper::KeyKeeper(store::Store& store, KeyWrapper& wrapper, CurrentKeys& keys, SealingOptions options,
@@ -174,6 +203,25 @@ Result<void> KeyKeeper::check_readers(const std::string& master) const {
   }
   COX_ASSIGN_OR_RETURN(const std::vector<LiveServer> servers, others());
   return check_all_can_read(servers, master);
+}
+
+Result<store::Txn> KeyKeeper::plan_prefixes(const std::string& master) const {
+  store::Txn txn = prefixes().add(options_.prefixes);
+  if (txn.ops.empty()) return txn;
+  COX_ASSIGN_OR_RETURN(const std::vector<LiveServer> servers, others());
+  COX_RETURN_IF_ERROR(check_all_can_read(servers, master));
+  if ((options_.admin != nullptr && options_.admin->status().level < kPrefixesLevel) ||
+      !std::ranges::all_of(servers, &LiveServer::knows_prefixes))
+    return not_now("another api-server runs an earlier release: upgrade it");
+  return txn;
+}
+
+// A store with one member does not record its level (libs/store/release.h). So this row is what makes earlier
+// releases refuse to open the store.
+void KeyKeeper::record_level(store::Txn& txn) const {
+  if (options_.server.empty() && options_.admin != nullptr)
+    txn.ops.push_back({store::Op::Type::kPut, std::string(store::kLevelKey),
+                       std::to_string(options_.admin->status().level)});
 }
 
 std::string KeyKeeper::problem_of(const DataKeys& keys,
@@ -269,7 +317,8 @@ Result<bool> KeyKeeper::add_key(const DataKeys& keys, KeyNumber after, const std
                                 const std::stop_token& stop, store::Txn also) {
   COX_RETURN_IF_ERROR(wrapper_.keep(master));
   KeyRing ring{master, {}};
-  COX_ASSIGN_OR_RETURN(const ValueCounts values, count_values());
+  COX_ASSIGN_OR_RETURN(ValueCounts values, count_values());
+  ++values.sealed[values.of_signing_key];
   if (!keys.problem) ring.keys = keys_to_keep(keys.ring, store_.stats().compacted, values.sealed);
   for (WrappedKey& key : ring.keys) {
     COX_ASSIGN_OR_RETURN(key.wrapped, wrapper_.wrap(master, keys.keys.at(key.number)));
@@ -282,22 +331,32 @@ Result<bool> KeyKeeper::add_key(const DataKeys& keys, KeyNumber after, const std
     if (number <= INT32_MAX) after = std::max(after, number);
   ring.keys.push_back({after + 1, std::move(wrapped), system_clock().unix_ms(), 0});
   store::Txn txn = put_ring_and_copy(keys, ring, std::move(also));
-  // A store with one member does not record its level (libs/store/release.h). So this row is what makes
-  // earlier releases refuse to open the store.
-  if (keys.row == nullptr && options_.server.empty() && options_.admin != nullptr)
-    txn.ops.push_back({store::Op::Type::kPut, std::string(store::kLevelKey),
-                       std::to_string(options_.admin->status().level)});
+  if (keys.row == nullptr) record_level(txn);
   COX_ASSIGN_OR_RETURN(const bool added, commit_txn(store_, std::move(txn), stop));
   if (added)
     log_info("Secrets have a new data key", {{"number", std::to_string(after + 1)}, {"master", master}});
   return added;
 }
 
+// It looks at all objects, because a rescued store may have lost the list of prefixes, and a rotation must
+// not drop a data key that is in use. The key that signs tokens comes first, so it is done when all objects
+// are.
 Result<std::vector<store::EntryPtr>> KeyKeeper::read_some(Cursor& cursor) const {
-  for (; cursor.prefix < options_.prefixes.size(); cursor = {cursor.prefix + 1, {}}) {
-    COX_ASSIGN_OR_RETURN(store::RangeResult page, store_.range({.prefix = options_.prefixes[cursor.prefix],
-                                                                .after = cursor.after,
-                                                                .limit = kBatchValues}));
+  constexpr std::string_view kScanned[] = {kSigningKeyRow, kObjectsPrefix};
+  const SealedPrefixes sealed = prefixes();
+  while (cursor.prefix < std::size(kScanned)) {
+    COX_ASSIGN_OR_RETURN(
+        store::RangeResult page,
+        store_.range(
+            {.prefix = std::string(kScanned[cursor.prefix]), .after = cursor.after, .limit = kBatchValues}));
+    if (page.entries.empty()) {
+      cursor = {cursor.prefix + 1, {}};
+      continue;
+    }
+    cursor.after = page.entries.back()->key;
+    std::erase_if(page.entries, [&](const store::EntryPtr& entry) {
+      return !is_sealed(entry->value) && !sealed.covers(entry->key);
+    });
     if (page.entries.empty()) continue;
     std::size_t count = 1, bytes = page.entries.front()->value.size();
     while (count < page.entries.size() && (bytes += page.entries[count]->value.size()) <= kBatchValueBytes)
@@ -314,8 +373,13 @@ Result<ValueCounts> KeyKeeper::count_values() const {
   for (Cursor cursor;;) {
     COX_ASSIGN_OR_RETURN(const std::vector<store::EntryPtr> entries, read_some(cursor));
     if (entries.empty()) return counts;
-    for (const store::EntryPtr& entry : entries)
-      ++(is_sealed(entry->value) ? counts.sealed[key_number_of(entry->value).value_or(0)] : counts.plain);
+    for (const store::EntryPtr& entry : entries) {
+      const KeyNumber number = key_number_of(entry->value).value_or(0);
+      if (entry->key == kSigningKeyRow)
+        counts.of_signing_key = number;
+      else
+        ++(is_sealed(entry->value) ? counts.sealed[number] : counts.plain);
+    }
   }
 }
 
@@ -359,6 +423,8 @@ Result<std::int64_t> KeyKeeper::care(const std::stop_token& stop) {
   if (keys->problem) return kLookAgainMs;
   if (problem.empty()) COX_RETURN_IF_ERROR(wrapper_.keep(keys->ring.master));
   if (!repaired.ok()) return repaired.error();
+  // Nothing more is sealed while the master key may be lost.
+  const Result<void> added = problem.empty() ? add_prefixes(*keys, stop) : Result<void>();
   COX_RETURN_IF_ERROR(rewrite(keys, stop));
   if (rewriting_.to != 0 && !rewriting_.done) return std::int64_t{0};
   if (!reported.ok()) return reported.error();
@@ -366,7 +432,18 @@ Result<std::int64_t> KeyKeeper::care(const std::stop_token& stop) {
     const store::Op put{store::Op::Type::kPut, std::string(kKeyRingCopyKey), encode_key_ring(keys->ring)};
     COX_RETURN_IF_ERROR(commit_txn(store_, {{keys->unchanged()}, {put}}, stop));
   }
-  return problem.empty() ? kLookIdleMs : kLookAgainMs;
+  if (!added.ok() && throttle_.due("prefixes")) log_info(kPrefixesWait + added.error().message);
+  return problem.empty() && added.ok() ? kLookIdleMs : kLookAgainMs;
+}
+
+Result<void> KeyKeeper::add_prefixes(const DataKeys& keys, const std::stop_token& stop) {
+  COX_ASSIGN_OR_RETURN(store::Txn txn, plan_prefixes(keys.ring.master));
+  if (txn.ops.empty()) return {};
+  COX_RETURN_IF_ERROR(catch_up_with(store_, stop));
+  COX_RETURN_IF_ERROR(plan_prefixes(keys.ring.master));
+  record_level(txn);
+  COX_RETURN_IF_ERROR(commit_txn(store_, std::move(txn), stop));  // a conflicting write wakes this thread
+  return {};
 }
 
 Result<void> KeyKeeper::rewrite(const DataKeysPtr& keys, const std::stop_token& stop) {
@@ -381,13 +458,19 @@ Result<void> KeyKeeper::rewrite(const DataKeysPtr& keys, const std::stop_token& 
       return {};
     }
   }
-  if (rewriting_.to != keys->newest() || (rewriting_.done && rewriting_.again))
-    rewriting_ = {.to = keys->newest()};
+  // A plain write that was in flight when its prefix was added may arrive behind the cursor. A condition in
+  // each write would prevent that, but would slow down all kinds.
+  const SealedPrefixes sealed = prefixes();
+  const std::int64_t now_ms = system_clock().now_ms();
+  if (sealed.resources().size() > 1 && now_ms >= rewriting_.began_ms + kLookIdleMs) rewriting_.again = true;
+  if (rewriting_.to != keys->newest() || rewriting_.prefixes != sealed.revision() ||
+      (rewriting_.done && rewriting_.again))
+    rewriting_ = {.to = keys->newest(), .prefixes = sealed.revision(), .began_ms = now_ms};
   rewriting_.again = rewriting_.again || has_older;
-  const std::int64_t until_ms = system_clock().now_ms() + kLookAgainMs;
+  const std::int64_t until_ms = now_ms + kLookAgainMs;
   while (!rewriting_.done && system_clock().now_ms() < until_ms && !stop.stop_requested()) {
     COX_ASSIGN_OR_RETURN(const DataKeysPtr now, keys_.get());
-    if (now != keys) break;
+    if (now != keys || prefixes().revision() != rewriting_.prefixes) break;
     COX_RETURN_IF_ERROR(rewrite_some(*keys, stop));
   }
   return {};
@@ -432,13 +515,12 @@ Result<std::int64_t> KeyKeeper::begin(const Result<std::vector<std::string>>& ma
     COX_ASSIGN_OR_RETURN(const DataKeysPtr keys, keys_.get());
     if (keys->row != nullptr) return false;
     COX_RETURN_IF_ERROR(check_readers(masters->front()));
-    return add_key(*keys, 0, masters->front(), stop);
+    return add_key(*keys, 0, masters->front(), stop, plan_prefixes(masters->front()).value_or({}));
   };
   const Result<bool> made = make();
   if (made.ok()) return *made ? 0 : kLookSoonMs;
   const Error& error = made.error();
-  const bool has_values = std::any_of(options_.prefixes.begin(), options_.prefixes.end(),
-                                      [this](const std::string& prefix) { return store_.count(prefix) > 0; });
+  const bool has_values = store_.count(kSecretsPrefix) > 0;
   if (!has_values && system_clock().now_ms() < *serving_since_ms_ + options_.patience_ms) return kLookSoonMs;
   // A store that has no space for the ring must still let its Secrets be deleted.
   const bool plain =
@@ -457,6 +539,7 @@ Result<void> KeyKeeper::rewrite_some(const DataKeys& keys, const std::stop_token
   COX_ASSIGN_OR_RETURN(const std::vector<store::EntryPtr> entries, read_some(next));
   if (entries.empty()) return end_rewriting(keys, stop);
   std::vector<store::Txn> txns;
+  std::vector<std::size_t> plain_txns;  // the indexes of those that replace a plain value
   std::int64_t failed = 0;
   for (const store::EntryPtr& entry : entries) {
     if (key_number_of(entry->value) == keys.newest()) continue;
@@ -466,18 +549,22 @@ Result<void> KeyKeeper::rewrite_some(const DataKeys& keys, const std::stop_token
       ++failed;
       continue;
     }
+    if (!is_sealed(entry->value)) plain_txns.push_back(txns.size());
     txns.push_back(
         {{keys.unchanged(), {std::string(entry->key), entry->mod_revision}},
          {{store::Op::Type::kPut, std::string(entry->key), std::move(plain->bytes), plain->splice_at}}});
     COX_RETURN_IF_ERROR(keys.seal(txns.back().ops.front()));
   }
   COX_ASSIGN_OR_RETURN(const std::vector<Result<bool>> outcomes, commit_each(store_, txns, stop));
+  for (const std::size_t i : plain_txns)
+    if (outcomes[i].ok() || outcomes[i].error().code != ErrorCode::kInvalidArgument)
+      rewriting_.found_plain = true;
   for (std::size_t i = 0; i < outcomes.size(); ++i) {
     const Result<bool>& written = outcomes[i];
     if (written.ok() && !*written) return {};  // a conflict: the values are read again
     if (written.ok()) continue;
     if (written.error().code != ErrorCode::kInvalidArgument) return written.error();
-    log_error("a Secret is too large to be encrypted: make it smaller",
+    log_error("an object is too large to be encrypted: make it smaller",
               {{"key", txns[i].ops.front().key}, {"error", written.error().message}});
     ++failed;
   }
@@ -488,13 +575,20 @@ Result<void> KeyKeeper::rewrite_some(const DataKeys& keys, const std::stop_token
 
 Result<void> KeyKeeper::end_rewriting(const DataKeys& keys, const std::stop_token& stop) {
   const KeyRing ring = after_rewriting(keys.ring, store_.revision());
-  if (rewriting_.failed == 0 && ring != keys.ring) {
-    store::Txn txn = put_ring_and_copy(keys, ring);
+  const bool ends_rotation = rewriting_.failed == 0 && ring != keys.ring;
+  store::Txn txn = ends_rotation ? put_ring_and_copy(keys, ring) : store::Txn();
+  const bool has_new_prefix = prefixes_need_erasure(store_, keys, rewriting_.prefixes);
+  if (options_.admin != nullptr && (ends_rotation || has_new_prefix || rewriting_.found_plain))
+    txn.ops.push_back({store::Op::Type::kPut, std::string(store::kErasureKey), "requested"});
+  if (!txn.ops.empty()) {
+    // Otherwise the request would seem to cover a prefix that this pass has not rewritten.
+    txn.compares.push_back({std::string(kSealedPrefixesKey), rewriting_.prefixes});
     COX_ASSIGN_OR_RETURN(const bool written, commit_txn(store_, std::move(txn), stop));
     if (!written) return {};
+  }
+  if (ends_rotation)
     log_info("all Secrets are encrypted with the newest data key",
              {{"number", std::to_string(keys.newest())}});
-  }
   rewriting_.done = true;
   return {};
 }
@@ -527,6 +621,21 @@ Result<KeyStatus> KeyKeeper::status() {
                        " of the Secrets cannot be decrypted. If this store was rescued, you can rescue its "
                        "old directory again with --backup; restoring that discards all later writes. "
                        "Otherwise restore a snapshot, or delete these Secrets with `coxctl store keys reset`";
+  }
+  if (status.problem.empty() && keys->row != nullptr) {
+    const store::EntryPtr signing = store_.get(kSigningKeyRow).value_or(nullptr);
+    if (signing != nullptr && is_sealed(signing->value) && !keys->open(*signing).ok() &&
+        !ring_has_changed(store_, *keys))
+      status.problem =
+          "the key that signs tokens cannot be decrypted: replace it with `coxctl store keys reset`";
+    else if (const Result<store::Txn> planned = plan_prefixes(keys->ring.master); !planned.ok())
+      status.problem = kPrefixesWait + planned.error().message;
+  }
+  status.resources = prefixes().resources();
+  if (options_.admin != nullptr && keys->row != nullptr) {
+    const bool is_due = after_rewriting(keys->ring, store_.revision()) != keys->ring ||
+                        prefixes_need_erasure(store_, *keys, prefixes().revision());
+    status.erasing = members_that_erase(store_, options_.admin->status(), is_due);
   }
   COX_ASSIGN_OR_RETURN(status.values, count_values());
   return status;
@@ -583,14 +692,14 @@ Result<std::int64_t> KeyKeeper::delete_unreadable(const DataKeys& keys, store::R
       txns.push_back({{keys.unchanged(), {std::string(entry->key), entry->mod_revision}},
                       {{store::Op::Type::kDelete, std::string(entry->key), {}}},
                       true});
+      if (entry->key != kSigningKeyRow) ++count;
     }
-    count += static_cast<std::int64_t>(txns.size());
     if (dry_run) continue;
     COX_ASSIGN_OR_RETURN(const std::vector<Result<bool>> outcomes, commit_each(store_, txns, stop));
     Result<void> all;
     for (std::size_t i = 0; i < outcomes.size(); ++i) {
       if (outcomes[i].value_or(false))
-        log_warning("a Secret that could not be decrypted was deleted", {{"key", txns[i].ops.front().key}});
+        log_warning("a value that could not be decrypted was deleted", {{"key", txns[i].ops.front().key}});
       else
         all = outcomes[i].ok() ? ring_keeps_changing() : outcomes[i].error();
     }

@@ -14,6 +14,7 @@
 #include "libs/common/base/clock.h"
 #include "libs/common/log/throttle.h"
 #include "libs/registry/sealing/data_keys.h"
+#include "libs/registry/sealing/sealed_prefixes.h"
 #include "libs/registry/system/prefix_follower.h"
 #include "libs/store/admin.h"
 
@@ -21,10 +22,12 @@ namespace coxswain::registry::sealing {
 
 // The level of the store (libs/store/release.h) from which all members can read sealed values.
 inline constexpr store::Level kSealingLevel = 3;
+// The level from which other values than Secrets may be sealed.
+inline constexpr store::Level kPrefixesLevel = 4;
 
 struct SealingOptions {
-  // The values under these key prefixes are sealed.
-  std::vector<std::string> prefixes = {"/registry/core/secrets/"};
+  // This api-server adds these key prefixes to the sealed ones (sealed_prefixes.h).
+  std::vector<std::string> prefixes;
   std::string server;  // this server's IP:PORT, as in its lease; empty if the store is not shared
   const store::StoreAdmin* admin = nullptr;  // not owned; null: the store has no levels
   // The api-servers of a new cluster need a moment to learn that none of them runs an earlier release. The
@@ -37,6 +40,8 @@ struct ValueCounts {
   // The number of values that each data key encrypts. The key 0 counts the values in unknown formats.
   std::map<KeyNumber, std::int64_t> sealed;
   std::int64_t plain = 0;
+  // The data key of the key that signs tokens, which is not counted above. 0: it is not sealed.
+  KeyNumber of_signing_key = 0;
 };
 
 struct KeyStatus {
@@ -45,7 +50,9 @@ struct KeyStatus {
   std::string place;                 // where this api-server keeps its master keys
   std::vector<std::string> masters;  // the master keys that are in `place`
   std::vector<LiveServer> others;
-  std::string problem;  // includes the remedy; empty: no problem
+  std::vector<std::string> resources;  // the names of the sealed resources
+  std::vector<std::string> erasing;    // the ids of the members whose files may still have old versions
+  std::string problem;                 // includes the remedy; empty: no problem
 };
 
 class RingRepair;
@@ -73,7 +80,8 @@ class KeyKeeper {
   // Returns kConflict, with the reason, if a rotation is not possible now.
   Result<void> rotate(const std::stop_token& stop);
   // Deletes the values that cannot be decrypted, and then rotates without the lost data keys. Returns the
-  // number of these values. With `dry_run` it only counts them.
+  // number of these values. With `dry_run` it only counts them. The key that signs tokens is not counted,
+  // because a new one replaces it without a loss.
   Result<std::int64_t> reset(bool dry_run, const std::stop_token& stop);
 
  private:
@@ -83,7 +91,10 @@ class KeyKeeper {
     std::string after;
   };
   struct Rewriting {
-    KeyNumber to = 0;  // the target data key; 0 if another api-server rewrites
+    KeyNumber to = 0;              // the target data key; 0 if another api-server rewrites
+    store::Revision prefixes = 0;  // the version of the sealed prefixes
+    std::int64_t began_ms = 0;
+    bool found_plain = false;
     Cursor cursor;
     std::int64_t failed = 0;
     bool done = false;
@@ -96,6 +107,7 @@ class KeyKeeper {
   Result<void> report(const std::vector<std::string>& masters, const DataKeys& keys,
                       const std::stop_token& stop);
   Result<std::int64_t> begin(const Result<std::vector<std::string>>& masters, const std::stop_token& stop);
+  Result<void> add_prefixes(const DataKeys& keys, const std::stop_token& stop);
   Result<void> rewrite(const DataKeysPtr& keys, const std::stop_token& stop);  // runs for about a second
   Result<void> rewrite_some(const DataKeys& keys, const std::stop_token& stop);
   Result<void> end_rewriting(const DataKeys& keys, const std::stop_token& stop);
@@ -103,6 +115,11 @@ class KeyKeeper {
   Result<std::vector<std::string>> refresh();
   Result<std::vector<LiveServer>> others() const;
   Result<void> check_readers(const std::string& master) const;
+  SealedPrefixes prefixes() const { return {store_.get(kSealedPrefixesKey).value_or(nullptr)}; }
+  // Returns the transaction that adds this api-server's prefixes. Fails if another could not read their
+  // values.
+  Result<store::Txn> plan_prefixes(const std::string& master) const;
+  void record_level(store::Txn& txn) const;
   std::string problem_of(const DataKeys& keys, const Result<std::vector<std::string>>& masters) const;
   Result<RingRepair> plan_repair(const DataKeys& keys, const store::EntryPtr& copy,
                                  const std::vector<std::string>& masters) const;
@@ -126,7 +143,8 @@ class KeyKeeper {
   Result<std::int64_t> delete_unreadable(const DataKeys& keys, store::Revision examined, bool dry_run,
                                          const std::stop_token& stop);
   Result<ValueCounts> count_values() const;
-  // Returns the next few entries, and advances the cursor. The result is empty at the end.
+  // Returns the next few entries that are sealed or should be, and advances the cursor. The result is empty
+  // at the end.
   Result<std::vector<store::EntryPtr>> read_some(Cursor& cursor) const;
 
   store::Store& store_;

@@ -100,6 +100,7 @@ std::string encode_report(store::Revision lease_created, const std::vector<std::
                                           {"masters", json::list_of_strings(masters)},
                                           {"inUse", in_use},
                                           {"checkFails", check_fails},
+                                          {"knowsPrefixes", true},
                                           {"member", std::to_string(member)}}));
 }
 
@@ -120,6 +121,7 @@ std::vector<LiveServer> live_servers(const std::vector<store::EntryPtr>& leases,
       server.masters = json::strings_in(json::list_at(*report, "masters"));
       server.in_use = report->get_string("inUse");
       server.check_fails = report->get_bool("checkFails");
+      server.knows_prefixes = report->get_bool("knowsPrefixes");
       server.member = parse_uint64(report->get_string("member")).value_or(0);
     }
   }

@@ -64,8 +64,9 @@ struct LiveServer {
   std::optional<std::vector<std::string>> masters;
   // The ring's master key if the server has it in memory, even if the file has lost it. Otherwise empty.
   std::string in_use;
-  bool check_fails = false;  // its KeyWrapper::last_check() fails
-  std::uint64_t member = 0;  // its id in the built-in store; 0: unknown
+  bool check_fails = false;     // its KeyWrapper::last_check() fails
+  std::uint64_t member = 0;     // its id in the built-in store; 0: unknown
+  bool knows_prefixes = false;  // its release can seal more than Secrets (sealed_prefixes.h)
   bool has(const std::string& master) const;
 };
 // Returns one server for each lease, in the order of the leases.

@@ -203,7 +203,8 @@ TEST_CASE_METHOD(Sealing, "the copy replaces an outdated ring whose master key i
     if (reports_during_the_scan) put_raw(key, "");
     const auto checks = std::make_shared<std::atomic<int>>(0);
     before_range = [=, this](const std::string& prefix) {
-      if (prefix == kSecrets && raw->get(key).value()->value.empty()) (void)raw->txn_wait({{}, {report}});
+      if (prefix == kObjectsPrefix && raw->get(key).value()->value.empty())
+        (void)raw->txn_wait({{}, {report}});
       *checks += prefix == kReportPrefix;
     };
     start({.server = "a"});

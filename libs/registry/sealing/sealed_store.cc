@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "libs/store/sieve.h"
+
 namespace coxswain::registry::sealing {
 namespace {
 
@@ -16,7 +18,7 @@ class EntryOpener {
   // The decrypted entry is cached as the attachment of the sealed entry. So each version is decrypted once,
   // and all readers share the decrypted entry and its own attachment, as for other kinds.
   Result<void> open(store::EntryPtr& entry) {
-    if (entry == nullptr || !is_sealed(entry->value)) return {};
+    if (entry == nullptr || !is_sealed_entry(*entry)) return {};
     if (entry->attachment() == nullptr) {
       if (keys_ == nullptr) {
         COX_ASSIGN_OR_RETURN(keys_, current_->get());
@@ -81,6 +83,21 @@ Result<store::TxnResult> open_result(store::TxnResult result, const DataKeysPtr&
   return result;
 }
 
+// The labels of a sealed entry are unknown to the store, so this sieve lets all such entries pass. `plain`
+// must never see one: it would put its own data into the attachment.
+store::Sieve passing_sealed(const store::Sieve& plain) {
+  static constexpr std::uint32_t kSealedTerm = 0x5ea1ed;
+  store::Sieve sieve = plain;
+  sieve.describe = [&plain](const store::Entry& entry, store::Terms& terms) {
+    is_sealed(entry.value) ? terms.push_back(kSealedTerm) : plain.describe(entry, terms);
+  };
+  sieve.list_traits = [&plain](const store::Entry& entry, store::Traits& traits) {
+    if (!is_sealed(entry.value)) plain.list_traits(entry, traits);
+  };
+  for (store::Terms& choices : sieve.wanted) choices.push_back(kSealedTerm);
+  return sieve;
+}
+
 }  // namespace
 
 SealedStore::SealedStore(std::unique_ptr<store::Store> below, std::unique_ptr<KeyWrapper> wrapper,
@@ -88,7 +105,7 @@ SealedStore::SealedStore(std::unique_ptr<store::Store> below, std::unique_ptr<Ke
     : owned_(std::move(below)),
       below_(*owned_),
       wrapper_(std::move(wrapper)),
-      prefixes_(options.prefixes),
+      requested_(options.prefixes),
       keys_(below_, *wrapper_),
       keeper_(below_, *wrapper_, keys_, std::move(options),
               [this](Result<void> decided) { decide(std::move(decided)); }) {}
@@ -99,19 +116,23 @@ SealedStore::~SealedStore() {
   owned_.reset();  // completes the pending writes while this object is still valid
 }
 
-bool SealedStore::seals(std::string_view key) const {
-  return std::any_of(prefixes_.begin(), prefixes_.end(),
-                     [key](const std::string& prefix) { return key.starts_with(prefix); });
+Result<SealedPrefixes> SealedStore::sealed_prefixes() const {
+  Result<store::EntryPtr> row = below_.get(kSealedPrefixesKey);
+  if (!row.ok() && row.error().code != ErrorCode::kNotFound) return std::move(row).error();
+  return SealedPrefixes{row.ok() ? *std::move(row) : nullptr};
 }
 
-bool SealedStore::may_have_sealed(std::string_view prefix) const {
-  return std::any_of(prefixes_.begin(), prefixes_.end(), [prefix](const std::string& own) {
-    return prefix.starts_with(own) || own.starts_with(prefix);
+// A requested prefix counts before it is in the store, so that the writes of a new cluster wait for the ring.
+bool SealedStore::may_seal(const store::Txn& txn) const {
+  const Result<SealedPrefixes> sealed = sealed_prefixes();
+  return std::ranges::any_of(txn.ops, [&](const store::Op& op) {
+    return (sealed.ok() ? sealed->covers(op.key) : op.key.starts_with(kObjectsPrefix)) ||
+           std::ranges::any_of(requested_,
+                               [&](const std::string& prefix) { return op.key.starts_with(prefix); });
   });
 }
 
 Result<store::EntryPtr> SealedStore::get(std::string_view key, store::Revision revision) const {
-  if (!seals(key)) return below_.get(key, revision);
   COX_ASSIGN_OR_RETURN(store::EntryPtr entry, below_.get(key, revision));
   if (Result<void> opened = EntryOpener(keys_).open(entry); !opened.ok())
     return error_at(revision, std::move(opened).error());
@@ -119,10 +140,14 @@ Result<store::EntryPtr> SealedStore::get(std::string_view key, store::Revision r
 }
 
 Result<store::RangeResult> SealedStore::range(const store::RangeRequest& request) const {
-  if (!may_have_sealed(request.prefix)) return below_.range(request);
-  store::RangeRequest whole = request;
-  whole.sieve = nullptr;  // the store cannot filter encrypted entries
-  COX_ASSIGN_OR_RETURN(store::RangeResult result, below_.range(whole));
+  const auto read = [&] {
+    if (request.sieve == nullptr) return below_.range(request);
+    const store::Sieve sieve = passing_sealed(*request.sieve);
+    store::RangeRequest sifted = request;
+    sifted.sieve = &sieve;
+    return below_.range(sifted);
+  };
+  COX_ASSIGN_OR_RETURN(store::RangeResult result, read());
   EntryOpener opener(keys_);
   for (store::EntryPtr& entry : result.entries)
     if (Result<void> opened = opener.open(entry); !opened.ok())
@@ -131,14 +156,13 @@ Result<store::RangeResult> SealedStore::range(const store::RangeRequest& request
 }
 
 Result<std::unique_ptr<store::Watcher>> SealedStore::watch(std::string_view prefix, store::Revision after) {
-  if (!may_have_sealed(prefix)) return below_.watch(prefix, after);
+  // Each watch needs this layer, because its prefix may become sealed while it runs.
   COX_ASSIGN_OR_RETURN(std::unique_ptr<store::Watcher> watcher, below_.watch(prefix, after));
   return std::unique_ptr<store::Watcher>(std::make_unique<OpeningWatcher>(std::move(watcher), keys_));
 }
 
 void SealedStore::txn(store::Txn txn, TxnDone done) {
-  if (std::none_of(txn.ops.begin(), txn.ops.end(), [this](const store::Op& op) { return seals(op.key); }))
-    return below_.txn(std::move(txn), std::move(done));
+  if (!may_seal(txn)) return below_.txn(std::move(txn), std::move(done));
   // The KeyKeeper releases the waiting writes after it has seen the ring. This lock ensures that no write
   // starts to wait after that.
   std::unique_lock lock(mutex_);
@@ -159,9 +183,11 @@ void SealedStore::txn(store::Txn txn, TxnDone done) {
 }
 
 void SealedStore::seal_and_send(store::Txn txn, TxnDone done, const DataKeysPtr& keys) {
+  const Result<SealedPrefixes> prefixes = sealed_prefixes();  // may be as new as `keys`
+  if (!prefixes.ok()) return done(prefixes.error());
   for (store::Op& op : txn.ops) {
     const bool has_value = op.type == store::Op::Type::kPut || !op.value.empty();
-    if (keys->row == nullptr || !has_value || !seals(op.key)) continue;
+    if (keys->row == nullptr || !has_value || !prefixes->covers(op.key)) continue;
     if (Result<void> sealed = keys->seal(op); !sealed.ok()) return done(std::move(sealed).error());
   }
   txn.compares.push_back(keys->unchanged());

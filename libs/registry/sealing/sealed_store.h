@@ -1,5 +1,5 @@
 // A store that encrypts the values of some keys before they reach the store below it, and decrypts them on
-// every read (decision 0034). All other keys cost one comparison of their prefix.
+// every read (decision 0034). sealed_prefixes.h says which keys these are.
 //
 // A transaction that writes such a value gets an extra last condition: the key ring is unchanged since the
 // value was sealed. If `failed_compare` names that condition, the caller retries, as after any conflict.
@@ -39,15 +39,15 @@ class SealedStore final : public store::Store, public store::HealthReport {
   store::StoreHealth health() const override { return store::health_of(below_); }
 
  private:
-  bool seals(std::string_view key) const;
-  bool may_have_sealed(std::string_view prefix) const;
+  Result<SealedPrefixes> sealed_prefixes() const;
+  bool may_seal(const store::Txn& txn) const;
   void seal_and_send(store::Txn txn, TxnDone done, const DataKeysPtr& keys);
   void decide(Result<void> without_ring);
 
   std::unique_ptr<store::Store> owned_;
   store::Store& below_;
   const std::unique_ptr<KeyWrapper> wrapper_;
-  const std::vector<std::string> prefixes_;
+  const std::vector<std::string> requested_;  // SealingOptions::prefixes
   CurrentKeys keys_;
   std::mutex mutex_;
   // The decision for writes while there is no ring (KeyKeeper::Decided). Writes wait while it is unset.

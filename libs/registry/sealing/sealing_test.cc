@@ -98,8 +98,52 @@ TEST_CASE_METHOD(Sealing, "all reads return plain text, and the underlying store
   REQUIRE(below.size() == 3);
   for (const auto& event : below) CHECK(event->entry->value.find("canary") == std::string::npos);
 
-  REQUIRE(sealed->txn_wait({{}, {{Op::Type::kPut, "/registry/core/secretsx/a", "sealed: no"}}}).ok());
-  CHECK(sealed->get("/registry/core/secretsx/a").value() == raw->get("/registry/core/secretsx/a").value());
+  put_raw("/claims/a", "sealed: no");
+  REQUIRE(sealed->txn_wait({{}, {{Op::Type::kPut, "/registry/core/secretsx/a", "{}"}}}).ok());
+  for (const char* key : {"/claims/a", "/registry/core/secretsx/a"})
+    CHECK(sealed->get(key).value() == raw->get(key).value());
+}
+
+TEST_CASE("the names of resources become prefixes, unless they are wrong or needed without a key") {
+  CHECK(
+      prefixes_of_resources("configmaps,events.events.k8s.io,as.b.c").value() ==
+      std::vector<std::string>{"/registry/core/configmaps/", "/registry/core/events/", "/registry/b.c/as/"});
+  for (const char* name : {"configmap", "deployments", "ingress.networking.k8s.io", "*.b.c", "a/b.c.d",
+                           "namespaces", "namespaces.", "namespaces.core", "roles.rbac.authorization.k8s.io"})
+    CHECK(fails_with(prefixes_of_resources(name), ErrorCode::kInvalidArgument, name));
+}
+
+TEST_CASE_METHOD(Sealing,
+                 "another kind is sealed when all api-servers can read it, and then by all of them") {
+  const std::string maps = "/registry/core/configmaps/", other = "10.0.0.2:6443";
+  const auto number_of = [&](const char* name) {
+    return key_number_of(raw->get(maps + name).value()->value);
+  };
+  write("keys", key_line('a'));
+  add_server(other, {{id_of('a')}});
+  std::string earlier(raw->get(std::string(kReportPrefix) + other).value()->value);
+  earlier.replace(earlier.find("knowsPrefixes"), 1, "x");
+  put_raw(std::string(kReportPrefix) + other, earlier);
+  start({.prefixes = {maps}, .server = "10.0.0.1:6443"});
+  REQUIRE(sealed->txn_wait({{}, {{Op::Type::kPut, maps + "a", "one"}}}).value().succeeded);
+  CHECK(sealed->keeper().status().value().problem.find("earlier release") != std::string::npos);
+  CHECK_FALSE(number_of("a"));
+
+  SealedStore without_flag(std::make_unique<Borrowed>(*raw), open_key_file(dir + "/keys", ""),
+                           {.server = "10.0.0.3:6443"});
+  const auto watcher = without_flag.watch(maps, 0).value();
+  add_server(other, {{id_of('a')}});
+  REQUIRE(soon([&] { return number_of("a") == 1; }));
+  REQUIRE(without_flag.txn_wait({{}, {{Op::Type::kPut, maps + "b", "two"}}}).value().succeeded);
+  CHECK(number_of("b") == 1);
+  CHECK(watcher->poll(1).value().events.at(0)->entry->value == "one");
+
+  // A rescued store may have lost the list of prefixes.
+  start({.server = "10.0.0.1:6443"});
+  REQUIRE(raw->txn_wait({{}, {{Op::Type::kDelete, std::string(kSealedPrefixesKey), {}}}}).ok());
+  rotate();
+  CHECK(number_of("b") == 2);
+  CHECK(sealed->get(maps + "b").value()->value == "two");
 }
 
 TEST_CASE_METHOD(Sealing, "plain values of an earlier release are rewritten when that release has gone") {

@@ -151,6 +151,8 @@ api::ApiResult<json::Value> make(const Call& call) {
   if (call.audit != nullptr)
     call.audit->annotate("authentication.kubernetes.io/issued-credential-id", "JTI=" + claims.id);
   const Result<std::string> token = call.core.account_tokens.issue(claims);
+  if (!token.ok() && token.error().code == ErrorCode::kUnavailable)
+    return api::service_unavailable(token.error().message, 1);
   if (!token.ok()) return api::internal_error(token.error().message);
   request.set("kind", "TokenRequest");
   request.set("apiVersion", "authentication.k8s.io/v1");
