@@ -4,6 +4,7 @@
 #include <openssl/rand.h>
 
 #include <climits>
+#include <cstring>
 
 #include "libs/common/pki/openssl_parts.h"
 
@@ -18,23 +19,38 @@ const unsigned char* as_octets(const char* bytes) { return reinterpret_cast<cons
 unsigned char* as_octets(char* bytes) { return reinterpret_cast<unsigned char*>(bytes); }
 
 // Encrypts or decrypts `in` to `out`. The caller deals with the tag. Returns null on failure.
-CipherContext run_gcm(bool encrypts, const CipherKey& key, const char* nonce, std::string_view context,
-                      std::string_view in, char* out) {
-  // Looking up the cipher takes longer than encrypting a Secret.
+EVP_CIPHER_CTX* run_gcm(bool encrypts, const CipherKey& key, const char* nonce, std::string_view context,
+                        std::string_view in, char* out) {
+  // Looking up the cipher and creating its context take longer than encrypting a Secret.
   static const EVP_CIPHER* const cipher = EVP_CIPHER_fetch(nullptr, "AES-256-GCM", nullptr);
-  CipherContext state(EVP_CIPHER_CTX_new());
-  const auto feed = [&state](std::string_view bytes, unsigned char* to) {
+  thread_local CipherContext state;
+  const bool is_new = state == nullptr;
+  if (is_new) state.reset(EVP_CIPHER_CTX_new());
+  const auto feed = [](std::string_view bytes, unsigned char* to) {
     int written = 0;
     return bytes.empty() ||
            (bytes.size() <= INT_MAX && EVP_CipherUpdate(state.get(), to, &written, as_octets(bytes.data()),
                                                         static_cast<int>(bytes.size())) == 1);
   };
   const bool done = cipher != nullptr && state != nullptr &&
-                    EVP_CipherInit_ex2(state.get(), cipher, as_octets(key.data()), as_octets(nonce), encrypts,
-                                       nullptr) == 1 &&
+                    EVP_CipherInit_ex2(state.get(), is_new ? cipher : nullptr, as_octets(key.data()),
+                                       as_octets(nonce), encrypts, nullptr) == 1 &&
                     feed(context, nullptr) && feed(in, as_octets(out));
   if (!done) state.reset();
-  return state;
+  return state.get();
+}
+
+// A call to the generator takes as long as encrypting a Secret, so it provides many nonces at once. A forked
+// child would repeat them, and must not encrypt.
+bool take_nonce(char* out) {
+  thread_local unsigned char nonces[32][kGcmNonceBytes];
+  thread_local std::size_t left = 0;
+  if (left == 0) {
+    if (RAND_bytes(&nonces[0][0], sizeof nonces) != 1) return false;
+    left = std::size(nonces);
+  }
+  std::memcpy(out, nonces[--left], kGcmNonceBytes);
+  return true;
 }
 
 bool finish_gcm(EVP_CIPHER_CTX* state) {
@@ -66,10 +82,10 @@ Result<void> encrypt(const CipherKey& key, std::string_view context, std::string
   out->resize(start + text.size() + kCipherOverhead);
   char* const nonce = out->data() + start;
   char* const body = nonce + kGcmNonceBytes;
-  if (RAND_bytes(as_octets(nonce), kGcmNonceBytes) != 1) return openssl_failed("cannot generate a nonce");
-  const CipherContext state = run_gcm(true, key, nonce, context, text, body);
-  if (state == nullptr || !finish_gcm(state.get()) ||
-      EVP_CIPHER_CTX_ctrl(state.get(), EVP_CTRL_AEAD_GET_TAG, kGcmTagBytes, body + text.size()) != 1)
+  if (!take_nonce(nonce)) return openssl_failed("cannot generate a nonce");
+  EVP_CIPHER_CTX* const state = run_gcm(true, key, nonce, context, text, body);
+  if (state == nullptr || !finish_gcm(state) ||
+      EVP_CIPHER_CTX_ctrl(state, EVP_CTRL_AEAD_GET_TAG, kGcmTagBytes, body + text.size()) != 1)
     return openssl_failed("cannot encrypt");
   return {};
 }
@@ -80,11 +96,11 @@ Result<std::string> decrypt(const CipherKey& key, std::string_view context, std:
   std::string text(bytes.size() - kCipherOverhead, '\0');
   char tag[kGcmTagBytes];
   bytes.copy(tag, sizeof tag, bytes.size() - sizeof tag);
-  const CipherContext state =
+  EVP_CIPHER_CTX* const state =
       run_gcm(false, key, bytes.data(), context, bytes.substr(kGcmNonceBytes, text.size()), text.data());
-  if (state == nullptr || EVP_CIPHER_CTX_ctrl(state.get(), EVP_CTRL_AEAD_SET_TAG, kGcmTagBytes, tag) != 1)
+  if (state == nullptr || EVP_CIPHER_CTX_ctrl(state, EVP_CTRL_AEAD_SET_TAG, kGcmTagBytes, tag) != 1)
     return openssl_failed("cannot decrypt");
-  if (finish_gcm(state.get())) return text;
+  if (finish_gcm(state)) return text;
   ERR_clear_error();  // otherwise the next TLS call on this thread would see this error
   return make_error(ErrorCode::kCorruption, "the ciphertext was changed, or was encrypted with another key");
 }

@@ -1,6 +1,7 @@
 // Tests the cipher, key files, and how values become sealed.
 #include <chrono>
 #include <future>
+#include <set>
 #include <string>
 
 #include <catch2/catch.hpp>
@@ -48,7 +49,9 @@ TEST_CASE_METHOD(Sealing, "data from the first release with sealing stays readab
 TEST_CASE("decrypting a sealed value needs the unchanged bytes, the same name and the same key") {
   const pki::CipherKey key = pki::random_cipher_key().value();
   const std::string value = seal_value(7, key, "/a", "text", 2).value();
-  CHECK(value != seal_value(7, key, "/a", "text", 2).value());
+  std::set<std::string> others;
+  for (int i = 0; i < 100; ++i) others.insert(seal_value(7, key, "/a", "text", 2).value());
+  CHECK(others.size() == 100);  // no nonce is repeated
   CHECK(key_number_of(value) == 7);
   CHECK(open_value(key, "/a", value).value().bytes == "text");
   CHECK(open_value(key, "/a", value).value().splice_at == 2);
