@@ -15,6 +15,7 @@
 #include "libs/common/pki/identities.h"
 #include "libs/common/pki/joining.h"
 #include "libs/common/pki/signer.h"
+#include "libs/daemon/capabilities.h"
 #include "libs/http/client.h"
 
 namespace coxswain::cli {
@@ -273,6 +274,7 @@ Result<void> ensure_node_credentials(const NodeOptions& options, const std::stri
 
 Result<void> renew_node(const NodeOptions& options) {
   if (!options.forever) return renew_once(options.data_dir);
+  keep_only_capabilities({});
   do {
     if (const Result<void> renewed = renew_once(options.data_dir); !renewed.ok())
       complain(format_rfc3339(system_clock().unix_ms()) + " " + renewed.error().message + "\n");

@@ -94,6 +94,9 @@ int run_daemon(const DaemonOptions& options, const std::function<Result<void>(Da
                 make_error(ErrorCode::kInvalidArgument, "--log-level must be debug, info, warning or error"));
   }
   set_log_level(level);
+  Capabilities needed = options.capabilities;
+  if (has_privileged_port(options.healthz_bind_address)) needed.push_back(CAP_NET_BIND_SERVICE);
+  keep_only_capabilities(needed);
   Daemon daemon;
   auto health = HealthServer::start(daemon, options.healthz_bind_address);
   if (!health.ok()) return fail(options, health.error());

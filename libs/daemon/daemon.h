@@ -1,4 +1,4 @@
-// The setup that all daemons share: signals, /healthz and /metrics, log level, exit code.
+// The setup that all daemons share: capabilities, signals, /healthz and /metrics, log level, exit code.
 //
 //   return run_daemon({.name = "scheduler", .healthz_bind_address = "127.0.0.1:10259"},
 //                     [&](Daemon& daemon) { ...; return Result<void>(); });
@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "libs/common/base/result.h"
+#include "libs/daemon/capabilities.h"
 
 namespace coxswain {
 
@@ -20,6 +21,7 @@ struct DaemonOptions {
   std::string log_level = "info";
   std::string healthz_bind_address;     // "127.0.0.1:10259,unix:/run/x"; "" serves nothing (health.h)
   std::int64_t stop_grace_ms = 10'000;  // after a signal, the process exits with 0 within this time
+  Capabilities capabilities = {};       // what the daemon's own work needs; the others are dropped
 };
 
 // Thread-safe.

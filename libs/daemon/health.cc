@@ -8,6 +8,7 @@
 #include <cerrno>
 #include <chrono>
 #include <cstring>
+#include <optional>
 #include <utility>
 
 #include "libs/common/base/sleep.h"
@@ -32,15 +33,18 @@ std::pair<int, std::string> answer(const Daemon& daemon, std::string_view path) 
   return {404, "this port serves only /healthz and /metrics\n"};
 }
 
+std::optional<std::uint64_t> port_of_place(std::string_view place) {
+  const std::size_t colon = place.rfind(':');
+  return colon == std::string::npos ? std::nullopt : parse_uint64(place.substr(colon + 1));
+}
+
 Result<std::shared_ptr<void>> serve_port(Daemon& daemon, const std::string& address) {
-  const std::size_t colon = address.rfind(':');
-  const auto port =
-      colon == std::string::npos ? std::nullopt : parse_uint64(std::string_view(address).substr(colon + 1));
+  const auto port = port_of_place(address);
   if (!port || *port > 65535)
     return make_error(ErrorCode::kInvalidArgument,
                       "'" + address + "' is neither ADDRESS:PORT nor unix:PATH for --healthz-bind-address");
   http::ServerOptions options;
-  options.address = address.substr(0, colon);
+  options.address = address.substr(0, address.rfind(':'));
   options.port = static_cast<std::uint16_t>(*port);
   options.tls_enabled = false;
   options.io_threads = 1;
@@ -133,6 +137,13 @@ Result<std::shared_ptr<void>> serve_place(Daemon& daemon, const std::string& pla
 }
 
 }  // namespace
+
+bool has_privileged_port(const std::string& places) {
+  for (const std::string& place : split(places, ',')) {
+    if (const std::uint64_t port = port_of_place(place).value_or(0); port > 0 && port < 1024) return true;
+  }
+  return false;
+}
 
 Result<std::unique_ptr<HealthServer>> HealthServer::start(Daemon& daemon, const std::string& places) {
   std::unique_ptr<HealthServer> out(new HealthServer(daemon));

@@ -30,4 +30,7 @@ class HealthServer {
   std::jthread retry_;                          // declared last, because it uses the other members
 };
 
+// Whether one of the places has a port below 1024, which needs CAP_NET_BIND_SERVICE.
+bool has_privileged_port(const std::string& places);
+
 }  // namespace coxswain

@@ -7,9 +7,13 @@
 #include "libs/common/base/version.h"
 #include "libs/common/flags/command_line.h"
 #include "libs/common/log/log.h"
+#include "libs/daemon/capabilities.h"
 #include "services/api-server/server.h"
 
 namespace {
+
+// The port may be 443. CAP_FOWNER lets root make the data directory of another user private.
+coxswain::Capabilities needed_capabilities() { return {CAP_NET_BIND_SERVICE, CAP_FOWNER}; }
 
 void add_store_options(coxswain::CommandLine& line, coxswain::apiserver::ServerOptions& options) {
   line.add_option("--store,--store-backend", options.store_backend,
@@ -172,6 +176,7 @@ int main(int argc, char** argv) {
     return 1;
   }
   coxswain::set_log_level(level);
+  coxswain::keep_only_capabilities(needed_capabilities());
   const sigset_t signals = coxswain::block_stop_signals();
   const auto act = [&] {
     if (cluster.parsed()) return coxswain::apiserver::issue_cluster(options);

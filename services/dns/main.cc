@@ -8,6 +8,7 @@
 #include "libs/client/api_client.h"
 #include "libs/client/daemon_flags.h"
 #include "libs/client/informer.h"
+#include "libs/common/base/descriptors.h"
 #include "libs/common/base/ipv4.h"
 #include "libs/common/base/sleep.h"
 #include "libs/common/files/whole_file.h"
@@ -43,16 +44,16 @@ void keep_service(client::ApiClient& api, const dns::OwnEndpoint& own, const std
   }
 }
 
-Result<void> run(const Options& options, Daemon& daemon) {
-  COX_ASSIGN_OR_RETURN(auto api, client::ApiClient::from_kubeconfig(options.server.kubeconfig, "coxswain-dns",
-                                                                    {.servers = options.server.api_servers}));
-  dns::Names names(options.domain);
+Result<std::unique_ptr<dns::Server>> open_server(const Options& options, const dns::Names& names) {
   std::vector<Ipv4Range> clients;
   for (const std::string& network : options.client_cidrs) clients.push_back(Ipv4Range::parse(network));
-  COX_ASSIGN_OR_RETURN(
-      const auto server,
-      dns::Server::listen(options.own.node_ip, options.own.port, names,
-                          dns::name_servers(read_file(options.resolv_conf).value_or("")), clients));
+  return dns::Server::listen(options.own.node_ip, options.own.port, names,
+                             dns::name_servers(read_file(options.resolv_conf).value_or("")), clients);
+}
+
+Result<void> run(const Options& options, Daemon& daemon, dns::Names& names, dns::Server& server) {
+  COX_ASSIGN_OR_RETURN(auto api, client::ApiClient::from_kubeconfig(options.server.kubeconfig, "coxswain-dns",
+                                                                    {.servers = options.server.api_servers}));
   client::InformerSet informers(*api);
   informers.get<api::RoutedService>().add_handler([&names](const client::Change<api::RoutedService>& change) {
     names.set_service(change.object, change.type == client::ChangeType::kDeleted);
@@ -66,7 +67,7 @@ Result<void> run(const Options& options, Daemon& daemon) {
   log_info("running", {{"address", options.own.node_ip + ":" + std::to_string(options.own.port)}});
   {
     const std::jthread service([&](const std::stop_token& stop) { keep_service(*api, options.own, stop); });
-    server->run(daemon.stop_token());
+    server.run(daemon.stop_token());
   }
   informers.stop();
   return {};
@@ -104,5 +105,13 @@ int main(int argc, char** argv) {
     std::fprintf(stderr, "coxswain-dns: --kubeconfig, --node-name and --node-ip are needed; see --help\n");
     return 1;
   }
-  return run_daemon(options.daemon, [&](Daemon& daemon) { return run(options, daemon); });
+  // The sockets are opened before run_daemon() drops the capabilities. Recent kernels demand CAP_NET_ADMIN
+  // for the filter of --client-cidrs, and a daemon that all pods can reach should not keep that.
+  raise_descriptor_limit();
+  dns::Names names(options.domain);
+  const auto server = open_server(options, names);
+  return run_daemon(options.daemon, [&](Daemon& daemon) -> Result<void> {
+    if (!server.ok()) return server.error();
+    return run(options, daemon, names, **server);
+  });
 }

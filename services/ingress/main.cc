@@ -19,7 +19,8 @@ struct Options {
   std::string cluster_cidr = "10.244.0.0/16";
   std::vector<std::uint16_t> reserved_ports{api::kDaemonPorts.begin(), api::kDaemonPorts.end()};
   int most_connections = 4096;
-  DaemonOptions daemon{.name = kName, .healthz_bind_address = "127.0.0.1:10253"};
+  DaemonOptions daemon{
+      .name = kName, .healthz_bind_address = "127.0.0.1:10253", .capabilities = {CAP_NET_BIND_SERVICE}};
 };
 
 Result<void> run(const Options& options, Daemon& daemon) {

@@ -27,7 +27,10 @@ struct Options {
   client::DaemonFlags server;
   proxy::ClusterOptions cluster;
   bool cleanup = false;
-  DaemonOptions daemon{.name = "kube-proxy", .healthz_bind_address = "127.0.0.1:10256"};
+  // A healthCheckNodePort is below 1024 if the range of node ports allows it.
+  DaemonOptions daemon{.name = "kube-proxy",
+                       .healthz_bind_address = "127.0.0.1:10256",
+                       .capabilities = {CAP_NET_ADMIN, CAP_NET_BIND_SERVICE}};
 };
 
 // Packets between pods and Services are forwarded by this machine.

@@ -31,9 +31,28 @@
 namespace coxswain::kubelet {
 namespace {
 
+// Containers get their capabilities from the runtime, so this list does not limit them.
+Capabilities needed_capabilities() {
+  return {
+      CAP_CHOWN,             // the owners of files in volumes
+      CAP_FOWNER,            // their modes, and their removal from sticky folders
+      CAP_FSETID,            // the setgid bit for fsGroup
+      CAP_KILL,              // signals to the processes of containers
+      CAP_NET_ADMIN,         // nftables, routes and bridges
+      CAP_NET_BIND_SERVICE,  // host ports below 1024
+      CAP_NET_RAW,           // iptables with the legacy back end
+      CAP_SYS_ADMIN,         // mounts, and entering the namespaces of pods
+      CAP_SYS_CHROOT,        // entering a mount namespace
+      CAP_SYS_MODULE,        // modprobe br_netfilter
+      CAP_SYS_PTRACE,        // /proc and the descriptors of containers
+      CAP_SYS_RESOURCE,      // OOM scores, and the rlimits of containers
+  };
+}
+
 struct Flags {
   client::DaemonFlags server;
-  DaemonOptions daemon{.name = "kubelet", .healthz_bind_address = "127.0.0.1:10248"};
+  DaemonOptions daemon{
+      .name = "kubelet", .healthz_bind_address = "127.0.0.1:10248", .capabilities = needed_capabilities()};
   std::string node_name, node_ip = "127.0.0.1", root_dir = "/var/lib/coxswain/kubelet";
   std::string docker_socket = "/var/run/docker.sock", cluster_cidr = "10.244.0.0/16",
               cluster_domain = "cluster.local";
