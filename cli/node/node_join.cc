@@ -91,7 +91,7 @@ Result<void> run_daemons(const NodeOptions& options, const NodeMachine& machine)
   for (NodeDaemon& daemon : daemons) {
     // The stamp changes with a new release, which makes the supervisor restart the daemon.
     daemon.wanted += "stamp=" + stamp_of_files({daemon.program}) + "\n";
-    COX_RETURN_IF_ERROR(write_file_atomic(dir + "/run/wanted/" + daemon.name, daemon.wanted, 0644));
+    COX_RETURN_IF_ERROR(write_file_atomic(dir + "/run/wanted/" + daemon.name, daemon.wanted, 0600));
   }
   COX_RETURN_IF_ERROR(start_supervisor(machine.programs, dir));
   if (options.boot) COX_RETURN_IF_ERROR(install_node_unit(machine.programs, dir));

@@ -66,6 +66,7 @@ daemon_want() {
   else
     mv "$RUN/wanted/.new" "$RUN/wanted/$1"
   fi
+  chmod 600 "$RUN/wanted/$1"
 }
 
 # daemon_current NAME: true if the daemon runs with the command in run/wanted/.
