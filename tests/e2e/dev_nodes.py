@@ -3,6 +3,7 @@
 
 usage: dev_nodes.py BUILD_DIR [NAME...]      NAME: part of a test's name; exits 77 (skipped) without root, dockerd or systemd's tools, and says so
 """
+import contextlib
 import json
 import os
 import pathlib
@@ -15,6 +16,7 @@ import sys
 
 from dev_up import HERE, Dev, alive
 from checks import check, run_tests, wait_until
+from hardening import KEPT, check_capabilities, check_no_secret_is_passed, check_open_ports, check_private, key_files
 from several_nodes import IMAGE, check_pods_reach_each_other, check_policies, check_ways_from_outside, start_pods
 
 UNITS = pathlib.Path("/etc/systemd/system")
@@ -58,6 +60,24 @@ def test_pods_of_three_nodes_reach_each_other(dev):
     port = kubectl("get", "service", "on-node-3", "-o", "jsonpath={.spec.ports[0].nodePort}")
     wait_until("a node port of this machine leads to another node", 60, lambda: "on-node-3" in run("curl", "-sm", "5", f"http://192.0.2.10:{port}/"))
     check(not kubectl("get", "secrets", "-n", "kube-system", "--field-selector=type=bootstrap.kubernetes.io/token"), "no token is left")
+
+
+def test_the_daemons_are_hardened(dev):
+    folders = [dev.home, dev.home / "node-2/node", dev.home / "node-3/node"]
+    for folder in folders:
+        check_private(key_files(folder))
+        check_private(folder.glob("run/wanted/*"))
+    check("--token-auth-file" not in (dev.home / "run/wanted/api-server").read_text(), "there are no static tokens")
+    keys, seen = [file for folder in folders for file in key_files(folder)], []
+    for process in pathlib.Path("/proc").glob("[0-9]*"):  # this includes the supervisors, Docker and the extra nodes
+        with contextlib.suppress(FileNotFoundError, ProcessLookupError):  # the process has ended
+            name = (process / "exe").readlink().name
+            check_no_secret_is_passed(name, process.name, keys)
+            if name in KEPT:
+                check_capabilities(name, process.name)
+                check_open_ports(name, process.name)
+                seen.append(name)
+    check(set(seen) == set(KEPT) and seen.count("coxctl") == 2, f"all daemons were checked: {seen}")
 
 
 def test_network_policies_hold_between_nodes(dev):
