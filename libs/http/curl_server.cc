@@ -145,6 +145,9 @@ void CurlServer::configure(CURL* handle) const {
   // The subject check replaces the host name check. It is stricter, and the certificates of joined kubelets
   // have no host name.
   if (!options.server_common_name.empty()) curl_easy_setopt(handle, CURLOPT_SSL_VERIFYHOST, 0L);
+  // A resumed session would skip the subject check, and would ignore a certificate or CA that has been
+  // renewed.
+  curl_easy_setopt(handle, CURLOPT_SSL_SESSIONID_CACHE, 0L);
   curl_easy_setopt(handle, CURLOPT_SSL_CTX_FUNCTION, on_tls_context);
   curl_easy_setopt(handle, CURLOPT_SSL_CTX_DATA, const_cast<ClientOptions*>(&options));
   // libcurl would trust the system's CAs in addition to the given CA. Only the given CA may be trusted.

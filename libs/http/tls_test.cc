@@ -104,11 +104,12 @@ struct Hello {
   const char* ciphers = "ECDHE+AESGCM";  // the TLS 1.2 cipher list
   const char* groups = "X25519:P-256";
   const pki::KeyPair* certificate = nullptr;
+  const char* suites = OSSL_default_ciphersuites();  // the ciphers of TLS 1.3
+  SSL_SESSION* session = nullptr;                    // the session to resume
 };
 struct Greeting {
   bool done = false;  // the server accepted the client
-  bool ticket = false;
-  int key_bits = 0;  // the size of the server's ephemeral key
+  int key_bits = 0;   // the size of the server's ephemeral key
 };
 
 // `then` gets the connection if the client was let in.
@@ -123,14 +124,15 @@ Greeting shake_hands(std::uint16_t port, const Hello& hello, const std::function
   SSL_CTX_set_min_proto_version(context, hello.version);
   SSL_CTX_set_max_proto_version(context, hello.version);
   REQUIRE(SSL_CTX_set_cipher_list(context, hello.ciphers) == 1);
+  REQUIRE(SSL_CTX_set_ciphersuites(context, hello.suites) == 1);
   REQUIRE(SSL_CTX_set1_groups_list(context, hello.groups) == 1);
   if (const pki::KeyPair* pair = hello.certificate)
     REQUIRE(tls::use_certificate(context, pair->certificate_path, pair->key_path).ok());
   SSL* ssl = SSL_new(context);
   SSL_set_fd(ssl, fd);
+  if (hello.session != nullptr) SSL_set_session(ssl, hello.session);
   Greeting out;
   out.done = SSL_connect(ssl) == 1;
-  out.ticket = out.done && SSL_SESSION_has_ticket(SSL_get_session(ssl)) == 1;
   if (EVP_PKEY* key = nullptr; out.done && SSL_get_peer_tmp_key(ssl, &key) == 1) {
     out.key_bits = EVP_PKEY_get_bits(key);
     EVP_PKEY_free(key);
@@ -140,6 +142,37 @@ Greeting shake_hands(std::uint16_t port, const Hello& hello, const std::function
   SSL_CTX_free(context);
   ::close(fd);
   return out;
+}
+
+struct Visit {
+  bool is_resumed = false;
+  std::string answer;  // the body; empty if the handshake has failed
+  std::shared_ptr<SSL_SESSION> session;
+};
+
+Visit visit_server(const Fixture& f, const Hello& hello, const std::function<void()>& before_request = {}) {
+  Visit out;
+  shake_hands(f.server->port(), hello, [&](SSL* ssl) {
+    if (before_request) before_request();
+    constexpr std::string_view kRequest = "GET / HTTP/1.1\r\nHost: h\r\n\r\n";
+    char bytes[4096] = {};
+    if (SSL_write(ssl, kRequest.data(), kRequest.size()) <= 0 || SSL_read(ssl, bytes, sizeof(bytes) - 1) <= 0)
+      return;
+    const std::string answer = bytes;
+    out = {SSL_session_reused(ssl) == 1,
+           answer.substr(answer.find("\r\n\r\n") + 4),
+           {SSL_SESSION_dup(SSL_get0_session(ssl)), SSL_SESSION_free}};
+  });
+  return out;
+}
+
+// The client has no certificate, so only its session can identify it.
+Visit resume_visit(const Fixture& f, const Visit& earlier, Hello hello = {.version = TLS1_3_VERSION},
+                   const std::function<void()>& before_request = {}) {
+  REQUIRE(earlier.session != nullptr);
+  const std::shared_ptr<SSL_SESSION> copy(SSL_SESSION_dup(earlier.session.get()), SSL_SESSION_free);
+  hello.session = copy.get();
+  return visit_server(f, hello, before_request);
 }
 
 }  // namespace
@@ -169,13 +202,82 @@ TEST_CASE("a client cannot choose an expensive key exchange") {
     CHECK_FALSE(shake_hands(port, {.version = TLS1_3_VERSION, .groups = expensive}).done);
 }
 
-// A session ticket would let a client reconnect without a certificate check.
-TEST_CASE("no client gets a session ticket") {
+TEST_CASE("a client resumes its TLS session") {
   Fixture f;
-  for (const int version : {TLS1_2_VERSION, TLS1_3_VERSION}) {
-    const Greeting greeting = shake_hands(f.server->port(), {.version = version});
-    CHECK(greeting.done);
-    CHECK_FALSE(greeting.ticket);
+  const auto pair = f.cluster.issue("alice", false, true, f.cluster.now_ms);
+  const std::string alice = "alice:group-a,group-b";
+  const Visit first = visit_server(f, {.version = TLS1_3_VERSION, .certificate = &pair});
+  REQUIRE(first.answer == alice);
+  SECTION("with its identity, once for each ticket, and without early data") {
+    CHECK(SSL_SESSION_get_max_early_data(first.session.get()) == 0);
+    const Visit second = resume_visit(f, first);
+    CHECK(second.answer == alice);
+    CHECK(resume_visit(f, first).answer == "anonymous");
+    // The server asks for a second hello, because it refuses the first group.
+    CHECK(resume_visit(f, second, {.version = TLS1_3_VERSION, .groups = "P-521:P-256"}).answer == alice);
+  }
+  SECTION("and a stranger stays a stranger") {
+    const Visit again = resume_visit(f, visit_server(f, {.version = TLS1_3_VERSION}));
+    CHECK(again.is_resumed);
+    CHECK(again.answer == "anonymous");
+  }
+  SECTION("although an eavesdropper has tried its ticket") {
+    const Visit stolen{false, "", {SSL_SESSION_dup(first.session.get()), SSL_SESSION_free}};
+    const unsigned char guess[48] = {};
+    SSL_SESSION_set1_master_key(stolen.session.get(), guess, 32);
+    CHECK(resume_visit(f, stolen).answer.empty());
+    // With another hash, OpenSSL looks the ticket up, but then goes on with a full handshake.
+    shake_hands(f.server->port(), {}, [&](SSL* ssl) {
+      const unsigned char with_sha384[] = {0x13, 0x02};
+      SSL_SESSION_set_cipher(stolen.session.get(), SSL_CIPHER_find(ssl, with_sha384));
+    });
+    SSL_SESSION_set1_master_key(stolen.session.get(), guess, 48);
+    CHECK(resume_visit(f, stolen, {.version = TLS1_3_VERSION, .suites = "TLS_AES_256_GCM_SHA384"}).answer ==
+          "anonymous");
+    CHECK(resume_visit(f, first).answer == alice);
+  }
+  SECTION("but not with TLS 1.2") {
+    const Visit old = visit_server(f, {.version = TLS1_2_VERSION, .certificate = &pair});
+    CHECK(old.answer == alice);
+    CHECK(resume_visit(f, old, {.version = TLS1_2_VERSION}).answer == "anonymous");
+  }
+  SECTION("but not after the CA has changed") {
+    const Authority other;
+    std::filesystem::rename(other.ca.certificate_path, f.cluster.ca.certificate_path);
+    std::this_thread::sleep_for(std::chrono::milliseconds(1'100));  // files are checked once a second
+    CHECK(resume_visit(f, first).answer == "anonymous");
+  }
+}
+
+TEST_CASE("a resumed TLS session expires with its certificate") {
+  Fixture f;
+  const pki::KeyPair pair = f.cluster.issue("alice", false, true, system_clock().unix_ms() - kYearMs + 3'000);
+  const Visit first = visit_server(f, {.version = TLS1_3_VERSION, .certificate = &pair});
+  const Visit late = resume_visit(f, first, {.version = TLS1_3_VERSION}, [&] {
+    const std::int64_t end_ms = *pki::certificate_end_unix_ms(pair.certificate_path);
+    std::this_thread::sleep_for(std::chrono::milliseconds(end_ms + 1'100 - system_clock().unix_ms()));
+  });
+  CHECK(late.is_resumed);
+  CHECK_THAT(late.answer, Catch::Contains("has expired"));
+  CHECK(resume_visit(f, late).answer == "anonymous");
+}
+
+TEST_CASE("our client shows its current certificate instead of resuming a TLS session") {
+  Fixture f;
+  ClientOptions options;
+  options.base_url = "https://127.0.0.1:" + std::to_string(f.server->port());
+  options.ca_pem_path = f.cluster.ca.certificate_path;
+  options.certificate_pem_path = f.cluster.dir + "/current.crt";
+  options.key_pem_path = f.cluster.dir + "/current.key";
+  std::shared_ptr<Client> client;
+  ClientRequest request;
+  request.headers = {{"Connection", "close"}};
+  for (const char* name : {"alice", "bob"}) {
+    const auto pair = f.cluster.issue(name, false, true, f.cluster.now_ms);
+    std::filesystem::rename(pair.certificate_path, options.certificate_pem_path);
+    std::filesystem::rename(pair.key_path, options.key_pem_path);
+    if (client == nullptr) client = *make_client(options);
+    CHECK_THAT(client->send(request)->body, Catch::StartsWith(name));
   }
 }
 

@@ -3,13 +3,14 @@
 #include <algorithm>
 #include <cerrno>
 #include <ctime>
-#include <limits>
 #include <sys/socket.h>
 
 #include <openssl/err.h>
 #include <openssl/ssl.h>
 
+#include "libs/common/log/contain.h"
 #include "libs/common/tls/context.h"
+#include "libs/http/tls_sessions.h"
 
 namespace coxswain::http {
 namespace {
@@ -52,28 +53,85 @@ void clear_old_tls_errors() {
   if (ERR_peek_error() != 0) ERR_clear_error();
 }
 
+// Reads the result of a full handshake.
+VerifiedClient verified_client(const SSL* ssl) {
+  VerifiedClient client{{}, std::time(nullptr)};
+  const X509* const certificate = SSL_get0_peer_certificate(ssl);
+  if (certificate == nullptr || SSL_get_verify_result(ssl) != X509_V_OK) return client;
+  const std::vector<std::string> common_names = tls::subject_names(certificate, NID_commonName);
+  if (!common_names.empty()) client.identity.common_name = common_names.back();
+  client.identity.organizations = tls::subject_names(certificate, NID_organizationName);
+  const STACK_OF(X509)* const chain = SSL_get0_verified_chain(ssl);
+  for (int i = 0; i < sk_X509_num(chain); ++i) {
+    std::tm end{};
+    if (ASN1_TIME_to_tm(X509_get0_notAfter(sk_X509_value(chain, i)), &end) == 1)
+      client.expires_at = std::min(client.expires_at, ::timegm(&end));
+  }
+  return client;
+}
+
+constexpr unsigned char kSessionContext[] = "coxswain";
+
+// Returns the session whose ticket the finished handshake has sent, if there is one.
+std::optional<TlsSession> issued_session(const SSL* ssl, const VerifiedClient& client) {
+  const SSL_SESSION* const session = SSL_get0_session(ssl);
+  unsigned ticket_size = 0;
+  const unsigned char* const ticket = SSL_SESSION_get_id(session, &ticket_size);
+  if (SSL_version(ssl) != TLS1_3_VERSION || ticket_size == 0) return std::nullopt;
+  std::string secret(SSL_SESSION_get_master_key(session, nullptr, 0), '\0');
+  SSL_SESSION_get_master_key(session, reinterpret_cast<unsigned char*>(secret.data()), secret.size());
+  return TlsSession{std::string(ticket, ticket + ticket_size), std::move(secret),
+                    SSL_CIPHER_get_protocol_id(SSL_get_current_cipher(ssl)), client};
+}
+
+// Returns null if OpenSSL fails. The caller owns the result.
+SSL_SESSION* to_openssl(SSL* ssl, const TlsSession& session) {
+  const unsigned char number[] = {static_cast<unsigned char>(session.cipher >> 8),
+                                  static_cast<unsigned char>(session.cipher)};
+  const SSL_CIPHER* const cipher = SSL_CIPHER_find(ssl, number);
+  const auto* const secret = reinterpret_cast<const unsigned char*>(session.secret.data());
+  SSL_SESSION* const out = SSL_SESSION_new();
+  if (out != nullptr && cipher != nullptr && SSL_SESSION_set_cipher(out, cipher) == 1 &&
+      SSL_SESSION_set_protocol_version(out, TLS1_3_VERSION) == 1 &&
+      SSL_SESSION_set1_master_key(out, secret, session.secret.size()) == 1 &&
+      SSL_SESSION_set1_id_context(out, kSessionContext, sizeof(kSessionContext)) == 1 &&
+      SSL_SESSION_set_timeout(out, TlsSessions::kLifetimeSeconds) == 1)
+    return out;
+  SSL_SESSION_free(out);
+  return nullptr;
+}
+
 class TlsTransport final : public Transport {
  public:
-  TlsTransport(SSL_CTX* context, int fd) : ssl_(SSL_new(context)) {
+  TlsTransport(SSL_CTX* context, std::shared_ptr<TlsSessions> sessions, int fd)
+      : ssl_(SSL_new(context)), sessions_(std::move(sessions)) {
     if (ssl_ == nullptr) return;
     SSL_set_fd(ssl_, fd);
+    SSL_set_app_data(ssl_, this);
     SSL_set_accept_state(ssl_);
   }
   ~TlsTransport() override { SSL_free(ssl_); }
   TlsTransport(const TlsTransport&) = delete;
   TlsTransport& operator=(const TlsTransport&) = delete;
 
+  // OpenSSL calls this for each ticket that a client offers, before the client has proved that it knows the
+  // secret. A connection gets at most one session, so it is certain whose session a handshake has resumed.
+  static SSL_SESSION* on_ticket(SSL* ssl, const unsigned char* bytes, int size, int* is_shared) {
+    *is_shared = 0;
+    auto* const self = static_cast<TlsTransport*>(SSL_get_app_data(ssl));
+    if (self == nullptr || self->sessions_ == nullptr || SSL_version(ssl) != TLS1_3_VERSION) return nullptr;
+    const std::string_view ticket(reinterpret_cast<const char*>(bytes), static_cast<std::size_t>(size));
+    if (!self->offered_)
+      contain("TLS session", [&] { self->offered_ = self->sessions_->find(ticket, std::time(nullptr)); });
+    return self->offered_ && self->offered_->ticket == ticket ? to_openssl(ssl, *self->offered_) : nullptr;
+  }
+
   Status handshake() override {
     if (ssl_ == nullptr) return Status::kClosed;
     ERR_clear_error();
     const int done = SSL_do_handshake(ssl_);
     if (done != 1 && ERR_GET_REASON(ERR_peek_error()) == SSL_R_HTTP_REQUEST) explain_tls();
-    // With read-ahead, a request takes one system call instead of two. Unauthenticated clients do not get it:
-    // the limit on records without data (tls/peer_limits.h) acts only when OpenSSL reads from the socket.
-    if (done == 1 && verified_certificate() != nullptr) {
-      SSL_set_read_ahead(ssl_, 1);
-      note_expiry();
-    }
+    if (done == 1 && sessions_ != nullptr) finish_handshake();
     return status_of(done);
   }
 
@@ -102,15 +160,7 @@ class TlsTransport final : public Transport {
     ERR_clear_error();
   }
 
-  PeerIdentity peer() const override {
-    PeerIdentity identity;
-    const X509* const certificate = verified_certificate();
-    if (certificate == nullptr) return identity;
-    const std::vector<std::string> common_names = tls::subject_names(certificate, NID_commonName);
-    if (!common_names.empty()) identity.common_name = common_names.back();
-    identity.organizations = tls::subject_names(certificate, NID_organizationName);
-    return identity;
-  }
+  PeerIdentity peer() const override { return client_.identity; }
 
   bool uses_http2() const override {
     const unsigned char* name = nullptr;
@@ -119,7 +169,7 @@ class TlsTransport final : public Transport {
     return std::string_view(reinterpret_cast<const char*>(name), size) == "h2";
   }
 
-  bool peer_has_expired() const override { return std::time(nullptr) > expires_; }
+  bool peer_has_expired() const override { return std::time(nullptr) > client_.expires_at; }
 
   bool has_answered() const override {
     const OSSL_HANDSHAKE_STATE state = SSL_get_state(ssl_);
@@ -132,17 +182,16 @@ class TlsTransport final : public Transport {
   }
 
  private:
-  const X509* verified_certificate() const {
-    return SSL_get_verify_result(ssl_) == X509_V_OK ? SSL_get0_peer_certificate(ssl_) : nullptr;
-  }
-
-  void note_expiry() {
-    const STACK_OF(X509)* const chain = SSL_get0_verified_chain(ssl_);
-    for (int i = 0; i < sk_X509_num(chain); ++i) {
-      std::tm end{};
-      if (ASN1_TIME_to_tm(X509_get0_notAfter(sk_X509_value(chain, i)), &end) == 1)
-        expires_ = std::min(expires_, ::timegm(&end));
-    }
+  void finish_handshake() {
+    const bool is_resumed = offered_ && SSL_session_reused(ssl_) == 1;
+    client_ = is_resumed ? offered_->client : verified_client(ssl_);
+    if (is_resumed) sessions_->remove(offered_->ticket);
+    if (std::optional<TlsSession> next = issued_session(ssl_, client_)) sessions_->add(*std::move(next));
+    offered_.reset();
+    sessions_.reset();
+    // With read-ahead, a request takes one system call instead of two. Unauthenticated clients do not get it:
+    // the limit on records without data (tls/peer_limits.h) acts only when OpenSSL reads from the socket.
+    if (!client_.identity.common_name.empty()) SSL_set_read_ahead(ssl_, 1);
   }
 
   Status status_of(int result) const {
@@ -173,21 +222,34 @@ class TlsTransport final : public Transport {
   }
 
   SSL* ssl_;
+  std::shared_ptr<TlsSessions> sessions_;  // null after the handshake
+  std::optional<TlsSession> offered_;      // the session that the client wants to resume
+  VerifiedClient client_;
   std::uint64_t given_bytes_ = 0;  // bytes returned by read(), often from OpenSSL's read-ahead buffer
-  std::time_t expires_ = std::numeric_limits<std::time_t>::max();  // when the client's certificate expires
-  bool needs_socket_ = false;  // the last read() has found no whole record
+  bool needs_socket_ = false;      // the last read() has found no whole record
 };
 
 class TlsContextImpl final : public TlsContext {
  public:
   explicit TlsContextImpl(tls::Context context) : context_(std::move(context)) {}
   std::unique_ptr<Transport> accept(int fd) override {
-    return std::make_unique<TlsTransport>(context_.get(), fd);
+    return std::make_unique<TlsTransport>(context_.get(), sessions_, fd);
   }
 
  private:
   const tls::Context context_;
+  const std::shared_ptr<TlsSessions> sessions_ = std::make_shared<TlsSessions>();
 };
+
+// SSL_OP_NO_TICKET stays set. With TLS 1.3, it makes a ticket a random number instead of a sealed session.
+void allow_resumption(SSL_CTX* context) {
+  SSL_CTX_set_session_id_context(context, kSessionContext, sizeof(kSessionContext));
+  SSL_CTX_set_session_cache_mode(context, SSL_SESS_CACHE_SERVER | SSL_SESS_CACHE_NO_INTERNAL);
+  SSL_CTX_sess_set_get_cb(context, &TlsTransport::on_ticket);
+  SSL_CTX_set_timeout(context, TlsSessions::kLifetimeSeconds);
+  SSL_CTX_set_num_tickets(context, 1);
+  SSL_CTX_set_max_early_data(context, 0);  // an eavesdropper could replay early requests
+}
 
 template <Protocols kOffered>
 int select_protocol(SSL*, const unsigned char** out, unsigned char* out_size, const unsigned char* in,
@@ -207,8 +269,7 @@ Result<std::shared_ptr<TlsContext>> make_tls_context(const TlsConfig& config, Pr
   COX_ASSIGN_OR_RETURN(tls::Context owner, tls::make_context(tls::Role::kServer));
   SSL_CTX* const context = owner.get();
   SSL_CTX_set_mode(context, SSL_MODE_RELEASE_BUFFERS);  // saves memory on idle connections
-  static constexpr unsigned char kSessionContext[] = "coxswain";
-  SSL_CTX_set_session_id_context(context, kSessionContext, sizeof(kSessionContext) - 1);
+  allow_resumption(context);
   SSL_CTX_set_alpn_select_cb(context,
                              protocols == Protocols::kHttp1 ? &select_protocol<Protocols::kHttp1>
                                                             : &select_protocol<Protocols::kHttp1AndHttp2>,

@@ -20,8 +20,8 @@ enum class Role {
   kMember,  // mutual TLS 1.3 between the members of a store
 };
 
-// The limits of peer_limits.h apply to the peer. Sessions are never resumed, so every connection has a full
-// handshake.
+// The limits of peer_limits.h apply to the peer. Sessions are not resumed, unless the caller keeps them, as
+// libs/http/tls_sessions.h does.
 Result<Context> make_context(Role role);
 
 // Applies the rules that all roles share to a context that a library has created, such as libcurl. It leaves

@@ -87,12 +87,16 @@ void on_state(const SSL* ssl, int event, int) {
 
 int on_hello(SSL* ssl, int* alert, void*) {
   bool cheap = BIO_number_read(SSL_get_rbio(ssl)) <= kMostHelloBytes;
+  const unsigned char* bytes = nullptr;
+  std::size_t size = 0;
   for (const unsigned list : {TLSEXT_TYPE_supported_groups, TLSEXT_TYPE_signature_algorithms,
                               TLSEXT_TYPE_signature_algorithms_cert}) {
-    const unsigned char* bytes = nullptr;
-    std::size_t size = 0;
     if (SSL_client_hello_get0_ext(ssl, list, &bytes, &size) == 1 && size > kMostListBytes) cheap = false;
   }
+  // A client without this extension cannot resume a session, so it gets no ticket. client-go is such a
+  // client.
+  if (SSL_client_hello_get0_ext(ssl, TLSEXT_TYPE_psk_kex_modes, &bytes, &size) != 1)
+    SSL_set_num_tickets(ssl, 0);
   if (cheap) return SSL_CLIENT_HELLO_SUCCESS;
   *alert = SSL_AD_DECODE_ERROR;
   return SSL_CLIENT_HELLO_ERROR;
