@@ -18,6 +18,7 @@ namespace {
 
 constexpr std::size_t kReadBytes = 16 * 1024;
 constexpr std::size_t kBatchBytes = 64 * 1024;  // four full TLS records
+constexpr std::size_t kTurnBytes = 128 * 1024;  // the part of a large answer that one turn sends
 constexpr std::size_t kJoinBelow = 16 * 1024;   // larger pieces go to the socket as they are
 constexpr std::size_t kMostPongs = 1024;        // pings are ignored above this many unsent pieces
 constexpr int kMostIdleWakeUps = 16;
@@ -77,10 +78,15 @@ void Connection::take_turn(Step step) {
 // share.
 void Connection::wait_for_turn(Step step) {
   const bool is_new = payer_->rank == Rank::kStranger && !has_asked_;
-  loop_.connections.add(payer_->rank, is_new ? "new " + payer_->name : payer_->name,
-                        [weak = weak_from_this(), step] {
-                          if (const auto self = weak.lock()) self->use_turn(step);
-                        });
+  // A payer's large answers go out one after the other. Side by side, all would be late and keep their
+  // memory.
+  const std::size_t urgency = step == &Connection::on_writable && sends_in_turns() ? 1 + sent_bytes_ : 0;
+  loop_.connections.add(
+      payer_->rank, is_new ? "new " + payer_->name : payer_->name,
+      [weak = weak_from_this(), step] {
+        if (const auto self = weak.lock()) self->use_turn(step);
+      },
+      urgency);
 }
 
 void Connection::use_turn(Step step) noexcept {
@@ -149,6 +155,7 @@ bool Connection::is_abandoned() {
 // count too, because once an object changes, only unread answers keep its old version in memory. Clients that
 // read their answers are not charged. Returns false if the memory budget is exhausted.
 bool Connection::hold_unread() {
+  if (is_postponed_) return true;  // the client has had nothing to read
   if (!std::exchange(was_unread_, unsent_bytes_ != 0)) return true;
   // A piece stays in memory until all of it is sent.
   return held_unread_.resize(loop_.shared.unread, *answers_payer_, unsent_bytes_ + out_offset_);
@@ -689,16 +696,37 @@ bool Connection::write_batch() {
   return true;
 }
 
-// Returns true if everything is written, and false if the socket is blocked or closed.
-bool Connection::flush() {
-  if (write_blocked_) return false;
+// Streams and HTTP/2 limit their own turns.
+bool Connection::sends_in_turns() const {
+  return sent_bytes_ + unsent_bytes_ > kTurnBytes && payer_->rank != Rank::kControlPlane &&
+         (phase_ == Phase::kReading || phase_ == Phase::kFlushClose);
+}
+
+// Returns false if the connection is closed, or must wait for its socket or its next turn.
+bool Connection::write_queued() {
+  std::size_t until = SIZE_MAX;  // the value of sent_bytes_ at which this turn ends
+  if (sends_in_turns()) {
+    until = sent_bytes_ + (std::exchange(has_turn_, false) ? kTurnBytes : 0);
+    loop_.connections.end_batch(payer_->rank);
+  }
   // OpenSSL writes each record by itself. Without the cork, the kernel would also send each one by itself.
-  const bool corks = unsent_bytes_ > kBatchBytes;
+  const bool corks = unsent_bytes_ > kBatchBytes && sent_bytes_ < until;
   if (corks) set_corked(socket_.native_handle(), true);
   bool written = true;
-  while (written && (!out_.empty() || batch_offset_ < batch_.size())) written = write_batch();
+  while (written && !closed_ && unsent_bytes_ > 0 && sent_bytes_ < until) written = write_batch();
   if (corks && !closed_) set_corked(socket_.native_handle(), false);
-  if (!written) {
+  if (!written || closed_) return false;
+  if (unsent_bytes_ == 0) return true;
+  if (std::exchange(waiting_write_, true)) return false;
+  is_postponed_ = sent_bytes_ == 0;
+  wait_for_turn(&Connection::on_writable);
+  return false;
+}
+
+// Returns true if everything is written.
+bool Connection::flush() {
+  if (write_blocked_) return false;
+  if (!write_queued()) {
     if (closed_) return false;
     write_blocked_ = true;
     if (std::exchange(stalled_at_, sent_bytes_) != sent_bytes_)  // only progress extends the deadline
@@ -775,7 +803,7 @@ void Connection::wait_write() {
 }
 
 void Connection::on_writable() {
-  waiting_write_ = write_blocked_ = false;
+  waiting_write_ = write_blocked_ = is_postponed_ = false;
   count_wake_up();
   drive();
 }

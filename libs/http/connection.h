@@ -103,6 +103,8 @@ class Connection final : public Guest, public Responder, public std::enable_shar
   void queue(Chunk chunk);
   void update_unsent_limit();
   bool hold_unread();
+  bool sends_in_turns() const;
+  bool write_queued();
   bool flush();
   void linger();
   bool write_batch();
@@ -149,6 +151,7 @@ class Connection final : public Guest, public Responder, public std::enable_shar
   bool waiting_read_ = false;   // waiting for a readable socket, and then for ConnectionTurns
   bool waiting_write_ = false;  // waiting for a writable socket, and then for ConnectionTurns
   bool write_blocked_ = false;
+  bool is_postponed_ = false;                // a large answer waits for its first turn
   bool rests_ = false;                       // waits for check() instead of the socket
   bool was_unread_ = false;                  // output has been pending since the last check()
   int idle_wake_ups_ = 0;                    // consecutive wake-ups without progress: see count_wake_up()

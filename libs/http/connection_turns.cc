@@ -22,15 +22,21 @@ bool ConnectionTurns::take_turn_now(Rank rank) {
   return rank == Rank::kControlPlane || (queue.waiting == 0 && queue.taken_now++ < queue.at_a_time);
 }
 
-void ConnectionTurns::add(Rank rank, std::string_view payer, Task task) {
+void ConnectionTurns::add(Rank rank, std::string_view payer, Task task, std::size_t urgency) {
   Queue& queue = *queues_[index_of(rank)];
   auto turn = [&queue, task = std::move(task)] {
     --queue.waiting;
     queue.taken_now = 0;
     task();
   };
-  queue.turns.add(0, std::move(turn), payer);
+  queue.turns.add(-static_cast<std::int64_t>(urgency), std::move(turn), payer);
   ++queue.waiting;
+}
+
+void ConnectionTurns::end_batch(Rank rank) {
+  Queue& queue = *queues_[index_of(rank)];
+  queue.taken_now = queue.at_a_time;
+  queue.turns.end_batch();
 }
 
 void ConnectionTurns::look() {

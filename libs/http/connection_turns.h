@@ -33,8 +33,11 @@ class ConnectionTurns {
   explicit ConnectionTurns(const Post& post, Clock* clock = nullptr);  // see StreamTurns for `clock`
   // Returns true if a connection of this rank may be served at once. Otherwise the caller must add() it.
   bool take_turn_now(Rank rank);
-  // Throws if there is no memory; the task is then not queued.
-  void add(Rank rank, std::string_view payer, Task task);
+  // Among the tasks of one payer, a higher `urgency` comes first. Throws if there is no memory; the task is
+  // then not queued.
+  void add(Rank rank, std::string_view payer, Task task, std::size_t urgency = 0);
+  // Reports that the current turn has sent a part of a large answer, which costs as much as many requests.
+  void end_batch(Rank rank);
   // Called periodically. Resumes the queues if an earlier post failed for lack of memory.
   void look();
 

@@ -1,5 +1,6 @@
 // One client with many busy connections, and another client that sends a single request. The tests run the
 // I/O thread themselves, and count requests instead of measuring time.
+#include <sys/ioctl.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
@@ -28,7 +29,7 @@ std::string request(const std::string& path, const Sender& sender) {
          "\r\nRank: " + std::to_string(index_of(sender.rank)) + "\r\n\r\n";
 }
 
-// Refuses /refused, answers /later after other work of the thread, and all else at once.
+// Refuses /refused, answers /later and /large after other work of the thread, and all else at once.
 class Thread {
  public:
   Thread()
@@ -80,6 +81,9 @@ class Thread {
     return verdict;
   }
   static void answer(std::shared_ptr<Exchange> exchange) {
+    static const std::string large(1 << 20, 'x');
+    if (exchange->request().path == "/large")
+      return exchange->post(0, [exchange] { exchange->respond({200, {}, {Chunk::literal(large)}}); });
     if (exchange->request().path != "/later") return exchange->respond({});
     exchange->post(0, [exchange] { exchange->respond({}); });
   }
@@ -157,4 +161,29 @@ TEST_CASE("many connections of one client do not delay the request of another cl
     for (const int socket : busy) answers += answers_at(socket);
     CHECK(answers == kConnections * (1 + kRequests));
   }
+}
+
+TEST_CASE("a request waits for a few parts of another user's large answers, not for all of them") {
+  const Sender greedy{"10.0.0.1", "greedy"}, modest{"10.0.0.1", "modest"};
+  Thread thread;
+  std::vector<int> busy(30);
+  for (int& socket : busy) send_all(socket = thread.connect(greedy.address), request("/now", greedy));
+  const int other = thread.connect(modest.address);
+  send_all(other, request("/now", modest));
+  thread.run();
+  const auto begun = [&] {
+    return std::ranges::count_if(busy, [](int socket) {
+      int bytes = 0;
+      return ioctl(socket, FIONREAD, &bytes) == 0 && bytes > 4096;
+    });
+  };
+  for (const int socket : busy) send_all(socket, request("/large", greedy));
+  thread.run(thread.judged + busy.size());
+  const auto before = begun();
+  send_all(other, request("/wanted", modest));
+  thread.run();
+  CHECK(thread.has_seen_wanted);
+  CHECK(begun() - before <= 4);
+  thread.run();
+  CHECK(begun() == 30);
 }

@@ -82,7 +82,8 @@ void StreamTurns::serve(std::int64_t now_ms) {
     find_due(now_ms);
   }
   const std::int64_t began_ms = clock_ == nullptr ? 0 : clock_->now_ms();
-  for (std::size_t count = 0; count < at_a_time_; ++count) {
+  ends_batch_ = false;
+  for (std::size_t count = 0; count < at_a_time_ && !ends_batch_; ++count) {
     const Task task = next();
     if (!task) break;
     task();

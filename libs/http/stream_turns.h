@@ -42,6 +42,8 @@ class StreamTurns {
   void serve(std::int64_t now_ms);
   // Like serve(), but does nothing if a call of serve() is already scheduled.
   void look(std::int64_t now_ms);
+  // A task that has done much work calls this, so that the thread polls its sockets before the next task.
+  void end_batch() { ends_batch_ = true; }
 
  private:
   struct User;
@@ -65,6 +67,7 @@ class StreamTurns {
   const Schedule schedule_;
   const std::size_t at_a_time_;
   Clock* const clock_;
+  bool ends_batch_ = false;  // I/O thread only
   std::mutex mutex_;
   // mutex_ guards all fields below. Only add() allocates memory.
   Streams waiting_;                // streams not yet found to be due
