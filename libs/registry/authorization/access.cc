@@ -18,7 +18,7 @@ using Names = std::vector<std::string>;
 
 bool has(const Names& list, std::string_view wanted) {
   return std::any_of(list.begin(), list.end(),
-                     [&](const std::string& one) { return one == "*" || one == wanted; });
+                     [&](std::string_view one) { return one == "*" || one == wanted; });
 }
 
 // An entry of `list` looks like "*", "pods", "pods/log" or "*/scale".

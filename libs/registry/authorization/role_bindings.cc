@@ -19,9 +19,19 @@ std::string role_key(std::string_view ns, std::string_view name) {  // `ns` is e
   return std::string(ns) + "/" + std::string(name);
 }
 
-// Returns the key of a user ('u') or group ('g') in `ns`, or cluster-wide if `ns` is empty.
+// Writes the key of a user ('u') or group ('g') in `ns`, or cluster-wide if `ns` is empty.
+const std::string& write_subject_key(std::string& key, char kind, std::string_view ns,
+                                     std::string_view name) {
+  key.resize(2 + ns.size() + name.size());
+  key[0] = kind;
+  key[1 + ns.copy(&key[1], ns.size())] = '/';
+  name.copy(&key[2 + ns.size()], name.size());
+  return key;
+}
+
 std::string subject_key(char kind, std::string_view ns, std::string_view name) {
-  return std::string(1, kind) + std::string(ns) + "/" + std::string(name);
+  std::string key;
+  return write_subject_key(key, kind, ns, name);
 }
 
 std::string subject_of(const json::Value& subject, std::string_view ns) {
@@ -105,11 +115,13 @@ void RoleBindings::set(std::string_view resource, std::string_view ns, std::stri
 // first, and are counted separately: a user who manages a namespace cannot push them over the limit.
 template <typename Visit>
 bool RoleBindings::any_rules(const UserInfo& user, std::string_view ns, const Visit& visit) const {
+  std::string buffer;  // one allocation serves all subjects
+  buffer.reserve(128);
   const std::shared_lock lock(mutex_);
   const auto any_in = [&](std::string_view scope) {
     std::size_t roles = 0, texts = 0;
     const auto any_of_subject = [&](char kind, std::string_view name) {
-      const auto found = roles_by_subject_.find(subject_key(kind, scope, name));
+      const auto found = roles_by_subject_.find(write_subject_key(buffer, kind, scope, name));
       if (found == roles_by_subject_.end()) return false;
       for (const auto& [key, bindings] : found->second) {
         if (++roles > kMostRoles) return false;

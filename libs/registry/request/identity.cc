@@ -34,20 +34,20 @@ std::string_view bearer_token(const http::Request& head) {
                                                            : std::string_view();
 }
 
-// A finalizer keeps a deleted pod or ServiceAccount, but must not keep its tokens valid.
-bool is_long_deleted(std::string_view stored, std::int64_t now_unix_ms) {
+// A finalizer keeps a deleted pod or ServiceAccount, but must not keep its tokens valid. `uid` is a part of
+// `stored`.
+bool is_long_deleted(std::string_view stored, std::string_view uid, const Clock& clock) {
   constexpr std::int64_t kLeewayMs = 60'000;  // as in Kubernetes
   // encode() writes deletionTimestamp right after the uid, so the check costs the same however large the
   // object is.
   constexpr std::string_view kMember = R"(","deletionTimestamp":")";
-  const std::string_view uid = uid_text(stored);
   if (uid.empty()) return false;
   std::string_view rest = stored.substr(static_cast<std::size_t>(uid.data() - stored.data()) + uid.size());
   if (!rest.starts_with(kMember)) return false;
   rest.remove_prefix(kMember.size());
   std::int64_t deleted_ms = 0;
   return parse_rfc3339(std::string(rest.substr(0, rest.find('"'))), &deleted_ms) &&
-         deleted_ms < now_unix_ms - kLeewayMs;
+         deleted_ms < clock.unix_ms() - kLeewayMs;
 }
 
 std::optional<TokenUser> user_of_bootstrap_token(Core& core, std::string_view token) {
@@ -162,11 +162,13 @@ std::optional<TokenUser> user_of_account_token(Core& core, std::string_view toke
                });
   if (out.audiences.empty()) return std::nullopt;
   const auto find_uid = [&core](std::string_view resource, std::string_view ns, std::string_view name) {
-    const Result<store::EntryPtr> entry =
-        core.store.get("/registry/core/" + std::string(resource) + "/" + std::string(ns) +
-                       (ns.empty() ? "" : "/") + std::string(name));
-    if (!entry.ok() || is_long_deleted((*entry)->value, core.clock.unix_ms())) return std::string();
-    return std::string(uid_text((*entry)->value));
+    std::string key;
+    key.reserve(128);
+    key.append("/registry/core/").append(resource).append("/").append(ns).append(ns.empty() ? "" : "/");
+    const Result<store::EntryPtr> entry = core.store.get(key.append(name));
+    if (!entry.ok()) return std::string();
+    const std::string_view uid = uid_text((*entry)->value);
+    return std::string(is_long_deleted((*entry)->value, uid, core.clock) ? "" : uid);
   };
   std::optional<UserInfo> user = user_of(*claims, find_uid);
   if (!user) return std::nullopt;
