@@ -1,6 +1,5 @@
 #include "libs/http/connection.h"
 
-#include <netinet/tcp.h>
 #include <poll.h>
 #include <sys/socket.h>
 
@@ -17,10 +16,7 @@ namespace coxswain::http {
 namespace {
 
 constexpr std::size_t kReadBytes = 16 * 1024;
-constexpr std::size_t kBatchBytes = 64 * 1024;  // four full TLS records
-constexpr std::size_t kTurnBytes = 128 * 1024;  // the part of a large answer that one turn sends
-constexpr std::size_t kJoinBelow = 16 * 1024;   // larger pieces go to the socket as they are
-constexpr std::size_t kMostPongs = 1024;        // pings are ignored above this many unsent pieces
+constexpr std::size_t kMostPongs = 1024;  // pings are ignored above this many unsent pieces
 constexpr int kMostIdleWakeUps = 16;
 constexpr int kStrangersUnreadBytes = 128 * 1024;  // the initial size of a receive buffer
 
@@ -28,12 +24,6 @@ constexpr int kStrangersUnreadBytes = 128 * 1024;  // the initial size of a rece
 bool has_left(int socket) {
   pollfd seen{socket, POLLRDHUP, 0};
   return ::poll(&seen, 1, 0) > 0;
-}
-
-// While a socket is corked, the kernel sends only full packets.
-void set_corked(int socket, bool corked) {
-  const int value = corked ? 1 : 0;
-  setsockopt(socket, IPPROTO_TCP, TCP_CORK, &value, sizeof(value));
 }
 
 }  // namespace
@@ -624,137 +614,6 @@ void Connection::send_error(int status, const std::string& message) {
   phase_ = Phase::kFlushClose;
   set_deadline(loop_.options.header_timeout_ms);
   drive();
-}
-
-void Connection::queue(Chunk chunk) {
-  if (chunk.bytes.empty()) return;
-  unsent_bytes_ += chunk.bytes.size();
-  out_.push_back(std::move(chunk));
-}
-
-// Lowers the socket's limit on unsent bytes again if the client was slow at the last check(). Authenticating
-// with a token does not raise the limit, because every pod has a token and no budget counts kernel memory.
-void Connection::update_unsent_limit() {
-  const int limit = client_.tls && peer_.common_name.empty() ? kStrangersUnsentBytes
-                    : was_unread_                            ? kLeastUnsentBytes
-                                                             : unsent_limit(sent_bytes_, unsent_bytes_);
-  if (limit == unsent_limit_) return;
-  unsent_limit_ = limit;
-  setsockopt(socket_.native_handle(), IPPROTO_TCP, TCP_NOTSENT_LOWAT, &limit, sizeof(limit));
-}
-
-// Small pieces are joined to reduce the number of system calls and TLS records.
-bool Connection::write_batch() {
-  std::string_view bytes;
-  const bool from_batch = batch_offset_ < batch_.size();
-  if (!from_batch) {
-    batch_.clear();
-    batch_offset_ = 0;
-    if (out_.front().bytes.size() - out_offset_ < kJoinBelow) {
-      if (batch_.capacity() < loop_.joined.capacity()) batch_.swap(loop_.joined);
-      while (!out_.empty() && batch_.size() < kBatchBytes &&
-             out_.front().bytes.size() - out_offset_ < kJoinBelow) {
-        const std::string_view part = out_.front().bytes.substr(out_offset_, kBatchBytes - batch_.size());
-        batch_.append(part);
-        out_offset_ += part.size();
-        if (out_offset_ < out_.front().bytes.size()) break;
-        out_.pop_front();
-        out_offset_ = 0;
-      }
-    }
-  }
-  const bool batched = batch_offset_ < batch_.size();
-  bytes = batched ? std::string_view(batch_).substr(batch_offset_) : out_.front().bytes.substr(out_offset_);
-  std::size_t taken = 0;
-  update_unsent_limit();
-  switch (transport_->write(bytes.substr(0, kMostUnsentBytes), taken)) {
-    case Transport::Status::kOk:
-      break;
-    case Transport::Status::kWantWrite:
-      wait_write();
-      return false;
-    case Transport::Status::kWantRead:
-      wait_read();
-      return false;
-    case Transport::Status::kEnd:
-    case Transport::Status::kClosed:
-      close();
-      return false;
-  }
-  unsent_bytes_ -= taken;
-  sent_bytes_ += taken;
-  if (exchange_ != nullptr) exchange_->sent(taken);
-  if (batched) {
-    batch_offset_ += taken;
-  } else {
-    out_offset_ += taken;
-    if (out_offset_ == out_.front().bytes.size()) {
-      out_.pop_front();
-      out_offset_ = 0;
-    }
-  }
-  return true;
-}
-
-// Streams and HTTP/2 limit their own turns.
-bool Connection::sends_in_turns() const {
-  return sent_bytes_ + unsent_bytes_ > kTurnBytes && payer_->rank != Rank::kControlPlane &&
-         (phase_ == Phase::kReading || phase_ == Phase::kFlushClose);
-}
-
-// Returns false if the connection is closed, or must wait for its socket or its next turn.
-bool Connection::write_queued() {
-  std::size_t until = SIZE_MAX;  // the value of sent_bytes_ at which this turn ends
-  if (sends_in_turns()) {
-    until = sent_bytes_ + (std::exchange(has_turn_, false) ? kTurnBytes : 0);
-    loop_.connections.end_batch(payer_->rank);
-  }
-  // OpenSSL writes each record by itself. Without the cork, the kernel would also send each one by itself.
-  const bool corks = unsent_bytes_ > kBatchBytes && sent_bytes_ < until;
-  if (corks) set_corked(socket_.native_handle(), true);
-  bool written = true;
-  while (written && !closed_ && unsent_bytes_ > 0 && sent_bytes_ < until) written = write_batch();
-  if (corks && !closed_) set_corked(socket_.native_handle(), false);
-  if (!written || closed_) return false;
-  if (unsent_bytes_ == 0) return true;
-  if (std::exchange(waiting_write_, true)) return false;
-  is_postponed_ = sent_bytes_ == 0;
-  wait_for_turn(&Connection::on_writable);
-  return false;
-}
-
-// Returns true if everything is written.
-bool Connection::flush() {
-  if (write_blocked_) return false;
-  if (!write_queued()) {
-    if (closed_) return false;
-    write_blocked_ = true;
-    if (std::exchange(stalled_at_, sent_bytes_) != sent_bytes_)  // only progress extends the deadline
-      set_deadline(std::max(longest_pause_ms_, loop_.options.write_stall_timeout_ms));
-    return false;
-  }
-  batch_.clear();
-  batch_offset_ = 0;
-  if (batch_.capacity() > loop_.joined.capacity())
-    batch_.swap(loop_.joined);  // an idle connection keeps no buffer
-  else if (batch_.capacity() > 4096)
-    std::string().swap(batch_);
-  held_answer_.release();
-  held_unread_.release();
-  unsent_own_bytes_ = 0;
-  sent_bytes_ = 0;
-  stalled_at_ = kNotStalled;
-  was_unread_ = false;
-  if (phase_ == Phase::kFlushClose) {
-    if (linger_)
-      linger();
-    else
-      close();
-    return false;
-  }
-  if (phase_ == Phase::kReading) update_read_deadline();
-  if (phase_ == Phase::kStreaming || phase_ == Phase::kHandling || phase_ == Phase::kHttp2) set_deadline(0);
-  return true;
 }
 
 // A socket can be ready although the connection cannot make progress. For example, TLS reads nothing until
