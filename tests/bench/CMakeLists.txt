@@ -2,13 +2,17 @@ coxswain_executable(api_bench SRCS api_bench.cc connection.cc
   DEPS cox_kubeconfig cox_base cox_flags OpenSSL::SSL OpenSSL::Crypto)
 coxswain_executable(scheduler_bench SRCS scheduler_bench.cc DEPS cox_flags cox_scheduler)
 coxswain_executable(proxy_bench SRCS proxy_bench.cc DEPS cox_flags cox_proxy)
+coxswain_executable(access_bench SRCS access_bench.cc DEPS cox_flags cox_memory cox_registry)
+foreach(name IN ITEMS fairness_bench handshake_bench)
+  coxswain_executable(${name} SRCS ${name}.cc connection.cc DEPS cox_kubeconfig cox_base cox_flags OpenSSL::SSL OpenSSL::Crypto)
+endforeach()
 foreach(name IN ITEMS delivery_bench repeat_request watch_bench write_load)
   coxswain_executable(${name} SRCS ${name}.cc connection.cc readers.cc
     DEPS cox_kubeconfig cox_base cox_flags OpenSSL::SSL OpenSSL::Crypto)
 endforeach()
 
 # Quick runs of the benchmarks that need real processes. They test that the benchmarks work, not their speed.
-foreach(name IN ITEMS failover stuck_watchers big_snapshot compare api_goals)
+foreach(name IN ITEMS failover stuck_watchers big_snapshot compare api_goals security_goals)
   add_test(NAME bench_${name}
     COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/${name}.py ${CMAKE_BINARY_DIR} --quick)
   set_tests_properties(bench_${name} PROPERTIES TIMEOUT 300 LABELS integration)

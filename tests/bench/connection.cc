@@ -22,15 +22,14 @@ namespace {
   std::exit(1);
 }
 
-// Content-Length, or -1 for a chunked answer.
+}  // namespace
+
 long content_length(std::string_view head) {
   const std::string lower = to_lower(head);
   const std::size_t at = lower.find("content-length:");
   if (at == std::string::npos) return -1;
   return std::strtol(lower.c_str() + at + 15, nullptr, 10);
 }
-
-}  // namespace
 
 SSL_CTX* make_context(const std::string& certificate_pem, const std::string& key_pem,
                       const std::string& ca_pem) {
@@ -66,7 +65,7 @@ std::string prepare(std::string_view method, std::string_view target, std::strin
   return out + "\r\n" + std::string(body);
 }
 
-Connection::Connection(const Target& target) {
+Connection::Connection(const Target& target, const Session& to_resume) {
   fd_ = socket(AF_INET, SOCK_STREAM, 0);
   sockaddr_in address{};
   address.sin_family = AF_INET;
@@ -79,6 +78,7 @@ Connection::Connection(const Target& target) {
   setsockopt(fd_, IPPROTO_TCP, TCP_NODELAY, &on, sizeof(on));
   ssl_ = SSL_new(target.context);
   SSL_set_fd(ssl_, fd_);
+  if (to_resume != nullptr) SSL_set_session(ssl_, to_resume.get());
   if (SSL_connect(ssl_) != 1) die("TLS");
 }
 

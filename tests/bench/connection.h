@@ -6,6 +6,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <memory>
 #include <string>
 #include <string_view>
 
@@ -18,9 +19,11 @@ struct Target {
   int receive_buffer = 0;      // the size of the socket's receive buffer; 0 keeps the default
 };
 
+using Session = std::shared_ptr<SSL_SESSION>;
+
 class Connection {
  public:
-  explicit Connection(const Target& target);
+  explicit Connection(const Target& target, const Session& to_resume = nullptr);
   ~Connection();
   Connection(const Connection&) = delete;
   Connection& operator=(const Connection&) = delete;
@@ -36,9 +39,13 @@ class Connection {
   // closed the connection.
   int open_stream(std::string_view bytes);
   bool drain(std::string* out);
+  void send(std::string_view bytes);
+
+  // The session can be resumed once an answer has been read.
+  Session session() const { return {SSL_SESSION_dup(SSL_get0_session(ssl_)), SSL_SESSION_free}; }
+  bool is_resumed() const { return SSL_session_reused(ssl_) == 1; }
 
  private:
-  void send(std::string_view bytes);
   bool fill();
   int fd_ = -1;
   SSL* ssl_ = nullptr;
@@ -50,6 +57,8 @@ SSL_CTX* make_context(const std::string& certificate_pem, const std::string& key
                       const std::string& ca_pem);
 // The server and the user of a kubeconfig file.
 Target target_of(const std::string& kubeconfig_path);
+// Content-Length, or -1 for a chunked answer.
+long content_length(std::string_view head);
 // The CPU time that a process has used.
 double processor_seconds(int pid);
 std::string prepare(std::string_view method, std::string_view target, std::string_view body = {},

@@ -110,6 +110,7 @@ test_bench() {
     --group) bench_group "${@:2}" ;;
     --compare) python3 tests/bench/compare.py "$BUILD_DIR" "${@:2}" ;;
     --goals) python3 tests/bench/api_goals.py "$BUILD_DIR" "${@:2}" ;;
+    --security) python3 tests/bench/security_goals.py "$BUILD_DIR" "${@:2}" ;;
     --snapshot) python3 tests/bench/big_snapshot.py "$BUILD_DIR" "${@:2}" ;;
     *) tests/bench/run "$BUILD_DIR" "$@" ;;
   esac

@@ -1,0 +1,146 @@
+#!/usr/bin/env python3
+"""Measures authorization, tokens, the audit log, TLS handshakes and fairness, and prints the medians beside their goals.
+
+usage: security_goals.py BUILD_DIR [--quick] [--rounds N] [--only REGEX]
+
+The clients are ordinary users, and share the machine with the server. --quick is also the test of fairness in CI.
+Its checks hold on a slow or busy machine, so they are much weaker than the goal.
+"""
+import argparse
+import contextlib
+import json
+import pathlib
+import re
+import resource
+import statistics
+import subprocess
+
+from api_goals import CORE, Bench, named
+from processes import Server, check
+from backends import user
+
+LEASES = "/apis/coordination.k8s.io/v1/namespaces/default/leases"
+
+
+def run(options, program, *arguments):
+    return json.loads(subprocess.check_output([options.build / "bin" / program, *map(str, arguments)], timeout=200))
+
+
+@contextlib.contextmanager
+def started(options, audit_level=None):
+    server = Server(options.build / "bin/api-server")
+    try:
+        if audit_level:
+            policy = server.home / "policy.json"
+            policy.write_text(json.dumps({"apiVersion": "audit.k8s.io/v1", "kind": "Policy", "omitStages": ["RequestReceived"],
+                                          "rules": [{"level": audit_level}]}))
+            server.flags += ["--audit-policy-file", policy]
+        yield Bench(options, server.start())
+    finally:
+        server.remove()
+
+
+def access(options):
+    us = run(options, "access_bench", "--count", 100 if options.quick else 100_000)
+    for result in ("allowed", "refused"):
+        yield f"authorization with 1,000 roles and 10,000 bindings, {result}, us", us[result], "at most 2"
+    yield "a cached token, with the checks that its pod and account exist, us", us["cached"], "at most 1"
+    yield "a cached token, without these checks, us", us["lookup"], ""
+    yield "a new token, us", us["new"], "at most 100"
+
+
+def audit(options):
+    """The cost is smaller than the drift of a machine's speed, so two servers take turns in short runs."""
+    with started(options, "None") as plain, started(options, "Metadata") as audited:
+        for number in range(1 if options.quick else 8):
+            results = {b: b.create_maps(f"m{number}", 4_000) for b in (plain, audited)[::-1 if number % 2 else 1]}
+            (plain_rate, plain_cpu), (rate, cpu) = results[plain], results[audited]
+            yield "audit at the level Metadata, % fewer ConfigMaps created", 100 * (1 - rate / plain_rate), "at most 5"
+            yield "ConfigMaps created without audit, per second", plain_rate, ""
+            yield "what audit adds to a request, us of CPU time", cpu - plain_cpu, ""
+        check([b"\napiserver_audit_event_total 0\n" in b.server.call("GET", "/metrics").body for b in (plain, audited)] == [True, False],
+              "only one of the servers records events")
+
+
+def handshakes(options):
+    with started(options) as b:
+        for kind, count, flags, goal in (("resumed", 2_000, ["--resume"], "at least 1500"), ("full", 500, [], "")):
+            count = 30 if options.quick else count
+            before = b.server.processor_seconds()
+            seconds = run(options, "handshake_bench", "--kubeconfig", b.kubeconfig, "--count", count, *flags)
+            yield f"{kind} TLS handshakes with one request each, per second", count / seconds, goal
+            yield f"a {kind} TLS handshake with one request, us of CPU time", (b.server.processor_seconds() - before) / count * 1e6, ""
+
+
+def add_other_user(b):
+    """Returns the kubeconfig of a second user, who has a Lease."""
+    b.create(LEASES, named("bench"))
+    user(b.server, "bob", {"apiGroups": ["*"], "verbs": ["get", "patch"], "resources": ["configmaps", "leases"]})
+    for suffix in ("crt", "key"):  # user() leaves these files in a folder of their own
+        next(b.server.home.glob(f"*/{suffix}")).rename(b.server.data / f"pki/bob.{suffix}")
+    kubeconfig = b.server.home / "bob.conf"
+    kubeconfig.write_text(b.kubeconfig.read_text().replace("/jane.", "/bob."))
+    return kubeconfig
+
+
+def check_fairness(result):
+    """A server without fairness delays both users alike, and so does a busy machine. So this compares the two users."""
+    busy = result["busy"]
+    check(busy["get"]["failed"] == busy["lease"]["failed"] == 0, f"no request of the other user fails: {result}")
+    check(busy["get"]["p50"] < max(busy["greedy_get"]["p50"] / 5, 30),  # a fast machine delays neither user
+          f"the other user does not wait behind the lists: {result}")
+    check(busy["lease"]["max"] < 10_000, f"a leader renews its Lease before its deadline: {result}")
+
+
+def fairness(options):
+    with started(options) as b:
+        other = add_other_user(b)
+        b.seconds(500 if options.quick else 5_000, "POST", f"{CORE}/configmaps", named("m-@", data={"payload": "x" * 1024}))
+        for lists, query in (("pages of 500", "?limit=500"), ("lists of 5,000", ""))[:1 if options.quick else 2]:
+            result = run(options, "fairness_bench", "--greedy", b.kubeconfig, "--other", other, "--path", f"/api/v1/configmaps{query}",
+                         "--ms", 1_500 if options.quick else 2_000)
+            if options.quick:
+                check_fairness(result)
+            idle, busy = result["idle"], result["busy"]
+            yield "GET on an idle server, p99 in ms", idle["get"]["p99"], ""
+            during = f"during {lists} on 1,000 connections"
+            yield f"GET {during}, p50 in ms", busy["get"]["p50"], ""
+            yield f"GET {during}, p99 in ms", busy["get"]["p99"], ""
+            yield f"GET {during}, p99 as a factor", busy["get"]["p99"] / idle["get"]["p99"], "at most 2"
+            yield f"the slowest renewal of a Lease {during}, ms", busy["lease"]["max"], "at most 2000"
+            yield f"{lists} that were completed, per second", result["listed"] / result["ms"] * 1000, ""
+
+
+def print_table(results):
+    def shown(number):
+        return f"{number:,.{0 if number >= 100 else 2}f}"
+    print("| work | median (range) | goal | |\n|---|---|---|---|")
+    for (work, goal), numbers in results.items():
+        median, verdict = statistics.median(numbers), ""
+        if goal:
+            limit = float(goal.split()[-1])
+            verdict = "reached" if (median <= limit if goal.startswith("at most") else median >= limit) else "missed"
+        print(f"| {work} | {shown(median)} ({shown(min(numbers))} to {shown(max(numbers))}) | {goal} | {verdict} |")
+
+
+def main():
+    groups = (access, audit, handshakes, fairness)
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("build", type=lambda path: pathlib.Path(path).resolve())
+    parser.add_argument("--rounds", type=int, default=3)
+    parser.add_argument("--only", default="", help="run only the groups that match: " + ", ".join(g.__name__ for g in groups))
+    parser.add_argument("--quick", action="store_true", help="only run the checks; the numbers mean nothing")
+    options = parser.parse_args()
+    most_files = resource.getrlimit(resource.RLIMIT_NOFILE)[1]
+    resource.setrlimit(resource.RLIMIT_NOFILE, (most_files, most_files))
+    results = {}
+    for group in (group for group in groups if re.search(options.only, group.__name__)):
+        print(f"measuring {group.__name__}", flush=True)
+        for _ in range(1 if options.quick else options.rounds):
+            for work, number, goal in group(options):
+                results.setdefault((work, goal), []).append(number)
+    print_table(results)
+
+
+if __name__ == "__main__":
+    main()
