@@ -1,6 +1,5 @@
 #include "libs/http/connection.h"
 
-#include <netinet/tcp.h>
 #include <poll.h>
 #include <sys/socket.h>
 
@@ -17,9 +16,7 @@ namespace coxswain::http {
 namespace {
 
 constexpr std::size_t kReadBytes = 16 * 1024;
-constexpr std::size_t kBatchBytes = 64 * 1024;  // four full TLS records
-constexpr std::size_t kJoinBelow = 16 * 1024;   // larger pieces go to the socket as they are
-constexpr std::size_t kMostPongs = 1024;        // pings are ignored above this many unsent pieces
+constexpr std::size_t kMostPongs = 1024;  // pings are ignored above this many unsent pieces
 constexpr int kMostIdleWakeUps = 16;
 constexpr int kStrangersUnreadBytes = 128 * 1024;  // the initial size of a receive buffer
 
@@ -27,12 +24,6 @@ constexpr int kStrangersUnreadBytes = 128 * 1024;  // the initial size of a rece
 bool has_left(int socket) {
   pollfd seen{socket, POLLRDHUP, 0};
   return ::poll(&seen, 1, 0) > 0;
-}
-
-// While a socket is corked, the kernel sends only full packets.
-void set_corked(int socket, bool corked) {
-  const int value = corked ? 1 : 0;
-  setsockopt(socket, IPPROTO_TCP, TCP_CORK, &value, sizeof(value));
 }
 
 }  // namespace
@@ -77,10 +68,15 @@ void Connection::take_turn(Step step) {
 // share.
 void Connection::wait_for_turn(Step step) {
   const bool is_new = payer_->rank == Rank::kStranger && !has_asked_;
-  loop_.connections.add(payer_->rank, is_new ? "new " + payer_->name : payer_->name,
-                        [weak = weak_from_this(), step] {
-                          if (const auto self = weak.lock()) self->use_turn(step);
-                        });
+  // A payer's large answers go out one after the other. Side by side, all would be late and keep their
+  // memory.
+  const std::size_t urgency = step == &Connection::on_writable && sends_in_turns() ? 1 + sent_bytes_ : 0;
+  loop_.connections.add(
+      payer_->rank, is_new ? "new " + payer_->name : payer_->name,
+      [weak = weak_from_this(), step] {
+        if (const auto self = weak.lock()) self->use_turn(step);
+      },
+      urgency);
 }
 
 void Connection::use_turn(Step step) noexcept {
@@ -149,6 +145,7 @@ bool Connection::is_abandoned() {
 // count too, because once an object changes, only unread answers keep its old version in memory. Clients that
 // read their answers are not charged. Returns false if the memory budget is exhausted.
 bool Connection::hold_unread() {
+  if (is_postponed_) return true;  // the client has had nothing to read
   if (!std::exchange(was_unread_, unsent_bytes_ != 0)) return true;
   // A piece stays in memory until all of it is sent.
   return held_unread_.resize(loop_.shared.unread, *answers_payer_, unsent_bytes_ + out_offset_);
@@ -619,116 +616,6 @@ void Connection::send_error(int status, const std::string& message) {
   drive();
 }
 
-void Connection::queue(Chunk chunk) {
-  if (chunk.bytes.empty()) return;
-  unsent_bytes_ += chunk.bytes.size();
-  out_.push_back(std::move(chunk));
-}
-
-// Lowers the socket's limit on unsent bytes again if the client was slow at the last check(). Authenticating
-// with a token does not raise the limit, because every pod has a token and no budget counts kernel memory.
-void Connection::update_unsent_limit() {
-  const int limit = client_.tls && peer_.common_name.empty() ? kStrangersUnsentBytes
-                    : was_unread_                            ? kLeastUnsentBytes
-                                                             : unsent_limit(sent_bytes_, unsent_bytes_);
-  if (limit == unsent_limit_) return;
-  unsent_limit_ = limit;
-  setsockopt(socket_.native_handle(), IPPROTO_TCP, TCP_NOTSENT_LOWAT, &limit, sizeof(limit));
-}
-
-// Small pieces are joined to reduce the number of system calls and TLS records.
-bool Connection::write_batch() {
-  std::string_view bytes;
-  const bool from_batch = batch_offset_ < batch_.size();
-  if (!from_batch) {
-    batch_.clear();
-    batch_offset_ = 0;
-    if (out_.front().bytes.size() - out_offset_ < kJoinBelow) {
-      if (batch_.capacity() < loop_.joined.capacity()) batch_.swap(loop_.joined);
-      while (!out_.empty() && batch_.size() < kBatchBytes &&
-             out_.front().bytes.size() - out_offset_ < kJoinBelow) {
-        const std::string_view part = out_.front().bytes.substr(out_offset_, kBatchBytes - batch_.size());
-        batch_.append(part);
-        out_offset_ += part.size();
-        if (out_offset_ < out_.front().bytes.size()) break;
-        out_.pop_front();
-        out_offset_ = 0;
-      }
-    }
-  }
-  const bool batched = batch_offset_ < batch_.size();
-  bytes = batched ? std::string_view(batch_).substr(batch_offset_) : out_.front().bytes.substr(out_offset_);
-  std::size_t taken = 0;
-  update_unsent_limit();
-  switch (transport_->write(bytes.substr(0, kMostUnsentBytes), taken)) {
-    case Transport::Status::kOk:
-      break;
-    case Transport::Status::kWantWrite:
-      wait_write();
-      return false;
-    case Transport::Status::kWantRead:
-      wait_read();
-      return false;
-    case Transport::Status::kEnd:
-    case Transport::Status::kClosed:
-      close();
-      return false;
-  }
-  unsent_bytes_ -= taken;
-  sent_bytes_ += taken;
-  if (exchange_ != nullptr) exchange_->sent(taken);
-  if (batched) {
-    batch_offset_ += taken;
-  } else {
-    out_offset_ += taken;
-    if (out_offset_ == out_.front().bytes.size()) {
-      out_.pop_front();
-      out_offset_ = 0;
-    }
-  }
-  return true;
-}
-
-// Returns true if everything is written, and false if the socket is blocked or closed.
-bool Connection::flush() {
-  if (write_blocked_) return false;
-  // OpenSSL writes each record by itself. Without the cork, the kernel would also send each one by itself.
-  const bool corks = unsent_bytes_ > kBatchBytes;
-  if (corks) set_corked(socket_.native_handle(), true);
-  bool written = true;
-  while (written && (!out_.empty() || batch_offset_ < batch_.size())) written = write_batch();
-  if (corks && !closed_) set_corked(socket_.native_handle(), false);
-  if (!written) {
-    if (closed_) return false;
-    write_blocked_ = true;
-    if (std::exchange(stalled_at_, sent_bytes_) != sent_bytes_)  // only progress extends the deadline
-      set_deadline(std::max(longest_pause_ms_, loop_.options.write_stall_timeout_ms));
-    return false;
-  }
-  batch_.clear();
-  batch_offset_ = 0;
-  if (batch_.capacity() > loop_.joined.capacity())
-    batch_.swap(loop_.joined);  // an idle connection keeps no buffer
-  else if (batch_.capacity() > 4096)
-    std::string().swap(batch_);
-  held_answer_.release();
-  held_unread_.release();
-  unsent_own_bytes_ = 0;
-  sent_bytes_ = 0;
-  stalled_at_ = kNotStalled;
-  was_unread_ = false;
-  if (phase_ == Phase::kFlushClose) {
-    if (linger_)
-      linger();
-    else
-      close();
-    return false;
-  }
-  if (phase_ == Phase::kReading) update_read_deadline();
-  if (phase_ == Phase::kStreaming || phase_ == Phase::kHandling || phase_ == Phase::kHttp2) set_deadline(0);
-  return true;
-}
-
 // A socket can be ready although the connection cannot make progress. For example, TLS reads nothing until
 // the client has read the reply to a key update. To avoid spinning, the connection pauses until the next
 // check() after a few such wake-ups.
@@ -775,7 +662,7 @@ void Connection::wait_write() {
 }
 
 void Connection::on_writable() {
-  waiting_write_ = write_blocked_ = false;
+  waiting_write_ = write_blocked_ = is_postponed_ = false;
   count_wake_up();
   drive();
 }
