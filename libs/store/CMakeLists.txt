@@ -18,7 +18,8 @@ set(MEMBER_SRCS release.cc store.cc
   membership/admission.cc member/apply.cc member/changes.cc membership/copy_check.cc member/damage.cc membership/group_history.cc membership/levels.cc
   member/member.cc membership/member_care.cc membership/members.cc member/old_versions.cc member/own_history.cc member/proposals.cc
   membership/confirmed.cc member/read_barriers.cc member/replica_check.cc membership/roster.cc membership/standing.cc membership/starts.cc
-  member/maintenance.cc member/repair.cc member/state_writer.cc member/term_starts.cc member/upkeep.cc member/writes.cc)
+  member/maintenance.cc member/repair.cc member/state_writer.cc member/term_starts.cc member/upkeep.cc member/writes.cc
+  member/dependencies.cc)
 coxswain_library(store_member SRCS ${MEMBER_SRCS} DEPS cox_raft cox_base)
 coxswain_library(store_member_mutants SRCS ${MEMBER_SRCS} DEPS cox_raft_mutants cox_base)
 
@@ -66,6 +67,7 @@ coxswain_test(store_unit_test SRCS mvcc/checks_test.cc mvcc/history_test.cc mvcc
   mvcc/sessions_test.cc membership/copy_check_test.cc membership/group_history_test.cc member/incarnation_test.cc membership/levels_test.cc membership/members_test.cc member/old_versions_test.cc member/upkeep_test.cc member/proposals_test.cc replica/room_test.cc membership/starts_test.cc
   membership/confirmed_test.cc member/term_starts_test.cc watch/hub_test.cc etcd/wire_test.cc etcd/copy_test.cc
   DEPS cox_store_testing)
+coxswain_test(store_pipeline_test SRCS replica/pipeline_test.cc DEPS cox_store cox_store_faults)
 # This test links the library with planted bugs.
 coxswain_test(store_restores_test SRCS member/restores_test.cc DEPS cox_store_member_mutants cox_store_faults)
 coxswain_test(store_hub_race_test SRCS watch/hub_race_test.cc DEPS cox_store_member_mutants)

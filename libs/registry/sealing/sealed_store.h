@@ -15,10 +15,11 @@
 
 #include "libs/registry/sealing/key_keeper.h"
 #include "libs/store/health.h"
+#include "libs/store/pipeline.h"
 
 namespace coxswain::registry::sealing {
 
-class SealedStore final : public store::Store, public store::HealthReport {
+class SealedStore final : public store::Store, public store::HealthReport, public store::Pipeline {
  public:
   SealedStore(std::unique_ptr<store::Store> below, std::unique_ptr<KeyWrapper> wrapper,
               SealingOptions options);
@@ -37,6 +38,8 @@ class SealedStore final : public store::Store, public store::HealthReport {
   store::Revision revision() const override { return below_.revision(); }
   store::Stats stats() const override { return below_.stats(); }
   store::StoreHealth health() const override { return store::health_of(below_); }
+  bool can_pipeline(std::string_view key) const override;
+  void txn_after(store::Dependencies dependencies, store::Txn change, TxnDone done) override;
 
  private:
   bool seals(std::string_view key) const;

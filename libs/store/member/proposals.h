@@ -16,10 +16,13 @@
 
 namespace coxswain::store {
 
+struct Dependencies;  // see pipeline.h
+
 struct Proposal {
   std::string command;  // the result of encode_txn() or encode_compact()
   Store::TxnDone done;
-  bool deletes = false;  // see Txn::deletes
+  bool deletes = false;                                // see Txn::deletes
+  std::shared_ptr<const Dependencies> dependencies{};  // null unless the transaction is pipelined
 };
 
 // A command as it is in the log, with its number.

@@ -3,6 +3,7 @@
 #include <iterator>
 #include <utility>
 
+#include "libs/store/member/dependencies.h"
 #include "libs/store/member/member.h"
 #include "libs/store/raft/mutants.h"
 
@@ -47,6 +48,11 @@ void Member::refuse_above_level(std::vector<Proposal>* batch) const {
 // After an error, nothing was sent.
 Result<void> Member::number_and_submit(std::vector<Proposal>* batch) {
   refuse_above_level(batch);
+  // In a group, the next leader may log a command at another index. Unresolved dependencies make their
+  // transactions fail.
+  const bool is_applied_next = sole_voter() && is_leader() && !awaits_own_history() && restored_ == 0 &&
+                               raft_->last_index() == applied_.index && proposals_.size() == 0;
+  if (is_applied_next) resolve_dependencies(state_, batch);
   std::vector<NumberedCommand> commands = proposals_.number(*batch);
   COX_RETURN_IF_ERROR(log_or_forward(commands));
 #ifdef COXSWAIN_MUTANTS

@@ -157,7 +157,22 @@ void Replica::txn(Txn txn, TxnDone done) {
   submit(std::move(txn), std::move(done));
 }
 
-void Replica::submit(Txn txn, TxnDone done) {
+bool Replica::can_pipeline(std::string_view) const {
+  return transport_ == nullptr || alone_.load(std::memory_order_acquire);
+}
+
+void Replica::txn_after(Dependencies dependencies, Txn txn, TxnDone done) {
+  // If the log refuses the transaction, another one will get the revision in its receipt.
+  TxnDone settle = [receipt = dependencies.own, done = std::move(done)](Result<TxnResult> result) {
+    if (!result.ok() || !result->succeeded || result->revision != receipt->revision)
+      receipt->revision = kFailedRevision;
+    done(std::move(result));
+  };
+  if (Result<void> readable = check_readable(); !readable.ok()) return settle(std::move(readable).error());
+  submit(std::move(txn), std::move(settle), std::make_shared<const Dependencies>(std::move(dependencies)));
+}
+
+void Replica::submit(Txn txn, TxnDone done, std::shared_ptr<const Dependencies> dependencies) {
   if (Result<void> valid = check_txn(txn, limits_.max_value_bytes, limits_.max_txn_bytes); !valid.ok()) {
     done(std::move(valid).error());
     return;
@@ -165,7 +180,7 @@ void Replica::submit(Txn txn, TxnDone done) {
   const auto is_delete = [](const Op& op) { return op.type == Op::Type::kDelete; };
   if (txn.deletes || std::any_of(txn.ops.begin(), txn.ops.end(), is_delete))
     done = with_retry_for_room(std::move(done));
-  enqueue({encode_txn(txn), std::move(done), txn.deletes});
+  enqueue({encode_txn(txn), std::move(done), txn.deletes, std::move(dependencies)});
 }
 
 bool Replica::hangs() const {

@@ -18,6 +18,7 @@
 #include "libs/store/membership/member_care.h"
 #include "libs/store/membership/members.h"
 #include "libs/store/membership/roster.h"
+#include "libs/store/pipeline.h"
 #include "libs/store/replica/disk_damage.h"
 #include "libs/store/replica/room_keeper.h"
 #include "libs/store/replica/transport.h"
@@ -55,6 +56,7 @@ inline constexpr const char* kDiskHangs =
 class Replica : public Store,
                 public StoreAdmin,
                 public HealthReport,
+                public Pipeline,
                 private MemberHost,
                 private Transport::Receiver {
  public:
@@ -72,6 +74,8 @@ class Replica : public Store,
   Revision revision() const override;
   Stats stats() const override;
   StoreHealth health() const override;
+  bool can_pipeline(std::string_view key) const override;
+  void txn_after(Dependencies dependencies, Txn txn, TxnDone done) override;
 
   GroupStatus status() const override;
   void add_member(std::string name, std::string peer_address, MemberDone done) override;
@@ -143,7 +147,9 @@ class Replica : public Store,
   void state_sent(raft::MemberId id, bool arrived) override;
 
   // Any thread.
-  void submit(Txn txn, TxnDone done);  // also for the records that a member writes about itself
+  void submit(Txn txn, TxnDone done,
+              std::shared_ptr<const Dependencies> dependencies =
+                  nullptr);  // also for the records that a member writes about itself
   void enqueue(Member::Proposal proposal);
   void announce(std::unique_lock<std::mutex>& lock, std::size_t queued);
   void leave();
