@@ -2,6 +2,7 @@
 """LimitRanges, ResourceQuotas and PodDisruptionBudgets with the real api-server and controller-manager. There are no kubelets."""
 import concurrent.futures
 import contextlib
+import random
 
 from server import *
 from test_daemons import arguments
@@ -98,6 +99,28 @@ def test_a_quota_follows_its_namespace(s):
         equal(s.call("PATCH", f"{QUOTAS}/q/status", {"status": {"hard": {"pods": "99"}, "used": None}}, MERGE).status, 200, "a wrong status")
         wait_used(s, before)
         equal(status_of(s, f"{QUOTAS}/q")["hard"], hard, "and its limits")
+
+
+def test_pipelined_and_other_writes_keep_a_quota_exact(s):
+    """ConfigMaps are pipelined, but Secrets are not. Many writes fail, because their names exist or the quota is full."""
+    hard = {"configmaps": "20", "secrets": "5"}
+    equal(s.call("POST", QUOTAS, {"metadata": {"name": "q"}, "spec": {"hard": hard}}).status, 201, "the quota")
+    status = {"status": {"hard": hard, "used": dict.fromkeys(hard, "0")}}
+    equal(s.call("PATCH", f"{QUOTAS}/q/status", status, MERGE).status, 200, "its status")
+
+    def write(client):
+        choices, connection = random.Random(client), s.connect()
+        for _ in range(100):
+            path, name = f"{CORE}/{'secrets' if choices.random() < 0.05 else 'configmaps'}", f"n{choices.randrange(30)}"
+            request = ("DELETE", f"{path}/{name}") if choices.random() < 0.3 else ("POST", path, {"metadata": {"name": name}})
+            answer = s.call(*request, connection=connection)
+            check(answer.status in (200, 201, 403, 404, 409), answer.body)
+
+    with concurrent.futures.ThreadPoolExecutor(16) as clients:
+        list(clients.map(write, range(16)))
+    counts = {kind: len(s.call("GET", f"{CORE}/{kind}").json()["items"]) for kind in hard}
+    equal(used(s), {kind: str(count) for kind, count in counts.items()}, "the usage")
+    check(all(counts[kind] <= int(hard[kind]) for kind in hard), f"the limits hold: {counts}")
 
 
 def test_evictions_obey_a_budget(s):

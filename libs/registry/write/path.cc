@@ -43,10 +43,10 @@ api::ApiResult<void> complete(Attempt& attempt) {
   return {};
 }
 
-// The steps that follow the verb's own first step (Write::decode).
+// The steps that follow the verb's own first step (Write::decode). charge_and_commit() comes last.
 using Step = api::ApiResult<void> (*)(Attempt&);
-constexpr Step kSteps[] = {hold_definition, set_defaults,  enter_namespace, mutate,      validate,
-                           complete,        put_successor, charge_quotas,   take_claims, convert_to_storage};
+constexpr Step kSteps[] = {hold_definition, set_defaults, enter_namespace,   mutate, validate, complete,
+                           put_successor,   take_claims,  convert_to_storage};
 
 // A group switches to its next write only after these steps, because a switch costs more than most other
 // steps. All writes run enter_namespace() before any plugin reads, so no write sees an earlier namespace of
@@ -62,6 +62,7 @@ struct RunningWrite : std::enable_shared_from_this<RunningWrite> {
   const Write write;
   const std::size_t warnings;  // the number of warnings before the first attempt; each attempt starts from it
   Remembered remembered;
+  QuotaHolds quota_holds;
   int attempts_left = kAttempts;
   int rounds_left = kQuestionRounds;
   store::Revision asked_about = 0;         // the object's revision at the last webhook calls
@@ -89,7 +90,6 @@ struct RunningWrite : std::enable_shared_from_this<RunningWrite> {
       if (!passing->questions.empty()) break;
       if (passed.ok() && pauses_after(step)) return true;
     }
-    passing->seen = &passing->own_seen;  // the attempt outlives its group
     end_attempt(std::exchange(passing, nullptr), passed);
     return false;
   }
@@ -142,13 +142,28 @@ struct RunningWrite : std::enable_shared_from_this<RunningWrite> {
       if (!take_turn(std::string(attempt->current->key), &RunningWrite::hold_object)) return;
     }
     if (!passed.ok() || !attempt->questions.empty()) return ask(*attempt);
+    charge_and_commit(attempt);
+  }
+
+  void charge_and_commit(const std::shared_ptr<Attempt>& attempt) {
+    auto charged = charge_quotas(*attempt, quota_holds, keeps_losing());
+    attempt->seen = &attempt->own_seen;  // the attempt outlives its group
+    if (!charged.ok()) return end(charged.error());
+    std::unique_ptr<PipelinedCharge>& pipelined = *charged;
     api::ApiResult<std::optional<Written>> planned = plan_commit(*attempt);
+    if (!planned.ok() || *planned) pipelined.reset();
     if (!planned.ok()) return end(planned.error());
     if (*planned) return end(std::move(**planned));
+    if (pipelined != nullptr) {
+      turn.reset();
+      return pipelined->commit(std::move(attempt->txn), on_commit(attempt));
+    }
     if (attempt->changes_others && turn == nullptr && !take_turn(write.ns, &RunningWrite::hold_shared))
       return;
-    commit(attempt);
+    call->core.store.txn(std::move(attempt->txn), on_commit(attempt));
   }
+
+  bool keeps_losing() const { return kAttempts - attempts_left >= kConflictsBeforeLock; }
 
   void end(api::ApiResult<Written> result) {
     object_turn.reset();
@@ -160,8 +175,7 @@ struct RunningWrite : std::enable_shared_from_this<RunningWrite> {
   // queue up.
   bool needs_object_turn(const Attempt& attempt) const {
     if (object_turn != nullptr || attempt.current == nullptr || write.dry_run) return false;
-    return kAttempts - attempts_left >= kConflictsBeforeLock ||
-           call->core.turns.is_held(attempt.current->key);
+    return keeps_losing() || call->core.turns.is_held(attempt.current->key);
   }
 
   // Returns false if no attempt is left. A write whose lock has expired queues up again only now, because two
@@ -224,15 +238,14 @@ struct RunningWrite : std::enable_shared_from_this<RunningWrite> {
     if (!sent.ok()) end(sent.error());
   }
 
-  void commit(const std::shared_ptr<Attempt>& attempt) {
-    call->core.store.txn(std::move(attempt->txn), [self = shared_from_this(), attempt = attempt](
-                                                      Result<store::TxnResult> result) mutable {
+  store::Store::TxnDone on_commit(const std::shared_ptr<Attempt>& attempt) {
+    return [self = shared_from_this(), attempt = attempt](Result<store::TxnResult> result) mutable {
       // On the store's thread an exception would terminate the process.
       contain("answer to a write", [&] { self->finish(attempt, std::move(result)); });
       // Drops the references now, so that the thread that allocated these objects usually frees them.
       attempt.reset();
       self.reset();
-    });
+    };
   }
 
   void finish(const std::shared_ptr<Attempt>& attempt, Result<store::TxnResult> result) {

@@ -8,9 +8,9 @@
 //   validate    checks the object, and lets admission plugins refuse it (validate.h)
 //   complete    increments the generation, and removes a terminating object that nothing blocks (path.cc)
 //   successor   recreates a deleted object that the cluster requires (deletion.h)
-//   quota       charges the ResourceQuotas of the namespace, or refuses the write (quota.h)
 //   claims      takes addresses and ports, or gives them back (claims.h)
 //   conversion  a webhook converts a custom object to its storage version (definition.h)
+//   quota       charges the ResourceQuotas of the namespace, or refuses the write (quota.h)
 //   commit      makes one transaction of the store (commit.h)
 //
 // Each step is a function over one Attempt. It reads the store, and changes nothing but the Attempt. When

@@ -2,6 +2,7 @@
 #include "libs/registry/write/quota.h"
 
 #include <atomic>
+#include <future>
 #include <thread>
 
 #include "libs/registry/test_cluster.h"
@@ -88,4 +89,28 @@ TEST_CASE("concurrent writes never exceed a quota") {
   CHECK(used(cluster) == R"({"configmaps":"40"})");
   cluster.json("DELETE", kMaps, 200);
   CHECK(used(cluster) == R"({"configmaps":"0"})");
+}
+
+TEST_CASE("writes under a quota do not wait for each other's commits") {
+  Cluster cluster;
+  make_quota(cluster, R"({"configmaps":"4"})", R"({"configmaps":"0"})");
+  const store::Txn unrelated{{}, {{store::Op::Type::kPut, "unrelated", ""}}};
+  std::promise<void> release;
+  cluster.store->txn(unrelated, [until = release.get_future().share()](const auto&) { until.wait(); });
+  while (!cluster.store->get("unrelated").ok()) std::this_thread::yield();
+  std::vector<std::shared_ptr<LocalExchange>> exchanges;
+  for (const char* name : {"a", "b", "a", "c", "d", "e"}) {
+    exchanges.push_back(std::make_shared<LocalExchange>(make_request("POST", kMaps, map(name))));
+    cluster.registry->handle(exchanges.back());
+  }
+  release.set_value();
+  // An exchange runs its tasks only while the test waits for it, so no write has had a second attempt yet.
+  REQUIRE(cluster.store->txn_wait(unrelated).ok());
+  CHECK(used(cluster) == R"({"configmaps":"2"})");
+
+  // The charge of the duplicate neither stays nor causes the refusal of "d".
+  std::vector<int> codes;
+  for (const auto& exchange : exchanges) codes.push_back(exchange->wait_done() ? exchange->status() : 0);
+  CHECK(codes == std::vector{201, 201, 409, 201, 201, 403});
+  CHECK(used(cluster) == R"({"configmaps":"4"})");
 }
