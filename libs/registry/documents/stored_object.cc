@@ -4,6 +4,7 @@
 #include <cstring>
 
 #include "libs/api/meta/group_version.h"
+#include "libs/common/json/compact_text.h"
 #include "libs/registry/custom/definition.h"
 
 namespace coxswain::registry {
@@ -98,14 +99,10 @@ int count_opening_brackets(std::string_view text) {
 bool deeper_than(std::string_view bytes, int levels) {
   if (count_opening_brackets(bytes) <= levels) return false;
   int depth = 0;
-  bool text = false;
   for (std::size_t i = 0; i < bytes.size(); ++i) {
     const char c = bytes[i];
-    if (text) {
-      if (c == '\\') ++i;
-      if (c == '"') text = false;
-    } else if (c == '"') {
-      text = true;
+    if (c == '"') {
+      i = json::behind_string(bytes, i) - 1;
     } else if (c == '{' || c == '[') {
       if (++depth > levels) return true;
     } else if (c == '}' || c == ']') {
