@@ -1,8 +1,11 @@
 #include "libs/registry/custom/definition_controller.h"
 
+#include <malloc.h>
+
 #include <algorithm>
 #include <utility>
 
+#include "libs/common/base/sleep.h"
 #include "libs/common/json/members.h"
 #include "libs/common/json/string_list.h"
 #include "libs/common/log/contain.h"
@@ -15,6 +18,9 @@ namespace {
 
 constexpr std::int64_t kIdleMs = 600'000;  // a change wakes the thread earlier
 constexpr std::int64_t kRetryMs = 1'000;
+constexpr std::int64_t kLongestRestMs = 50;
+constexpr std::int64_t kQuietMs = 1'000;  // a burst of changes is over after this time without a change
+constexpr int kPassesOfBurst = 16;
 constexpr std::int64_t kLogPauseMs = 10'000;
 constexpr int kDeletionsInTurn = 100;  // the batch size, so that other definitions are not starved
 
@@ -47,6 +53,12 @@ bool is_being_deleted(const store::Entry& entry) {
   return metadata.ok() && metadata->find("deletionTimestamp") != nullptr;
 }
 
+bool stays_quiet(Wake& wake, const std::stop_token& stop) {
+  const std::int64_t began_ms = system_clock().now_ms();
+  wake.wait_ms(kQuietMs, stop);
+  return system_clock().now_ms() - began_ms >= kQuietMs;
+}
+
 }  // namespace
 
 DefinitionController::DefinitionController(store::Store& store, Clock& clock, OwnCall call)
@@ -72,13 +84,17 @@ void DefinitionController::stop() {
 }
 
 void DefinitionController::run(std::stop_token stop) {
+  int passes = 0;  // since memory was last returned
   while (!stop.stop_requested()) {
     const std::int64_t began_ms = system_clock().now_ms();
     Next next = Next::kDone;
+    std::int64_t rest_ms = 0;
     const bool ended = contain("controller of definitions", [&] {
       std::unique_lock lock(mutex_);
       const KnownDefinitions definitions = definitions_;
       lock.unlock();
+      // Each pass looks at all definitions. With many of them, a rest lets one pass handle several changes.
+      rest_ms = std::min<std::int64_t>(std::ssize(definitions) / 8, kLongestRestMs);
       std::vector<const json::Value*> summaries;
       for (const auto& known : definitions) summaries.push_back(&known->summary);
       std::vector<json::Value> statuses = plan_statuses(summaries, clock_.unix_ms());
@@ -89,7 +105,16 @@ void DefinitionController::run(std::stop_token stop) {
     // Very many objects may wait for their finalizers, so the pause is longer when the last pass took long.
     const std::int64_t retry_ms =
         std::clamp<std::int64_t>(10 * (system_clock().now_ms() - began_ms), kRetryMs, 30'000);
-    wake_.wait_ms(ended && next == Next::kDone ? kIdleMs : retry_ms, stop);
+    sleep_for_ms(rest_ms, stop);
+    if (!ended || next != Next::kDone) {
+      wake_.wait_ms(retry_ms, stop);
+    } else if (passes < kPassesOfBurst) {
+      wake_.wait_ms(kIdleMs, stop);
+    } else if (stays_quiet(wake_, stop)) {
+      malloc_trim(0);  // parsing large schemas leaves megabytes of free memory in the heap of each worker
+      passes = 0;
+    }
+    passes = std::min(passes + 1, kPassesOfBurst);
   }
 }
 

@@ -4,6 +4,8 @@
 #include <tuple>
 #include <utility>
 
+#include "libs/common/base/strings.h"
+#include "libs/common/json/compact_text.h"
 #include "libs/common/json/members.h"
 #include "libs/common/log/log.h"
 #include "libs/registry/custom/definition_status.h"
@@ -20,6 +22,22 @@ bool can_be_served(const json::Value& object) {
          !json::list_at_path(object, {"spec", "versions"}).empty();
 }
 
+// Schemas are nearly all of a definition, and Definition::compile() parses them when they are needed. Until
+// then, only the fingerprint depends on them, so each one is replaced by its hash.
+std::string with_hashed_schemas(std::string_view text) {
+  std::string out;
+  std::size_t copied = 0;
+  std::size_t at = json::find_member(text, json::find_member(text, 0, "spec"), "versions");
+  for (; at < text.size() && (text[at] == '[' || text[at] == ','); at = json::behind_value(text, at + 1)) {
+    const std::size_t schema = json::find_member(text, at + 1, "schema");
+    if (schema == std::string_view::npos) continue;
+    out += text.substr(copied, schema - copied);
+    copied = json::behind_value(text, schema);
+    out += std::to_string(fnv1a_64(text.substr(schema, copied - schema)));
+  }
+  return out.append(text.substr(copied));
+}
+
 // `before` is the previous state of the definition, or null if it is new. Unchanged kinds are reused, so that
 // their watches continue.
 std::shared_ptr<const KnownDefinition> load(const store::EntryPtr& entry, const KnownDefinition* before) {
@@ -27,7 +45,7 @@ std::shared_ptr<const KnownDefinition> load(const store::EntryPtr& entry, const 
   known->name = entry->key.substr(kDefinitionPrefix.size());
   known->created = entry->create_revision;
   known->revision = entry->mod_revision;
-  const api::ApiResult<json::Value> object = decode_stored(*entry);
+  const api::ApiResult<json::Value> object = decode_stored(with_hashed_schemas(entry->value));
   if (!object.ok()) {
     log_error("a stored CustomResourceDefinition cannot be read",
               {{"name", known->name}, {"error", object.error().message}});
