@@ -58,10 +58,10 @@ def read_steps(lines, macros):
     return steps
 
 
-def read(path):
-    """Returns the cases of a file. They may use the definitions in common.txt beside it."""
+def read(path, common=None):
+    """Returns the cases of a file. They may use the definitions in the file `common`, by default common.txt beside it."""
     cases, kinds, macros = {}, {}, {}
-    for place, heading, lines in blocks(path.with_name("common.txt")) + blocks(path):
+    for place, heading, lines in blocks(common or path.with_name("common.txt")) + blocks(path):
         word, _, text = heading.partition(" ")
         if word == "kind":
             label, api_version, plural, scope = text.split()

@@ -260,4 +260,5 @@ def test_pods_and_services(s):
     equal(s.call("GET", f"{DEFAULT}/pods/p/proxy/").status, 400, "an address of the api-server's machine")
 
 
-main(globals())
+if __name__ == "__main__":
+    main(globals())
