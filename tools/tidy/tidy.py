@@ -69,6 +69,11 @@ QUOTES = "docs/operations.md"  # this document also quotes the messages of progr
 DOCUMENT = r"(README|CONTRIBUTING)\.md|docs/[^/]+\.md|libs/[^/]+/README\.md"
 FILE_NAME = r"(?<![\w./~$<>{}*-])[\w*][\w*.-]*(?:/[\w*][\w*.-]*)*"
 
+# The tables of attack classes name their tests.
+ATTACKS = "docs/security.md"
+ATTACK_HEADER = "| class of attack | source | test that attacks | test of the legitimate use |"
+ATTACK_TESTS = ["tests/integration/attack_classes.cases", "tests/integration/test_attack_classes.py"]
+
 
 def repository_files(root):
     if shutil.which("git"):
@@ -124,6 +129,28 @@ def check_quotes(text, messages):
             for part in re.split(r"\.\.\.|D/\w+|(?:member )?\b[A-Z]\b", quoted):  # skips placeholders such as D/store and member N
                 if len(part.split()) > 3 and part.strip() not in messages:
                     yield number, f"no program says \"{part.strip()}\": write the words of the present message"
+
+
+def tests_in(text):
+    """The names of the Catch2 tests, Python functions or text cases in a file."""
+    return {"".join(groups) for groups in re.findall(r'^(?:TEST_CASE\(\s*"(.*?)"[,)]|def (\w+)\(|case (.*))', text, re.M)}
+
+
+def check_attack_classes(text, files, read):
+    """The last two cells of each row name tests: `NAME` of ATTACK_TESTS, or `FILE`: "NAME". The last cell may be "the same"."""
+    rows, is_inside = 0, False
+    for number, line in enumerate(text.splitlines(), 1):
+        if is_inside and line.startswith("| "):
+            rows += 1
+            attack, use = line.strip("| ").split(" | ")[-2:]
+            for cell in [attack] if use == "the same" else [attack, use]:
+                other = re.fullmatch(r'`(.+?)`: "(.+)"', cell)
+                paths = [file for file in files if file.endswith("/" + other[1])] if other else ATTACK_TESTS
+                if not any((other[2] if other else cell.strip("`")) in tests_in(read(path)) for path in paths):
+                    yield number, f"no test is called {cell}: write its present name"
+        is_inside = line == ATTACK_HEADER or is_inside and line.startswith("|")
+    if rows == 0:
+        yield 1, f"no table begins with {ATTACK_HEADER}"
 
 
 def layer_of(path):
@@ -229,6 +256,8 @@ def main():
         if path.endswith(".h"):
             headers.append((path, text))
         found = [*check_document(text, names), *check_folders(path, text, files)] if is_document else check_file(path, text)
+        if path == ATTACKS:
+            found += check_attack_classes(text, files, lambda file: pathlib.Path(root, file).read_text())
         for number, message in found:
             print(f"{path}:{number}: {message}")
             failures += 1

@@ -71,7 +71,25 @@ TYPE_CASES = [
     ("namespace a {\nstruct X {\n", "namespace a {\nstruct Y {\n  struct X {\n", None),
 ]
 
+TESTS = {"libs/a_test.cc": 'TEST_CASE("a: b", "[tag]") {\n', **dict(zip(tidy.ATTACK_TESTS, ["case attack_a\n", "def use_a(s):\n"]))}
+ATTACK_CASES = [
+    # the rows of a table, expected part of the message (None: clean)
+    ("| x | y | `attack_a` | `use_a` |\n\n| another | table |", None),
+    ('| x | y | `a_test.cc`: "a: b" | the same |', None),
+    ("| x | y | `attack_a` | `use` |", "`use`"),
+    ('| x | y | `a_test.cc`: "a" | `use_a` |', '"a"'),
+    ('| x | y | `b_test.cc`: "a: b" | `use_a` |', "b_test.cc"),
+    ("| x | y | the same | `use_a` |", "the same"),
+    ("", "no table"),
+]
+
 failures = 0
+for text, expected in ATTACK_CASES:
+    found = [message for _, message in tidy.check_attack_classes(f"{tidy.ATTACK_HEADER}\n|---|\n{text}", TESTS, TESTS.get)]
+    good = not found if expected is None else len(found) == 1 and expected in found[0]
+    if not good:
+        failures += 1
+        print(f"expected {expected!r}, got {found}: {text!r}")
 for one, other, expected in TYPE_CASES:
     found = [message for _, _, message in tidy.check_types([("one.h", one), ("other.h", other)])]
     good = not found if expected is None else len(found) == 1 and expected in found[0]
@@ -103,6 +121,6 @@ for path, text, expected in CASES:
     if not good:
         failures += 1
         print(f"{path}: expected {expected!r}, got {messages}: {text[:60]!r}")
-cases = CASES + DOCUMENT_CASES + FOLDER_CASES + QUOTE_CASES + TYPE_CASES
+cases = CASES + DOCUMENT_CASES + FOLDER_CASES + QUOTE_CASES + TYPE_CASES + ATTACK_CASES
 print(f"{len(cases) - failures} passed, {failures} failed")
 sys.exit(1 if failures else 0)
