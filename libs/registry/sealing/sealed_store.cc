@@ -198,13 +198,13 @@ void SealedStore::seal_and_send(store::Txn txn, TxnDone done, const DataKeysPtr&
 
 bool SealedStore::can_pipeline(std::string_view key) const {
   const store::Pipeline* pipeline = store::pipeline_of(below_);
-  return pipeline != nullptr && !seals(key) && pipeline->can_pipeline(key);
+  return pipeline != nullptr && !may_seal({.ops = {{.key = std::string(key)}}}) &&
+         pipeline->can_pipeline(key);
 }
 
 void SealedStore::txn_after(store::Dependencies dependencies, store::Txn change, TxnDone done) {
   store::Pipeline* pipeline = store::pipeline_of(below_);
-  const auto is_sealed = [this](const store::Op& op) { return seals(op.key); };
-  if (pipeline != nullptr && std::ranges::none_of(change.ops, is_sealed))
+  if (pipeline != nullptr && !may_seal(change))
     return pipeline->txn_after(std::move(dependencies), std::move(change), std::move(done));
   dependencies.own->revision = store::kFailedRevision;
   txn(std::move(change), std::move(done));
