@@ -145,9 +145,10 @@ def attack_failed_upgrade(s):
 def attack_kubelet_redirect(s):
     paths = []
     kubelet(s).handle = functools.partial(redirect, paths)
-    for answer in (s.call("POST", EXEC, None, UPGRADE), s.call("GET", f"{DEFAULT}/pods/web/log")):
+    for answer in (s.call("POST", EXEC, None, UPGRADE), s.call("GET", f"{DEFAULT}/pods/web/log"),
+                   s.call("POST", "/api/v1/nodes/n/proxy/x", None, UPGRADE)):
         equal(answer.headers["Location"], None, "the redirect for the client")
-    equal(paths, ["/exec/default/web/c", "/containerLogs/default/web/c"], "the requests to the kubelet")
+    equal(paths, ["/exec/default/web/c", "/containerLogs/default/web/c", "/x"], "the requests to the kubelet")
 
 
 def use_exec(s):

@@ -139,6 +139,10 @@ void pass_upgrade(BackendStream& stream, const Backend& backend, http::ClientReq
   if (is_too_large(opened->response.headers)) return respond_status(stream.call, large_head());
   if (opened->tunnel != nullptr)
     return stream.join(*opened->tunnel, headers_for_client(opened->response.headers, true));
+  // Old clients follow such a redirect with their credentials, for example to `exec` in another pod
+  // (CVE-2020-8559).
+  if (const auto refusal = refusal_of(opened->response.status, opened->response.headers, false))
+    return respond_status(stream.call, *refusal);
   RelayedAnswer answer(stream, backend);
   answer.take_head(opened->response.status, opened->response.headers);
   if (answer.is_refused() || answer.take_bytes(opened->response.body)) answer.finish(http::ClientResponse());
