@@ -116,15 +116,28 @@ def test_odd_but_legal_requests(s):
         check(got == status or (status in (404, 405) and got in (301, 400, 404, 405)), f"{method} {path}: {got}")
 
 
-def test_kubectl_applies_the_rest_of_a_file_with_a_misspelled_kind(s):
+def kubectl_apply(s, text):
     kubectl = os.environ.get("COXSWAIN_KUBECTL") or shutil.which("kubectl")
     if not kubectl:
         raise Skipped("kubectl is not installed")
-    manifest = s.home / "typo.yaml"
-    manifest.write_text("apiVersion: apps/v1\nkind: Deploymnet\nmetadata: {name: typo}\n---\n"
-                        "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: rest}\n")
-    done = subprocess.run([kubectl, "--kubeconfig", s.data / "kubeconfig/admin.conf", "--cache-dir", s.home / "cache",
-                           "apply", "-f", manifest], capture_output=True, text=True, timeout=60)
+    return subprocess.run([kubectl, "--kubeconfig", s.data / "kubeconfig/admin.conf", "--cache-dir", s.home / "cache",
+                           "apply", "-f", "-"], input=text, capture_output=True, text=True, timeout=60)
+
+
+def test_kubectl_accepts_the_values_in_the_schema_of_a_definition(s):
+    """Before 1.25, kubectl validates objects itself, with the server's OpenAPI document."""
+    schema = {"type": "object", "properties": {"size": {"type": "string", "enum": ["s", "m"], "default": "s"},
+                                               "more": {"type": "object", "additionalProperties": True}}}
+    done = kubectl_apply(s, json.dumps({
+        "apiVersion": "apiextensions.k8s.io/v1", "kind": "CustomResourceDefinition", "metadata": {"name": "hats.example.com"},
+        "spec": {"group": "example.com", "scope": "Cluster", "names": {"plural": "hats", "kind": "Hat"},
+                 "versions": [{"name": "v1", "served": True, "storage": True, "schema": {"openAPIV3Schema": schema}}]}}))
+    check(done.returncode == 0, done)
+
+
+def test_kubectl_applies_the_rest_of_a_file_with_a_misspelled_kind(s):
+    done = kubectl_apply(s, "apiVersion: apps/v1\nkind: Deploymnet\nmetadata: {name: typo}\n---\n"
+                            "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: rest}\n")
     check(done.returncode == 1 and 'no matches for kind "Deploymnet"' in done.stderr, done)
     equal(s.call("GET", f"{MAPS}/rest").status, 200, "the ConfigMap")
 

@@ -32,6 +32,9 @@ json::Value scalar_schema(const Field& field, Dialect dialect) {
     case Kind::kIntOrString:
       return reference_to("io.k8s.apimachinery.pkg.util.intstr.IntOrString", dialect);
     case Kind::kAny:
+      // The values in a JSON schema, such as `default` and `enum`, can have any type.
+      if (field.any != schema::AnyKind::kRawExtension && field.any != schema::AnyKind::kFieldsV1)
+        return json::Value::object();
       return json::Value::object({{"type", "object"}});
     case Kind::kStruct:
       return reference_to(field.type->name, dialect);
