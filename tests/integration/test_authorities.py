@@ -108,6 +108,15 @@ def test_the_signer_gets_two_keys_and_wrong_files_are_refused(s):
     refuses_to_start(s, "ca.key lacks some of its keys")
 
 
+def test_a_missing_certificate_does_not_replace_the_keys(s):
+    s.stop()
+    keys = (s.data / "pki/ca.key").read_bytes()
+    (s.data / "pki/ca.crt").unlink()
+    done = subprocess.run([s.binary, "issue-cluster", "--data-dir", s.data], capture_output=True, text=True)
+    check(done.returncode != 0 and "ca.crt is missing" in done.stderr, done)
+    check((s.data / "pki/ca.key").read_bytes() == keys, "ca.key is unchanged")
+
+
 def test_two_files_restore_all_cas(s):
     admin = s.tls()
     s.stop()

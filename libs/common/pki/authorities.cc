@@ -52,6 +52,11 @@ std::string common_name_of(const std::string& certificate_pem) {
 }
 
 Result<void> create_authorities(const std::string& dir, std::int64_t now_unix_ms) {
+  // Keys that were unpacked have been in use, and may be the only way to decrypt the Secrets.
+  if (read_file(dir + "/ca.key").ok() && read_file(dir + "/client-ca.crt").ok())
+    return make_error(ErrorCode::kCorruption, dir +
+                                                  "/ca.crt is missing: restore it from a backup or a "
+                                                  "kubeconfig, or move ca.key away to create new CAs");
   COX_ASSIGN_OR_RETURN(PemPair files, make_ca(kServingCaName, now_unix_ms));
   for (const PackedCa& packed : kPackedCas) {
     COX_ASSIGN_OR_RETURN(const PemPair ca, make_ca(packed.common_name, now_unix_ms));
