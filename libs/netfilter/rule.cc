@@ -32,7 +32,8 @@ const PayloadField& place_of(PacketField field) {
                                              {NFT_PAYLOAD_LL_HEADER, 6, 6, "ether saddr"},
                                              {NFT_PAYLOAD_LL_HEADER, 0, 5, "group of ether daddr"},
                                              {NFT_PAYLOAD_NETWORK_HEADER, 8, 6, "arp saddr ether"},
-                                             {NFT_PAYLOAD_NETWORK_HEADER, 14, 4, "arp saddr ip"}};
+                                             {NFT_PAYLOAD_NETWORK_HEADER, 14, 4, "arp saddr ip"},
+                                             {NFT_PAYLOAD_TRANSPORT_HEADER, 13, 1, "tcp flags"}};
   return kPlaces[static_cast<int>(field)];
 }
 
@@ -111,7 +112,7 @@ struct Writer {
     expression("bitwise", [&] {
       out.u32(NFTA_BITWISE_SREG, reg(e.in));
       out.u32(NFTA_BITWISE_DREG, reg(e.in));
-      out.u32(NFTA_BITWISE_LEN, 4);
+      out.u32(NFTA_BITWISE_LEN, static_cast<std::uint32_t>(e.keep.size()));
       data(NFTA_BITWISE_MASK, e.keep);
       data(NFTA_BITWISE_XOR, e.flip);
     });
@@ -399,6 +400,12 @@ Rule connection_is_new() { return state_is_one_of(kNew); }
 Rule packet_is_first() {
   return {LoadConnection{LoadConnection::kStatus, 0}, Bits{0, host_order_32(IPS_CONFIRMED), host_order_32(0)},
           Compare{Compare::kEqual, 0, host_order_32(0)}};
+}
+
+Rule packet_is_tcp_syn() {
+  const std::string syn(1, '\2'), none(1, '\0');
+  return protocol_is(IPPROTO_TCP) +
+         Rule{LoadField{PacketField::kTcpFlags, 0}, Bits{0, syn, none}, Compare{Compare::kNotEqual, 0, none}};
 }
 
 Rule destination_is_translated() {

@@ -27,6 +27,7 @@ enum class PacketField {
   kReceiverGroup,  // the first 5 bytes of the receiver
   kArpSender,
   kArpSenderAddress,  // IPv4
+  kTcpFlags,          // 1 byte
 };
 
 struct LoadField {
@@ -91,7 +92,8 @@ struct LoadValue {
   int to;
   bool operator==(const LoadValue&) const = default;
 };
-// register = (register & keep) ^ flip. All three have 4 bytes in the same order.
+// register = (register & keep) ^ flip. All three have the same size, at most 4 bytes, and the same byte
+// order.
 struct Bits {
   int in;
   std::string keep, flip;
@@ -220,6 +222,7 @@ Rule packet_is_invalid();
 Rule connection_is_unknown();
 Rule connection_is_new();  // matches all packets until the first reply
 Rule packet_is_first();    // matches only the first packet of a connection
+Rule packet_is_tcp_syn();
 Rule destination_is_translated();
 Rule mark_is_set(std::uint32_t bit);
 Rule flip_mark(std::uint32_t bit);

@@ -134,6 +134,73 @@ void limit_other_machines(const ForwardingOptions& options, Transaction& out) {
   out.insert(out.end(), rules.begin(), rules.end());
 }
 
+// The chain for a pod's other flows (see limit_pods()) when they exceed their limits. Each group of source
+// ports may have a few more. Replies come from the ports of the pod's servers, so they use up only the groups
+// of those ports, and the pod can still ask DNS. In ICMP, the type takes the place of the port.
+void add_reserve(const ForwardingOptions& options, Transaction& out) {
+  // A full set limits nothing, so the groups of all pod addresses must fit into 65,535 elements.
+  const std::uint32_t most_groups = 1u << std::clamp<int>(options.pods.length - 16, 0, 8);
+  const std::uint32_t groups = std::clamp(options.open_connections / 64, 1u, most_groups);
+  const auto share = [groups](std::uint32_t all) { return std::max(all / groups, 1u); };
+  const std::uint32_t rate = options.new_connections / 4;
+  const Rule group{LoadField{PacketField::kSourceAddress, 0}, LoadField{PacketField::kSourcePort, 1},
+                   Hash{1, 1, groups, 1}};
+  const Rule drop{Verdict{Verdict::kDrop, ""}};
+  const Transaction rules{
+      AddSet{"new_in_reserve", {Part::kAddress, Part::kNumber}, {}, true, false},
+      AddSet{"open_in_reserve", {Part::kAddress, Part::kNumber}, {}, true, false}, AddChain{"reserve", {}},
+      AddRule{"reserve",
+              group + Rule{MorePackets{"new_in_reserve", 0, share(rate), share(rate * 10)}} + drop},
+      AddRule{
+          "reserve",
+          group + Rule{MoreConnections{"open_in_reserve", 0, share(options.open_connections / 2)}} + drop},
+      // A packet that is too short to have a port was not counted, and must not pass.
+      AddRule{"reserve",
+              {LoadField{PacketField::kSourcePort, 0}, Compare{Compare::kNotEqual, 0, big_endian_16(0)},
+               Verdict{Verdict::kAccept, ""}}},
+      AddRule{"reserve", drop}};
+  out.insert(out.end(), rules.begin(), rules.end());
+}
+
+// Only a SYN proves that the pod itself starts a flow. Any other first packet may be a reply that a client
+// has provoked: with a broadcast, or by ending the conntrack entry or letting it expire. So these other flows
+// have separate limits. SYN-ACKs, resets, and ICMP replies and errors start no flow, and do not count.
+void limit_pods(const ForwardingOptions& options, Transaction& out) {
+  // For each new connection, the kernel scans all connections that are counted with it. So a pod's
+  // connections are counted in groups. The hash spreads them over all groups, even if they share a port or a
+  // peer.
+  constexpr std::uint32_t kGroups = 16;
+  const std::uint32_t share = std::max(options.open_connections / kGroups, 1u);
+  const Rule source{LoadField{PacketField::kSourceAddress, 0}}, drop{Verdict{Verdict::kDrop, ""}};
+  const Rule peer = source + Rule{LoadField{PacketField::kDestinationAddress, 1}};
+  const Rule by_peer = peer + Rule{Hash{1, 1, kGroups, 1}};
+  const Rule by_ports = peer + Rule{LoadField{PacketField::kSourcePort, 2},
+                                    LoadField{PacketField::kDestinationPort, 3}, Hash{1, 3, kGroups, 1}};
+  const auto go_to = [](const char* chain) { return Rule{Verdict{Verdict::kGoto, chain}}; };
+  const auto too_many = [share](const char* set) { return Rule{MoreConnections{set, 0, share}}; };
+  const auto too_fast = [&](const char* set) {
+    return source + Rule{MorePackets{set, 0, options.new_connections, options.new_connections * 10}};
+  };
+  const Transaction rules{AddSet{"new_connections", {Part::kAddress}, {}, true, false},
+                          AddSet{"new_others", {Part::kAddress}, {}, true, false},
+                          AddSet{"open_connections", {Part::kAddress, Part::kNumber}, {}, true, false},
+                          AddSet{"open_others", {Part::kAddress, Part::kNumber}, {}, true, false},
+                          AddChain{"from_pods", {}},
+                          AddChain{"with_syn", {}},
+                          AddChain{"with_ports", {}},
+                          AddRule{"prerouting", address_in(PacketField::kSourceAddress, options.pods) +
+                                                    packet_is_first() + go_to("from_pods")},
+                          AddRule{"from_pods", packet_is_tcp_syn() + go_to("with_syn")},
+                          AddRule{"from_pods", too_fast("new_others") + go_to("reserve")},
+                          AddRule{"from_pods", protocol_is(IPPROTO_TCP) + go_to("with_ports")},
+                          AddRule{"from_pods", protocol_is(IPPROTO_UDP) + go_to("with_ports")},
+                          AddRule{"from_pods", by_peer + too_many("open_others") + go_to("reserve")},
+                          AddRule{"with_ports", by_ports + too_many("open_others") + go_to("reserve")},
+                          AddRule{"with_syn", too_fast("new_connections") + drop},
+                          AddRule{"with_syn", by_ports + too_many("open_connections") + drop}};
+  out.insert(out.end(), rules.begin(), rules.end());
+}
+
 }  // namespace
 
 std::uint32_t conntrack_size() {
@@ -150,7 +217,6 @@ Transaction slow_down_rules(std::uint8_t protocol) {
 // has passed all rules.
 Transaction forwarding_rules(const ForwardingOptions& options) {
   const Rule from_pods = address_in(PacketField::kSourceAddress, options.pods);
-  const Rule source{LoadField{PacketField::kSourceAddress, 0}}, drop{Verdict{Verdict::kDrop, ""}};
   std::string bridge = kBridge;
   bridge.resize(16);  // the kernel compares 16 bytes of an interface name
   Transaction out{AddTable{}, DeleteTable{}, AddTable{},
@@ -169,35 +235,10 @@ Transaction forwarding_rules(const ForwardingOptions& options) {
   drop_forgeries(options, out);
   if (options.open_connections == 0) return out;
   limit_other_machines(options, out);
-  // For each new connection, the kernel scans all connections that are counted with it. So a pod's
-  // connections are counted in groups. The hash spreads them over all groups, even if they share a port or a
-  // peer.
-  constexpr std::uint32_t kGroups = 16;
-  const std::uint32_t share = std::max(options.open_connections / kGroups, 1u);
-  const Rule peer = source + Rule{LoadField{PacketField::kDestinationAddress, 1}};
-  const Transaction limits{
-      AddSet{"new_connections", {Part::kAddress}, {}, true, false},
-      AddSet{"open_connections", {Part::kAddress, Part::kNumber}, {}, true, false},
-      AddSet{"open_others", {Part::kAddress, Part::kNumber}, {}, true, false},
-      AddChain{"from_pods", {}},
-      AddChain{"with_ports", {}},
-      AddRule{"prerouting", from_pods + packet_is_first() + Rule{Verdict{Verdict::kGoto, "from_pods"}}},
-      AddRule{"from_pods", source +
-                               Rule{MorePackets{"new_connections", 0, options.new_connections,
-                                                options.new_connections * 10}} +
-                               drop},
-      AddRule{"from_pods", protocol_is(IPPROTO_TCP) + Rule{Verdict{Verdict::kGoto, "with_ports"}}},
-      AddRule{"from_pods", protocol_is(IPPROTO_UDP) + Rule{Verdict{Verdict::kGoto, "with_ports"}}},
-      AddRule{"from_pods",
-              peer + Rule{Hash{1, 1, kGroups, 1}, MoreConnections{"open_others", 0, share}} + drop},
-      AddRule{"with_ports",
-              peer +
-                  Rule{LoadField{PacketField::kSourcePort, 2}, LoadField{PacketField::kDestinationPort, 3},
-                       Hash{1, 3, kGroups, 1}, MoreConnections{"open_connections", 0, share}} +
-                  drop},
-      AddSet{"daemon_ports", {Part::kPort}, {}},
-      AddChain{"output", Hook{Hook::kOutput, Hook::kFilter, kBeforeConntrack}}};
-  out.insert(out.end(), limits.begin(), limits.end());
+  add_reserve(options, out);
+  limit_pods(options, out);
+  out.push_back(AddSet{"daemon_ports", {Part::kPort}, {}});
+  out.push_back(AddChain{"output", Hook{Hook::kOutput, Hook::kFilter, kBeforeConntrack}});
   for (const std::uint16_t port : options.daemon_ports)
     out.push_back(AddElement{"daemon_ports", big_endian_16(port), "", ""});
   const Range loopback = Range::parse("127.0.0.0/8");
@@ -225,8 +266,8 @@ Result<Forwarding> Forwarding::set_up(const std::string& pod_cidr, const std::st
   (void)write_setting("/proc/sys/net/ipv4/ip_forward", "1");
   COX_ASSIGN_OR_RETURN(netfilter::Table table, netfilter::Table::open("coxswain-kubelet"));
   // The kernel tracks a connection for two minutes after it closes. At this rate, one pod's closed
-  // connections fill half of the conntrack table, and its open ones another sixteenth. Rate-limited external
-  // machines need three seconds to fill the quarter that keep_room() keeps free.
+  // connections fill half of the conntrack table, and its open TCP connections another sixteenth.
+  // Rate-limited external machines need three seconds to fill the quarter that keep_room() keeps free.
   const std::uint32_t most = most_connections();
   Forwarding out(
       std::move(table),

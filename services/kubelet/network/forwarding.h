@@ -36,7 +36,8 @@ struct ForwardingOptions {
   netfilter::Range pods, cluster;        // addresses of this node's pods, and of all pods
   std::set<std::uint16_t> daemon_ports;  // the TCP ports of the cluster's daemons
   // Limits per pod: new connections per second (with a burst of ten times as many), and open connections. 0:
-  // no limit, for kernels that do not support it.
+  // no limit, for kernels that do not support it. They apply once to the TCP connections that the pod opens,
+  // and once to its other flows.
   std::uint32_t new_connections = 0, open_connections = 0;
   // The host ports of this node's pods. A container runtime may forward their connections through a helper
   // process, which takes memory and a port of the node for each client.

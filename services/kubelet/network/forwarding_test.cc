@@ -104,14 +104,14 @@ TEST_CASE("no pod fills the conntrack table, and local daemons need no entries i
   limit(1000, 80);
   const int many = remembered_for_pod(greedy, "10.244.0.5", 1002, 300);
   CHECK(many >= 60);
-  CHECK(many < 100);
+  CHECK(many < 140);  // the reserve adds 40
   CHECK(remembered_for_pod(other, "10.244.0.6", 1002, 10) == 10);
   const Pod neighbour("veth3", "02:42:0a:f4:00:07", "10.244.0.7");
   CHECK(remembered_for_pod(neighbour, "10.244.0.7", 1003, 10) == 10);
   limit(1000, 80);
   const int peers = remembered_from_one_port(other, "10.244.0.6", 2001, 300);
   CHECK(peers >= 60);
-  CHECK(peers < 100);
+  CHECK(peers < 140);
   // The sender leaves the bridge, but keeps its pod address. It sends to the bridge's hardware address,
   // because the kernel would otherwise drop its packets before any rule sees them.
   REQUIRE(shell("ip link set veth3 nomaster && ip link set veth3 address 02:42:0a:f4:00:01"));
@@ -162,7 +162,7 @@ TEST_CASE("nft prints the rules while pods have connections, also after an upgra
   for (int attempt = 0; !reaches(pod.process(), ::getpid(), "10.244.0.1"); ++attempt) REQUIRE(attempt < 30);
   REQUIRE(remembered_for_pod(pod, "10.244.0.5", 1005, 50) == 50);
   CHECK(shell("nft list tables >/dev/null"));
-  CHECK(shell("nft list set ip coxswain-kubelet open_connections | grep -q 10.244.0.5"));
+  CHECK(shell("nft list set ip coxswain-kubelet open_others | grep -q 10.244.0.5"));
   CHECK(shell("nft list ruleset >/dev/null"));
   // Administrators save their firewall by listing the ruleset with nft. One line that nft cannot parse keeps
   // the whole saved ruleset from loading.

@@ -7,6 +7,7 @@
 #include <set>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "libs/common/base/strings.h"
 #include "libs/common/files/descriptor.h"
@@ -262,6 +263,123 @@ TEST_CASE("a pod cannot lower the node's path MTU to another machine") {
   net.check_delivery(net.attacker, kBridgeAddress,
                      icmp(kAttacker, kMachine, bytes_of("0304"), bytes_of("00000258") + answer), false);
   CHECK_FALSE(shell("ip route get 192.0.2.77 | grep -q mtu"));
+}
+
+// Replaces the rules by ones with these limits for pods.
+void set_limits(std::uint32_t new_connections, std::uint32_t open_connections) {
+  auto table = netfilter::Table::open("coxswain-kubelet");
+  REQUIRE(table.ok());
+  const auto pods = netfilter::Range::parse("10.244.0.0/24");
+  REQUIRE(table->commit(forwarding_rules({pods, pods, {}, new_connections, open_connections})).ok());
+  REQUIRE(netfilter::forget_flows([](const netfilter::Flow&) { return true; }).ok());
+}
+
+// Deletes the victim's flows to an address, and returns their number.
+std::size_t take_flows_to(const char* address) {
+  const auto count = netfilter::forget_flows([&](const netfilter::Flow& flow) {
+    return flow.source == parse_ipv4(kVictim) && flow.destination == parse_ipv4(address);
+  });
+  REQUIRE(count.ok());
+  return *count;
+}
+
+void send_to(const Descriptor& socket, const sockaddr_in& to, const std::string& bytes) {
+  REQUIRE(::sendto(socket.get(), bytes.data(), bytes.size(), 0, reinterpret_cast<const sockaddr*>(&to),
+                   sizeof to) >= 0);
+}
+
+constexpr const char *kSyn = "02", *kAck = "10", *kSynAck = "12";
+constexpr const char* kSilent = "192.0.2.77";  // sends no resets, which would end the flows
+
+// Sends TCP segments from one port of the victim to `count` ports of kSilent.
+void send_segments(const Network& net, const std::string& flags, std::uint16_t from, std::uint16_t count) {
+  const Descriptor raw(socket_in(net.victim.process(), AF_INET, SOCK_RAW, IPPROTO_TCP));
+  const std::string pseudo_header = address_bytes(kVictim) + address_bytes(kSilent) + bytes_of("00060014");
+  for (std::uint16_t to = 1; to <= count; ++to) {
+    const std::string tcp = netfilter::big_endian_16(from) + netfilter::big_endian_16(to) +
+                            bytes_of("000000010000000150" + flags + "ffff");
+    send_to(raw, socket_address(kSilent, 0), tcp + checksum(pseudo_header + tcp) + bytes_of("0000"));
+  }
+}
+
+// The attacker broadcasts from `count` ports, and the victim's server answers each.
+void answer_broadcasts(const Network& net, std::uint16_t count) {
+  const Descriptor raw(socket_in(net.attacker.process(), AF_INET, SOCK_RAW, IPPROTO_UDP));
+  const int on = 1;
+  REQUIRE(::setsockopt(raw.get(), SOL_SOCKET, SO_BROADCAST, &on, sizeof on) == 0);
+  // Without limits, one attacker stands for several.
+  REQUIRE(shell("nft insert rule ip coxswain-kubelet from_pods ip saddr 10.244.0.6 accept"));
+  for (std::uint16_t port = 1; port <= count; ++port) {
+    send_to(raw, socket_address("10.244.0.255", 0),
+            netfilter::big_endian_16(port) + netfilter::big_endian_16(kServerPort) + bytes_of("00080000"));
+    pollfd heard{net.in_victim.get(), POLLIN, 0};
+    REQUIRE(::poll(&heard, 1, 30'000) == 1);
+    REQUIRE(::recv(heard.fd, nullptr, 0, 0) == 0);
+    send_to(net.in_victim, socket_address(kAttacker, port), "x");
+  }
+}
+
+// Starts 100 flows from ordinary sockets of the victim to the node, and counts those that pass the rules.
+std::size_t own_flows(const Network& net, int type) {
+  const sockaddr_in node = socket_address(kBridgeAddress, kServerPort);
+  const Descriptor server(socket_in(::getpid(), AF_INET, SOCK_STREAM));
+  REQUIRE(::bind(server.get(), reinterpret_cast<const sockaddr*>(&node), sizeof node) == 0);
+  REQUIRE(::listen(server.get(), 128) == 0);
+  std::vector<Descriptor> clients;
+  for (int i = 0; i < 100; ++i) {
+    clients.emplace_back(socket_in(net.victim.process(), AF_INET, type | SOCK_NONBLOCK));
+    (void)::connect(clients.back().get(), reinterpret_cast<const sockaddr*>(&node), sizeof node);
+    if (type == SOCK_DGRAM) send_to(clients.back(), node, "x");
+  }
+  net.check_delivery(net.attacker, kVictim, datagram(kAttacker, kVictim), true);  // waits for the kernel
+  return take_flows_to(kBridgeAddress);
+}
+
+TEST_CASE("a pod's replies do not use up the limits for its own connections") {
+  if (!own_network()) return;
+  const bool by_rate = GENERATE(false, true), by_broadcast = GENERATE(false, true);
+  CAPTURE(by_rate, by_broadcast);
+  const Network net;
+  set_limits(by_rate ? 200 : 100'000, by_rate ? 16'384 : 4096);
+  // An ACK without a conntrack entry is what a server retransmits after a reset that only the node has seen.
+  if (by_broadcast)
+    answer_broadcasts(net, 6000);
+  else
+    send_segments(net, kAck, kServerPort, 6000);
+  CHECK(own_flows(net, SOCK_DGRAM) >= 65);  // some source ports share a group of the reserve
+  CHECK(own_flows(net, SOCK_STREAM) == 100);
+  const std::size_t replies = take_flows_to(by_broadcast ? kAttacker : kSilent);
+  CHECK(replies >= 2000);
+  CHECK(replies < 5900);
+}
+
+TEST_CASE("a pod's SYNs are limited, and its SYN-ACKs do not count") {
+  if (!own_network()) return;
+  const Network net;
+  for (const bool by_rate : {false, true}) {
+    set_limits(by_rate ? 8 : 1000, by_rate ? 1000 : 80);
+    send_segments(net, kSynAck, kServerPort, 300);
+    CHECK(take_flows_to(kSilent) == 0);
+    send_segments(net, kSyn, 40'000, 300);
+    const std::size_t flows = take_flows_to(kSilent);
+    CHECK(flows >= 60);
+    CHECK(flows < 150);
+  }
+}
+
+TEST_CASE("a pod's packets without ports are limited, too") {
+  if (!own_network()) return;
+  const Network net;
+  for (const char* payload : {"", "xx"}) {
+    set_limits(1000, 16);
+    for (int protocol = 150; protocol < 250; ++protocol)
+      send_to(Descriptor(socket_in(net.victim.process(), AF_INET, SOCK_RAW, protocol)),
+              socket_address(kBridgeAddress, 0), payload);
+    const std::size_t flows = take_flows_to(kBridgeAddress);
+    CHECK(flows > 0);
+    CHECK(flows < 50);
+  }
+  CHECK(shell("nft list table ip coxswain-kubelet | unshare --net nft -f -"));
 }
 
 // A tagged frame would bypass the IPv4 rules on the bridge, and the receiver ignores the tag of VLAN 0.

@@ -111,7 +111,8 @@ FlowCounts flows_to_forget(const FlowCounts& outside, std::size_t used, std::siz
 }
 
 FlowCounts pod_flows_to_forget(const FlowCounts& of_pods, std::size_t most) {
-  // The rules allow a sixteenth of the table for TCP and UDP, and another one for the other protocols.
+  // The rules allow a sixteenth of the table for TCP connections, and another one for other flows. A crowded
+  // table has no room for the reserve of a pod that has used up both.
   const std::size_t share = most / 8;
   FlowCounts out;
   Senders open, closed;
