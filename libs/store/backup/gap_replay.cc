@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <map>
 #include <span>
+#include <utility>
 
 namespace coxswain::store {
 namespace {
@@ -30,18 +31,22 @@ raft::Index find_position(const StateRemains& stored, const std::vector<raft::En
   // interrupted.
   if (stored.revision == stored.applied.revision || stored.last_event != stored.revision) return 0;
   raft::Index position = 0;
-  Revision replaced = -1;
+  std::pair<Revision, Revision> latest{-1, -1};
   for (const raft::Entry& entry : entries) {
     if (entry.kind != raft::EntryKind::kData || entry.data == nullptr) continue;
     const Txn txn = decode_command(*entry.data).value_or(Command()).txn;
     if (txn.ops.empty() || txn.compares.empty() || txn.compares[0].key != txn.ops[0].key) continue;
     const EntryPtr version = stored.newest.find(txn.ops[0].key);
     if (!has_written(txn.ops[0], version) || version->mod_revision != stored.revision) continue;
-    // Other updates may have written the same value, so the compared revision identifies the entry.
-    const Revision compared = txn.compares[0].mod_revision;
-    if (compared <= replaced || compared >= stored.revision) continue;
+    // A negative revision means that the transaction depended on one that failed.
+    const auto [oldest, newest] = std::ranges::minmax(txn.compares, {}, &Compare::mod_revision);
+    if (oldest.mod_revision < 0 || newest.mod_revision >= stored.revision) continue;
+    // Other updates and failed attempts may have the same value, so the compared revisions identify the
+    // entry.
+    const std::pair compared(txn.compares[0].mod_revision, newest.mod_revision);
+    if (compared <= latest) continue;
     position = entry.index;
-    replaced = compared;
+    latest = compared;
   }
   return position;
 }

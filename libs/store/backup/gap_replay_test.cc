@@ -10,6 +10,7 @@
 
 #include "libs/store/conformance/stores.h"
 #include "libs/store/member/member.h"
+#include "libs/store/pipeline.h"
 
 namespace coxswain::store::testing {
 namespace {
@@ -137,6 +138,23 @@ TEST_CASE("a creation that was refused does not displace a later one") {
   CHECK(replay_over_gaps(stored, log, &state).value().revision == 10);
   CHECK(state.snapshot().index.find("later") != nullptr);
   if (stored.applied.swept == 0) CHECK(state.snapshot().index.find("refused") == nullptr);
+}
+
+TEST_CASE("a failed attempt is not mistaken for the last write of the state") {
+  const auto create = [](Revision quota) {
+    return Txn{{{"key", 0}, {"quota", quota}}, {put("key", "value"), put("quota", "1")}};
+  };
+  const Revision failed = GENERATE(as<Revision>(), kFailedRevision, kPendingRevision, 5);
+  // The port had an owner, which is no longer in the state.
+  const Txn refused{{{"refused", 0}, {"port", 0}}, {put("refused", ""), put("port", "")}};
+  StateRemains stored;
+  stored.take_version(make_entry("key", "value", 9, 9, 1));
+  stored.take_version(make_entry("quota", "1", 2, 9, 4));
+  stored.last_event = 9;
+  const std::vector log = {entry_of(20, create(failed)), entry_of(21, refused), entry_of(22, create(7))};
+  State state;
+  CHECK(replay_over_gaps(stored, log, &state).value().revision == 9);
+  CHECK(state.snapshot().index.find("refused") == nullptr);
 }
 
 TEST_CASE("a backup displaces neither a readable version nor a creation in the log") {
