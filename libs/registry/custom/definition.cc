@@ -338,7 +338,12 @@ void Definition::compile() const {
 std::string Definition::fingerprint_of(const json::Value& object) {
   std::string text = json::write(value_at(object, {"spec"}));
   json::write_to(value_at(object, {"status", "acceptedNames"}), text);
-  return object.get_string_path({"metadata", "uid"}) + "/" + std::to_string(fnv1a_64(text));
+  // Two specs with the same hash can be constructed, but their generations differ. A deletion also increments
+  // the generation. It does not count, because watches must continue until the objects are deleted.
+  const json::Value& metadata = value_at(object, {"metadata"});
+  const std::int64_t generation =
+      metadata.get_int("generation") - (metadata.get_string("deletionTimestamp").empty() ? 0 : 1);
+  return metadata.get_string("uid") + "/" + std::to_string(generation) + "/" + std::to_string(fnv1a_64(text));
 }
 
 const CustomKind* Definition::find_version(std::string_view api_version) const {

@@ -332,5 +332,18 @@ TEST_CASE("a newly started api-server serves custom kinds from its first respons
   CHECK(other.call("GET", "/apis/example.com/v3/shirts").code == 200);
 }
 
+TEST_CASE("the fingerprint of a definition changes with each new spec, but not with its deletion") {
+  Shop shop;
+  const auto patched = [&](const char* patch) {
+    return Definition::fingerprint_of(shop.ask("PATCH", kDefinition, 200, patch));
+  };
+  const std::string first = patched("{'metadata':{'finalizers':['example.com/keep']}}");
+  patched("[{'op':'replace','path':'/spec/versions/0/served','value':false}]");
+  const std::string last = patched("[{'op':'replace','path':'/spec/versions/0/served','value':true}]");
+  CHECK(last != first);
+  shop.ask("DELETE", kDefinition, 200);
+  CHECK(patched("{'metadata':{'labels':{'a':'b'}}}") == last);
+}
+
 }  // namespace
 }  // namespace coxswain::registry
