@@ -1,6 +1,7 @@
 #include "libs/registry/write/quota.h"
 
 #include <utility>
+#include <vector>
 
 #include "libs/common/base/strings.h"
 #include "libs/registry/write/admission.h"
@@ -52,26 +53,60 @@ bool fits_pipeline(const Attempt& attempt, const store::Pipeline& pipeline, cons
   return bytes <= kMostPipelinedQuotaBytes;
 }
 
+struct ChargedQuota {
+  json::Value quota;
+  const PendingQuota* base = nullptr;  // null if the stored state was charged
+};
+
+// Returns the quotas that the write changes. If `pipelined` is not null, charges their pending states, and
+// returns an error if the write cannot build on one of them.
+api::ApiResult<std::vector<ChargedQuota>> plan_charges(Attempt& attempt, const CountedWrite& write,
+                                                       const ObjectList& quotas,
+                                                       const PipelinedCharge* pipelined) {
+  const Operation& operation = attempt.operation;
+  const bool removes_quota =
+      attempt.removes && operation.group.empty() && operation.resource == "resourcequotas";
+  std::vector<ChargedQuota> charged;
+  for (const auto& stored : quotas) {
+    if (removes_quota && stored->get_string_path({"metadata", "name"}) == operation.name) continue;
+    const PendingQuota* base = nullptr;
+    if (pipelined != nullptr) {
+      const auto revision = parse_int64(stored->get_string_path({"metadata", "resourceVersion"}));
+      base = pipelined->find(key_of_quota(attempt, *stored), revision.value_or(0));
+    }
+    const json::Value& quota = base == nullptr ? *stored : base->quota;
+    QuotaCharge charge = write.charge(quota);
+    if (!charge.refused.empty()) return refused(attempt, charge.refused);
+    if (charge.used.is_null() && base != nullptr) {
+      const QuotaCharge of_stored = write.charge(*stored);
+      if (!of_stored.refused.empty() || !of_stored.used.is_null())
+        return refused(attempt, "only a stored quota can exempt a write");
+    }
+    if (charge.used.is_null() || operation.dry_run) continue;
+    charged.push_back({quota, base});
+    charged.back().quota["status"].set("used", std::move(charge.used));
+  }
+  return charged;
+}
+
+bool creates_duplicate(const Attempt& attempt) {
+  return attempt.operation.action == Action::kCreate && attempt.call.core.store.get(attempt.key()).ok();
+}
+
 // `pipelined` may be null.
-api::ApiResult<void> charge_quota(Attempt& attempt, const CountedWrite& write, const json::Value& stored,
-                                  PipelinedCharge* pipelined) {
-  const PendingQuota* base = nullptr;
-  if (pipelined != nullptr) {
-    const auto revision = parse_int64(stored.get_string_path({"metadata", "resourceVersion"}));
-    base = pipelined->find(key_of_quota(attempt, stored), revision.value_or(0));
+api::ApiResult<void> add_charges(Attempt& attempt, const CountedWrite& write, const ObjectList& quotas,
+                                 PipelinedCharge* pipelined) {
+  // Later writes must not build on a write that will probably fail, because they would fail with it.
+  if (pipelined != nullptr && creates_duplicate(attempt)) pipelined = nullptr;
+  auto charged = plan_charges(attempt, write, quotas, pipelined);
+  // The pending states may never be committed, so only the stored ones can refuse a write. If they accept
+  // it, it will probably fail too.
+  if (!charged.ok() && pipelined != nullptr) return add_charges(attempt, write, quotas, nullptr);
+  if (!charged.ok()) return charged.error();
+  for (auto& [quota, base] : *charged) {
+    change_too(attempt, "", "resourcequotas", quota);
+    if (pipelined != nullptr) pipelined->add(attempt.txn.compares.back(), base, std::move(quota));
   }
-  QuotaCharge charge = base == nullptr ? QuotaCharge() : write.charge(base->quota);
-  // The pending state may never be committed, so only the stored one can refuse a write or exempt it.
-  if (charge.used.is_null()) {
-    base = nullptr;
-    charge = write.charge(stored);
-  }
-  if (!charge.refused.empty()) return refused(attempt, charge.refused);
-  if (charge.used.is_null() || attempt.operation.dry_run) return {};
-  json::Value changed = base == nullptr ? stored : base->quota;
-  changed["status"].set("used", std::move(charge.used));
-  change_too(attempt, "", "resourcequotas", changed);
-  if (pipelined != nullptr) pipelined->add(attempt.txn.compares.back(), base, std::move(changed));
   return {};
 }
 
@@ -96,12 +131,7 @@ api::ApiResult<std::unique_ptr<PipelinedCharge>> charge_quotas(Attempt& attempt,
   const bool fits = store != nullptr && !keeps_losing && fits_pipeline(attempt, *store, *quotas);
   if (fits && !holds.pipeline->is_paused()) pipelined = std::make_unique<PipelinedCharge>(holds.pipeline);
 
-  const bool removes_quota =
-      attempt.removes && operation.group.empty() && operation.resource == "resourcequotas";
-  for (const auto& quota : *quotas) {
-    if (removes_quota && quota->get_string_path({"metadata", "name"}) == operation.name) continue;
-    COX_RETURN_IF_ERROR(charge_quota(attempt, write, *quota, pipelined.get()));
-  }
+  COX_RETURN_IF_ERROR(add_charges(attempt, write, *quotas, pipelined.get()));
   if (!attempt.changes_others)
     pipelined.reset();
   else if (store != nullptr && !fits)

@@ -114,3 +114,29 @@ TEST_CASE("writes under a quota do not wait for each other's commits") {
   CHECK(codes == std::vector{201, 201, 409, 201, 201, 403});
   CHECK(used(cluster) == R"({"configmaps":"4"})");
 }
+
+TEST_CASE("writes under a quota do not build on a write that will probably fail") {
+  Cluster cluster;
+  make_quota(cluster, R"({"configmaps":"2","pods":"1"})", R"({"configmaps":"0","pods":"0"})");
+  cluster.json("POST", kMaps, 201, map("old"));
+  const store::Txn unrelated{{}, {{store::Op::Type::kPut, "unrelated", ""}}};
+  std::promise<void> release;
+  cluster.store->txn(unrelated, [until = release.get_future().share()](const auto&) { until.wait(); });
+  while (!cluster.store->get("unrelated").ok()) std::this_thread::yield();
+  std::vector<std::shared_ptr<LocalExchange>> exchanges;
+  const auto create = [&](const std::string& path, const std::string& body) {
+    exchanges.push_back(std::make_shared<LocalExchange>(make_request("POST", path, body)));
+    cluster.registry->handle(exchanges.back());
+  };
+  create(kPods, pod("a"));
+  const int code = GENERATE(403, 409);
+  create(code == 403 ? kPods : kMaps, code == 403 ? pod("b") : map("old"));
+  create(kMaps, map("new"));
+  release.set_value();
+  REQUIRE(cluster.store->txn_wait(unrelated).ok());
+  CHECK(used(cluster) == R"({"configmaps":"2","pods":"1"})");  // without a second attempt
+
+  std::vector<int> codes;
+  for (const auto& exchange : exchanges) codes.push_back(exchange->wait_done() ? exchange->status() : 0);
+  CHECK(codes == std::vector{201, code, 201});
+}
