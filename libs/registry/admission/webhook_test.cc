@@ -8,9 +8,11 @@
 #include <cstdlib>
 #include <filesystem>
 #include <fstream>
+#include <future>
 #include <iterator>
 #include <mutex>
 #include <string>
+#include <thread>
 #include <vector>
 
 #include "libs/common/base/strings.h"
@@ -18,6 +20,7 @@
 #include "libs/common/pki/pki.h"
 #include "libs/registry/admission/test_admission.h"
 #include "libs/registry/test_cluster.h"
+#include "libs/registry/write/quota_pipeline.h"
 
 using namespace coxswain;            // NOLINT: a test
 using namespace coxswain::registry;  // NOLINT
@@ -180,4 +183,39 @@ TEST_CASE("a write that still waits for its webhook is not committed when the se
   cluster.registry->begin_shutdown();
   cluster.registry->end_shutdown();
   CHECK_FALSE(cluster.store->get("/registry/core/configmaps/default/m").ok());
+}
+
+TEST_CASE("a write does not pause the quota pipeline while it waits for a webhook") {
+  HeldWebhook webhook;
+  Cluster cluster;
+  const std::string quotas = "/api/v1/namespaces/default/resourcequotas",
+                    merge = "application/merge-patch+json";
+  cluster.json("POST", kMaps, 201, R"({"metadata":{"name":"m"}})");
+  cluster.json("POST", quotas, 201, R"({"metadata":{"name":"q"}})");
+  cluster.json("PATCH", quotas + "/q/status", 200,
+               R"({"status":{"hard":{"configmaps":"1"},"used":{"configmaps":"1"}}})", merge);
+  webhook.configure(cluster, 1);
+  const auto pipeline = QuotaPipeline::of(*store::pipeline_of(*cluster.store), "default");
+  const std::jthread client([&] {
+    const auto exchange = std::make_shared<LocalExchange>(make_request("DELETE", kMaps + "/m"));
+    cluster.registry->handle(exchange);
+    exchange->wait_done();
+  });
+  webhook.request(0);
+
+  // The ConfigMap changes just before the commit of its deletion, so the webhook is called again.
+  std::promise<void> release;
+  cluster.store->txn({{}, {{store::Op::Type::kPut, "unrelated", ""}}},
+                     [until = release.get_future().share()](const auto&) { until.wait(); });
+  while (!cluster.store->get("unrelated").ok()) std::this_thread::yield();
+  const std::string key = "/registry/core/configmaps/default/m";
+  std::string changed(cluster.store->get(key).value()->value);
+  changed.insert(changed.size() - 1, R"(,"data":{"a":"b"})");
+  cluster.store->txn({{}, {{store::Op::Type::kPut, key, changed}}}, [](const auto&) {});
+  webhook.answer(0, R"({"allowed":true})");
+  while (!pipeline->is_paused()) std::this_thread::yield();
+  release.set_value();
+  webhook.request(1);
+  CHECK_FALSE(pipeline->is_paused());
+  webhook.answer(1, R"({"allowed":true})");
 }

@@ -122,7 +122,7 @@ struct RunningWrite : std::enable_shared_from_this<RunningWrite> {
 
   void end_attempt(const std::shared_ptr<Attempt>& attempt, const api::ApiResult<void>& passed) {
     if (has_open_review(*call)) {
-      turn.reset();  // releases the lock, because the webhook may take long
+      release_shared();  // the webhook may take long
       object_turn.reset();
       return send_open_review(call, [self = shared_from_this()] { self->run(); });
     }
@@ -138,7 +138,7 @@ struct RunningWrite : std::enable_shared_from_this<RunningWrite> {
     // with other writes.
     if (object_turn != nullptr && call->exchange->closed()) return end(too_many_conflicts());
     if (needs_object_turn(*attempt)) {
-      turn.reset();
+      release_shared();
       if (!take_turn(std::string(attempt->current->key), &RunningWrite::hold_object)) return;
     }
     if (!passed.ok() || !attempt->questions.empty()) return ask(*attempt);
@@ -158,12 +158,19 @@ struct RunningWrite : std::enable_shared_from_this<RunningWrite> {
       turn.reset();
       return pipelined->commit(std::move(attempt->txn), on_commit(attempt));
     }
-    if (attempt->changes_others && turn == nullptr && !take_turn(write.ns, &RunningWrite::hold_shared))
+    if (needs_shared_turn(*attempt) && turn == nullptr && !take_turn(write.ns, &RunningWrite::hold_shared))
       return;
     call->core.store.txn(std::move(attempt->txn), on_commit(attempt));
   }
 
   bool keeps_losing() const { return kAttempts - attempts_left >= kConflictsBeforeLock; }
+
+  // The charges of a quota follow each other without a gap, so a client that changes the quota must queue up
+  // with them.
+  bool needs_shared_turn(const Attempt& attempt) const {
+    return attempt.changes_others || (keeps_losing() && attempt.operation.group.empty() &&
+                                      attempt.operation.resource == "resourcequotas");
+  }
 
   void end(api::ApiResult<Written> result) {
     object_turn.reset();
@@ -185,6 +192,10 @@ struct RunningWrite : std::enable_shared_from_this<RunningWrite> {
     return --attempts_left > 0;
   }
 
+  void release_shared() {
+    quota_holds.pause.reset();
+    turn.reset();
+  }
   void hold_shared(WriteTurns::Turn held) { turn = std::move(held); }
   void hold_object(WriteTurns::Turn held) {
     object_turn = TimedTurn::begin(std::move(held), *call->exchange);
@@ -226,7 +237,7 @@ struct RunningWrite : std::enable_shared_from_this<RunningWrite> {
   // The last webhook response starts the next attempt. If another writer has changed the object meanwhile,
   // the plugins call their webhooks again.
   void ask(const Attempt& attempt) {
-    turn.reset();  // releases the lock, because the webhooks may take long
+    release_shared();  // the webhooks may take long
     const store::Revision revision = attempt.current == nullptr ? 0 : attempt.current->mod_revision;
     if (const store::Revision before = std::exchange(asked_about, revision);
         before != 0 && before != revision) {
@@ -251,7 +262,7 @@ struct RunningWrite : std::enable_shared_from_this<RunningWrite> {
   void finish(const std::shared_ptr<Attempt>& attempt, Result<store::TxnResult> result) {
     if (!result.ok()) return write.done(status_of_store_error(result.error()));
     if (result->succeeded) {
-      turn.reset();
+      release_shared();
       object_turn.reset();
       return answer(attempt, committed(*attempt, *result));
     }
