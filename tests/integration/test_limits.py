@@ -3,6 +3,7 @@
 import concurrent.futures
 import contextlib
 import random
+import threading
 
 from server import *
 from test_daemons import arguments
@@ -121,6 +122,32 @@ def test_pipelined_and_other_writes_keep_a_quota_exact(s):
     counts = {kind: len(s.call("GET", f"{CORE}/{kind}").json()["items"]) for kind in hard}
     equal(used(s), {kind: str(count) for kind, count in counts.items()}, "the usage")
     check(all(counts[kind] <= int(hard[kind]) for kind in hard), f"the limits hold: {counts}")
+
+
+def test_new_limits_apply_under_steady_writes(s):
+    stop = threading.Event()
+
+    def write():
+        connection, created = s.connect(), 0
+        while not stop.is_set():
+            created += s.call("POST", f"{CORE}/configmaps", {"metadata": {"generateName": "m"}}, connection=connection).status == 201
+        return created
+
+    with controllers(s), concurrent.futures.ThreadPoolExecutor(32) as clients:
+        wait_until("the namespace has its own ConfigMap", 30, lambda: s.call("GET", f"{CORE}/configmaps").json()["items"])
+        equal(s.call("POST", QUOTAS, {"metadata": {"name": "q"}, "spec": {"hard": {"configmaps": "9M"}}}).status, 201, "the quota")
+        wait_used(s, {"configmaps": "1"})
+        writers = [clients.submit(write) for _ in range(32)]
+        try:
+            for hard in ({"configmaps": "8M"}, {"configmaps": "7M", "secrets": "1"}, {"configmaps": "6M", "pods": "1"}):
+                patch = {"spec": {"hard": {"secrets": None, **hard}}}
+                equal(s.call("PATCH", f"{QUOTAS}/q", patch, MERGE).status, 200, "the new limits")
+                wait_until(f"the limits are {hard}", 10, lambda: status_of(s, f"{QUOTAS}/q")["hard"] == hard)
+                equal(set(used(s)), set(hard), "each limit has a usage")
+        finally:
+            stop.set()
+        created = sum(writer.result() for writer in writers)
+        equal(used(s)["configmaps"].replace("k", "000"), str(created + 1), "no charge is lost")
 
 
 def test_evictions_obey_a_budget(s):

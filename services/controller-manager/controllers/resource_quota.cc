@@ -49,6 +49,30 @@ constexpr client::ResourceInfo kKinds[] = {
     {"resource.k8s.io", "v1", "ResourceClaim", "resourceclaims", true},
 };
 
+// Returns a merge patch that gives `quota` the limits in `status`, or null if it has them already. The patch
+// needs no resourceVersion, because it does not set any usage that the api-server is tracking.
+json::Value patch_of_limits(const json::Value& quota, const json::Value& status) {
+  const api::Amounts before = api::amounts_of(quota.find_path({"status", "hard"}));
+  const api::Amounts after = api::amounts_of(status.find("hard"));
+  json::Object hard = api::to_json(after).as_object(), used;
+  for (const auto& [name, most] : before) {
+    if (after.contains(name)) continue;
+    hard.append(name, nullptr);
+    used.append(name, nullptr);
+  }
+  // A limit without a usage would refuse all new objects.
+  const api::Amounts tracked = api::amounts_of(quota.find_path({"status", "used"}));
+  for (const auto& [name, amount] : api::amounts_of(status.find("used"))) {
+    if (!before.contains(name) || !tracked.contains(name)) used.append(name, amount.to_string());
+  }
+  if (before == after && used.empty()) return nullptr;
+  json::Value patch = json::Value::object();
+  patch["metadata"].set("uid", quota.get_string_path({"metadata", "uid"}));
+  patch["status"].set("hard", std::move(hard));
+  patch["status"].set("used", std::move(used));
+  return patch;
+}
+
 class ResourceQuotas {
  public:
   explicit ResourceQuotas(Context& context)
@@ -65,11 +89,9 @@ class ResourceQuotas {
     if (!sum.knows_all()) {
       if (const auto counted = count(id.ns, sum); !counted.ok()) return counted.error();
     }
-    json::Value status = sum.status();
+    const json::Value status = sum.status();
     if (const json::Value* before = quota->find("status"); before == nullptr || !(*before == status)) {
-      json::Value update = *quota;
-      update.set("status", std::move(status));
-      const auto written = context_.client.update_json(kQuotas, id.ns, id.name, std::move(update), "status");
+      const auto written = write_status(id, *quota, status);
       if (!written.ok()) return ignore_not_found(written.error());
     }
     // A quota may name a kind that is not served yet. Once the kind is served, the api-server refuses to
@@ -91,6 +113,22 @@ class ResourceQuotas {
   }
 
  private:
+  // Under steady writes the update always conflicts, but new limits must still apply. The conflict is
+  // returned even then, so that the count is repeated.
+  api::ApiResult<void> write_status(const client::NamespacedName& id, const json::Value& quota,
+                                    const json::Value& status) {
+    json::Value update = quota;
+    update.set("status", status);
+    const auto written = context_.client.update_json(kQuotas, id.ns, id.name, std::move(update), "status");
+    if (written.ok()) return {};
+    if (!client::is_conflict(written.error())) return written.error();
+    const json::Value patch = patch_of_limits(quota, status);
+    if (patch.is_null()) return written.error();
+    const auto patched =
+        context_.client.patch_json(kQuotas, id.ns, id.name, client::PatchType::kMerge, patch, "status");
+    return patched.ok() ? written.error() : patched.error();
+  }
+
   api::ApiResult<void> count(const std::string& ns, QuotaSum& sum) {
     for (const client::ResourceInfo& kind : kKinds) COX_RETURN_IF_ERROR(count_kind(kind, ns, sum));
     if (!sum.has_others()) return {};
