@@ -129,6 +129,7 @@ ProbeOutcome grpc_check(const v1::GRPCAction& action, const std::string& ip, std
   request.path = "/grpc.health.v1.Health/Check";
   request.user_agent = agent_of("kube-probe");
   request.timeout_ms = timeout_ms;
+  request.max_message_bytes = kMostBodyBytes;  // a real answer has two bytes
   if (action.service && !action.service->empty()) grpc::put_field(&request.message, 1, *action.service);
   const grpc::CallAnswer answer = grpc::call_once(request, stop);
   const std::string where = "\"" + ip + ":" + std::to_string(action.port) + "\"",

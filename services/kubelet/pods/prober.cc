@@ -1,8 +1,11 @@
 #include "services/kubelet/pods/prober.h"
 
+#include <pthread.h>
+
 #include <algorithm>
 
 #include "libs/common/base/clock.h"
+#include "libs/common/base/sleep.h"
 #include "services/kubelet/core/plan.h"
 
 namespace coxswain::kubelet {
@@ -10,6 +13,10 @@ namespace {
 
 constexpr std::int64_t kEagerPeriodMs = 1000;  // the probe period until a container is first ready
 constexpr std::int64_t kReportEveryMs = 5000;
+// A pod chooses its own timeouts, so the budget alone would not limit an answer that never ends.
+constexpr std::int64_t kMostProbeCpuMs = 500;
+constexpr std::int64_t kCheckCostsMs = 250;
+constexpr const char* kCheckCostsKey = "costs";  // the keys of probes contain a slash
 
 const char* kind_name(ProbeKind kind) {
   return kind == ProbeKind::kLiveness ? "Liveness" : kind == ProbeKind::kReadiness ? "Readiness" : "Startup";
@@ -118,7 +125,58 @@ void Prober::report(Target& target) {
   on_verdict_(target.pod_uid, target.id, verdict);
 }
 
+std::int64_t Prober::Attempt::cpu_us() const {
+  timespec now{};
+  ::clock_gettime(cpu_clock, &now);
+  return now.tv_sec * 1'000'000 + now.tv_nsec / 1000 - began_us;
+}
+
+// The probe waits in its pod's lane, which keeps the order, so that each probe of the pod gets its turn.
+bool Prober::wait_for_budget(const Target& target) {
+  std::unique_lock lock(mutex_);
+  const std::int64_t delay_ms = budget_.delay_ms(target.pod_uid, system_clock().now_ms());
+  lock.unlock();
+  return delay_ms == 0 || sleep_for_ms(delay_ms, target.stop.get_token());
+}
+
+ProbeOutcome Prober::run_and_charge(const Target& target, const v1::Probe& probe) {
+  Attempt attempt;
+  ::pthread_getcpuclockid(::pthread_self(), &attempt.cpu_clock);
+  attempt.began_us = attempt.cpu_us();
+  const std::stop_callback forward(target.stop.get_token(), [&] { attempt.stop.request_stop(); });
+  // This also runs when the probe throws.
+  const std::shared_ptr<void> unlist(nullptr, [&](void*) {
+    const std::lock_guard lock(mutex_);
+    std::erase(running_, &attempt);
+  });
+  {
+    const std::lock_guard lock(mutex_);
+    running_.push_back(&attempt);
+  }
+  queue_.add_after(kCheckCostsKey, kCheckCostsMs);
+  ProbeOutcome outcome =
+      run_probe_action(runtime_, target.id, target.spec, probe, target.ip, attempt.stop.get_token());
+  const std::lock_guard lock(mutex_);
+  budget_.charge(target.pod_uid, attempt.cpu_us(), system_clock().now_ms());
+  if (!attempt.stop.stop_requested()) return outcome;
+  return {false, "reading the answer took more than " + std::to_string(kMostProbeCpuMs) +
+                     " ms of CPU time: make the answer shorter"};
+}
+
+void Prober::check_costs() {
+  const std::lock_guard lock(mutex_);
+  budget_.forget_repaid(system_clock().now_ms());
+  for (Attempt* attempt : running_) {
+    if (attempt->cpu_us() > kMostProbeCpuMs * 1000) attempt->stop.request_stop();
+  }
+  if (!running_.empty()) queue_.add_after(kCheckCostsKey, kCheckCostsMs);
+}
+
 void Prober::dispatch(const std::string& key) {
+  if (key == kCheckCostsKey) {
+    queue_.done(key);
+    return check_costs();
+  }
   std::shared_ptr<Target> target;
   {
     const std::lock_guard lock(mutex_);
@@ -136,6 +194,7 @@ void Prober::run(const std::string& key, Target& target) {
   Track& track = target.tracks[index];  // the vector never changes; only one thread has this key
   if (const std::int64_t left_ms = track.due_ms - system_clock().now_ms(); left_ms > 0)
     return queue_.add_after(key, left_ms);  // the queue ends long delays early
+  if (!wait_for_budget(target)) return;
   const std::int64_t period_ms = to_ms(track.probe.periodSeconds > 0 ? track.probe.periodSeconds : 10);
   {
     const std::lock_guard lock(target.mutex);
@@ -145,8 +204,7 @@ void Prober::run(const std::string& key, Target& target) {
       return;
     }
   }
-  const ProbeOutcome outcome =
-      run_probe_action(runtime_, target.id, target.spec, track.probe, target.ip, target.stop.get_token());
+  const ProbeOutcome outcome = run_and_charge(target, track.probe);
   if (target.stop.stop_requested()) return;  // probing has been stopped meanwhile
   const std::lock_guard lock(target.mutex);
   if (!target.wants(track.kind)) return;

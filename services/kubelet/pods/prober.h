@@ -1,6 +1,9 @@
 // Runs liveness, readiness and startup probes of running containers. Each pod has a few threads of its own,
-// so that probes which get no answer hold up their own pod only.
+// so that probes which get no answer hold up their own pod only. So do probes whose answers cost much CPU
+// time.
 #pragma once
+
+#include <time.h>
 
 #include <functional>
 #include <map>
@@ -12,6 +15,7 @@
 
 #include "libs/common/threads/lanes.h"
 #include "libs/controllers/work_queue.h"
+#include "services/kubelet/core/probe_budget.h"
 #include "services/kubelet/core/probe_counter.h"
 #include "services/kubelet/runtime/runtime.h"
 
@@ -84,6 +88,15 @@ class Prober {
     bool stopping = false;        // guarded by mutex; see keep_readiness()
     bool wants(ProbeKind kind) const { return kind == ProbeKind::kReadiness || !stopping; }
   };
+  struct Attempt {
+    clockid_t cpu_clock{};  // of the thread that runs the probe
+    std::int64_t began_us = 0;
+    std::stop_source stop;
+    std::int64_t cpu_us() const;
+  };
+  bool wait_for_budget(const Target& target);  // returns false if probing has been stopped
+  ProbeOutcome run_and_charge(const Target& target, const v1::Probe& probe);
+  void check_costs();
   void dispatch(const std::string& key);
   void schedule(const std::string& key, Track& track, std::int64_t delay_ms);
   void run(const std::string& key, Target& target);
@@ -95,6 +108,8 @@ class Prober {
   WorkQueue queue_;
   std::mutex mutex_;
   std::map<std::string, std::shared_ptr<Target>> targets_;  // by container id; guarded by mutex_
+  ProbeBudget budget_;                                      // guarded by mutex_
+  std::vector<Attempt*> running_;                           // guarded by mutex_
   std::unique_ptr<Lanes> lanes_;
   std::jthread dispatcher_;
 };

@@ -36,6 +36,20 @@ std::shared_ptr<v1::Pod> ready_when(const v1::Probe& probe) {
   return pod;
 }
 
+// A command in the container "costly" keeps the calling thread busy until it is stopped, or its time is up.
+struct BusyRuntime : FakeRuntime {
+  using FakeRuntime::exec;
+  using FakeRuntime::FakeRuntime;
+  Result<ExecResult> exec(const std::string& id, const std::vector<std::string>&, std::int64_t timeout_ms,
+                          std::stop_token stop) override {
+    ++(id == "costly" ? costly : cheap);
+    const std::int64_t end_ms = system_clock().now_ms() + timeout_ms;
+    while (id == "costly" && !stop.stop_requested() && system_clock().now_ms() < end_ms) continue;
+    return ExecResult{0, ""};
+  }
+  std::atomic<int> costly{0}, cheap{0};
+};
+
 }  // namespace
 
 TEST_CASE("prober: gRPC health checks as upstream does them") {
@@ -51,6 +65,7 @@ TEST_CASE("prober: gRPC health checks as upstream does them") {
         if (service == "old") return {12, "unknown service grpc.health.v1.Health"};
         if (service == "slow") return {0, "", true};
         grpc::put_field(&status, 1, std::int64_t{service == "down" ? 2 : 1});
+        if (service == "long") grpc::put_field(&status, 2, std::string(11'000, 'x'));
         return {0, status};
       });
   CHECK(grpc_check(check(server.port()), "127.0.0.1", 20'000).success);
@@ -60,6 +75,7 @@ TEST_CASE("prober: gRPC health checks as upstream does them") {
     CHECK_FALSE(outcome.success);
     return outcome.message;
   };
+  CHECK_THAT(why("long"), Catch::Contains("health rpc probe failed"));
   CHECK(why("down") == "service unhealthy (responded with \"NOT_SERVING\")");
   CHECK(why("absent") == "error: health rpc probe failed: rpc error: code = NotFound desc = unknown service");
   CHECK(why("old") ==
@@ -207,4 +223,44 @@ TEST_CASE("prober: a probe that cannot be run does not make a container unready"
   prober.stop();
   CHECK(failures > 0);
   CHECK(unready == 0);
+}
+
+TEST_CASE("prober: a pod's probes get a twentieth of a core, and ordinary probes never wait") {
+  ProbeBudget budget;
+  std::int64_t costly_ms = 0;
+  for (std::int64_t now_ms = 0; now_ms < 100'000; now_ms += 100) {
+    budget.forget_repaid(now_ms);
+    REQUIRE(budget.delay_ms("ordinary", now_ms) == 0);
+    budget.charge("ordinary", 4'000, now_ms);
+    if (budget.delay_ms("costly", now_ms) > 0) continue;
+    budget.charge("costly", 100'000, now_ms);
+    costly_ms += 100;
+  }
+  CHECK(costly_ms == 5'300);
+}
+
+TEST_CASE("prober: a costly answer is cut off, and delays only its own pod, also after a restart") {
+  BusyRuntime runtime(system_clock());
+  std::atomic<bool> cut_off{false};
+  Prober prober(
+      runtime, [](const auto&...) {},
+      [&](const auto&, const auto&, const auto&, const std::string& message) {
+        cut_off = message.find("CPU time") != std::string::npos;
+      });
+  const auto wait_until = [](const auto& holds) {
+    for (int i = 0; i < 6'000 && !holds(); ++i) std::this_thread::sleep_for(std::chrono::milliseconds(5));
+    return holds();
+  };
+  v1::Probe probe;
+  probe.exec.emplace().command = {"true"};
+  probe.periodSeconds = 1;
+  probe.timeoutSeconds = 60;
+  prober.start(8);
+  prober.add("hostile", "costly", ready_when(probe), "c", "", 0, false, true);
+  REQUIRE(wait_until([&] { return cut_off.load(); }));
+  prober.remove("costly");
+  prober.add("hostile", "costly", ready_when(probe), "c", "", 0, false, true);
+  prober.add("other", "cheap", ready_when(probe), "c", "", 0, false, true);
+  CHECK(wait_until([&] { return runtime.cheap >= 2; }));
+  CHECK(runtime.costly == 1);
 }
