@@ -228,6 +228,7 @@ def test_restores_and_lost_keys(s):
                 wait_until("the Secret is read without a restart", 30, lambda: secrets(other) == {"a": CANARY})
             else:
                 coxctl(other, "store", "keys", "reset", "--yes")
+                equal(ask_for_token(other).status, 201, "the first request for a token")
                 equal(put_secret(other, "b").status, 201, "a new Secret")
                 equal(secrets(other), {"b": CANARY}, "after the reset")
             coxctl(other, "store", "keys", "status")

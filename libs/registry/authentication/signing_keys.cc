@@ -22,6 +22,11 @@ Result<SigningKeys::Private> parse_signing_key(std::string_view pem, store::Revi
 
 }  // namespace
 
+Result<store::Op> put_public_key_of(std::string_view pem) {
+  COX_ASSIGN_OR_RETURN(const SigningKeys::Private key, parse_signing_key(pem, 0));
+  return put_public_key(key.point);
+}
+
 Result<std::shared_ptr<const SigningKeys::Private>> SigningKeys::current() {
   const Result<store::EntryPtr> row = store_.get(kSigningKeyRow);
   const std::lock_guard lock(mutex_);

@@ -21,6 +21,9 @@ namespace coxswain::registry {
 
 inline constexpr std::string_view kSigningKeyRow = "/coxswain/service-account-key";
 
+// Returns the operation that stores the public key of a private key.
+Result<store::Op> put_public_key_of(std::string_view pem);
+
 // Thread-safe. No function waits for the store.
 class SigningKeys {
  public:

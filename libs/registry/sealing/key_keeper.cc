@@ -6,6 +6,7 @@
 
 #include "libs/common/log/log.h"
 #include "libs/registry/authentication/signing_keys.h"
+#include "libs/registry/sealing/erasure_requests.h"
 #include "libs/registry/sealing/ring_repair.h"
 #include "libs/registry/system/server_endpoints_plan.h"
 #include "libs/store/erasure.h"
@@ -134,31 +135,6 @@ Result<void> check_all_members_run(const store::GroupStatus& group, const std::v
                  "`coxctl store status` names them");
 }
 
-store::Revision last_erasure_request(const store::Store& store) {
-  const Result<store::EntryPtr> row = store.get(store::kErasureKey);
-  return row.ok() ? (*row)->mod_revision : 0;
-}
-
-// Deleted objects of a new prefix have plain versions, too. A new cluster, which gets its prefixes together
-// with its ring, has none.
-bool prefixes_need_erasure(const store::Store& store, const DataKeys& keys, store::Revision prefixes) {
-  return prefixes > std::max(last_erasure_request(store), keys.row->create_revision);
-}
-
-// With `is_due`, the values are still being rewritten, and the request will follow.
-std::vector<std::string> members_that_erase(const store::Store& store, const store::GroupStatus& group,
-                                            bool is_due) {
-  std::vector<std::string> ids;
-  const store::Revision request = last_erasure_request(store);
-  for (const store::MemberStatus& member : group.members) {
-    if ((request == 0 && !is_due) || !member.in_group) continue;
-    const Result<store::EntryPtr> done = store.get(store::erased_key(member.record.id));
-    if (is_due || !done.ok() || (*done)->value != std::to_string(request))
-      ids.push_back(std::to_string(member.record.id));
-  }
-  return ids;
-}
-
 }  // namespace
 
 KeyKeeper::KeyKeeper(store::Store& store, KeyWrapper& wrapper, CurrentKeys& keys, SealingOptions options,
@@ -202,7 +178,8 @@ Result<void> KeyKeeper::check_readers(const std::string& master) const {
         "a member of the store runs an earlier release, or has never run: `coxctl store status` names it");
   }
   COX_ASSIGN_OR_RETURN(const std::vector<LiveServer> servers, others());
-  return check_all_can_read(servers, master);
+  COX_RETURN_IF_ERROR(check_all_can_read(servers, master));
+  return prefixes().check_known_to(servers);
 }
 
 Result<store::Txn> KeyKeeper::plan_prefixes(const std::string& master) const {
@@ -448,21 +425,22 @@ Result<void> KeyKeeper::add_prefixes(const DataKeys& keys, const std::stop_token
 
 Result<void> KeyKeeper::rewrite(const DataKeysPtr& keys, const std::stop_token& stop) {
   COX_ASSIGN_OR_RETURN(const std::vector<LiveServer> servers, others());
+  const SealedPrefixes sealed = prefixes();
   bool has_older = false;
   for (const LiveServer& server : servers) {
-    has_older = has_older || !server.masters;
+    has_older = has_older || !server.masters || sealed.are_unknown_to(server);
     // Only one api-server re-encrypts Secrets: the one with the lowest address that has the master key. When
     // it dies, its lease expires.
-    if (server.address < options_.server && server.has(keys->ring.master)) {
+    if (server.address < options_.server && server.has(keys->ring.master) && !sealed.are_unknown_to(server)) {
       rewriting_ = {};
       return {};
     }
   }
   // A plain write that was in flight when its prefix was added may arrive behind the cursor. A condition in
   // each write would prevent that, but would slow down all kinds.
-  const SealedPrefixes sealed = prefixes();
+  const bool may_have_plain = sealed.resources().size() > 1 || rewriting_.left_plain;
   const std::int64_t now_ms = system_clock().now_ms();
-  if (sealed.resources().size() > 1 && now_ms >= rewriting_.began_ms + kLookIdleMs) rewriting_.again = true;
+  if (may_have_plain && now_ms >= rewriting_.began_ms + kLookIdleMs) rewriting_.again = true;
   if (rewriting_.to != keys->newest() || rewriting_.prefixes != sealed.revision() ||
       (rewriting_.done && rewriting_.again))
     rewriting_ = {.to = keys->newest(), .prefixes = sealed.revision(), .began_ms = now_ms};
@@ -538,6 +516,11 @@ Result<void> KeyKeeper::rewrite_some(const DataKeys& keys, const std::stop_token
   Cursor next = rewriting_.cursor;
   COX_ASSIGN_OR_RETURN(const std::vector<store::EntryPtr> entries, read_some(next));
   if (entries.empty()) return end_rewriting(keys, stop);
+  // A rescued store may have lost the list. The pass begins again with the restored prefixes.
+  if (store::Txn restore = prefixes().restore(entries, keys); !restore.ops.empty()) {
+    COX_RETURN_IF_ERROR(commit_txn(store_, std::move(restore), stop));
+    return {};
+  }
   std::vector<store::Txn> txns;
   std::vector<std::size_t> plain_txns;  // the indexes of those that replace a plain value
   std::int64_t failed = 0;
@@ -553,12 +536,22 @@ Result<void> KeyKeeper::rewrite_some(const DataKeys& keys, const std::stop_token
     txns.push_back(
         {{keys.unchanged(), {std::string(entry->key), entry->mod_revision}},
          {{store::Op::Type::kPut, std::string(entry->key), std::move(plain->bytes), plain->splice_at}}});
-    COX_RETURN_IF_ERROR(keys.seal(txns.back().ops.front()));
+    std::vector<store::Op>& ops = txns.back().ops;
+    // Earlier releases stored no public key, and tokens must stay valid without the master key.
+    if (entry->key == kSigningKeyRow)
+      if (Result<store::Op> put = put_public_key_of(ops.front().value); put.ok())
+        ops.push_back(*std::move(put));
+    COX_RETURN_IF_ERROR(keys.seal(ops.front()));
+  }
+  if (options_.admin != nullptr && !plain_txns.empty() && plain_mark(store_) == 0) {
+    const store::Op mark{store::Op::Type::kPut, std::string(kPlainMarkKey), "found"};
+    COX_RETURN_IF_ERROR(commit_txn(store_, {{}, {mark}}, stop));
   }
   COX_ASSIGN_OR_RETURN(const std::vector<Result<bool>> outcomes, commit_each(store_, txns, stop));
-  for (const std::size_t i : plain_txns)
-    if (outcomes[i].ok() || outcomes[i].error().code != ErrorCode::kInvalidArgument)
-      rewriting_.found_plain = true;
+  for (const std::size_t i : plain_txns) {
+    const bool too_large = !outcomes[i].ok() && outcomes[i].error().code == ErrorCode::kInvalidArgument;
+    (too_large ? rewriting_.left_plain : rewriting_.replaced_plain) = true;
+  }
   for (std::size_t i = 0; i < outcomes.size(); ++i) {
     const Result<bool>& written = outcomes[i];
     if (written.ok() && !*written) return {};  // a conflict: the values are read again
@@ -578,7 +571,15 @@ Result<void> KeyKeeper::end_rewriting(const DataKeys& keys, const std::stop_toke
   const bool ends_rotation = rewriting_.failed == 0 && ring != keys.ring;
   store::Txn txn = ends_rotation ? put_ring_and_copy(keys, ring) : store::Txn();
   const bool has_new_prefix = prefixes_need_erasure(store_, keys, rewriting_.prefixes);
-  if (options_.admin != nullptr && (ends_rotation || has_new_prefix || rewriting_.found_plain))
+  const store::Revision mark = plain_mark(store_);
+  const bool ends_plain = mark != 0 && !rewriting_.left_plain;
+  if (ends_plain) {
+    txn.compares.push_back({std::string(kPlainMarkKey), mark});
+    txn.ops.push_back({store::Op::Type::kDelete, std::string(kPlainMarkKey), {}});
+  }
+  // A value that stays too large must neither delay the erasure of the others, nor cause one in each pass.
+  const bool has_old_plain = ends_plain || rewriting_.replaced_plain || mark > last_erasure_request(store_);
+  if (options_.admin != nullptr && (ends_rotation || has_new_prefix || has_old_plain))
     txn.ops.push_back({store::Op::Type::kPut, std::string(store::kErasureKey), "requested"});
   if (!txn.ops.empty()) {
     // Otherwise the request would seem to cover a prefix that this pass has not rewritten.
@@ -611,7 +612,10 @@ Result<KeyStatus> KeyKeeper::status() {
   COX_ASSIGN_OR_RETURN(status.others, others());
   if (status.problem.empty() && keys->row != nullptr) {
     const Result<void> all = check_all_can_read(status.others, keys->ring.master);
-    if (!all.ok() && all.error().code == ErrorCode::kConflict) status.problem = all.error().message;
+    if (!all.ok() && all.error().code == ErrorCode::kConflict)
+      status.problem = all.error().message;
+    else if (const Result<void> known = prefixes().check_known_to(status.others); !known.ok())
+      status.problem = known.error().message;
   }
   if (status.problem.empty()) {
     const Result<std::int64_t> unreadable = delete_unreadable(*keys, INT64_MAX, /*dry_run=*/true, {});
@@ -633,7 +637,8 @@ Result<KeyStatus> KeyKeeper::status() {
   }
   status.resources = prefixes().resources();
   if (options_.admin != nullptr && keys->row != nullptr) {
-    const bool is_due = after_rewriting(keys->ring, store_.revision()) != keys->ring ||
+    const bool is_due = plain_mark(store_) != 0 ||
+                        after_rewriting(keys->ring, store_.revision()) != keys->ring ||
                         prefixes_need_erasure(store_, *keys, prefixes().revision());
     status.erasing = members_that_erase(store_, options_.admin->status(), is_due);
   }

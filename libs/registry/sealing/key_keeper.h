@@ -94,7 +94,8 @@ class KeyKeeper {
     KeyNumber to = 0;              // the target data key; 0 if another api-server rewrites
     store::Revision prefixes = 0;  // the version of the sealed prefixes
     std::int64_t began_ms = 0;
-    bool found_plain = false;
+    bool replaced_plain = false;
+    bool left_plain = false;  // a plain value was too large to be sealed
     Cursor cursor;
     std::int64_t failed = 0;
     bool done = false;

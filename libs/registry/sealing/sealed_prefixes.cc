@@ -17,9 +17,17 @@ constexpr std::string_view kPlainGroups[] = {
     "admissionregistration.k8s.io", "apiextensions.k8s.io", "apiregistration.k8s.io",
     "coordination.k8s.io",          "discovery.k8s.io",     "flowcontrol.apiserver.k8s.io",
     "rbac.authorization.k8s.io",    "scheduling.k8s.io"};
-constexpr std::string_view kPlainResources[] = {
-    "endpoints",       "ipaddresses.networking.k8s.io",  "namespaces", "nodes",
-    "serviceaccounts", "servicecidrs.networking.k8s.io", "services"};
+constexpr std::string_view kPlainResources[] = {"endpoints",
+                                                "ipaddresses.networking.k8s.io",
+                                                "limitranges",
+                                                "namespaces",
+                                                "networkpolicies.networking.k8s.io",
+                                                "nodes",
+                                                "pods",
+                                                "resourcequotas",
+                                                "serviceaccounts",
+                                                "servicecidrs.networking.k8s.io",
+                                                "services"};
 
 Result<std::string> prefix_of_resource(const std::string& name) {
   const auto refuse = [&name](const char* why) {
@@ -31,7 +39,7 @@ Result<std::string> prefix_of_resource(const std::string& name) {
       name.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789-.") != name.npos)
     return refuse("must look like configmaps or widgets.example.com");
   if (std::ranges::count(kPlainGroups, group) > 0 || std::ranges::count(kPlainResources, name) > 0)
-    return refuse("cannot be encrypted, because the api-server needs it while the master key is missing");
+    return refuse("cannot be encrypted, because the cluster needs it while the master key is missing");
   const Catalogue& catalogue = *Catalogue::built_in();
   if (const CatalogueEntry* kind = catalogue.find(group, plural)) return key_prefix(*kind->resource, "");
   const auto has_group = [&](const CatalogueEntry& kind) { return kind.resource->group == group; };
@@ -75,6 +83,31 @@ store::Txn SealedPrefixes::add(const std::vector<std::string>& wanted) const {
   if (row != nullptr) lines.insert(0, row->value);
   const std::string key(kSealedPrefixesKey);
   return {{{key, revision()}}, {{store::Op::Type::kPut, key, std::move(lines)}}};
+}
+
+store::Txn SealedPrefixes::restore(const std::vector<store::EntryPtr>& entries, const DataKeys& keys) const {
+  std::vector<std::string> lost;
+  for (const store::EntryPtr& entry : entries) {
+    // Only a value that can be decrypted proves that it was sealed under this name.
+    if (covers(entry->key) || !entry->key.starts_with(kObjectsPrefix) || !keys.open(*entry).ok()) continue;
+    const std::vector<std::string> parts = split(entry->key.substr(kObjectsPrefix.size()), '/');
+    if (parts.size() > 2) lost.push_back(std::string(kObjectsPrefix) + parts[0] + "/" + parts[1] + "/");
+  }
+  return add(lost);
+}
+
+bool SealedPrefixes::are_unknown_to(const LiveServer& server) const {
+  return row != nullptr && server.masters && !server.knows_prefixes;
+}
+
+Result<void> SealedPrefixes::check_known_to(const std::vector<LiveServer>& servers) const {
+  for (const LiveServer& server : servers)
+    if (are_unknown_to(server))
+      return make_error(ErrorCode::kConflict,
+                        "the api-server " + server.address +
+                            " runs an earlier release, which cannot decrypt the key that signs tokens: "
+                            "upgrade or stop it, and do not rotate or reset keys through it");
+  return {};
 }
 
 Result<std::vector<std::string>> prefixes_of_resources(std::string_view list) {

@@ -7,6 +7,7 @@
 #include <string_view>
 #include <vector>
 
+#include "libs/registry/sealing/data_keys.h"
 #include "libs/store/store.h"
 
 namespace coxswain::registry::sealing {
@@ -27,6 +28,13 @@ struct SealedPrefixes {
   std::vector<std::string> resources() const;
   // Returns the transaction that adds the missing ones of `wanted`. It is empty if none is missing.
   store::Txn add(const std::vector<std::string>& wanted) const;
+  // Like add(), for the resources of those `entries` that were sealed with `keys`.
+  store::Txn restore(const std::vector<store::EntryPtr>& entries, const DataKeys& keys) const;
+  // Returns true if the list exists, but the server's release seals only Secrets. An external etcd does not
+  // keep such a server out.
+  bool are_unknown_to(const LiveServer& server) const;
+  // Fails with kConflict if that holds for one of the servers.
+  Result<void> check_known_to(const std::vector<LiveServer>& servers) const;
 };
 
 // Returns the key prefixes for a list such as `configmaps,widgets.example.com`. Refuses unknown resources of

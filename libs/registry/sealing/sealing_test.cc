@@ -2,10 +2,13 @@
 #include <chrono>
 #include <future>
 #include <set>
+#include <stdexcept>
 #include <string>
 
 #include <catch2/catch.hpp>
 
+#include "libs/registry/authentication/signing_keys.h"
+#include "libs/registry/sealing/erasure_requests.h"
 #include "libs/registry/sealing/test_sealing.h"
 
 using namespace coxswain;
@@ -112,6 +115,7 @@ TEST_CASE("the names of resources become prefixes, unless they are wrong or need
       prefixes_of_resources("configmaps,events.events.k8s.io,as.b.c").value() ==
       std::vector<std::string>{"/registry/core/configmaps/", "/registry/core/events/", "/registry/b.c/as/"});
   for (const char* name : {"configmap", "deployments", "ingress.networking.k8s.io", "*.b.c", "a/b.c.d",
+                           "pods", "limitranges", "resourcequotas", "networkpolicies.networking.k8s.io",
                            "namespaces", "namespaces.", "namespaces.core", "roles.rbac.authorization.k8s.io"})
     CHECK(fails_with(prefixes_of_resources(name), ErrorCode::kInvalidArgument, name));
 }
@@ -147,6 +151,58 @@ TEST_CASE_METHOD(Sealing,
   rotate();
   CHECK(number_of("b") == 2);
   CHECK(sealed->get(maps + "b").value()->value == "two");
+  CHECK(sealed->keeper().status().value().resources == std::vector<std::string>{"secrets", "configmaps"});
+}
+
+TEST_CASE_METHOD(Sealing,
+                 "a late api-server that seals only Secrets stops rotations, but not the rewriting") {
+  const std::string maps = "/registry/core/configmaps/", late = "10.0.0.1:6443";
+  write("keys", key_line('a'));
+  start({.prefixes = {maps}});
+  put("ns/a", "one");
+  sealed.reset();
+  add_server(late, {{id_of('a')}});
+  std::string report(raw->get(std::string(kReportPrefix) + late).value()->value);
+  put_raw(std::string(kReportPrefix) + late, report.replace(report.find("knowsPrefixes"), 1, "x"));
+  put_raw(maps + "a", "plain");
+  start({.server = "10.0.0.2:6443"});
+  CHECK(fails_with(sealed->keeper().rotate({}), ErrorCode::kConflict, late));
+  CHECK(fails_with(sealed->keeper().reset(false, {}), ErrorCode::kConflict, late));
+  CHECK(sealed->keeper().status().value().problem.find(late) != std::string::npos);
+  CHECK(soon([&] { return is_sealed(raw->get(maps + "a").value()->value); }));
+}
+
+TEST_CASE_METHOD(Sealing, "the key that signs tokens is not sealed without its public key") {
+  const std::string row(registry::kSigningKeyRow);
+  put_raw(row, pki::TokenKey::make_pem().value());
+  const auto key = registry::SigningKeys(*raw).current().value();
+  start({.prefixes = {row}});
+  REQUIRE(soon([&] { return is_sealed(raw->get(row).value()->value); }));
+  CHECK(registry::SigningKeys(*raw).has_signed(key->point.x, "text", key->key.sign("text").value()));
+}
+
+TEST_CASE_METHOD(Sealing, "plain versions are erased although the api-server that rewrote them has crashed") {
+  put_raw(kSecrets + "ns/a", "plain");
+  before_range = [this](const std::string&) {
+    if (is_sealed(stored("ns/a"))) throw std::runtime_error("a crash");
+  };
+  start({.admin = store::admin_of(*raw)});
+  REQUIRE(soon([this] { return is_sealed(stored("ns/a")); }));
+  sealed.reset();
+  REQUIRE(last_erasure_request(*raw) == 0);
+  before_range = {};
+  start({.admin = store::admin_of(*raw)});
+  CHECK(soon([this] { return last_erasure_request(*raw) != 0; }));
+}
+
+TEST_CASE_METHOD(Sealing, "a plain value that was too large to be sealed is erased after it was replaced") {
+  put_raw(kSecrets + "ns/a", std::string(store::StoreLimits().max_value_bytes, 'x'));
+  start({.admin = store::admin_of(*raw)});
+  REQUIRE(soon([this] { return last_erasure_request(*raw) != 0; }));
+  const store::Revision replaced = put("ns/a", "small");
+  start({.admin = store::admin_of(*raw)});  // instead of waiting a minute for the next pass
+  CHECK(soon([&] { return last_erasure_request(*raw) > replaced; }));
+  CHECK(plain_mark(*raw) == 0);
 }
 
 TEST_CASE_METHOD(Sealing, "plain values of an earlier release are rewritten when that release has gone") {
