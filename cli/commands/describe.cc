@@ -18,7 +18,11 @@ std::vector<json::Value> events_of(Session& session, const ServedKind& kind, con
   options.field_selector = "involvedObject.kind=" + kind.kind +
                            ",involvedObject.name=" + object.get_string_path({"metadata", "name"});
   const std::string uid = object.get_string_path({"metadata", "uid"});
-  if (!uid.empty() && kind.kind != "Node") options.field_selector += ",involvedObject.uid=" + uid;
+  if (kind.kind == "Node")
+    options.field_selector +=
+        ",involvedObject.namespace=";  // any user can name a Node in the user's own namespace
+  else if (!uid.empty())
+    options.field_selector += ",involvedObject.uid=" + uid;
   std::vector<json::Value> events;
   // Without permission to read events, the object is shown without them.
   (void)session.api->for_each(client::kEvents, object.get_string_path({"metadata", "namespace"}), options,

@@ -200,7 +200,11 @@ def test_describe_node(s):
     pod = {"metadata": {"name": "web"}, "spec": {"nodeName": "n1", "containers": [
         {"name": "c", "image": "i", "resources": {"requests": {"cpu": "500m"}}}]}}
     equal(s.call("POST", "/api/v1/namespaces/default/pods", pod).status, 201, "a pod")
+    for message, home, namespace in (("genuine", "default", ""), ("forged", "kube-public", "kube-public")):
+        event = {"metadata": {"name": "e"}, "involvedObject": {"kind": "Node", "name": "n1", "namespace": namespace}, "message": message}
+        equal(s.call("POST", f"/api/v1/namespaces/{home}/events", event).status, 201, "an event")
     text = coxctl(s, "describe", "node", "n1")
+    check("genuine" in text and "forged" not in text, text)
     check("(1 in total)" in text and "500m (25%)" in text, text)
 
 
