@@ -48,12 +48,14 @@ void PodApiClient::stop() {
   runtime_classes_.stop();
 }
 
-api::ApiResult<void> PodApiClient::write_status(const v1::Pod& pod, const v1::PodStatus& status) {
+api::ApiResult<std::size_t> PodApiClient::write_status(const v1::Pod& pod, const v1::PodStatus& status) {
   const json::Value body = status_patch(pod.metadata.uid, status);
-  auto patched = client_.patch_json(client::resource_of<v1::Pod>(), pod.metadata.namespace_,
-                                    pod.metadata.name, client::PatchType::kStrategicMerge, body, "status");
+  const std::string path =
+      client::resource_of<v1::Pod>().path(pod.metadata.namespace_, pod.metadata.name, "status");
+  // patch_json() would drop the managedFields.
+  auto patched = client_.raw("PATCH", path, json::write(body), "application/strategic-merge-patch+json");
   if (!patched.ok()) return std::move(patched).error();
-  return {};
+  return json::write(*patched).size();
 }
 
 api::ApiResult<void> PodApiClient::delete_pod(const v1::Pod& pod) {

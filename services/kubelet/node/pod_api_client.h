@@ -24,7 +24,7 @@ class PodApiClient : public PodApi {
   void start();  // keeps Services and referenced objects fresh
   void stop();
 
-  api::ApiResult<void> write_status(const v1::Pod& pod, const v1::PodStatus& status) override;
+  api::ApiResult<std::size_t> write_status(const v1::Pod& pod, const v1::PodStatus& status) override;
   api::ApiResult<void> delete_pod(const v1::Pod& pod) override;
   api::ApiResult<v1::Node> node() override;
   void event(const v1::Pod& pod, const std::string& container, bool warning, const std::string& reason,

@@ -5,7 +5,7 @@ namespace coxswain::kubelet {
 FakePodApi::FakePodApi() = default;
 FakePodApi::~FakePodApi() = default;
 
-api::ApiResult<void> FakePodApi::write_status(const v1::Pod& pod, const v1::PodStatus& status) {
+api::ApiResult<std::size_t> FakePodApi::write_status(const v1::Pod& pod, const v1::PodStatus& status) {
   const std::lock_guard lock(mutex_);
   if (returns_from_its_end(pod.spec.restartPolicy, statuses[pod.metadata.uid], status))
     return api::bad_request("status.containerStatuses: may not be transitioned to non-terminated state");
@@ -14,7 +14,7 @@ api::ApiResult<void> FakePodApi::write_status(const v1::Pod& pod, const v1::PodS
     if (c.type == "Ready" && c.status == "True") once_ready.insert(pod.metadata.uid);
   }
   ++status_writes;
-  return {};
+  return std::size_t{0};
 }
 
 api::ApiResult<void> FakePodApi::delete_pod(const v1::Pod& pod) {

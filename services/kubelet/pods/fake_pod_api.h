@@ -19,7 +19,7 @@ class FakePodApi : public PodApi {
  public:
   FakePodApi();
   ~FakePodApi() override;
-  api::ApiResult<void> write_status(const v1::Pod& pod, const v1::PodStatus& status) override;
+  api::ApiResult<std::size_t> write_status(const v1::Pod& pod, const v1::PodStatus& status) override;
   api::ApiResult<void> delete_pod(const v1::Pod& pod) override;
   api::ApiResult<v1::Node> node() override;
   void change_node(const std::function<void(v1::Node&)>& change);

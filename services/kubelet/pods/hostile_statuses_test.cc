@@ -14,7 +14,7 @@ namespace {
 
 // Accepts only statuses of at most `room` bytes.
 struct FullApi : FakePodApi {
-  api::ApiResult<void> write_status(const v1::Pod& pod, const v1::PodStatus& status) override {
+  api::ApiResult<std::size_t> write_status(const v1::Pod& pod, const v1::PodStatus& status) override {
     const std::size_t bytes = json::write(to_json(status)).size();
     largest = std::max(largest, bytes);
     if (bytes > room) return api::request_too_large("the object is too large");
@@ -59,15 +59,15 @@ TEST_CASE("hostile pods: a stream of new pods does not delay the status of anoth
       status.phase = phase;
       writer->set(pod, status);
     }
-    api::ApiResult<void> write_status(const v1::Pod& pod, const v1::PodStatus& status) override {
+    api::ApiResult<std::size_t> write_status(const v1::Pod& pod, const v1::PodStatus& status) override {
       if (pod.metadata.uid == "victim") {
         if (status.phase == "Failed") before_victim = writes;
-        return {};
+        return std::size_t{0};
       }
       if (++writes == 5) set(victim_namespace, "victim", "Failed");
       for (const char* name : {"a", "b"})
         if (writes < 100) set("stream", name + std::to_string(writes), "Failed");
-      return {};
+      return std::size_t{0};
     }
     StatusWriter* writer = nullptr;
     std::string victim_namespace;

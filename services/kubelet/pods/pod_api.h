@@ -14,7 +14,8 @@ class PodApi {
  public:
   virtual ~PodApi() = default;
   // Replaces the pod's status; blocks for the answer. NotFound and Conflict (another uid): the pod is gone.
-  virtual api::ApiResult<void> write_status(const v1::Pod& pod, const v1::PodStatus& status) = 0;
+  // Returns the size of the stored pod, with the managedFields that the kubelet's copy lacks.
+  virtual api::ApiResult<std::size_t> write_status(const v1::Pod& pod, const v1::PodStatus& status) = 0;
   // Deletes the pod with grace period 0 and its uid as the precondition. Succeeds if the pod is gone already.
   virtual api::ApiResult<void> delete_pod(const v1::Pod& pod) = 0;
   // The Node object of this kubelet, as the API has it now; blocks for the answer.

@@ -24,9 +24,8 @@ constexpr std::size_t kBytesPerSecond = 32 << 10;
 
 // Each write makes the api-server and all watchers process the whole pod, and the pod's user does not pay for
 // that.
-std::chrono::seconds pause_after_write(const v1::Pod& pod, std::uint64_t writes) {
+std::chrono::seconds pause_after_write(std::size_t bytes, std::uint64_t writes) {
   if (writes < kWritesWithoutPause) return {};
-  const std::size_t bytes = json::write(to_json(pod)).size();
   return std::chrono::seconds(bytes <= kMostBytesWithoutPause ? 0 : bytes / kBytesPerSecond);
 }
 
@@ -42,9 +41,9 @@ bool is_refused(const api::Status& answer) {
 
 // Writes the longest form of the status that fits into the Pod object. `bytes` is the size of the full
 // status.
-api::ApiResult<void> write_what_fits(PodApi& pod_api, const v1::Pod& pod, const v1::PodStatus& status,
-                                     std::size_t bytes) {
-  const auto is_too_large = [](const api::ApiResult<void>& r) { return !r.ok() && r.error().code == 413; };
+api::ApiResult<std::size_t> write_what_fits(PodApi& pod_api, const v1::Pod& pod, const v1::PodStatus& status,
+                                            std::size_t bytes) {
+  const auto is_too_large = [](const auto& r) { return !r.ok() && r.error().code == 413; };
   if (bytes <= kMostStatusBytes) {
     if (auto whole = pod_api.write_status(pod, status); !is_too_large(whole)) return whole;
   }
@@ -59,8 +58,8 @@ api::ApiResult<void> write_what_fits(PodApi& pod_api, const v1::Pod& pod, const 
 
 // If the API refuses a part of the status, the cluster must still learn the phase, the readiness and the
 // address. Otherwise Services would keep an address that may soon belong to another pod.
-api::ApiResult<void> write_what_is_accepted(PodApi& pod_api, const v1::Pod& pod, const v1::PodStatus& status,
-                                            std::size_t bytes) {
+api::ApiResult<std::size_t> write_what_is_accepted(PodApi& pod_api, const v1::Pod& pod,
+                                                   const v1::PodStatus& status, std::size_t bytes) {
   const auto written = write_what_fits(pod_api, pod, status, bytes);
   if (written.ok() || (written.error().code != 400 && written.error().code != 422) ||
       client::is_of_another_object(written.error()))
@@ -162,7 +161,7 @@ void StatusWriter::loop(std::stop_token stop) {
     last_namespace_ = item.pod->metadata.namespace_;
     lock.unlock();
     const auto written = write_what_is_accepted(pod_api_, *item.pod, item.status, item.text.size());
-    const std::chrono::seconds pause = pause_after_write(*item.pod, item.writes);
+    const std::chrono::seconds pause = pause_after_write(written.ok() ? *written : 0, item.writes);
     lock.lock();
     const auto it = items_.find(uid);
     if (it == items_.end()) continue;

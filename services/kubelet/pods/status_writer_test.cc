@@ -27,7 +27,7 @@ v1::PodStatus status_with(const std::string& message) {
 // An API in which the pod "0" gets a new status during each write of its status.
 class RestlessPod : public FakePodApi {
  public:
-  api::ApiResult<void> write_status(const v1::Pod& pod, const v1::PodStatus&) override {
+  api::ApiResult<std::size_t> write_status(const v1::Pod& pod, const v1::PodStatus&) override {
     order += pod.metadata.uid;
     if (pod.metadata.uid == failing) {
       failing.clear();
@@ -37,7 +37,7 @@ class RestlessPod : public FakePodApi {
     }
     if (pod.metadata.uid == "0" && order.size() < 1'000)
       writer->set(pod_with_uid("0"), status_with(std::to_string(order.size())));
-    return {};
+    return std::size_t{0};
   }
   StatusWriter* writer = nullptr;
   std::string failing;  // the pod whose next status write fails
@@ -71,7 +71,7 @@ TEST_CASE("status writer: a failed status write is retried") {
 
 TEST_CASE("status writer: the phase and the address arrive even if the status of a container is refused") {
   struct Strict : FakePodApi {
-    api::ApiResult<void> write_status(const v1::Pod& pod, const v1::PodStatus& status) override {
+    api::ApiResult<std::size_t> write_status(const v1::Pod& pod, const v1::PodStatus& status) override {
       if (!status.containerStatuses.empty()) return api::Status(code, "", "wrong container");
       return FakePodApi::write_status(pod, status);
     }
@@ -93,10 +93,11 @@ TEST_CASE("status writer: the phase and the address arrive even if the status of
 
 TEST_CASE("status writer: a large pod whose status keeps changing waits, unless the change is urgent") {
   struct Counting : FakePodApi {
-    api::ApiResult<void> write_status(const v1::Pod& pod, const v1::PodStatus&) override {
+    api::ApiResult<std::size_t> write_status(const v1::Pod& pod, const v1::PodStatus&) override {
       if (pod.metadata.uid == "0") ++writes;
-      return {};
+      return stored_bytes;
     }
+    std::size_t stored_bytes = 0;
     std::atomic<int> writes = 0;
   } cluster;
   using Change = void (*)(v1::PodStatus&);
@@ -108,8 +109,8 @@ TEST_CASE("status writer: a large pod whose status keeps changing waits, unless 
       {"not ready", 1'000'000, [](v1::PodStatus& s) { s.conditions[0].status = "False"; }, false},
   }));
   INFO(name);
-  auto pod = std::make_shared<v1::Pod>(*pod_with_uid("0"));
-  pod->spec.hostname.assign(bytes, 'x');
+  const auto pod = pod_with_uid("0");
+  cluster.stored_bytes = bytes;
   v1::PodStatus status;
   status.conditions.emplace_back().type = "Ready";
   status.conditions[0].status = "True";
