@@ -3,5 +3,6 @@ coxswain_executable(kube-proxy SRCS main.cc changes.cc health_ports.cc DEPS cox_
 if(COXSWAIN_TESTS)
   coxswain_library(proxy_fake SRCS fake_kernel.cc DEPS cox_proxy)
 endif()
+coxswain_test(kube_proxy_packets_test SRCS forged_packets_test.cc DEPS cox_proxy cox_files)
 coxswain_test(kube_proxy_test SRCS captured_traffic_test.cc isolation_test.cc load_balancers_test.cc
   plan_test.cc rule_limits_test.cc test_node.cc proxy_test.cc DEPS cox_proxy_fake)

@@ -114,6 +114,20 @@ void add_hooks(Transaction& out) {
                             go_to("hide_source")});
 }
 
+// No flow starts at a ClusterIP. With a forged one, a client's later packets to the Service would count as
+// replies, and leave the node untranslated. A dropped packet leaves no conntrack entry. Clients rarely use
+// ports below 1024, so these stay open for SSH from a network that overlaps with the Service range.
+void drop_forged_services(const ProxySettings& around, Transaction& out) {
+  const Rule to_client_port{LoadField{PacketField::kDestinationPort, 0},
+                            Bits{0, big_endian_16(0xfc00), big_endian_16(0)},
+                            Compare{Compare::kNotEqual, 0, big_endian_16(0)}};
+  const Rule forged = connection_is_new() + kLoadSource + Rule{InSet{"cluster_ips", 0}} + to_client_port;
+  out.push_back(AddRule{"filter_input", forged + arrives_at("lo", false) + go_to("drop_service")});
+  if (around.pods.length == 0) return;
+  out.push_back(AddRule{"filter_forward", forged + address_in(PacketField::kDestinationAddress, around.pods) +
+                                              go_to("drop_service")});
+}
+
 // Pods of other nodes connect to a node port with their node's address as the source.
 void add_masquerading(const ProxySettings& around, Transaction& out) {
   out.push_back(
@@ -161,6 +175,7 @@ void add_shared_rules(const ProxySettings& around, Transaction& out) {
     out.push_back(AddChain{chain, {}});
   add_routing(around, out);
   add_hooks(out);
+  drop_forged_services(around, out);
   add_masquerading(around, out);
 }
 
