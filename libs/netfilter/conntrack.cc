@@ -30,11 +30,21 @@ std::uint32_t address_of(const AttributeReader& tuple, std::uint16_t which) {
   return ip ? AttributeReader(*ip).u32(which).value_or(0) : 0;
 }
 
-bool is_closed(const AttributeReader& entry) {
+std::string_view tcp_attribute(const AttributeReader& entry, std::uint16_t which) {
   const auto tcp = AttributeReader(entry.find(CTA_PROTOINFO).value_or("")).find(CTA_PROTOINFO_TCP);
-  const auto state = AttributeReader(tcp.value_or("")).find(CTA_PROTOINFO_TCP_STATE);
-  return state && state->size() == 1 &&
-         ((*state)[0] == TCP_CONNTRACK_TIME_WAIT || (*state)[0] == TCP_CONNTRACK_CLOSE);
+  return AttributeReader(tcp.value_or("")).find(which).value_or("");
+}
+
+bool is_closed(const AttributeReader& entry) {
+  const std::string_view state = tcp_attribute(entry, CTA_PROTOINFO_TCP_STATE);
+  return state.size() == 1 && (state[0] == TCP_CONNTRACK_TIME_WAIT || state[0] == TCP_CONNTRACK_CLOSE);
+}
+
+// The kernel sets this flag when it has missed the handshake, because it cannot check the windows then. A
+// conntrack mark would tell the same, but VPNs and firewalls route by those marks.
+bool is_picked_up(const AttributeReader& entry) {
+  const std::string_view flags = tcp_attribute(entry, CTA_PROTOINFO_TCP_FLAGS_ORIGINAL);
+  return !flags.empty() && (flags[0] & IP_CT_TCP_FLAG_BE_LIBERAL) != 0;
 }
 
 std::uint16_t tuple_port(std::string_view tuple, std::uint16_t which) {
@@ -63,6 +73,7 @@ bool read_flow(const AttributeReader& entry, Flow& out) {
   out.answered = (status & IPS_SEEN_REPLY) != 0;
   out.assured = (status & IPS_ASSURED) != 0;
   out.closed = is_closed(entry);
+  out.picked_up = is_picked_up(entry);
   return true;
 }
 

@@ -21,6 +21,7 @@ struct Flow {
   bool closed = false;             // a TCP connection that has ended
   std::string_view source_ipv6{};  // 16 bytes, valid during the call; the other addresses are 0 then
   std::uint16_t answers_port = 0;  // the port that replies
+  bool picked_up = false;          // a TCP flow that began without a SYN, so `source` may be the server
 };
 
 // Deletes the IPv4 flows for which `stale` returns true, and returns their number.

@@ -181,21 +181,29 @@ void limit_pods(const ForwardingOptions& options, Transaction& out) {
   const auto too_fast = [&](const char* set) {
     return source + Rule{MorePackets{set, 0, options.new_connections, options.new_connections * 10}};
   };
+  // TCP flows take the same masquerade ports with and without a SYN. With two full limits, one pod could take
+  // all ports for a destination.
+  const Rule too_many_without_syn{MoreConnections{"open_without_syn", 0, std::max(share / 4, 1u)}};
   const Transaction rules{AddSet{"new_connections", {Part::kAddress}, {}, true, false},
                           AddSet{"new_others", {Part::kAddress}, {}, true, false},
                           AddSet{"open_connections", {Part::kAddress, Part::kNumber}, {}, true, false},
                           AddSet{"open_others", {Part::kAddress, Part::kNumber}, {}, true, false},
+                          AddSet{"open_without_syn", {Part::kAddress, Part::kNumber}, {}, true, false},
                           AddChain{"from_pods", {}},
                           AddChain{"with_syn", {}},
+                          AddChain{"without_syn", {}},
                           AddChain{"with_ports", {}},
                           AddRule{"prerouting", address_in(PacketField::kSourceAddress, options.pods) +
                                                     packet_is_first() + go_to("from_pods")},
                           AddRule{"from_pods", packet_is_tcp_syn() + go_to("with_syn")},
+                          AddRule{"from_pods", protocol_is(IPPROTO_TCP) + go_to("without_syn")},
                           AddRule{"from_pods", too_fast("new_others") + go_to("reserve")},
-                          AddRule{"from_pods", protocol_is(IPPROTO_TCP) + go_to("with_ports")},
                           AddRule{"from_pods", protocol_is(IPPROTO_UDP) + go_to("with_ports")},
                           AddRule{"from_pods", by_peer + too_many("open_others") + go_to("reserve")},
                           AddRule{"with_ports", by_ports + too_many("open_others") + go_to("reserve")},
+                          AddRule{"without_syn", too_fast("new_others") + drop},
+                          AddRule{"without_syn", by_ports + too_many_without_syn + drop},
+                          AddRule{"without_syn", go_to("with_ports")},
                           AddRule{"with_syn", too_fast("new_connections") + drop},
                           AddRule{"with_syn", by_ports + too_many("open_connections") + drop}};
   out.insert(out.end(), rules.begin(), rules.end());

@@ -349,7 +349,7 @@ TEST_CASE("a pod's replies do not use up the limits for its own connections") {
   CHECK(own_flows(net, SOCK_DGRAM) >= 65);  // some source ports share a group of the reserve
   CHECK(own_flows(net, SOCK_STREAM) == 100);
   const std::size_t replies = take_flows_to(by_broadcast ? kAttacker : kSilent);
-  CHECK(replies >= 2000);
+  CHECK(replies >= (by_broadcast ? 2000 : 1000));
   CHECK(replies < 5900);
 }
 
@@ -365,6 +365,38 @@ TEST_CASE("a pod's SYNs are limited, and its SYN-ACKs do not count") {
     CHECK(flows >= 60);
     CHECK(flows < 150);
   }
+}
+
+// With the default limits, a destination has twice as many ports as a pod may have open connections.
+TEST_CASE("one pod cannot take all masquerade ports with SYNs and bare ACKs") {
+  if (!own_network()) return;
+  const Network net;
+  set_limits(100'000, 256);
+  send_segments(net, kSyn, 40'000, 600);
+  for (std::uint16_t from = 1; from <= 20; ++from) send_segments(net, kAck, from, 50);
+  const std::size_t flows = take_flows_to(kSilent);
+  CHECK(flows > 280);
+  CHECK(flows < 400);
+}
+
+TEST_CASE("the node's flows to a pod are deleted with the pod") {
+  if (!own_network()) return;
+  const Network net;
+  auto ports = PodPorts::open(kBridge);
+  REQUIRE(ports.ok());
+  {
+    const Pod gone("veth4", "02:42:0a:f4:00:08", "10.244.0.8");
+    REQUIRE((*ports)->bind(gone.process(), "02:42:0a:f4:00:08", "10.244.0.8/24").ok());
+    for (const char* pod : {"10.244.0.8", kVictim}) send_to(net.in_node, socket_address(pod, 7003), "x");
+  }
+  REQUIRE((*ports)->keep().ok());
+  std::set<std::string> left;
+  const auto note = [&](const netfilter::Flow& flow) {
+    if (flow.port == 7003) left.insert(ipv4_text(flow.destination));
+    return false;
+  };
+  REQUIRE(netfilter::forget_flows(note).ok());
+  CHECK(left == std::set<std::string>{kVictim});
 }
 
 TEST_CASE("a pod's packets without ports are limited, too") {

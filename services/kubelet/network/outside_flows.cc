@@ -7,6 +7,7 @@
 #include <chrono>
 #include <cstring>
 #include <fstream>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -91,6 +92,27 @@ Result<std::set<std::uint64_t>> own_senders() {
   return out;
 }
 
+// The pod or other machine that a flow counts against.
+struct Owner {
+  std::uint64_t sender;
+  bool is_pod;
+};
+
+// Returns nullopt for the node's own flows. The node's address as the source does not prove that the node
+// wants a flow: a client can end its entry and then provoke a packet, and a pod can keep any of its entries
+// from expiring.
+std::optional<Owner> owner_of(const Flow& flow, const netfilter::Range& pods,
+                              const std::set<std::uint64_t>& own) {
+  const auto is_own = [&](std::uint64_t sender) {
+    return sender >> 24 == IN_LOOPBACKNET || own.contains(sender);
+  };
+  if (!is_own(sender_of(flow))) return Owner{sender_of(flow), pods.contains(flow.source)};
+  if (!flow.source_ipv6.empty() || is_own(flow.answers)) return std::nullopt;
+  const bool to_pod = pods.contains(flow.answers);
+  if (!to_pod && !flow.picked_up) return std::nullopt;
+  return Owner{flow.answers, to_pod};
+}
+
 }  // namespace
 
 FlowCounts flows_to_forget(const FlowCounts& outside, std::size_t used, std::size_t most) {
@@ -132,26 +154,26 @@ Result<MadeRoom> make_room(const netfilter::Range& pods, std::size_t most) {
   MadeRoom out;
   if (!is_crowded(used_entries(), most)) return out;
   COX_ASSIGN_OR_RETURN(const std::set<std::uint64_t> own, own_senders());
-  const auto loopback = netfilter::Range::parse("127.0.0.0/8");
   FlowCounts outside, of_pods;
   std::size_t used = 0;  // the kernel's count includes expired entries
   COX_RETURN_IF_ERROR(netfilter::forget_flows_with_ipv6([&](const Flow& flow) {
     ++used;
-    if (!loopback.contains(flow.source) && !own.contains(sender_of(flow)))
-      ++(pods.contains(flow.source) ? of_pods : outside).of[kind_of(flow)][sender_of(flow)];
+    if (const auto owner = owner_of(flow, pods, own))
+      ++(owner->is_pod ? of_pods : outside).of[kind_of(flow)][owner->sender];
     return false;
   }));
   of_pods = is_crowded(used, most) ? pod_flows_to_forget(of_pods, most) : FlowCounts{};
   outside = flows_to_forget(outside, used - total(of_pods), most);
   if (total(of_pods) + total(outside) == 0) return out;
   const auto is_chosen = [&](const Flow& flow) {
-    const bool is_of_pod = pods.contains(flow.source);
-    Senders& senders = (is_of_pod ? of_pods : outside).of[kind_of(flow)];
-    const auto found = senders.find(sender_of(flow));
+    const auto owner = owner_of(flow, pods, own);
+    if (!owner) return false;
+    Senders& senders = (owner->is_pod ? of_pods : outside).of[kind_of(flow)];
+    const auto found = senders.find(owner->sender);
     if (found == senders.end() || found->second == 0) return false;
     --found->second;
-    if (is_of_pod && !flow.closed) out.greedy_pods.insert(flow.source);
-    if (!is_of_pod && flow.assured) out.crowded.insert(flow.protocol);
+    if (owner->is_pod && !flow.closed) out.greedy_pods.insert(static_cast<netfilter::Address>(owner->sender));
+    if (!owner->is_pod && flow.assured) out.crowded.insert(flow.protocol);
     return true;
   };
   COX_ASSIGN_OR_RETURN(out.forgotten, netfilter::forget_flows_with_ipv6(is_chosen));

@@ -182,6 +182,30 @@ TEST_CASE("a pod that has got around its limit loses connections, and the node a
   CHECK(made->crowded.empty());
 }
 
+TEST_CASE("flows that a client provokes from the node's servers count against that client") {
+  if (!own_network()) return;
+  const bool by_pod = GENERATE(false, true);
+  CAPTURE(by_pod);
+  Node node;
+  const char *client = by_pod ? "10.244.0.5" : kFlooder, *server = by_pod ? "10.244.0.1" : kOwnAddress;
+  node.connect((by_pod ? node.pod : node.neighbour).process(), client, server, 120);
+  // An attacker ends the entries with resets that the server ignores, and waits for ten seconds.
+  REQUIRE(netfilter::forget_flows([](const netfilter::Flow&) { return true; }).ok());
+  for (std::size_t i = 0; i < node.held.size(); i += 2) {
+    char byte = 0;
+    REQUIRE(::send(node.held[i + 1].get(), &byte, 1, 0) == 1);
+    REQUIRE(::recv(node.held[i].get(), &byte, 1, 0) == 1);
+  }
+  REQUIRE(flows_of(server) == 120);
+  // The node's own connections stay, even those to the attacker.
+  node.server = bound(node.neighbour.process(), SOCK_STREAM, at(kFlooder, 7004));
+  REQUIRE(::listen(node.server.get(), 100) == 0);
+  node.connect(::getpid(), kOwnAddress, kFlooder, 100);
+  REQUIRE(make_room(kPods, 128).ok());
+  CHECK(flows_where([](const netfilter::Flow& flow) { return flow.picked_up; }) <= (by_pod ? 16 : 32));
+  CHECK(flows_where([](const netfilter::Flow& flow) { return flow.port == 7004; }) == 100);
+}
+
 TEST_CASE("closed connections are deleted before open ones") {
   if (!own_network()) return;
   Node node;

@@ -254,7 +254,8 @@ void PodPorts::forget(const std::vector<Address>& gone) {
     if (!unpinned.ok() && unpinned.error().code != ErrorCode::kNotFound)
       log_warning("cannot free the address of a pod", {{"error", unpinned.error().message}});
   }
-  const auto forgotten = forget_flows([&](const Flow& flow) { return free.count(flow.source) > 0; });
+  const auto forgotten = forget_flows(
+      [&](const Flow& flow) { return free.contains(flow.source) || free.contains(flow.destination); });
   if (!forgotten.ok())
     log_warning("cannot delete the conntrack entries of a removed pod",
                 {{"error", forgotten.error().message}});
