@@ -18,6 +18,8 @@ constexpr int kNewConnections = 4, kKeptConnections = 1'000;  // limits per thre
 constexpr std::string_view kNoAnswer = "ConnectionError";  // Status::reason when there was no answer at all
 
 Status from_transport(const Error& error) {
+  // The client refused to send the request. Callers must back off, and not wait for the server to return.
+  if (error.code == ErrorCode::kInvalidArgument) return api::bad_request(error.message);
   Status status;
   status.code = error.code == ErrorCode::kDeadlineExceeded ? 504 : 503;
   status.reason = kNoAnswer;

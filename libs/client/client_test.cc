@@ -54,6 +54,8 @@ TEST_CASE("errors are told apart") {
   const std::vector<Row> rows = {
       {make_error(ErrorCode::kUnavailable, "refused"), 503, is_connection_error},
       {make_error(ErrorCode::kDeadlineExceeded, "slow"), 504, is_connection_error},
+      {make_error(ErrorCode::kInvalidArgument, "not sent"), 400,
+       [](const Status& status) { return !is_connection_error(status); }},
       {answer_of(404, R"({"reason":"NotFound","message":"m"})"), 404, is_not_found},
       {answer_of(409, R"({"reason":"Conflict"})"), 409, is_conflict},
       {answer_of(409, R"({"reason":"AlreadyExists"})"), 409, is_already_exists},
