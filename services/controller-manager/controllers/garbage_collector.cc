@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "libs/api/meta/group_version.h"
+#include "libs/api/meta/names.h"
 #include "libs/client/discovery.h"
 #include "libs/common/base/sleep.h"
 #include "libs/common/base/text_map.h"
@@ -37,6 +38,27 @@ constexpr std::int64_t kFirstListMs = 30'000;
 // Each owner that is not in the graph costs a request to the API. Most objects have one or two owners. An
 // object with thousands waits for a dedicated worker, so that all other objects are collected meanwhile.
 constexpr std::size_t kFewOwners = 4;
+
+// Paces the requests for owners, because one write can name thousands of them. Thread-safe.
+class LookupPace {
+ public:
+  explicit LookupPace(std::int64_t per_second) : interval_ms_(1'000 / per_second) {}
+  // Waits for at most one interval for each worker, so it need not be interruptible.
+  void wait() {
+    std::unique_lock lock(mutex_);
+    const std::int64_t now_ms = system_clock().now_ms();
+    paid_until_ms_ = std::max(paid_until_ms_, now_ms) + interval_ms_;
+    const std::int64_t wait_ms = paid_until_ms_ - now_ms - kBurst * interval_ms_;
+    lock.unlock();
+    if (wait_ms > 0) sleep_for_ms(wait_ms, {});
+  }
+
+ private:
+  static constexpr std::int64_t kBurst = 500;
+  const std::int64_t interval_ms_;
+  std::mutex mutex_;
+  std::int64_t paid_until_ms_ = 0;  // guarded by mutex_
+};
 
 // Only an owner's metadata is requested, because users can make a large object the owner of many objects.
 constexpr std::string_view kMetadata =
@@ -126,11 +148,12 @@ class Collector : public Loop {
         controller_({.name = "garbage-collector",
                      .workers = 2,
                      .queue = {.backoff_min_ms = 50, .backoff_max_ms = 30'000}},
-                    [this](const std::string& key) { return reconcile(key, kFewOwners); }),
+                    [this](const std::string& key) { return reconcile(key, kFewOwners, pace_); }),
         many_owners_({.name = "garbage-collector-many-owners",
                       .workers = 1,
                       .queue = {.backoff_min_ms = 50, .backoff_max_ms = 30'000}},
-                     [this](const std::string& key) { return reconcile(key, SIZE_MAX); }) {}
+                     [this](const std::string& key) { return reconcile(key, SIZE_MAX, many_owners_pace_); }) {
+  }
   ~Collector() override { stop(); }
 
   void start() override {
@@ -147,6 +170,7 @@ class Collector : public Loop {
   void upsert(GraphObject object) {
     std::lock_guard lock(mutex_);
     object.seen = ++seen_;
+    absent_.erase(object.uid);
     enqueue(graph_.upsert(std::move(object)));
   }
   // `deleted` means that the server has reported the deletion. Otherwise the object may still exist.
@@ -158,6 +182,7 @@ class Collector : public Loop {
       deleted_.insert(uid);
     }
     of_unknown_kinds_.erase(uid);
+    absent_.erase(uid);
     enqueue(graph_.erase(uid));
   }
   void kinds_change() {
@@ -187,8 +212,12 @@ class Collector : public Loop {
     std::string uid;          // empty: there was no such object
   };
   // An object that needs more than `most_owners` owner lookups is left to `many_owners_`.
-  ReconcileResult reconcile(const std::string& key, std::size_t most_owners);
-  api::ApiResult<bool> owner_present(const OwnerLink& owner, const GraphObject& object);
+  ReconcileResult reconcile(const std::string& key, std::size_t most_owners, LookupPace& pace);
+  api::ApiResult<bool> owner_present(const OwnerLink& owner, const GraphObject& object, LookupPace& pace);
+  bool is_in_graph(const std::string& uid) {
+    std::lock_guard lock(mutex_);
+    return graph_.find(uid) != nullptr;
+  }
   ReconcileResult drop_owners(const GraphObject& object, const std::vector<std::string>& uids);
   ReconcileResult remove_finalizer(const GraphObject& object, std::string_view finalizer);
   ReconcileResult orphan(const GraphObject& object, const std::vector<std::string>& dependents);
@@ -198,6 +227,7 @@ class Collector : public Loop {
   }
 
   Context& context_;
+  LookupPace pace_{200}, many_owners_pace_{100};
   Controller controller_;
   Controller many_owners_;
   std::atomic<bool> stopping_{false};
@@ -205,6 +235,9 @@ class Collector : public Loop {
   GarbageGraph graph_;      // guarded by mutex_
   std::uint64_t seen_ = 0;  // objects that came into the graph; guarded by mutex_
   TextMap<Known> known_;    // by the path of an owner; guarded by mutex_
+  // By the uid of a dependent: the "path/uid" of each owner that was found missing since the dependent last
+  // changed. A retry does not ask for them again, even if they do not fit into known_. Guarded by mutex_.
+  TextMap<TextSet> absent_;
   // The uids of deleted custom objects that had dependents. They are kept because the server cannot confirm
   // their deletion once their CustomResourceDefinition is gone. Guarded by mutex_.
   TextSet deleted_;
@@ -342,7 +375,8 @@ void Collector::follow_discovery(std::stop_token stop) {
 }
 
 // The cache may lag behind: an owner is absent only when the server says so.
-api::ApiResult<bool> Collector::owner_present(const OwnerLink& owner, const GraphObject& object) {
+api::ApiResult<bool> Collector::owner_present(const OwnerLink& owner, const GraphObject& object,
+                                              LookupPace& pace) {
   constexpr std::size_t kMostKnown = 1'000;
   std::optional<ServedKind> resource;
   std::string path;
@@ -362,21 +396,30 @@ api::ApiResult<bool> Collector::owner_present(const OwnerLink& owner, const Grap
       if (graph_.find(object.uid) != nullptr) of_unknown_kinds_.insert(object.uid);
       return true;  // assume that the owner exists until its kind is served
     }
+    // A request with such a name would fail for ever, or address something else. But the server of an
+    // APIService may allow the name, so the owner is not known to be absent.
+    if (owner.name.empty() || !api::check_path_segment(owner.name).empty()) return true;
     path = resource->info().path(resource->namespaced ? object.ns : "", owner.name);
     const auto found = known_.find(path);
     const bool is_gone =
         found != known_.end() && found->second.asked >= object.seen && found->second.uid != owner.uid;
     if (is_gone) return false;
+    const auto absent = absent_.find(object.uid);
+    if (absent != absent_.end() && absent->second.contains(path + "/" + owner.uid)) return false;
     known.asked = seen_;
   }
+  pace.wait();
   const auto live = context_.client.raw("GET", path, {}, {}, kMetadata);
   if (!live.ok() && (!client::is_not_found(live.error()) || client::is_kind_not_served(live.error())))
     return live.error();
   if (live.ok()) known.uid = live->get_string_path({"metadata", "uid"});
   const bool present = known.uid == owner.uid;
   std::lock_guard lock(mutex_);
+  if (const GraphObject* now = graph_.find(object.uid);
+      !present && now != nullptr && now->seen == object.seen)
+    absent_[object.uid].insert(path + "/" + owner.uid);
   if (known_.size() >= kMostKnown) known_.clear();
-  // Longer paths are not cached, because the name in an owner reference can have any length.
+  // Longer paths are not cached, to keep the cache small.
   constexpr std::size_t kLongestKnownPath = 1024;
   if (path.size() <= kLongestKnownPath) known_[path] = std::move(known);
   return present;
@@ -439,7 +482,7 @@ ReconcileResult Collector::orphan(const GraphObject& object, const std::vector<s
   return remove_finalizer(object, "orphan");
 }
 
-ReconcileResult Collector::reconcile(const std::string& key, std::size_t most_owners) {
+ReconcileResult Collector::reconcile(const std::string& key, std::size_t most_owners, LookupPace& pace) {
   const std::string uid = client::split_key(key).name;
   std::map<std::string, bool> presence;
   GraphObject object;
@@ -449,6 +492,7 @@ ReconcileResult Collector::reconcile(const std::string& key, std::size_t most_ow
       std::lock_guard lock(mutex_);
       const GraphObject* found = graph_.find(uid);
       if (found == nullptr) return Requeue::none();
+      if (found->owners != object.owners) presence.clear();  // these answers are for other references
       object = *found;
       verdict = graph_.judge(uid, presence);
     }
@@ -458,10 +502,10 @@ ReconcileResult Collector::reconcile(const std::string& key, std::size_t most_ow
       return Requeue::none();
     }
     for (const auto& owner : verdict.owners) {
-      if (stopping_) return Requeue::none();
-      auto present = owner_present(owner, object);
+      if (stopping_ || !is_in_graph(uid)) return Requeue::none();
+      auto present = owner_present(owner, object, pace);
       if (!present.ok()) return std::move(present).error();
-      presence[owner.uid] = *present;
+      presence[owner.uid] |= *present;  // several references may have the same uid
     }
   }
   switch (verdict.action) {

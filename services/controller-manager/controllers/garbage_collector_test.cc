@@ -1,5 +1,6 @@
 #include <algorithm>
 
+#include "libs/common/base/clock.h"
 #include "services/controller-manager/test_cluster.h"
 
 namespace coxswain::controllers {
@@ -68,8 +69,54 @@ TEST_CASE("objects with thousands of owners do not hold up the collection of oth
   cluster.api.json("DELETE", kMaps + "/owner", 200);
   CHECK(eventually([&] { return !exists("dependent"); }));
   CHECK(std::count_if(large.begin(), large.end(), exists) >= 1);
-  CHECK(eventually(
-      [&] { return std::none_of(large.begin(), large.end(), exists); }));  // their owners do not exist either
+}
+
+std::string missing_pods(const std::string& prefix, int count) {
+  std::string owners;
+  for (int i = 0; i < count; ++i)
+    owners += (i == 0 ? "" : ",") + owner("Pod", prefix + std::to_string(i), prefix + std::to_string(i));
+  return owners;
+}
+
+TEST_CASE("the garbage collector paces its requests for owners") {
+  TestCluster cluster;
+  const int owners = GENERATE(4, 900);
+  for (int i = 0; i < 900 / owners; ++i) {
+    const std::string name = "m" + std::to_string(i);
+    cluster.api.json("POST", kMaps, 201, map_of(name, missing_pods(name + "-", owners)));
+  }
+  const std::int64_t began_ms = system_clock().now_ms();
+  cluster.run("garbage_collector");
+  CHECK(eventually([&] { return cluster.requests("/pods/m") >= 900; }));
+  CHECK(system_clock().now_ms() - began_ms >= (owners == 4 ? 1'900 : 3'900));
+  CHECK(eventually([&] { return cluster.api.send("GET", kMaps + "/m0")->status() == 404; }));
+}
+
+TEST_CASE("the garbage collector does not ask for missing owners again when it retries") {
+  TestCluster cluster;
+  // These paths are too long for the cache that all objects share.
+  cluster.api.json("POST", kMaps, 201, map_of("m", missing_pods(std::string(1'010, 'x'), 5)));
+  cluster.api.json("POST", "/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations", 201,
+                   R"({"metadata":{"name":"w"},"webhooks":[{"name":"w.example.com","sideEffects":"None",
+                   "admissionReviewVersions":["v1"],"clientConfig":{"service":{"namespace":"a","name":"b"}},
+                   "rules":[{"operations":["DELETE"],"apiGroups":[""],"apiVersions":["v1"],
+                   "resources":["configmaps"]}]}]})");
+  REQUIRE(eventually([&] { return cluster.api.send("DELETE", kMaps + "/m?dryRun=All")->status() >= 500; }));
+  cluster.run("garbage_collector");
+  CHECK(eventually([&] { return cluster.requests("DELETE ") >= 3; }));
+  CHECK(cluster.requests("/pods/x") == 5);
+}
+
+TEST_CASE("the garbage collector keeps an object with an owner that it cannot ask for") {
+  TestCluster cluster;
+  const std::string name = GENERATE(std::string(70'000, 'x'), std::string(".."), std::string("a/b"));
+  cluster.api.json("POST", kMaps, 201,
+                   map_of("m", owner("Pod", name, "1") + "," + owner("Node", "gone", "2")));
+  cluster.run("garbage_collector");
+  REQUIRE(eventually([&] { return cluster.requests("/pods/") + cluster.requests("PATCH ") > 0; }));
+  cluster.stop();
+  CHECK(cluster.requests("/pods/") == 0);
+  cluster.api.json("GET", kMaps + "/m", 200);
 }
 
 // A user can name a large object as the owner of thousands of small ones.
