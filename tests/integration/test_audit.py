@@ -73,6 +73,22 @@ def test_floods_of_refusals_and_reads_leave_the_changes_alone(s):
     check((s.data / "audit/refused.log").stat().st_size < 400_000, "the refusals exceed their shares")
 
 
+def test_requests_that_others_can_cause_in_bulk_are_left_out(s):
+    manager, cloud = s.tls(None), s.tls(None)
+    manager.load_cert_chain(*issue(s, "/CN=system:kube-controller-manager", ca="client-ca"))
+    cloud.load_cert_chain(*issue(s, "/CN=system:cloud-controller-manager", ca="client-ca"))
+    created(s, f"{DEFAULT}/secrets", {"metadata": {"name": "real"}})
+    metadata = {"Accept": "application/json;as=PartialObjectMetadata;g=meta.k8s.io;v=v1"}
+    left_out = [s.call("GET", f"{DEFAULT}/secrets/missing", headers=metadata, context=manager),
+                s.call("PATCH", f"{DEFAULT}/services/s/status", {"status": {}}, {"Content-Type": "application/merge-patch+json"}, cloud)]
+    for name, headers, context in (("real", {}, manager), ("real", metadata, manager), ("missing", metadata, None),
+                                   ("missing", {"Impersonate-User": "system:kube-controller-manager"}, None)):
+        events_of(s, s.call("GET", f"{DEFAULT}/secrets/{name}", headers=headers, context=context), "reads.log")
+    events_of(s, s.call("DELETE", f"{DEFAULT}/secrets/missing", context=manager))
+    text = "".join(path.read_text() for path in (s.data / "audit").iterdir())
+    equal([(answer.status, answer.headers["Audit-Id"] in text) for answer in left_out], [(404, False)] * 2, "the records")
+
+
 def test_a_long_query_does_not_hide_a_command(s):
     [event] = events_of(s, s.call("GET", f"{DEFAULT}/pods/p/exec?{'dryRun=All&' * 20}a={'x' * 5000}&command=rm"))
     check("command=rm" in event["requestURI"] and event["annotations"]["audit.k8s.io/truncated"], event)

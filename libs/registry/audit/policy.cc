@@ -37,7 +37,7 @@ rules:
   resources:
   - resources: [nodes/status, pods/status]
 - level: None
-  users: ["system:kube-controller-manager"]
+  users: ["system:kube-controller-manager", "system:cloud-controller-manager"]
   resources:
   - group: "*"
     resources: ["*/status"]

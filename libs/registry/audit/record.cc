@@ -69,6 +69,18 @@ const UserInfo& sender_of(const Call& call) {
   return call.impersonator != nullptr ? *call.impersonator : call.user;
 }
 
+// The garbage collector asks for every Secret that an object names as its owner. So any writer could fill the
+// log of reads under the name of the controller-manager. Only the answer 404 is left out, because even the
+// metadata of a Secret can contain its values, in the annotation of `kubectl apply`.
+bool is_lookup_of_missing_secret(std::string_view payer, const http::Request& request, int code) {
+  constexpr std::string_view kPrefix = "/api/v1/namespaces/";
+  if (code != 404 || payer != "system:kube-controller-manager" || !request.path.starts_with(kPrefix))
+    return false;
+  const std::size_t end = request.path.find('/', kPrefix.size());
+  return end != std::string::npos && std::string_view(request.path).substr(end).starts_with("/secrets/") &&
+         http::find_header(request.headers, "Impersonate-User").empty();
+}
+
 }  // namespace
 
 std::shared_ptr<AuditRecord> AuditRecord::begin(const Call& call, const http::Request& head, bool is_refusal,
@@ -152,6 +164,11 @@ void AuditRecord::stream_started(int code) {
 void AuditRecord::answered(const http::Request* request, const http::Response& response) {
   const std::lock_guard lock(mutex_);
   code_ = response.status;
+  if (class_ == AuditClass::kRead && request != nullptr &&
+      is_lookup_of_missing_secret(payer_, *request, code_)) {
+    is_complete_ = true;
+    return;
+  }
   emit(AuditStage::kResponseComplete, bodies_of(request, response));
 }
 
