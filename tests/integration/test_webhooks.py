@@ -406,4 +406,68 @@ def test_a_webhook_behind_a_service(s):
     refused(s.put_map("m", {}), 400, "reached")
 
 
+def next_second():
+    """Waits for the next second, and returns it as a timestamp."""
+    time.sleep(1.05 - time.time() % 1)
+    return time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime())
+
+
+def withhold_body(s, method, path, body, content_type="application/json"):
+    """Sends the headers of a request. Returns a function that sends the body, and returns the answer."""
+    connection, text = s.connect(), json.dumps(body).encode()
+    connection.request(method, path, None, {"Content-Type": content_type, "Content-Length": len(text)})
+    time.sleep(0.05)
+
+    def finish():
+        connection.send(text)
+        response = connection.getresponse()
+        check(response.status < 300, f"{method} {path}: {response.status}")
+        return json.load(response)
+    return finish
+
+
+def pod_with_finalizer(name):
+    return {**POD, "metadata": {"name": name, "finalizers": ["example.com/keep"]}}
+
+
+def test_a_withheld_body_backdates_nothing(s):
+    for name in "abc":
+        created(s, PODS, pod_with_finalizer(name))
+    held = [withhold_body(s, "DELETE", f"{PODS}/a", {}), withhold_body(s, "POST", f"{PODS}/b/eviction", {"metadata": {"name": "b"}}),
+            withhold_body(s, "DELETE", PODS, {}), withhold_body(s, "POST", PODS, POD)]
+    now = next_second()
+    for finish in held:
+        finish()
+    pods = [pod["metadata"] for pod in s.call("GET", PODS).json()["items"]]
+    equal([pod["name"] for pod in pods if pod.get("deletionTimestamp", pod["creationTimestamp"]) >= now], list("abcp"), "the current timestamps")
+
+
+def test_a_slow_webhook_is_called_once_and_backdates_no_deletion(s):
+    times = []
+    Webhooks(s).add("validating", "slow", lambda request: times.append(next_second()), rule("pods"))
+    created(s, PODS, pod_with_finalizer("p"))
+    deleted = s.call("DELETE", f"{PODS}/p").json()["metadata"]["deletionTimestamp"]
+    check(len(times) == 2 and deleted >= times[1], f"deleted at {deleted}, after calls at {times}")
+
+
+def test_a_delayed_write_does_not_subtract_an_overdue_pod_from_a_quota(s):
+    quota, release = f"{DEFAULT}/resourcequotas/q", {"metadata": {"finalizers": None}}
+    for name in "ab":
+        created(s, PODS, pod_with_finalizer(name))
+    created(s, f"{DEFAULT}/resourcequotas", {"metadata": {"name": "q"}, "spec": {"hard": {"pods": "2"}}})
+    # This is the result of a recount that has found two other pods.
+    patch(s, f"{quota}/status", {"status": {"hard": {"pods": "2"}, "used": {"pods": "2"}}})
+
+    def make_overdue(name):
+        next_second()
+        s.call("DELETE", f"{PODS}/{name}")
+
+    finish = withhold_body(s, "PATCH", f"{PODS}/a", release, "application/merge-patch+json")
+    make_overdue("a")
+    finish()
+    Webhooks(s).add("validating", "slow", lambda request: make_overdue("b"), rule("pods", "UPDATE"))
+    patch(s, f"{PODS}/b", release)
+    equal((s.call("GET", PODS).json()["items"], s.call("GET", quota).json()["status"]["used"]), ([], {"pods": "2"}), "the pods and the usage")
+
+
 main(globals())

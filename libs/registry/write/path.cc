@@ -215,7 +215,16 @@ struct RunningWrite : std::enable_shared_from_this<RunningWrite> {
     return true;
   }
 
+  // A client could backdate its write by withholding the body, or by waiting in a queue. But the stored
+  // responses of webhooks apply only while the object keeps its timestamps. The result of a deletion is shown
+  // only to conversion webhooks.
+  void refresh_time() {
+    if (remembered.answers.empty() || (write.action == Action::kDelete && !call->resource->custom))
+      call->now_unix_ms = call->core.clock.unix_ms();
+  }
+
   api::ApiResult<void> begin_attempt() {
+    refresh_time();
     ++remembered.attempt;
     next_step = 0;
     call->warnings.resize(warnings);

@@ -123,8 +123,10 @@ api::ApiResult<std::unique_ptr<PipelinedCharge>> charge_quotas(Attempt& attempt,
   const api::ApiResult<ObjectList> quotas = list_objects(attempt, "", "resourcequotas");
   if (!quotas.ok() && strict) return quotas.error();
   if (!quotas.ok() || quotas->empty()) return pipelined;
+  // The clock is read after the quotas. At an earlier time, the write could subtract a pod that a recount has
+  // already left out as overdue.
   const CountedWrite write(kind, operation.old, attempt.removes ? nullptr : &operation.object, strict,
-                           attempt.call.now_unix_ms);
+                           attempt.call.core.clock.unix_ms());
 
   store::Pipeline* const store = operation.dry_run ? nullptr : store::pipeline_of(attempt.call.core.store);
   if (store != nullptr && holds.pipeline == nullptr) holds.pipeline = QuotaPipeline::of(*store, operation.ns);
