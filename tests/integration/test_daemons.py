@@ -334,5 +334,26 @@ def test_health_and_metrics(s):
             equal(process.wait(20), 0, f"{daemon} stops when asked to")
 
 
+def test_a_recount_includes_a_pod_that_has_only_just_become_overdue(s):
+    pods, quotas = "/api/v1/namespaces/default/pods", "/api/v1/namespaces/default/resourcequotas"
+    s.call("POST", pods, {"metadata": {"name": "p", "finalizers": ["example.com/keep"]},
+                          "spec": {"nodeName": "n", "containers": [{"name": "c", "image": "i"}]}})
+    s.call("DELETE", f"{pods}/p?gracePeriodSeconds=0")
+    s.call("POST", quotas, {"metadata": {"name": "q"}, "spec": {"hard": {"pods": "1"}}})
+
+    def used():
+        return s.call("GET", f"{quotas}/q").json().get("status", {}).get("used")
+
+    manager = subprocess.Popen(arguments(s, "controller-manager"), stderr=subprocess.DEVNULL)
+    try:
+        wait_until("the quota is counted", 30, used)
+        equal(used(), {"pods": "1"}, "the usage")
+        s.call("PATCH", f"{pods}/p", {"metadata": {"finalizers": None}}, {"Content-Type": "application/merge-patch+json"})
+        wait_until("the removal frees the quota", 30, lambda: used() == {"pods": "0"})
+    finally:
+        manager.kill()
+        manager.wait()
+
+
 if __name__ == "__main__":
     main(globals())

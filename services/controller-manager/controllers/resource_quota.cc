@@ -14,6 +14,9 @@ namespace {
 
 constexpr std::int64_t kRecountMs = 5 * 60'000;
 constexpr std::int64_t kUnknownKindMs = 5'000;
+// A recount includes an overdue pod for this long, because an api-server whose clock is behind still
+// subtracts the pod when it ends.
+constexpr std::int64_t kQuotaClockSkewMs = 30'000;
 
 struct QuotaView {
   static constexpr std::string_view kGroup = "";
@@ -85,7 +88,7 @@ class ResourceQuotas {
     const std::int64_t began_ms = context_.clock.now_ms();
     const auto quota = context_.client.get_json(kQuotas, id.ns, id.name);
     if (!quota.ok()) return ignore_not_found(quota.error());
-    QuotaSum sum(*quota, context_.clock.unix_ms());
+    QuotaSum sum(*quota, context_.clock.unix_ms() - kQuotaClockSkewMs);
     if (!sum.knows_all()) {
       if (const auto counted = count(id.ns, sum); !counted.ok()) return counted.error();
     }
