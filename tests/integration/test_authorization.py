@@ -132,4 +132,10 @@ def test_a_webhook_before_the_roles_can_deny_and_fails_closed(s):
     equal([spec["group"] for spec in specs], 4 * [["system:authenticated"]], "only failures are asked again, in v1beta1")
 
 
+def test_a_request_impersonates_only_one_user(s):
+    for parts, status in (("User Uid Group Group Extra-a Extra-a", b"200"), ("User user", b"400"), ("User Uid Uid", b"400")):
+        headers = "".join(f"Impersonate-{part}: a\r\n" for part in parts.split())
+        equal(s.exchange(f"GET /version HTTP/1.1\r\nHost: x\r\nConnection: close\r\n{headers}\r\n".encode()).split()[1], status, parts)
+
+
 main(globals())

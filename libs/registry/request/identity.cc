@@ -128,11 +128,15 @@ api::ApiResult<void> impersonate(Call& call, const http::Request& head) {
   constexpr std::string_view kPrefix = "Impersonate-";
   UserInfo other;
   UserDetails details;
+  int users = 0, uids = 0;
   for (const auto& [name, value] : head.headers) {
-    if (iequals(std::string_view(name).substr(0, kPrefix.size()), kPrefix)) {
-      COX_RETURN_IF_ERROR(
-          impersonate_part(call, to_lower(name.substr(kPrefix.size())), value, other, details));
-    }
+    if (!iequals(std::string_view(name).substr(0, kPrefix.size()), kPrefix)) continue;
+    const std::string part = to_lower(name.substr(kPrefix.size()));
+    // Each header is authorized on an I/O thread. For a ServiceAccount, that searches the Roles of its
+    // namespace, which the sender can make large. All other headers need cluster-wide roles.
+    if ((part == "user" && ++users > 1) || (part == "uid" && ++uids > 1))
+      return api::bad_request("a request may have only one header " + name);
+    COX_RETURN_IF_ERROR(impersonate_part(call, part, value, other, details));
   }
   if (!details.uid.empty() || !details.extra.empty())
     other.details = std::make_shared<UserDetails>(std::move(details));
