@@ -2,6 +2,7 @@
 import itertools
 
 from backends import *
+from test_clients import rss_mib
 
 SECRETS = "namespaces/default/secrets"
 
@@ -136,6 +137,32 @@ def test_a_request_impersonates_only_one_user(s):
     for parts, status in (("User Uid Group Group Extra-a Extra-a", b"200"), ("User user", b"400"), ("User Uid Uid", b"400")):
         headers = "".join(f"Impersonate-{part}: a\r\n" for part in parts.split())
         equal(s.exchange(f"GET /version HTTP/1.1\r\nHost: x\r\nConnection: close\r\n{headers}\r\n".encode()).split()[1], status, parts)
+
+
+def test_the_subjects_of_a_binding_do_not_copy_a_long_role_name(s):
+    rbac, long = "/apis/rbac.authorization.k8s.io/v1/namespaces/default", "r" * 1023
+
+    def review(name, verb="get"):
+        spec = {"user": name, "resourceAttributes": {"namespace": "default", "resource": "pods", "verb": verb}}
+        return created(s, "/apis/authorization.k8s.io/v1/subjectaccessreviews", {"spec": spec})["status"]
+
+    def growth_mib(prefix, role):
+        before = rss_mib(s)
+        for i in range(20):
+            created(s, f"{rbac}/rolebindings", {"metadata": {"name": f"{prefix}{i}"}, "roleRef": {"kind": "Role", "name": role},
+                                                "subjects": [{"kind": "User", "name": f"{prefix}{i}-{k}"} for k in range(2000)]})
+        wait_until("the bindings apply", 30, lambda: review(f"{prefix}19-0")["allowed"])
+        return rss_mib(s) - before
+
+    for role, verb in (("short", "get"), (long + "a", "get"), (long + "b", "delete")):
+        created(s, f"{rbac}/roles", {"metadata": {"name": role}, "rules": [{"apiGroups": [""], "resources": ["pods"], "verbs": [verb]}]})
+    with_short, with_long = growth_mib("s", "short"), growth_mib("l", long + "a")
+    check(with_long < with_short + 18, f"{with_long} MiB with a long name, and {with_short} MiB with a short one")
+    check(long + "a" in review("l0-0")["reason"], "the reason names the role")
+    check(not review("l0-0", "delete")["allowed"], "a similar name is another role")
+    for path, name in (("rolebindings/l0", "l0-0"), (f"roles/{long}a", "l1-0")):
+        s.call("DELETE", f"{rbac}/{path}")
+        wait_until(f"{name} loses the role", 30, lambda: not review(name)["allowed"])
 
 
 main(globals())

@@ -7,6 +7,7 @@
 #include "libs/common/json/members.h"
 #include "libs/registry/authentication/account_user.h"
 #include "libs/registry/authorization/rule_cost.h"
+#include "libs/store/backup/sha256.h"
 
 namespace coxswain::registry {
 namespace {
@@ -17,6 +18,18 @@ constexpr std::size_t kMostNamespaceBytes = 63;
 
 std::string role_key(std::string_view ns, std::string_view name) {  // `ns` is empty for a ClusterRole
   return std::string(ns) + "/" + std::string(name);
+}
+
+constexpr std::size_t kMostPlainRoleKeyBytes = 80;
+
+// Returns the form of a role_key() that roles_ and roles_by_subject_ use. Each subject of a binding keeps a
+// copy, so a long key ends in a hash. It then has one byte more than any plain key, and cannot equal one.
+std::string short_role_key(const std::string& key) {
+  if (key.size() <= kMostPlainRoleKeyBytes) return key;
+  store::Sha256 hash;
+  hash.add(key);
+  const std::string digest = hash.finish();
+  return key.substr(0, kMostPlainRoleKeyBytes + 1 - digest.size()) + digest;
 }
 
 // Writes the key of a user ('u') or group ('g') in `ns`, or cluster-wide if `ns` is empty.
@@ -82,9 +95,10 @@ std::string describe_grant(const RoleGrant& grant) {
 void RoleBindings::remove_binding(const std::string& key) {
   const auto found = bindings_.find(key);
   if (found == bindings_.end()) return;
+  const std::string short_key = short_role_key(found->second.role);
   for (const std::string& subject : found->second.subjects) {
     const auto roles = roles_by_subject_.find(subject);
-    const auto role = roles->second.find(found->second.role);
+    const auto role = roles->second.find(short_key);
     role->second.erase(role->second.find(key));
     if (role->second.empty()) roles->second.erase(role);
     if (roles->second.empty()) roles_by_subject_.erase(roles);
@@ -101,9 +115,9 @@ void RoleBindings::set(std::string_view resource, std::string_view ns, std::stri
     for (const PolicyRule& rule : role.rules) role.texts += texts_of(rule);
     const std::lock_guard lock(mutex_);
     if (object == nullptr)
-      roles_.erase(key);
+      roles_.erase(short_role_key(key));
     else
-      roles_.insert_or_assign(key, std::move(role));
+      roles_.insert_or_assign(short_role_key(key), std::move(role));
     return;
   }
   Binding binding;
@@ -117,8 +131,8 @@ void RoleBindings::set(std::string_view resource, std::string_view ns, std::stri
   remove_binding(key);
   if (object == nullptr) return;
   const auto& [stored_key, stored] = *bindings_.emplace(key, std::move(binding)).first;
-  for (const std::string& subject : stored.subjects)
-    roles_by_subject_[subject][stored.role].insert(stored_key);
+  const std::string short_key = short_role_key(stored.role);
+  for (const std::string& subject : stored.subjects) roles_by_subject_[subject][short_key].insert(stored_key);
 }
 
 // Calls `visit` with the rules of each role that the user has, until it returns true. Cluster-wide roles come
@@ -138,7 +152,9 @@ bool RoleBindings::any_rules(const UserInfo& user, std::string_view ns, const Vi
         const auto role = roles_.find(key);
         if (role == roles_.end() || texts + role->second.texts > kMostTexts) continue;
         texts += role->second.texts;
-        if (visit(role->second.rules, RoleGrant{kind, name, key, bindings})) return true;
+        const std::string& full_key =
+            key.size() <= kMostPlainRoleKeyBytes ? key : bindings_.find(*bindings.begin())->second.role;
+        if (visit(role->second.rules, RoleGrant{kind, name, full_key, bindings})) return true;
       }
       return false;
     };
