@@ -177,4 +177,11 @@ def test_wrong_flags_are_named(s):
         check(code == 1 and flag in lines[-1], f"{flag}: {lines}")
 
 
+def test_an_object_with_the_longest_name_is_found(s):
+    roles, name = "/apis/rbac.authorization.k8s.io/v1/namespaces/default/roles", "r" * 1024
+    created(s, roles, {"metadata": {"name": name}})
+    events_of(s, s.call("DELETE", f"{roles}/{name}"))
+    equal([line[1] for line in coxctl_audit(s, f"roles/{name}")], ["create", "delete"], "the history")
+
+
 main(globals())

@@ -11,6 +11,7 @@ namespace {
 
 // Clients control these strings, so audit events truncate them.
 constexpr std::size_t kAuditNameBytes = 256, kAuditUriBytes = 4096;
+constexpr std::size_t kAuditObjectNameBytes = 1024;  // the longest valid name, which a search must find
 constexpr const char* kAuditTruncated = "audit.k8s.io/truncated";
 constexpr std::size_t kAuditAnnotations = 32;
 constexpr std::size_t kAuditBodyBytes = 100 << 10;
@@ -95,7 +96,7 @@ AuditRecord::AuditRecord(const Call& call, const http::Request& head, const Acce
       has_object_(!access.resource.empty()),
       payer_(call.payer),
       class_(is_refusal ? AuditClass::kRefusal : audit_class_of(access)),
-      name_(access.name.substr(0, kAuditNameBytes)) {
+      name_(access.name.substr(0, kAuditObjectNameBytes)) {
   head_.reserve(1000);
   head_.append(R"({"kind":"Event","apiVersion":"audit.k8s.io/v1","level":")").append(name_of(decision.level));
   head_.append(R"(","auditID":")").append(id);
@@ -126,7 +127,7 @@ AuditRecord::~AuditRecord() {
 
 void AuditRecord::set_name(std::string_view name) {
   const std::lock_guard lock(mutex_);
-  name_ = name.substr(0, kAuditNameBytes);
+  name_ = name.substr(0, kAuditObjectNameBytes);
 }
 
 void AuditRecord::annotate(std::string_view key, std::string_view value) {
@@ -188,7 +189,7 @@ void AuditRecord::emit(AuditStage stage, std::vector<AuditEvent::Body> bodies) {
   is_complete_ = stage == AuditStage::kResponseComplete;
   std::string text = is_complete_ ? std::move(head_) : std::string(head_);
   if (has_object_) {
-    add_text(text, R"(,"name":)", name_);
+    add_text(text, R"(,"name":)", name_, kAuditObjectNameBytes);
     text += '}';
   }
   text.append(R"(,"stage":")").append(name_of(stage));
