@@ -74,7 +74,7 @@ def test_another_version_does_not_bypass_a_policy(s):
 
 def test_the_right_to_impersonate_accounts_covers_no_malformed_name(s):
     bob = user(s, "bob", {"apiGroups": [""], "resources": ["serviceaccounts"], "verbs": ["impersonate"]})
-    for name, status in (("a:b", 200), ("a", 403), ("a:", 403), ("a:b:c", 403)):
+    for name, status in (("a:b", 200), ("a", 403), ("a:", 403), ("a:b:c", 403), ('a:"', 403), ("a.b:c", 403), ("a:" + "b" * 254, 403)):
         equal(s.call("GET", "/api", headers={"Impersonate-User": f"system:serviceaccount:{name}"}, context=bob).status, status, name)
 
 

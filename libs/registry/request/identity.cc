@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <iterator>
 
+#include "libs/api/meta/names.h"
 #include "libs/common/base/clock.h"
 #include "libs/common/base/strings.h"
 #include "libs/common/pki/joining.h"
@@ -62,18 +63,23 @@ std::optional<TokenUser> user_of_bootstrap_token(Core& core, std::string_view to
   return TokenUser{*std::move(user), {kTokenIssuer}};
 }
 
-// The permission that is needed to impersonate this user. A ServiceAccount belongs to a namespace, and its
-// name says which.
-Access impersonation_of(std::string_view user) {
+// Returns the namespace and the name of a ServiceAccount, or empty strings for another user.
+std::pair<std::string_view, std::string_view> split_account_user(std::string_view user) {
   const std::string_view rest =
       user.starts_with(kAccountUserPrefix) ? user.substr(kAccountUserPrefix.size()) : "";
   const std::size_t colon = rest.find(':');
   if (colon == std::string_view::npos || colon == 0 || colon + 1 == rest.size() || colon != rest.rfind(':'))
+    return {};
+  return {rest.substr(0, colon), rest.substr(colon + 1)};
+}
+
+// The permission that is needed to impersonate this user. A name that no ServiceAccount can have belongs to
+// an ordinary user, as in Kubernetes.
+Access impersonation_of(std::string_view user) {
+  const auto [ns, name] = split_account_user(user);
+  if (ns.empty() || !api::check_dns1123_label(ns).empty() || !api::check_dns1123_subdomain(name).empty())
     return {.verb = "impersonate", .resource = "users", .name = user};
-  return {.verb = "impersonate",
-          .resource = "serviceaccounts",
-          .ns = rest.substr(0, colon),
-          .name = rest.substr(colon + 1)};
+  return {.verb = "impersonate", .resource = "serviceaccounts", .ns = ns, .name = name};
 }
 
 // The ServiceAccounts of a namespace share one payer, because users can create any number of them. kube-proxy
@@ -83,7 +89,7 @@ std::string payer_of(const UserInfo& user) {
   for (const std::string& group : user.groups)
     if (group.starts_with(pki::kOnNodeGroupPrefix)) return user.name + " " + group;
   if (!user.name.starts_with(kAccountUserPrefix)) return user.name;
-  return std::string(kAccountUserPrefix) + std::string(impersonation_of(user.name).ns);
+  return std::string(kAccountUserPrefix) + std::string(split_account_user(user.name).first);
 }
 
 api::ApiResult<void> check_impersonation(const Call& call, const Access& access) {
