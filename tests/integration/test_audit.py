@@ -36,6 +36,8 @@ def test_an_event_says_why_the_request_was_allowed(s):
     equal(decision(s.put_map("b", {})), ["allow", ""], "an administrator")
     equal(decision(s.call("DELETE", MAPS, context=alice), "refused.log"), ["forbid", ""], "no role")
     equal(decision(s.call("DELETE", MAPS, context=s.tls(None)), "refused.log"), [None, None], "a stranger")
+    verdict, reason = decision(s.call("DELETE", MAPS, headers={"Impersonate-User": "root"}, context=alice), "refused.log")
+    check(verdict == "forbid" and '"root"' in reason and "impersonate" in reason, f"a refused impersonation: {verdict}, {reason}")
     node = {"Impersonate-User": "system:node:n", "Impersonate-Group": "system:nodes"}
     equal(decision(s.call("GET", f"{DEFAULT}/secrets/s", headers=node), "refused.log"),
           ["forbid", "no relationship found between node 'n' and this object"], "a node")

@@ -26,7 +26,11 @@ namespace {
 // Sets `decision` if the request is allowed or forbidden, and not if it fails before that.
 api::ApiResult<void> pass_head_steps(Call& call, const http::Request& head,
                                      std::optional<AccessDecision>& decision) {
-  COX_RETURN_IF_ERROR(identify(call, head));
+  if (api::ApiResult<void> known = identify(call, head); !known.ok()) {
+    // The message tells the audit log whom the sender tried to impersonate.
+    if (known.error().code == 403) decision = AccessDecision{false, known.error().message};
+    return known;
+  }
   COX_RETURN_IF_ERROR(refuse_foreign_page(call, head));
   call.info = parse_request_info(*call.catalogue, head);
   COX_RETURN_IF_ERROR(check_room(call, head));
