@@ -19,6 +19,8 @@ std::vector<json::Value> events_of(Session& session, const ServedKind& kind, con
                            ",involvedObject.name=" + object.get_string_path({"metadata", "name"});
   const std::string uid = object.get_string_path({"metadata", "uid"});
   if (!uid.empty() && kind.kind != "Node") options.field_selector += ",involvedObject.uid=" + uid;
+  // A user of any namespace can write events that claim that a Node is in that namespace.
+  if (!kind.namespaced) options.field_selector += ",involvedObject.namespace=";
   std::vector<json::Value> events;
   // Without permission to read events, the object is shown without them.
   (void)session.api->for_each(client::kEvents, object.get_string_path({"metadata", "namespace"}), options,

@@ -306,4 +306,14 @@ def test_wrong_use_is_explained(s):
     check("logs deployment/web" in helps["logs"] and "coxctl apply" not in helps["get"], "examples of its own under each command")
 
 
+def test_describe_node_ignores_the_events_of_tenants(s):
+    s.call("POST", "/api/v1/nodes", {"metadata": {"name": "n"}})
+    for reason, namespace in (("Genuine", ""), ("Forged", "kube-public")):
+        event = {"metadata": {"name": "e"}, "reason": reason, "involvedObject": {"kind": "Node", "name": "n", "namespace": namespace}}
+        equal(s.call("POST", f"/api/v1/namespaces/{namespace or 'default'}/events", event).status, 201, reason)
+    command = [pathlib.Path(s.binary).with_name("coxctl"), "describe", "node", "n", "--kubeconfig", s.data / "kubeconfig/admin.conf"]
+    text = subprocess.run(command, check=True, capture_output=True, text=True).stdout
+    equal(("Genuine" in text, "Forged" in text), (True, False), "the events")
+
+
 main(globals())
