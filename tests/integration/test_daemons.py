@@ -355,5 +355,27 @@ def test_a_recount_includes_a_pod_that_has_only_just_become_overdue(s):
         manager.wait()
 
 
+def test_a_long_recount_is_followed_by_a_pause(s):
+    pods, quotas = "/api/v1/namespaces/default/pods", "/api/v1/namespaces/default/resourcequotas"
+    for i in range(8):
+        s.call("POST", pods, {"metadata": {"name": f"p{i}"}, "spec": {"containers": [{"name": "c", "image": "i", "args": ["a"] * 100_000}]}})
+    connection = s.connect()
+
+    def seconds_until_counted(name, *request):
+        s.call(*request, connection=connection)
+        began = time.monotonic()
+        wait_until("the quota is counted", 30, lambda: b'"pods":"8"' in s.call("GET", f"{quotas}/{name}", connection=connection).body, 0.01)
+        return time.monotonic() - began
+
+    manager = subprocess.Popen(arguments(s, "controller-manager"), stderr=subprocess.DEVNULL)
+    try:
+        first = min(seconds_until_counted(name, "POST", quotas, {"metadata": {"name": name}, "spec": {"hard": {"pods": "9"}}}) for name in "ab")
+        again = seconds_until_counted("b", "PATCH", f"{quotas}/b/status", {"status": {"used": None}}, {"Content-Type": "application/merge-patch+json"})
+        check(again > min(4 * first, 9), f"the first count took {first:.2f} s, and the next one {again:.2f} s")
+    finally:
+        manager.kill()
+        manager.wait()
+
+
 if __name__ == "__main__":
     main(globals())

@@ -1,6 +1,7 @@
 // Counts the usage of a namespace's ResourceQuotas. The api-server updates these numbers with each write, so
 // this controller counts only new and changed quotas, and all of them every few minutes.
 #include <algorithm>
+#include <mutex>
 
 #include "libs/client/discovery.h"
 #include "libs/common/base/text_map.h"
@@ -76,6 +77,29 @@ json::Value patch_of_limits(const json::Value& quota, const json::Value& status)
   return patch;
 }
 
+// Any user can cause a recount with three small requests. So a long count is followed by a pause that is ten
+// times as long. Thread-safe.
+class RecountPauses {
+ public:
+  std::int64_t remaining_ms(const std::string& key, std::int64_t now_ms) {
+    const std::lock_guard lock(mutex_);
+    std::erase_if(ends_ms_, [&](const auto& pause) { return pause.second <= now_ms; });
+    const auto found = ends_ms_.find(key);
+    return found == ends_ms_.end() ? 0 : found->second - now_ms;
+  }
+
+  void note_count(const std::string& key, std::int64_t began_ms, std::int64_t ended_ms) {
+    constexpr std::int64_t kLongCountMs = 20, kLongestPauseMs = 10'000;
+    if (ended_ms - began_ms < kLongCountMs) return;
+    const std::lock_guard lock(mutex_);
+    ends_ms_[key] = ended_ms + std::min(10 * (ended_ms - began_ms), kLongestPauseMs);
+  }
+
+ private:
+  std::mutex mutex_;
+  TextMap<std::int64_t> ends_ms_;  // by quota; guarded by mutex_
+};
+
 class ResourceQuotas {
  public:
   explicit ResourceQuotas(Context& context)
@@ -86,11 +110,14 @@ class ResourceQuotas {
   ReconcileResult reconcile(const std::string& key) {
     const client::NamespacedName id = client::split_key(key);
     const std::int64_t began_ms = context_.clock.now_ms();
+    if (const std::int64_t wait_ms = pauses_.remaining_ms(key, began_ms); wait_ms > 0)
+      return Requeue::after(wait_ms);
     const auto quota = context_.client.get_json(kQuotas, id.ns, id.name);
     if (!quota.ok()) return ignore_not_found(quota.error());
     QuotaSum sum(*quota, context_.clock.unix_ms() - kQuotaClockSkewMs);
     if (!sum.knows_all()) {
       if (const auto counted = count(id.ns, sum); !counted.ok()) return counted.error();
+      pauses_.note_count(key, began_ms, context_.clock.now_ms());
     }
     const json::Value status = sum.status();
     if (const json::Value* before = quota->find("status"); before == nullptr || !(*before == status)) {
@@ -169,6 +196,7 @@ class ResourceQuotas {
 
   Context& context_;
   const client::Lister<QuotaView>& quotas_;
+  RecountPauses pauses_;
 };
 
 std::vector<std::string> when_limits_change(const client::Change<QuotaView>& change) {
