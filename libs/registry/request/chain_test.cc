@@ -301,6 +301,8 @@ TEST_CASE("leases, node status and administrators have a lane of their own") {
   };
   const std::string lease = "/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases/a";
   CHECK(lane("PUT", lease, 500, "system:nodes") == Lane::kSystem);
+  for (const char* method : {"GET", "DELETE"})
+    CHECK(lane(method, "/apis/coordination.k8s.io/v1/namespaces/a/leases", 0, "users") == Lane::kOrdinary);
   CHECK(lane("PUT", lease, 2'000'000, "system:nodes") == Lane::kOrdinary);
   const http::Headers packed = {{"Content-Encoding", "gzip"}};
   CHECK(lane("PUT", lease, 500, "system:nodes", packed) == Lane::kOrdinary);

@@ -89,7 +89,9 @@ Lane lane_of(const Call& call, const http::Request& head, std::size_t body_bytes
   const RequestInfo& info = call.info;
   const bool lives_on = (info.resource == "leases" && info.group == "coordination.k8s.io") ||
                         (info.resource == "nodes" && info.group.empty() && info.subresource == "status");
-  if (lives_on && info.is_resource && body_bytes <= kSystemBytes) return Lane::kSystem;
+  // A request for a collection can take seconds, although it has no body.
+  const bool is_single = info.verb != "list" && info.verb != "watch" && info.verb != "deletecollection";
+  if (lives_on && is_single && info.is_resource && body_bytes <= kSystemBytes) return Lane::kSystem;
   const std::vector<std::string>& groups = call.user.groups;
   return std::find(groups.begin(), groups.end(), "system:masters") != groups.end() ? Lane::kSystem
                                                                                    : Lane::kOrdinary;
