@@ -36,6 +36,8 @@ def test_an_event_says_why_the_request_was_allowed(s):
     equal(decision(s.put_map("b", {})), ["allow", ""], "an administrator")
     equal(decision(s.call("DELETE", MAPS, context=alice), "refused.log"), ["forbid", ""], "no role")
     equal(decision(s.call("DELETE", MAPS, context=s.tls(None)), "refused.log"), [None, None], "a stranger")
+    verdict, reason = decision(s.call("DELETE", MAPS, headers={"Impersonate-User": "root"}, context=alice), "refused.log")
+    check(verdict == "forbid" and '"root"' in reason and "impersonate" in reason, f"a refused impersonation: {verdict}, {reason}")
     node = {"Impersonate-User": "system:node:n", "Impersonate-Group": "system:nodes"}
     equal(decision(s.call("GET", f"{DEFAULT}/secrets/s", headers=node), "refused.log"),
           ["forbid", "no relationship found between node 'n' and this object"], "a node")
@@ -191,6 +193,13 @@ def test_wrong_flags_are_named(s):
     for flag in ("--audit-policy-file", "--audit-log-path", "--audit-webhook-config-file"):
         code, lines = s.run_once(flag, "/proc/missing/file")
         check(code == 1 and flag in lines[-1], f"{flag}: {lines}")
+
+
+def test_an_object_with_the_longest_name_is_found(s):
+    roles, name = "/apis/rbac.authorization.k8s.io/v1/namespaces/default/roles", "r" * 1024
+    created(s, roles, {"metadata": {"name": name}})
+    events_of(s, s.call("DELETE", f"{roles}/{name}"))
+    equal([line[1] for line in coxctl_audit(s, f"roles/{name}")], ["create", "delete"], "the history")
 
 
 main(globals())

@@ -200,11 +200,7 @@ def test_describe_node(s):
     pod = {"metadata": {"name": "web"}, "spec": {"nodeName": "n1", "containers": [
         {"name": "c", "image": "i", "resources": {"requests": {"cpu": "500m"}}}]}}
     equal(s.call("POST", "/api/v1/namespaces/default/pods", pod).status, 201, "a pod")
-    for message, home, namespace in (("genuine", "default", ""), ("forged", "kube-public", "kube-public")):
-        event = {"metadata": {"name": "e"}, "involvedObject": {"kind": "Node", "name": "n1", "namespace": namespace}, "message": message}
-        equal(s.call("POST", f"/api/v1/namespaces/{home}/events", event).status, 201, "an event")
     text = coxctl(s, "describe", "node", "n1")
-    check("genuine" in text and "forged" not in text, text)
     check("(1 in total)" in text and "500m (25%)" in text, text)
 
 
@@ -308,6 +304,16 @@ def test_wrong_use_is_explained(s):
         check(done.stderr.startswith("error: ") and said in done.stderr, f"{arguments}: {done.stderr}")
     helps = {c: run(s, c, "-h").stdout for c in ("get", "logs", "scale")}
     check("logs deployment/web" in helps["logs"] and "coxctl apply" not in helps["get"], "examples of its own under each command")
+
+
+def test_describe_node_ignores_the_events_of_tenants(s):
+    s.call("POST", "/api/v1/nodes", {"metadata": {"name": "n"}})
+    for reason, namespace in (("Genuine", ""), ("Forged", "kube-public")):
+        event = {"metadata": {"name": "e"}, "reason": reason, "involvedObject": {"kind": "Node", "name": "n", "namespace": namespace}}
+        equal(s.call("POST", f"/api/v1/namespaces/{namespace or 'default'}/events", event).status, 201, reason)
+    command = [pathlib.Path(s.binary).with_name("coxctl"), "describe", "node", "n", "--kubeconfig", s.data / "kubeconfig/admin.conf"]
+    text = subprocess.run(command, check=True, capture_output=True, text=True).stdout
+    equal(("Genuine" in text, "Forged" in text), (True, False), "the events")
 
 
 main(globals())

@@ -334,5 +334,48 @@ def test_health_and_metrics(s):
             equal(process.wait(20), 0, f"{daemon} stops when asked to")
 
 
+def test_a_recount_includes_a_pod_that_has_only_just_become_overdue(s):
+    pods, quotas = "/api/v1/namespaces/default/pods", "/api/v1/namespaces/default/resourcequotas"
+    s.call("POST", pods, {"metadata": {"name": "p", "finalizers": ["example.com/keep"]},
+                          "spec": {"nodeName": "n", "containers": [{"name": "c", "image": "i"}]}})
+    s.call("DELETE", f"{pods}/p?gracePeriodSeconds=0")
+    s.call("POST", quotas, {"metadata": {"name": "q"}, "spec": {"hard": {"pods": "1"}}})
+
+    def used():
+        return s.call("GET", f"{quotas}/q").json().get("status", {}).get("used")
+
+    manager = subprocess.Popen(arguments(s, "controller-manager"), stderr=subprocess.DEVNULL)
+    try:
+        wait_until("the quota is counted", 30, used)
+        equal(used(), {"pods": "1"}, "the usage")
+        s.call("PATCH", f"{pods}/p", {"metadata": {"finalizers": None}}, {"Content-Type": "application/merge-patch+json"})
+        wait_until("the removal frees the quota", 30, lambda: used() == {"pods": "0"})
+    finally:
+        manager.kill()
+        manager.wait()
+
+
+def test_a_long_recount_is_followed_by_a_pause(s):
+    pods, quotas = "/api/v1/namespaces/default/pods", "/api/v1/namespaces/default/resourcequotas"
+    for i in range(8):
+        s.call("POST", pods, {"metadata": {"name": f"p{i}"}, "spec": {"containers": [{"name": "c", "image": "i", "args": ["a"] * 100_000}]}})
+    connection = s.connect()
+
+    def seconds_until_counted(name, *request):
+        s.call(*request, connection=connection)
+        began = time.monotonic()
+        wait_until("the quota is counted", 30, lambda: b'"pods":"8"' in s.call("GET", f"{quotas}/{name}", connection=connection).body, 0.01)
+        return time.monotonic() - began
+
+    manager = subprocess.Popen(arguments(s, "controller-manager"), stderr=subprocess.DEVNULL)
+    try:
+        first = min(seconds_until_counted(name, "POST", quotas, {"metadata": {"name": name}, "spec": {"hard": {"pods": "9"}}}) for name in "ab")
+        again = seconds_until_counted("b", "PATCH", f"{quotas}/b/status", {"status": {"used": None}}, {"Content-Type": "application/merge-patch+json"})
+        check(again > min(4 * first, 9), f"the first count took {first:.2f} s, and the next one {again:.2f} s")
+    finally:
+        manager.kill()
+        manager.wait()
+
+
 if __name__ == "__main__":
     main(globals())

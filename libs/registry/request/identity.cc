@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <iterator>
 
+#include "libs/api/meta/names.h"
 #include "libs/common/base/clock.h"
 #include "libs/common/base/strings.h"
 #include "libs/common/pki/joining.h"
@@ -62,18 +63,23 @@ std::optional<TokenUser> user_of_bootstrap_token(Core& core, std::string_view to
   return TokenUser{*std::move(user), {kTokenIssuer}};
 }
 
-// The permission that is needed to impersonate this user. A ServiceAccount belongs to a namespace, and its
-// name says which.
-Access impersonation_of(std::string_view user) {
+// Returns the namespace and the name of a ServiceAccount, or empty strings for another user.
+std::pair<std::string_view, std::string_view> split_account_user(std::string_view user) {
   const std::string_view rest =
       user.starts_with(kAccountUserPrefix) ? user.substr(kAccountUserPrefix.size()) : "";
   const std::size_t colon = rest.find(':');
   if (colon == std::string_view::npos || colon == 0 || colon + 1 == rest.size() || colon != rest.rfind(':'))
+    return {};
+  return {rest.substr(0, colon), rest.substr(colon + 1)};
+}
+
+// The permission that is needed to impersonate this user. A name that no ServiceAccount can have belongs to
+// an ordinary user, as in Kubernetes.
+Access impersonation_of(std::string_view user) {
+  const auto [ns, name] = split_account_user(user);
+  if (ns.empty() || !api::check_dns1123_label(ns).empty() || !api::check_dns1123_subdomain(name).empty())
     return {.verb = "impersonate", .resource = "users", .name = user};
-  return {.verb = "impersonate",
-          .resource = "serviceaccounts",
-          .ns = rest.substr(0, colon),
-          .name = rest.substr(colon + 1)};
+  return {.verb = "impersonate", .resource = "serviceaccounts", .ns = ns, .name = name};
 }
 
 // The ServiceAccounts of a namespace share one payer, because users can create any number of them. kube-proxy
@@ -83,7 +89,7 @@ std::string payer_of(const UserInfo& user) {
   for (const std::string& group : user.groups)
     if (group.starts_with(pki::kOnNodeGroupPrefix)) return user.name + " " + group;
   if (!user.name.starts_with(kAccountUserPrefix)) return user.name;
-  return std::string(kAccountUserPrefix) + std::string(impersonation_of(user.name).ns);
+  return std::string(kAccountUserPrefix) + std::string(split_account_user(user.name).first);
 }
 
 api::ApiResult<void> check_impersonation(const Call& call, const Access& access) {
@@ -128,11 +134,15 @@ api::ApiResult<void> impersonate(Call& call, const http::Request& head) {
   constexpr std::string_view kPrefix = "Impersonate-";
   UserInfo other;
   UserDetails details;
+  int users = 0, uids = 0;
   for (const auto& [name, value] : head.headers) {
-    if (iequals(std::string_view(name).substr(0, kPrefix.size()), kPrefix)) {
-      COX_RETURN_IF_ERROR(
-          impersonate_part(call, to_lower(name.substr(kPrefix.size())), value, other, details));
-    }
+    if (!iequals(std::string_view(name).substr(0, kPrefix.size()), kPrefix)) continue;
+    const std::string part = to_lower(name.substr(kPrefix.size()));
+    // Each header is authorized on an I/O thread. For a ServiceAccount, that searches the Roles of its
+    // namespace, which the sender can make large. All other headers need cluster-wide roles.
+    if ((part == "user" && ++users > 1) || (part == "uid" && ++uids > 1))
+      return api::bad_request("a request may have only one header " + name);
+    COX_RETURN_IF_ERROR(impersonate_part(call, part, value, other, details));
   }
   if (!details.uid.empty() || !details.extra.empty())
     other.details = std::make_shared<UserDetails>(std::move(details));
