@@ -71,8 +71,8 @@ const UserInfo& sender_of(const Call& call) {
 }
 
 // The garbage collector asks for every Secret that an object names as its owner. So any writer could fill the
-// log of reads under the name of the controller-manager. Only the answer 404 is left out, because even the
-// metadata of a Secret can contain its values, in the annotation of `kubectl apply`.
+// log of reads under the name of the controller-manager. Only the answer 404 is left out, because it reveals
+// no value.
 bool is_lookup_of_missing_secret(std::string_view payer, const http::Request& request, int code) {
   constexpr std::string_view kPrefix = "/api/v1/namespaces/";
   if (code != 404 || payer != "system:kube-controller-manager" || !request.path.starts_with(kPrefix))
