@@ -7,7 +7,6 @@
 #include <string>
 #include <vector>
 
-#include "libs/common/base/clock.h"
 #include "libs/netfilter/conntrack.h"
 #include "libs/netfilter/nftables.h"
 #include "services/kube-proxy/plan.h"
@@ -33,8 +32,6 @@ std::vector<netfilter::AddElement> read_clients(const std::string& map, const Re
 class Dataplane {
  public:
   virtual ~Dataplane() = default;
-  // The clock that shows how long the calls below take.
-  virtual const Clock& clock() const { return system_clock(); }
   // Applies all commands atomically.
   virtual Result<void, netfilter::Failure> commit(const netfilter::Transaction& commands) = 0;
   // Returns false if another program has flushed or deleted a part of the committed table. The check is

@@ -110,8 +110,6 @@ const char* FakeKernel::apply(const Command& command) {
 }
 
 Result<void> FakeKernel::forget_udp(const std::function<bool(const Flow&)>& stale) {
-  ++dumps;
-  time.advance_ms(dump_ms);
   std::erase_if(flows, stale);
   return {};
 }

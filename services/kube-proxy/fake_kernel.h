@@ -33,7 +33,6 @@ struct Outcome {
 
 class FakeKernel final : public Dataplane {
  public:
-  const Clock& clock() const override { return time; }
   Result<void, netfilter::Failure> commit(const netfilter::Transaction& commands) override;
   Result<bool> intact() override { return !flushed; }
   Result<void> forget_udp(const std::function<bool(const netfilter::Flow&)>& stale) override;
@@ -55,10 +54,6 @@ class FakeKernel final : public Dataplane {
   bool flushed = false;                                       // another program removed the table
   std::vector<netfilter::Flow> flows;                         // the conntrack table
   std::map<std::string, std::vector<AffinityEntry>> clients;  // session affinity clients, by map
-
-  ManualClock time;
-  std::int64_t dump_ms = 0;  // how long forget_udp() takes
-  int dumps = 0;             // the calls of forget_udp()
 
  private:
   struct Set {

@@ -22,15 +22,6 @@ constexpr std::size_t kShareOfNamespace = 4'000;  // ports and endpoints in one 
 constexpr std::size_t kMostClients = 200'000;     // session affinity clients copied to a new table
 constexpr int kMaxAttempts = 10;
 
-// Any user can change a UDP Service often, and fill conntrack. So dumps get only a tenth of the time.
-std::int64_t next_dump_ms(std::int64_t allowed_ms, std::int64_t began_ms, std::int64_t ended_ms) {
-  constexpr std::int64_t kShare = 10;
-  constexpr std::int64_t kCreditMs = 500;           // after a quiet time, a few short dumps need no pause
-  constexpr std::int64_t kLongestPauseMs = 30'000;  // the process may have been suspended during the dump
-  return std::min(std::max(allowed_ms, began_ms - kCreditMs) + (ended_ms - began_ms) * kShare,
-                  ended_ms + kLongestPauseMs);
-}
-
 using Destination = std::pair<Address, std::uint16_t>;
 
 // Calls visit(destination, port plan) for each destination that routes to a Service port; address 0 stands
@@ -122,12 +113,6 @@ Result<void> Proxy::sync(const ProxySettings& settings, const std::vector<Servic
   forget_udp();
   forget_clients();
   return {};
-}
-
-std::optional<std::int64_t> Proxy::next_sync_in_ms() const {
-  if (has_waiting_changes()) return 1;
-  if (!dump_is_postponed_) return std::nullopt;
-  return std::max<std::int64_t>(1, next_dump_ms_ - dataplane_.clock().now_ms());
 }
 
 void Proxy::replan(Known& known) {
@@ -307,9 +292,6 @@ void Proxy::collect(std::int64_t now_ms) {
 // flow began.
 void Proxy::forget_udp() {
   if (!udp_to_forget_) return;
-  const std::int64_t began_ms = dataplane_.clock().now_ms();
-  dump_is_postponed_ = began_ms < next_dump_ms_;
-  if (dump_is_postponed_) return;
   std::map<Destination, std::pair<const ServicePlan*, const PortPlan*>> known;
   for (const auto& named : ruleset_.plans()) {
     const ServicePlan* plan = named.second.get();
@@ -332,7 +314,6 @@ void Proxy::forget_udp() {
     const bool is_to_machine = settings_.own.contains(flow.destination) && known.contains(node_port);
     return (is_to_machine || flow.destination != flow.answers) && is_stale(node_port, flow);
   });
-  next_dump_ms_ = next_dump_ms(next_dump_ms_, began_ms, dataplane_.clock().now_ms());
   if (!done.ok())
     return log_warning("cannot check conntrack for stale UDP flows", {{"error", done.error().message}});
   udp_to_forget_ = false;

@@ -3,7 +3,6 @@
 
 #include <cstdint>
 #include <map>
-#include <optional>
 #include <string>
 #include <vector>
 
@@ -39,8 +38,6 @@ class Proxy {
   // A call takes only a limited amount of changes from each namespace, so that one namespace cannot keep the
   // others waiting. If changes are left, call sync() again at once.
   bool has_waiting_changes() const { return !before_.empty(); }
-  // Returns how soon sync() must be called again, if it has left work: waiting changes, or stale UDP flows.
-  std::optional<std::int64_t> next_sync_in_ms() const;
 
   // Returns the plans whose rules are installed in the kernel, by Service.
   const std::map<std::string, Ruleset::PlanPtr>& plans() const { return ruleset_.plans(); }
@@ -77,8 +74,6 @@ class Proxy {
   std::map<std::string, PlanPtr> before_;  // the old plans of Services whose new plan is not applied yet
   std::map<std::string, std::string> clients_to_forget_;  // map -> Service
   bool udp_to_forget_ = false;
-  bool dump_is_postponed_ = false;
-  std::int64_t next_dump_ms_ = 0;  // conntrack is not read before this time of the dataplane's clock
   std::set<std::pair<Address, std::uint16_t>>
       old_udp_;  // UDP destinations that may have gone; address 0: a node port
   std::uint64_t last_turn_ = 0;

@@ -267,43 +267,6 @@ TEST_CASE("UDP flows to removed endpoints are deleted from conntrack") {
   CHECK(left() == std::set<std::string>{"198.51.100.7-198.51.100.7", "8.8.8.8-8.8.8.8"});
 }
 
-TEST_CASE("conntrack dumps take a tenth of the time, while rules change at once") {
-  FakeKernel kernel;
-  kernel.dump_ms = 100;
-  Proxy proxy(kernel);
-  for (int i = 0; i < 95; ++i) {
-    // Each Service replaces the previous one, whose flow becomes stale.
-    const ServiceInput gone{"ns/s" + std::to_string(i - 1), nullptr, {}};
-    REQUIRE(proxy.sync(kAround, {gone, numbered(i, kTwo, "", "UDP")}, 0).ok());
-    if (i == 0) CHECK(kernel.dumps == 1);
-    CHECK(kernel.route({*parse_ipv4("10.244.0.9"), *parse_ipv4(ip(i)), 80, 17}).endpoints.size() == 2);
-    kernel.flows.push_back({.destination = *parse_ipv4(ip(i)),
-                            .port = 80,
-                            .answers = *parse_ipv4("10.244.0.2"),
-                            .answers_port = 8080});
-    kernel.time.advance_ms(100);
-  }
-  CHECK(kernel.dumps == 11);  // in 10.6 s
-  REQUIRE(proxy.next_sync_in_ms());
-  kernel.time.advance_ms(*proxy.next_sync_in_ms());
-  REQUIRE(proxy.sync(kAround, {}, 0).ok());
-  REQUIRE(kernel.flows.size() == 1);
-  CHECK(kernel.flows[0].destination == *parse_ipv4(ip(94)));
-  CHECK_FALSE(proxy.next_sync_in_ms());
-}
-
-TEST_CASE("a few short conntrack dumps need no pause, and no pause is longer than 30 s") {
-  FakeKernel kernel;
-  kernel.time.advance_ms(1'000);
-  Proxy proxy(kernel);
-  for (int i = 0; i < 5; ++i) {
-    kernel.dump_ms = i < 3 ? 10 : 3'600'000;
-    REQUIRE(proxy.sync(kAround, {numbered(i, kTwo, "", "UDP")}, 0).ok());
-  }
-  CHECK(kernel.dumps == 4);
-  CHECK(proxy.next_sync_in_ms() == 30'000);
-}
-
 TEST_CASE("UDP flows of a node port stay when another Service has the node's address as an external IP") {
   FakeKernel kernel;
   Proxy proxy(kernel);
