@@ -9,6 +9,7 @@
 #include "libs/registry/authorization/role_bindings.h"
 #include "libs/registry/documents/selection.h"
 #include "libs/registry/documents/stored_object.h"
+#include "libs/registry/documents/table.h"
 #include "libs/registry/kinds/kinds.h"
 #include "services/dns/names.h"
 #include "services/scheduler/model.h"
@@ -199,4 +200,24 @@ TEST_CASE("the Secret of a bootstrap token is not parsed for a client that knows
   CHECK(is_valid(right));
   CHECK_FALSE(is_valid(guess));
   CHECK(measure([&] { is_valid(guess); }).peak_bytes < 1000);
+}
+
+// Each watch of metadata does this for each event, on a thread that serves all clients.
+TEST_CASE("kubectl's annotation is removed from the metadata of a Secret without parsing the Secret") {
+  const std::string applied = R"("kubectl.kubernetes.io/last-applied-configuration":"{\"a\":\"hunter\"}\n")";
+  const std::pair<std::string, std::string> rows[] = {
+      {applied, ""},
+      {applied + R"(,"z":"")", R"("z":"")"},
+      {R"("a":"",)" + applied, R"("a":"")"},
+      {R"("a":"",)" + applied + R"(,"z":"")", R"("a":"","z":"")"},
+      {R"("a":"")", R"("a":"")"}};
+  for (const auto& [before, after] : rows) {
+    const std::string stored = fill(
+        500'000,
+        R"({"kind":"Secret","apiVersion":"v1","metadata":{"annotations":{)" + before + R"(}},"data":{)",
+        [](std::size_t i) { return '"' + number(i) + R"(":"")"; }, "}}");
+    std::string text;
+    CHECK(measure([&] { text = coxswain::registry::partial_metadata_text(stored); }).peak_bytes < 10'000);
+    CHECK(text.ends_with(R"("metadata":{"annotations":{)" + after + "}}}"));
+  }
 }

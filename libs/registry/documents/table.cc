@@ -4,6 +4,7 @@
 #include "libs/common/base/clock.h"
 #include "libs/common/base/strings.h"
 #include "libs/common/base/utf8.h"
+#include "libs/common/json/compact_text.h"
 #include "libs/registry/custom/definition.h"
 #include "libs/registry/documents/selectable.h"
 #include "libs/registry/documents/stored_managers.h"
@@ -140,6 +141,21 @@ json::Value table_column_definitions(const api::schema::Resource& resource) {
 // that they never hold them.
 constexpr std::string_view kAppliedValues = "kubectl.kubernetes.io/last-applied-configuration";
 
+// `text` is compact JSON, and `metadata` is the position of the metadata in it.
+static void erase_applied_values(std::string& text, std::size_t metadata) {
+  const std::size_t value =
+      json::find_member(text, json::find_member(text, metadata, "annotations"), kAppliedValues);
+  if (value == text.npos) return;
+  std::size_t begin = value - kAppliedValues.size() - 3;  // two quotes and a colon
+  std::size_t end = json::behind_value(text, value);
+  if (text[begin - 1] == ',')
+    --begin;
+  else if (end < text.size() && text[end] == ',')
+    ++end;
+  text.erase(begin, end - begin);
+  text.shrink_to_fit();  // callers charge their client only for the size
+}
+
 json::Value partial_metadata(const json::Value& object, bool is_beta) {
   json::Value out = json::Value::object({{"kind", "PartialObjectMetadata"},
                                          {"apiVersion", is_beta ? "meta.k8s.io/v1beta1" : "meta.k8s.io/v1"}});
@@ -155,14 +171,11 @@ std::string partial_metadata_text(std::string_view stored) {
   constexpr std::string_view kHead =
       R"({"kind":"PartialObjectMetadata","apiVersion":"meta.k8s.io/v1","metadata":)";
   const std::string_view metadata = metadata_text(stored);
-  if (stored.starts_with(R"({"kind":"Secret","apiVersion":"v1",)") &&
-      metadata.find(kAppliedValues) != metadata.npos) {
-    if (const Result<json::Value> object = json::parse(stored); object.ok())
-      return json::write(partial_metadata(*object));
-  }
   std::string out;
   out.reserve(kHead.size() + metadata.size() + 1);
-  return out.append(kHead).append(metadata).append("}");
+  out.append(kHead).append(metadata).append("}");
+  if (stored.starts_with(R"({"kind":"Secret","apiVersion":"v1",)")) erase_applied_values(out, kHead.size());
+  return out;
 }
 
 json::Value table_row(const api::schema::Resource& resource, const Strategy& strategy,
