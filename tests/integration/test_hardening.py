@@ -10,7 +10,7 @@ from test_daemons import arguments, node_name
 HEALTH_PORTS = {"scheduler": 10259, "controller-manager": 10257, "cloud-controller-manager": 10258, "kubelet": 10248, "kube-proxy": 10256,
                 "coxswain-dns": 10254, "coxswain-ingress": 10253}
 DEFAULT = "/api/v1/namespaces/default"
-NOBODY = 65534
+UNPRIVILEGED_ID = 65534
 
 
 def command_of(s, name):
@@ -82,7 +82,7 @@ def test_root_can_use_low_ports_and_the_folder_of_another_user(s):
         raise Skipped("this needs root")
     s.data.mkdir(mode=0o755)
     for path in (s.home, s.data):
-        os.chown(path, NOBODY, NOBODY)
+        os.chown(path, UNPRIVILEGED_ID, UNPRIVILEGED_ID)
     s.port = 443
     start_in_own_network(s)
     equal(s.data.stat().st_mode & 0o777, 0o700, "the mode of the data directory")
@@ -94,7 +94,7 @@ def test_root_can_use_low_ports_and_the_folder_of_another_user(s):
 def test_another_user_keeps_only_the_needed_ambient_capabilities(s):
     start_in_own_network(s)
     given = "+dac_override,+net_bind_service,+sys_admin"
-    with running(s, ["setpriv", f"--reuid={NOBODY}", f"--inh-caps={given}", f"--ambient-caps={given}", *command_of(s, "coxswain-ingress")]) as pid:
+    with running(s, ["setpriv", f"--reuid={UNPRIVILEGED_ID}", f"--inh-caps={given}", f"--ambient-caps={given}", *command_of(s, "coxswain-ingress")]) as pid:
         wait_until("it runs", 30, lambda: get(10253, "/healthz") == 200)
         status = status_of(f"/proc/{pid}")
         equal({int(status[field], 16) for field in ("CapPrm", "CapEff", "CapInh", "CapAmb")}, {1 << 1 | 1 << 10}, "its capabilities")
