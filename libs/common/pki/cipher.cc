@@ -2,9 +2,9 @@
 
 #include <openssl/hmac.h>
 #include <openssl/rand.h>
+#include <sys/random.h>
 
 #include <climits>
-#include <cstring>
 
 #include "libs/common/pki/openssl_parts.h"
 
@@ -40,18 +40,9 @@ EVP_CIPHER_CTX* run_gcm(bool encrypts, const CipherKey& key, const char* nonce, 
   return state.get();
 }
 
-// A call to the generator takes as long as encrypting a Secret, so it provides many nonces at once. A forked
-// child would repeat them, and must not encrypt.
-bool take_nonce(char* out) {
-  thread_local unsigned char nonces[32][kGcmNonceBytes];
-  thread_local std::size_t left = 0;
-  if (left == 0) {
-    if (RAND_bytes(&nonces[0][0], sizeof nonces) != 1) return false;
-    left = std::size(nonces);
-  }
-  std::memcpy(out, nonces[--left], kGcmNonceBytes);
-  return true;
-}
+// Each nonce comes from the kernel. A buffer or a generator in this process would repeat its nonces when a
+// snapshot of a virtual machine is restored, whereas Linux reseeds if the hypervisor reports that.
+bool take_nonce(char* out) { return ::getrandom(out, kGcmNonceBytes, 0) == kGcmNonceBytes; }
 
 bool finish_gcm(EVP_CIPHER_CTX* state) {
   unsigned char nothing[EVP_MAX_BLOCK_LENGTH];
@@ -82,7 +73,8 @@ Result<void> encrypt(const CipherKey& key, std::string_view context, std::string
   out->resize(start + text.size() + kCipherOverhead);
   char* const nonce = out->data() + start;
   char* const body = nonce + kGcmNonceBytes;
-  if (!take_nonce(nonce)) return openssl_failed("cannot generate a nonce");
+  if (!take_nonce(nonce))
+    return make_error(ErrorCode::kInternal, "cannot generate a nonce: getrandom failed");
   EVP_CIPHER_CTX* const state = run_gcm(true, key, nonce, context, text, body);
   if (state == nullptr || !finish_gcm(state) ||
       EVP_CIPHER_CTX_ctrl(state, EVP_CTRL_AEAD_GET_TAG, kGcmTagBytes, body + text.size()) != 1)
