@@ -170,10 +170,16 @@ NamespaceContent empty_namespace(client::ApiClient& client, const std::string& n
   }
   if (!resources->unknown.empty())
     round.content.discovery_failure = "the server cannot list the kinds of " + join(resources->unknown, ", ");
+  const client::ServedKind* quotas = nullptr;
   for (const client::ServedKind& resource : resources->kinds) {
+    if (resource.group.empty() && resource.plural == "resourcequotas") {
+      quotas = &resource;
+      continue;
+    }
     // Two API groups serve the same Events, so deleting them in one group is enough.
     if (resource.namespaced && resource.group != "events.k8s.io") round.empty(resource);
   }
+  if (quotas != nullptr && round.content.empty()) round.empty(*quotas);
   return std::move(round.content);
 }
 

@@ -1,5 +1,6 @@
 // Deletes the contents of a terminating namespace: its pods first, and everything else when they are gone, so
-// that a pod keeps its configuration, secrets and network rules while it shuts down.
+// that a pod keeps its configuration, secrets and network rules while it shuts down. ResourceQuotas go last,
+// because users can still change the objects that finalizers keep.
 #pragma once
 
 #include <functional>

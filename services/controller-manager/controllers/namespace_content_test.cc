@@ -12,7 +12,8 @@ client::ServedKind served(const char* group, const char* kind, const char* plura
 }
 const std::vector<client::ServedKind> kServed = {
     served("", "ConfigMap", "configmaps"), served("", "Pod", "pods"),
-    served("apps", "Deployment", "deployments"), served("", "Node", "nodes", false)};
+    served("", "ResourceQuota", "resourcequotas"), served("apps", "Deployment", "deployments"),
+    served("", "Node", "nodes", false)};
 
 // One namespace whose objects have a name and maybe a finalizer.
 struct Place {
@@ -71,6 +72,18 @@ TEST_CASE("a namespace's pods are deleted first, and its other objects once the 
   CHECK(content.empty());
   CHECK(place.objects["pods"].empty());
   CHECK(place.objects["configmaps"].empty());
+}
+
+TEST_CASE("a namespace keeps its quotas until its other objects are gone") {
+  Place place{{{"resourcequotas", {{"quota", ""}}}, {"deployments", {{"held", "x.io/hold"}}}}, ""};
+  client::ApiClient client(
+      std::make_shared<client::FakeTransport>([&](const auto& request) { return place.answer(request); }),
+      {});
+  CHECK_FALSE(place.run_round(client, stopped).empty());
+  CHECK(place.objects["resourcequotas"].size() == 1);
+  place.objects["deployments"].clear();
+  CHECK(place.run_round(client, stopped).empty());
+  CHECK(place.objects["resourcequotas"].empty());
 }
 
 TEST_CASE("only a limited number of finalizers is recorded for a namespace") {
