@@ -285,5 +285,16 @@ def test_a_token_and_a_node_get_no_other_power(s):
                      context=identity(s, "a", "coxswain-dns")).status, status, f"the name server writes {name} for the node {on}")
 
 
+def test_a_request_without_room_for_its_certificate_fails(s):
+    names = ",".join(f"DNS:{'a' * 50}.n{i}" for i in range(1000))
+    pem = openssl("req", "-new", "-key", s.data / "pki/admin-client.key", "-subj", "/CN=a", "-addext", f"subjectAltName={names}")
+    request = {"metadata": {"name": "r"}, "spec": {"signerName": "kubernetes.io/kube-apiserver-client", "usages": ["client auth"],
+                                                   "request": base64.b64encode(pem.ljust(1_110_000, b"#")).decode()}}
+    equal(s.call("POST", REQUESTS, request).status, 201, "the request")
+    equal(s.call("PATCH", f"{REQUESTS}/r/approval", {"status": {"conditions": [{"type": "Approved", "status": "True"}]}}, MERGE).status, 200, "its approval")
+    with controllers(s):
+        wait_until("the request fails", 20, lambda: b"too large to be stored" in s.call("GET", f"{REQUESTS}/r").body)
+
+
 if __name__ == "__main__":
     main(globals())

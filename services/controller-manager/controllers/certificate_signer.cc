@@ -13,6 +13,15 @@ namespace {
 
 using api::certificates::v1::CertificateSigningRequest;
 
+void mark_failed(CertificateSigningRequest& request, std::string message) {
+  request.status.certificate.clear();
+  auto& failed = request.status.conditions.emplace_back();
+  failed.type = "Failed";
+  failed.status = "True";
+  failed.reason = "SignerValidationFailure";
+  failed.message = std::move(message);
+}
+
 class CertificateSigner {
  public:
   explicit CertificateSigner(Context& context)
@@ -37,16 +46,15 @@ class CertificateSigner {
       if (!certificate.ok()) return api::internal_error(certificate.error().message);
       request.status.certificate = *std::move(certificate);
     } else {
-      auto& failed = request.status.conditions.emplace_back();
-      failed.type = "Failed";
-      failed.status = "True";
-      failed.reason = "SignerValidationFailure";
-      failed.message = grant.error().message;
+      mark_failed(request, grant.error().message);
     }
-    // The resourceVersion makes sure that this is still the request that was approved.
-    const auto written =
-        context_.client.update_json(client::resource_of<CertificateSigningRequest>(), "",
-                                    request.metadata.name, client::encode(request), "status");
+    api::ApiResult<json::Value> written = write_status(request);
+    const auto is_too_large = [&] { return !written.ok() && written.error().code == 413; };
+    if (is_too_large() && !request.status.certificate.empty()) {
+      mark_failed(request, "the request is too large to be stored with its certificate");
+      written = write_status(request);
+    }
+    if (is_too_large()) return Requeue::none();  // another attempt would fail, too
     if (!written.ok()) return ignore_not_found(written.error());
     if (!request.status.certificate.empty())
       log_info("certificate issued", {{"request", key}, {"user", request.spec.username}});
@@ -54,6 +62,12 @@ class CertificateSigner {
   }
 
  private:
+  // The resourceVersion makes sure that this is still the request that was approved.
+  api::ApiResult<json::Value> write_status(const CertificateSigningRequest& request) {
+    return context_.client.update_json(client::resource_of<CertificateSigningRequest>(), "",
+                                       request.metadata.name, client::encode(request), "status");
+  }
+
   Result<pki::Grant> plan(const CertificateSigningRequest& request) const {
     COX_ASSIGN_OR_RETURN(const pki::RequestedNames names, pki::requested_names(request.spec.request));
     return plan_certificate(request.spec.signerName, names, request.spec.usages,
