@@ -41,6 +41,18 @@ def test_an_event_says_why_the_request_was_allowed(s):
     node = {"Impersonate-User": "system:node:n", "Impersonate-Group": "system:nodes"}
     equal(decision(s.call("GET", f"{DEFAULT}/secrets/s", headers=node), "refused.log"),
           ["forbid", "no relationship found between node 'n' and this object"], "a node")
+    equal(decision(s.call("GET", f"{DEFAULT}/secrets/s", headers={**node, "Accept": "a/b"}), "refused.log"), [None, None], "an unchecked relation")
+    created(s, f"{DEFAULT}/pods", {"metadata": {"name": "p"}, "spec": {
+        "nodeName": "n", "imagePullSecrets": [{"name": "s"}], "containers": [{"name": "c", "image": "i"}]}})
+    equal(decision(s.call("GET", f"{DEFAULT}/secrets/s", headers=node), "reads.log"), ["allow", ""], "a related node")
+
+
+def test_writes_and_upgrades_through_a_proxy_are_recorded_when_they_arrive(s):
+    for path in (f"{DEFAULT}/pods/p/proxy/", f"{DEFAULT}/services/s/proxy/"):
+        read = s.call("GET", path)
+        for answer in (s.call("DELETE", path), s.call("GET", path, headers={"Connection": "Upgrade", "Upgrade": "websocket"})):
+            equal([event["stage"] for event in events_of(s, answer)], ["RequestReceived", "ResponseComplete"], path)
+        check(read.headers["Audit-Id"] not in (s.data / "audit/audit.log").read_text(), "a plain read is left out")
 
 
 def test_changes_are_recorded_by_default(s):

@@ -11,12 +11,18 @@ namespace coxswain::registry {
 
 const char* const kDefaultAuditPolicy = R"(apiVersion: audit.k8s.io/v1
 kind: Policy
-omitStages: [RequestReceived]
 rules:
+# The target of a proxy may never answer, so these requests are also recorded when they arrive.
 - level: Metadata
+  verbs: [create, update, patch, delete]
+  resources:
+  - resources: [pods/proxy, services/proxy, nodes/proxy]
+- level: Metadata
+  omitStages: [RequestReceived]
   resources:
   - resources: [secrets, pods/exec, pods/attach, pods/portforward, nodes/proxy]
 - level: Metadata
+  omitStages: [RequestReceived]
   nonResourceURLs: [/store/*, /audit/*]
 - level: None
   verbs: [get, list, watch]
@@ -42,6 +48,7 @@ rules:
   - group: "*"
     resources: ["*/status"]
 - level: Metadata
+  omitStages: [RequestReceived]
 )";
 
 namespace {

@@ -82,6 +82,17 @@ bool is_lookup_of_missing_secret(std::string_view payer, const http::Request& re
          http::find_header(request.headers, "Impersonate-User").empty();
 }
 
+// A WebSocket through a proxy begins with a GET, but can change as much as a POST.
+AuditDecision decide_audit(const AuditPolicy& policy, const UserInfo& sender, Access access,
+                           const http::Request& head) {
+  const AuditDecision decision = policy.decide(sender, access);
+  if (decision.level != AuditLevel::kNone || access.subresource != "proxy" ||
+      http::find_header(head.headers, "Upgrade").empty())
+    return decision;
+  access.verb = "create";
+  return policy.decide(sender, access);
+}
+
 }  // namespace
 
 std::shared_ptr<AuditRecord> AuditRecord::begin(const Call& call, const http::Request& head, bool is_refusal,
@@ -92,7 +103,7 @@ std::shared_ptr<AuditRecord> AuditRecord::begin(const Call& call, const http::Re
   const bool has_resource = !info.resource.empty();  // routing clears is_resource for APIServices
   const std::string verb = has_resource ? "" : to_lower(head.method), name = selected_name(info, head);
   const Access access = has_resource ? access_to(info, name) : Access{.verb = verb, .path = head.path};
-  const AuditDecision decision = auditor->settings.policy.decide(sender_of(call), access);
+  const AuditDecision decision = decide_audit(auditor->settings.policy, sender_of(call), access, head);
   if (decision.level == AuditLevel::kNone) return nullptr;
   auto record = std::make_shared<AuditRecord>(call, head, access, decision, is_refusal);
   if (authorization) record->authorization_ = with_reason(call, call.user, access, *authorization);
@@ -148,6 +159,11 @@ void AuditRecord::annotate(std::string_view key, std::string_view value) {
   const std::lock_guard lock(mutex_);
   if (!value.empty() && annotations_.size() < kAuditAnnotations)
     annotations_[std::string(key.substr(0, 2 * kAuditNameBytes))] = value.substr(0, kAnnotationBytes);
+}
+
+void AuditRecord::mark_allowed() {
+  const std::lock_guard lock(mutex_);
+  authorization_ = AccessDecision{true, ""};
 }
 
 void AuditRecord::mark_refused(std::string reason) {

@@ -26,7 +26,10 @@ class AuditRecord {
   static constexpr std::size_t kAnnotationBytes = 4096;  // longer values are cut off
   void annotate(std::string_view key, std::string_view value);
 
-  void mark_refused(std::string reason);  // for a request that is refused after its body has arrived
+  // For a request that is authorized after its body has arrived.
+  void mark_allowed();
+  void mark_refused(std::string reason);
+
   void stream_started(int code);
   // `request` is null if its body was not read.
   void answered(const http::Request* request, const http::Response& response);

@@ -122,7 +122,7 @@ void NodeRelations::remember(std::string key, std::shared_ptr<const Pod> pod) {
   if (recent_.insert_or_assign(std::move(key), std::move(pod)).second) recent_bytes_ += bytes;
 }
 
-bool NodeRelations::remembers(std::string_view node, const Access& access) {
+store::Revision NodeRelations::related_since(std::string_view node, const Access& access) {
   std::string key = key_of(node, access.resource, access.ns, access.name);
   std::shared_ptr<const Pod> pod;
   {
@@ -137,9 +137,9 @@ bool NodeRelations::remembers(std::string_view node, const Access& access) {
         older_.insert(std::move(older));
     }
   }
-  if (pod == nullptr) return false;
+  if (pod == nullptr) return 0;
   const Result<store::EntryPtr> now = store_.get(pod->key);
-  return now.ok() && (*now)->create_revision == pod->created;
+  return now.ok() && (*now)->create_revision == pod->created ? pod->created : 0;
 }
 
 }  // namespace coxswain::registry

@@ -31,7 +31,9 @@ class NodeRelations {
   // Whether the node is related to the object of `access`. It may search and parse.
   bool find(const Catalogue& catalogue, std::string_view node, const Access& access);
   // Like find(), but without a search, for I/O threads. If it returns false, call find().
-  bool remembers(std::string_view node, const Access& access);
+  bool remembers(std::string_view node, const Access& access) { return related_since(node, access) != 0; }
+  // The revision that created the remembered pod, or 0 if none is remembered.
+  store::Revision related_since(std::string_view node, const Access& access);
 
  private:
   // A cached pod stays valid while it exists, because it never changes its node or drops a reference.

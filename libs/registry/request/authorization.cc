@@ -9,6 +9,7 @@
 #include "libs/registry/audit/record.h"
 #include "libs/registry/authorization/node_access.h"
 #include "libs/registry/authorization/node_relations.h"
+#include "libs/registry/read/list_options.h"
 #include "libs/registry/read/nonresource.h"
 #include "libs/registry/request/fairness.h"
 #include "libs/registry/request/respond.h"
@@ -94,6 +95,31 @@ void warn_if_daemon(const Call& call, const http::Request& head, const std::stri
   log_warning("a component of the cluster lacks a permission",
               {{"agent", std::string(http::find_header(head.headers, "User-Agent").substr(0, 64))},
                {"error", refusal.substr(0, 512)}});
+}
+
+// The past revision that a list reads or that a watch continues from, or 0 for the current state.
+store::Revision past_revision_of(const RequestInfo& info, const http::Request& request) {
+  const bool is_watch = info.verb == "watch";
+  if (!is_watch && info.verb != "list") return 0;
+  const api::ApiResult<ListOptions> options = parse_list_options(request, is_watch);
+  if (!options.ok()) return 0;
+  if (is_watch) return query_bool(request, "sendInitialEvents") ? 0 : options->revision;
+  if (options->continued) return options->continue_revision;
+  return options->exact ? options->revision : 0;
+}
+
+// A pod gives its node no right to the values that a Secret or ConfigMap had before the pod existed. After
+// the answer 410, a client lists the current state.
+void go_on_as_related(const CallPtr& call, const std::string& name, void (*go_on)(const CallPtr&)) {
+  if (call->audit != nullptr) call->audit->mark_allowed();
+  const RequestInfo& info = call->info;
+  const store::Revision past = past_revision_of(info, call->request());
+  if (past == 0 || (info.resource != "secrets" && info.resource != "configmaps")) return go_on(call);
+  const store::Revision since =
+      call->core.node_relations->related_since(*node_of(call->user), access_to(info, name));
+  if (since != 0 && past >= since) return go_on(call);
+  respond_status(call, api::expired("too old resource version: " + std::to_string(past) + " (" +
+                                    std::to_string(since) + ")"));
 }
 
 }  // namespace
@@ -182,12 +208,12 @@ void when_related(const CallPtr& call, void (*go_on)(const CallPtr&)) {
   if (!call->needs_relation) return go_on(call);
   const std::string name = selected_name(call->info, call->request());
   if (call->core.node_relations->remembers(*node_of(call->user), access_to(call->info, name)))
-    return go_on(call);
+    return go_on_as_related(call, name, go_on);
   const auto search = [call, name, go_on] {
     const std::string node(*node_of(call->user));
     const Access access = access_to(call->info, name);
     if (call->core.node_relations->find(*call->catalogue, node, access))
-      return call->exchange->post(0, [call, go_on] { go_on(call); });
+      return call->exchange->post(0, [call, name, go_on] { go_on_as_related(call, name, go_on); });
     const std::string reason = "no relationship found between node '" + node + "' and this object";
     if (call->audit != nullptr) call->audit->mark_refused(reason);
     respond_status(call, api::forbidden({call->info.group, call->info.resource}, name,

@@ -39,6 +39,7 @@ api::ApiResult<void> pass_head_steps(Call& call, const http::Request& head,
     return allowed;
   }
   decision->allowed = true;
+  if (call.needs_relation) decision.reset();  // when_related() decides
   COX_RETURN_IF_ERROR(find_route(call, head));
   return read_options(call, head);
 }
