@@ -125,7 +125,9 @@ void Connection::check(std::int64_t now_ms) {
     contained([this] { drive(); });
   }
   if (closed_) return;
-  if (deadline_ms_ == 0 || now_ms < deadline_ms_) return;
+  // A stream must not outlive the certificate of its client.
+  if ((phase_ == Phase::kStreaming || phase_ == Phase::kHttp2) && transport_->peer_has_expired()) drain();
+  if (closed_ || deadline_ms_ == 0 || now_ms < deadline_ms_) return;
   if (phase_ == Phase::kReading && !reader_.idle() && !write_blocked_) {
     contained([this] { send_error(408, "the request took too long to arrive"); });
     return;

@@ -162,9 +162,9 @@ def read_all(connection):
 class Watch:
     """A watch stream: events() yields dicts until the server ends it or `seconds` pass without one."""
 
-    def __init__(self, s, path, seconds=30):
-        self.connection = s.connect(timeout=seconds)
-        self.connection.request("GET", path)
+    def __init__(self, s, path, seconds=30, context=None, headers=None):
+        self.connection = s.connect(context, seconds)
+        self.connection.request("GET", path, headers=headers or {})
         self.response = self.connection.getresponse()
         self.status = self.response.status
 

@@ -133,6 +133,17 @@ def test_a_webhook_before_the_roles_can_deny_and_fails_closed(s):
     equal([spec["group"] for spec in specs], 4 * [["system:authenticated"]], "only failures are asked again, in v1beta1")
 
 
+def test_the_webhook_is_asked_again_for_an_open_watch(s):
+    allowed = {"kept", "lost"}
+    start_authorizer(s, lambda asked: {"allowed": asked["name"] in allowed}, "--authorization-mode=Node,RBAC,Webhook",
+                     "--authorization-webhook-cache-authorized-ttl=0s")
+    kept, lost = (Watch(s, f"{MAPS}?watch=1&fieldSelector=metadata.name={name}", headers={"Impersonate-User": "bob"}) for name in ("kept", "lost"))
+    allowed.remove("lost")
+    time.sleep(1.05)
+    s.put_map("kept", {}), s.put_map("lost", {})
+    equal((kept.next()["type"], lost.next()), ("ADDED", None), "the events")
+
+
 def test_a_request_impersonates_only_one_user(s):
     for parts, status in (("User Uid Group Group Extra-a Extra-a", b"200"), ("User user", b"400"), ("User Uid Uid", b"400")):
         headers = "".join(f"Impersonate-{part}: a\r\n" for part in parts.split())

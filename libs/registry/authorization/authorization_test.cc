@@ -46,6 +46,20 @@ std::string binding(const std::string& user, const std::string& role, const std:
 
 }  // namespace
 
+TEST_CASE("an idle watch ends when its binding is gone") {
+  Cluster cluster;
+  cluster.json("POST", kRbac + "/clusterrolebindings", 201, binding("jane", "cluster-admin"));
+  Options options;
+  options.bookmark_interval_ms = 50;
+  cluster.restart(options);
+  auto watch = std::make_shared<LocalExchange>(make_request("GET", kPods + "?watch=1"));
+  watch->mutable_request().headers.emplace_back("Impersonate-User", "jane");
+  cluster.registry->handle(watch);
+  cluster.json("DELETE", kRbac + "/clusterrolebindings/b", 200);
+  CHECK(watch->wait_done());
+  CHECK(watch->status() == 200);
+}
+
 TEST_CASE("users have the permissions of a role for as long as their binding exists") {
   UserCluster cluster;
   const std::string refused = cluster.as("jane", "GET", kPods);
@@ -409,6 +423,10 @@ TEST_CASE("a node can neither attract pods nor displace the pods of a controller
   CHECK(create(csi_nodes, R"({"metadata":{"name":"n1"},"spec":{"drivers":[]}})") == "201");
   CHECK(create(csi_nodes, R"({"metadata":{"name":"n2"},"spec":{"drivers":[]}})") == "403");
 
+  // This role includes the permission for mirror pods.
+  cluster.json("POST", kRbac + "/namespaces/default/rolebindings", 201,
+               binding("system:node:n1", "cluster-admin"));
+  REQUIRE(cluster.soon("system:node:n1", kPods, "200"));
   // A ReplicaSet would adopt a pod without a controller, and delete one of its own.
   const auto mirror = [&](const std::string& owners) {
     return create(kPods, R"({"metadata":{"name":"m","annotations":{"kubernetes.io/config.mirror":"x"},)"

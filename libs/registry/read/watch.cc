@@ -14,6 +14,7 @@
 #include "libs/registry/read/initial_objects.h"
 #include "libs/registry/read/list_options.h"
 #include "libs/registry/read/parse_share.h"
+#include "libs/registry/read/watch_access.h"
 #include "libs/registry/read/watch_lag.h"
 #include "libs/registry/request/call.h"
 #include "libs/registry/request/conversion.h"
@@ -78,6 +79,13 @@ struct Watch : std::enable_shared_from_this<Watch> {
   bool over = false;
   bool waiting_for_client = false;
   bool has_turn = false;  // a call of pump() is scheduled
+
+  // See watch_access.h.
+  bool is_revocable = false;
+  bool checks_access = false;   // the watch is waiting for the result of a check
+  std::int64_t allowed_ms = 0;  // the time of the last successful check
+  store::Revision namespace_revision =
+      0;  // the permission is for the namespace that existed at this revision
 
   // Only for custom kinds.
   std::shared_ptr<std::function<void()>> on_retired;
@@ -408,7 +416,31 @@ struct Watch : std::enable_shared_from_this<Watch> {
     return false;
   }
 
+  // A watch that has lost its access ends as if it had timed out. So a client with a renewed token continues
+  // without a new list, and any other client learns the reason from its next request.
   void pump() {
+    if (over || checks_access) return;
+    if (!is_revocable || call->core.clock.now_ms() - allowed_ms < kWatchAccessMs) return send_events();
+    checks_access = true;
+    check_access_again(call, [weak = weak_from_this()](WatchAccess access) {
+      const std::shared_ptr<Watch> self = weak.lock();
+      if (self == nullptr) return;
+      self->checks_access = false;
+      if (access == WatchAccess::kLost) return self->finish();
+      if (access == WatchAccess::kUnknown) return self->pump_in(kWatchAccessMs);
+      self->allowed_ms = self->call->core.clock.now_ms();
+      self->send_events();
+    });
+  }
+
+  // Call it after reading events, so that they cannot be newer than the namespace that it finds.
+  bool has_lost_namespace() {
+    if (!is_revocable || !has_newer_namespace(*call, namespace_revision)) return false;
+    namespace_revision = call->core.store.revision();
+    return !may_watch_any_namespace(*call);
+  }
+
+  void send_events() {
     turn = {};
     looked_objects = looked_bytes = 0;
     while (!over && !waiting_for_client && !converting) {
@@ -456,7 +488,7 @@ struct Watch : std::enable_shared_from_this<Watch> {
     call->core.metrics.watch_events.fetch_add(framed, std::memory_order_relaxed);
     if (!out.empty()) {
       if (framed > 1) pause_end_ms = ended_ms + kCoalesceMs;
-      if (!call->exchange->write(std::move(out))) {
+      if (has_lost_namespace() || !call->exchange->write(std::move(out))) {
         finish();
         return false;
       }
@@ -507,12 +539,19 @@ struct Watch : std::enable_shared_from_this<Watch> {
     });
   }
 
+  // A watch that sends nothing reveals nothing, so it is checked rarely.
+  bool tick_checks_access() const {
+    constexpr std::int64_t kIdleTicks = 5;
+    return is_revocable && (bookmarks || call->core.clock.now_ms() - allowed_ms >=
+                                             kIdleTicks * call->core.options.bookmark_interval_ms);
+  }
+
   void tick() {
     if (over) return;
     if (call->core.stopping.load(std::memory_order_relaxed) || call->exchange->closed()) return finish();
     // Changes of other objects do not wake this watch, so it catches up here to get a current revision for
-    // its bookmark.
-    if (bookmarks) pump();
+    // its bookmark. This also ends an idle watch that has lost its access.
+    if (bookmarks || tick_checks_access()) pump();
     if (over) return;
     if (bookmarks && !waiting_for_client && initial.ended() && !initial_bookmark && revision > bookmarked) {
       std::vector<http::Chunk> out;
@@ -537,7 +576,13 @@ struct Watch : std::enable_shared_from_this<Watch> {
 
   void schedule_tick() {
     call->exchange->post(call->core.options.bookmark_interval_ms, [weak = weak_from_this()] {
-      if (const std::shared_ptr<Watch> self = weak.lock()) self->tick();
+      const std::shared_ptr<Watch> self = weak.lock();
+      if (self == nullptr) return;
+      if (!self->tick_checks_access()) return self->tick();
+      // A user can make the check of access slow with large roles, so it waits for that user's turn.
+      self->call->exchange->take_turn(0, [weak] {
+        if (const std::shared_ptr<Watch> due = weak.lock()) due->tick();
+      });
     });
   }
 };
@@ -660,6 +705,9 @@ void handle_watch(const CallPtr& call) {
   auto watch = std::make_shared<Watch>();
   call->core.metrics.watchers.fetch_add(1, std::memory_order_relaxed);
   watch->call = call;
+  watch->is_revocable = can_lose_access(*call);
+  watch->allowed_ms = call->started_ms;
+  watch->namespace_revision = call->core.store.revision();
   watch->selection = *selection;
   watch->bookmarks = query_bool(request, "allowWatchBookmarks");
   choose_format(*watch);

@@ -37,6 +37,12 @@ bool has_open_review(const Call& call) {
 }
 
 void send_open_review(const CallPtr& call, std::function<void()> again) {
+  send_open_review(call, std::move(again),
+                   [call](const api::Status& status) { refuse_review(call, status); });
+}
+
+void send_open_review(const CallPtr& call, std::function<void()> again,
+                      std::function<void(const api::Status&)> refuse) {
   constexpr std::size_t kMostReviews = 128, kMostReviewBytes = 64 << 10, kMostBytes = 512 << 10;
   WebhookReviews& reviews = *call->reviews;
   AuthorizationWebhook& webhook = *call->core.options.authorization_webhook;
@@ -46,25 +52,25 @@ void send_open_review(const CallPtr& call, std::function<void()> again) {
                            (reviews.bytes += review.size()) > kMostBytes;
   lock.unlock();
   if (is_too_much)
-    return refuse_review(call,
-                         api::forbidden({}, "", "this request is too large for the authorization webhook"));
+    return refuse(api::forbidden({}, "", "this request is too large for the authorization webhook"));
   if (call->exchange->closed()) return;
   WebhookCall request{.body = review,
                       .timeout_seconds = 10,
                       .max_answer_bytes = kMostBytes,
                       .server = &webhook.settings.server};
-  call->core.webhooks.call(payer_of_call(*call), std::move(request),
-                           [&reviews, &webhook, call, review, again](const Result<json::Value>& answer) {
-                             if (!answer.ok() && answer.error().code == ErrorCode::kResourceExhausted)
-                               return refuse_review(call, too_many_waiting());
-                             const WebhookDecision decision = read_webhook_decision(answer);
-                             webhook.remember(review, decision, call->core.clock.now_ms());
-                             {
-                               const std::lock_guard answered(reviews.mutex);
-                               reviews.answers[review] = decision;
-                             }
-                             go_on_in_turn(call, again);
-                           });
+  call->core.webhooks.call(
+      payer_of_call(*call), std::move(request),
+      [&reviews, &webhook, call, review, again, refuse](const Result<json::Value>& answer) {
+        if (!answer.ok() && answer.error().code == ErrorCode::kResourceExhausted)
+          return refuse(too_many_waiting());
+        const WebhookDecision decision = read_webhook_decision(answer);
+        webhook.remember(review, decision, call->core.clock.now_ms());
+        {
+          const std::lock_guard answered(reviews.mutex);
+          reviews.answers[review] = decision;
+        }
+        go_on_in_turn(call, again);
+      });
 }
 
 }  // namespace coxswain::registry

@@ -27,5 +27,8 @@ bool has_open_review(const Call& call);
 // `again` is scheduled with go_on_in_turn() when the webhook has answered or failed. If the request cannot
 // wait, it is refused instead.
 void send_open_review(const CallPtr& call, std::function<void()> again);
+// For a request that is already being answered: calls `refuse`, on any thread, instead of sending a refusal.
+void send_open_review(const CallPtr& call, std::function<void()> again,
+                      std::function<void(const api::Status&)> refuse);
 
 }  // namespace coxswain::registry

@@ -1,0 +1,90 @@
+#include "libs/registry/read/watch_access.h"
+
+#include <memory>
+#include <string>
+#include <utility>
+
+#include "libs/registry/authorization/node_access.h"
+#include "libs/registry/authorization/node_relations.h"
+#include "libs/registry/request/authorization.h"
+#include "libs/registry/request/identity.h"
+#include "libs/registry/request/webhook_reviews.h"
+
+namespace coxswain::registry {
+namespace {
+
+using AccessChecked = std::function<void(WatchAccess)>;
+
+// Returns a copy of the request without its user, and without the webhook's earlier answers.
+CallPtr probe_of(const Call& watch) {
+  auto probe = std::make_shared<Call>(watch.core);
+  probe->exchange = watch.exchange;
+  probe->info = watch.info;
+  probe->started_ms = watch.core.clock.now_ms();
+  probe->now_unix_ms = watch.core.clock.unix_ms();
+  if (watch.reviews != nullptr) probe->reviews = std::make_shared<WebhookReviews>();
+  return probe;
+}
+
+WatchAccess access_after(const api::Status& refusal) {
+  return refusal.code == 429 ? WatchAccess::kUnknown : WatchAccess::kLost;
+}
+
+void report_access(const Call& probe, const AccessChecked& done, WatchAccess access) {
+  probe.exchange->take_turn(0, [done, access] { done(access); });
+}
+
+void check_relation(const CallPtr& probe, const AccessChecked& done) {
+  const std::string name = selected_name(probe->info, probe->request());
+  if (probe->core.node_relations->remembers(*node_of(probe->user), access_to(probe->info, name)))
+    return done(WatchAccess::kKept);
+  const auto search = [probe, name, done] {
+    const bool is_related = probe->core.node_relations->find(*probe->catalogue, *node_of(probe->user),
+                                                             access_to(probe->info, name));
+    report_access(*probe, done, is_related ? WatchAccess::kKept : WatchAccess::kLost);
+  };
+  if (!probe->core.workers.submit(Lane::kOrdinary, probe->payer, search)) done(WatchAccess::kUnknown);
+}
+
+void check_probe(const CallPtr& probe, const AccessChecked& done) {
+  std::string reason;
+  api::ApiResult<void> passed = identify(*probe, probe->request());
+  if (passed.ok()) passed = authorize(*probe, probe->request(), reason);
+  if (has_open_review(*probe)) {
+    return send_open_review(
+        probe, [probe, done] { check_probe(probe, done); },
+        [probe, done](const api::Status& refusal) { report_access(*probe, done, access_after(refusal)); });
+  }
+  if (!passed.ok()) return done(access_after(passed.error()));
+  if (probe->needs_relation) return check_relation(probe, done);
+  done(WatchAccess::kKept);
+}
+
+}  // namespace
+
+bool can_lose_access(const Call& watch) {
+  if (watch.from_inside) return false;
+  const bool uses_token = watch.core.options.authenticate && watch.request().peer.common_name.empty();
+  return uses_token || watch.impersonator != nullptr || !is_administrator(watch.user);
+}
+
+void check_access_again(const CallPtr& watch, std::function<void(WatchAccess)> done) {
+  check_probe(probe_of(*watch), done);
+}
+
+bool has_newer_namespace(const Call& watch, store::Revision revision) {
+  if (watch.info.ns.empty()) return false;
+  const Result<store::EntryPtr> ns = watch.core.store.get("/registry/core/namespaces/" + watch.info.ns);
+  return ns.ok() && (*ns)->create_revision > revision;
+}
+
+bool may_watch_any_namespace(const Call& watch) {
+  const CallPtr probe = probe_of(watch);
+  if (!identify(*probe, probe->request()).ok()) return false;
+  const std::string name = selected_name(probe->info, probe->request());
+  Access access = access_to(probe->info, name);
+  access.ns = {};
+  return may(*probe, probe->user, access);
+}
+
+}  // namespace coxswain::registry

@@ -1,0 +1,104 @@
+"""An open watch ends when its permission, its credential or its namespace is gone."""
+import re
+
+from backends import *
+from test_join import openssl
+
+RBAC = "/apis/rbac.authorization.k8s.io/v1"
+NODE = {"Impersonate-User": "system:node:n", "Impersonate-Group": "system:nodes"}
+READ = {"apiGroups": [""], "resources": ["secrets"], "verbs": ["list", "watch"]}
+CHECK_SECONDS = 1.05  # kWatchAccessMs
+
+
+def secrets(ns="default"):
+    return f"/api/v1/namespaces/{ns}/secrets"
+
+
+def watch(s, ns="default", name="s", **how):
+    path = f"{secrets(ns)}?fieldSelector=metadata.name={name}"
+    wait_until("the user has the permission", 30, lambda: s.call("GET", path, **how).status == 200, 0.01)
+    opened = Watch(s, f"{path}&watch=1", **how)
+    equal(opened.status, 200, "the watch")
+    return opened
+
+
+def bind(s, name, ns="default", kind="User"):
+    created(s, f"{RBAC}/namespaces/{ns}/rolebindings", {
+        "metadata": {"name": name}, "subjects": [{"kind": kind, "name": name}], "roleRef": {"kind": "ClusterRole", "name": "cluster-admin"}})
+
+
+def as_account(s, name):
+    accounts = "/api/v1/namespaces/default/serviceaccounts"
+    created(s, accounts, {"metadata": {"name": name}})
+    bind(s, name, kind="ServiceAccount")
+    token = created(s, f"{accounts}/{name}/token", {"spec": {}})["status"]["token"]
+    return {"context": s.tls(None), "headers": {"Authorization": f"Bearer {token}"}}
+
+
+def add_pod(s, name, secret):
+    created(s, "/api/v1/namespaces/default/pods", {"metadata": {"name": name}, "spec": {
+        "nodeName": "n", "imagePullSecrets": [{"name": secret}], "containers": [{"name": "c", "image": "i"}]}})
+
+
+def short_lived_administrator(s, seconds):
+    """`openssl req` counts only in days, so this changes the end of a certificate and signs it again."""
+    certificate, key = issue(s, "/O=system:masters/CN=short", ca="client-ca")
+    der = ssl.PEM_cert_to_DER_cert(certificate.read_text())
+    end, until = 8 + int.from_bytes(der[6:8], "big"), time.strftime("%y%m%d%H%M%S", time.gmtime(time.time() + seconds))
+    signed = re.sub(rb"(?<=Z\x17\x0d)\d{12}", until.encode(), der[4:end])
+    signature = openssl("dgst", "-sha256", "-sign", s.data / "pki/client-ca.key", stdin=signed)
+    body = signed + der[end:end + 2 + der[end + 1]] + bytes([3, len(signature) + 1, 0]) + signature
+    certificate.write_text(ssl.DER_cert_to_PEM_cert(der[:2] + len(body).to_bytes(2, "big") + body))
+    context = s.tls(None)
+    context.load_cert_chain(certificate, key)
+    return context
+
+
+def test_a_watch_ends_with_its_permission_or_credential(s):
+    expiring = watch(s, name="idle", context=short_lived_administrator(s, 2))
+    bind(s, "kept"), bind(s, "unbound")
+    add_pod(s, "first", "s"), add_pod(s, "only", "t")
+    actor = user(s, "actor", {"apiGroups": [""], "resources": ["users"], "verbs": ["impersonate"]})
+    kept = {"a user": watch(s, headers={"Impersonate-User": "kept"}), "a token": watch(s, **as_account(s, "stays")),
+            "a node whose pod was replaced": watch(s, headers=NODE)}
+    lost = {"a deleted role": watch(s, context=user(s, "bob", READ)), "a deleted binding": watch(s, headers={"Impersonate-User": "unbound"}),
+            "a deleted account": watch(s, **as_account(s, "goes")), "a node without the pod": watch(s, name="t", headers=NODE),
+            "an impersonator": watch(s, context=actor, headers={"Impersonate-User": "kept"})}
+    add_pod(s, "second", "s")
+    for path in ("serviceaccounts/goes", "pods/first", "pods/only"):
+        s.call("DELETE", f"/api/v1/namespaces/default/{path}?gracePeriodSeconds=0")
+    for path in ("clusterroles/bob", "clusterroles/actor", "namespaces/default/rolebindings/unbound"):
+        s.call("DELETE", f"{RBAC}/{path}")
+    wait_until("the roles are gone", 30, lambda: s.call("GET", secrets(), headers={"Impersonate-User": "unbound"}).status == 403, 0.01)
+    time.sleep(CHECK_SECONDS)
+    for name in "st":
+        created(s, secrets(), {"metadata": {"name": name}})
+    equal([name for name, each in {**kept, **lost}.items() if each.next()], list(kept), "the watches that get an event")
+    equal(expiring.next(), None, "the watch of an expired certificate")
+
+
+def test_only_a_cluster_wide_role_reaches_a_later_namespace(s):
+    everywhere = user(s, "bob", READ)
+    created(s, "/api/v1/namespaces", {"metadata": {"name": "a"}})
+    bind(s, "tenant", "a")  # No controller deletes this binding, so it acts like an outdated index of roles.
+    kept, lost = watch(s, "a", context=everywhere), watch(s, "a", headers={"Impersonate-User": "tenant"})
+    s.call("PUT", "/api/v1/namespaces/a/finalize", {**s.call("DELETE", "/api/v1/namespaces/a").json(), "spec": {}})
+    created(s, "/api/v1/namespaces", {"metadata": {"name": "a"}})
+    created(s, secrets("a"), {"metadata": {"name": "s"}})
+    equal((kept.next()["type"], lost.next()), ("ADDED", None), "the events")
+
+
+def test_a_node_reads_no_secret_from_before_its_pod(s):
+    old = created(s, secrets(), {"metadata": {"name": "s"}})["metadata"]["resourceVersion"]
+    s.call("DELETE", f"{secrets()}/s")
+    add_pod(s, "p", "s")
+    path = f"{secrets()}?fieldSelector=metadata.name=s"
+    now = s.call("GET", f"{path}&resourceVersion={old}", headers=NODE).json()["metadata"]["resourceVersion"]
+    for version, status in ((old, 410), (now, 200)):
+        token = json.dumps({"v": "meta.k8s.io/v1", "rv": int(version), "start": "/registry/core/secrets/default/a"})
+        for query in (f"resourceVersion={version}&resourceVersionMatch=Exact", f"resourceVersion={version}&watch=1",
+                      "limit=1&continue=" + base64.urlsafe_b64encode(token.encode()).decode().rstrip("=")):
+            equal(Watch(s, f"{path}&{query}", headers=NODE).status, status, query)
+
+
+main(globals())
