@@ -9,6 +9,20 @@
 namespace coxswain::registry {
 namespace {
 
+// Clients print errors, often into the log of a pipeline.
+constexpr const char* kRedactedPatch = "<secret contents redacted>";
+
+bool patches_secret(const Attempt& attempt) {
+  return attempt.resource().group.empty() && attempt.resource().plural == "secrets";
+}
+
+// The errors of a strategic merge patch quote its maps and lists as JSON.
+api::Status without_quoted_patch(api::Status error) {
+  if (const std::size_t at = error.message.find_first_of("{["); at != std::string::npos)
+    error.message.replace(at, std::string::npos, kRedactedPatch);
+  return error;
+}
+
 api::ApiResult<void> decode(Attempt& attempt, PatchType type, FieldValidation validation) {
   if (type == PatchType::kApply) return decode_apply(attempt);
   COX_RETURN_IF_ERROR(read_old(attempt));
@@ -18,8 +32,13 @@ api::ApiResult<void> decode(Attempt& attempt, PatchType type, FieldValidation va
   // Only a patch that mentions managedFields needs them in the object.
   const bool names_managers = patch.find("managedFields") != std::string::npos;
   if (names_managers) set_managed_fields(attempt.managers.stored, attempt.old);
-  COX_ASSIGN_OR_RETURN(object, apply_patch(attempt.resource(), type, patch, attempt.old,
-                                           validation == FieldValidation::kIgnore ? nullptr : &duplicates));
+  api::ApiResult<json::Value> patched =
+      apply_patch(attempt.resource(), type, patch, attempt.old,
+                  validation == FieldValidation::kIgnore ? nullptr : &duplicates);
+  if (!patched.ok())
+    return type == PatchType::kStrategic && patches_secret(attempt) ? without_quoted_patch(patched.error())
+                                                                    : patched.error();
+  object = *std::move(patched);
   if (names_managers) set_managed_fields({}, attempt.old);
   COX_RETURN_IF_ERROR(check_revision(attempt, object));
   COX_RETURN_IF_ERROR(check_target(attempt, object));
@@ -30,9 +49,7 @@ api::ApiResult<void> decode(Attempt& attempt, PatchType type, FieldValidation va
       kMaxDefaultBytesWithStatus);  // the object has its status, which daemons have written into it
   if (settled.ok()) return {};
   // An invalid result is blamed on the patch: 422, not the 400 of a bad body.
-  // Clients print this error, often into the log of a pipeline.
-  const bool is_secret = attempt.resource().group.empty() && attempt.resource().plural == "secrets";
-  const json::Value shown(is_secret ? "<secret contents redacted>" : patch);
+  const json::Value shown(patches_secret(attempt) ? kRedactedPatch : patch);
   Causes causes;
   causes.push_back({"FieldValueInvalid",
                     "Invalid value: " + json::write_start(shown, 2048) + ": " + settled.error().message,
