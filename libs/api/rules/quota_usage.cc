@@ -51,6 +51,13 @@ bool is_limited_in_time(const json::Value& pod) {
   return seconds != nullptr && seconds->type() == json::Type::kInt && seconds->as_int() >= 0;
 }
 
+// Each change of the spec increments the generation, and so does the first deletion.
+bool has_original_spec(const json::Value& pod) {
+  const json::Value* metadata = pod.find("metadata");
+  return metadata != nullptr &&
+         metadata->get_int("generation") == (metadata->get_string("deletionTimestamp").empty() ? 1 : 2);
+}
+
 void add_pod(const json::Value& pod, std::int64_t now_unix_ms, Amounts& out) {
   const std::string phase = pod.get_string_path({"status", "phase"});
   if (phase == "Succeeded" || phase == "Failed") return;
@@ -59,12 +66,15 @@ void add_pod(const json::Value& pod, std::int64_t now_unix_ms, Amounts& out) {
   out["pods"] = one();
   const json::Value* spec = pod.find("spec");
   if (spec == nullptr) return;
-  for (const auto& [name, amount] : pod_amounts_with_overhead(*spec, "requests", pod.find("status"))) {
+  // Only a resize lets a pod hold more than its spec says. Otherwise a node could use up the quota with a
+  // false status.
+  const json::Value* status = has_original_spec(pod) ? nullptr : pod.find("status");
+  for (const auto& [name, amount] : pod_amounts_with_overhead(*spec, "requests", status)) {
     const bool both = is_one_of(name, kCompute) || name.starts_with("hugepages-");
     if (both) out[name] = amount;
     if (both || is_extended(name)) out["requests." + name] = amount;
   }
-  for (const auto& [name, amount] : pod_amounts_with_overhead(*spec, "limits", pod.find("status")))
+  for (const auto& [name, amount] : pod_amounts_with_overhead(*spec, "limits", status))
     if (is_one_of(name, kCompute)) out["limits." + name] = amount;
 }
 

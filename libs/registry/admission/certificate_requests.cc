@@ -6,6 +6,7 @@
 #include "libs/common/json/members.h"
 #include "libs/common/pki/signer.h"
 #include "libs/registry/admission/plugin.h"
+#include "libs/registry/authorization/node_access.h"
 
 namespace coxswain::registry {
 namespace {
@@ -29,6 +30,13 @@ std::string check_subject(const json::Value& request, const std::string& signer)
   return "use of " + signer + " signer with system:masters group is not allowed";
 }
 
+// A finalizer would keep the request after its token has expired, and an owner reference could block the
+// deletion of any object.
+bool has_finalizers_or_owners(const json::Value& request) {
+  return !json::list_at_path(request, {"metadata", "finalizers"}).empty() ||
+         !json::list_at_path(request, {"metadata", "ownerReferences"}).empty();
+}
+
 bool changes_status(const json::Value& old, const json::Value& request) {
   return old.get_string_path({"status", "certificate"}) !=
              request.get_string_path({"status", "certificate"}) ||
@@ -40,6 +48,9 @@ std::string refuse(AdmissionView& view, const Operation& operation) {
   if (operation.resource != "certificatesigningrequests" || operation.group != kGroup) return {};
   // `signerName` is immutable.
   const std::string signer = operation.object.get_string_path({"spec", "signerName"});
+  if (operation.old == nullptr && is_node_or_joining(*operation.user) &&
+      has_finalizers_or_owners(operation.object))
+    return "the request of a node or a bootstrap token may not have finalizers or ownerReferences";
   if (operation.old == nullptr) return check_subject(operation.object, signer);
   if (operation.subresource == "approval") return check_right(view, "approve", signer);
   if (operation.subresource == "status" && changes_status(*operation.old, operation.object))

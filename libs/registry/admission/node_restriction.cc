@@ -100,6 +100,15 @@ std::string refuse_references(const json::Value& mirror_pod, const std::string& 
   return json::list_at_path(mirror_pod, {"spec", "resourceClaims"}).empty() ? "" : refusal + "resourceclaims";
 }
 
+// Mirror pods can disturb the workloads of other nodes, and only Kubernetes' kubelet needs them.
+std::string refuse_mirror_pod(AdmissionView& view, const Operation& operation, const std::string& self) {
+  if (std::string refusal = refuse_references(operation.object, self); !refusal.empty()) return refusal;
+  if (view.user_may({.verb = "create", .resource = "pods", .subresource = "mirror", .ns = operation.ns}))
+    return {};
+  return self +
+         "can only create mirror pods if a role allows it to create \"pods/mirror\" in their namespace";
+}
+
 std::string refuse_for_status(const Operation& operation, const std::string& self) {
   if (!changed_label(operation, [](std::string_view) { return true; }).empty())
     return self + "cannot update labels through pod status";
@@ -138,7 +147,7 @@ std::string refuse_for_pod(AdmissionView& view, const Operation& operation, cons
     return self + "is not allowed to modify finalizers";
   if (prolongs_grace_period(operation))
     return self + "can not give a pod a longer grace period than its terminationGracePeriodSeconds";
-  if (is_new) return refuse_references(pod, self);
+  if (is_new) return refuse_mirror_pod(view, operation, self);
   return operation.subresource == "status" && operation.old != nullptr ? refuse_for_status(operation, self)
                                                                        : "";
 }
@@ -201,7 +210,32 @@ std::string refuse_for_signing_request(const Operation& operation, const std::st
   return "can only create a node CSR with CN=system:node:" + node;
 }
 
+// The two groups of Events have different names for the same fields.
+bool is_from_host(const json::Value& event, std::string_view host) {
+  return event.get_string_path({"source", "host"}) == host ||
+         event.get_string_path({"deprecatedSource", "host"}) == host ||
+         event.get_string("reportingInstance") == host;
+}
+
+bool is_from_kube_proxy(const json::Value& event) {
+  return event.get_string("reportingComponent") == "kube-proxy" ||
+         event.get_string("reportingController") == "kube-proxy";
+}
+
+// The daemons of a node patch Events only to count repetitions. The answer to a patch also reveals the Event.
+std::string refuse_for_event(const Operation& operation) {
+  if (operation.old == nullptr) return {};
+  const std::optional<std::string_view> node = node_of(*operation.user);
+  if (node && !is_from_host(*operation.old, *node))
+    return "node \"" + std::string(*node) + "\" can only change its own events";
+  if (operation.user->name == "system:kube-proxy" && !is_from_kube_proxy(*operation.old))
+    return "kube-proxy can only change its own events";
+  return {};
+}
+
 std::string refuse(AdmissionView& view, const Operation& operation) {
+  if (operation.resource == "events" && (operation.group.empty() || operation.group == "events.k8s.io"))
+    return refuse_for_event(operation);
   const std::optional<std::string_view> node = node_of(*operation.user);
   if (!node) return {};
   const std::string name(*node), self = "node \"" + name + "\" ";

@@ -27,6 +27,10 @@ std::optional<std::string_view> node_of(const UserInfo& user) {
   return std::string_view(user.name).substr(prefix.size());
 }
 
+bool is_node_or_joining(const UserInfo& user) {
+  return node_of(user) || std::ranges::count(user.groups, "system:bootstrappers") != 0;
+}
+
 Permission node_may(std::string_view node, const Access& access, const Selectors& selectors) {
   static const std::vector<PolicyRule> rules = node_rules();
   if (std::none_of(rules.begin(), rules.end(), [&](const PolicyRule& rule) { return allows(rule, access); }))

@@ -12,6 +12,9 @@ namespace coxswain::registry {
 // The name of the node whose kubelet this user is.
 std::optional<std::string_view> node_of(const UserInfo& user);
 
+// Whether this user is a kubelet, or has a token with which a machine joins.
+bool is_node_or_joining(const UserInfo& user);
+
 enum class Permission {
   kRefused,
   kAllowed,

@@ -247,7 +247,11 @@ TEST_CASE("a node cannot make its pods name other objects") {
                                                       : R"(node \"n1\" can not create pods that reference )";
     CHECK(mirror(use.spec)->body().find(refusal + resource) != std::string::npos);
   }
-  REQUIRE(mirror(volume(R"("hostPath":{"path":"/a"})"))->status() == 201);
+  CHECK(mirror(volume(R"("hostPath":{"path":"/a"})"))->body().find("pods/mirror") != std::string::npos);
+  cluster.json("POST", kPods, 201,
+               R"({"metadata":{"name":"p","annotations":{"kubernetes.io/config.mirror":"x"}},)"
+               R"("spec":{"nodeName":"n1",)" +
+                   kContainers + "}}");
   const auto write_status = [&](const std::string& pod, const std::string& patch) {
     return cluster.ask("n1", "PATCH", kPods + "/" + pod + "/status", patch)->status();
   };
