@@ -7,6 +7,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <cstdio>
 #include <cstdlib>
 #include <ctime>
@@ -45,6 +46,10 @@ SSL_CTX* make_context(const std::string& certificate_pem, const std::string& key
   SSL_CTX_use_PrivateKey(context, key);
   X509_STORE_add_cert(SSL_CTX_get_cert_store(context), ca);
   SSL_CTX_set_verify(context, SSL_VERIFY_PEER, nullptr);
+  // OpenSSL's default also begins with X25519. A machine's openssl.cnf may begin with P-384, which costs the
+  // client milliseconds for a key that the server refuses.
+  SSL_CTX_set1_groups_list(context, "X25519:P-256");
+  SSL_CTX_set_read_ahead(context, 1);  // without it, each record takes two system calls
   return context;
 }
 
@@ -78,6 +83,7 @@ Connection::Connection(const Target& target, const Session& to_resume) {
   setsockopt(fd_, IPPROTO_TCP, TCP_NODELAY, &on, sizeof(on));
   ssl_ = SSL_new(target.context);
   SSL_set_fd(ssl_, fd_);
+  SSL_set_default_read_buffer_len(ssl_, target.read_bytes);
   if (to_resume != nullptr) SSL_set_session(ssl_, to_resume.get());
   if (SSL_connect(ssl_) != 1) die("TLS");
 }
@@ -100,8 +106,20 @@ bool Connection::fill() {
   return true;
 }
 
+void Connection::skip(std::size_t bytes) {
+  char data[16384];
+  for (std::size_t taken = 0; bytes > 0; bytes -= taken) {
+    if (SSL_read_ex(ssl_, data, std::min(bytes, sizeof(data)), &taken) != 1)
+      die("the server closed the connection");
+  }
+}
+
 int Connection::request(std::string_view bytes, std::string* body, std::size_t* size) {
   send(bytes);
+  return read_answer(body, size);
+}
+
+int Connection::read_answer(std::string* body, std::size_t* size) {
   std::size_t end = std::string::npos;
   while ((end = buffer_.find("\r\n\r\n")) == std::string::npos) {
     if (!fill()) die("the server closed the connection");
@@ -121,6 +139,10 @@ int Connection::request(std::string_view bytes, std::string* body, std::size_t* 
   std::size_t total = end + 4;
   if (length >= 0) {
     total += static_cast<std::size_t>(length);
+    if (body == nullptr && total > buffer_.size()) {
+      dropped = total - buffer_.size();
+      skip(dropped);
+    }
     while (dropped + buffer_.size() < total) read_more();
   } else {
     while (!buffer_.ends_with(kLastChunk)) read_more();

@@ -17,6 +17,7 @@ struct Target {
   std::uint16_t port = 0;
   SSL_CTX* context = nullptr;  // shared; owned by main
   int receive_buffer = 0;      // the size of the socket's receive buffer; 0 keeps the default
+  std::size_t read_bytes = 0;  // the most that one system call reads; 0 means one TLS record
 };
 
 using Session = std::shared_ptr<SSL_SESSION>;
@@ -31,6 +32,9 @@ class Connection {
   // Sends prepared bytes and reads one answer; returns its status. `body` may be null; `size` gets the
   // body's length.
   int request(std::string_view bytes, std::string* body = nullptr, std::size_t* size = nullptr);
+  // The second half of request(), for callers that send() on many connections and poll their descriptors.
+  int read_answer(std::string* body = nullptr, std::size_t* size = nullptr);
+  int descriptor() const { return fd_; }
   // Sends the request of a watch and hands over raw bytes until `on_data` returns false.
   void stream(std::string_view bytes, const std::function<bool(std::string_view)>& on_data);
 
@@ -47,6 +51,7 @@ class Connection {
 
  private:
   bool fill();
+  void skip(std::size_t bytes);
   int fd_ = -1;
   SSL* ssl_ = nullptr;
   std::string buffer_;

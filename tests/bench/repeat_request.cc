@@ -1,11 +1,15 @@
 // Sends one request many times, and prints the seconds that this took. api_goals.py uses it.
+#include <sys/epoll.h>
+
+#include <algorithm>
 #include <atomic>
 #include <chrono>
 #include <cstdio>
-#include <latch>
+#include <deque>
 #include <thread>
 #include <vector>
 
+#include "libs/common/base/check.h"
 #include "libs/common/flags/command_line.h"
 #include "tests/bench/connection.h"
 
@@ -25,11 +29,42 @@ std::string numbered(std::string text, int number) {
 }
 
 void send_request(Connection& connection, const Options& options, int number) {
-  const int status = connection.request(
+  connection.send(
       prepare(options.method, numbered(options.path, number), numbered(options.body, number), options.type));
+}
+
+void expect_success(Connection& connection, const Options& options) {
+  const int status = connection.read_answer();
   if (status / 100 == 2) return;
   std::fprintf(stderr, "%s %s got the status %d\n", options.method.c_str(), options.path.c_str(), status);
   std::_Exit(1);
+}
+
+// Keeps one request in flight on each connection. `next` is the number of the next request of any thread.
+void send_all(std::deque<Connection>& connections, const Options& options, std::atomic<int>& next) {
+  int in_flight = 0;
+  const auto send_next = [&](Connection& connection) {
+    const int number = next++;
+    if (number >= options.count) return false;
+    send_request(connection, options, number);
+    ++in_flight;
+    return true;
+  };
+  const int waiting = epoll_create1(0);
+  for (Connection& connection : connections) {
+    epoll_event event{EPOLLIN, {&connection}};
+    if (!send_next(connection)) break;
+    COX_CHECK(epoll_ctl(waiting, EPOLL_CTL_ADD, connection.descriptor(), &event) == 0);
+  }
+  std::vector<epoll_event> events(connections.size());
+  while (in_flight > 0) {
+    const int ready = epoll_wait(waiting, events.data(), static_cast<int>(events.size()), -1);
+    for (int i = 0; i < ready; ++i, --in_flight) {
+      Connection& connection = *static_cast<Connection*>(events[i].data.ptr);
+      expect_success(connection, options);
+      send_next(connection);
+    }
+  }
 }
 
 }  // namespace
@@ -47,22 +82,18 @@ int main(int argc, char** argv) {
   line.add_option("--count", options.count, "Number of requests").positive();
   line.add_option("--connections", options.connections, "Number of connections").positive();
   if (const auto exit_code = line.parse(argc, argv)) return *exit_code;
-  const Target target = target_of(options.kubeconfig);
+  Target target = target_of(options.kubeconfig);
+  target.read_bytes = 128 * 1024;
+  // Each core gets one thread. With a thread for each connection, every answer would interrupt the server.
+  const int cores = static_cast<int>(std::thread::hardware_concurrency());
+  std::vector<std::deque<Connection>> groups(std::clamp(cores, 1, options.connections));
+  for (int i = 0; i < options.connections; ++i)
+    groups[i * groups.size() / options.connections].emplace_back(target);
+  const auto began = std::chrono::steady_clock::now();  // handshakes are not measured
   std::atomic<int> next{0};
-  std::latch connected(options.connections), start(1);  // handshakes are not measured
-  std::vector<std::thread> threads;
-  for (int i = 0; i < options.connections; ++i) {
-    threads.emplace_back([&] {
-      Connection connection(target);
-      connected.count_down();
-      start.wait();
-      for (int n = next++; n < options.count; n = next++) send_request(connection, options, n);
-    });
-  }
-  connected.wait();
-  const auto began = std::chrono::steady_clock::now();
-  start.count_down();
-  for (std::thread& thread : threads) thread.join();
+  std::vector<std::jthread> threads;
+  for (auto& group : groups) threads.emplace_back([&] { send_all(group, options, next); });
+  threads.clear();
   std::printf("%f\n", std::chrono::duration<double>(std::chrono::steady_clock::now() - began).count());
   return 0;
 }
