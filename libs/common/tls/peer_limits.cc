@@ -44,6 +44,18 @@ SSL_CTX* refusing_context() {
   return made;
 }
 
+// OpenSSL calls these two functions before and after each socket operation. When reads fail, it gives up.
+long refuse_reads(BIO* socket, int action, const char*, std::size_t, int, long, int result, std::size_t*) {
+  if (action != BIO_CB_READ) return result;
+  BIO_clear_retry_flags(socket);
+  return 0;
+}
+
+long limit_handshake(BIO* socket, int action, const char*, std::size_t, int, long, int result, std::size_t*) {
+  if (BIO_number_read(socket) <= kMostHandshakeBytes) return result;
+  return refuse_reads(socket, action, nullptr, 0, 0, 0, result, nullptr);
+}
+
 // OpenSSL calls this before it parses each message, and for each record before it reads the next record.
 void on_message(int written, int, int kind, const void* data, std::size_t size, SSL* ssl, void*) {
   if (written != 0 || size == 0) return;
@@ -60,29 +72,15 @@ void on_message(int written, int, int kind, const void* data, std::size_t size, 
         kind == SSL3_RT_HEADER && bytes.front() == SSL3_RT_HANDSHAKE && SSL_is_init_finished(ssl);
     const std::intptr_t count = again ? kMostRecordsWithoutData + 1 : records(ssl) + 1;
     SSL_set_ex_data(ssl, records_index(), reinterpret_cast<void*>(count));
+    if (count > kMostRecordsWithoutData) BIO_set_callback_ex(SSL_get_rbio(ssl), refuse_reads);
   }
 }
 
-// OpenSSL calls this before and after each socket operation. Above a limit, reads fail, so OpenSSL gives up.
-template <bool handshake_done>
-long on_socket(BIO* socket, int action, const char*, std::size_t, int, long, int result, std::size_t*) {
-  if (action != BIO_CB_READ) return result;
-  const auto* const ssl = reinterpret_cast<const SSL*>(BIO_get_callback_arg(socket));
-  if (records(ssl) <= kMostRecordsWithoutData &&
-      (handshake_done || BIO_number_read(socket) <= kMostHandshakeBytes))
-    return result;
-  BIO_clear_retry_flags(socket);
-  return 0;
-}
-
+// After the handshake, the socket of a peer within the limits has no callback, which would slow each record.
 void on_state(const SSL* ssl, int event, int) {
-  BIO* const socket = SSL_get_rbio(ssl);
-  if (event == SSL_CB_HANDSHAKE_START && BIO_get_callback_ex(socket) == nullptr) {
-    BIO_set_callback_arg(socket, reinterpret_cast<char*>(const_cast<SSL*>(ssl)));
-    BIO_set_callback_ex(socket, on_socket<false>);
-  } else if (event == SSL_CB_HANDSHAKE_DONE) {
-    BIO_set_callback_ex(socket, on_socket<true>);
-  }
+  if (event != SSL_CB_HANDSHAKE_START && event != SSL_CB_HANDSHAKE_DONE) return;
+  if (records(ssl) > kMostRecordsWithoutData) return;
+  BIO_set_callback_ex(SSL_get_rbio(ssl), event == SSL_CB_HANDSHAKE_START ? limit_handshake : nullptr);
 }
 
 int on_hello(SSL* ssl, int* alert, void*) {

@@ -268,11 +268,14 @@ TEST_CASE("data is not limited") {
     REQUIRE(connect(client, server));
     for (int i = 0; i < 100'000; ++i) {
       REQUIRE(SSL_write(client.ssl.get(), "x", 1) == 1);
+      if (i == 50'000 && version == TLS1_3_VERSION)  // this must not bring back the limit of the handshake
+        REQUIRE(SSL_key_update(client.ssl.get(), SSL_KEY_UPDATE_REQUESTED) == 1);
       if (i % 1000 == 999) server.receive(client.sent());
     }
     int taken = 0;
     while (server.read() == 1) ++taken;
     CHECK(taken == 100'000);
+    CHECK(BIO_get_callback_ex(SSL_get_rbio(server.ssl.get())) == nullptr);
     CHECK(server.read() == 0);
   }
 }
