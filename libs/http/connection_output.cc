@@ -2,6 +2,7 @@
 #include <netinet/tcp.h>
 #include <sys/socket.h>
 
+#include "libs/common/base/prefetch.h"
 #include "libs/http/connection.h"
 
 namespace coxswain::http {
@@ -15,6 +16,15 @@ constexpr std::size_t kJoinBelow = 16 * 1024;   // larger pieces go to the socke
 void set_corked(int socket, bool corked) {
   const int value = corked ? 1 : 0;
   setsockopt(socket, IPPROTO_TCP, TCP_CORK, &value, sizeof(value));
+}
+
+// The objects of a list are scattered in memory, and seldom in the processor's cache.
+[[gnu::always_inline]] inline void prefetch_later_piece(const std::deque<Chunk>& pieces) {
+  constexpr std::size_t kAhead = 6, kMostBytes = 4096;
+  if (pieces.size() <= kAhead || pieces[kAhead].owner == nullptr) return;
+  const Chunk& piece = pieces[kAhead];
+  prefetch(piece.owner.get(), 1);  // its reference count is next to it
+  prefetch(piece.bytes.data(), std::min(piece.bytes.size(), kMostBytes));
 }
 
 }  // namespace
@@ -48,6 +58,7 @@ bool Connection::write_batch() {
       while (!out_.empty() && batch_.size() < kBatchBytes &&
              out_.front().bytes.size() - out_offset_ < kJoinBelow) {
         const std::string_view part = out_.front().bytes.substr(out_offset_, kBatchBytes - batch_.size());
+        prefetch_later_piece(out_);
         batch_.append(part);
         out_offset_ += part.size();
         if (out_offset_ < out_.front().bytes.size()) break;

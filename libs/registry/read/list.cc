@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <optional>
 
+#include "libs/common/base/prefetch.h"
 #include "libs/common/base/strings.h"
 #include "libs/registry/documents/selection.h"
 #include "libs/registry/documents/stored_managers.h"
@@ -73,9 +74,12 @@ api::ApiResult<Page> read_page(const Call& call, const ListOptions& options, con
     const bool more = result->more && !by_name;
     std::size_t left = result->entries.size();  // the entries not examined yet
     bool full = false;
+    if (page.entries.empty() && selection.everything()) page.entries.reserve(left);
+    std::string_view last_key;
     for (store::EntryPtr& entry : result->entries) {
+      prefetch_ahead(result->entries, result->entries.size() - left);
       --left;
-      range.after = entry->key;
+      last_key = entry->key;
       const bool chosen_later = selection.reads_custom_fields() && needs_conversion(call, *entry);
       const bool chosen = chosen_later || selection.selects(*call.resource, *call.strategy, *entry);
       if (!chosen) continue;
@@ -85,6 +89,7 @@ api::ApiResult<Page> read_page(const Call& call, const ListOptions& options, con
       full = options.limit != 0 && (page.entries.size() == options.limit || page.bytes >= kPageBytes);
       if (full) break;
     }
+    if (!last_key.empty()) range.after = last_key;
     if (page.own_bytes != 0 && !call.exchange->hold_answer(page.own_bytes)) return no_room();
     if (!more && left == 0) return page;
     if (!full) continue;
@@ -109,10 +114,10 @@ void respond_raw_list(const CallPtr& call, Page page) {
   response.body.push_back(http::Chunk::of(
       "{\"kind\":\"" + std::string(call->resource->list_kind) + "\",\"apiVersion\":\"" +
       api_version(*call->resource) + "\",\"metadata\":" + json::write(list_metadata(page)) + ",\"items\":["));
-  bool first = true;
-  for (store::EntryPtr& entry : page.entries) {
-    if (!first) response.body.push_back(http::Chunk::literal(","));
-    first = false;
+  for (std::size_t i = 0; i < page.entries.size(); ++i) {
+    prefetch_ahead(page.entries, i);
+    if (i > 0) response.body.push_back(http::Chunk::literal(","));
+    store::EntryPtr& entry = page.entries[i];
     const std::string_view bytes = entry->value;
     response.body.push_back(http::Chunk{std::move(entry), bytes});
   }

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "libs/common/base/prefetch.h"
 #include "libs/store/sieve.h"
 
 namespace coxswain::registry::sealing {
@@ -149,9 +150,11 @@ Result<store::RangeResult> SealedStore::range(const store::RangeRequest& request
   };
   COX_ASSIGN_OR_RETURN(store::RangeResult result, read());
   EntryOpener opener(keys_);
-  for (store::EntryPtr& entry : result.entries)
-    if (Result<void> opened = opener.open(entry); !opened.ok())
+  for (std::size_t i = 0; i < result.entries.size(); ++i) {
+    prefetch_ahead(result.entries, i);
+    if (Result<void> opened = opener.open(result.entries[i]); !opened.ok())
       return error_at(request.revision, std::move(opened).error());
+  }
   return result;
 }
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <atomic>
 
+#include "libs/common/base/prefetch.h"
 #include "libs/store/sieve.h"
 
 namespace coxswain::store {
@@ -259,6 +260,7 @@ bool sift_node(const Node& node, std::int64_t first, std::int64_t end, const Sie
 bool visit_from(const Node& node, std::string_view from, const std::function<bool(const EntryPtr&)>& visit) {
   if (node.leaf) {
     for (std::size_t i = from.empty() ? 0 : leaf_position(node, from); i < node.entries.size(); ++i) {
+      prefetch_ahead(node.entries, i);
       if (!visit(node.entries[i])) return false;
     }
     return true;
