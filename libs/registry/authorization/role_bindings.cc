@@ -4,6 +4,7 @@
 #include <mutex>
 #include <utility>
 
+#include "libs/common/base/strings.h"
 #include "libs/common/json/members.h"
 #include "libs/registry/authentication/account_user.h"
 #include "libs/registry/authorization/rule_cost.h"
@@ -12,18 +13,14 @@
 namespace coxswain::registry {
 namespace {
 
-// The longest valid namespace name. An access review can combine a string of any length with very many
-// groups, which would be expensive without this limit.
-constexpr std::size_t kMostNamespaceBytes = 63;
-
 std::string role_key(std::string_view ns, std::string_view name) {  // `ns` is empty for a ClusterRole
   return std::string(ns) + "/" + std::string(name);
 }
 
 constexpr std::size_t kMostPlainRoleKeyBytes = 80;
 
-// Returns the form of a role_key() that roles_ and roles_by_subject_ use. Each subject of a binding keeps a
-// copy, so a long key ends in a hash. It then has one byte more than any plain key, and cannot equal one.
+// Returns the form of a role_key() that the index uses. It is compared for each subject of a binding, so a
+// long key ends in a hash. It then has one byte more than any plain key, and cannot equal one.
 std::string short_role_key(const std::string& key) {
   if (key.size() <= kMostPlainRoleKeyBytes) return key;
   store::Sha256 hash;
@@ -32,33 +29,90 @@ std::string short_role_key(const std::string& key) {
   return key.substr(0, kMostPlainRoleKeyBytes + 1 - digest.size()) + digest;
 }
 
-// Writes the key of a user ('u') or group ('g') in `ns`, or cluster-wide if `ns` is empty.
-const std::string& write_subject_key(std::string& key, char kind, std::string_view ns,
-                                     std::string_view name) {
-  key.resize(2 + ns.size() + name.size());
-  key[0] = kind;
-  key[1 + ns.copy(&key[1], ns.size())] = '/';
-  name.copy(&key[2 + ns.size()], name.size());
-  return key;
+// A Bloom filter of resources, with which a request skips most roles and rules without reading their strings.
+using ResourceBits = std::uint64_t;
+constexpr ResourceBits kPathBit = ResourceBits{1} << 63;
+
+ResourceBits bit_of_resource(std::string_view resource) {
+  return ResourceBits{1} << fnv1a_64(resource.substr(0, resource.find('/'))) % 63;
 }
 
-std::string subject_key(char kind, std::string_view ns, std::string_view name) {
-  std::string key;
-  return write_subject_key(key, kind, ns, name);
+ResourceBits bit_of_access(const Access& access) {
+  return access.path.empty() ? bit_of_resource(access.resource) : kPathBit;
 }
 
-std::string subject_of(const json::Value& subject, std::string_view ns) {
+ResourceBits bits_of_rule(const PolicyRule& rule) {
+  ResourceBits bits = rule.paths.empty() ? 0 : kPathBit;
+  for (const std::string& resource : rule.resources)
+    bits |= resource.starts_with('*') ? ~kPathBit : bit_of_resource(resource);
+  return bits;
+}
+
+struct RoleRules {
+  bool allow(const Access& access, ResourceBits bit) const {
+    return (bits & bit) != 0 && std::ranges::any_of(rules, [&](const auto& rule) {
+             return (rule.first & bit) != 0 && allows(rule.second, access);
+           });
+  }
+
+  ResourceBits bits = 0;  // of all rules
+  std::size_t texts = 0;  // the sum of texts_of() over all rules
+  std::vector<std::pair<ResourceBits, PolicyRule>> rules;
+};
+
+RoleRules index_rules(const json::Value& role) {
+  RoleRules out;
+  for (PolicyRule& rule : rules_of_role(role)) {
+    const ResourceBits bits = bits_of_rule(rule);
+    out.bits |= bits;
+    out.texts += texts_of(rule);
+    out.rules.emplace_back(bits, std::move(rule));
+  }
+  return out;
+}
+
+// A role stays in the index while it has rules, or while a binding refers to it.
+struct IndexedRole {
+  RoleRules content;
+  std::string key;             // see role_key()
+  std::string_view short_key;  // refers to its key in the index
+  std::size_t bindings = 0;
+};
+
+// All api-servers must visit roles in the same order, so that their limits cut off the same roles.
+struct ByRoleKey {
+  bool operator()(const IndexedRole* a, const IndexedRole* b) const { return a->short_key < b->short_key; }
+};
+
+// For each subject, the keys of its bindings to each role.
+using RolesBySubject = TextMap<std::map<const IndexedRole*, std::multiset<std::string_view>, ByRoleKey>>;
+
+// The subjects of the ClusterRoleBindings, or of the RoleBindings of one namespace.
+struct BindingScope {
+  RolesBySubject users, groups;
+};
+
+struct BoundSubject {
+  bool is_group = false;
+  std::string name;
+};
+
+struct IndexedBinding {
+  IndexedRole* role = nullptr;
+  std::vector<BoundSubject> subjects;
+};
+
+BoundSubject subject_of(const json::Value& subject, std::string_view ns) {
   const std::string kind = subject.get_string("kind"), name = subject.get_string("name");
-  if (kind == "User") return subject_key('u', ns, name);
-  if (kind == "Group") return subject_key('g', ns, name);
-  const std::string home = subject.get_string("namespace", std::string(ns));
-  return subject_key('u', ns, account_user_name(home, name));
+  if (kind == "User" || kind == "Group") return {kind == "Group", name};
+  return {false, account_user_name(subject.get_string("namespace", std::string(ns)), name)};
 }
 
 // How a user has a role.
 struct RoleGrant {
-  char kind;  // see subject_key()
-  std::string_view subject, role;
+  bool is_group;
+  std::string_view subject;
+  const IndexedRole& role;
   const std::multiset<std::string_view>& bindings;
 };
 
@@ -78,106 +132,135 @@ std::string describe_grant(const RoleGrant& grant) {
   text += "RBAC: allowed by ";
   add(slash == 0 ? "ClusterRoleBinding " : "RoleBinding ", binding.substr(slash + 1),
       binding.substr(0, slash));
-  add(grant.role.starts_with('/') ? " of ClusterRole " : " of Role ",
-      grant.role.substr(grant.role.find('/') + 1));
+  add(grant.role.key.starts_with('/') ? " of ClusterRole " : " of Role ",
+      std::string_view(grant.role.key).substr(grant.role.key.find('/') + 1));
   constexpr std::string_view kOfAccount = "system:serviceaccount:";
   const std::size_t colon = grant.subject.find(':', kOfAccount.size());
-  if (grant.kind == 'u' && grant.subject.starts_with(kOfAccount) && colon != std::string_view::npos)
+  if (!grant.is_group && grant.subject.starts_with(kOfAccount) && colon != std::string_view::npos)
     add(" to ServiceAccount ", grant.subject.substr(colon + 1),
         grant.subject.substr(0, colon).substr(kOfAccount.size()));
   else
-    add(grant.kind == 'u' ? " to User " : " to Group ", grant.subject);
+    add(grant.is_group ? " to Group " : " to User ", grant.subject);
   return text;
+}
+
+template <typename Visit>
+bool any_grant_in(const BindingScope& scope, const UserInfo& user, const Visit& visit) {
+  std::size_t roles = 0, texts = 0;
+  const auto any_of_subject = [&](bool is_group, std::string_view name) {
+    const RolesBySubject& subjects = is_group ? scope.groups : scope.users;
+    const auto found = subjects.empty() ? subjects.end() : subjects.find(name);
+    if (found == subjects.end()) return false;
+    for (const auto& [role, bindings] : found->second) {
+      if (++roles > RoleBindings::kMostRoles) return false;
+      if (texts + role->content.texts > RoleBindings::kMostTexts) continue;
+      texts += role->content.texts;
+      if (visit(RoleGrant{is_group, name, *role, bindings})) return true;
+    }
+    return false;
+  };
+  return any_of_subject(false, user.name) || std::ranges::any_of(user.groups, [&](const std::string& group) {
+           return any_of_subject(true, group);
+         });
 }
 
 }  // namespace
 
-void RoleBindings::remove_binding(const std::string& key) {
-  const auto found = bindings_.find(key);
-  if (found == bindings_.end()) return;
-  const std::string short_key = short_role_key(found->second.role);
-  for (const std::string& subject : found->second.subjects) {
-    const auto roles = roles_by_subject_.find(subject);
-    const auto role = roles->second.find(short_key);
-    role->second.erase(role->second.find(key));
-    if (role->second.empty()) roles->second.erase(role);
-    if (roles->second.empty()) roles_by_subject_.erase(roles);
+struct RoleBindings::Index {
+  IndexedRole& role_at(const std::string& key) {
+    auto& [short_key, role] = *roles.try_emplace(short_role_key(key), IndexedRole{.key = key}).first;
+    role.short_key = short_key;
+    return role;
   }
-  bindings_.erase(found);
-}
+
+  void drop_if_unused(const IndexedRole& role) {
+    if (role.bindings == 0 && role.content.rules.empty()) roles.erase(roles.find(role.short_key));
+  }
+
+  BindingScope& scope_at(const std::string& ns) { return ns.empty() ? cluster : namespaces[ns]; }
+
+  void add_binding(const std::string& ns, const std::string& key, IndexedBinding binding) {
+    const auto& [stored_key, stored] = *bindings.emplace(key, std::move(binding)).first;
+    ++stored.role->bindings;
+    BindingScope& scope = scope_at(ns);
+    for (const BoundSubject& subject : stored.subjects)
+      (subject.is_group ? scope.groups : scope.users)[subject.name][stored.role].insert(stored_key);
+  }
+
+  void remove_binding(const std::string& ns, const std::string& key) {
+    const auto found = bindings.find(key);
+    if (found == bindings.end()) return;
+    IndexedRole& role = *found->second.role;
+    BindingScope& scope = scope_at(ns);
+    for (const BoundSubject& subject : found->second.subjects) {
+      RolesBySubject& subjects = subject.is_group ? scope.groups : scope.users;
+      const auto owned = subjects.find(subject.name);
+      const auto grant = owned->second.find(&role);
+      grant->second.erase(grant->second.find(key));
+      if (grant->second.empty()) owned->second.erase(grant);
+      if (owned->second.empty()) subjects.erase(owned);
+    }
+    if (scope.users.empty() && scope.groups.empty()) namespaces.erase(ns);
+    bindings.erase(found);
+    --role.bindings;
+    drop_if_unused(role);
+  }
+
+  // Calls `visit` for each role that the user has, until it returns true. Cluster-wide roles come first, and
+  // are counted separately: a user who manages a namespace cannot push them over the limit.
+  template <typename Visit>
+  bool any_grant(const UserInfo& user, std::string_view ns, const Visit& visit) const {
+    if (any_grant_in(cluster, user, visit)) return true;
+    const auto scope = namespaces.find(ns);
+    return scope != namespaces.end() && any_grant_in(scope->second, user, visit);
+  }
+
+  TextMap<IndexedRole> roles;  // by short_role_key()
+  TextMap<IndexedBinding> bindings;
+  BindingScope cluster;
+  TextMap<BindingScope> namespaces;
+};
+
+RoleBindings::RoleBindings() : index_(std::make_unique<Index>()) {}
+RoleBindings::~RoleBindings() = default;
 
 void RoleBindings::set(std::string_view resource, std::string_view ns, std::string_view name,
                        const json::Value* object) {
   const std::string key = role_key(ns, name);
   if (!resource.ends_with("bindings")) {
-    Role role;
-    if (object != nullptr) role.rules = rules_of_role(*object);
-    for (const PolicyRule& rule : role.rules) role.texts += texts_of(rule);
+    RoleRules content = object != nullptr ? index_rules(*object) : RoleRules();
     const std::lock_guard lock(mutex_);
-    if (object == nullptr)
-      roles_.erase(short_role_key(key));
-    else
-      roles_.insert_or_assign(short_role_key(key), std::move(role));
-    return;
+    IndexedRole& role = index_->role_at(key);
+    std::swap(role.content, content);
+    return index_->drop_if_unused(role);
   }
-  Binding binding;
+  std::string role;
+  std::vector<BoundSubject> subjects;
   if (object != nullptr) {
     const bool of_namespace = object->get_string_path({"roleRef", "kind"}) == "Role";
-    binding.role = role_key(of_namespace ? ns : "", object->get_string_path({"roleRef", "name"}));
+    role = role_key(of_namespace ? ns : "", object->get_string_path({"roleRef", "name"}));
     for (const json::Value& subject : json::list_at_path(*object, {"subjects"}))
-      binding.subjects.push_back(subject_of(subject, ns));
+      subjects.push_back(subject_of(subject, ns));
   }
   const std::lock_guard lock(mutex_);
-  remove_binding(key);
-  if (object == nullptr) return;
-  const auto& [stored_key, stored] = *bindings_.emplace(key, std::move(binding)).first;
-  const std::string short_key = short_role_key(stored.role);
-  for (const std::string& subject : stored.subjects) roles_by_subject_[subject][short_key].insert(stored_key);
-}
-
-// Calls `visit` with the rules of each role that the user has, until it returns true. Cluster-wide roles come
-// first, and are counted separately: a user who manages a namespace cannot push them over the limit.
-template <typename Visit>
-bool RoleBindings::any_rules(const UserInfo& user, std::string_view ns, const Visit& visit) const {
-  std::string buffer;  // one allocation serves all subjects
-  buffer.reserve(128);
-  const std::shared_lock lock(mutex_);
-  const auto any_in = [&](std::string_view scope) {
-    std::size_t roles = 0, texts = 0;
-    const auto any_of_subject = [&](char kind, std::string_view name) {
-      const auto found = roles_by_subject_.find(write_subject_key(buffer, kind, scope, name));
-      if (found == roles_by_subject_.end()) return false;
-      for (const auto& [key, bindings] : found->second) {
-        if (++roles > kMostRoles) return false;
-        const auto role = roles_.find(key);
-        if (role == roles_.end() || texts + role->second.texts > kMostTexts) continue;
-        texts += role->second.texts;
-        const std::string& full_key =
-            key.size() <= kMostPlainRoleKeyBytes ? key : bindings_.find(*bindings.begin())->second.role;
-        if (visit(role->second.rules, RoleGrant{kind, name, full_key, bindings})) return true;
-      }
-      return false;
-    };
-    return any_of_subject('u', user.name) ||
-           std::any_of(user.groups.begin(), user.groups.end(),
-                       [&](const std::string& group) { return any_of_subject('g', group); });
-  };
-  return any_in("") || (!ns.empty() && ns.size() <= kMostNamespaceBytes && any_in(ns));
+  index_->remove_binding(std::string(ns), key);
+  if (object != nullptr)
+    index_->add_binding(std::string(ns), key, {&index_->role_at(role), std::move(subjects)});
 }
 
 bool RoleBindings::allows(const UserInfo& user, const Access& access) const {
-  return any_rules(user, access.ns, [&](const std::vector<PolicyRule>& rules, const RoleGrant&) {
-    return std::any_of(rules.begin(), rules.end(),
-                       [&](const PolicyRule& rule) { return registry::allows(rule, access); });
-  });
+  const ResourceBits bit = bit_of_access(access);
+  const std::shared_lock lock(mutex_);
+  return index_->any_grant(user, access.ns,
+                           [&](const RoleGrant& grant) { return grant.role.content.allow(access, bit); });
 }
 
 std::string RoleBindings::reason_for(const UserInfo& user, const Access& access) const {
+  const ResourceBits bit = bit_of_access(access);
   std::string reason;
-  any_rules(user, access.ns, [&](const std::vector<PolicyRule>& rules, const RoleGrant& grant) {
-    if (std::any_of(rules.begin(), rules.end(),
-                    [&](const PolicyRule& rule) { return registry::allows(rule, access); }))
-      reason = describe_grant(grant);
+  const std::shared_lock lock(mutex_);
+  index_->any_grant(user, access.ns, [&](const RoleGrant& grant) {
+    if (grant.role.content.allow(access, bit)) reason = describe_grant(grant);
     return !reason.empty();
   });
   return reason;
@@ -185,8 +268,9 @@ std::string RoleBindings::reason_for(const UserInfo& user, const Access& access)
 
 std::vector<PolicyRule> RoleBindings::rules_of(const UserInfo& user, std::string_view ns) const {
   std::vector<PolicyRule> out;
-  any_rules(user, ns, [&](const std::vector<PolicyRule>& rules, const RoleGrant&) {
-    out.insert(out.end(), rules.begin(), rules.end());
+  const std::shared_lock lock(mutex_);
+  index_->any_grant(user, ns, [&](const RoleGrant& grant) {
+    for (const auto& [bits, rule] : grant.role.content.rules) out.push_back(rule);
     return false;
   });
   return out;

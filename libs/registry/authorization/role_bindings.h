@@ -3,6 +3,7 @@
 
 #include <cstddef>
 #include <map>
+#include <memory>
 #include <set>
 #include <shared_mutex>
 #include <string>
@@ -17,6 +18,9 @@ namespace coxswain::registry {
 
 class RoleBindings {
  public:
+  RoleBindings();
+  ~RoleBindings();
+
   // `resource` is "roles", "clusterroles", "rolebindings" or "clusterrolebindings". A null `object` means a
   // deletion.
   void set(std::string_view resource, std::string_view ns, std::string_view name, const json::Value* object);
@@ -32,24 +36,9 @@ class RoleBindings {
   std::vector<PolicyRule> rules_of(const UserInfo& user, std::string_view ns) const;
 
  private:
-  struct Role {
-    std::vector<PolicyRule> rules;
-    std::size_t texts = 0;  // the sum of texts_of() over all rules
-  };
-  struct Binding {
-    std::string role;                   // see role_key()
-    std::vector<std::string> subjects;  // see subject_key()
-  };
-  template <typename Visit>
-  bool any_rules(const UserInfo& user, std::string_view ns, const Visit& visit) const;
-  void remove_binding(const std::string& key);  // mutex_ held
-
+  struct Index;
   mutable std::shared_mutex mutex_;
-  // Guarded by mutex_.
-  TextMap<Role> roles_;
-  TextMap<Binding> bindings_;
-  // For each subject, its bindings to each role. The views refer to the keys of bindings_.
-  TextMap<std::map<std::string, std::multiset<std::string_view>>> roles_by_subject_;
+  const std::unique_ptr<Index> index_;  // guarded by mutex_
 };
 
 }  // namespace coxswain::registry
