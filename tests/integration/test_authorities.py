@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 """Each CA of a cluster counts only in its own role, and a cluster with one CA keeps it (decision 0068)."""
 import contextlib
+import http.client
 
 from backends import *
 from test_daemons import arguments, run
@@ -63,6 +64,29 @@ def test_api_servers_and_kubelets_trust_only_the_client_ca(s):
     port = free_port()
     with running(joined_kubelet(s, port)):
         equal(trusted_at(s, port, "/O=coxswain:kubelet-clients/CN=kube-apiserver-kubelet-client"), ["client-ca"], "the kubelet")
+
+
+def test_a_kubelet_serves_the_api_server_because_of_its_role(s):
+    def send(path, context, headers):
+        context.check_hostname = False
+        connection = http.client.HTTPSConnection("127.0.0.1", port, context=context, timeout=20)
+        connection.request("GET", path, headers=headers)
+        return connection
+
+    def status(path):
+        return send(path, s.tls("apiserver-kubelet-client"), {}).getresponse().status
+
+    port, rbac = free_port(), "/apis/rbac.authorization.k8s.io/v1"
+    review = {"spec": {"user": "kube-apiserver-kubelet-client", "resourceAttributes": {"verb": "get", "resource": "nodes"}}}
+    with running(arguments(s, "kubelet", port=port)):
+        wait_until("the kubelet listens", 30, lambda: listens(port))
+        flood = [send("/pods", s.tls(None), {"Authorization": f"Bearer {i}"}) for i in range(20)]
+        equal(status("/pods"), 200, f"while {len(flood)} strangers at the same address want reviews")
+        patch = s.call("PATCH", f"{rbac}/clusterrolebindings/system:apiserver-kubelet-client", {"subjects": None},
+                       {"Content-Type": "application/merge-patch+json"})
+        equal(patch.status, 200, "the revocation")
+        wait_until("it takes effect", 30, lambda: not created(s, "/apis/authorization.k8s.io/v1/subjectaccessreviews", review)["status"]["allowed"])
+        equal(status("/containerLogs/default/p/c"), 403, "without the role")
 
 
 @starts_itself

@@ -22,10 +22,10 @@ namespace {
 constexpr std::string_view kControllerManagerUser = "system:kube-controller-manager";
 
 // The authorization webhook may run in a pod. These daemons must be able to replace that pod while it is
-// down.
+// down, and the api-server must be able to fetch its log.
 bool is_needed_for_pods(const UserInfo& user) {
   return node_of(user) || user.name == kControllerManagerUser || user.name == "system:kube-scheduler" ||
-         user.name == "system:kube-proxy";
+         user.name == "system:kube-proxy" || user.name == pki::kKubeletClientUser;
 }
 
 // The garbage collector needs a rule for all resources. In RBAC, such a rule also matches all subresources,

@@ -2,6 +2,7 @@
 
 #include "libs/common/json/members.h"
 #include "libs/common/json/string_list.h"
+#include "libs/common/pki/identities.h"
 #include "libs/registry/request/authorization.h"
 #include "libs/registry/request/respond.h"
 #include "libs/registry/request/webhook_reviews.h"
@@ -87,6 +88,8 @@ void answer_access_review(const CallPtr& call, const char* kind, const UserInfo*
   review->set("kind", kind);
   review->set("apiVersion", "authorization.k8s.io/v1");
   json::Value status = json::Value::object({{"allowed", decision.allowed}});
+  // This lets kubelets tell a revoked permission from an earlier release, which has no binding for this user.
+  if (!decision.allowed && other->name == pki::kKubeletClientUser) status.set("denied", true);
   if (!decision.reason.empty()) status.set("reason", decision.reason);
   review->set("status", std::move(status));
   respond_json(call, 201, *review);

@@ -1,12 +1,17 @@
 #include "services/kubelet/server/reviews.h"
 
 #include <algorithm>
+#include <utility>
+
 #include "libs/common/base/strings.h"
 #include "libs/common/json/members.h"
 #include "libs/common/json/string_list.h"
+#include "libs/common/pki/identities.h"
 
 namespace coxswain::kubelet {
 namespace {
+
+constexpr std::int64_t kRememberedMs = 120'000;
 
 // Returns "" if the request has no usable bearer token.
 std::string_view token_of(const http::Request& request) {
@@ -38,6 +43,8 @@ Result<json::Value> authenticate(const CreateReview& create, const http::Request
                        create("TokenReview", json::Value::object({{"token", token}})));
   const json::Value* user = review.find_path({"status", "user"});
   if (user == nullptr || !review.find("status")->get_bool("authenticated")) return unknown;
+  // An outside issuer may let its users choose their names.
+  if (user->get_string("username") == pki::kKubeletClientUser) return unknown;
   json::Value spec = json::Value::object({{"user", user->get_string("username")}});
   for (const char* field : {"uid", "groups", "extra"})
     if (const json::Value* value = user->find(field)) spec.set(field, *value);
@@ -56,7 +63,25 @@ std::string client_address(const http::Request& request) {
   return request.remote_address.substr(0, request.remote_address.rfind(':'));
 }
 
+std::string verb_for(const http::Request& request) {
+  // A WebSocket begins with a GET, but a read-only role must not allow commands.
+  if (!http::find_header(request.headers, "Upgrade").empty() && subresource_for(request).empty())
+    return "create";
+  for (const auto& [method, verb] :
+       {std::pair{"GET", "get"}, {"PUT", "update"}, {"PATCH", "patch"}, {"DELETE", "delete"}})
+    if (request.method == method) return verb;
+  return "create";
+}
+
+std::string permission_key(const http::Request& request) {
+  return verb_for(request) + " " + std::string(subresource_for(request)) + credential_of(request);
+}
+
 }  // namespace
+
+bool is_from_api_server(const http::Request& request) {
+  return request.peer.common_name == pki::kKubeletClientUser;
+}
 
 std::string_view subresource_for(const http::Request& request) {
   if (request.method != "GET") return {};
@@ -72,25 +97,27 @@ Result<void> review_request(const CreateReview& create, const std::string& node,
                             const http::Request& request) {
   COX_ASSIGN_OR_RETURN(json::Value spec, authenticate(create, request));
   std::vector<std::string> sufficient = {std::string(subresource_for(request))};
+  if (sufficient[0].empty()) sufficient[0] = "proxy";
   if (sufficient[0] == "pods" || sufficient[0] == "healthz") sufficient.emplace_back("proxy");
   for (const std::string& subresource : sufficient) {
-    spec.set("resourceAttributes", json::Value::object({{"verb", "get"},
+    spec.set("resourceAttributes", json::Value::object({{"verb", verb_for(request)},
                                                         {"version", "v1"},
                                                         {"resource", "nodes"},
                                                         {"subresource", subresource},
                                                         {"name", node}}));
     COX_ASSIGN_OR_RETURN(const json::Value review, create("SubjectAccessReview", spec));
-    if (const json::Value* status = json::object_at(review, "status");
-        status != nullptr && status->get_bool("allowed"))
-      return {};
+    const json::Value* status = json::object_at(review, "status");
+    if (status == nullptr) continue;
+    if (status->get_bool("allowed")) return {};
+    // Only an api-server of an earlier release leaves out `denied` for this user, and it has no binding yet.
+    if (is_from_api_server(request) && !status->get_bool("denied")) return {};
   }
-  return make_error(ErrorCode::kPermissionDenied, "Forbidden (user=" + spec.get_string("user") +
-                                                      ", verb=get, resource=nodes, subresource(s)=[" +
-                                                      join(sufficient, " ") + "])");
+  return make_error(ErrorCode::kPermissionDenied,
+                    "Forbidden (user=" + spec.get_string("user") + ", verb=" + verb_for(request) +
+                        ", resource=nodes, subresource(s)=[" + join(sufficient, " ") + "])");
 }
 
 ReviewBook::Step ReviewBook::begin(const http::Request& request, std::int64_t now_ms) {
-  constexpr std::int64_t kRememberedMs = 120'000;
   constexpr int kOfPayer = 4, kOfAddress = 16;
   constexpr std::size_t kPart = 32;
   const std::string address = client_address(request);
@@ -123,6 +150,27 @@ void ReviewBook::end(const http::Request& request, const Result<void>& outcome, 
   if (allowed_ms_.size() >= kMostRemembered)
     allowed_ms_.erase(std::ranges::min_element(allowed_ms_, {}, [](const auto& one) { return one.second; }));
   allowed_ms_[key] = now_ms;
+}
+
+ApiServerReviews::Step ApiServerReviews::begin(const http::Request& request,
+                                               std::shared_ptr<http::Exchange> exchange,
+                                               std::int64_t now_ms) {
+  constexpr std::size_t kMostWaiting = 1024;
+  const std::lock_guard lock(mutex_);
+  Permission& permission = permissions_[permission_key(request)];
+  if (now_ms < permission.until_ms) return Step::kAllow;
+  if (permission.waiting.size() >= kMostWaiting) return Step::kRefuse;
+  permission.waiting.push_back(std::move(exchange));
+  return permission.waiting.size() == 1 ? Step::kReview : Step::kWait;
+}
+
+ApiServerReviews::Verdict ApiServerReviews::end(const http::Request& request, const Result<void>& outcome,
+                                                std::int64_t now_ms) {
+  const std::lock_guard lock(mutex_);
+  Permission& permission = permissions_[permission_key(request)];
+  const bool allowed = outcome.ok() || (!is_denial(outcome.error()) && permission.until_ms != 0);
+  permission.until_ms = allowed ? now_ms + kRememberedMs : 0;
+  return {allowed ? Result<void>() : outcome, std::exchange(permission.waiting, {})};
 }
 
 }  // namespace coxswain::kubelet

@@ -39,4 +39,44 @@ TEST_CASE("a certificate alone allows nothing, and one address gets four reviews
     CHECK(book.begin(request, 0) == wanted);
 }
 
+TEST_CASE("the api-server needs a role, unless an earlier release answers the review") {
+  const http::Request command{.method = "GET",
+                              .path = "/exec/a/b/c",
+                              .headers = {{"Upgrade", "websocket"}},
+                              .peer = {"kube-apiserver-kubelet-client", {}}};
+  const auto review = [](const http::Request& request, const std::string& status) {
+    return review_request(
+        [&](std::string_view, const json::Value&) { return json::parse("{\"status\":" + status + "}"); }, "n",
+        request);
+  };
+  CHECK(review(command, R"({"allowed":true})").ok());
+  CHECK(review(command, R"({"allowed":false})").ok());
+  CHECK(review(command, R"({"denied":true})")
+            .error()
+            .message.ends_with("verb=create, resource=nodes, subresource(s)=[proxy])"));
+  CHECK_FALSE(
+      review({.method = "GET", .path = "/pods", .headers = {{"Authorization", "Bearer t"}}},
+             R"({"allowed":true,"authenticated":true,"user":{"username":"kube-apiserver-kubelet-client"}})")
+          .ok());
+}
+
+TEST_CASE("requests of api-servers share a review, and only a denial ends their permission") {
+  using enum ApiServerReviews::Step;
+  const http::Request log{.method = "GET", .path = "/containerLogs/a/b/c"};
+  const Error no_answer = make_error(ErrorCode::kUnavailable, "no answer");
+  ApiServerReviews reviews;
+  CHECK(reviews.begin(log, nullptr, 0) == kReview);
+  CHECK(reviews.begin({.method = "GET", .path = "/containerLogs/d/e/f"}, nullptr, 0) == kWait);
+  CHECK(reviews.end(log, {}, 0).waiting.size() == 2);
+  CHECK(reviews.begin(log, nullptr, 1) == kAllow);
+  CHECK(reviews.begin({.method = "POST", .path = "/exec/a/b/c"}, nullptr, 1) == kReview);
+  const auto is_allowed_after = [&](const Error& error, std::int64_t now_ms) {
+    CHECK(reviews.begin(log, nullptr, now_ms) == kReview);
+    return reviews.end(log, error, now_ms).allowed.ok();
+  };
+  CHECK(is_allowed_after(no_answer, 120'000));
+  CHECK_FALSE(is_allowed_after(make_error(ErrorCode::kPermissionDenied, "revoked"), 240'000));
+  CHECK_FALSE(is_allowed_after(no_answer, 240'000));
+}
+
 }  // namespace coxswain::kubelet

@@ -28,8 +28,6 @@
 namespace coxswain::kubelet {
 namespace {
 
-// The api-server may do everything. Other clients need a review (reviews.h).
-constexpr std::string_view kApiServer = "kube-apiserver-kubelet-client";
 constexpr std::size_t kMaxStreams = 256;
 constexpr std::int64_t kRefusedReviewMs = 1'000;
 constexpr std::size_t kMaxUsageReaders = 16;
@@ -93,7 +91,7 @@ class ServerImpl : public KubeletServer {
  private:
   void handle(std::shared_ptr<http::Exchange> exchange) {
     const http::Request& request = exchange->request();
-    if (request.peer.common_name == kApiServer) return route(exchange);
+    if (is_from_api_server(request)) return handle_api_server(exchange);
     if (request.peer.common_name.empty() && http::find_header(request.headers, "Authorization").empty())
       return answer(*exchange, 401, "Unauthorized\n");
     if (create_review_ == nullptr || subresource_for(request).empty())
@@ -106,9 +104,36 @@ class ServerImpl : public KubeletServer {
       reviews_.end(request, make_error(ErrorCode::kInternal, "the review did not start"), 0);
   }
 
-  void review(const std::shared_ptr<http::Exchange>& exchange) {
+  void handle_api_server(const std::shared_ptr<http::Exchange>& exchange) {
+    if (create_review_ == nullptr) return route(exchange);
+    using enum ApiServerReviews::Step;
+    const auto step = api_server_reviews_.begin(exchange->request(), exchange, system_clock().now_ms());
+    if (step == kAllow) return route(exchange);
+    if (step == kRefuse) return answer(*exchange, 429, "too many requests are being authorized; try again\n");
+    if (step == kWait) return;
+    const auto run = [this, exchange] { answer_api_servers(exchange->request(), ask(exchange->request())); };
+    if (!contain("review", [&] { reviewers_.run(run); }))
+      answer_api_servers(exchange->request(), make_error(ErrorCode::kInternal, "the review did not start"));
+  }
+
+  void answer_api_servers(const http::Request& reviewed, const Result<void>& outcome) {
+    const auto verdict = api_server_reviews_.end(reviewed, outcome, system_clock().now_ms());
+    for (const auto& exchange : verdict.waiting) {
+      if (verdict.allowed.ok())
+        exchange->post(0, [this, exchange] { route(exchange); });
+      else
+        answer_error(*exchange, verdict.allowed.error());
+    }
+  }
+
+  Result<void> ask(const http::Request& request) {
     Result<void> allowed = make_error(ErrorCode::kInternal, "the review failed; try again");
-    contain("review", [&] { allowed = review_request(create_review_, node_name_, exchange->request()); });
+    contain("review", [&] { allowed = review_request(create_review_, node_name_, request); });
+    return allowed;
+  }
+
+  void review(const std::shared_ptr<http::Exchange>& exchange) {
+    const Result<void> allowed = ask(exchange->request());
     // A refusal is delayed, so that unauthorized clients cannot flood the api-server in this node's name.
     if (!allowed.ok()) sleep_for_ms(kRefusedReviewMs, stop_.get_token());
     reviews_.end(exchange->request(), allowed, system_clock().now_ms());
@@ -322,6 +347,7 @@ class ServerImpl : public KubeletServer {
   StreamThreads usage_readers_;
   CreateReview create_review_;
   ReviewBook reviews_;
+  ApiServerReviews api_server_reviews_;
   StreamThreads reviewers_;
   std::unique_ptr<http::Server> server_;
 };

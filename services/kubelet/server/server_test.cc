@@ -30,7 +30,7 @@ namespace {
 
 // A kubelet's server, and clients with certificates of the same cluster.
 struct Served {
-  explicit Served(FakeRuntime& runtime) : pods(runtime, cluster, volumes, {}) {
+  explicit Served(FakeRuntime& runtime, bool reviews = true) : pods(runtime, cluster, volumes, {}) {
     std::signal(SIGPIPE, SIG_IGN);  // clients may disconnect during a write
     auto pod = std::make_shared<v1::Pod>();
     pod->metadata.name = "db";
@@ -42,6 +42,10 @@ struct Served {
     settings.address = "127.0.0.1";
     settings.port = 0;
     settings.tls = {node.certificate_path, node.key_path, ca.certificate_path, true};
+    if (reviews)
+      settings.create_review = [](std::string_view, const json::Value&) {
+        return json::parse(R"({"status":{"allowed":true}})");
+      };
     server = serve_kubelet(settings, pods, runtime).value();
     REQUIRE(pods.start().ok());
   }
@@ -131,7 +135,7 @@ struct SlowLogs : FakeRuntime {
 TEST_CASE("server: only the api-server's certificate is authorized") {
   SharedManualClock clock;
   FakeRuntime runtime(clock);
-  const Served served(runtime);
+  const Served served(runtime, false);
   struct Row {
     const char *user, *group;
     int status;

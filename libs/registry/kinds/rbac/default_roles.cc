@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "libs/common/base/strings.h"
+#include "libs/common/pki/identities.h"
 #include "libs/common/pki/joining.h"
 #include "libs/registry/kinds/rbac/controller_roles.h"
 
@@ -290,6 +291,7 @@ constexpr Subject kSubjects[] = {
     {"system:coxswain-ingress", "User", "system:coxswain-ingress"},
     {"system:service-account-issuer-discovery", "Group", "system:serviceaccounts"},
     {"system:volume-scheduler", "User", "system:kube-scheduler"},
+    {"system:apiserver-kubelet-client", "User", pki::kKubeletClientUser, "system:kubelet-api-admin"},
     {"system:node", "", ""},
 };
 constexpr Subject kNamespacedSubjects[] = {
