@@ -14,12 +14,16 @@
 #include <vector>
 
 #include "libs/registry/sealing/key_keeper.h"
+#include "libs/store/change_flags.h"
 #include "libs/store/health.h"
 #include "libs/store/pipeline.h"
 
 namespace coxswain::registry::sealing {
 
-class SealedStore final : public store::Store, public store::HealthReport, public store::Pipeline {
+class SealedStore final : public store::Store,
+                          public store::HealthReport,
+                          public store::Pipeline,
+                          public store::ChangeFlags {
  public:
   SealedStore(std::unique_ptr<store::Store> below, std::unique_ptr<KeyWrapper> wrapper,
               SealingOptions options);
@@ -38,6 +42,7 @@ class SealedStore final : public store::Store, public store::HealthReport, publi
   store::Revision revision() const override { return below_.revision(); }
   store::Stats stats() const override { return below_.stats(); }
   store::StoreHealth health() const override { return store::health_of(below_); }
+  store::ChangeFlag change_flag(std::string_view key) override { return store::change_flag_of(below_, key); }
   bool can_pipeline(std::string_view key) const override;
   void txn_after(store::Dependencies dependencies, store::Txn change, TxnDone done) override;
 

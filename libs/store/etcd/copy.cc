@@ -24,6 +24,7 @@ void Copy::load(std::unique_ptr<State> fresh, std::set<std::string> foreign, Rev
     hub_->start(nullptr, revision - base, oldest);
   }
   state_.replace(std::move(*fresh));
+  hub_->set_change_flags();
   foreign_ = std::move(foreign);
   loaded_ = true;
   base_ = base;

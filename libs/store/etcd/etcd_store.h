@@ -22,6 +22,7 @@
 #include <thread>
 #include <vector>
 
+#include "libs/store/change_flags.h"
 #include "libs/store/etcd/client.h"
 #include "libs/store/etcd/copy.h"
 #include "libs/store/etcd/freshness.h"
@@ -44,7 +45,7 @@ class Wake {
   const int fd_;
 };
 
-class EtcdStore : public Store, private Client::Events {
+class EtcdStore : public Store, public ChangeFlags, private Client::Events {
  public:
   EtcdStore(EtcdStoreOptions options, std::unique_ptr<Credentials> credentials);
   ~EtcdStore() override;
@@ -59,6 +60,7 @@ class EtcdStore : public Store, private Client::Events {
   void barrier(BarrierDone done) override;
   Revision revision() const override;
   Stats stats() const override;
+  ChangeFlag change_flag(std::string_view key) override { return copy_.hub().change_flag(key); }
 
  private:
   enum class Phase { kApart, kChecking, kLoading, kCatchingUp, kServing };

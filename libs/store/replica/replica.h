@@ -13,6 +13,7 @@
 #include <thread>
 #include <vector>
 
+#include "libs/store/change_flags.h"
 #include "libs/store/health.h"
 #include "libs/store/member/member.h"
 #include "libs/store/membership/member_care.h"
@@ -57,6 +58,7 @@ class Replica : public Store,
                 public StoreAdmin,
                 public HealthReport,
                 public Pipeline,
+                public ChangeFlags,
                 private MemberHost,
                 private Transport::Receiver {
  public:
@@ -73,6 +75,7 @@ class Replica : public Store,
   void barrier(BarrierDone done) override;
   Revision revision() const override;
   Stats stats() const override;
+  ChangeFlag change_flag(std::string_view key) override { return hub_->change_flag(key); }
   StoreHealth health() const override;
   bool can_pipeline(std::string_view key) const override;
   void txn_after(Dependencies dependencies, Txn txn, TxnDone done) override;

@@ -169,6 +169,7 @@ void Hub::restart(Revision revision, Revision compacted, const std::function<voi
   {
     const std::lock_guard lock(mutex_);
     wakes = disarm_all();
+    set_all_flags();
     first_ = next_sequence() + 1;  // puts every watcher behind the ring
     gone.swap(ring_);
     bytes_ = 0;
@@ -184,6 +185,7 @@ void Hub::close() {
   {
     const std::lock_guard lock(mutex_);
     closed_ = true;
+    set_all_flags();
     history_ = nullptr;
     wakes = disarm_all();
   }
@@ -195,6 +197,7 @@ void Hub::refuse(std::string why) {
   {
     const std::lock_guard lock(mutex_);
     refusal_ = std::move(why);
+    set_all_flags();
     if (!refusal_.empty()) wakes = disarm_all();
   }
   for (const auto& wake : wakes) wake();
@@ -222,6 +225,7 @@ std::function<void()> Hub::disarm(Bucket* bucket, Waiter* waiter) {
 
 void Hub::publish(const State::Plan& plan, State* state, Wakes* wakes) {
   const std::lock_guard lock(mutex_);
+  for (const EventPtr& event : plan.events) set_flag_of(*event);
   state->commit(plan);
   compacted_ = std::max(compacted_, plan.compact_to);
   revision_ = std::max(revision_, plan.result.revision);
@@ -326,6 +330,36 @@ Result<std::unique_ptr<Watcher>> Hub::watch(std::string_view prefix, Revision af
 std::int64_t Hub::watchers() const {
   const std::lock_guard lock(mutex_);
   return watchers_;
+}
+
+ChangeFlag Hub::change_flag(std::string_view key) {
+  constexpr std::size_t kFewFlags = 1024;
+  const std::lock_guard lock(mutex_);
+  if (!check_open().ok()) return nullptr;
+  if (const auto found = flags_.find(key); found != flags_.end()) return found->second;
+  if (flags_.size() >= kFewFlags + 2 * flags_after_sweep_) {
+    std::erase_if(flags_, [](const auto& flag) { return flag.second.use_count() == 1; });
+    flags_after_sweep_ = flags_.size();
+  }
+  return flags_.emplace(key, std::make_shared<std::atomic<bool>>(false)).first->second;
+}
+
+void Hub::set_flag_of(const Event& event) {
+  if (flags_.empty() || event.previous == nullptr) return;
+  const auto found = flags_.find(event.entry->key);
+  if (found == flags_.end()) return;
+  *found->second = true;
+  flags_.erase(found);
+}
+
+void Hub::set_all_flags() {
+  for (const auto& [key, flag] : flags_) *flag = true;
+  flags_.clear();
+}
+
+void Hub::set_change_flags() {
+  const std::lock_guard lock(mutex_);
+  set_all_flags();
 }
 
 }  // namespace coxswain::store

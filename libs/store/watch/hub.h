@@ -13,6 +13,8 @@
 #include <string>
 #include <vector>
 
+#include "libs/common/base/text_map.h"
+#include "libs/store/change_flags.h"
 #include "libs/store/mvcc/history.h"
 #include "libs/store/mvcc/state.h"
 
@@ -53,6 +55,10 @@ class Hub : public std::enable_shared_from_this<Hub> {
   Result<std::unique_ptr<Watcher>> watch(std::string_view prefix, Revision after);
   std::int64_t watchers() const;
 
+  ChangeFlag change_flag(std::string_view key);
+  // restart() does this too. Call it if the state is replaced after restart().
+  void set_change_flags();
+
  private:
   friend class HubWatcher;
   struct Waiter {
@@ -71,6 +77,8 @@ class Hub : public std::enable_shared_from_this<Hub> {
   std::uint64_t sequence_after(Revision revision) const;
   void wake_key(std::string_view key, std::uint64_t sequence, Revision revision, Wakes* wakes);
   Result<void> check_open() const;
+  void set_flag_of(const Event& event);
+  void set_all_flags();
   Wakes disarm_all();
   static std::function<void()> disarm(Bucket* bucket, Waiter* waiter);
 
@@ -90,6 +98,8 @@ class Hub : public std::enable_shared_from_this<Hub> {
   Revision expired_ = 0;
   Buckets buckets_;
   std::int64_t watchers_ = 0;
+  TextMap<std::shared_ptr<std::atomic<bool>>> flags_;  // the change flags that are not set yet
+  std::size_t flags_after_sweep_ = 0;
 };
 
 }  // namespace coxswain::store

@@ -48,6 +48,26 @@ TEST_CASE("revisions may skip, and may have no events") {
   CHECK(feed.watch_error(21) == ErrorCode::kOutOfRange);
 }
 
+TEST_CASE("a change flag is set by a write of its key, and when the state is replaced or withheld") {
+  Feed feed(100);
+  feed.apply("a", 11);
+  feed.apply("ab", 12);
+  ChangeFlag flag = feed.hub->change_flag("a");
+  const std::weak_ptr unused = feed.hub->change_flag("unused");
+  for (int i = 0; i < 2'000; ++i) feed.hub->change_flag(std::to_string(i));
+  CHECK(unused.expired());
+  feed.apply("ab", 13);
+  const std::function<void()> changes[] = {[&] { feed.apply("a", 14); }, [&] { feed.hub->restart(20, 0); },
+                                           [&] { feed.hub->refuse("withheld"); }};
+  for (const auto& change : changes) {
+    CHECK_FALSE(flag->load());
+    change();
+    CHECK(flag->load());
+    flag = feed.hub->change_flag("a");
+  }
+  CHECK(flag == nullptr);
+}
+
 TEST_CASE("without a history, a watcher that is behind the ring gets kCompacted") {
   Feed feed(2);
   CHECK(feed.watch_error(9) == ErrorCode::kCompacted);
