@@ -77,9 +77,10 @@ Registry::Registry(store::Store& store, Options options)
   ServerEndpoints::Settings settings;
   settings.self = {core_->options.advertise_address, core_->options.advertise_port};
   settings.shared = core_->options.several_servers;
-  settings.make_objects = make_objects_ = [this, ask](std::stop_token stop) -> Result<void> {
+  const auto unwritten = std::make_shared<UnwrittenObjects>();
+  settings.make_objects = make_objects_ = [this, ask, unwritten](std::stop_token stop) -> Result<void> {
     const KnownObjects known = core_->bootstrapped ? KnownObjects::kAsTheyAre : KnownObjects::kUpdated;
-    const Result<void> made = make_system_objects(core_->options, core_->store, ask, known, stop);
+    const Result<void> made = make_system_objects(core_->options, core_->store, ask, known, *unwritten, stop);
     if (made.ok()) keep_authentication_map(core_->extensions->front_proxy, ask, stop);
     if (!made.ok() || core_->bootstrapped) return made;
     COX_RETURN_IF_ERROR(core_->flow_control->read(core_->store, core_->options.seats, ask, stop));

@@ -38,6 +38,24 @@ def test_a_running_server_restores_a_deleted_role(s):
     wait_until("the Role is back", 30, lambda: s.call("GET", role).status == 200, 0.02)
 
 
+def test_a_default_role_that_cannot_be_written_is_logged_and_retried(s):
+    before, quotas = served_facts(s), "/api/v1/namespaces/kube-public/resourcequotas"
+    binding = f"{RBAC}/namespaces/kube-system/rolebindings/system:controller:token-cleaner"
+    limit = {"count/roles.rbac.authorization.k8s.io": "0"}
+    created(s, quotas, {"metadata": {"name": "q"}, "spec": {"hard": limit}})
+    equal(s.call("PATCH", f"{quotas}/q/status", {"status": {"hard": limit, "used": limit}}, MERGE).status, 200, "the quota")
+    equal(s.call("DELETE", f"{RBAC}/namespaces/kube-public/roles").status, 200, "the deletion")
+    # With this annotation, the binding has no room for the default one.
+    full = {"rbac.authorization.kubernetes.io/autoupdate": None, "a": "x" * (256 * 1024 - 1)}
+    equal(s.call("PATCH", binding, {"metadata": {"annotations": full}, "subjects": None}, MERGE).status, 200, "the outdated binding")
+    restart_with(s)
+    wait_until("the log names both", 10, lambda: s.log.read_text().count("cannot write a default object") == 2, 0.02)
+    s.call("DELETE", quotas)
+    s.call("PATCH", binding, {"metadata": {"annotations": None}}, MERGE)
+    s.call("DELETE", "/api/v1/namespaces/default/services/kubernetes")  # this makes the server check its objects at once
+    wait_until("both are written", 30, lambda: served_facts(s) == before)
+
+
 def test_the_controller_manager_cannot_do_what_no_controller_does(s):
     manager, default = s.tls("controller-manager-client"), "/api/v1/namespaces/default"
     for method, path in [*(("GET", f"{default}/pods/p/{part}") for part in ("exec", "attach", "portforward", "proxy", "log")),

@@ -142,13 +142,11 @@ Result<void> update_object(const OwnCall& call, const std::string& collection, c
     }
     if (refused.code != 409 && refused.code != 404) break;
     Registry::Answer current = call("GET", target, {}, stop);  // another server may have changed it meanwhile
-    if (current.code != 200) return {};                        // a missing object is recreated soon
+    if (current.code == 404) return {};                        // a missing object is recreated soon
+    if (current.code != 200) return error_of("cannot read " + target, current);
     stored = std::move(current.body);
   }
-  Error error = error_of("cannot bring " + target + " up to date", refused);
-  if (error.code == ErrorCode::kUnavailable) return error;
-  log_warning("cannot update a default object; keeping the stored version", {{"error", error.message}});
-  return {};
+  return error_of("cannot bring " + target + " up to date", refused);
 }
 
 // The ServiceCIDR `kubernetes` publishes the range of cluster IPs. The range is immutable, so an api-server
@@ -167,7 +165,11 @@ Result<void> make_service_cidr(const OwnCall& call, const std::string& range, Kn
     if (old.find("spec") != nullptr && *old.find("spec") == *wanted.find("spec")) return std::nullopt;
     return wanted;
   };
-  return update_object(call, collection, object, replace, std::move(stored), stop);
+  const Result<void> updated = update_object(call, collection, object, replace, std::move(stored), stop);
+  if (updated.ok() || updated.error().code == ErrorCode::kUnavailable) return updated;
+  log_warning("cannot update a default object; keeping the stored version",
+              {{"error", updated.error().message}});
+  return {};
 }
 
 struct SystemObject {
@@ -211,6 +213,27 @@ bool has_system_objects(store::Store& store) {
   return std::ranges::all_of(keys, [&](const std::string& key) { return store.get(key).ok(); });
 }
 
+Result<void> write_system_object(const SystemObject& object, store::Store& store, const OwnCall& call,
+                                 KnownObjects known, UnwrittenObjects& unwritten, std::stop_token stop) {
+  const std::string collection = collection_of(object), target = target_of(collection, object.document);
+  const bool is_due = known == KnownObjects::kUpdated || unwritten.contains(target);
+  if (!is_due && store.get(stored_key_of(object)).ok()) return {};
+  const Result<std::string> stored = make_object(call, collection, object.document, stop);
+  Result<void> made;
+  if (!stored.ok()) made = stored.error();
+  const Update update = object.kind->strategy->update_system_object;
+  if (stored.ok() && !stored->empty() && update != nullptr && is_due)
+    made = update_object(call, collection, object.document, update, *stored, stop);
+  if (made.ok()) unwritten.erase(target);
+  if (made.ok() || made.error().code == ErrorCode::kUnavailable) return made;
+  const bool is_first_failure = unwritten.insert(target).second;
+  if (!stored.ok() && !object.kind->resource->namespaced) return made;
+  if (is_first_failure)
+    log_warning("cannot write a default object; the api-server keeps trying",
+                {{"error", made.error().message}});
+  return {};
+}
+
 }  // namespace
 
 std::vector<Creation> objects_of_new_cluster() {
@@ -246,24 +269,16 @@ std::vector<std::string> vital_keys() {
 }
 
 Result<void> make_system_objects(const Options& options, store::Store& store, const OwnCall& call,
-                                 KnownObjects known, std::stop_token stop) {
+                                 KnownObjects known, UnwrittenObjects& unwritten, std::stop_token stop) {
   COX_ASSIGN_OR_RETURN(const Ipv4Range range, service_range(options.settings));
   Result<void> result;
   std::vector<SystemObject> objects;
-  if (known == KnownObjects::kUpdated || !has_system_objects(store))
+  if (known == KnownObjects::kUpdated || !unwritten.empty() || !has_system_objects(store))
     objects = system_objects(*Catalogue::built_in());
   for (const SystemObject& object : objects) {
-    const std::string collection = collection_of(object);
-    const Result<std::string> stored = make_object(call, collection, object.document, stop);
-    Result<void> made;
-    if (!stored.ok()) made = stored.error();
-    const Update update = object.kind->strategy->update_system_object;
-    if (stored.ok() && !stored->empty() && update != nullptr && known == KnownObjects::kUpdated)
-      made = update_object(call, collection, object.document, update, *stored, stop);
+    const Result<void> made = write_system_object(object, store, call, known, unwritten, stop);
     if (!made.ok() && made.error().code == ErrorCode::kUnavailable) return made;
-    // A quota may refuse an object in a namespace. The cluster works without it, and the next call tries
-    // again.
-    if (result.ok() && !object.kind->resource->namespaced) result = made;
+    if (result.ok()) result = made;
   }
   const Result<void> told =
       make_service_cidr(call, ipv4_text(range.network) + "/" + std::to_string(range.length), known, stop);

@@ -3,6 +3,7 @@
 // reach the API.
 #pragma once
 
+#include <set>
 #include <stop_token>
 #include <string>
 #include <vector>
@@ -16,11 +17,15 @@ namespace coxswain::registry {
 // does so once, when it starts, because it may be a new release.
 enum class KnownObjects { kUpdated, kAsTheyAre };
 
+// The paths of the system objects that could not be created or updated.
+using UnwrittenObjects = std::set<std::string>;
+
 // Creates the objects that are missing, and restores the Service if it no longer routes to the API. When one
-// object is refused, the others are still created, and the result is the first error. An object that cannot
-// be brought up to date stays as it is, and the log says why.
+// object is refused, the others are still written, and the result is the first error. The cluster works
+// without updates and without the objects in namespaces, so their errors are only logged. Each call retries
+// `unwritten`.
 Result<void> make_system_objects(const Options& options, store::Store& store, const OwnCall& call,
-                                 KnownObjects known, std::stop_token stop);
+                                 KnownObjects known, UnwrittenObjects& unwritten, std::stop_token stop);
 
 struct Creation {
   std::string collection;  // the path for POST
