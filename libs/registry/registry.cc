@@ -210,11 +210,8 @@ Result<void> Registry::bootstrap(std::stop_token stop) {
     if (throttle.due()) log_info("waiting for the store", {{"reason", why}});
     sleep_for_ms(kRetryMs, stop);
   }
-  // The server must start without this key, because the operator needs it to repair the encryption keys. A
-  // new group can store the key only when its members have agreed on sealing.
-  if (const Result<void> loaded =
-          core_->account_tokens.load(core_->store, core_->options.several_servers ? 100 : 5'000);
-      !loaded.ok())
+  // The server must start without this key, because the operator needs it to repair the encryption keys.
+  if (const Result<void> loaded = core_->account_tokens.load(); !loaded.ok())
     log_info("tokens cannot be issued yet", {{"reason", loaded.error().message}});
   core_->bootstrapped = true;
   api_service_watch_->start();

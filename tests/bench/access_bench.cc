@@ -2,6 +2,7 @@
 // call as JSON, for security_goals.py.
 #include <cstdio>
 #include <ctime>
+#include <thread>
 
 #include "libs/common/flags/command_line.h"
 #include "libs/common/memory/fast_allocation.h"
@@ -81,7 +82,7 @@ int main(int argc, char** argv) {
   if (const auto exit_code = line.parse(argc, argv)) return *exit_code;
   const auto store = store::open_memory_store().value();
   Core core(*store, Options());
-  COX_CHECK(core.account_tokens.load(*store).ok());
+  while (core.account_tokens.complete_key()) std::this_thread::sleep_for(std::chrono::milliseconds(10));
   add_roles(core.roles);
   struct Client {
     std::string token, ns, resource;
@@ -90,7 +91,7 @@ int main(int argc, char** argv) {
   std::vector<Client> clients;  // they take turns, so that the processor's caches do not flatter the result
   for (int i = 0; i < kAccounts; ++i)
     clients.push_back({add_pod(core, i), namespace_of(i), name_of("things", (i * 5 + i % 5) % kRoles)});
-  const std::vector<std::string> audiences{kTokenIssuer};
+  const std::vector<std::string> audiences;  // as in identify()
   const auto authenticates = [&](int i) {
     return user_of_token(core, clients[i % kAccounts].token, audiences).ok();
   };

@@ -3,6 +3,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <string>
+#include <thread>
 
 #include "libs/api/openapi/extension_part.h"
 #include "libs/api/openapi/gnostic.h"
@@ -52,9 +53,9 @@ void read_field(const std::string& text) {
 // No input may be accepted as a token of this cluster, or as the claims of a token.
 void read_token(const std::string& text) {
   static const auto keys = store::open_memory_store().value();
-  static registry::AccountTokens tokens;
-  static const bool loaded = tokens.load(*keys).ok();
-  COX_CHECK(loaded && tokens.verify(text, 0) == nullptr);
+  static registry::AccountTokens tokens(*keys);
+  while (tokens.complete_key()) std::this_thread::yield();
+  COX_CHECK(tokens.verify(text, 0) == nullptr);
   COX_CHECK(tokens.verify("e30." + base64url_encode(text) + "." + std::string(86, 'A'), 0) == nullptr);
 }
 

@@ -106,10 +106,10 @@ def test_the_published_key_verifies_the_tokens_of_service_accounts(s):
     discovery = get("/.well-known/openid-configuration")
     equal((discovery["issuer"], discovery["id_token_signing_alg_values_supported"]), (issuer, [header["alg"]]), "the discovery")
     (key,) = (key for key in get(discovery["jwks_uri"].removeprefix(issuer))["keys"] if key["kid"] == header["kid"])
-    equal((key["kty"], key["crv"], "d" in key), ("EC", "P-256", False), "the public key")
-    write_der("key.der", f"type=SEQUENCE:type\npoint=FORMAT:HEX,BITSTRING:04{decoded(key['x']).hex()}{decoded(key['y']).hex()}\n"
-                         "[type]\nkind=OID:id-ecPublicKey\ncurve=OID:prime256v1")
-    write_der("signature", f"r=INTEGER:0x{signature[:32].hex()}\ns=INTEGER:0x{signature[32:].hex()}")
+    equal((key["kty"], key["alg"], "d" in key), ("RSA", "RS256", False), "the public key")
+    write_der("key.der", "type=SEQUENCE:type\nkey=BITWRAP,SEQUENCE:key\n[type]\nkind=OID:rsaEncryption\nparameters=NULL\n"
+                         f"[key]\nn=INTEGER:0x{decoded(key['n']).hex()}\ne=INTEGER:0x{decoded(key['e']).hex()}")
+    (s.home / "signature").write_bytes(signature)
     signed = token.rpartition(".")[0]
     check(verifies(signed) and not verifies(signed + "x"), "the key verifies only the token")
 

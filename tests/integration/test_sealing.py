@@ -99,6 +99,7 @@ def use_secrets(s):
         equal([(e["type"], e["object"]["data"]["v"]) for e in events], [(t, encoded(CANARY)) for t in types], "a watch of the history")
         equal(events[0]["object"]["metadata"]["resourceVersion"], changed["metadata"]["resourceVersion"], "its revision")
         watch.close()
+    new_token(s)  # creates the key that signs tokens
     check(files_with(s.home, "control-5d1e"), "the ConfigMap is found")
     equal(files_with(s.home, CANARY), [], "files with the Secret")
 
@@ -180,6 +181,7 @@ def test_other_kinds_are_encrypted_and_their_plain_versions_are_erased(s):
     s.flags = []
     s.start()
     equal(s.put_map("later", {"v": value}).status, 201, "a write without the flag")
+    new_token(s)
     coxctl(s, "store", "keys", "rotate")
     check("secrets, configmaps, widgets.example.com, the key that signs" in coxctl(s, "store", "keys", "status"), "the status")
     for selector, count in (("", 300), ("n%3D150", 1), ("n!%3D150", 299)):

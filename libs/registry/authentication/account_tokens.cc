@@ -1,10 +1,17 @@
 #include "libs/registry/authentication/account_tokens.h"
 
+#include <algorithm>
+#include <limits>
+
+#include "libs/common/base/clock.h"
 #include "libs/common/base/strings.h"
 #include "libs/common/json/members.h"
 #include "libs/common/json/string_list.h"
+#include "libs/common/threads/brief_mutex.h"
 #include "libs/registry/authentication/account_user.h"
 #include "libs/registry/authentication/signing_keys.h"
+#include "libs/registry/documents/selectable.h"
+#include "libs/store/change_flags.h"
 
 namespace coxswain::registry {
 namespace {
@@ -61,6 +68,7 @@ std::optional<TokenClaims> parse_claims(std::string_view text) {
 std::shared_ptr<const UserDetails> details_of(const TokenClaims& claims) {
   auto details = std::make_shared<UserDetails>();
   details->uid = claims.account_uid;
+  details->extra.reserve(5);
   const auto add = [&](const std::string& key, const std::string& value) {
     if (!value.empty()) details->extra.emplace_back("authentication.kubernetes.io/" + key, value);
   };
@@ -91,30 +99,159 @@ Result<std::shared_ptr<const SigningKeys::Private>> signing_key_of(SigningKeys& 
                     "the key that signs tokens cannot be read: " + key.error().message);
 }
 
+// Returns the time until which a stored object keeps the tokens for this uid valid. A finalizer keeps a
+// deleted pod or ServiceAccount, but must not keep its tokens valid.
+std::int64_t end_of_tokens_ms(std::string_view stored, std::string_view wanted_uid) {
+  constexpr std::int64_t kLeewayMs = 60'000;  // as in Kubernetes
+  constexpr std::int64_t kNever = std::numeric_limits<std::int64_t>::max();
+  // encode() writes deletionTimestamp right after the uid, so the check costs the same however large the
+  // object is.
+  constexpr std::string_view kMember = R"(","deletionTimestamp":")";
+  const std::string_view uid = uid_text(stored);
+  if (uid.empty() || uid != wanted_uid) return 0;
+  std::string_view rest = stored.substr(static_cast<std::size_t>(uid.data() - stored.data()) + uid.size());
+  if (!rest.starts_with(kMember)) return kNever;
+  rest.remove_prefix(kMember.size());
+  std::int64_t deleted_ms = 0;
+  return parse_rfc3339(std::string(rest.substr(0, rest.find('"'))), &deleted_ms) ? deleted_ms + kLeewayMs
+                                                                                 : kNever;
+}
+
+// The result of reading a token's ServiceAccount and bound object.
+struct TokenValidity {
+  bool holds(std::int64_t now_ms) const {
+    return now_ms < until_ms && account != nullptr && bound != nullptr && !*account && !*bound;
+  }
+
+  std::int64_t until_ms = 0;
+  store::ChangeFlag account, bound;  // they are the same if the token is not bound to an object
+};
+
+TokenValidity read_validity(store::Store& store, const TokenClaims& claims) {
+  TokenValidity out{.until_ms = claims.expires_s * 1000};
+  const auto read = [&](const std::string& path, const std::string& uid) {
+    const std::string key = "/registry/core/" + path;
+    store::ChangeFlag flag = store::change_flag_of(store, key);
+    const Result<store::EntryPtr> entry = store.get(key);
+    out.until_ms = std::min(out.until_ms, entry.ok() ? end_of_tokens_ms((*entry)->value, uid) : 0);
+    return flag;
+  };
+  out.account = out.bound = read("serviceaccounts/" + claims.ns + "/" + claims.account, claims.account_uid);
+  if (!claims.pod.empty())
+    out.bound = read("pods/" + claims.ns + "/" + claims.pod, claims.pod_uid);
+  else if (!claims.secret.empty())
+    out.bound = read("secrets/" + claims.ns + "/" + claims.secret, claims.secret_uid);
+  else if (!claims.node.empty())
+    out.bound = read("nodes/" + claims.node, claims.node_uid);
+  return out;
+}
+
+// A token's user, in few blocks of memory. Building the groups is faster than loading a stored copy of them.
+struct TokenIdentity {
+  TokenIdentity() = default;
+  explicit TokenIdentity(const TokenClaims& claims)
+      : name(account_user_name(claims.ns, claims.account)),
+        ns_bytes(claims.ns.size()),
+        details(details_of(claims)) {}
+
+  UserInfo user() const {
+    UserInfo out{name, account_groups(std::string_view(name).substr(kAccountUserPrefix.size(), ns_bytes)),
+                 details};
+    out.groups.emplace_back(std::string_view("system:authenticated"));
+    return out;
+  }
+
+  std::string name;
+  std::size_t ns_bytes = 0;
+  std::shared_ptr<const UserDetails> details;
+};
+
+bool has_audience(const TokenClaims& claims, std::string_view audience) {
+  return std::ranges::count(claims.audiences, audience) > 0;
+}
+
+struct VerifiedToken {
+  bool is_for(std::string_view audience) const {
+    return audience == kTokenIssuer ? is_for_api : has_audience(*claims, audience);
+  }
+
+  // With many pods, these blocks are rarely in the processor's cache. This loads them all at the same time.
+  [[gnu::always_inline]] void prefetch() const {
+    __builtin_prefetch(validity.account.get());
+    __builtin_prefetch(validity.bound.get());
+    __builtin_prefetch(identity.name.data());
+    __builtin_prefetch(identity.details.get());
+    for (std::size_t at = 0; at < token.size(); at += 64) __builtin_prefetch(&token[at]);
+  }
+
+  std::string token;
+  std::shared_ptr<const TokenClaims> claims;
+  bool is_for_api = false;
+  TokenIdentity identity;  // set together with `validity`
+  TokenValidity validity;
+};
+
+// Hashing a whole token would take longer than the rest of a lookup. No client can choose a signature.
+std::string_view end_of_signature(std::string_view token) {
+  constexpr std::size_t kBytes = 15;  // a string of this size needs no allocation
+  return token.substr(token.size() - std::min(token.size(), kBytes));
+}
+
+json::Value web_key(const SigningKeys::Public& key) {
+  const pki::TokenKey::Numbers& numbers = key.numbers;
+  const char* algorithm = pki::TokenKey::algorithm_of(numbers.type);
+  if (numbers.type == pki::TokenKey::Type::kRsa)
+    return json::Value::object({{"use", "sig"},
+                                {"kty", "RSA"},
+                                {"kid", key.id},
+                                {"alg", algorithm},
+                                {"n", base64url_encode(numbers.modulus)},
+                                {"e", base64url_encode(numbers.exponent)}});
+  return json::Value::object({{"use", "sig"},
+                              {"kty", "EC"},
+                              {"kid", key.id},
+                              {"crv", "P-256"},
+                              {"alg", algorithm},
+                              {"x", base64url_encode(numbers.x)},
+                              {"y", base64url_encode(numbers.y)}});
+}
+
 }  // namespace
 
-Result<void> AccountTokens::load(store::Store& store, std::int64_t patience_ms) {
-  const auto loaded = std::make_shared<SigningKeys>(store);
-  loaded->complete().wait_for(std::chrono::milliseconds(patience_ms));
-  {
-    const std::lock_guard lock(mutex_);
-    keys_ = loaded;
+struct AccountTokens::State {
+  explicit State(store::Store& store_in) : store(store_in), keys(store_in) {}
+
+  VerifiedToken* find(std::string_view token) {  // mutex held
+    const auto found = verified.find(end_of_signature(token));
+    if (found == verified.end()) return nullptr;
+    found->second.prefetch();
+    return found->second.token == token ? &found->second : nullptr;
   }
-  COX_RETURN_IF_ERROR(signing_key_of(*loaded));
+
+  store::Store& store;
+  SigningKeys keys;
+  BriefMutex mutex;
+  TextMap<VerifiedToken> verified;  // by end_of_signature(); guarded by mutex
+};
+
+AccountTokens::AccountTokens(store::Store& store) : state_(std::make_unique<State>(store)) {}
+AccountTokens::~AccountTokens() = default;
+
+Result<void> AccountTokens::load() {
+  const auto key = state_->keys.current();
+  if (!key.ok() && key.error().code != ErrorCode::kNotFound) return key.error();
+  if (key.ok()) state_->keys.publish(**key);
   return {};
 }
 
-std::shared_ptr<SigningKeys> AccountTokens::keys() const {
-  const std::lock_guard lock(mutex_);
-  return keys_;
-}
+bool AccountTokens::complete_key() { return load().ok() && state_->keys.create(); }
+
+bool AccountTokens::is_writing_key() const { return state_->keys.is_writing(); }
 
 Result<std::string> AccountTokens::issue(const TokenClaims& claims) const {
-  const std::shared_ptr<SigningKeys> all = keys();
-  if (all == nullptr) return make_error(ErrorCode::kUnavailable, "the server is starting");
-  all->complete();
-  COX_ASSIGN_OR_RETURN(const auto known, signing_key_of(*all));
-  const json::Value head = json::Value::object({{"alg", "ES256"}, {"kid", known->point.x}});
+  COX_ASSIGN_OR_RETURN(const auto known, signing_key_of(state_->keys));
+  const json::Value head = json::Value::object(
+      {{"alg", pki::TokenKey::algorithm_of(known->key.numbers().type)}, {"kid", known->id}});
   const std::string text = part(head) + "." + part(to_json(claims));
   COX_ASSIGN_OR_RETURN(const std::string signature, known->key.sign(text));
   return text + "." + base64url_encode(signature);
@@ -122,69 +259,73 @@ Result<std::string> AccountTokens::issue(const TokenClaims& claims) const {
 
 std::shared_ptr<const TokenClaims> AccountTokens::verify(std::string_view token, std::int64_t now_s) {
   if (token.size() > kMostTokenBytes) return nullptr;
-  const auto current = [now_s](std::shared_ptr<const TokenClaims> claims) {
-    return claims != nullptr && now_s < claims->expires_s ? claims : nullptr;
-  };
-  std::shared_ptr<SigningKeys> known;
   {
-    const std::lock_guard lock(mutex_);
-    if (const auto found = verified_.find(token); found != verified_.end()) return current(found->second);
-    known = keys_;
+    const std::lock_guard lock(state_->mutex);
+    if (VerifiedToken* found = state_->find(token))
+      return now_s < found->claims->expires_s ? found->claims : nullptr;
   }
   // The cheap checks come first, because clients without any permissions can send tokens, too.
   const std::size_t end = token.rfind('.'), middle = token.find('.');
-  if (known == nullptr || end == std::string_view::npos || middle == end) return nullptr;
-  const std::optional<TokenClaims> claims = parse_claims(token.substr(middle + 1, end - middle - 1));
+  if (middle == end) return nullptr;
+  std::optional<TokenClaims> parsed = parse_claims(token.substr(middle + 1, end - middle - 1));
   const std::optional<std::string> signature = base64url_decode(token.substr(end + 1));
-  if (!claims || !signature || claims->expires_s <= now_s ||
-      !known->has_signed(key_id_in(token.substr(0, middle)), token.substr(0, end), *signature))
+  if (!parsed || !signature || parsed->expires_s <= now_s ||
+      !state_->keys.has_signed(key_id_in(token.substr(0, middle)), token.substr(0, end), *signature))
     return nullptr;
-  auto verified = std::make_shared<TokenClaims>(*claims);
-  verified->details = details_of(*claims);
-  const std::lock_guard lock(mutex_);
-  if (verified_.size() >= kMostVerified) verified_.clear();
-  verified_.insert_or_assign(std::string(token), verified);
-  return verified;
+  const auto claims = std::make_shared<const TokenClaims>(*std::move(parsed));
+  TextMap<VerifiedToken> dropped;  // freed without the lock
+  const std::lock_guard lock(state_->mutex);
+  auto& verified = state_->verified;
+  if (verified.size() >= kMostVerified) verified.swap(dropped);
+  verified.max_load_factor(0.25F);  // each collision costs a miss of the processor's cache
+  verified.emplace(end_of_signature(token),
+                   VerifiedToken{std::string(token), claims, has_audience(*claims, kTokenIssuer)});
+  return claims;
+}
+
+std::optional<UserInfo> AccountTokens::user_of(std::string_view token, std::string_view audience,
+                                               std::int64_t now_ms) {
+  {
+    const std::lock_guard lock(state_->mutex);
+    const VerifiedToken* found = state_->find(token);
+    if (found != nullptr && found->validity.holds(now_ms) && found->is_for(audience))
+      return found->identity.user();
+  }
+  const std::shared_ptr<const TokenClaims> claims = verify(token, now_ms / 1000);
+  if (claims == nullptr || !has_audience(*claims, audience)) return std::nullopt;
+  TokenValidity validity = read_validity(state_->store, *claims);
+  if (now_ms >= validity.until_ms) return std::nullopt;
+  TokenIdentity identity(*claims);
+  UserInfo user = identity.user();
+  const std::lock_guard lock(state_->mutex);
+  if (VerifiedToken* found = state_->find(token)) {
+    found->identity = std::move(identity);
+    found->validity = std::move(validity);
+  }
+  return user;
 }
 
 bool AccountTokens::remembers(std::string_view token) const {
-  const std::lock_guard lock(mutex_);
-  return verified_.contains(token);
+  const std::lock_guard lock(state_->mutex);
+  return state_->find(token) != nullptr;
 }
 
 Result<json::Value> AccountTokens::public_keys() const {
-  const std::shared_ptr<SigningKeys> all = keys();
-  if (all == nullptr) return make_error(ErrorCode::kUnavailable, "the server is starting");
-  all->complete();
-  COX_ASSIGN_OR_RETURN(const std::vector<SigningKeys::Public> points, all->published());
-  if (points.empty()) return no_signing_key_yet();
+  COX_ASSIGN_OR_RETURN(const std::vector<SigningKeys::Public> keys, state_->keys.published());
+  if (keys.empty()) return no_signing_key_yet();
   json::Value list = json::Value::array();
-  for (const auto& [x, y] : points)
-    list.push_back(json::Value::object(
-        {{"use", "sig"}, {"kty", "EC"}, {"kid", x}, {"crv", "P-256"}, {"alg", "ES256"}, {"x", x}, {"y", y}}));
+  for (const SigningKeys::Public& key : keys) list.push_back(web_key(key));
   return json::Value::object({{"keys", std::move(list)}});
 }
 
-json::Value AccountTokens::discovery() {
+Result<json::Value> AccountTokens::discovery() const {
+  COX_ASSIGN_OR_RETURN(const pki::TokenKey::Type type, state_->keys.type());
+  const char* algorithm = pki::TokenKey::algorithm_of(type);
   return json::Value::object({{"issuer", kTokenIssuer},
                               {"jwks_uri", std::string(kTokenIssuer) + "/openid/v1/jwks"},
                               {"response_types_supported", json::Value::array({"id_token"})},
                               {"subject_types_supported", json::Value::array({"public"})},
-                              {"id_token_signing_alg_values_supported", json::Value::array({"ES256"})}});
-}
-
-std::optional<UserInfo> user_of(const TokenClaims& claims, const FindUid& find_uid) {
-  if (claims.account_uid.empty() ||
-      find_uid("serviceaccounts", claims.ns, claims.account) != claims.account_uid)
-    return std::nullopt;
-  if (!claims.pod.empty() && find_uid("pods", claims.ns, claims.pod) != claims.pod_uid) return std::nullopt;
-  if (!claims.secret.empty() && find_uid("secrets", claims.ns, claims.secret) != claims.secret_uid)
-    return std::nullopt;
-  if (claims.pod.empty() && !claims.node.empty() && find_uid("nodes", "", claims.node) != claims.node_uid)
-    return std::nullopt;
-  UserInfo user{account_user_name(claims.ns, claims.account), account_groups(claims.ns), claims.details};
-  user.groups.emplace_back("system:authenticated");
-  return user;
+                              {"id_token_signing_alg_values_supported", json::Value::array({algorithm})}});
 }
 
 }  // namespace coxswain::registry

@@ -31,41 +31,37 @@ struct TokenClaims {
   std::string id;              // the token's id; "" in tokens of earlier releases
   std::vector<std::string> audiences;
   std::int64_t issued_s = 0, expires_s = 0;
-  std::shared_ptr<const UserDetails> details{};  // verify() derives it from the other members
-  std::string secret{}, secret_uid{};            // if set, the token is valid while this Secret exists
+  std::string secret{}, secret_uid{};  // if set, the token is valid while this Secret exists
 };
 
-class SigningKeys;
-
-// Thread-safe.
+// Thread-safe. No function waits for the store.
 class AccountTokens {
  public:
-  // Reads the key, or creates it and waits up to `patience_ms` for that. After an error, the other functions
-  // try again. The store must outlive their calls.
-  Result<void> load(store::Store& store, std::int64_t patience_ms = 5'000);
+  explicit AccountTokens(store::Store& store);  // `store` must outlive this object
+  ~AccountTokens();
 
+  // Reads the key if there is one. After an error, the other functions try again.
+  Result<void> load();
+  // Begins to write the key, or its public part, if it is missing. Returns whether the key is missing.
+  bool complete_key();
+  bool is_writing_key() const;
+
+  // It can take a millisecond, so do not call it on an I/O thread.
   Result<std::string> issue(const TokenClaims& claims) const;
   // Returns null if this cluster did not issue the token, or if the token has expired.
   std::shared_ptr<const TokenClaims> verify(std::string_view token, std::int64_t now_s);
-  // Whether verify() has recently found this cluster's signature on the token.
+  // Besides verifying the token, this checks its audience, and that its ServiceAccount and its bound object
+  // still exist.
+  std::optional<UserInfo> user_of(std::string_view token, std::string_view audience, std::int64_t now_ms);
+  // Whether this cluster's signature was recently found on the token.
   bool remembers(std::string_view token) const;
   // The documents with which other programs verify tokens: /openid/v1/jwks and its description.
   Result<json::Value> public_keys() const;
-  static json::Value discovery();
+  Result<json::Value> discovery() const;
 
  private:
-  std::shared_ptr<SigningKeys> keys() const;
-
-  mutable std::mutex mutex_;
-  // Guarded by mutex_.
-  std::shared_ptr<SigningKeys> keys_;
-  // A cache, because verifying a signature costs more than all other checks.
-  TextMap<std::shared_ptr<const TokenClaims>> verified_;
+  struct State;
+  const std::unique_ptr<State> state_;
 };
-
-// Returns the user of a token, or nullopt if its ServiceAccount or its bound object no longer exists.
-using FindUid =
-    std::function<std::string(std::string_view resource, std::string_view ns, std::string_view name)>;
-std::optional<UserInfo> user_of(const TokenClaims& claims, const FindUid& find_uid);
 
 }  // namespace coxswain::registry

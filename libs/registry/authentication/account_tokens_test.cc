@@ -2,8 +2,12 @@
 #include "libs/registry/authentication/account_tokens.h"
 
 #include "libs/common/base/strings.h"
+#include "libs/registry/authentication/jwt.h"
+#include "libs/registry/authentication/signing_keys.h"
 #include "libs/registry/test_clock.h"
 #include "libs/registry/test_cluster.h"
+#include "libs/registry/test_follower_store.h"
+#include "libs/store/change_flags.h"
 
 using namespace coxswain;            // NOLINT: a test
 using namespace coxswain::registry;  // NOLINT
@@ -144,9 +148,8 @@ TEST_CASE("nodes get tokens for their own pods only") {
 
 TEST_CASE("tokens expire, and all api-servers have the same key") {
   TokenCluster cluster;
-  AccountTokens one, other;
-  REQUIRE(one.load(*cluster.store).ok());
-  REQUIRE(other.load(*cluster.store).ok());
+  cluster.json("GET", "/openid/v1/jwks", 200);  // creates the key
+  AccountTokens one(*cluster.store), other(*cluster.store);
   TokenClaims claims;
   claims.ns = "default";
   claims.account = "a";
@@ -156,6 +159,60 @@ TEST_CASE("tokens expire, and all api-servers have the same key") {
   CHECK(other.verify(token, 100) == nullptr);
   CHECK(other.verify(token, 99) != nullptr);
   CHECK(json::write(*one.public_keys()) == json::write(*other.public_keys()));
+}
+
+TEST_CASE("a new cluster creates an RSA key when it needs one, and an old cluster keeps its type of key") {
+  const bool is_old = GENERATE(false, true);
+  TokenCluster cluster;
+  const std::string row(kSigningKeyRow);
+  REQUIRE_FALSE(cluster.store->get(row).ok());
+  if (is_old) {
+    const std::string pem = pki::TokenKey::make_pem(pki::TokenKey::Type::kElliptic).value();
+    REQUIRE(cluster.store->txn_wait({{}, {{store::Op::Type::kPut, row, pem}}}).ok());
+  }
+  const std::string first = cluster.token("{}", "default");
+  REQUIRE(cluster.store->txn_wait({{}, {{store::Op::Type::kDelete, row, {}}}}).ok());  // as a reset does
+  const JwtKeys published = JwtKeys::parse(cluster.json("GET", "/openid/v1/jwks", 200)).value();
+  for (const std::string& token : {first, cluster.token("{}", "default")}) {
+    CHECK(Jwt::parse(token).value().algorithm == (is_old ? "ES256" : "RS256"));
+    CHECK(published.have_signed(Jwt::parse(token).value()));
+    CHECK(cluster.ask(token) == 200);
+  }
+}
+
+TEST_CASE("a cached token reads its objects again only after one of them has changed") {
+  struct CountingStore : FollowerStore, store::ChangeFlags {
+    explicit CountingStore(store::Store& leader) : FollowerStore(leader), below(leader) {}
+    Result<store::EntryPtr> get(std::string_view key, store::Revision revision) const override {
+      ++reads;
+      return below.get(key, revision);
+    }
+    store::ChangeFlag change_flag(std::string_view key) override { return store::change_flag_of(below, key); }
+    store::Store& below;
+    mutable int reads = 0;
+  };
+  TokenCluster cluster;
+  cluster.json("POST", "/api/v1/nodes", 201, R"({"metadata":{"name":"n"}})");
+  cluster.json("POST", "/api/v1/nodes", 201, R"({"metadata":{"name":"n2"}})");
+  const std::string token =
+      cluster.token(R"({"audiences":["vault"],"boundObjectRef":{"kind":"Node","name":"n"}})", "default");
+  CountingStore counting(*cluster.store);
+  AccountTokens tokens(counting);
+  const std::int64_t now_ms = system_clock().unix_ms();
+  const auto reads = [&] {
+    CHECK(tokens.user_of(token, "vault", now_ms).has_value());
+    return std::exchange(counting.reads, 0);
+  };
+  CHECK(reads() > 0);
+  cluster.json("DELETE", "/api/v1/nodes/n2", 200);
+  CHECK(reads() == 0);
+  cluster.json("PUT", "/api/v1/nodes/n", 200, R"({"metadata":{"name":"n","labels":{"a":"b"}}})");
+  CHECK(reads() == 2);
+  CHECK(reads() == 0);
+  CHECK_FALSE(tokens.user_of(token, kTokenIssuer, now_ms).has_value());
+  CHECK_FALSE(tokens.user_of(token, "vault", now_ms + 3'600'000).has_value());
+  cluster.json("DELETE", "/api/v1/nodes/n", 200);
+  CHECK_FALSE(tokens.user_of(token, "vault", now_ms).has_value());
 }
 
 TEST_CASE("new pods get the files of their ServiceAccount, unless they turn this off") {

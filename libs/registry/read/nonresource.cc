@@ -17,6 +17,7 @@
 #include "libs/registry/flow/flow_control.h"
 #include "libs/registry/request/fairness.h"
 #include "libs/registry/request/respond.h"
+#include "libs/registry/request/signing_key_wait.h"
 #include "libs/registry/sealing/sealed_store.h"
 #include "libs/registry/store_admin/store_admin.h"
 #include "libs/registry/subresources/subresource.h"
@@ -353,6 +354,15 @@ void respond_root(const CallPtr& call) {
   respond_json(call, 200, json::Value::object({{"paths", std::move(paths)}}));
 }
 
+void respond_openid(const CallPtr& call, const Result<json::Value>& document) {
+  if (!document.ok()) return respond_status(call, api::internal_error(document.error().message));
+  respond_json(call, 200, *document);
+}
+
+void respond_public_keys(const CallPtr& call) {
+  respond_openid(call, call->core.account_tokens.public_keys());
+}
+
 }  // namespace
 
 bool is_public_path(std::string_view path) {
@@ -378,12 +388,9 @@ void handle_nonresource(const CallPtr& call) {
     const FrontProxy& proxy = call->core.extensions->front_proxy;
     return respond_text(call, 200, request.has_query("clients") ? proxy.client_ca_pem : proxy.serving_ca_pem);
   }
-  if (path == "/.well-known/openid-configuration") return respond_json(call, 200, AccountTokens::discovery());
-  if (path == "/openid/v1/jwks") {
-    const Result<json::Value> keys = call->core.account_tokens.public_keys();
-    return keys.ok() ? respond_json(call, 200, *keys)
-                     : respond_status(call, api::internal_error(keys.error().message));
-  }
+  if (path == "/.well-known/openid-configuration")
+    return respond_openid(call, call->core.account_tokens.discovery());
+  if (path == "/openid/v1/jwks") return after_signing_key(call, respond_public_keys);
   if (path == "/metrics") return respond_text(call, 200, metrics_text(call->core), metrics::kContentType);
   // During bootstrap the custom kinds may be missing, and clients would conclude that they do not exist.
   if (!call->core.bootstrapped && (path.starts_with("/apis") || path.starts_with("/openapi")))

@@ -43,7 +43,7 @@ struct Core {
   CurrentCatalogue catalogue;
   ParsedObjects parsed_objects;  // a cache of the objects that admission plugins read
   RoleBindings roles;
-  AccountTokens account_tokens;
+  AccountTokens account_tokens{store};
   WriteTurns turns;  // serializes a namespace's writes that also change a shared object, such as a quota
   EventShares event_shares;
   Metrics metrics;

@@ -10,7 +10,6 @@
 #include "libs/registry/authentication/account_user.h"
 #include "libs/registry/authentication/bootstrap_tokens.h"
 #include "libs/registry/authentication/external_tokens.h"
-#include "libs/registry/documents/selectable.h"
 #include "libs/registry/read/nonresource.h"
 #include "libs/registry/request/account_part.h"
 #include "libs/registry/request/authorization.h"
@@ -33,22 +32,6 @@ std::string_view bearer_token(const http::Request& head) {
   const std::string_view value = http::find_header(head.headers, "Authorization");
   return iequals(value.substr(0, kScheme.size()), kScheme) ? trim(value.substr(kScheme.size()))
                                                            : std::string_view();
-}
-
-// A finalizer keeps a deleted pod or ServiceAccount, but must not keep its tokens valid. `uid` is a part of
-// `stored`.
-bool is_long_deleted(std::string_view stored, std::string_view uid, const Clock& clock) {
-  constexpr std::int64_t kLeewayMs = 60'000;  // as in Kubernetes
-  // encode() writes deletionTimestamp right after the uid, so the check costs the same however large the
-  // object is.
-  constexpr std::string_view kMember = R"(","deletionTimestamp":")";
-  if (uid.empty()) return false;
-  std::string_view rest = stored.substr(static_cast<std::size_t>(uid.data() - stored.data()) + uid.size());
-  if (!rest.starts_with(kMember)) return false;
-  rest.remove_prefix(kMember.size());
-  std::int64_t deleted_ms = 0;
-  return parse_rfc3339(std::string(rest.substr(0, rest.find('"'))), &deleted_ms) &&
-         deleted_ms < clock.unix_ms() - kLeewayMs;
 }
 
 std::optional<TokenUser> user_of_bootstrap_token(Core& core, std::string_view token) {
@@ -162,25 +145,19 @@ api::ApiResult<void> impersonate(Call& call, const http::Request& head) {
 
 std::optional<TokenUser> user_of_account_token(Core& core, std::string_view token,
                                                const std::vector<std::string>& audiences) {
-  const auto claims = core.account_tokens.verify(token, core.clock.unix_ms() / 1000);
-  if (claims == nullptr) return std::nullopt;
+  const std::int64_t now_ms = core.clock.unix_ms();
   TokenUser out;
-  std::copy_if(audiences.begin(), audiences.end(), std::back_inserter(out.audiences),
-               [&](const std::string& audience) {
-                 return std::find(claims->audiences.begin(), claims->audiences.end(), audience) !=
-                        claims->audiences.end();
-               });
-  if (out.audiences.empty()) return std::nullopt;
-  const auto find_uid = [&core](std::string_view resource, std::string_view ns, std::string_view name) {
-    std::string key;
-    key.reserve(128);
-    key.append("/registry/core/").append(resource).append("/").append(ns).append(ns.empty() ? "" : "/");
-    const Result<store::EntryPtr> entry = core.store.get(key.append(name));
-    if (!entry.ok()) return std::string();
-    const std::string_view uid = uid_text((*entry)->value);
-    return std::string(is_long_deleted((*entry)->value, uid, core.clock) ? "" : uid);
-  };
-  std::optional<UserInfo> user = user_of(*claims, find_uid);
+  if (!audiences.empty()) {
+    const auto claims = core.account_tokens.verify(token, now_ms / 1000);
+    if (claims == nullptr) return std::nullopt;
+    std::ranges::copy_if(audiences, std::back_inserter(out.audiences), [&](const std::string& audience) {
+      return std::ranges::count(claims->audiences, audience) > 0;
+    });
+    if (out.audiences.empty()) return std::nullopt;
+  }
+  const std::string_view audience =
+      audiences.empty() ? std::string_view(kTokenIssuer) : out.audiences.front();
+  std::optional<UserInfo> user = core.account_tokens.user_of(token, audience, now_ms);
   if (!user) return std::nullopt;
   out.user = *std::move(user);
   return out;
@@ -191,7 +168,7 @@ std::optional<TokenUser> user_of_account_token(Core& core, std::string_view toke
 api::ApiResult<TokenUser> user_of_token(Core& core, std::string_view token,
                                         const std::vector<std::string>& audiences) {
   // Only the tokens of ServiceAccounts can be meant for other servers.
-  const bool is_for_api = std::ranges::count(audiences, kTokenIssuer) > 0;
+  const bool is_for_api = audiences.empty() || std::ranges::count(audiences, kTokenIssuer) > 0;
   if (is_for_api && core.options.external_tokens != nullptr && !core.account_tokens.remembers(token)) {
     Result<UserInfo> user = core.options.external_tokens->user_of(token, core.clock.unix_ms() / 1000);
     if (user.ok()) return TokenUser{*std::move(user), {kTokenIssuer}, true};
@@ -211,7 +188,7 @@ api::ApiResult<void> identify(Call& call, const http::Request& head) {
   else
     call.user = user_of(head.peer);
   if (const std::string_view token = bearer_token(head); call.user.name.empty() && !token.empty()) {
-    COX_ASSIGN_OR_RETURN(TokenUser known, user_of_token(call.core, token, {kTokenIssuer}));
+    COX_ASSIGN_OR_RETURN(TokenUser known, user_of_token(call.core, token, {}));
     call.user = std::move(known.user);
     is_external = known.is_external;
   }

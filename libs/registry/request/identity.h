@@ -20,7 +20,8 @@ struct TokenUser {
 };
 
 // Returns the user of any kind of bearer token. Fails with 401 if the token is not valid for any of
-// `audiences`, and with 429 if that is not known yet.
+// `audiences`, and with 429 if that is not known yet. No audiences stand for this cluster's API, and the
+// result then need not name any.
 api::ApiResult<TokenUser> user_of_token(Core& core, std::string_view token,
                                         const std::vector<std::string>& audiences);
 

@@ -174,11 +174,11 @@ TEST_CASE_METHOD(Sealing,
 
 TEST_CASE_METHOD(Sealing, "the key that signs tokens is not sealed without its public key") {
   const std::string row(registry::kSigningKeyRow);
-  put_raw(row, pki::TokenKey::make_pem().value());
+  put_raw(row, pki::TokenKey::make_pem(pki::TokenKey::Type::kElliptic).value());
   const auto key = registry::SigningKeys(*raw).current().value();
   start({.prefixes = {row}});
   REQUIRE(soon([&] { return is_sealed(raw->get(row).value()->value); }));
-  CHECK(registry::SigningKeys(*raw).has_signed(key->point.x, "text", key->key.sign("text").value()));
+  CHECK(registry::SigningKeys(*raw).has_signed(key->id, "text", key->key.sign("text").value()));
 }
 
 TEST_CASE_METHOD(Sealing, "plain versions are erased although the api-server that rewrote them has crashed") {

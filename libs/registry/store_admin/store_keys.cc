@@ -8,8 +8,6 @@
 namespace coxswain::registry {
 namespace {
 
-constexpr std::int64_t kNewSigningKeyMs = 2'000;
-
 Result<json::Value> keys_json(sealing::KeyKeeper& keeper) {
   COX_ASSIGN_OR_RETURN(sealing::KeyStatus status, keeper.status());
   json::Value keys = json::Value::array(), servers = json::Value::array();
@@ -67,14 +65,11 @@ void handle_keys_rotate(const CallPtr& call) {
 }
 
 void handle_keys_reset(const CallPtr& call, bool dry_run) {
-  run_keys_task(
-      call, [call, dry_run](sealing::KeyKeeper& keeper, const std::stop_token& stop) -> Result<json::Value> {
-        COX_ASSIGN_OR_RETURN(const std::int64_t count, keeper.reset(dry_run, stop));
-        // The reset may have deleted the key that signs tokens. If this fails, a request for a token creates
-        // it.
-        if (!dry_run) static_cast<void>(call->core.account_tokens.load(call->core.store, kNewSigningKeyMs));
-        return json::Value::object({{"unreadableSecrets", count}, {"deleted", !dry_run}});
-      });
+  run_keys_task(call,
+                [dry_run](sealing::KeyKeeper& keeper, const std::stop_token& stop) -> Result<json::Value> {
+                  COX_ASSIGN_OR_RETURN(const std::int64_t count, keeper.reset(dry_run, stop));
+                  return json::Value::object({{"unreadableSecrets", count}, {"deleted", !dry_run}});
+                });
 }
 
 }  // namespace coxswain::registry

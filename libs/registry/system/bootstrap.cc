@@ -5,6 +5,7 @@
 #include "libs/common/base/strings.h"
 #include "libs/common/log/log.h"
 #include "libs/registry/aggregation/local_api_services.h"
+#include "libs/registry/authentication/signing_keys.h"
 #include "libs/registry/documents/stored_object.h"
 #include "libs/registry/request/call.h"
 #include "libs/registry/system/server_endpoints.h"
@@ -256,6 +257,8 @@ std::vector<std::string> vital_keys() {
   // The prefix of the slices for additional api-server ports.
   keys.emplace_back("/registry/discovery.k8s.io/endpointslices/default/kubernetes-");
   keys.emplace_back("/registry/networking.k8s.io/servicecidrs/kubernetes");
+  keys.emplace_back(kSigningKeyRow);
+  keys.emplace_back(kPublicKeyPrefix);
   const Catalogue& catalogue = *Catalogue::built_in();
   for (const SystemObject& object : system_objects(catalogue)) {
     const std::string name = object.document.get_string_path({"metadata", "name"});

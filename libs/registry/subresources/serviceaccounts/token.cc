@@ -6,7 +6,9 @@
 #include "libs/registry/audit/record.h"
 #include "libs/registry/authorization/node_access.h"
 #include "libs/registry/documents/stored_object.h"
+#include "libs/registry/request/fairness.h"
 #include "libs/registry/request/respond.h"
+#include "libs/registry/request/signing_key_wait.h"
 #include "libs/registry/subresources/subresource.h"
 #include "libs/registry/validation/field_errors.h"
 #include "libs/registry/write/body.h"
@@ -166,11 +168,19 @@ api::ApiResult<json::Value> make(const Call& call) {
   return request;
 }
 
-void handle(const CallPtr& call) {
+void answer_with_token(const CallPtr& call) {
   const api::ApiResult<json::Value> made = make(*call);
   if (!made.ok()) return respond_status(call, made.error());
   respond_json(call, 201, *made);
 }
+
+// A signature takes a millisecond. So users take turns on the workers, and never in the lane of leases.
+void queue_for_signing(const CallPtr& call) {
+  if (!call->core.workers.submit(Lane::kOrdinary, call->payer, [call] { answer_with_token(call); }))
+    respond_status(call, too_many_waiting());
+}
+
+void handle(const CallPtr& call) { after_signing_key(call, queue_for_signing); }
 
 }  // namespace
 
