@@ -26,6 +26,9 @@ struct Sieve {
   std::function<void(const Entry&, Traits&)> list_traits{};
   // A leaf is skipped if all of its entries share one of these traits.
   Traits unwanted{};
+  // If this is set, the read returns no entries. It only fills the caches of the leaves for later reads. This
+  // is called before each leaf that needs work, and ends the read by returning false.
+  std::function<bool()> keeps_preparing{};
 };
 
 }  // namespace coxswain::store

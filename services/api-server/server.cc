@@ -28,6 +28,7 @@
 #include "libs/registry/request/payer.h"
 #include "libs/registry/sealing/sealed_prefixes.h"
 #include "libs/registry/system/service_addresses.h"
+#include "libs/registry/system/sieve_upkeep.h"
 #include "libs/store/env/env.h"
 #include "libs/store/open.h"
 #include "services/api-server/certificate_renewal.h"
@@ -271,7 +272,6 @@ Result<void> run(const ServerOptions& options, const std::function<void()>& wait
 
   // The kernel may choose the port, and objects and kubeconfigs must contain the real port. So the server
   // listens first, and `gate` holds requests off until the registry exists.
-  registry_options.advertise_port = options.port;
   std::unique_ptr<registry::Registry> registry;
   std::atomic<registry::Registry*> gate{nullptr};
   COX_ASSIGN_OR_RETURN(std::unique_ptr<http::Server> server, listen(options, certificates, gate));
@@ -293,10 +293,14 @@ Result<void> run(const ServerOptions& options, const std::function<void()>& wait
   std::jthread notes([&](const std::stop_token& stop) {
     note_revisions(options, *store, registry_options.store_admin, stop);
   });
+  std::jthread sieves([&](const std::stop_token& stop) {
+    registry::keep_sieves_prepared(*store, registry->catalogue(), stop);
+  });
   const Result<void> started = start_and_wait(options, *registry, advertise, *server, wait_for_stop);
   registry->begin_shutdown();
   server->shutdown(5'000);
   registry->end_shutdown();
+  sieves = {};
   notes = {};     // stopping the thread records the last revision
   store.reset();  // completes pending requests, so the registry and the server must still exist
   server.reset();

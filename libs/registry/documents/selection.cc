@@ -110,6 +110,14 @@ std::uint32_t sieve_term(std::string_view key, std::string_view value) {
   return 31 * fnv1a_32(key) + fnv1a_32(value.substr(0, kMostHashed));
 }
 
+void list_terms(const Selectable& selectable, std::string_view text, store::Terms& out) {
+  for (std::size_t i = 0; i < selectable.labels(); ++i) {
+    const auto [key, value] = selectable.label_at(text, i);
+    out.insert(out.end(), {sieve_term(key), sieve_term(key, value)});
+  }
+  for (const auto& [name, value] : selectable.fields()) out.push_back(sieve_term(name, value));
+}
+
 enum class TraitKind : char { kLabel, kLabelValue, kField };
 
 // Leaves out long and numerous traits, which is safe: the store then skips fewer objects.
@@ -191,12 +199,7 @@ store::Sieve Selection::sieve(const api::schema::Resource& resource, const Strat
   // A conversion webhook may change the labels before such a selector sees them.
   if (reads_custom_fields_) return sieve;
   sieve.describe = [&resource, &strategy](const store::Entry& entry, store::Terms& out) {
-    const std::shared_ptr<const Selectable> selectable = selectable_of(resource, strategy, entry);
-    for (std::size_t i = 0; i < selectable->labels(); ++i) {
-      const auto [key, value] = selectable->label_at(entry.value, i);
-      out.insert(out.end(), {sieve_term(key), sieve_term(key, value)});
-    }
-    for (const auto& [name, value] : selectable->fields()) out.push_back(sieve_term(name, value));
+    list_terms(*selectable_of(resource, strategy, entry), entry.value, out);
   };
   sieve.list_traits = [&resource, &strategy](const store::Entry& entry, store::Traits& out) {
     list_traits(*selectable_of(resource, strategy, entry), entry.value, out);
@@ -217,6 +220,22 @@ store::Sieve Selection::sieve(const api::schema::Resource& resource, const Strat
   }
   if (sieve.wanted.size() > kMostLists) sieve.wanted.resize(kMostLists);
   return sieve;
+}
+
+store::Sieve preparing_sieve(const api::schema::Resource& resource, const Strategy& strategy,
+                             std::function<bool()> goes_on) {
+  // Labels can be found without parsing, so an object that no client selects need not keep a Selectable in
+  // memory.
+  const auto describer = [&resource, &strategy](auto list) {
+    return [&resource, &strategy, list](const store::Entry& entry, auto& out) {
+      if (resource.field_selectors.empty() && entry.attachment() == nullptr)
+        return list(Selectable(entry.value, {}), entry.value, out);
+      list(*selectable_of(resource, strategy, entry), entry.value, out);
+    };
+  };
+  return {.describe = describer(list_terms),
+          .list_traits = describer(list_traits),
+          .keeps_preparing = std::move(goes_on)};
 }
 
 bool Selection::matches(const store::Entry& entry, const Selectable& selectable) const {

@@ -42,4 +42,8 @@ class Selection {
   bool reads_custom_fields_ = false;
 };
 
+// Returns a sieve that only prepares the store's index for all selectors, as long as `goes_on` returns true.
+store::Sieve preparing_sieve(const api::schema::Resource& resource, const Strategy& strategy,
+                             std::function<bool()> goes_on);
+
 }  // namespace coxswain::registry

@@ -192,6 +192,24 @@ const T& cache(std::atomic<const T*>& slot, const T& value) {
                                                                                     : *known;
 }
 
+Traits traits_of_first(const Node& leaf, const Sieve& sieve) {
+  Traits traits;
+  if (!leaf.entries.empty()) sieve.list_traits(*leaf.entries.front(), traits);
+  return traits;
+}
+
+// `shared` begins with the traits of the first entry.
+const Traits& cache_shared_traits(const Node& leaf, const Sieve& sieve, Traits shared) {
+  Traits own;
+  for (std::size_t i = 1; i < leaf.entries.size() && !shared.empty(); ++i) {
+    own.clear();
+    sieve.list_traits(*leaf.entries[i], own);
+    std::erase_if(shared,
+                  [&](std::uint64_t trait) { return std::find(own.begin(), own.end(), trait) == own.end(); });
+  }
+  return cache(leaf.traits, shared);
+}
+
 bool is_unwanted(const Node& leaf, const Sieve& sieve) {
   if (sieve.unwanted.empty()) return false;
   const auto has_unwanted = [&](const Traits& traits) {
@@ -199,17 +217,9 @@ bool is_unwanted(const Node& leaf, const Sieve& sieve) {
            traits.end();
   };
   if (const Traits* known = leaf.traits.load(std::memory_order_acquire)) return has_unwanted(*known);
-  Traits shared, own;
-  for (const EntryPtr& entry : leaf.entries) {
-    own.clear();
-    sieve.list_traits(*entry, own);
-    if (entry == leaf.entries.front()) shared = own;
-    std::erase_if(shared,
-                  [&](std::uint64_t trait) { return std::find(own.begin(), own.end(), trait) == own.end(); });
-    // Most selectors exclude few entries, so it is not worth looking at the others.
-    if (entry == leaf.entries.front() && !has_unwanted(shared)) return false;
-  }
-  return has_unwanted(cache(leaf.traits, shared));
+  // Most selectors exclude few entries, so the first entry usually makes it needless to look at the others.
+  Traits first = traits_of_first(leaf, sieve);
+  return has_unwanted(first) && has_unwanted(cache_shared_traits(leaf, sieve, std::move(first)));
 }
 
 const Terms& terms_of(const Node& leaf, const Sieve& sieve) {
@@ -237,6 +247,16 @@ bool may_be_wanted(const Node& leaf, const Sieve& sieve) {
   });
 }
 
+// Returns false if the sieve ends the read.
+bool prepare_leaf(const Node& leaf, const Sieve& sieve) {
+  const bool has_traits = leaf.traits.load(std::memory_order_acquire) != nullptr;
+  if (has_traits && leaf.terms.load(std::memory_order_acquire) != nullptr) return true;
+  if (!sieve.keeps_preparing()) return false;
+  terms_of(leaf, sieve);
+  if (!has_traits) cache_shared_traits(leaf, sieve, traits_of_first(leaf, sieve));
+  return true;
+}
+
 // The ranks `first` and `end` count from the first entry of `node`.
 bool sift_node(const Node& node, std::int64_t first, std::int64_t end, const Sieve& sieve,
                const std::function<bool(const EntryPtr&)>& visit) {
@@ -248,8 +268,9 @@ bool sift_node(const Node& node, std::int64_t first, std::int64_t end, const Sie
   }
   if (!node.leaf) return true;
   // The sieve cannot describe entries outside of its range, so the leaves at both ends are never skipped.
-  if (first <= 0 && end >= node.count && (!may_be_wanted(node, sieve) || is_unwanted(node, sieve)))
-    return true;
+  const bool is_inside = first <= 0 && end >= node.count;
+  if (sieve.keeps_preparing) return !is_inside || prepare_leaf(node, sieve);
+  if (is_inside && (!may_be_wanted(node, sieve) || is_unwanted(node, sieve))) return true;
   for (std::int64_t i = std::max<std::int64_t>(first, 0); i < std::min(end, node.count); ++i) {
     if (!visit(node.entries[static_cast<std::size_t>(i)])) return false;
   }

@@ -1,0 +1,54 @@
+#include "libs/registry/system/sieve_upkeep.h"
+
+#include <algorithm>
+#include <ctime>
+
+#include "libs/common/base/sleep.h"
+#include "libs/common/log/contain.h"
+#include "libs/registry/documents/selection.h"
+
+namespace coxswain::registry {
+namespace {
+
+std::int64_t upkeep_cpu_us() {
+  timespec time{};
+  ::clock_gettime(CLOCK_THREAD_CPUTIME_ID, &time);
+  return time.tv_sec * 1'000'000 + time.tv_nsec / 1000;
+}
+
+}  // namespace
+
+bool prepare_sieves(const store::Store& store, const Catalogue& catalogue, std::int64_t least_objects,
+                    const std::function<bool()>& goes_on) {
+  bool is_complete = true;
+  for (const CatalogueEntry& kind : catalogue.entries()) {
+    const std::string prefix = key_prefix(*kind.resource, "");
+    if (!kind.resource->served || store.count(prefix) < least_objects) continue;
+    const store::Sieve sieve =
+        preparing_sieve(*kind.resource, *kind.strategy, [&] { return is_complete = goes_on(); });
+    // The limit is for a store that ignores sieves.
+    if (!store.range({.prefix = prefix, .limit = 1, .sieve = &sieve}).ok() || !is_complete) return false;
+  }
+  return true;
+}
+
+void keep_sieves_prepared(const store::Store& store, const CurrentCatalogue& catalogue,
+                          const std::stop_token& stop) {
+  // Below these numbers, a list does the same work itself in about 10 ms or less.
+  constexpr std::int64_t kLeastObjects = 20'000, kLeastWrites = 100;
+  constexpr std::int64_t kSliceUs = 20'000, kPauseFactor = 24, kBusyMs = 100, kIdleMs = 5'000;
+  store::Revision prepared = 0;
+  for (std::int64_t pause_ms = kIdleMs; sleep_for_ms(pause_ms, stop);) {
+    pause_ms = std::min(2 * pause_ms, kIdleMs);
+    contain("preparation for selectors", [&] {
+      const store::Revision revision = store.revision();
+      if (revision - prepared < kLeastWrites || store.count("/registry/") < kLeastObjects) return;
+      const std::int64_t began_us = upkeep_cpu_us();
+      const auto has_time = [&] { return upkeep_cpu_us() - began_us < kSliceUs; };
+      if (prepare_sieves(store, *catalogue.get(), kLeastObjects, has_time)) prepared = revision;
+      pause_ms = std::max(kBusyMs, (upkeep_cpu_us() - began_us) * kPauseFactor / 1000);
+    });
+  }
+}
+
+}  // namespace coxswain::registry

@@ -1,0 +1,43 @@
+#include "libs/registry/system/sieve_upkeep.h"
+
+#include "libs/registry/test_cluster.h"
+
+namespace coxswain::registry {
+namespace {
+
+TEST_CASE("a prepared index leaves no work to the first selector, and hides no object") {
+  Cluster cluster;
+  const std::string maps = "/api/v1/namespaces/default/configmaps";
+  const std::string prefix = "/registry/core/configmaps/default/";
+  // Like the objects after a restart, these have no attachment.
+  const auto put = [&](int number, const std::string& label) {
+    const std::string value = R"({"metadata":{"labels":{")" + label + R"(":"x"}}})";
+    REQUIRE(
+        cluster.store->txn_wait({.ops = {{.key = prefix + std::to_string(number), .value = value}}}).ok());
+  };
+  for (int i = 100; i < 700; ++i) put(i, i == 300 ? "rare" : "app");
+  const auto prepare = [&](std::int64_t least_objects, int leaves) {
+    return prepare_sieves(*cluster.store, *Catalogue::built_in(), least_objects,
+                          [&] { return leaves-- > 0; });
+  };
+  CHECK(prepare(1000, 0));
+  CHECK_FALSE(prepare(500, 2));
+  CHECK(prepare(500, 100));
+  CHECK(prepare(500, 0));
+  CHECK((*cluster.store->get(prefix + "400"))->attachment() == nullptr);
+
+  const auto selected = [&](const std::string& selector) {
+    return cluster.json("GET", maps + "?labelSelector=" + selector, 200)["items"].as_array().size();
+  };
+  CHECK(selected("rare%3Dx") == 1);
+  CHECK(selected("!app") == 1);
+  CHECK((*cluster.store->get(prefix + "400"))->attachment() == nullptr);  // the lists have skipped it
+  put(500, "rare");
+  CHECK_FALSE(prepare(500, 0));
+  CHECK(prepare(500, 1));
+  CHECK(selected("rare") == 2);
+  CHECK(selected("!app") == 2);
+}
+
+}  // namespace
+}  // namespace coxswain::registry
