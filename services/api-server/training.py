@@ -109,6 +109,19 @@ def send_wrong_requests(client):
             assert f": {status} " in str(refusal), refusal
 
 
+def create_under_policy(client):
+    """This comes last, so that the other requests train the path without a policy."""
+    group = "/apis/admissionregistration.k8s.io/v1/"
+    rule = {"apiGroups": [""], "apiVersions": ["v1"], "operations": ["CREATE"], "resources": ["pods", "configmaps"]}
+    client.call("POST", group + "validatingadmissionpolicies", {"metadata": {"name": "named"}, "spec": {
+        "matchConstraints": {"resourceRules": [rule]}, "validations": [{"expression": "has(object.metadata.name)"}]}})
+    client.call("POST", group + "validatingadmissionpolicybindings", {
+        "metadata": {"name": "named"}, "spec": {"policyName": "named", "validationActions": ["Deny"]}})
+    for number in range(ROUNDS // 2):
+        for collection, wanted in objects(number):
+            client.call("POST", collection, {**wanted, "metadata": {"name": f"checked-{number}"}})
+
+
 def discover(client):
     """Lists all kinds, as the controller-manager does when it starts."""
     for path in ["/api/v1"] + ["/apis/" + group["preferredVersion"]["groupVersion"] for group in client.call("GET", "/apis")["groups"]]:
@@ -140,6 +153,7 @@ def train(server, data, port):
         tasks += [pool.submit(work, Client(data, port, token if i % 2 else None), f"web-{i}") for i in range(CLIENTS)]
         for task in tasks:
             task.result()
+    create_under_policy(Client(data, port))
 
 
 def main(program):

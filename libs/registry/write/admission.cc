@@ -218,6 +218,10 @@ api::ApiResult<void> mutate_by_own_rules(Attempt& attempt) {
 }
 
 api::ApiResult<void> mutate_by_configuration(Attempt& attempt) {
+  static const std::string prefix = "/registry/" + std::string(kAdmissionGroup) + "/mutating";
+  std::optional<bool>& is_configured = attempt.seen->has_mutating_objects;
+  if (!is_configured) is_configured = attempt.call.core.store.count(prefix) > 0;
+  if (!*is_configured) return {};
   ShownWrite shown(attempt, true);
   AdmissionRequest& request = shown.request();
   COX_RETURN_IF_ERROR(mutate_request(attempt, request));
@@ -265,11 +269,15 @@ std::vector<AdmissionPlugin> admission_plugins(std::vector<AdmissionPlugin> more
   return all;
 }
 
-bool has_configured_admission(const Call& call) {
+bool has_configured_admission(const Call& call, SeenObjects* seen) {
   static const std::string prefix = "/registry/" + std::string(kAdmissionGroup) + "/";
   // Internal requests skip webhooks: the server could not restart if its system objects needed a webhook that
   // runs in a pod.
-  return call.core.store.count(prefix) > 0 && !call.from_inside && call.resource->group != kAdmissionGroup;
+  if (call.from_inside || call.resource->group == kAdmissionGroup) return false;
+  if (seen != nullptr && seen->has_admission_objects) return *seen->has_admission_objects;
+  const bool has_objects = call.core.store.count(prefix) > 0;
+  if (seen != nullptr) seen->has_admission_objects = has_objects;
+  return has_objects;
 }
 
 api::ApiResult<void> mutate_request(Attempt& attempt, AdmissionRequest& request) {

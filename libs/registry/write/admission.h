@@ -19,7 +19,7 @@ api::ApiResult<void> run_validating_plugins(Attempt& attempt);
 
 // Whether any webhooks or admission policies may apply to this request. Every write calls this function, so
 // it only counts keys.
-bool has_configured_admission(const Call& call);
+bool has_configured_admission(const Call& call, SeenObjects* seen = nullptr);
 
 // These run one round of AdmissionPlugin::mutate_request or validate_request. Pending webhook calls end the
 // attempt, as in mutate() and run_validating_plugins().

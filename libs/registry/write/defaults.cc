@@ -199,7 +199,8 @@ api::ApiResult<void> fill_in(Attempt& attempt, bool is_from_client) {
 }  // namespace
 
 api::ApiResult<void> set_defaults(Attempt& attempt) {
-  attempt.is_shown = !is_admitted_as_request(attempt.call) && has_configured_admission(attempt.call);
+  attempt.is_shown =
+      !is_admitted_as_request(attempt.call) && has_configured_admission(attempt.call, attempt.seen);
   return fill_in(attempt, true);
 }
 

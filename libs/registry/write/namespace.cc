@@ -18,6 +18,13 @@ bool is_namespace(const Attempt& attempt) {
 api::ApiResult<void> enter_namespace(Attempt& attempt) {
   const Operation& operation = attempt.operation;
   if (operation.action != Action::kCreate || !attempt.resource().namespaced) return {};
+  // If the namespace has begun to terminate since another write of the group read it, the commit fails, and
+  // the next attempt reads it again.
+  SeenObjects& seen = *attempt.seen;
+  if (seen.open_revision != 0 && seen.open_namespace == operation.ns) {
+    attempt.txn.compares.push_back({open_key(operation.ns), seen.open_revision});
+    return {};
+  }
   const std::string key = "/registry/core/namespaces/" + operation.ns;
   const Result<store::EntryPtr> entry = attempt.call.core.store.get(key);
   if (!entry.ok()) {
@@ -42,6 +49,8 @@ api::ApiResult<void> enter_namespace(Attempt& attempt) {
   const std::string open = open_key(operation.ns);
   const Result<store::EntryPtr> is_open = attempt.call.core.store.get(open);
   if (is_open.ok()) {
+    seen.open_namespace = operation.ns;
+    seen.open_revision = (*is_open)->mod_revision;
     attempt.txn.compares.push_back({open, (*is_open)->mod_revision});
     return {};
   }

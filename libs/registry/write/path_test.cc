@@ -332,6 +332,29 @@ TEST_CASE("the final update of a terminating Service releases its old ports and 
   cluster.json("POST", services, 201, service("c", 30002));
 }
 
+TEST_CASE("an open namespace opens no other namespace for its group, and is not open for the next group") {
+  Cluster cluster;
+  cluster.json("POST", "/api/v1/namespaces", 201, R"({"metadata":{"name":"brief"}})");
+  const auto write_group = [&] {
+    while (!groups_next_write()) {
+    }
+    std::vector<std::shared_ptr<LocalExchange>> group;
+    for (const std::string ns : {"brief", "default", "missing", "brief", "brief"}) {
+      // A dry run has no commit that could correct a wrong decision.
+      http::Request request = make_request("POST", "/api/v1/namespaces/" + ns + "/configmaps?dryRun=All",
+                                           R"({"metadata":{"name":"m"}})");
+      request.remote_address = "127.0.0.1:1";
+      cluster.registry->handle(group.emplace_back(std::make_shared<LocalExchange>(std::move(request))));
+    }
+    std::vector<int> codes;
+    for (const auto& exchange : group) codes.push_back(exchange->wait_done() ? exchange->status() : 0);
+    return codes;
+  };
+  CHECK(write_group() == std::vector{201, 201, 404, 201, 201});
+  cluster.json("DELETE", "/api/v1/namespaces/brief", 200);
+  CHECK(write_group() == std::vector{403, 201, 404, 403, 403});
+}
+
 TEST_CASE("in a group, an exception fails one write, and a slow step moves its user to a worker") {
   static std::atomic<bool> slow_on_worker;
   slow_on_worker = false;

@@ -93,7 +93,8 @@ void run_rules_of_kind(const Attempt& attempt, Causes& causes) {
 // server's own code has changed since.
 bool has_checked_types(const Attempt& attempt) {
   const RequestInfo& info = attempt.call.info;
-  return info.verb == "create" && info.subresource.empty() && !attempt.is_shown && !attempt.resource().custom;
+  const bool may_be_mutated = attempt.is_shown && attempt.seen->has_mutating_objects.value_or(true);
+  return info.verb == "create" && info.subresource.empty() && !may_be_mutated && !attempt.resource().custom;
 }
 
 api::ApiResult<void> check_object(Attempt& attempt) {
