@@ -5,9 +5,12 @@ usage: api_goals.py BUILD_DIR [--quick] [--rounds N] [--only REGEX] [--definitio
 
 PROGRAM and the table are as in compare.py. The client is an ordinary user with a ClusterRole. Each group of measurements gets
 a new server with an empty store. A kube-apiserver gets a tenth of the requests for rates, and skips the two largest groups.
+The brackets show a 95 % confidence interval of the median, or the range of fewer than nine measurements.
 """
 import argparse
+import contextlib
 import json
+import math
 import os
 import pathlib
 import re
@@ -18,12 +21,12 @@ import time
 
 from compare import KUBECONFIG, KubeApiserver
 from processes import Server, check, wait_until
-from server import processor_seconds
 
 CORE = "/api/v1/namespaces/default"
 RBAC = "/apis/rbac.authorization.k8s.io/v1"
 ADMISSION = "/apis/admissionregistration.k8s.io/v1"
 DEFINITIONS = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions"
+TURN = 400  # requests; the speed of a shared machine changes within a tenth of a second
 CONTAINER = {"name": "c", "image": "k8s.gcr.io/pause:3.2", "resources": {"requests": {"cpu": "10m", "memory": "16Mi"}}}
 
 
@@ -31,11 +34,29 @@ def named(name, **members):
     return {"metadata": {"name": name, "labels": {"app": "bench"}}, **members}
 
 
+def map_creation(prefix):
+    return "POST", f"{CORE}/configmaps", named(f"{prefix}-@", data={"payload": "x" * 1024})
+
+
+def exact_cpu_seconds(process):
+    """Reads the clock that clock_getcpuclockid() would return. The steps of 10 ms in /proc are too coarse for short turns."""
+    return time.clock_gettime(~process.pid << 3 | 2)
+
+
+def interval_of_median(numbers):
+    """Returns a 95 % confidence interval that assumes no distribution. For fewer than nine numbers, it is their range."""
+    ordered, count = sorted(numbers), len(numbers)
+    outside = 0
+    while 40 * sum(math.comb(count, below) for below in range(outside + 2)) <= 2 ** count:
+        outside += 1
+    return ordered[outside], ordered[-1 - outside]
+
+
 class Bench:
     """A running server and its ordinary user."""
 
     def __init__(self, options, server):
-        self.options, self.server = options, server
+        self.options, self.server, self.connection = options, server, None
         self.is_peer = isinstance(server, KubeApiserver)
         pki = server.data / "pki"
         ca = "client-ca" if (pki / "client-ca.crt").exists() else "ca"
@@ -52,6 +73,11 @@ class Bench:
         wait_until("the role is in effect", 30,
                    lambda: server.call("GET", f"{CORE}/pods", context=server.tls("jane")).status == 200, 0.02)
 
+    def call(self, *request):
+        """Sends a request as the administrator, on a connection that stays open."""
+        self.connection = self.connection or self.server.connect()
+        return self.server.call(*request, connection=self.connection)
+
     def create(self, path, body):
         answer = self.server.call("POST", path, body)
         check(answer.status in (201, 409), f"{path}: {answer.body}")
@@ -59,18 +85,32 @@ class Bench:
     def size(self, count):
         return max(count // 500, 3) if self.options.quick else count
 
-    def seconds(self, count, method, path, body=None, *flags):
-        return float(subprocess.check_output([
-            self.options.build / "bin/repeat_request", "--kubeconfig", self.kubeconfig, "--count", str(count), "--method", method,
-            "--path", path, *(["--body", json.dumps(body, separators=(",", ":"))] if body else []), *flags], timeout=600))
+    def client(self, count, method, path, body=None, *flags):
+        return [self.options.build / "bin/repeat_request", "--kubeconfig", self.kubeconfig, "--count", str(count), "--method", method,
+                "--path", path, *(["--body", json.dumps(body, separators=(",", ":"))] if body else []), *flags]
+
+    def seconds(self, count, *request):
+        return float(subprocess.check_output(self.client(count, *request), timeout=600))
+
+    def cpu_seconds(self):
+        return exact_cpu_seconds(self.server.process) + (exact_cpu_seconds(self.server.etcd) if self.is_peer else 0)
 
     def rate(self, count, *request):
         """Returns the requests per second, and the microseconds of CPU time that the server and its etcd need for one."""
-        def used():
-            return self.server.processor_seconds() + (processor_seconds(self.server.etcd) if self.is_peer else 0)
         count = self.size(count // 10 if self.is_peer else count)
-        before = used()
-        return count / self.seconds(count, *request), (used() - before) / count * 1e6
+        before = self.cpu_seconds()
+        return count / self.seconds(count, *request), (self.cpu_seconds() - before) / count * 1e6
+
+    @contextlib.contextmanager
+    def turns_of_maps(self):
+        """Gives a function that creates TURN ConfigMaps on connections that stay open, and returns the seconds for that."""
+        command = self.client(self.size(TURN), *map_creation("turn"), "--turns")
+        with subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, bufsize=0) as client:
+            def turn():
+                client.stdin.write(b".")
+                return float(client.stdout.readline())
+            turn()
+            yield turn
 
     def list_ms(self, path, count):
         return self.seconds(count, "GET", path, None, "--connections", "1") / count * 1000
@@ -79,7 +119,7 @@ class Bench:
         return int(re.search(r"VmRSS:\s*(\d+)", pathlib.Path(f"/proc/{self.server.process.pid}/status").read_text())[1])
 
     def create_maps(self, prefix, count):
-        return self.rate(count, "POST", f"{CORE}/configmaps", named(f"{prefix}-@", data={"payload": "x" * 1024}))
+        return self.rate(count, *map_creation(prefix))
 
 
 def config_maps(b):
@@ -96,27 +136,39 @@ def config_maps(b):
     check(used["count/configmaps"] != "0", "the quota has counted the ConfigMaps")
 
 
+def set_policy(b, number, exists):
+    """Creates or deletes a policy with its binding, and waits for the effect."""
+    name = f"p{number}"
+    rule = {"apiGroups": [""], "apiVersions": ["v1"], "operations": ["CREATE"], "resources": ["configmaps"]}
+    policy = {"matchConstraints": {"resourceRules": [rule]},
+              "validations": [{"expression": f"object.metadata.name != 'no{number}' && object.data.size() < 100"}]}
+    for kind, spec in (("policies", policy), ("policybindings", {"policyName": name, "validationActions": ["Deny"]})):
+        path = f"{ADMISSION}/validatingadmission{kind}"
+        answer = b.call("POST", path, named(name, spec=spec)) if exists else b.call("DELETE", f"{path}/{name}")
+        check(answer.status < 300, f"{path}: {answer.body}")
+    probe = named(f"no{number}", data={"a": "b"})
+    wait_until("the change of the policy acts", 30,
+               lambda: b.call("POST", f"{CORE}/configmaps?dryRun=All", probe).status == (422 if exists else 201), 0.05)
+
+
+def one_policy(b):
+    """One policy costs less than the drift of a machine's speed, so short turns with and without it alternate."""
+    with b.turns_of_maps() as turn:
+        def cpu_us(has_policy):
+            set_policy(b, 0, has_policy)
+            before = b.cpu_seconds()
+            turn()
+            return (b.cpu_seconds() - before) / TURN * 1e6
+        for _ in range(1 if b.options.quick else 5 if b.is_peer else 250):
+            yield "what a single policy adds, us of CPU time", cpu_us(True) - cpu_us(False)
+
+
 def policies(b):
-    """One policy costs less than the noise of a measurement, so this divides the cost of twenty."""
-    def add(number):
-        b.create(f"{ADMISSION}/validatingadmissionpolicies", named(f"p{number}", spec={
-            "matchConstraints": {"resourceRules": [
-                {"apiGroups": [""], "apiVersions": ["v1"], "operations": ["CREATE"], "resources": ["configmaps"]}]},
-            "validations": [{"expression": f"object.metadata.name != 'no{number}' && object.data.size() < 100"}]}))
-        b.create(f"{ADMISSION}/validatingadmissionpolicybindings",
-                 named(f"p{number}", spec={"policyName": f"p{number}", "validationActions": ["Deny"]}))
-
-    def wait_for(number):
-        refused = named(f"no{number}", data={"a": "b"})
-        wait_until("the policy acts", 30, lambda: b.server.call("POST", f"{CORE}/configmaps?dryRun=All", refused).status == 422, 0.05)
-
     without = b.create_maps("none", 10_000)[1]
-    add(0)
-    wait_for(0)
+    set_policy(b, 0, True)
     yield "create a ConfigMap with one policy, per second", b.create_maps("one", 10_000)[0]
     for number in range(1, 20):
-        add(number)
-    wait_for(19)
+        set_policy(b, number, True)
     yield "each of 20 policies, us of CPU time", (b.create_maps("twenty", 10_000)[1] - without) / 20
 
 
@@ -199,11 +251,17 @@ def print_table(names, results):
     print("| work |", " | ".join(names), "|\n" + "|---" * (len(names) + 1) + "|")
     for work, of in results.items():
         ours = of[names[0]]
-        cells = [f"{shown(statistics.median(ours))} ({shown(min(ours))} to {shown(max(ours))})"]
+        low, high = interval_of_median(ours)
+        cells = [f"{shown(statistics.median(ours))} ({shown(low)} to {shown(high)})"]
         for name in names[1:]:
             ratios = [mine / other for mine, other in zip(ours, of.get(name, [])) if other]
             cells.append(f"{shown(statistics.median(of[name]))} ({statistics.median(ratios):.2f}x)" if ratios else "not run")
         print(f"| {work} |", " | ".join(cells), "|")
+
+
+def warn_without_layout(build):
+    if b".note.bolt_info" not in (build / "bin/api-server").read_bytes():
+        print("warning: this api-server was built without COXSWAIN_LAYOUT (decision 0042), so it is slower than a release")
 
 
 def main():
@@ -211,12 +269,13 @@ def main():
     parser.add_argument("build", type=pathlib.Path)
     parser.add_argument("others", nargs="*", metavar="NAME=PROGRAM")
     parser.add_argument("--rounds", type=int, default=3)
-    groups = (config_maps, policies, pods, applies, idle_watches, selectors, definitions)
+    groups = (config_maps, one_policy, policies, pods, applies, idle_watches, selectors, definitions)
     parser.add_argument("--only", default="", help="run only the groups that match: " + ", ".join(g.__name__ for g in groups))
     parser.add_argument("--definitions", type=pathlib.Path, help="CustomResourceDefinitions to copy, one line of JSON for each")
     parser.add_argument("--quick", action="store_true", help="only check that the benchmark runs")
     options = parser.parse_intermixed_args()
     programs = {"this build": options.build / "bin/api-server", **dict(other.split("=", 1) for other in options.others)}
+    warn_without_layout(options.build)
     results = {}
     for group in (group for group in groups if re.search(options.only, group.__name__)):
         print(f"measuring {group.__name__}", flush=True)

@@ -1,8 +1,8 @@
 // Sends one request many times, and prints the seconds that this took. api_goals.py uses it.
 #include <atomic>
+#include <barrier>
 #include <chrono>
 #include <cstdio>
-#include <latch>
 #include <thread>
 #include <vector>
 
@@ -16,6 +16,7 @@ using namespace coxswain::bench;
 struct Options {
   std::string kubeconfig, method = "GET", path, body, type = "application/json";
   int count = 1, connections = 32;
+  bool in_turns = false;
 };
 
 std::string numbered(std::string text, int number) {
@@ -46,23 +47,36 @@ int main(int argc, char** argv) {
   line.add_option("--type", options.type, "Content type of the body").capture_default_str();
   line.add_option("--count", options.count, "Number of requests").positive();
   line.add_option("--connections", options.connections, "Number of connections").positive();
+  line.add_flag("--turns", options.in_turns,
+                "Keep the connections, and measure once for each byte of the standard input");
   if (const auto exit_code = line.parse(argc, argv)) return *exit_code;
   const Target target = target_of(options.kubeconfig);
   std::atomic<int> next{0};
-  std::latch connected(options.connections), start(1);  // handshakes are not measured
-  std::vector<std::thread> threads;
+  int end = 0;  // changes only while the threads wait
+  std::barrier together(options.connections + 1);
+  std::vector<std::jthread> threads;
   for (int i = 0; i < options.connections; ++i) {
     threads.emplace_back([&] {
       Connection connection(target);
-      connected.count_down();
-      start.wait();
-      for (int n = next++; n < options.count; n = next++) send_request(connection, options, n);
+      while (true) {
+        together.arrive_and_wait();  // this thread is idle
+        together.arrive_and_wait();  // a turn begins
+        if (end < 0) return;
+        for (int n = next++; n < end; n = next++) send_request(connection, options, n);
+      }
     });
   }
-  connected.wait();
-  const auto began = std::chrono::steady_clock::now();
-  start.count_down();
-  for (std::thread& thread : threads) thread.join();
-  std::printf("%f\n", std::chrono::duration<double>(std::chrono::steady_clock::now() - began).count());
+  together.arrive_and_wait();  // handshakes are not measured
+  while (options.in_turns ? std::getchar() != EOF : end == 0) {
+    next = end;
+    end += options.count;
+    const auto began = std::chrono::steady_clock::now();
+    together.arrive_and_wait();
+    together.arrive_and_wait();
+    std::printf("%f\n", std::chrono::duration<double>(std::chrono::steady_clock::now() - began).count());
+    std::fflush(stdout);
+  }
+  end = -1;
+  together.arrive_and_wait();
   return 0;
 }

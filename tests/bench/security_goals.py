@@ -15,7 +15,7 @@ import resource
 import statistics
 import subprocess
 
-from api_goals import CORE, Bench, named
+from api_goals import CORE, TURN, Bench, interval_of_median, named
 from processes import Server, check
 from backends import user
 
@@ -51,13 +51,16 @@ def access(options):
 
 def audit(options):
     """The cost is smaller than the drift of a machine's speed, so two servers take turns in short runs."""
-    with started(options, "None") as plain, started(options, "Metadata") as audited:
-        for number in range(1 if options.quick else 8):
-            results = {b: b.create_maps(f"m{number}", 4_000) for b in (plain, audited)[::-1 if number % 2 else 1]}
-            (plain_rate, plain_cpu), (rate, cpu) = results[plain], results[audited]
-            yield "audit at the level Metadata, % fewer ConfigMaps created", 100 * (1 - rate / plain_rate), "at most 5"
-            yield "ConfigMaps created without audit, per second", plain_rate, ""
-            yield "what audit adds to a request, us of CPU time", cpu - plain_cpu, ""
+    with (started(options, "None") as plain, started(options, "Metadata") as audited,
+          plain.turns_of_maps() as plain_turn, audited.turns_of_maps() as audited_turn):
+        def extra_cpu():
+            return audited.cpu_seconds() - plain.cpu_seconds()
+        for number in range(1 if options.quick else 250):
+            before = extra_cpu()
+            seconds = {turn: turn() for turn in (plain_turn, audited_turn)[::-1 if number % 2 else 1]}
+            yield "audit at the level Metadata, % fewer ConfigMaps created", 100 * (1 - seconds[plain_turn] / seconds[audited_turn]), "at most 5"
+            yield "ConfigMaps created without audit, per second", TURN / seconds[plain_turn], ""
+            yield "what audit adds to a request, us of CPU time", (extra_cpu() - before) / TURN * 1e6, ""
         check([b"\napiserver_audit_event_total 0\n" in b.server.call("GET", "/metrics").body for b in (plain, audited)] == [True, False],
               "only one of the servers records events")
 
@@ -114,13 +117,16 @@ def fairness(options):
 def print_table(results):
     def shown(number):
         return f"{number:,.{0 if number >= 100 else 2}f}"
-    print("| work | median (range) | goal | |\n|---|---|---|---|")
+    print("| work | median (95 % interval, or range of a few) | goal | |\n|---|---|---|---|")
     for (work, goal), numbers in results.items():
         median, verdict = statistics.median(numbers), ""
+        low, high = interval_of_median(numbers)
         if goal:
             limit = float(goal.split()[-1])
             verdict = "reached" if (median <= limit if goal.startswith("at most") else median >= limit) else "missed"
-        print(f"| {work} | {shown(median)} ({shown(min(numbers))} to {shown(max(numbers))}) | {goal} | {verdict} |")
+            if low < limit < high:
+                verdict += ", within the noise"
+        print(f"| {work} | {shown(median)} ({shown(low)} to {shown(high)}) | {goal} | {verdict} |")
 
 
 def main():
