@@ -1,5 +1,6 @@
 // Sends one request many times, and prints the seconds that this took. api_goals.py uses it.
 #include <sys/epoll.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <atomic>
@@ -20,6 +21,7 @@ using namespace coxswain::bench;
 struct Options {
   std::string kubeconfig, method = "GET", path, body, type = "application/json";
   int count = 1, connections = 32;
+  bool in_turns = false;
 };
 
 std::string numbered(std::string text, int number) {
@@ -41,11 +43,11 @@ void expect_success(Connection& connection, const Options& options) {
 }
 
 // Keeps one request in flight on each connection. `next` is the number of the next request of any thread.
-void send_all(std::deque<Connection>& connections, const Options& options, std::atomic<int>& next) {
+void send_all(std::deque<Connection>& connections, const Options& options, std::atomic<int>& next, int end) {
   int in_flight = 0;
   const auto send_next = [&](Connection& connection) {
     const int number = next++;
-    if (number >= options.count) return false;
+    if (number >= end) return false;
     send_request(connection, options, number);
     ++in_flight;
     return true;
@@ -65,6 +67,7 @@ void send_all(std::deque<Connection>& connections, const Options& options, std::
       send_next(connection);
     }
   }
+  close(waiting);
 }
 
 }  // namespace
@@ -81,6 +84,8 @@ int main(int argc, char** argv) {
   line.add_option("--type", options.type, "Content type of the body").capture_default_str();
   line.add_option("--count", options.count, "Number of requests").positive();
   line.add_option("--connections", options.connections, "Number of connections").positive();
+  line.add_flag("--turns", options.in_turns,
+                "Keep the connections, and measure once for each byte of the standard input");
   if (const auto exit_code = line.parse(argc, argv)) return *exit_code;
   Target target = target_of(options.kubeconfig);
   target.read_bytes = 128 * 1024;
@@ -89,11 +94,15 @@ int main(int argc, char** argv) {
   std::vector<std::deque<Connection>> groups(std::clamp(cores, 1, options.connections));
   for (int i = 0; i < options.connections; ++i)
     groups[i * groups.size() / options.connections].emplace_back(target);
-  const auto began = std::chrono::steady_clock::now();  // handshakes are not measured
-  std::atomic<int> next{0};
-  std::vector<std::jthread> threads;
-  for (auto& group : groups) threads.emplace_back([&] { send_all(group, options, next); });
-  threads.clear();
-  std::printf("%f\n", std::chrono::duration<double>(std::chrono::steady_clock::now() - began).count());
+  for (int first = 0; options.in_turns ? std::getchar() != EOF : first == 0; first += options.count) {
+    const auto began = std::chrono::steady_clock::now();  // handshakes are not measured
+    std::atomic<int> next{first};
+    std::vector<std::jthread> threads;
+    for (auto& group : groups)
+      threads.emplace_back([&] { send_all(group, options, next, first + options.count); });
+    threads.clear();
+    std::printf("%f\n", std::chrono::duration<double>(std::chrono::steady_clock::now() - began).count());
+    std::fflush(stdout);
+  }
   return 0;
 }
