@@ -1,5 +1,6 @@
 """FlowSchemas and priority levels decide which requests run, wait or get 429."""
 import concurrent.futures
+import time
 
 from backends import *
 
@@ -72,6 +73,26 @@ def test_clients_that_leave_keep_no_seats(s):
     list(concurrent.futures.ThreadPoolExecutor(8).map(leave, range(300)))
     wait_for_metric(s, "current_inqueue_requests", 0)
     wait_for_metric(s, "current_executing_seats", 0)
+
+
+def test_large_yaml_lists_yield_their_workers(s):
+    bob, eve, jane = (user(s, name, RULE) for name in ("bob", "eve", "jane"))
+    names = [f"m{number:03}" for number in range(150)]
+    for name in names:
+        s.put_map(name, {f"k{key}": "" for key in range(2_000)})
+    listers = [s.connect(context) for context in (bob, bob, eve, eve)]  # one for each worker
+    for lister in listers:
+        lister.request("GET", MAPS, headers={"Accept": "application/yaml"})
+    with concurrent.futures.ThreadPoolExecutor() as pool:
+        answers = [pool.submit(lister.getresponse) for lister in listers]
+        waits = []
+        while not all(answer.done() for answer in answers):
+            began = time.monotonic()
+            equal(s.call("GET", f"{MAPS}?labelSelector=none", context=jane).status, 200, "a list that needs a worker")
+            waits.append(time.monotonic() - began)
+    check(max(waits) < max(sum(waits) / 3, 0.1), f"the other user waits for only a part of the lists: {waits}")
+    lines = answers[0].result().read().decode().splitlines()
+    equal([line.split()[1] for line in lines if " name: m" in line], names, "the listed objects")
 
 
 main(globals())

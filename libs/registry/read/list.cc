@@ -11,6 +11,7 @@
 #include "libs/registry/read/list_writer.h"
 #include "libs/registry/request/call.h"
 #include "libs/registry/request/conversion.h"
+#include "libs/registry/request/fairness.h"
 #include "libs/registry/request/respond.h"
 
 namespace coxswain::registry {
@@ -120,10 +121,9 @@ void respond_raw_list(const CallPtr& call, Page page) {
   respond_raw(call, std::move(response));
 }
 
-void respond_shaped_list(const CallPtr& call, Page page) {
+json::Value shaped_list_head(const CallPtr& call, const Page& page) {
   const bool table = call->output.shape == Output::Shape::kTable;
   const bool partial = call->output.shape == Output::Shape::kPartial;
-  const bool from_text = answers_from_text(*call);
   json::Value head =
       table ? table_head(*call->resource, std::to_string(page.revision), call->output.is_beta_table)
             : json::Value::object();
@@ -133,15 +133,38 @@ void respond_shaped_list(const CallPtr& call, Page page) {
   }
   head.set("metadata", list_metadata(page));
   head.erase("rows");
+  return head;
+}
+
+struct ShapedList {
+  ShapedList(const CallPtr& call, const char* field, Page page)
+      : writer(*call->exchange, call->output, shaped_list_head(call, page), field, page.own_bytes),
+        entries(std::move(page.entries)) {}
+  ListWriter writer;
+  std::vector<store::EntryPtr> entries;
+  std::size_t written = 0;
+};
+
+// Converting a list can take seconds, so it yields its worker to other users. It stays ahead of its own
+// user's other requests, because lists that are built side by side all hold memory.
+void write_shaped_list(const CallPtr& call, const std::shared_ptr<ShapedList>& shaped) {
+  constexpr std::int64_t kSliceMs = 20;
+  const bool table = call->output.shape == Output::Shape::kTable;
+  const bool partial = call->output.shape == Output::Shape::kPartial;
+  const bool from_text = answers_from_text(*call);
   const std::string_view include = call->request().query_value("includeObject");
-  ListWriter list(*call->exchange, call->output, head, table ? "rows" : "items", page.own_bytes);
+  ListWriter& list = shaped->writer;
   std::optional<TableRowWriter> rows;  // for the Tables that kubectl asks for
   if (table && !call->output.is_beta_table && call->output.is_compact_json() &&
       (include.empty() || include == "Metadata"))
     rows.emplace(*call->resource, *call->strategy, call->now_unix_ms);
-  for (store::EntryPtr& each : page.entries) {
-    const store::EntryPtr entry = std::move(each);
+  const std::int64_t until_ms = call->core.clock.now_ms() + kSliceMs;
+  while (shaped->written < shaped->entries.size()) {
     if (call->exchange->closed()) return;
+    if (call->on_worker && call->core.clock.now_ms() >= until_ms)
+      return go_on_in_turn(
+          call, [call, shaped] { write_shaped_list(call, shaped); }, FairQueue::Order::kFirst);
+    const store::EntryPtr entry = std::move(shaped->entries[shaped->written++]);
     if (from_text) {
       const bool has_room =
           partial ? list.add_text(partial_metadata_text(entry->value)) : list.add_text(entry->value);
@@ -166,6 +189,11 @@ void respond_shaped_list(const CallPtr& call, Page page) {
     if (!has_room) return respond_status(call, no_room());
   }
   respond_raw(call, list.finish());
+}
+
+void respond_shaped_list(const CallPtr& call, Page page) {
+  const char* const field = call->output.shape == Output::Shape::kTable ? "rows" : "items";
+  write_shaped_list(call, std::make_shared<ShapedList>(call, field, std::move(page)));
 }
 
 void respond_page(const CallPtr& call, Page page) {
