@@ -1,5 +1,6 @@
 // One user lists all ConfigMaps on many connections, while another user gets one of them and renews a Lease.
 // Prints the latencies in milliseconds as JSON. security_goals.py creates the users and objects.
+#include <sched.h>
 #include <sys/epoll.h>
 
 #include <algorithm>
@@ -106,12 +107,14 @@ std::string probe(const Target& target, std::string (*request)(), int pause_ms, 
 int main(int argc, char** argv) {
   std::string greedy_config, other_config, path = "/api/v1/configmaps";
   int connections = 1'000, ms = 3'000;
+  bool is_remote = false;
   coxswain::CommandLine line("fairness_bench measures how much the lists of one user delay another user");
   line.add_option("--greedy", greedy_config, "Kubeconfig of the user who lists").required();
   line.add_option("--other", other_config, "Kubeconfig of the other user").required();
   line.add_option("--path", path, "Path and query of the list").capture_default_str();
   line.add_option("--connections", connections, "Number of connections that list").positive();
   line.add_option("--ms", ms, "Duration of the measurements with and without lists").positive();
+  line.add_flag("--idle-priority", is_remote, "Read the lists only when a processor is idle");
   if (const auto exit_code = line.parse(argc, argv)) return *exit_code;
   std::signal(SIGPIPE, SIG_IGN);
   const Target greedy = target_of(greedy_config), other = target_of(other_config);
@@ -124,7 +127,11 @@ int main(int argc, char** argv) {
   const std::string idle = measure();
   Flood flood(greedy, path, connections);
   const auto began = Time::now();
-  const std::jthread lists([&](const std::stop_token& stop) { flood.run(stop); });
+  const std::jthread lists([&](const std::stop_token& stop) {
+    const sched_param none{};
+    if (is_remote && sched_setscheduler(0, SCHED_IDLE, &none) != 0) std::perror("sched_setscheduler");
+    flood.run(stop);
+  });
   const std::string busy = measure();
   std::printf("{\"idle\":%s,\"busy\":%s,\"listed\":%d,\"refused\":%d,\"closed\":%d,\"ms\":%f}\n",
               idle.c_str(), busy.c_str(), flood.listed.load(), flood.refused.load(), flood.closed.load(),

@@ -5,6 +5,8 @@ usage: security_goals.py BUILD_DIR [--quick] [--rounds N] [--only REGEX]
 
 The clients are ordinary users, and share the machine with the server. --quick is also the test of fairness in CI.
 Its checks hold on a slow or busy machine, so they are much weaker than the goal.
+Except with --quick, the client that lists on 1,000 connections runs at idle priority, because it stands for another machine.
+The measuring client has the usual priority, and each p99 comes from about 4,000 requests.
 """
 import argparse
 import contextlib
@@ -87,7 +89,8 @@ def check_fairness(result):
     """A server without fairness delays both users alike, and so does a busy machine. So this compares the two users."""
     busy = result["busy"]
     check(busy["get"]["failed"] == busy["lease"]["failed"] == 0, f"no request of the other user fails: {result}")
-    check(busy["get"]["p50"] < max(busy["greedy_get"]["p50"] / 5, 30),  # a fast machine delays neither user
+    list_ms = result["ms"] * 1_000 / max(result["listed"], 1_000)  # the mean time of a list on 1,000 connections
+    check(busy["get"]["p50"] < max(list_ms / 5, 30),  # a fast machine delays neither user
           f"the other user does not wait behind the lists: {result}")
     check(busy["lease"]["max"] < 10_000, f"a leader renews its Lease before its deadline: {result}")
 
@@ -98,7 +101,7 @@ def fairness(options):
         b.seconds(500 if options.quick else 5_000, "POST", f"{CORE}/configmaps", named("m-@", data={"payload": "x" * 1024}))
         for lists, query in (("pages of 500", "?limit=500"), ("lists of 5,000", ""))[:1 if options.quick else 2]:
             result = run(options, "fairness_bench", "--greedy", b.kubeconfig, "--other", other, "--path", f"/api/v1/configmaps{query}",
-                         "--ms", 1_500 if options.quick else 2_000)
+                         *(["--ms", 1_500] if options.quick else ["--ms", 10_000, "--idle-priority"]))
             if options.quick:
                 check_fairness(result)
             idle, busy = result["idle"], result["busy"]
@@ -107,6 +110,7 @@ def fairness(options):
             yield f"GET {during}, p50 in ms", busy["get"]["p50"], ""
             yield f"GET {during}, p99 in ms", busy["get"]["p99"], ""
             yield f"GET {during}, p99 as a factor", busy["get"]["p99"] / idle["get"]["p99"], "at most 2"
+            yield f"GET of the listing user {during}, p50 in ms", busy["greedy_get"]["p50"], ""
             yield f"the slowest renewal of a Lease {during}, ms", busy["lease"]["max"], "at most 2000"
             yield f"{lists} that were completed, per second", result["listed"] / result["ms"] * 1000, ""
 
