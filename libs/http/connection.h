@@ -145,7 +145,8 @@ class Connection final : public Guest, public Responder, public std::enable_shar
   bool has_turn_ = false;    // one request may be handled now: see connection_turns.h
   bool will_drive_ = false;  // drive_later() has been called
   bool close_after_flush_ = false;
-  bool linger_ = false;  // the client may still be sending: let it read the answer
+  bool linger_ = false;     // the client may still be sending: let it read the answer
+  bool wants_much_ = true;  // false after a small answer; such a connection is not paced
   bool is_head_ = false;
   bool chunked_ = false;
   bool waiting_read_ = false;   // waiting for a readable socket, and then for ConnectionTurns

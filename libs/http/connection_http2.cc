@@ -52,7 +52,7 @@ void Connection::drive_streams() {
     queue(Chunk::of(std::move(output)));
     flush();
   }
-  if (has_more) loop_.connections.end_batch(payer_->rank);
+  if (has_more) loop_.connections.end_batch(*payer_);
   if (write_blocked_ && parses_while_blocked()) drive_later();
   if (closed_ || write_blocked_) return;
   if (session.is_over()) {

@@ -10,6 +10,7 @@ namespace {
 constexpr std::size_t kBatchBytes = 64 * 1024;  // four full TLS records
 constexpr std::size_t kTurnBytes = 128 * 1024;  // the part of a large answer that one turn sends
 constexpr std::size_t kJoinBelow = 16 * 1024;   // larger pieces go to the socket as they are
+constexpr std::size_t kPacedTurnBytes = 32 * 1024;
 
 // While a socket is corked, the kernel sends only full packets.
 void set_corked(int socket, bool corked) {
@@ -99,8 +100,11 @@ bool Connection::sends_in_turns() const {
 bool Connection::write_queued() {
   std::size_t until = SIZE_MAX;  // the value of sent_bytes_ at which this turn ends
   if (sends_in_turns()) {
-    until = sent_bytes_ + (std::exchange(has_turn_, false) ? kTurnBytes : 0);
-    loop_.connections.end_batch(payer_->rank);
+    const std::size_t turn_bytes = loop_.connections.is_paced(*payer_) ? kPacedTurnBytes : kTurnBytes;
+    wants_much_ = true;
+    if (has_turn_ && sent_bytes_ == 0) loop_.connections.reserve_turns(*payer_, unsent_bytes_ / turn_bytes);
+    until = sent_bytes_ + (std::exchange(has_turn_, false) ? turn_bytes : 0);
+    loop_.connections.end_batch(*payer_);
   }
   // OpenSSL writes each record by itself. Without the cork, the kernel would also send each one by itself.
   const bool corks = unsent_bytes_ > kBatchBytes && sent_bytes_ < until;

@@ -7,10 +7,14 @@
 // work, however many connections, addresses and names the clients of other ranks have. Nothing is refused.
 // The control plane does not wait.
 //
+// A payer "floods" a thread if it gets large answers while many of its connections wait. As long as other
+// payers are active, it is paced: its turns are short, and the thread pauses between them (decision 0075).
+//
 // Only for the I/O thread.
 #pragma once
 
 #include <array>
+#include <atomic>
 #include <cstddef>
 #include <functional>
 #include <memory>
@@ -21,6 +25,12 @@
 
 namespace coxswain::http {
 
+// What the I/O threads of a server tell each other. A flood on one thread takes processors from all of them.
+struct Floods {
+  std::atomic<std::size_t> latest{0};            // the hash of a payer that has just flooded, or 0
+  std::atomic<std::int64_t> others_until_ms{0};  // other payers count as active until then
+};
+
 class ConnectionTurns {
  public:
   using Task = StreamTurns::Task;
@@ -29,26 +39,47 @@ class ConnectionTurns {
   // Unauthenticated clients are served less often, because checking a forged token costs ten times as much as
   // a usual request.
   static constexpr std::size_t kStrangersAtATime = 8, kKnownAtATime = 32;
+  static constexpr std::size_t kFloodTurns = 32;
+  static constexpr std::int64_t kPauseUs = 200, kFloodMs = 100, kActiveMs = 1'000;
 
-  explicit ConnectionTurns(const Post& post, Clock* clock = nullptr);  // see StreamTurns for `clock`
-  // Returns true if a connection of this rank may be served at once. Otherwise the caller must add() it.
-  bool take_turn_now(Rank rank);
+  // `post_after_pause` waits for kPauseUs. The thread does its other work meanwhile.
+  ConnectionTurns(const Post& post, const Post& post_after_pause, Clock& clock, Floods& floods);
+  // Returns true if a connection of this payer may be served at once. Otherwise the caller must add() it.
+  bool take_turn_now(const Payer& payer);
+  bool is_paced(const Payer& payer) const { return is_paced(*queues_[index_of(payer.rank)], payer.name); }
   // Among the tasks of one payer, a higher `urgency` comes first. Throws if there is no memory; the task is
   // then not queued.
   void add(Rank rank, std::string_view payer, Task task, std::size_t urgency = 0);
   // Reports that the current turn has sent a part of a large answer, which costs as much as many requests.
-  void end_batch(Rank rank);
+  void end_batch(const Payer& payer);
+  // Reports that an answer of this many turns begins. A paced payer's tasks with an urgency below 2 wait for
+  // that many turns, even if the answer cannot use them. Otherwise a slow reader would have all of its
+  // answers built and begun at once.
+  void reserve_turns(const Payer& payer, std::size_t turns);
   // Called periodically. Resumes the queues if an earlier post failed for lack of memory.
   void look();
 
  private:
+  struct Flood {
+    std::int64_t until_ms = 0;
+    std::size_t reserved_turns = 0;
+  };
   struct Queue {
-    Queue(std::size_t most, const Post& post, Clock* clock);
+    Queue(std::size_t most, const Post& post, const Post& post_after_pause, Clock& clock);
+    void serve_paced(void (StreamTurns::*serve)(std::int64_t));
     const std::size_t at_a_time;
     StreamTurns turns;  // every task is due immediately
-    std::size_t waiting = 0;
+    StreamTurns paced;
+    TextMap<Flood> floods;  // by payer
+    bool serves_paced = false;
+    std::size_t waiting = 0;    // the tasks in `turns`
     std::size_t taken_now = 0;  // turns granted immediately since the last queued turn
   };
+  bool is_paced(const Queue& queue, std::string_view payer) const;
+  void spend_reserved_turns(const Payer& payer);
+
+  Clock& clock_;
+  Floods& floods_;
   std::array<std::unique_ptr<Queue>, kRanks> queues_;
 };
 

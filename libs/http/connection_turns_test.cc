@@ -5,6 +5,7 @@
 #include <unistd.h>
 
 #include <cstddef>
+#include <deque>
 #include <memory>
 #include <string>
 #include <utility>
@@ -108,6 +109,33 @@ std::size_t answers_at(int socket) {
   return count;
 }
 
+bool has_begun(int socket) {
+  int bytes = 0;
+  return ioctl(socket, FIONREAD, &bytes) == 0 && bytes > 4096;
+}
+
+// Runs ConnectionTurns without sockets. Pauses end only when the test says so.
+struct PacedThread {
+  using Tasks = std::deque<ConnectionTurns::Task>;
+  void add_parts(const Payer& payer, std::size_t count) {
+    const auto part = [this, payer] {
+      ++parts;
+      turns.end_batch(payer);
+    };
+    while (count-- > 0) turns.add(payer.rank, payer.name, part);
+  }
+  static void run(Tasks& tasks, int most = 1'000) {
+    for (; most > 0 && !tasks.empty(); --most, tasks.pop_front()) tasks.front()();
+  }
+
+  ManualClock clock;
+  Floods floods;
+  Tasks ready, paused;
+  ConnectionTurns turns{[this](auto task) { ready.push_back(task); },
+                        [this](auto task) { paused.push_back(task); }, clock, floods};
+  std::size_t parts = 0;
+};
+
 }  // namespace
 
 TEST_CASE("many connections of one client do not delay the request of another client") {
@@ -171,12 +199,7 @@ TEST_CASE("a request waits for a few parts of another user's large answers, not 
   const int other = thread.connect(modest.address);
   send_all(other, request("/now", modest));
   thread.run();
-  const auto begun = [&] {
-    return std::ranges::count_if(busy, [](int socket) {
-      int bytes = 0;
-      return ioctl(socket, FIONREAD, &bytes) == 0 && bytes > 4096;
-    });
-  };
+  const auto begun = [&] { return std::ranges::count_if(busy, has_begun); };
   for (const int socket : busy) send_all(socket, request("/large", greedy));
   thread.run(thread.judged + busy.size());
   const auto before = begun();
@@ -186,4 +209,71 @@ TEST_CASE("a request waits for a few parts of another user's large answers, not 
   CHECK(begun() - before <= 4);
   thread.run();
   CHECK(begun() == 30);
+}
+
+TEST_CASE("a user's small request does not wait behind that user's large answers") {
+  const Sender user{"10.0.0.1", "user"};
+  Thread thread;
+  std::vector<int> sockets(21);
+  for (int& socket : sockets) send_all(socket = thread.connect(user.address), request("/now", user));
+  thread.run();
+  for (int i = 1; i <= 20; ++i) send_all(sockets[i], request("/large", user));
+  thread.run(thread.judged + 20);
+  const auto begun = [&] { return std::ranges::count_if(sockets, has_begun); };
+  const auto before = begun();
+  send_all(sockets[0], request("/now", user) + request("/now", user) + request("/wanted", user));
+  thread.run();
+  CHECK(thread.has_seen_wanted);
+  CHECK(begun() - before <= 8);
+}
+
+TEST_CASE("only a payer with many waiting connections is paced, and only while another payer is active") {
+  struct Row {
+    Payer busy;
+    std::size_t connections;
+    Payer active;
+    bool is_paced;
+  };
+  const Row rows[] = {
+      {{"greedy"}, 100, {"other"}, true},
+      {{"node", Rank::kNode}, 100, {"admin", Rank::kControlPlane}, true},
+      {{"few"}, 30, {"other"}, false},
+      {{"alone"}, 100, {"alone"}, false},
+      {{"attacked"}, 100, {"10.0.0.1", Rank::kStranger}, false},
+      {{"admin", Rank::kControlPlane}, 100, {"other"}, false},
+  };
+  for (const Row& row : rows) {
+    INFO(row.busy.name);
+    PacedThread thread;
+    thread.add_parts(row.busy, row.connections);
+    thread.run(thread.ready, 1);
+    thread.turns.take_turn_now(row.active);
+    thread.run(thread.ready);
+    CHECK(thread.parts == (row.is_paced ? 2 : row.connections));
+    thread.run(thread.paused);
+    CHECK(thread.parts == row.connections);
+    thread.clock.advance_ms(ConnectionTurns::kFloodMs);
+    CHECK(!thread.turns.is_paced(row.busy));
+  }
+}
+
+TEST_CASE("a paced payer gets one turn after each pause, and other payers do not wait for it") {
+  const Payer greedy{"greedy"}, other{"other"};
+  PacedThread thread;
+  thread.add_parts(greedy, 100);
+  thread.run(thread.ready, 1);
+  thread.turns.take_turn_now(other);
+  thread.run(thread.ready);
+  thread.run(thread.paused, 3);
+  CHECK(thread.parts == 5);
+  CHECK(thread.turns.take_turn_now(other));
+  thread.add_parts(other, 10);
+  thread.run(thread.ready);
+  CHECK(thread.parts == 15);
+
+  thread.turns.reserve_turns(greedy, 7);  // the client does not read this answer
+  thread.run(thread.paused, 8);
+  CHECK(thread.parts == 16);
+  thread.run(thread.paused);
+  CHECK(thread.parts == 110);
 }

@@ -86,8 +86,14 @@ IoLoop::IoLoop(Shared& s)
           },
           StreamTurns::kAtATime, &system_clock()),
       streams_due(std::make_shared<Timer>(io, 0)),
-      connections([this](ConnectionTurns::Task task) { boost::asio::post(io, std::move(task)); },
-                  &system_clock()) {}
+      connections(
+          [this](ConnectionTurns::Task task) { boost::asio::post(io, std::move(task)); },
+          [this](ConnectionTurns::Task task) {
+            const auto pause = std::make_shared<boost::asio::steady_timer>(
+                io, std::chrono::microseconds(ConnectionTurns::kPauseUs));
+            pause->async_wait([pause, task = std::move(task)](const boost::system::error_code&) { task(); });
+          },
+          system_clock(), s.floods) {}
 
 void allow_pauses(Exchange& exchange, std::int64_t longest_ms) {
   if (auto* const able = dynamic_cast<Pausable*>(&exchange)) able->allow_pauses(longest_ms);

@@ -36,6 +36,7 @@ struct Shared {
   // The number of HTTP/2 requests that were cancelled but are still being handled. Without a limit, a client
   // could pile up work by cancelling each request at once ("rapid reset").
   ByteBudget abandoned;
+  Floods floods;
 };
 
 struct Timer;  // see exchange.cc

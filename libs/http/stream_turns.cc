@@ -62,6 +62,34 @@ void StreamTurns::find_due(std::int64_t now_ms) {
   }
 }
 
+std::size_t StreamTurns::count(std::string_view name) {
+  const std::lock_guard lock(mutex_);
+  const auto found = users_.find(name);
+  return found == users_.end() ? 0 : found->second.streams;
+}
+
+std::size_t StreamTurns::move_due(std::string_view name, std::int64_t now_ms, StreamTurns& to) {
+  std::size_t moved = 0;
+  {
+    const std::scoped_lock lock(mutex_, to.mutex_);
+    find_due(now_ms);
+    const auto found = users_.find(name);
+    if (found == users_.end() || found->second.due.empty()) return 0;
+    User& here = found->second;
+    User& there = to.user_of(name);
+    moved = here.due.size();
+    for (auto& [due_ms, turn] : here.due) turn.user = &there;
+    to.waiting_.merge(here.due);
+    there.streams += moved;
+    here.streams -= moved;
+    idle_.splice(idle_.end(), turns_, here.turn);
+    forget_without_streams(here);
+    if (std::exchange(to.scheduled_, true)) return moved;
+  }
+  to.schedule(0);
+  return moved;
+}
+
 // Returns an empty task if no stream is due.
 StreamTurns::Task StreamTurns::next() {
   const std::lock_guard lock(mutex_);

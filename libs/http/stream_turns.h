@@ -44,6 +44,9 @@ class StreamTurns {
   void look(std::int64_t now_ms);
   // A task that has done much work calls this, so that the thread polls its sockets before the next task.
   void end_batch() { ends_batch_ = true; }
+  std::size_t count(std::string_view user);  // the queued streams of this user
+  // Moves the user's streams that are due, and returns their number. Throws like add().
+  std::size_t move_due(std::string_view user, std::int64_t now_ms, StreamTurns& to);
 
  private:
   struct User;
