@@ -379,9 +379,13 @@ bool PodManager::refresh(PodEntry& entry) {
   {
     const std::lock_guard lock(entry.inbox_mutex);
     inbox.swap(entry.inbox);
-    dirty.swap(entry.dirty);
   }
   for (const auto& [topic, change] : inbox) change(entry);
+  {
+    // This follows the changes, because the change from relist() names containers, too.
+    const std::lock_guard lock(entry.inbox_mutex);
+    dirty.swap(entry.dirty);
+  }
   if (entry.volumes_are_old && system_clock().now_ms() >= entry.volumes_rest_until_ms)
     entry.memory.volumes_ready = false;
   if (entry.tokens_until_ms != 0 && system_clock().now_ms() >= entry.tokens_until_ms)
@@ -454,13 +458,17 @@ void PodManager::watch_loop(std::stop_token stop) {
   }
 }
 
+// Only two slow lists in a row lengthen the pause. A single one may have waited for the runtime to start, and
+// events are most likely to be missed at that time.
 void PodManager::relist_loop(std::stop_token stop) {
-  std::int64_t rest = 0;
+  std::int64_t rest = 0, previous_ms = kMostListRestMs;
   while (sleep_for_ms(health_.ok() ? std::max(options_.relist_ms, rest) : 1000, stop)) {
     const std::int64_t began = system_clock().now_ms();
     if (auto seen = relist(false); !seen.ok()) health_.failed(seen.error());
     if (auto settled = pulls_.settle(runtime_); !settled.ok()) log_warning(settled.error().message);
-    rest = rest_ms(system_clock().now_ms() - began, kMostListRestMs);
+    const std::int64_t took_ms = system_clock().now_ms() - began;
+    rest = rest_ms(std::min(took_ms, previous_ms), kMostListRestMs);
+    previous_ms = took_ms;
   }
 }
 

@@ -1,5 +1,6 @@
 // Tests pod workers with a runtime that is slow, or whose calls fail.
 #include <algorithm>
+#include <atomic>
 #include <chrono>
 #include <condition_variable>
 #include <mutex>
@@ -128,4 +129,52 @@ TEST_CASE("dead containers are restarted only after the runtime is back") {
   node.runtime.set_reachable(true);
   CHECK(node.eventually([&] { return node.status().restartCount == 1 && node.ready(); }));
   CHECK(node.running("c") == 1);
+}
+
+namespace {
+
+// Like a runtime that is starting, it sends no events, and its lists can fail or be late.
+struct SilentRuntime : FakeRuntime {
+  using FakeRuntime::FakeRuntime;
+  Result<void> watch(const std::function<void(const RuntimeEvent&)>&, std::stop_token stop) override {
+    return FakeRuntime::watch([](const RuntimeEvent&) {}, stop);
+  }
+  Result<std::vector<ObservedContainer>> list() override {
+    std::this_thread::sleep_for(std::chrono::milliseconds(next_delay_ms.exchange(0)));
+    if (lists_left-- <= 0) return make_error(ErrorCode::kInternal, "the runtime is starting");
+    return FakeRuntime::list();
+  }
+  std::atomic<int> lists_left = 1, next_delay_ms = 0;
+};
+
+}  // namespace
+
+TEST_CASE("the kubelet recovers from events that it has missed while the runtime started") {
+  SharedManualClock clock;
+  SilentRuntime runtime(clock);
+  runtime.add_image("app:1");
+  Node node;
+  PodManagerOptions options;
+  options.relist_ms = 10;
+  options.clock = &clock;
+  node.manager = std::make_unique<PodManager>(runtime, node.cluster, *node.volumes, options);
+  node.run(pod_from(simple()));
+  REQUIRE(node.manager->start().ok());
+  REQUIRE(node.eventually([&] { return node.ready() && runtime.lists_left < 0; }));
+  SECTION("one list is enough to replace a dead pod") {
+    node.settle();
+    const std::string sandbox = runtime.id_of("sandbox");
+    runtime.end_container(runtime.id_of("c"), 137);
+    runtime.end_container(sandbox, 137);
+    runtime.lists_left = 1;
+    CHECK(node.eventually([&] { return node.status().restartCount == 1 && node.ready(); }));
+    CHECK(runtime.id_of("sandbox") != sandbox);
+  }
+  SECTION("one late list does not postpone the next") {
+    const auto began = std::chrono::steady_clock::now();
+    runtime.next_delay_ms = 400;  // the pause for lists that always take this long is 20 s
+    runtime.lists_left = 3;
+    REQUIRE(node.eventually([&] { return runtime.lists_left <= 0; }));
+    CHECK(std::chrono::steady_clock::now() - began < std::chrono::seconds(20));
+  }
 }
