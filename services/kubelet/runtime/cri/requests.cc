@@ -8,6 +8,7 @@
 #include "libs/common/base/strings.h"
 #include "libs/common/json/json.h"
 #include "services/kubelet/runtime/cri/log_files.h"
+#include "services/kubelet/runtime/host/protected_paths.h"
 
 namespace coxswain::kubelet::cri {
 namespace {
@@ -25,11 +26,6 @@ constexpr std::string_view kCapabilityNames =
     "SYS_PTRACE SYS_PACCT SYS_ADMIN SYS_BOOT SYS_NICE SYS_RESOURCE SYS_TIME SYS_TTY_CONFIG MKNOD LEASE "
     "AUDIT_WRITE AUDIT_CONTROL SETFCAP MAC_OVERRIDE MAC_ADMIN SYSLOG WAKE_ALARM BLOCK_SUSPEND AUDIT_READ "
     "PERFMON BPF CHECKPOINT_RESTORE";
-// A runtime protects only the paths that the request lists.
-constexpr std::string_view kMaskedPaths =
-    "/proc/acpi /proc/asound /proc/interrupts /proc/kcore /proc/keys /proc/latency_stats /proc/sched_debug "
-    "/proc/scsi /proc/timer_list /proc/timer_stats /sys/devices/virtual/powercap /sys/firmware";
-constexpr std::string_view kReadOnlyPaths = "/proc/bus /proc/fs /proc/irq /proc/sys /proc/sysrq-trigger";
 
 Error cannot_apply(const std::string& why) { return make_error(ErrorCode::kInvalidArgument, why); }
 
@@ -196,7 +192,7 @@ Result<Writer> security_message(const ContainerSpec& spec, const Placement& plac
       .number(7, spec.read_only_root)
       .numbers(8, groups)
       .number(11, spec.no_new_privileges);
-  if (!spec.privileged) out.texts(13, split(kMaskedPaths, ' ')).texts(14, split(kReadOnlyPaths, ' '));
+  if (!spec.privileged) out.texts(13, masked_paths()).texts(14, read_only_paths());
   write_user(spec.user.empty() ? placement.image_user : spec.user, out);
   COX_RETURN_IF_ERROR(write_profiles(spec, placement, out));
   return out;

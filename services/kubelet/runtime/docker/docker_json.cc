@@ -8,6 +8,7 @@
 #include "libs/common/json/members.h"
 #include "libs/common/json/string_list.h"
 #include "services/kubelet/runtime/docker/docker_logs.h"
+#include "services/kubelet/runtime/host/protected_paths.h"
 
 namespace coxswain::kubelet {
 namespace {
@@ -170,6 +171,10 @@ json::Value host_config(const ContainerSpec& spec) {
   if (spec.namespaces.processes == Namespaces::Processes::kTarget)
     host.set("PidMode", "container:" + spec.namespaces.target_id);
   if (!spec.runtime_handler.empty()) host.set("Runtime", spec.runtime_handler);
+  if (!spec.privileged) {
+    host.set("MaskedPaths", json::list_of_strings(masked_paths()));
+    host.set("ReadonlyPaths", json::list_of_strings(read_only_paths()));
+  }
   add_size(spec, host);
   if (spec.pids_limit > 0) host.set("PidsLimit", static_cast<long long>(spec.pids_limit));
   if (spec.user_limit > 0) host.set("Ulimits", user_limits(spec.user_limit));

@@ -18,8 +18,10 @@
 #include "libs/common/files/descriptor.h"
 #include "libs/common/json/json.h"
 #include "services/kubelet/runtime/docker/docker_client.h"
+#include "services/kubelet/runtime/docker/docker_json.h"
 #include "services/kubelet/runtime/docker/test_engine.h"
 #include "services/kubelet/runtime/host/pause_image.h"
+#include "services/kubelet/runtime/host/protected_paths.h"
 
 namespace coxswain::kubelet::docker_testing {
 
@@ -36,6 +38,30 @@ TEST_CASE("a container with all usual capabilities cannot reach into its sandbox
   REQUIRE(node.runtime->start(*id).ok());
   CHECK(node.runtime->exec(*id, {"cat", "/proc/1/comm"}, 60'000).value().output == "pause\n");
   CHECK(node.runtime->exec(*id, {"ls", "/proc/1/root/"}, 60'000).value().exit_code != 0);
+}
+
+TEST_CASE("only a privileged container can read the interrupts and change the settings of the kernel",
+          "[docker]") {
+  const char* socket = socket_path();
+  if (!socket) return;
+  REQUIRE(import_image(socket));
+  Node node(socket);
+  ContainerSpec spec = container(node, {"sleep", "1000"});
+  const auto id = node.runtime->create(spec);
+  REQUIRE(id.ok());
+  REQUIRE(node.runtime->start(*id).ok());
+  const auto read = [&](const char* file) {
+    return node.runtime->exec(*id, {"cat", file}, 60'000).value().output;
+  };
+  CHECK(read("/proc/interrupts").empty());
+  CHECK_THAT(read("/proc/mounts"), Catch::Contains(" /proc/sys proc ro,"));
+  spec.privileged = true;  // it cannot start on a test machine that lacks a capability
+  for (const char* list : {"MaskedPaths", "ReadonlyPaths"})
+    CHECK_FALSE(docker_create_body(spec).find_path({"HostConfig", list}));
+  // Virtual machines have no thermal counters.
+  const std::filesystem::path counters = node.root / "cpu0/thermal_throttle";
+  std::filesystem::create_directories(counters);
+  CHECK(masked_paths(node.root.string()).back() == counters.string());
 }
 
 // The Engine would keep a descriptor open for each level, and fail each time.

@@ -1,0 +1,33 @@
+// The parts of /proc and /sys that unprivileged containers must not read or write, as in Kubernetes. CRI
+// runtimes protect only the paths that a request lists, and Docker's own list depends on its version.
+//
+// `procMount: Unmasked` would lift this protection. It needs `hostUsers: false`, which this kubelet refuses.
+#pragma once
+
+#include <unistd.h>
+
+#include <string>
+#include <vector>
+
+#include "libs/common/base/strings.h"
+
+namespace coxswain::kubelet {
+
+inline std::vector<std::string> masked_paths(const std::string& cpu_folder = "/sys/devices/system/cpu") {
+  std::vector<std::string> out = split(
+      "/proc/acpi /proc/asound /proc/interrupts /proc/kcore /proc/keys /proc/latency_stats /proc/sched_debug "
+      "/proc/scsi /proc/timer_list /proc/timer_stats /sys/devices/virtual/powercap /sys/firmware",
+      ' ');
+  const long cpus = ::sysconf(_SC_NPROCESSORS_CONF);
+  for (long cpu = 0; cpu < cpus; ++cpu) {
+    const std::string path = cpu_folder + "/cpu" + std::to_string(cpu) + "/thermal_throttle";
+    if (::access(path.c_str(), F_OK) == 0) out.push_back(path);
+  }
+  return out;
+}
+
+inline std::vector<std::string> read_only_paths() {
+  return {"/proc/bus", "/proc/fs", "/proc/irq", "/proc/sys", "/proc/sysrq-trigger"};
+}
+
+}  // namespace coxswain::kubelet
