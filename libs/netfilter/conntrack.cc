@@ -11,6 +11,7 @@
 #include <algorithm>
 #include <cerrno>
 #include <cstring>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -90,17 +91,28 @@ std::string delete_message(const AttributeReader& entry, std::uint8_t family) {
   return out.take();
 }
 
-Result<std::size_t> forget(std::uint8_t family, const std::function<bool(const Flow&)>& stale) {
+// Asks the kernel to leave the flows of other protocols out of a dump. Linux ignores this before 5.8.
+void write_filter(std::uint8_t protocol, MessageWriter& out) {
+  constexpr std::uint32_t kByProtocol = 1 << 3;  // the kernel's public headers do not have this flag
+  out.nested(CTA_TUPLE_ORIG | NLA_F_NESTED,
+             [&] { out.nested(CTA_TUPLE_PROTO | NLA_F_NESTED, [&] { out.u8(CTA_PROTO_NUM, protocol); }); });
+  // Unlike other numbers, the flags are in host byte order.
+  out.nested(CTA_FILTER | NLA_F_NESTED, [&] { out.u32(CTA_FILTER_ORIG_FLAGS, ntohl(kByProtocol)); });
+}
+
+Result<std::size_t> forget(std::uint8_t family, const std::function<bool(const Flow&)>& stale,
+                           std::optional<std::uint8_t> protocol = {}) {
   COX_ASSIGN_OR_RETURN(Socket socket, Socket::open());
   MessageWriter request;
   request.begin(message_type(IPCTNL_MSG_CT_GET), NLM_F_DUMP, 1, family);
+  if (protocol) write_filter(*protocol, request);
   request.end();
   std::vector<std::string> deletions(1);
   std::size_t count = 0;
   COX_RETURN_IF_ERROR(socket.dump(request.data(), [&](std::string_view body) {
     const AttributeReader entry(body);
     Flow flow;
-    if (!read_flow(entry, flow) || !stale(flow)) return;
+    if (!read_flow(entry, flow) || (protocol && flow.protocol != protocol) || !stale(flow)) return;
     if (deletions.back().size() > kBatchBytes) deletions.emplace_back();
     deletions.back() += delete_message(entry, flow.source_ipv6.empty() ? AF_INET : AF_INET6);
     ++count;
@@ -128,7 +140,7 @@ Result<std::size_t> forget_flows_with_ipv6(const std::function<bool(const Flow&)
 }
 
 Result<std::size_t> forget_udp_flows(const std::function<bool(const Flow&)>& stale) {
-  return forget_flows([&](const Flow& flow) { return flow.protocol == IPPROTO_UDP && stale(flow); });
+  return forget(AF_INET, stale, IPPROTO_UDP);
 }
 
 }  // namespace coxswain::netfilter

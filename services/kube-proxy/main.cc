@@ -79,7 +79,7 @@ Result<void> run(const Options& options, Daemon& daemon) {
     report(proxy, events);
     healthy.store(synced.ok());
     health_ports.set(proxy.plans(), synced.ok());
-    if (synced.ok()) return Requeue::after(proxy.has_waiting_changes() ? 1 : kVerifyMs);
+    if (synced.ok()) return Requeue::after(proxy.next_sync_in_ms().value_or(kVerifyMs));
     log_error("cannot apply the rules",
               {{"error", synced.error().message}, {"retry_ms", std::to_string(kRetryMs)}});
     return Requeue::after(kRetryMs);

@@ -110,7 +110,7 @@ Result<void> Proxy::sync(const ProxySettings& settings, const std::vector<Servic
     return !entry.second.input.service && !before_.contains(entry.first);
   });
   collect(now_ms);
-  forget_udp();
+  forget_udp(now_ms);
   forget_clients();
   return {};
 }
@@ -188,7 +188,8 @@ Result<void> Proxy::apply() {
 // Records which UDP flows and session affinity entries may be stale after this Service's plan has changed.
 void Proxy::note_applied(const std::string& name) {
   const PlanPtr old_plan = before_.extract(name).mapped();
-  if (has_udp(*services_.at(name).plan) || (old_plan && has_udp(*old_plan))) udp_to_forget_ = true;
+  if (has_udp(*services_.at(name).plan) || (old_plan && has_udp(*old_plan)))
+    dumps_.request(std::string(namespace_of(name)));
   // The affinity maps of the new plan are checked, because that plan may reuse a map that was filled before
   // the old plan was applied.
   for (const auto& [map, choices] : client_maps(*services_.at(name).plan)) clients_to_forget_[map] = name;
@@ -290,8 +291,10 @@ void Proxy::collect(std::int64_t now_ms) {
 
 // A UDP flow keeps its first destination, even if that endpoint is gone or the Service had no rule when the
 // flow began.
-void Proxy::forget_udp() {
-  if (!udp_to_forget_) return;
+void Proxy::forget_udp(std::int64_t now_ms) {
+  dump_in_ms_ = dumps_.wait_ms(now_ms);
+  if (dump_in_ms_ != 0) return;
+  dump_in_ms_.reset();  // after a failure, the next regular sync() tries again
   std::map<Destination, std::pair<const ServicePlan*, const PortPlan*>> known;
   for (const auto& named : ruleset_.plans()) {
     const ServicePlan* plan = named.second.get();
@@ -316,7 +319,7 @@ void Proxy::forget_udp() {
   });
   if (!done.ok())
     return log_warning("cannot check conntrack for stale UDP flows", {{"error", done.error().message}});
-  udp_to_forget_ = false;
+  dumps_.note_dump(now_ms);
   old_udp_.clear();
 }
 

@@ -3,10 +3,12 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
 #include <vector>
 
 #include "services/kube-proxy/dataplane.h"
+#include "services/kube-proxy/dump_budget.h"
 #include "services/kube-proxy/ruleset.h"
 
 namespace coxswain::proxy {
@@ -38,6 +40,8 @@ class Proxy {
   // A call takes only a limited amount of changes from each namespace, so that one namespace cannot keep the
   // others waiting. If changes are left, call sync() again at once.
   bool has_waiting_changes() const { return !before_.empty(); }
+  // Returns how soon sync() must be called again, if it has left work: waiting changes, or stale UDP flows.
+  std::optional<std::int64_t> next_sync_in_ms() const { return has_waiting_changes() ? 1 : dump_in_ms_; }
 
   // Returns the plans whose rules are installed in the kernel, by Service.
   const std::map<std::string, Ruleset::PlanPtr>& plans() const { return ruleset_.plans(); }
@@ -63,7 +67,7 @@ class Proxy {
   bool leave_out_refused(const Changes& changes, const netfilter::Failure& failure);
   void verify(std::int64_t now_ms);
   void collect(std::int64_t now_ms);
-  void forget_udp();
+  void forget_udp(std::int64_t now_ms);
   void forget_clients();
 
   Dataplane& dataplane_;
@@ -73,7 +77,8 @@ class Proxy {
   bool standing_ = false;                  // the kernel's table matches ruleset_
   std::map<std::string, PlanPtr> before_;  // the old plans of Services whose new plan is not applied yet
   std::map<std::string, std::string> clients_to_forget_;  // map -> Service
-  bool udp_to_forget_ = false;
+  DumpBudget dumps_;
+  std::optional<std::int64_t> dump_in_ms_;  // set if the latest sync() has postponed a dump
   std::set<std::pair<Address, std::uint16_t>>
       old_udp_;  // UDP destinations that may have gone; address 0: a node port
   std::uint64_t last_turn_ = 0;

@@ -267,6 +267,34 @@ TEST_CASE("UDP flows to removed endpoints are deleted from conntrack") {
   CHECK(left() == std::set<std::string>{"198.51.100.7-198.51.100.7", "8.8.8.8-8.8.8.8"});
 }
 
+TEST_CASE("a namespace that changes UDP Services often delays only its own conntrack dumps") {
+  FakeKernel kernel;
+  Proxy proxy(kernel);
+  // Returns whether the sync has deleted a stale flow.
+  const auto dumps = [&](const std::vector<ServiceInput>& changed, std::int64_t now_ms) {
+    kernel.flows = {{*parse_ipv4(ip(0)), 80, *parse_ipv4("10.244.0.77")}};
+    REQUIRE(proxy.sync(kAround, changed, now_ms).ok());
+    return kernel.flows.empty();
+  };
+  int count = 0;
+  for (int i = 0; i < 100; ++i) {
+    count += dumps({numbered(i, kTwo, "", "UDP")}, i * 50);
+    CHECK(kernel.route({*parse_ipv4("10.244.0.9"), *parse_ipv4(ip(i)), 80, 17}).endpoints.size() == 2);
+  }
+  CHECK(count == DumpBudget::kBurst + 4);
+  CHECK(proxy.next_sync_in_ms() == 50);
+  CHECK(dumps({}, 5'000));
+  CHECK_FALSE(proxy.next_sync_in_ms());
+  for (int i = 100; i < 100 + DumpBudget::kBurst; ++i) {
+    CHECK_FALSE(dumps({numbered(i, kTwo, "", "UDP")}, 5'000));
+    ServiceInput other = numbered(i + 100, kTwo, "", "UDP");
+    other.name = "other/s";
+    CHECK(dumps({other}, 5'000));
+  }
+  CHECK(dumps({numbered(300, kTwo, "", "UDP")}, 6'000));  // it has not paid for the other namespace
+  CHECK_FALSE(dumps({}, 60'000));
+}
+
 TEST_CASE("UDP flows of a node port stay when another Service has the node's address as an external IP") {
   FakeKernel kernel;
   Proxy proxy(kernel);
