@@ -74,6 +74,7 @@ struct Writer {
 
   void operator()(const LoadField& e) { payload(place_of(e.field), e.to); }
   void operator()(const LoadProtocol& e) { meta(NFT_META_L4PROTO, e.to); }
+  void operator()(const LoadPacketType& e) { meta(NFT_META_PKTTYPE, e.to); }
   void operator()(const LoadMark& e) { meta(NFT_META_MARK, e.to); }
   void operator()(const LoadOutputInterface& e) { meta(NFT_META_OIFNAME, e.to); }
   void operator()(const LoadInputName& e) { meta(NFT_META_IIFNAME, e.to); }
@@ -149,6 +150,7 @@ struct Writer {
       out.u32(NFTA_HASH_DREG, reg(e.to));
       out.u32(NFTA_HASH_LEN, static_cast<std::uint32_t>(e.count) * 4);
       out.u32(NFTA_HASH_MODULUS, e.groups);
+      out.u32(NFTA_HASH_OFFSET, e.first);
       out.u32(NFTA_HASH_TYPE, NFT_HASH_JENKINS);
     });
   }
@@ -250,6 +252,7 @@ const char* name_of(PacketField field) { return place_of(field).text; }
 struct Text {
   std::string operator()(const LoadField& e) { return std::string(name_of(e.field)) + " =>" + r(e.to); }
   std::string operator()(const LoadProtocol& e) { return "l4proto =>" + r(e.to); }
+  std::string operator()(const LoadPacketType& e) { return "pkttype =>" + r(e.to); }
   std::string operator()(const LoadMark& e) { return "mark =>" + r(e.to); }
   std::string operator()(const SetMark& e) { return "set mark" + r(e.from); }
   std::string operator()(const LoadPriority& e) { return "priority =>" + r(e.to); }
@@ -281,7 +284,7 @@ struct Text {
   }
   std::string operator()(const Hash& e) {
     return "hash of " + std::to_string(e.count) + " from" + r(e.from) + " mod " + std::to_string(e.groups) +
-           " =>" + r(e.to);
+           " offset " + std::to_string(e.first) + " =>" + r(e.to);
   }
   std::string operator()(const InSet& e) { return "in @" + e.set + r(e.key); }
   std::string operator()(const LookUp& e) { return "map @" + e.map + r(e.key) + " =>" + r(e.to); }

@@ -39,6 +39,10 @@ struct LoadProtocol {  // TCP, UDP, ...
   int to;
   bool operator==(const LoadProtocol&) const = default;
 };
+struct LoadPacketType {  // PACKET_HOST if the frame was addressed to this machine alone; 1 byte
+  int to;
+  bool operator==(const LoadPacketType&) const = default;
+};
 struct LoadMark {
   int to;
   bool operator==(const LoadMark&) const = default;
@@ -114,10 +118,11 @@ struct NumberGenerator {  // a random number from `first` to `first + count - 1`
   int to;
   bool operator==(const NumberGenerator&) const = default;
 };
-struct Hash {  // hashes `count` registers, starting at `from`, to a number from 0 to `groups - 1`
+struct Hash {  // hashes `count` registers, starting at `from`, to one of `groups` numbers
   int from, count;
   std::uint32_t groups;
   int to;
+  std::uint32_t first = 0;  // the lowest result
   bool operator==(const Hash&) const = default;
 };
 struct InSet {  // matches when the set holds the key that starts at register `key`
@@ -182,11 +187,11 @@ struct Reject {
 // The special members of Expression and Rule are compiled once, in rule.cc. Inline, they doubled the compile
 // time of files that write many rules.
 struct Expression
-    : std::variant<LoadField, LoadProtocol, LoadMark, SetMark, LoadPriority, SetPriority, LoadConnection,
-                   LoadAddressType, LoadOutputInterface, LoadInputName, LoadInputInterface, LoadEtherType,
-                   LoadNextHop, LoadValue, Bits, ToNetworkOrder, Compare, NumberGenerator, Hash, InSet,
-                   LookUp, FollowMap, Remember, MoreConnections, MorePackets, DoNotTrack, Verdict,
-                   TranslateDestination, Masquerade, Reject> {
+    : std::variant<LoadField, LoadProtocol, LoadPacketType, LoadMark, SetMark, LoadPriority, SetPriority,
+                   LoadConnection, LoadAddressType, LoadOutputInterface, LoadInputName, LoadInputInterface,
+                   LoadEtherType, LoadNextHop, LoadValue, Bits, ToNetworkOrder, Compare, NumberGenerator,
+                   Hash, InSet, LookUp, FollowMap, Remember, MoreConnections, MorePackets, DoNotTrack,
+                   Verdict, TranslateDestination, Masquerade, Reject> {
   using variant::variant;
   Expression(const Expression&);
   Expression(Expression&&) noexcept;

@@ -231,6 +231,7 @@ struct FakeKernel::Walk {
     for (std::uint32_t i = 0; i < e.count; ++i) r[e.to].insert(host_order_32(e.first + i));
     return kNext;
   }
+  Step operator()(const Hash& e) { return (*this)(NumberGenerator{e.groups, e.first, e.to}); }
   Step operator()(const InSet& e) {
     const Set& set = kernel.sets_.at(e.set);
     return set.rows.contains(key(e.key, set)) ? kNext : kNoMatch;

@@ -540,6 +540,43 @@ TEST_CASE("a client keeps its endpoint when kube-proxy starts again") {
   CHECK(reached.size() == 1);  // the client always reached the same endpoint
 }
 
+TEST_CASE("new clients keep their endpoints when the affinity map is full") {
+  if (::unshare(CLONE_NEWNET) != 0 || std::system("ip link set lo up && ip addr add 192.0.2.1/24 dev lo &&"
+                                                  "ip route add 10.96.0.0/16 dev lo") != 0) {
+    WARN("SKIPPED: no right to make a network namespace, or no program `ip`");
+    return;
+  }
+  auto dataplane = make_nft_dataplane();
+  REQUIRE(dataplane.ok());
+  Proxy proxy(**dataplane);
+  ServiceInput service = numbered(0, R"({"addresses":["192.0.2.2"]},{"addresses":["192.0.2.3"]})",
+                                  R"("sessionAffinity":"ClientIP",)", "UDP");
+  service.slices.push_back(
+      make_slice(R"({"addresses":["192.0.2.4"]})", R"({"name":"http","port":9090,"protocol":"UDP"})"));
+  REQUIRE(proxy.sync(kAround, {service}, 0).ok());
+  netfilter::Transaction forged;
+  for (Address client = 1; client <= 65'535; ++client) {
+    forged.push_back(netfilter::AddElement{"clients/all/ns/s0",
+                                           netfilter::key_of(client, 17, 80) + std::string(4, '\0'),
+                                           netfilter::key_of(client), "", 600'000});
+  }
+  REQUIRE((*dataplane)->commit(forged).ok());
+  for (int client = 100; client < 200; ++client) {
+    for (std::uint16_t port = 4000; port < 4003; ++port)
+      Receiver(("192.0.2." + std::to_string(client)).c_str(), port).send(ip(0).c_str(), 80);
+  }
+  std::set<std::pair<Address, Address>> pairs;
+  std::set<std::string> endpoints;
+  const auto note = [&](const netfilter::Flow& flow) {
+    pairs.emplace(flow.source, flow.answers);
+    endpoints.insert(ipv4_text(flow.answers) + ":" + std::to_string(flow.answers_port));
+    return false;
+  };
+  REQUIRE((*dataplane)->forget_udp(note).ok());
+  CHECK(pairs.size() == 100);
+  CHECK(endpoints == std::set<std::string>{"192.0.2.2:8080", "192.0.2.3:8080", "192.0.2.4:9090"});
+}
+
 TEST_CASE("session affinity does not preallocate memory for clients") {
   constexpr int kServices = 300;
   std::vector<ServiceInput> all;

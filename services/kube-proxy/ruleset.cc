@@ -178,20 +178,26 @@ class ChainWriter {
   // left. `clients` names the affinity map that records the choice, or is "".
   void add_picks(const PortPlan& port, const std::vector<Choice>& choices, const std::string& clients,
                  std::vector<Rule>& rules) const {
+    // Forged addresses can fill the affinity map. A hash of the address then keeps a client at its endpoint.
+    const bool by_hash = plan_.affinity_s != 0 && clients.empty();
+    const auto pick = [by_hash](std::uint32_t count, std::uint32_t first, int to) {
+      return by_hash ? kLoadSource + Rule{Hash{0, 1, count, to, first}}
+                     : Rule{NumberGenerator{count, first, to}};
+    };
     std::size_t rest = 0;
     for (const Choice& choice : choices) rest += plan_.lists[choice.list].size();
     for (const Choice& choice : choices) {
       const auto count = static_cast<std::uint32_t>(plan_.lists[choice.list].size());
       Rule rule;
       if (rest > count) {
-        rule = {NumberGenerator{static_cast<std::uint32_t>(rest), 0, 0}, ToNetworkOrder{0},
-                Compare{Compare::kLess, 0, big_endian_32(count)}};
+        rule = pick(static_cast<std::uint32_t>(rest), 0, 0) +
+               Rule{ToNetworkOrder{0}, Compare{Compare::kLess, 0, big_endian_32(count)}};
       }
       rest -= count;
       rule = std::move(rule) + protocol_is(port.protocol);
       if (!clients.empty()) rule = std::move(rule) + load_client(port, choice);
-      rule = std::move(rule) + Rule{NumberGenerator{count, first_keys_[choice.list], kEndpoint},
-                                    LookUp{endpoints_, kEndpoint, kEndpoint}};
+      rule = std::move(rule) + pick(count, first_keys_[choice.list], kEndpoint) +
+             Rule{LookUp{endpoints_, kEndpoint, kEndpoint}};
       if (!clients.empty())
         rule = std::move(rule) + remember_and_go(clients);
       else

@@ -1,5 +1,6 @@
 #include "services/kubelet/network/forwarding.h"
 
+#include <linux/if_packet.h>
 #include <netinet/in.h>
 
 #include <algorithm>
@@ -111,6 +112,17 @@ void drop_forgeries(const ForwardingOptions& options, Transaction& out) {
   // is published at 127.0.0.1. In WSL 2, Windows programs reach such ports through loopback0.
   drop(address_in(PacketField::kDestinationAddress, Range::parse("127.0.0.0/8")) + arrives_at("lo", false) +
        arrives_at("loopback0", false));
+}
+
+// The kernel discards TCP segments in broadcast and multicast frames, and sends no reset. So their conntrack
+// entries would stay for minutes, and occupy masquerade ports. This rule follows those of other programs,
+// which may change the type of a frame, and precedes the creation of the entry.
+void drop_tcp_broadcasts(Transaction& out) {
+  constexpr int kAfterOthers = 1000;
+  out.push_back(AddChain{"input", Hook{Hook::kInput, Hook::kFilter, kAfterOthers}});
+  out.push_back(
+      AddRule{"input", Rule{LoadPacketType{0}, Compare{Compare::kNotEqual, 0, std::string(1, PACKET_HOST)}} +
+                           protocol_is(IPPROTO_TCP) + Rule{Verdict{Verdict::kDrop, ""}}});
 }
 
 // Senders are counted in groups. With one set element per sender, forged addresses would fill the set.
@@ -241,6 +253,7 @@ Transaction forwarding_rules(const ForwardingOptions& options) {
       from_pods + Rule{LoadOutputInterface{0}, Compare{Compare::kNotEqual, 0, bridge}} + hide_source()});
   keep_out_forged_senders(options, out);
   drop_forgeries(options, out);
+  drop_tcp_broadcasts(out);
   if (options.open_connections == 0) return out;
   limit_other_machines(options, out);
   add_reserve(options, out);

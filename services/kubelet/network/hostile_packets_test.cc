@@ -379,6 +379,25 @@ TEST_CASE("one pod cannot take all masquerade ports with SYNs and bare ACKs") {
   CHECK(flows < 400);
 }
 
+TEST_CASE("a neighbour cannot occupy masquerade ports with TCP segments in broadcast frames") {
+  if (!own_network()) return;
+  const Network net;
+  const std::string addresses = address_bytes(kSilent) + address_bytes(kMachine);
+  const std::string ip = bytes_of("45000028000000004006");
+  for (const std::string receiver : {"ffffffffffff", "01005e000001"}) {
+    for (const std::string flags : {kSyn, kAck}) {
+      CAPTURE(receiver, flags);
+      const std::string tcp = bytes_of("01bb9000000000010000000150" + flags + "ffff");
+      const std::string packet = ip + checksum(ip + addresses) + addresses + tcp +
+                                 checksum(addresses + bytes_of("00060014") + tcp) + bytes_of("0000");
+      net.neighbour.send(receiver + "02420af400070800" + hex_encode(packet));
+      net.check_arrival(net.neighbour, kMachine, packet, false);
+      const auto is_forged = [](const netfilter::Flow& flow) { return flow.source == parse_ipv4(kSilent); };
+      CHECK(netfilter::forget_flows(is_forged).value() == 0);
+    }
+  }
+}
+
 TEST_CASE("the node's flows to a pod are deleted with the pod") {
   if (!own_network()) return;
   const Network net;
