@@ -3,6 +3,8 @@ add_test(NAME dev_shell COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR
 set_tests_properties(dev_shell PROPERTIES LABELS unit TIMEOUT 300)
 add_test(NAME dev_purge COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/purge_test.py)
 set_tests_properties(dev_purge PROPERTIES LABELS integration TIMEOUT 300 SKIP_RETURN_CODE 77)
+add_test(NAME dev_network_rules COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/nodes_network_test.py)
+set_tests_properties(dev_network_rules PROPERTIES LABELS integration TIMEOUT 120 SKIP_RETURN_CODE 77)
 add_test(NAME dev_own_docker COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/own_docker_test.py $<TARGET_FILE:coxswain-supervisor>)
 set_tests_properties(dev_own_docker PROPERTIES LABELS integration TIMEOUT 240 SKIP_RETURN_CODE 77)
 add_test(NAME guestbook COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/guestbook_test.py)

@@ -12,12 +12,15 @@ extra_nodes() {
 
 # nodes_rules COMMAND...: runs the command with each iptables rule of the bridge. Docker drops all forwarded packets that no rule accepts.
 # The nodes may reach everything except the containers in the user's own Docker networks.
+# Docker drops nothing if forwarding was on before it started, so the rules also keep out other machines and their forged packets.
 nodes_rules() {
+  "$@" filter FORWARD -s $NODES_NETWORK.0/24 ! -i cox+ -j DROP
   "$@" filter FORWARD -i $NODES_BRIDGE -o docker0 -m conntrack ! --ctstate DNAT,RELATED,ESTABLISHED -j DROP
   "$@" filter FORWARD -i $NODES_BRIDGE -o br-+ -m conntrack ! --ctstate DNAT,RELATED,ESTABLISHED -j DROP
   "$@" filter FORWARD -i $NODES_BRIDGE -j ACCEPT
   "$@" filter FORWARD -o $NODES_BRIDGE -m conntrack --ctstate RELATED,ESTABLISHED -j ACCEPT
   "$@" filter FORWARD -o $NODES_BRIDGE -d 10.244.0.0/16 -j ACCEPT # for joined machines; kube-proxy rejects clients outside of the cluster
+  "$@" filter FORWARD -o $NODES_BRIDGE -d $NODES_NETWORK.0/24 ! -i cox+ -m conntrack ! --ctstate DNAT,RELATED,ESTABLISHED -j DROP
   "$@" nat POSTROUTING -s $NODES_NETWORK.0/24 ! -o cox+ -j MASQUERADE
 }
 rule_add() { iptables -w -t "$1" -C "${@:2}" 2>/dev/null || iptables -w -t "$1" -A "${@:2}"; }

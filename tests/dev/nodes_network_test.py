@@ -1,0 +1,63 @@
+"""Tests which packets the rules of `./dev up --nodes` forward, on a machine whose Docker drops none. Needs root."""
+import ctypes
+import os
+import pathlib
+import select
+import shutil
+import socket
+import subprocess
+import sys
+
+ROOT = pathlib.Path(__file__).resolve().parents[2]
+STRANGER, FORGED, NODE, ITS_POD, LOCAL_POD = "192.0.2.1", "10.243.0.99", "10.243.0.2", "10.244.1.5", "10.244.0.5"
+SET_UP = f"""source {ROOT}/tools/dev/nodes.sh
+nodes_network_up
+ip link add node up master coxnodes type veth peer name to-node
+ip link add cox0 up type veth peer name to-pod
+ip address add 10.244.0.1/24 dev cox0
+ip route add {ITS_POD} via {NODE}
+machine() {{
+  ip netns add $1; ip link set $2 netns $1 up; ip -n $1 address add $3/24 dev $2; ip -n $1 route add default via $4
+}}
+machine lan outside {STRANGER} 192.0.2.10; ip -n lan address add {FORGED}/32 dev outside
+machine node to-node {NODE} 10.243.0.1; ip -n node address add {ITS_POD}/32 dev to-node
+machine pod to-pod {LOCAL_POD} 10.244.0.1
+echo 1 >/proc/sys/net/ipv4/ip_forward
+for i in all uplink; do echo 0 >/proc/sys/net/ipv4/conf/$i/rp_filter; done
+"""
+MACHINES = {STRANGER: "lan", FORGED: "lan", NODE: "node", ITS_POD: "node", LOCAL_POD: "pod"}
+
+
+def socket_at(address):
+    with open(f"/run/netns/{MACHINES[address]}") as network:
+        assert ctypes.CDLL(None).setns(network.fileno(), 0) == 0
+    out = socket.socket(type=socket.SOCK_DGRAM)
+    out.bind((address, 0))
+    return out
+
+
+def arrives(source, destination, attempts):
+    with socket_at(source) as client, socket_at(destination) as server:
+        for _ in range(attempts):
+            client.sendto(b"x", server.getsockname())
+            if select.select([server], [], [], 0.1)[0]:
+                return True
+    return False
+
+
+def main():
+    if sys.argv[1:] != ["--inside"]:
+        if not shutil.which("iptables") or subprocess.run(["unshare", "--net", "true"]).returncode != 0:
+            print("SKIPPED: this test needs root and iptables")
+            return 77
+        os.execv(ROOT / "tests/e2e/in-own-machine", ["in-own-machine", sys.executable, __file__, "--inside"])
+    subprocess.run(["bash", "-ec", SET_UP], check=True)
+    for way in (NODE, STRANGER), (LOCAL_POD, NODE), (STRANGER, ITS_POD):  # kube-proxy decides who may reach pods
+        assert arrives(*way, attempts=300), way
+    passed = [way for way in [(STRANGER, NODE), (FORGED, ITS_POD), (FORGED, LOCAL_POD)] if arrives(*way, attempts=2)]
+    assert not passed, passed
+    return 0
+
+
+if __name__ == "__main__":
+    sys.exit(main())
