@@ -433,6 +433,36 @@ TEST_CASE("a pod's packets without ports are limited, too") {
   CHECK(shell("nft list table ip coxswain-kubelet | unshare --net nft -f -"));
 }
 
+TEST_CASE("a pod cannot become the IPv6 router of the node or of another pod") {
+  if (!own_network()) return;
+  if (::access("/proc/sys/net/ipv6", F_OK) != 0) {
+    WARN("SKIPPED: no IPv6");
+    return;
+  }
+  const Network net;
+  const std::string in_victim = "nsenter -t " + std::to_string(net.victim.process()) + " -n ";
+  const std::string accept =
+      "sh -c 'for i in /proc/sys/net/ipv6/conf/*; do echo 0 >$i/disable_ipv6; echo 2 >$i/accept_ra; done'";
+  REQUIRE(shell(accept + " && " + in_victim + accept));
+  // Advertises the router fe80::ID to all, and returns how many of the node and the victim use it.
+  const auto advertise = [&](const std::string& id) {
+    const std::string addresses = "fe80000000000000000000000000" + id + "ff020000000000000000000000000001";
+    const std::string rest = "400007080000000000000000";
+    net.attacker.send("33330000000102420af4000686dd6000000000103aff" + addresses + "8600" +
+                      hex_encode(checksum(bytes_of(addresses + "0010003a8600" + rest))) + rest);
+    net.check_delivery(net.attacker, kVictim, datagram(kAttacker, kVictim), true);
+    const std::string uses = "ip -6 route | grep -q 'via fe80::" + id + "'";
+    return shell(uses) + shell(in_victim + uses);
+  };
+  for (int attempt = 0; advertise("aaaa") != 2; ++attempt)
+    REQUIRE(attempt < 1000);  // it works without the rules
+  auto ports = PodPorts::open(kBridge);
+  REQUIRE(ports.ok());
+  REQUIRE((*ports)->bind(net.attacker.process(), "02:42:0a:f4:00:06", "10.244.0.6/24").ok());
+  CHECK(advertise("bbbb") == 0);
+  CHECK(shell("ip -6 route flush default"));
+}
+
 // A tagged frame would bypass the IPv4 rules on the bridge, and the receiver ignores the tag of VLAN 0.
 TEST_CASE("a pod cannot hide a packet behind a VLAN tag") {
   if (!own_network()) return;

@@ -12,6 +12,7 @@
 
 #include "libs/common/files/descriptor.h"
 #include "libs/common/files/mounts.h"
+#include "services/kubelet/volumes/sub_path.h"
 #include "services/kubelet/volumes/test_disk.h"
 #include "services/kubelet/volumes/volume_manager.h"
 
@@ -126,6 +127,24 @@ TEST_CASE("volumes: subPath folders are open to every user, links may not lead o
   CHECK_FALSE(fs::exists(disk.host() + "/new"));
   CHECK(volumes.tear_down("uid-1").ok());
   CHECK(fs::exists(disk.host() + "/precious"));
+}
+
+TEST_CASE("volumes: a link that replaces a subPath after its check is not followed") {
+  NEEDS_MOUNTS();
+  const Disk disk;
+  const std::string volume = disk.root() + "/volume", point = disk.root() + "/point";
+  fs::create_directories(volume + "/part");
+  std::ofstream(volume + "/part/own") << "x";
+  const auto swap = [&](const Descriptor&, const Descriptor&) -> Result<void> {
+    fs::rename(volume + "/part", volume + "/moved");
+    fs::create_symlink(disk.host(), volume + "/part");
+    return {};
+  };
+  REQUIRE(mount_sub_path(volume, "part", point, "", {}, swap).ok());
+  CHECK(fs::exists(volume + "/part/precious"));
+  CHECK_FALSE(fs::exists(point + "/precious"));
+  CHECK(fs::exists(point + "/own"));
+  release_sub_path(point);
 }
 
 TEST_CASE("volumes: a subPathExpr needs values that stay in its folder") {

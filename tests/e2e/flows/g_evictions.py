@@ -64,13 +64,14 @@ def test_limits_of_ephemeral_storage(c):
     check("the pod was evicted" in c.kubectl("logs", "logs", "-c", "c", *N, ok=False).stderr, "kubectl logs says why there are none")
 
 
-def test_the_file_with_the_host_name_counts(c):
+def test_the_files_in_etc_count(c):
+    """The pod exceeds its limit only if all three files count."""
     c.apply(pod("hostname", NS, f"""  terminationGracePeriodSeconds: 1
   restartPolicy: Never
   containers:
   - name: c
     image: {IMAGE}
-    command: [/bin/sh, -ec, "{fill('/etc/hostname', 5)}; exec sleep 1000"]
+    command: [/bin/sh, -ec, "for f in hostname hosts resolv.conf; do head -c 1600000 /dev/zero >/etc/$f; done; exec sleep 1000"]
     resources: {{limits: {{ephemeral-storage: 4Mi}}}}
 """))
     check_evicted(c, "hostname", "Pod ephemeral local storage usage exceeds the total limit of containers 4Mi. ", False)
