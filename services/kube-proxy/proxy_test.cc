@@ -267,6 +267,34 @@ TEST_CASE("UDP flows to removed endpoints are deleted from conntrack") {
   CHECK(left() == std::set<std::string>{"198.51.100.7-198.51.100.7", "8.8.8.8-8.8.8.8"});
 }
 
+TEST_CASE("a namespace that changes UDP Services often delays only its own conntrack dumps") {
+  FakeKernel kernel;
+  Proxy proxy(kernel);
+  // Returns whether the sync has deleted a stale flow.
+  const auto dumps = [&](const std::vector<ServiceInput>& changed, std::int64_t now_ms) {
+    kernel.flows = {{*parse_ipv4(ip(0)), 80, *parse_ipv4("10.244.0.77")}};
+    REQUIRE(proxy.sync(kAround, changed, now_ms).ok());
+    return kernel.flows.empty();
+  };
+  int count = 0;
+  for (int i = 0; i < 100; ++i) {
+    count += dumps({numbered(i, kTwo, "", "UDP")}, i * 50);
+    CHECK(kernel.route({*parse_ipv4("10.244.0.9"), *parse_ipv4(ip(i)), 80, 17}).endpoints.size() == 2);
+  }
+  CHECK(count == DumpBudget::kBurst + 4);
+  CHECK(proxy.next_sync_in_ms() == 50);
+  CHECK(dumps({}, 5'000));
+  CHECK_FALSE(proxy.next_sync_in_ms());
+  for (int i = 100; i < 100 + DumpBudget::kBurst; ++i) {
+    CHECK_FALSE(dumps({numbered(i, kTwo, "", "UDP")}, 5'000));
+    ServiceInput other = numbered(i + 100, kTwo, "", "UDP");
+    other.name = "other/s";
+    CHECK(dumps({other}, 5'000));
+  }
+  CHECK(dumps({numbered(300, kTwo, "", "UDP")}, 6'000));  // it has not paid for the other namespace
+  CHECK_FALSE(dumps({}, 60'000));
+}
+
 TEST_CASE("UDP flows of a node port stay when another Service has the node's address as an external IP") {
   FakeKernel kernel;
   Proxy proxy(kernel);
@@ -510,6 +538,43 @@ TEST_CASE("a client keeps its endpoint when kube-proxy starts again") {
     CHECK(arrived);
   }
   CHECK(reached.size() == 1);  // the client always reached the same endpoint
+}
+
+TEST_CASE("new clients keep their endpoints when the affinity map is full") {
+  if (::unshare(CLONE_NEWNET) != 0 || std::system("ip link set lo up && ip addr add 192.0.2.1/24 dev lo &&"
+                                                  "ip route add 10.96.0.0/16 dev lo") != 0) {
+    WARN("SKIPPED: no right to make a network namespace, or no program `ip`");
+    return;
+  }
+  auto dataplane = make_nft_dataplane();
+  REQUIRE(dataplane.ok());
+  Proxy proxy(**dataplane);
+  ServiceInput service = numbered(0, R"({"addresses":["192.0.2.2"]},{"addresses":["192.0.2.3"]})",
+                                  R"("sessionAffinity":"ClientIP",)", "UDP");
+  service.slices.push_back(
+      make_slice(R"({"addresses":["192.0.2.4"]})", R"({"name":"http","port":9090,"protocol":"UDP"})"));
+  REQUIRE(proxy.sync(kAround, {service}, 0).ok());
+  netfilter::Transaction forged;
+  for (Address client = 1; client <= 65'535; ++client) {
+    forged.push_back(netfilter::AddElement{"clients/all/ns/s0",
+                                           netfilter::key_of(client, 17, 80) + std::string(4, '\0'),
+                                           netfilter::key_of(client), "", 600'000});
+  }
+  REQUIRE((*dataplane)->commit(forged).ok());
+  for (int client = 100; client < 200; ++client) {
+    for (std::uint16_t port = 4000; port < 4003; ++port)
+      Receiver(("192.0.2." + std::to_string(client)).c_str(), port).send(ip(0).c_str(), 80);
+  }
+  std::set<std::pair<Address, Address>> pairs;
+  std::set<std::string> endpoints;
+  const auto note = [&](const netfilter::Flow& flow) {
+    pairs.emplace(flow.source, flow.answers);
+    endpoints.insert(ipv4_text(flow.answers) + ":" + std::to_string(flow.answers_port));
+    return false;
+  };
+  REQUIRE((*dataplane)->forget_udp(note).ok());
+  CHECK(pairs.size() == 100);
+  CHECK(endpoints == std::set<std::string>{"192.0.2.2:8080", "192.0.2.3:8080", "192.0.2.4:9090"});
 }
 
 TEST_CASE("session affinity does not preallocate memory for clients") {
