@@ -111,6 +111,7 @@ void Registry::end_shutdown() {
   core_->workers.stop();
   core_->log_threads.stop();
   core_->store_threads.stop();
+  core_->account_tokens.stop();
 }
 
 http::GateDecision Registry::gate(http::Request& head) {

@@ -248,6 +248,8 @@ bool AccountTokens::complete_key() { return load().ok() && state_->keys.create()
 
 bool AccountTokens::is_writing_key() const { return state_->keys.is_writing(); }
 
+void AccountTokens::stop() { state_->keys.stop(); }
+
 Result<std::string> AccountTokens::issue(const TokenClaims& claims) const {
   COX_ASSIGN_OR_RETURN(const auto known, signing_key_of(state_->keys));
   const json::Value head = json::Value::object(

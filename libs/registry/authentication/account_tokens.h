@@ -45,6 +45,8 @@ class AccountTokens {
   // Begins to write the key, or its public part, if it is missing. Returns whether the key is missing.
   bool complete_key();
   bool is_writing_key() const;
+  // Waits for the thread that creates the key. Call it before closing the store.
+  void stop();
 
   // It can take a millisecond, so do not call it on an I/O thread.
   Result<std::string> issue(const TokenClaims& claims) const;

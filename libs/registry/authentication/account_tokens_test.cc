@@ -180,6 +180,27 @@ TEST_CASE("a new cluster creates an RSA key when it needs one, and an old cluste
   }
 }
 
+TEST_CASE("no thread writes the signing key after stop()") {
+  struct RefusingStore : FollowerStore {
+    using FollowerStore::FollowerStore;
+    void txn(store::Txn, TxnDone done) override {
+      ++writes;
+      done(make_error(ErrorCode::kUnavailable, "no leader"));
+    }
+    std::atomic<int> writes = 0;
+  };
+  Cluster cluster;
+  RefusingStore refusing(*cluster.store);
+  {
+    AccountTokens tokens(refusing);
+    REQUIRE(tokens.complete_key());
+    tokens.stop();
+    CHECK(refusing.writes == 1);
+    tokens.complete_key();
+  }
+  CHECK(refusing.writes == 1);
+}
+
 TEST_CASE("a cached token reads its objects again only after one of them has changed") {
   struct CountingStore : FollowerStore, store::ChangeFlags {
     explicit CountingStore(store::Store& leader) : FollowerStore(leader), below(leader) {}

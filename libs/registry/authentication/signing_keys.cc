@@ -100,8 +100,14 @@ bool SigningKeys::create() {
     if (!is_sent) *is_writing_ = false;
   };
   const std::lock_guard lock(creator_mutex_);
-  if (!contain(kTask, [&] { creator_ = std::jthread(generate); })) *is_writing_ = false;
+  if (is_stopped_ || !contain(kTask, [&] { creator_ = std::jthread(generate); })) *is_writing_ = false;
   return true;
+}
+
+void SigningKeys::stop() {
+  const std::lock_guard lock(creator_mutex_);
+  is_stopped_ = true;
+  if (creator_.joinable()) creator_.join();
 }
 
 void SigningKeys::publish(const Private& key) {

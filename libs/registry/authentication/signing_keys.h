@@ -42,6 +42,8 @@ class SigningKeys {
 
   // Begins to create the private key if there is none, and returns whether that is the case.
   bool create();
+  // Waits for the thread that creates the key, and starts no other.
+  void stop();
   bool is_writing() const { return *is_writing_; }
   // Begins to store the public key if it is missing. Earlier releases stored only the private key.
   void publish(const Private& key);
@@ -62,7 +64,8 @@ class SigningKeys {
   // A new key is kept until a key is stored, so that retries of a refused write are cheap. Guarded by mutex_.
   std::string unstored_pem_;
   std::mutex creator_mutex_;
-  std::jthread creator_;  // guarded by creator_mutex_; last, because it uses the other members
+  bool is_stopped_ = false;  // guarded by creator_mutex_
+  std::jthread creator_;     // guarded by creator_mutex_; last, because it uses the other members
 };
 
 }  // namespace coxswain::registry
