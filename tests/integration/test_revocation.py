@@ -35,9 +35,9 @@ def as_account(s, name):
     return {"context": s.tls(None), "headers": {"Authorization": f"Bearer {token}"}}
 
 
-def add_pod(s, name, secret):
+def add_pod(s, name, *names):
     created(s, "/api/v1/namespaces/default/pods", {"metadata": {"name": name}, "spec": {
-        "nodeName": "n", "imagePullSecrets": [{"name": secret}], "containers": [{"name": "c", "image": "i"}]}})
+        "nodeName": "n", "imagePullSecrets": [{"name": each} for each in names], "containers": [{"name": "c", "image": "i"}]}})
 
 
 def short_lived_administrator(s, seconds):
@@ -99,6 +99,32 @@ def test_a_node_reads_no_secret_from_before_its_pod(s):
         for query in (f"resourceVersion={version}&resourceVersionMatch=Exact", f"resourceVersion={version}&watch=1",
                       "limit=1&continue=" + base64.urlsafe_b64encode(token.encode()).decode().rstrip("=")):
             equal(Watch(s, f"{path}&{query}", headers=NODE).status, status, query)
+
+
+def test_the_oldest_pod_decides_where_a_node_may_resume(s):
+    add_pod(s, "z-old", "s", "u")
+    version = created(s, secrets(), {"metadata": {"name": "s"}})["metadata"]["resourceVersion"]
+    add_pod(s, "a-new", "s", "t", "u")
+    for name, status in (("s", 200), ("t", 410), ("u", 200), ("s", 200)):
+        equal(Watch(s, f"{secrets()}?fieldSelector=metadata.name={name}&resourceVersion={version}&watch=1", headers=NODE).status, status, name)
+
+
+def test_a_stalled_watch_gets_no_secret_from_between_two_pods(s):
+    add_pod(s, "first", "s")
+    stalled = watch(s, headers=NODE)
+    created(s, secrets(), {"metadata": {"name": "s"}})
+
+    def write(text):
+        equal(s.call("PUT", f"{secrets()}/s", {"metadata": {"name": "s"}, "stringData": {"a": text}}).status, 200, "the update")
+
+    for i in range(16):  # This is more than the buffers of the connection can hold.
+        write(str(i).ljust(700_000))
+    s.call("DELETE", "/api/v1/namespaces/default/pods/first?gracePeriodSeconds=0")
+    write("hidden"), write("current")
+    add_pod(s, "second", "s")
+    time.sleep(CHECK_SECONDS)
+    while event := stalled.next():
+        assert event["object"].get("data") != {"a": base64.b64encode(b"hidden").decode()}, "the node got the hidden value"
 
 
 main(globals())

@@ -68,15 +68,17 @@ bool NodeRelations::find_volume(const Catalogue& catalogue, std::string_view nod
          find_pod(catalogue, node, {.resource = "persistentvolumeclaims", .ns = ns, .name = claim});
 }
 
-bool NodeRelations::find_pod(const Catalogue& catalogue, std::string_view node, const Access& access) {
-  if (remembers(node, access)) return true;
+bool NodeRelations::find_pod(const Catalogue& catalogue, std::string_view node, const Access& access,
+                             store::Revision revision) {
+  if (const store::Revision since = related_since(node, access); since != 0 && since <= revision) return true;
   const CatalogueEntry* kind = catalogue.find("", "v1", "pods");
   store::RangeRequest range{.prefix = pods_of(access.ns), .limit = kPodsAtOnce};
   while (true) {
     const Result<store::RangeResult> pods = store_.range(range);
     if (!pods.ok() || pods->entries.empty()) return false;
     for (const store::EntryPtr& pod : pods->entries) {
-      if (is_on(*kind, *pod, node) && names(*pod, node, access)) return true;
+      if (pod->create_revision <= revision && is_on(*kind, *pod, node) && names(*pod, node, access))
+        return true;
     }
     if (!pods->more) return false;
     range.after = pods->entries.back()->key;
@@ -105,6 +107,9 @@ void NodeRelations::remember_all(const store::Entry& pod, std::string_view node,
                                  const std::vector<PodReference>& references) {
   const auto known = std::make_shared<const Pod>(Pod{std::string(pod.key), pod.create_revision});
   for (const PodReference& one : references) {
+    // An older pod is kept, because it gives access to more of the object's history.
+    const store::Revision since = related_since(node, {.resource = one.resource, .ns = ns, .name = one.name});
+    if (since != 0 && since <= pod.create_revision) continue;
     std::string key = key_of(node, one.resource, ns, one.name);
     Pods forgotten;  // destroyed after the lock is released
     const std::lock_guard lock(mutex_);

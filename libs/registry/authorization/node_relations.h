@@ -9,6 +9,7 @@
 #pragma once
 
 #include <cstddef>
+#include <limits>
 #include <memory>
 #include <mutex>
 #include <string>
@@ -23,6 +24,11 @@
 
 namespace coxswain::registry {
 
+// A pod gives its node no right to the values that a Secret or ConfigMap had before the pod existed.
+inline bool hides_history_from_nodes(std::string_view resource) {
+  return resource == "secrets" || resource == "configmaps";
+}
+
 // Thread-safe.
 class NodeRelations {
  public:
@@ -32,8 +38,11 @@ class NodeRelations {
   bool find(const Catalogue& catalogue, std::string_view node, const Access& access);
   // Like find(), but without a search, for I/O threads. If it returns false, call find().
   bool remembers(std::string_view node, const Access& access) { return related_since(node, access) != 0; }
-  // The revision that created the remembered pod, or 0 if none is remembered.
+  // The revision that created the remembered pod, or 0 if none is remembered. An older pod may exist.
   store::Revision related_since(std::string_view node, const Access& access);
+  // Like find(), for an object that pods reference. Pods that were created after `revision` do not count.
+  bool find_pod(const Catalogue& catalogue, std::string_view node, const Access& access,
+                store::Revision revision = std::numeric_limits<store::Revision>::max());
 
  private:
   // A cached pod stays valid while it exists, because it never changes its node or drops a reference.
@@ -43,7 +52,6 @@ class NodeRelations {
   };
   using Pods = TextMap<std::shared_ptr<const Pod>>;  // by node and object
 
-  bool find_pod(const Catalogue& catalogue, std::string_view node, const Access& access);
   bool find_volume(const Catalogue& catalogue, std::string_view node, std::string_view name);
   bool names(const store::Entry& pod, std::string_view node, const Access& access);
   void remember_all(const store::Entry& pod, std::string_view node, std::string_view ns,

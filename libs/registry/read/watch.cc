@@ -82,8 +82,9 @@ struct Watch : std::enable_shared_from_this<Watch> {
 
   // See watch_access.h.
   bool is_revocable = false;
-  bool checks_access = false;   // the watch is waiting for the result of a check
-  std::int64_t allowed_ms = 0;  // the time of the last successful check
+  bool checks_access = false;         // the watch is waiting for the result of a check
+  std::int64_t allowed_ms = 0;        // the time of the last successful check
+  store::Revision allowed_since = 0;  // an earlier event ends the watch
   store::Revision namespace_revision =
       0;  // the permission is for the namespace that existed at this revision
 
@@ -97,9 +98,13 @@ struct Watch : std::enable_shared_from_this<Watch> {
 
   ~Watch() { call->core.metrics.watchers.fetch_sub(1, std::memory_order_relaxed); }
 
+  bool has_watched_key(const store::Entry& entry) const {
+    return exact_key.empty() || entry.key == exact_key;
+  }
+
   // Recent objects carry their labels and fields as an attachment. Objects from the disk are parsed.
   bool passes(const store::Entry& entry) {
-    if (!exact_key.empty() && entry.key != exact_key) return false;
+    if (!has_watched_key(entry)) return false;
     if (selection.everything()) return true;
     if (entry.attachment() == nullptr || selection.reads_custom_fields()) {
       turn.add(entry.value.size());
@@ -373,6 +378,10 @@ struct Watch : std::enable_shared_from_this<Watch> {
     store::Revision last = revision;
     out.reserve(batch.events.size() * 3);
     for (const std::shared_ptr<const store::Event>& event : batch.events) {
+      if (event->revision < allowed_since && has_watched_key(*event->entry)) {
+        finish();
+        return true;  // an ended watch must not wait for events
+      }
       if (turn.enough() && event->revision != last) {
         // The remaining events are read again in the next pump(), so that they take no memory meanwhile.
         revision = last;
@@ -426,8 +435,10 @@ struct Watch : std::enable_shared_from_this<Watch> {
       const std::shared_ptr<Watch> self = weak.lock();
       if (self == nullptr) return;
       self->checks_access = false;
-      if (access == WatchAccess::kLost) return self->finish();
-      if (access == WatchAccess::kUnknown) return self->pump_in(kWatchAccessMs);
+      if (access.verdict == WatchAccess::kLost) return self->finish();
+      if (access.verdict == WatchAccess::kUnknown) return self->pump_in(kWatchAccessMs);
+      if (!self->stored.empty() && self->revision < access.since) return self->finish();
+      self->allowed_since = access.since;
       self->allowed_ms = self->call->core.clock.now_ms();
       self->send_events();
     });

@@ -27,23 +27,35 @@ CallPtr probe_of(const Call& watch) {
 }
 
 WatchAccess access_after(const api::Status& refusal) {
-  return refusal.code == 429 ? WatchAccess::kUnknown : WatchAccess::kLost;
+  return {refusal.code == 429 ? WatchAccess::kUnknown : WatchAccess::kLost};
 }
 
 void report_access(const Call& probe, const AccessChecked& done, WatchAccess access) {
   probe.exchange->take_turn(0, [done, access] { done(access); });
 }
 
+WatchAccess remembered_access(const Call& probe, const std::string& name) {
+  const store::Revision since =
+      probe.core.node_relations->related_since(*node_of(probe.user), access_to(probe.info, name));
+  if (since == 0) return {WatchAccess::kLost};
+  return {WatchAccess::kKept, hides_history_from_nodes(probe.info.resource) ? since : 0};
+}
+
 void check_relation(const CallPtr& probe, const AccessChecked& done) {
   const std::string name = selected_name(probe->info, probe->request());
-  if (probe->core.node_relations->remembers(*node_of(probe->user), access_to(probe->info, name)))
-    return done(WatchAccess::kKept);
+  if (const WatchAccess known = remembered_access(*probe, name); known.verdict == WatchAccess::kKept)
+    return done(known);
   const auto search = [probe, name, done] {
-    const bool is_related = probe->core.node_relations->find(*probe->catalogue, *node_of(probe->user),
-                                                             access_to(probe->info, name));
-    report_access(*probe, done, is_related ? WatchAccess::kKept : WatchAccess::kLost);
+    if (!probe->core.node_relations->find(*probe->catalogue, *node_of(probe->user),
+                                          access_to(probe->info, name)))
+      return report_access(*probe, done, {WatchAccess::kLost});
+    if (!hides_history_from_nodes(probe->info.resource))
+      return report_access(*probe, done, {WatchAccess::kKept});
+    // The pod must still exist in the watch's turn, because a node can delay its own turns.
+    probe->exchange->take_turn(0, [probe, name, done] { done(remembered_access(*probe, name)); });
   };
-  if (!probe->core.workers.submit(Lane::kOrdinary, probe->payer, search)) done(WatchAccess::kUnknown);
+  // The watch does not wait for room, because a node can keep its own queue full.
+  if (!probe->core.workers.submit(Lane::kOrdinary, probe->payer, search)) done({WatchAccess::kLost});
 }
 
 void check_probe(const CallPtr& probe, const AccessChecked& done) {
@@ -57,7 +69,7 @@ void check_probe(const CallPtr& probe, const AccessChecked& done) {
   }
   if (!passed.ok()) return done(access_after(passed.error()));
   if (probe->needs_relation) return check_relation(probe, done);
-  done(WatchAccess::kKept);
+  done({WatchAccess::kKept});
 }
 
 }  // namespace

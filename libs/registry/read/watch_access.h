@@ -17,10 +17,14 @@ inline constexpr std::int64_t kWatchAccessMs = 1'000;
 // False for an administrator with a certificate. The connection itself notices when a certificate expires.
 bool can_lose_access(const Call& watch);
 
-enum class WatchAccess : std::uint8_t {
-  kKept,
-  kLost,
-  kUnknown,  // the server is too busy to decide
+struct WatchAccess {
+  enum Verdict : std::uint8_t {
+    kKept,
+    kLost,
+    kUnknown,  // the server is too busy to decide
+  };
+  Verdict verdict = kLost;
+  store::Revision since = 0;  // the permission does not cover earlier events
 };
 
 // Finds out whether the same request would be accepted now. `done` runs on the connection's thread, at once

@@ -108,16 +108,14 @@ store::Revision past_revision_of(const RequestInfo& info, const http::Request& r
   return options->exact ? options->revision : 0;
 }
 
-// A pod gives its node no right to the values that a Secret or ConfigMap had before the pod existed. After
-// the answer 410, a client lists the current state.
-void go_on_as_related(const CallPtr& call, const std::string& name, void (*go_on)(const CallPtr&)) {
+void go_on_as_related(const CallPtr& call, void (*go_on)(const CallPtr&)) {
   if (call->audit != nullptr) call->audit->mark_allowed();
-  const RequestInfo& info = call->info;
-  const store::Revision past = past_revision_of(info, call->request());
-  if (past == 0 || (info.resource != "secrets" && info.resource != "configmaps")) return go_on(call);
-  const store::Revision since =
-      call->core.node_relations->related_since(*node_of(call->user), access_to(info, name));
-  if (since != 0 && past >= since) return go_on(call);
+  go_on(call);
+}
+
+// After the answer 410, a client lists the current state.
+void refuse_history(const CallPtr& call, store::Revision past, store::Revision since) {
+  if (call->audit != nullptr) call->audit->mark_allowed();
   respond_status(call, api::expired("too old resource version: " + std::to_string(past) + " (" +
                                     std::to_string(since) + ")"));
 }
@@ -207,13 +205,20 @@ api::ApiResult<void> authorize(Call& call, const http::Request& head, std::strin
 void when_related(const CallPtr& call, void (*go_on)(const CallPtr&)) {
   if (!call->needs_relation) return go_on(call);
   const std::string name = selected_name(call->info, call->request());
-  if (call->core.node_relations->remembers(*node_of(call->user), access_to(call->info, name)))
-    return go_on_as_related(call, name, go_on);
-  const auto search = [call, name, go_on] {
+  const store::Revision past =
+      hides_history_from_nodes(call->info.resource) ? past_revision_of(call->info, call->request()) : 0;
+  const store::Revision since =
+      call->core.node_relations->related_since(*node_of(call->user), access_to(call->info, name));
+  if (since != 0 && (past == 0 || since <= past)) return go_on_as_related(call, go_on);
+  const auto search = [call, name, past, go_on] {
     const std::string node(*node_of(call->user));
     const Access access = access_to(call->info, name);
-    if (call->core.node_relations->find(*call->catalogue, node, access))
-      return call->exchange->post(0, [call, name, go_on] { go_on_as_related(call, name, go_on); });
+    NodeRelations& relations = *call->core.node_relations;
+    if (relations.find(*call->catalogue, node, access)) {
+      if (past != 0 && !relations.find_pod(*call->catalogue, node, access, past))
+        return refuse_history(call, past, relations.related_since(node, access));
+      return call->exchange->post(0, [call, go_on] { go_on_as_related(call, go_on); });
+    }
     const std::string reason = "no relationship found between node '" + node + "' and this object";
     if (call->audit != nullptr) call->audit->mark_refused(reason);
     respond_status(call, api::forbidden({call->info.group, call->info.resource}, name,
