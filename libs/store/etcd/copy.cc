@@ -23,8 +23,7 @@ void Copy::load(std::unique_ptr<State> fresh, std::set<std::string> foreign, Rev
   } else {
     hub_->start(nullptr, revision - base, oldest);
   }
-  state_.replace(std::move(*fresh));
-  hub_->set_change_flags();
+  hub_->replace_state(&state_, std::move(*fresh));
   foreign_ = std::move(foreign);
   loaded_ = true;
   base_ = base;

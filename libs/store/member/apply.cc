@@ -180,7 +180,7 @@ Result<void> Member::adopt(const raft::Snapshot& snapshot) {
   check_.restart();
   restored_ = restored;
   if (raft::planted(raft::Mutant::kHistoryBeforeItsState)) history_->set_whole(true);
-  state_.replace(std::move(state));
+  hub_->replace_state(&state_, std::move(state));
   level_ = group_level(state_.snapshot().index, options_.first_level);
   own_history_ = {};
   own_history_.applied(state_.snapshot().index);

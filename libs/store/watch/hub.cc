@@ -169,7 +169,6 @@ void Hub::restart(Revision revision, Revision compacted, const std::function<voi
   {
     const std::lock_guard lock(mutex_);
     wakes = disarm_all();
-    set_all_flags();
     first_ = next_sequence() + 1;  // puts every watcher behind the ring
     gone.swap(ring_);
     bytes_ = 0;
@@ -357,9 +356,11 @@ void Hub::set_all_flags() {
   flags_.clear();
 }
 
-void Hub::set_change_flags() {
+void Hub::replace_state(State* state, State&& fresh) {
+  const auto old = state->snapshot();  // freed without the lock
   const std::lock_guard lock(mutex_);
   set_all_flags();
+  state->replace(std::move(fresh));
 }
 
 }  // namespace coxswain::store

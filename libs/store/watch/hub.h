@@ -56,8 +56,8 @@ class Hub : public std::enable_shared_from_this<Hub> {
   std::int64_t watchers() const;
 
   ChangeFlag change_flag(std::string_view key);
-  // restart() does this too. Call it if the state is replaced after restart().
-  void set_change_flags();
+  // Sets all change flags and replaces the state, so that no flag can be handed out between these steps.
+  void replace_state(State* state, State&& fresh);
 
  private:
   friend class HubWatcher;

@@ -57,7 +57,8 @@ TEST_CASE("a change flag is set by a write of its key, and when the state is rep
   for (int i = 0; i < 2'000; ++i) feed.hub->change_flag(std::to_string(i));
   CHECK(unused.expired());
   feed.apply("ab", 13);
-  const std::function<void()> changes[] = {[&] { feed.apply("a", 14); }, [&] { feed.hub->restart(20, 0); },
+  const std::function<void()> changes[] = {[&] { feed.apply("a", 14); },
+                                           [&] { feed.hub->replace_state(&feed.state, State()); },
                                            [&] { feed.hub->refuse("withheld"); }};
   for (const auto& change : changes) {
     CHECK_FALSE(flag->load());
