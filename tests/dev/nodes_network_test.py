@@ -12,6 +12,8 @@ ROOT = pathlib.Path(__file__).resolve().parents[2]
 STRANGER, FORGED, NODE, ITS_POD, LOCAL_POD = "192.0.2.1", "10.243.0.99", "10.243.0.2", "10.244.1.5", "10.244.0.5"
 SET_UP = f"""source {ROOT}/tools/dev/nodes.sh
 nodes_network_up
+iptables -N DOCKER-USER; iptables -I FORWARD -j DOCKER-USER
+iptables -A DOCKER-USER -o cox0 -j ACCEPT # as the kubelet does
 ip link add node up master coxnodes type veth peer name to-node
 ip link add cox0 up type veth peer name to-pod
 ip address add 10.244.0.1/24 dev cox0

@@ -14,7 +14,7 @@ extra_nodes() {
 # The nodes may reach everything except the containers in the user's own Docker networks.
 # Docker drops nothing if forwarding was on before it started, so the rules also keep out other machines and their forged packets.
 nodes_rules() {
-  "$@" filter FORWARD -s $NODES_NETWORK.0/24 ! -i cox+ -j DROP
+  "$@" mangle FORWARD -s $NODES_NETWORK.0/24 ! -i cox+ -j DROP # in `filter`, the kubelet accepts packets for pods first
   "$@" filter FORWARD -i $NODES_BRIDGE -o docker0 -m conntrack ! --ctstate DNAT,RELATED,ESTABLISHED -j DROP
   "$@" filter FORWARD -i $NODES_BRIDGE -o br-+ -m conntrack ! --ctstate DNAT,RELATED,ESTABLISHED -j DROP
   "$@" filter FORWARD -i $NODES_BRIDGE -j ACCEPT
