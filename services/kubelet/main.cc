@@ -12,6 +12,7 @@
 #include "libs/common/flags/command_line.h"
 #include "libs/common/log/log.h"
 #include "libs/common/pki/authorities.h"
+#include "libs/common/pki/identities.h"
 #include "services/kubelet/network/pod_network.h"
 #include "services/kubelet/node/claims.h"
 #include "services/kubelet/node/kernel_limits.h"
@@ -100,15 +101,18 @@ ServerSettings server_settings(const Flags& flags, client::ApiClient& api) {
   out.address = flags.address;
   out.port = static_cast<std::uint16_t>(flags.port);
   out.tls = {flags.cert, flags.key, flags.client_ca, true};
-  out.create_review = [&api](std::string_view kind, json::Value spec) -> Result<json::Value> {
+  // Logs and commands wait for a review, even if an earlier permission then takes the place of its answer.
+  // Only their reviews have a short deadline, because a timeout makes the kubelet change its api-server.
+  const auto impatient =
+      std::make_shared<client::ApiClient>(api.transport(), client::ApiClient::Options{.timeout_ms = 5'000});
+  out.create_review = [&api, impatient](std::string_view kind, json::Value spec) -> Result<json::Value> {
     const client::ResourceInfo tokens{"authentication.k8s.io", "v1", "TokenReview", "tokenreviews", false};
     const client::ResourceInfo access{"authorization.k8s.io", "v1", "SubjectAccessReview",
                                       "subjectaccessreviews", false};
-    auto review = api.create_json(kind == tokens.kind ? tokens : access, "",
-                                  json::Value::object({{"spec", std::move(spec)}}));
-    if (!review.ok())
-      return make_error(ErrorCode::kUnavailable,
-                        "the api-server could not check this request's permissions; try again");
+    client::ApiClient& reviewer = spec.get_string("user") == pki::kKubeletClientUser ? *impatient : api;
+    auto review = reviewer.create_json(kind == tokens.kind ? tokens : access, "",
+                                       json::Value::object({{"spec", std::move(spec)}}));
+    if (!review.ok()) return make_error(ErrorCode::kUnavailable, review.error().message);
     return *std::move(review);
   };
   return out;

@@ -15,6 +15,7 @@
 #include "libs/common/json/json.h"
 #include "libs/common/log/contain.h"
 #include "libs/common/log/log.h"
+#include "libs/common/log/throttle.h"
 #include "libs/common/metrics/metrics.h"
 #include "libs/common/threads/stream_threads.h"
 #include "libs/http/pauses.h"
@@ -70,7 +71,7 @@ class ServerImpl : public KubeletServer {
     options.address = settings.address;
     options.port = settings.port;
     options.tls = settings.tls;
-    options.tls.require_client_certificate = create_review_ == nullptr;
+    options.tls.require_client_certificate = false;  // a client may send a token instead
     options.io_threads = 1;
     options.max_body_bytes = kMaxBodyBytes;
     options.write_stall_timeout_ms = http::kLongestPauseMs;
@@ -94,7 +95,7 @@ class ServerImpl : public KubeletServer {
     if (is_from_api_server(request)) return handle_api_server(exchange);
     if (request.peer.common_name.empty() && http::find_header(request.headers, "Authorization").empty())
       return answer(*exchange, 401, "Unauthorized\n");
-    if (create_review_ == nullptr || subresource_for(request).empty())
+    if (subresource_for(request).empty())
       return answer(*exchange, 403, "Forbidden: only the api-server may request this path\n");
     const ReviewBook::Step step = reviews_.begin(request, system_clock().now_ms());
     if (step == ReviewBook::Step::kAllow) return route(exchange);
@@ -105,7 +106,6 @@ class ServerImpl : public KubeletServer {
   }
 
   void handle_api_server(const std::shared_ptr<http::Exchange>& exchange) {
-    if (create_review_ == nullptr) return route(exchange);
     using enum ApiServerReviews::Step;
     const auto step = api_server_reviews_.begin(exchange->request(), exchange, system_clock().now_ms());
     if (step == kAllow) return route(exchange);
@@ -129,7 +129,13 @@ class ServerImpl : public KubeletServer {
   Result<void> ask(const http::Request& request) {
     Result<void> allowed = make_error(ErrorCode::kInternal, "the review failed; try again");
     contain("review", [&] { allowed = review_request(create_review_, node_name_, request); });
-    return allowed;
+    if (allowed.ok() || allowed.error().code != ErrorCode::kUnavailable) return allowed;
+    // Only the log gets the cause, because the client may be a stranger.
+    if (failed_reviews_.due())
+      log_warning("the api-server could not check a request's permissions",
+                  {{"error", allowed.error().message}});
+    return make_error(ErrorCode::kUnavailable,
+                      "the api-server could not check this request's permissions; try again");
   }
 
   void review(const std::shared_ptr<http::Exchange>& exchange) {
@@ -346,6 +352,7 @@ class ServerImpl : public KubeletServer {
   UsageMeter meter_;
   StreamThreads usage_readers_;
   CreateReview create_review_;
+  LogThrottle failed_reviews_{60'000};
   ReviewBook reviews_;
   ApiServerReviews api_server_reviews_;
   StreamThreads reviewers_;

@@ -15,7 +15,7 @@ struct ServerSettings {
   std::string address = "0.0.0.0";
   std::uint16_t port = 10250;
   http::TlsConfig tls;
-  CreateReview create_review;  // null: only the api-server is served
+  CreateReview create_review;  // required
 };
 
 class KubeletServer {

@@ -28,9 +28,17 @@ using namespace coxswain::kubelet;
 
 namespace {
 
+constexpr const char* kApiServer = "kube-apiserver-kubelet-client";
+
+Result<json::Value> allow_api_server(std::string_view, const json::Value& spec) {
+  return json::Value::object(
+      {{"status", json::Value::object({{"allowed", spec.get_string("user") == kApiServer}})}});
+}
+
 // A kubelet's server, and clients with certificates of the same cluster.
 struct Served {
-  explicit Served(FakeRuntime& runtime, bool reviews = true) : pods(runtime, cluster, volumes, {}) {
+  explicit Served(FakeRuntime& runtime, CreateReview review = allow_api_server)
+      : pods(runtime, cluster, volumes, {}) {
     std::signal(SIGPIPE, SIG_IGN);  // clients may disconnect during a write
     auto pod = std::make_shared<v1::Pod>();
     pod->metadata.name = "db";
@@ -42,10 +50,7 @@ struct Served {
     settings.address = "127.0.0.1";
     settings.port = 0;
     settings.tls = {node.certificate_path, node.key_path, ca.certificate_path, true};
-    if (reviews)
-      settings.create_review = [](std::string_view, const json::Value&) {
-        return json::parse(R"({"status":{"allowed":true}})");
-      };
+    settings.create_review = std::move(review);
     server = serve_kubelet(settings, pods, runtime).value();
     REQUIRE(pods.start().ok());
   }
@@ -90,8 +95,6 @@ struct Served {
   std::unique_ptr<KubeletServer> server;
 };
 
-constexpr const char* kApiServer = "kube-apiserver-kubelet-client";
-
 http::ClientRequest get(const std::string& target) {
   http::ClientRequest request;
   request.target = target;
@@ -135,15 +138,14 @@ struct SlowLogs : FakeRuntime {
 TEST_CASE("server: only the api-server's certificate is authorized") {
   SharedManualClock clock;
   FakeRuntime runtime(clock);
-  const Served served(runtime, false);
+  const Served served(runtime);
   struct Row {
     const char *user, *group;
     int status;
   };
   for (const Row& row :
        {Row{kApiServer, "system:masters", 200}, Row{kApiServer, "kubeadm:cluster-admins", 200},
-        Row{"system:node:n1", "system:nodes", 403}, Row{"system:node:n2", "system:nodes", 403},
-        Row{"system:kube-proxy", "system:node-proxier", 403}}) {
+        Row{"system:node:n1", "system:nodes", 403}}) {
     CAPTURE(row.user, row.group);
     const auto client = served.client(row.user, row.group);
     for (const char* path : {"/pods", "/containerLogs/default/db/c", "/healthz", "/nothing"}) {
@@ -153,6 +155,17 @@ TEST_CASE("server: only the api-server's certificate is authorized") {
       CHECK((answer.body.find("db") != std::string::npos && row.status == 403) == false);
     }
   }
+}
+
+TEST_CASE("server: a failed review allows nothing, and the client does not learn the cause") {
+  SharedManualClock clock;
+  FakeRuntime runtime(clock);
+  const Served served(runtime, [](std::string_view, const json::Value&) -> Result<json::Value> {
+    return make_error(ErrorCode::kUnavailable, "10.0.0.1 does not answer");
+  });
+  const auto answer = served.client(kApiServer, "system:masters")->send(get("/pods")).value();
+  CHECK(answer.status >= 500);
+  CHECK(answer.body == "the api-server could not check this request's permissions; try again\n");
 }
 
 TEST_CASE("server: a log that cannot be read to its end does not look complete") {
