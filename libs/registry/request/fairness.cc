@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <ctime>
 
+#include "libs/common/base/cpu_time.h"
 #include "libs/common/base/strings.h"
 #include "libs/registry/custom/definition.h"
 #include "libs/registry/documents/stored_object.h"
@@ -19,9 +20,9 @@ constexpr std::size_t kSystemBytes = 256 * 1024;  // more than any lease or node
 constexpr std::int64_t kFullMs = 20;              // the retry interval while the workers' queue is full
 constexpr std::size_t kUnknown = static_cast<std::size_t>(-1);
 
-std::int64_t clock_us(clockid_t clock) {
+std::int64_t monotonic_us() {
   timespec time{};
-  clock_gettime(clock, &time);
+  clock_gettime(CLOCK_MONOTONIC, &time);
   return time.tv_sec * 1'000'000 + time.tv_nsec / 1000;
 }
 
@@ -33,15 +34,15 @@ std::int64_t processor_us(std::int64_t least_us, const Work& work) {
   constexpr std::int64_t kOldUs = 1'000;
   thread_local std::int64_t read_us = -kOldUs;
   thread_local std::int64_t spent_us = 0;
-  const std::int64_t began_us = clock_us(CLOCK_MONOTONIC);
+  const std::int64_t began_us = monotonic_us();
   if (began_us - read_us >= kOldUs) {
     read_us = began_us;
-    spent_us = clock_us(CLOCK_THREAD_CPUTIME_ID);
+    spent_us = thread_cpu_us();
   }
   work();
-  const std::int64_t ended_us = clock_us(CLOCK_MONOTONIC);
+  const std::int64_t ended_us = monotonic_us();
   if (ended_us - began_us < least_us) return 0;
-  const std::int64_t now_spent_us = clock_us(CLOCK_THREAD_CPUTIME_ID);
+  const std::int64_t now_spent_us = thread_cpu_us();
   // Subtracts the time between the last reading and this request, which other requests may have used.
   const std::int64_t used_us = now_spent_us - spent_us - (began_us - read_us);
   read_us = ended_us;

@@ -1,22 +1,13 @@
 #include "libs/registry/system/sieve_upkeep.h"
 
 #include <algorithm>
-#include <ctime>
 
+#include "libs/common/base/cpu_time.h"
 #include "libs/common/base/sleep.h"
 #include "libs/common/log/contain.h"
 #include "libs/registry/documents/selection.h"
 
 namespace coxswain::registry {
-namespace {
-
-std::int64_t upkeep_cpu_us() {
-  timespec time{};
-  ::clock_gettime(CLOCK_THREAD_CPUTIME_ID, &time);
-  return time.tv_sec * 1'000'000 + time.tv_nsec / 1000;
-}
-
-}  // namespace
 
 bool prepare_sieves(const store::Store& store, const Catalogue& catalogue, std::int64_t least_objects,
                     const std::function<bool()>& goes_on) {
@@ -43,10 +34,10 @@ void keep_sieves_prepared(const store::Store& store, const CurrentCatalogue& cat
     contain("preparation for selectors", [&] {
       const store::Revision revision = store.revision();
       if (revision - prepared < kLeastWrites || store.count("/registry/") < kLeastObjects) return;
-      const std::int64_t began_us = upkeep_cpu_us();
-      const auto has_time = [&] { return upkeep_cpu_us() - began_us < kSliceUs; };
+      const std::int64_t began_us = thread_cpu_us();
+      const auto has_time = [&] { return thread_cpu_us() - began_us < kSliceUs; };
       if (prepare_sieves(store, *catalogue.get(), kLeastObjects, has_time)) prepared = revision;
-      pause_ms = std::max(kBusyMs, (upkeep_cpu_us() - began_us) * kPauseFactor / 1000);
+      pause_ms = std::max(kBusyMs, (thread_cpu_us() - began_us) * kPauseFactor / 1000);
     });
   }
 }

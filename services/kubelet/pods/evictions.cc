@@ -1,10 +1,9 @@
 #include "services/kubelet/pods/evictions.h"
 
-#include <time.h>
-
 #include <algorithm>
 #include <utility>
 
+#include "libs/common/base/cpu_time.h"
 #include "libs/common/log/log.h"
 
 namespace coxswain::kubelet {
@@ -17,12 +16,6 @@ constexpr std::int64_t kCountPatienceMs = 30'000;  // how long a decision waits 
 constexpr std::int64_t kVictimPatienceMs = 60'000;
 // A node can have thousands of finished pods, so their measurements share one task queue (lane).
 constexpr const char* kLaneOfFinished = "finished pods";
-
-std::int64_t thread_processor_ms() {
-  timespec now{};
-  ::clock_gettime(CLOCK_THREAD_CPUTIME_ID, &now);
-  return now.tv_sec * 1000 + now.tv_nsec / 1'000'000;
-}
 
 bool has_disk_limits(const v1::Pod& pod) {
   const DiskLimits limits = disk_limits(pod);
@@ -110,7 +103,7 @@ void Evictions::measure(const Subject& subject, int shortage, const std::stop_to
     const std::lock_guard lock(mutex_);
     if (const auto own = measurements_.find(uid); own != measurements_.end()) own->second.has_turn = true;
   }
-  const std::int64_t began = now_ms(), began_processor = thread_processor_ms();
+  const std::int64_t began = now_ms(), began_cpu_us = thread_cpu_us();
   PodUse use = measure_disk(*subject.pod, *subject.footprint, volumes_, shortage != 0, stop);
   if (stop.stop_requested()) return;
   if (!subject.over) {
@@ -118,7 +111,7 @@ void Evictions::measure(const Subject& subject, int shortage, const std::stop_to
   }
   // Deleted files count only during a shortage, because Kubernetes does not count them for limits.
   if (shortage != 0) add_deleted_files(use, *subject.footprint, uid, volumes_, stop);
-  const std::int64_t ended = now_ms(), processor_ms = thread_processor_ms() - began_processor;
+  const std::int64_t ended = now_ms(), processor_ms = (thread_cpu_us() - began_cpu_us) / 1000;
   const std::lock_guard lock(mutex_);
   const auto own = measurements_.find(uid);
   if (own == measurements_.end()) return;
