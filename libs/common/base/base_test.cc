@@ -178,3 +178,8 @@ TEST_CASE("names differ if their sizes or any of their bytes do") {
       CHECK_FALSE(same_name(name, std::string(name).replace(at, 1, "b")));
   }
 }
+
+TEST_CASE("base64 refuses a foreign character at each position") {
+  for (std::size_t at = 0; at < 11; ++at)
+    CHECK_FALSE(coxswain::base64url_decode(std::string(11, 'A').replace(at, 1, "\xff")).has_value());
+}

@@ -43,8 +43,16 @@ std::array<std::int8_t, 256> make_table(const char* alphabet) {
 }
 
 std::optional<std::string> decode64(std::string_view text, const std::array<std::int8_t, 256>& table) {
-  std::string out;
-  out.reserve(text.size() * 3 / 4);
+  std::string out(text.size() * 3 / 4, '\0');
+  char* next = out.data();
+  for (; text.size() >= 4; text.remove_prefix(4)) {
+    const auto at = [&](std::size_t i) -> int { return table[static_cast<unsigned char>(text[i])]; };
+    const int three_bytes = at(0) << 18 | at(1) << 12 | at(2) << 6 | at(3);
+    if (three_bytes < 0) return std::nullopt;
+    *next++ = static_cast<char>(three_bytes >> 16);
+    *next++ = static_cast<char>(three_bytes >> 8);
+    *next++ = static_cast<char>(three_bytes);
+  }
   std::uint32_t group = 0;
   int bits = 0;
   for (const char c : text) {
@@ -54,7 +62,7 @@ std::optional<std::string> decode64(std::string_view text, const std::array<std:
     bits += 6;
     if (bits >= 8) {
       bits -= 8;
-      out += static_cast<char>((group >> bits) & 0xff);
+      *next++ = static_cast<char>((group >> bits) & 0xff);
     }
   }
   if (bits == 6 || (group & ((1U << bits) - 1)) != 0) return std::nullopt;

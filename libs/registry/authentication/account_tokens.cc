@@ -181,7 +181,6 @@ struct VerifiedToken {
     __builtin_prefetch(validity.bound.get());
     __builtin_prefetch(identity.name.data());
     __builtin_prefetch(identity.details.get());
-    for (std::size_t at = 0; at < token.size(); at += 64) __builtin_prefetch(&token[at]);
   }
 
   std::string token;
@@ -191,11 +190,52 @@ struct VerifiedToken {
   TokenValidity validity;
 };
 
-// Hashing a whole token would take longer than the rest of a lookup. No client can choose a signature.
-std::string_view end_of_signature(std::string_view token) {
-  constexpr std::size_t kBytes = 15;  // a string of this size needs no allocation
-  return token.substr(token.size() - std::min(token.size(), kBytes));
-}
+// A hash table whose slots point to a token's text and to its other data, so that both are loaded at the same
+// time. With a TextMap, a lookup waits for memory four times in a row.
+class VerifiedTokens {
+ public:
+  bool is_full() const { return size_ >= kMostVerified; }
+
+  VerifiedToken* find(std::string_view token) {
+    if (slots_.empty()) return nullptr;
+    const Slot& slot = slot_of(hash_of(token));
+    if (slot.verified == nullptr) return nullptr;
+    __builtin_prefetch(&slot.verified->identity);
+    __builtin_prefetch(&slot.verified->validity.bound);
+    for (std::size_t at = 0; at < slot.text.size(); at += 64) __builtin_prefetch(&slot.text[at]);
+    slot.verified->prefetch();
+    return slot.text == token ? slot.verified.get() : nullptr;
+  }
+
+  // The table must not be full.
+  void add(std::unique_ptr<VerifiedToken> verified) {
+    slots_.resize(kSlots);
+    const std::size_t hash = hash_of(verified->token);
+    slot_of(hash) = {hash, verified->token, std::move(verified)};
+    ++size_;
+  }
+
+ private:
+  static constexpr std::size_t kSlots = 2 * kMostVerified;
+  struct Slot {
+    std::size_t hash = 0;
+    std::string_view text;  // of `verified`
+    std::unique_ptr<VerifiedToken> verified;
+  };
+
+  // Hashing a whole token would take longer than the rest of a lookup. No client can choose a signature.
+  static std::size_t hash_of(std::string_view token) {
+    return hash_text(token.substr(token.size() - std::min<std::size_t>(token.size(), 15)));
+  }
+  Slot& slot_of(std::size_t hash) {
+    std::size_t at = hash % kSlots;
+    while (slots_[at].verified != nullptr && slots_[at].hash != hash) at = (at + 1) % kSlots;
+    return slots_[at];
+  }
+
+  std::vector<Slot> slots_;
+  std::size_t size_ = 0;
+};
 
 json::Value web_key(const SigningKeys::Public& key) {
   const pki::TokenKey::Numbers& numbers = key.numbers;
@@ -221,17 +261,10 @@ json::Value web_key(const SigningKeys::Public& key) {
 struct AccountTokens::State {
   explicit State(store::Store& store_in) : store(store_in), keys(store_in) {}
 
-  VerifiedToken* find(std::string_view token) {  // mutex held
-    const auto found = verified.find(end_of_signature(token));
-    if (found == verified.end()) return nullptr;
-    found->second.prefetch();
-    return found->second.token == token ? &found->second : nullptr;
-  }
-
   store::Store& store;
   SigningKeys keys;
   BriefMutex mutex;
-  TextMap<VerifiedToken> verified;  // by end_of_signature(); guarded by mutex
+  VerifiedTokens verified;  // guarded by mutex
 };
 
 AccountTokens::AccountTokens(store::Store& store) : state_(std::make_unique<State>(store)) {}
@@ -263,7 +296,7 @@ std::shared_ptr<const TokenClaims> AccountTokens::verify(std::string_view token,
   if (token.size() > kMostTokenBytes) return nullptr;
   {
     const std::lock_guard lock(state_->mutex);
-    if (VerifiedToken* found = state_->find(token))
+    if (VerifiedToken* found = state_->verified.find(token))
       return now_s < found->claims->expires_s ? found->claims : nullptr;
   }
   // The cheap checks come first, because clients without any permissions can send tokens, too.
@@ -275,13 +308,11 @@ std::shared_ptr<const TokenClaims> AccountTokens::verify(std::string_view token,
       !state_->keys.has_signed(key_id_in(token.substr(0, middle)), token.substr(0, end), *signature))
     return nullptr;
   const auto claims = std::make_shared<const TokenClaims>(*std::move(parsed));
-  TextMap<VerifiedToken> dropped;  // freed without the lock
+  VerifiedTokens dropped;  // freed without the lock
   const std::lock_guard lock(state_->mutex);
-  auto& verified = state_->verified;
-  if (verified.size() >= kMostVerified) verified.swap(dropped);
-  verified.max_load_factor(0.25F);  // each collision costs a miss of the processor's cache
-  verified.emplace(end_of_signature(token),
-                   VerifiedToken{std::string(token), claims, has_audience(*claims, kTokenIssuer)});
+  if (state_->verified.is_full()) std::swap(state_->verified, dropped);
+  state_->verified.add(std::make_unique<VerifiedToken>(
+      VerifiedToken{std::string(token), claims, has_audience(*claims, kTokenIssuer)}));
   return claims;
 }
 
@@ -289,7 +320,7 @@ std::optional<UserInfo> AccountTokens::user_of(std::string_view token, std::stri
                                                std::int64_t now_ms) {
   {
     const std::lock_guard lock(state_->mutex);
-    const VerifiedToken* found = state_->find(token);
+    const VerifiedToken* found = state_->verified.find(token);
     if (found != nullptr && found->validity.holds(now_ms) && found->is_for(audience))
       return found->identity.user();
   }
@@ -300,7 +331,7 @@ std::optional<UserInfo> AccountTokens::user_of(std::string_view token, std::stri
   TokenIdentity identity(*claims);
   UserInfo user = identity.user();
   const std::lock_guard lock(state_->mutex);
-  if (VerifiedToken* found = state_->find(token)) {
+  if (VerifiedToken* found = state_->verified.find(token)) {
     found->identity = std::move(identity);
     found->validity = std::move(validity);
   }
@@ -309,7 +340,7 @@ std::optional<UserInfo> AccountTokens::user_of(std::string_view token, std::stri
 
 bool AccountTokens::remembers(std::string_view token) const {
   const std::lock_guard lock(state_->mutex);
-  return state_->find(token) != nullptr;
+  return state_->verified.find(token) != nullptr;
 }
 
 Result<json::Value> AccountTokens::public_keys() const {

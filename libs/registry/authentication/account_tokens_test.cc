@@ -283,3 +283,18 @@ TEST_CASE("a TokenReview names the token, its pod and its node") {
   CHECK(extra(user, "credential-id").starts_with("JTI="));
   CHECK(extra(user, "credential-id") != extra(user_of_new_token(), "credential-id"));
 }
+
+TEST_CASE("the cache keeps 4096 tokens, and is then emptied") {
+  Cluster cluster;
+  const std::string pem = pki::TokenKey::make_pem(pki::TokenKey::Type::kElliptic).value();  // signs fast
+  REQUIRE(cluster.store->txn_wait({{}, {{store::Op::Type::kPut, std::string(kSigningKeyRow), pem}}}).ok());
+  AccountTokens tokens(*cluster.store);
+  std::vector<std::string> used;
+  const auto remembered_after = [&](int more) {
+    while (more-- > 0)
+      tokens.verify(used.emplace_back(*tokens.issue({.id = std::to_string(used.size()), .expires_s = 1})), 0);
+    return std::ranges::count_if(used, [&](const std::string& token) { return tokens.remembers(token); });
+  };
+  CHECK(remembered_after(4096) == 4096);
+  CHECK(remembered_after(2) == 2);
+}
