@@ -20,8 +20,8 @@ struct TokenUser {
 };
 
 // Returns the user of any kind of bearer token. Fails with 401 if the token is not valid for any of
-// `audiences`, and with 429 if that is not known yet. No audiences stand for this cluster's API, and the
-// result then need not name any.
+// `audiences`, and with 429 if that is not known yet. If `audiences` is empty, the token must be valid for
+// this cluster's API, and TokenUser::audiences may be empty.
 api::ApiResult<TokenUser> user_of_token(Core& core, std::string_view token,
                                         const std::vector<std::string>& audiences);
 
