@@ -180,6 +180,27 @@ TEST_CASE("a new cluster creates an RSA key when it needs one, and an old cluste
   }
 }
 
+TEST_CASE("no thread writes the signing key after stop()") {
+  struct RefusingStore : FollowerStore {
+    using FollowerStore::FollowerStore;
+    void txn(store::Txn, TxnDone done) override {
+      ++writes;
+      done(make_error(ErrorCode::kUnavailable, "no leader"));
+    }
+    std::atomic<int> writes = 0;
+  };
+  Cluster cluster;
+  RefusingStore refusing(*cluster.store);
+  {
+    AccountTokens tokens(refusing);
+    REQUIRE(tokens.complete_key());
+    tokens.stop();
+    CHECK(refusing.writes == 1);
+    tokens.complete_key();
+  }
+  CHECK(refusing.writes == 1);
+}
+
 TEST_CASE("a cached token reads its objects again only after one of them has changed") {
   struct CountingStore : FollowerStore, store::ChangeFlags {
     explicit CountingStore(store::Store& leader) : FollowerStore(leader), below(leader) {}
@@ -261,4 +282,19 @@ TEST_CASE("a TokenReview names the token, its pod and its node") {
   CHECK(extra(user, "node-uid") == node);
   CHECK(extra(user, "credential-id").starts_with("JTI="));
   CHECK(extra(user, "credential-id") != extra(user_of_new_token(), "credential-id"));
+}
+
+TEST_CASE("the cache keeps 4096 tokens, and is then emptied") {
+  Cluster cluster;
+  const std::string pem = pki::TokenKey::make_pem(pki::TokenKey::Type::kElliptic).value();  // signs fast
+  REQUIRE(cluster.store->txn_wait({{}, {{store::Op::Type::kPut, std::string(kSigningKeyRow), pem}}}).ok());
+  AccountTokens tokens(*cluster.store);
+  std::vector<std::string> used;
+  const auto remembered_after = [&](int more) {
+    while (more-- > 0)
+      tokens.verify(used.emplace_back(*tokens.issue({.id = std::to_string(used.size()), .expires_s = 1})), 0);
+    return std::ranges::count_if(used, [&](const std::string& token) { return tokens.remembers(token); });
+  };
+  CHECK(remembered_after(4096) == 4096);
+  CHECK(remembered_after(2) == 2);
 }
