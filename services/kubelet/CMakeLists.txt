@@ -10,7 +10,7 @@ coxswain_folder(kubelet_runtime network runtime/cri runtime/docker runtime/host
 coxswain_folder(kubelet node pods policies server volumes EXCEPT pods/fake_pod_api.cc
   DEPS cox_client cox_controllers cox_kubelet_runtime PRIVATE_DEPS cox_http_server cox_log cox_threads OpenSSL::Crypto)
 
-coxswain_executable(kubelet SRCS main.cc DEPS cox_kubelet cox_log cox_pki)
+coxswain_executable(kubelet SRCS main.cc DEPS cox_kubelet cox_log cox_metrics cox_pki)
 
 foreach(part IN ITEMS policies volumes)
   file(GLOB_RECURSE tests CONFIGURE_DEPENDS ${part}/test_*.cc ${part}/*_test.cc)

@@ -1,16 +1,20 @@
 // kubelet: runs the pods that are assigned to this node. This file chooses the container runtime.
 #include <unistd.h>
 
+#include <filesystem>
 #include <iostream>
 #include <thread>
 
 #include "libs/client/daemon_flags.h"
 #include "libs/client/informer.h"
+#include "libs/common/base/clock.h"
+#include "libs/common/base/sleep.h"
 #include "libs/common/base/strings.h"
 #include "libs/common/base/version.h"
 #include "libs/common/files/whole_file.h"
 #include "libs/common/flags/command_line.h"
 #include "libs/common/log/log.h"
+#include "libs/common/metrics/metrics.h"
 #include "libs/common/pki/authorities.h"
 #include "services/kubelet/network/pod_network.h"
 #include "services/kubelet/node/claims.h"
@@ -215,6 +219,21 @@ Result<void> run(const Flags& flags, Daemon& daemon) {
   return {};
 }
 
+// Keeps certificate_days_left up to date. `coxctl node join` puts the node's other certificates beside the
+// serving certificate. They are listed by name, because that folder also has temporary certificates.
+void report_certificates(const Flags& flags, const std::stop_token& stop) {
+  constexpr std::int64_t kDayMs = 24LL * 3600 * 1000;
+  std::vector<std::filesystem::path> files = {flags.cert, flags.client_ca};
+  for (const char* name : {"ca.crt", "kubelet.crt", "kube-proxy.crt", "coxswain-dns.crt"})
+    files.push_back(files.front().parent_path() / name);
+  do {
+    for (const std::filesystem::path& file : files) {
+      if (const Result<std::int64_t> end_ms = pki::certificate_end_unix_ms(file); end_ms.ok())
+        metrics::set_certificate_days_left(file.stem(), (*end_ms - system_clock().unix_ms()) / kDayMs);
+    }
+  } while (sleep_for_ms(60'000, stop));
+}
+
 void add_runtime_flags(CommandLine& line, Flags& flags) {
   line.add_option("--docker-socket", flags.docker_socket, "Docker Engine's unix socket")
       .capture_default_str();
@@ -285,7 +304,10 @@ int main_with(int argc, char** argv) {
         << "kubelet: --client-ca-file is the CA of the servers: use pki/client-ca.crt of an api-server\n";
     return 1;
   }
-  return run_daemon(flags.daemon, [&](Daemon& daemon) { return run(flags, daemon); });
+  return run_daemon(flags.daemon, [&](Daemon& daemon) {
+    const std::jthread certificates([&](const std::stop_token& stop) { report_certificates(flags, stop); });
+    return run(flags, daemon);
+  });
 }
 
 }  // namespace
