@@ -62,6 +62,12 @@ void add_name(const std::string& host, pki::CertificateRequest* request) {
   if (std::find(names.begin(), names.end(), host) == names.end()) names.push_back(host);
 }
 
+// `./dev up` records the name of this machine's node, which stays the same when the host name changes.
+std::string own_node_name(const CertificateOptions& options) {
+  const std::string recorded(trim(read_file(options.data_dir + "/node-name").value_or("")));
+  return recorded.empty() ? host_name() : recorded;
+}
+
 Result<void> prepare_node_users(const CertificateOptions& options, const pki::Authorities& ca,
                                 const std::string& node_name, Kubeconfigs& changed) {
   const User dns{"coxswain-dns-" + node_name, "system:coxswain-dns", {pki::kOnNodeGroupPrefix + node_name}};
@@ -189,13 +195,13 @@ Result<PreparedUsers> prepare_users(const CertificateOptions& options) {
   for (const User& user : users) COX_RETURN_IF_ERROR(prepare_user(options, ca, user, changed));
   // If the host name is not a valid node name, the kubelet needs --node-name and certificates from
   // `issue-node`.
-  if (const std::string own = host_name(); check_node_name(own).ok())
+  if (const std::string own = own_node_name(options); check_node_name(own).ok())
     COX_RETURN_IF_ERROR(prepare_node_users(options, ca, own, changed));
   return PreparedUsers{ca, std::move(changed)};
 }
 
 Result<void> publish_users(const CertificateOptions& options, const PreparedUsers& prepared) {
-  if (const std::string own = host_name(); check_node_name(own).ok())
+  if (const std::string own = own_node_name(options); check_node_name(own).ok())
     COX_RETURN_IF_ERROR(
         ensure_kubelet_serving(options, prepared.authorities, own, {"127.0.0.1", options.advertise_address}));
   return save_kubeconfigs(prepared.changed);

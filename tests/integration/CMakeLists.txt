@@ -4,3 +4,6 @@ foreach(theme IN ITEMS aggregation attack_classes audit authentication authoriti
     COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/test_${theme}.py $<TARGET_FILE:api-server>)
   set_tests_properties(integration_${theme} PROPERTIES TIMEOUT 300 LABELS integration SKIP_RETURN_CODE 77)
 endforeach()
+
+add_library(short_sleeps MODULE short_sleeps.cc)  # for test_expiry.py
+target_link_libraries(short_sleeps PRIVATE ${CMAKE_DL_LIBS})

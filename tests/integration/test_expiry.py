@@ -1,7 +1,8 @@
 #!/usr/bin/env python3
-"""A year in a drawer: a cluster starts again after all its certificates, except those of the CAs, have expired."""
+"""A running cluster renews its certificates. A stopped one starts again after all of them, except those of the CAs, have expired."""
 import contextlib
 import re
+import urllib.request
 
 from backends import *
 from test_authorities import CAS, joined_kubelet, running
@@ -10,14 +11,17 @@ from test_join import SECRETS, controllers, identity, join, new_token, node, ope
 from test_servers import Group
 
 
-def dated_2019(der, ca_key):
+def ending_in(s, pem, days):
     """Changes the dates of a certificate, and signs it again. `openssl x509` does that only for self-signed certificates."""
+    der = ssl.PEM_cert_to_DER_cert(pem.decode())
+    ca = next((name for name in CAS if f"coxswain-{name}".encode() in der), "ca")
+    ca_key, date = s.data / f"pki/{ca}.key", time.strftime("%y%m%d%H%M%SZ", time.gmtime(time.time() + days * 86400))
     end = 8 + int.from_bytes(der[6:8], "big")
-    signed, found = re.subn(rb"(\x17\x0d\d{12}Z){2}", b"\x17\x0d190101000000Z\x17\x0d191231000000Z", der[4:end])
+    signed, found = re.subn(rb"(\x17\x0d\d{12}Z){2}", b"\x17\x0d190101000000Z\x17\x0d" + date.encode(), der[4:end])
     equal(found, 1, "periods of validity")
     algorithm, signature = der[end:end + 2 + der[end + 1]], openssl("dgst", "-sha256", "-sign", ca_key, stdin=signed)
     body = signed + algorithm + bytes([3, len(signature) + 1, 0]) + signature
-    return der[:2] + len(body).to_bytes(2, "big") + body
+    return ssl.DER_cert_to_PEM_cert(der[:2] + len(body).to_bytes(2, "big") + body).encode()
 
 
 def expire(s, folder):
@@ -26,9 +30,7 @@ def expire(s, folder):
         if file.stem in CAS:
             continue
         valid = file.read_bytes()
-        der = ssl.PEM_cert_to_DER_cert(valid.decode())
-        ca = next((name for name in CAS if f"coxswain-{name}".encode() in der), "ca")
-        expired = ssl.DER_cert_to_PEM_cert(dated_2019(der, s.data / f"pki/{ca}.key")).encode()
+        expired = ending_in(s, valid, -365)
         file.write_bytes(expired)
         for config in folder.glob("kubeconfig/*.conf"):
             config.write_bytes(config.read_bytes().replace(base64.b64encode(valid), base64.b64encode(expired)))
@@ -42,6 +44,65 @@ def verify(s):
 def await_kubelet(s, name):
     wait_until(f"the kubelet of {name} has reported its port, and the api-server reaches it", 60,
                lambda: s.call("GET", f"/api/v1/nodes/{name}/proxy/pods").status == 200)
+
+
+def hurried(s, sleep_s, command):
+    """Returns a command whose sleeps of this length end almost at once (short_sleeps.cc)."""
+    library = pathlib.Path(s.binary).resolve().parents[1] / "tests/integration/libshort_sleeps.so"
+    check(library.exists(), f"{library} is missing: run ./dev build")
+    return ["env", f"LD_LIBRARY_PATH={library.parent}", f"LD_PRELOAD={library.name}", f"SHORTENED_SLEEP_S={sleep_s}", *command]
+
+
+def age(s, file):
+    """Leaves the certificate 20 whole days, and returns it. A running daemon never sees half of the file."""
+    aged = ending_in(s, file.read_bytes(), 20.9)
+    file.with_suffix(".aged").write_bytes(aged)
+    file.with_suffix(".aged").replace(file)
+    return aged
+
+
+def check_renewals(s, folder, servers, clients):
+    for _ in range(2):  # the first renewal may be the one at the daemon's start
+        files = {name: folder / f"pki/{name}.crt" for name in (*servers, *clients)}
+        for file, aged in [(file, age(s, file)) for file in files.values()]:
+            wait_until(f"{file.name} is renewed", 30, lambda: file.read_bytes() != aged)
+            openssl("x509", "-checkend", 300 * 86400, "-in", file)
+        for name in clients:
+            config = folder / f"kubeconfig/{name.removesuffix('-client')}.conf"
+            wait_until(f"{config.name} is renewed", 30, lambda: base64.b64encode(files[name].read_bytes()) in config.read_bytes())
+
+
+@starts_itself
+def test_a_running_server_renews_its_node_after_the_host_name_has_changed(s):
+    subprocess.run([s.binary, "issue-node", "old-name", "--ip", "127.0.0.1", "--data-dir", s.data], check=True, capture_output=True)
+    (s.data / "node-name").write_text("old-name\n")  # as `./dev up` does
+    s.arguments = lambda port: hurried(s, 60, Server.arguments(s, port))
+    s.start()
+    check_renewals(s, s.data, ["apiserver", "kubelet-old-name"], ["admin-client", "kubelet-old-name-client", "coxswain-dns-old-name-client"])
+    wait_until("the server presents its new certificate", 30,
+               lambda: ssl.get_server_certificate(("127.0.0.1", s.port)) == (s.data / "pki/apiserver.crt").read_text())
+
+
+def test_a_joined_node_shows_the_days_left_and_keeps_renewing(s):
+    folder, clients, kubelet = s.home / "a", ["kubelet", "kube-proxy", "coxswain-dns"], joined_kubelet(s, free_port())
+
+    def days_left():
+        direct = urllib.request.build_opener(urllib.request.ProxyHandler({}))
+        with direct.open(f"http://{kubelet[kubelet.index('--healthz-bind-address') + 1]}/metrics", timeout=20) as answer:
+            return {name: int(days) for name, days in re.findall(r'certificate_days_left\{name="(.*)"\} (.*)', answer.read().decode())}
+
+    with controllers(s):
+        succeeds(join(s, "a", "worker", *new_token(s)))
+        with running(hurried(s, 60, kubelet)):
+            wait_until("the metric", 30, lambda: set(days_left()) == {"ca", "client-ca", "kubelet-serving", *clients})
+            age(s, folder / "pki/kube-proxy.crt")
+            wait_until("the metric follows the file", 30, lambda: days_left()["kube-proxy"] <= 20)
+            check(300 < days_left()["kubelet"] <= 365, f"a new certificate: {days_left()}")
+        with running(hurried(s, 3600, [pathlib.Path(s.binary).parent / "coxctl", "node", "renew", "--forever", "--data-dir", folder])):
+            wait_until("the first round", 30, lambda: base64.b64encode((folder / "pki/kube-proxy.crt").read_bytes())
+                       in (folder / "kubeconfig/kube-proxy.conf").read_bytes())
+            check_renewals(s, folder, ["kubelet-serving"], clients)
+    equal(who(s, context=identity(s, "a", "kubelet")), "system:node:worker", "the renewed certificate")
 
 
 def test_daemons_and_nodes_work_again(s):

@@ -89,6 +89,7 @@ machine_release() {
 # --- the node -----------------------------------------------------------------------------------------------
 
 # node_name: prints the host name from the cluster's first start. With a new name the machine would become a second node, without its pods.
+# The api-server reads the file, too, to renew the certificates of this node.
 node_name() {
   local file=$COXSWAIN_HOME/node-name names=()
   if [ ! -s "$file" ]; then
