@@ -160,6 +160,7 @@ def use_exec(s):
     kubelet(s).handle = shout
     answer = s.exchange(EXEC_REQUEST + b"hello\n")
     check(answer.startswith(b"HTTP/1.1 101") and answer.endswith(b"HELLO\n"), f"the upgrade: {answer}")
+    equal(answer.lower().count(b"\r\naudit-id: "), 1, "the Audit-Id headers of the upgrade")
 
 
 def attack_webhook_redirect(s):

@@ -91,6 +91,7 @@ def test_a_log_passes_over_a_web_socket(s):
     created(s, f"{DEFAULT}/pods", {"metadata": {"name": "web"}, "spec": {"nodeName": "n", "containers": [{"name": "c", "image": "i"}]}})
     log = WebSocket(s, f"{DEFAULT}/pods/web/log", ["Sec-WebSocket-Protocol: binary.k8s.io"])
     equal((log.status, log.headers.get("sec-websocket-protocol")), (101, "binary.k8s.io"), "the handshake")
+    check(log.headers.get("audit-id"), "the handshake has an Audit-Id")
     received = b""
     while (frame := log.next())[0] == 2:  # a binary message
         received += frame[1]

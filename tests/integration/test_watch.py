@@ -143,6 +143,7 @@ def test_web_socket(s):
     path = MAPS + "?watch=1&resourceVersion=0&labelSelector="
     watch = WebSocket(s, path, ["Origin: http://localhost"])
     equal((watch.status, watch.headers.get("sec-websocket-accept")), (101, "s3pPLMBiTxaQ9kYGzzhZRbK+xOo="), "the handshake")
+    check(watch.headers.get("audit-id"), "the handshake has an Audit-Id")
     watch.send(9, b"are you there")
     seen, pongs = set(), []
     while len(seen) < 2 or not pongs:

@@ -43,7 +43,8 @@ class WebSocketExchange final : public http::Exchange, public http::Pausable {
 
   void allow_pauses(std::int64_t longest_ms) override { http::allow_pauses(*inner_, longest_ms); }
 
-  void begin(int, http::Headers) override {
+  void begin(int, http::Headers headers) override {
+    handshake_.emplace_back("Audit-Id", http::find_header(headers, "Audit-Id"));
     inner_->begin(101, std::move(handshake_));
     // Upstream begins a log with an empty message, which tells the client that the pod was found.
     if (messages_ == Messages::kBytes || messages_ == Messages::kBase64Text)
