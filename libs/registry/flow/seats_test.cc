@@ -6,6 +6,7 @@
 #include "libs/common/base/clock.h"
 #include "libs/registry/flow/defaults.h"
 #include "libs/registry/flow/schema.h"
+#include "libs/registry/request/priority.h"
 
 namespace coxswain::registry {
 namespace {
@@ -25,6 +26,34 @@ struct Hall {
   Seats seats;
   std::deque<Seats::Request> requests;
 };
+
+TEST_CASE("a request for a collection takes seats for the objects that it may have to read") {
+  const struct {
+    const char* verb;
+    std::int64_t objects;
+    decltype(http::Request::query) query;
+    std::int64_t seats;
+  } rows[] = {
+      {"list", 999, {}, 1},
+      {"list", 1'000, {}, 2},
+      {"list", 1'000'000, {}, 10},
+      {"list", 5'000, {{"limit", "500"}}, 1},
+      {"list", 5'000, {{"limit", "9000"}}, 6},
+      {"list", 5'000, {{"limit", "-1"}}, 6},
+      {"list", 5'000, {{"limit", "1"}, {"labelSelector", "a"}}, 6},
+      {"list", 5'000, {{"limit", "1"}, {"fieldSelector", "metadata.name!=a"}}, 6},
+      {"list", 5'000, {{"fieldSelector", "metadata.name=a"}}, 1},
+      {"deletecollection", 5'000, {}, 6},
+  };
+  for (const auto& row : rows) {
+    RequestInfo info;
+    info.verb = row.verb;
+    http::Request request;
+    request.query = row.query;
+    INFO("row " << &row - rows);
+    CHECK(seats_for_collection(info, request, row.objects) == row.seats);
+  }
+}
 
 TEST_CASE("seats: the default levels get the same seats as in Kubernetes") {
   std::string seen;

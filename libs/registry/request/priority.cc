@@ -26,18 +26,11 @@ struct FlowTicket {
 
 namespace {
 
-// Kubernetes counts one seat for 100 listed objects. Here, lists send stored bytes, and cost much less.
 std::int64_t seats_of(const Call& call) {
-  constexpr std::int64_t kObjectsOfSeat = 1'000, kMostSeats = 10;
   if (call.resource == nullptr || (call.info.verb != "list" && call.info.verb != "deletecollection"))
     return 1;
-  const http::Request& request = call.request();
-  std::int64_t objects = call.core.store.count(key_prefix(*call.resource, call.info.ns));
-  if (objects < kObjectsOfSeat || !selected_name(call.info, request).empty()) return 1;
-  const std::int64_t limit = parse_int64(request.query_value("limit")).value_or(0);
-  if (limit > 0 && !request.has_query("labelSelector") && !request.has_query("fieldSelector"))
-    objects = std::min(objects, limit);
-  return std::min(1 + objects / kObjectsOfSeat, kMostSeats);
+  return seats_for_collection(call.info, call.request(),
+                              call.core.store.count(key_prefix(*call.resource, call.info.ns)));
 }
 
 std::string flow_of(const Call& call, const FlowSchema& schema) {
@@ -55,6 +48,17 @@ void refuse_seats(const CallPtr& call) {
 }
 
 }  // namespace
+
+// Kubernetes counts one seat for 100 listed objects. Here, lists send stored bytes, and cost much less.
+std::int64_t seats_for_collection(const RequestInfo& info, const http::Request& request,
+                                  std::int64_t objects) {
+  constexpr std::int64_t kObjectsOfSeat = 1'000, kMostSeats = 10;
+  if (objects < kObjectsOfSeat || !selected_name(info, request).empty()) return 1;
+  const std::int64_t limit = parse_int64(request.query_value("limit")).value_or(0);
+  if (limit > 0 && !request.has_query("labelSelector") && !request.has_query("fieldSelector"))
+    objects = std::min(objects, limit);
+  return std::min(1 + objects / kObjectsOfSeat, kMostSeats);
+}
 
 void when_seated(const CallPtr& call, Call::Handler go_on) {
   if (call->from_inside || is_long_running(call->info)) return go_on(call);
