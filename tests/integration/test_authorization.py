@@ -1,8 +1,12 @@
 """The api-server does only what it has authorized, however a request is spelled."""
+import concurrent.futures
 import itertools
 
 from backends import *
+from test_authorities import listens, running
 from test_clients import rss_mib
+from test_daemons import arguments
+from test_hardening import get
 
 SECRETS = "namespaces/default/secrets"
 
@@ -174,6 +178,38 @@ def test_the_subjects_of_a_binding_do_not_copy_a_long_role_name(s):
     for path, name in (("rolebindings/l0", "l0-0"), (f"roles/{long}a", "l1-0")):
         s.call("DELETE", f"{rbac}/{path}")
         wait_until(f"{name} loses the role", 30, lambda: not review(name)["allowed"])
+
+
+def test_the_right_to_bind_one_role_covers_no_other(s):
+    group = "rbac.authorization.k8s.io"
+    bob = user(s, "bob", {"apiGroups": [group], "resources": ["rolebindings", "roles"], "verbs": ["create"]},
+               {"apiGroups": [group], "resources": ["clusterroles"], "verbs": ["bind"], "resourceNames": ["one"]})
+    local, rules = f"/apis/{group}/v1/namespaces/default", [{"apiGroups": [""], "resources": ["secrets"], "verbs": ["get"]}]
+    for kind, name, status in (("ClusterRole", "one", 201), ("ClusterRole", "other", 403), ("Role", "one", 403)):
+        created(s, f"{local}/roles" if kind == "Role" else f"/apis/{group}/v1/clusterroles", {"metadata": {"name": name}, "rules": rules})
+        binding = {"metadata": {"generateName": "b-"}, "roleRef": {"kind": kind, "name": name}, "subjects": [{"kind": "User", "name": "jane"}]}
+        equal(s.call("POST", f"{local}/rolebindings", binding, context=bob).status, status, f"a binding to the {kind} {name}")
+    equal(s.call("POST", f"{local}/roles", {"metadata": {"name": "copy"}, "rules": rules}, context=bob).status, 403, "a role with the same rules")
+
+
+def test_openapi_needs_a_permission(s):
+    def statuses():
+        return {s.call("GET", f"/openapi/{path}", headers={"Impersonate-User": "bob"}).status for path in ("v2", "v3", "v3/api/v1")}
+
+    equal(statuses(), {200}, "with the default roles")
+    equal(patch(s, "/apis/rbac.authorization.k8s.io/v1/clusterrolebindings/system:discovery", {"subjects": []}).status, 200, "a patch")
+    wait_until("all documents are forbidden", 30, lambda: statuses() == {403})
+
+
+def test_each_subresource_of_nodes_opens_one_path_of_the_kubelet(s):
+    paths, port = {"stats": "/stats/summary", "pods": "/pods", "healthz": "/healthz", "metrics": "/metrics/resource"}, free_port()
+    # The kubelet delays each refusal, so the requests run in parallel.
+    with running(arguments(s, "kubelet", port=port)), concurrent.futures.ThreadPoolExecutor(16) as pool:
+        users = {name: user(s, name, {"apiGroups": [""], "resources": [f"nodes/{name}"], "verbs": ["get"]}) for name in paths}
+        wait_until("the kubelet listens", 30, lambda: listens(port))
+        answers = {(name, path): pool.submit(get, port, path, users[name]) for name in paths for path in paths.values()}
+        for (name, path), answer in answers.items():
+            equal(answer.result(), 200 if path == paths[name] else 403, f"{path} with nodes/{name}")
 
 
 main(globals())
