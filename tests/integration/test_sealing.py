@@ -1,7 +1,11 @@
 #!/usr/bin/env python3
 """Secrets are encrypted at rest: on the disk, in snapshots and in etcd; rotation, restores and lost keys."""
+import threading
+
+from backends import created
+from kms_plugin import KmsPlugin
 from server import *
-from test_daemons import arguments as daemon_arguments
+from test_daemons import arguments as daemon_arguments, node_name
 from test_etcd import On
 from test_store_admin import coxctl, restored_server
 
@@ -27,6 +31,40 @@ def secrets(s, query=""):
 
 def keys(s):
     return s.call("GET", "/store/v1/keys").json()
+
+
+def all_have_key(s, number):
+    status = keys(s)
+    return status["dataKeys"][-1]["number"] == number and not status["plainSecrets"] and not any(k["secrets"] for k in status["dataKeys"][:-1])
+
+
+class Writers:
+    """Each writer changes a Secret of its own, and creates others, through one api-server."""
+
+    def __init__(self, servers):
+        self.stop, self.acknowledged, self.failed = threading.Event(), {}, []
+        self.threads = [threading.Thread(target=self.write, args=(s, f"w{i}")) for i, s in enumerate(servers)]
+        for thread in self.threads:
+            thread.start()
+
+    def write(self, s, own):
+        connection, n = s.connect(timeout=60), 0
+        put_secret(s, own, connection=connection)
+        while not self.stop.wait(0.005):
+            n += 1
+            name, value = (own if n % 2 else f"{own}-{n}"), f"{CANARY}-{n}"
+            self.acknowledged.pop(name, None)
+            answer = (s.call("PATCH", f"{SECRETS}/{own}", json.dumps({"stringData": {"v": value}}), MERGE, connection=connection)
+                      if name == own else put_secret(s, name, value, connection=connection))
+            if answer.status < 300:
+                self.acknowledged[name] = value
+            elif answer.status not in (429, 503, 504):  # any request can get these codes while the leader changes
+                self.failed.append(answer.body)
+
+    def end(self):
+        self.stop.set()
+        for thread in self.threads:
+            thread.join()
 
 
 def ask_for_token(s):
@@ -134,13 +172,53 @@ def test_in_an_external_etcd(s):
         equal(files_with(s.home, CANARY), [], "files with the Secret")
 
 
+@starts_itself
+def test_the_master_key_is_in_a_kms(s):
+    path = s.home / "kms.sock"
+    plugin, s.flags = KmsPlugin(path), [f"--kms-endpoint=unix://{path}"]
+    s.start()
+    equal(put_secret(s, "a").status, 201, "a Secret")
+    equal(keys(s)["masterKey"], "kms:first", "the master key")
+    plugin.key_id = b"second"
+    coxctl(s, "store", "keys", "rotate")
+    equal(keys(s)["masterKey"], "kms:second", "the master key after a rotation")
+    s.stop(signal.SIGKILL)
+    equal((files_with(s.home, CANARY), (s.data / "pki/secrets.key").exists()), ([], False), "files with the Secret, and a key file")
+    hidden = path.rename(s.home / "hidden.sock")
+    s.start()
+    answer = s.call("GET", SECRETS + "/a")
+    check(answer.status == 503 and b"KMS" in answer.body, f"without the plugin: {answer.body}")
+    hidden.rename(path)
+    wait_until("the Secret is read without a restart", 30, lambda: secrets(s) == {"a": CANARY})
+
+
+def test_rotations_under_writes(s):
+    writers = Writers([s] * 4)
+    try:
+        for number in (2, 3):
+            count = len(writers.acknowledged)
+            wait_until("the writers write", 30, lambda: len(writers.acknowledged) > count + 40)
+            coxctl(s, "store", "keys", "rotate")
+            check(all_have_key(s, number), f"all Secrets have the data key {number}")
+        check(all(thread.is_alive() for thread in writers.threads), "the writers still write")
+    finally:
+        writers.end()
+    equal(writers.failed, [], "writes that failed")
+    s.stop(signal.SIGKILL)
+    s.start()
+    equal(secrets(s), writers.acknowledged, "the Secrets after a restart")
+    equal(files_with(s.home, CANARY), [], "files with a Secret")
+
+
 def test_other_daemons_have_no_secret_in_their_memory(s):
     def apply(name):  # like kubectl, which repeats the values in an annotation
         note = {"kubectl.kubernetes.io/last-applied-configuration": json.dumps({"stringData": {"v": CANARY * 20}})}
         equal(s.call("POST", SECRETS, {"metadata": {"name": name, "annotations": note}, "stringData": {"v": CANARY * 20}}).status, 201, name)
     apply("listed-4c1d")
     quotas = "/api/v1/namespaces/default/resourcequotas"
-    manager, scheduler = (subprocess.Popen(daemon_arguments(s, name), stderr=subprocess.DEVNULL) for name in ("controller-manager", "scheduler"))
+    commands = [daemon_arguments(s, name) for name in ("controller-manager", "scheduler", "kubelet")]
+    commands.append(daemon_arguments(s, "coxswain-ingress", "--node-name", node_name(s)))
+    manager, _, kubelet, ingress = daemons = [subprocess.Popen(command, stderr=subprocess.DEVNULL) for command in commands]
     try:
         s.call("POST", quotas, {"metadata": {"name": "q"}, "spec": {"hard": {"secrets": "9"}}})
         wait_until("the Secret is counted", 30, lambda: s.call("GET", quotas + "/q").json()["status"]["used"]["secrets"] == "1")
@@ -148,10 +226,17 @@ def test_other_daemons_have_no_secret_in_their_memory(s):
                    lambda: s.call("GET", "/apis/coordination.k8s.io/v1/namespaces/kube-system/leases/kube-scheduler").status == 200)
         apply("watched-9e2b")
         wait_until("the garbage collector knows the name", 30, lambda: in_memory(manager, "watched-9e2b"))
-        for daemon in (manager, scheduler):
+        # These later objects show that the daemons have caught up, and that the search works. The ingress reads all TLS Secrets.
+        created(s, SECRETS, {"metadata": {"name": "tls"}, "type": "kubernetes.io/tls", "stringData": {"tls.crt": "", "tls.key": "key-62af"}})
+        for name, node, volumes in (("other", "other", [{"name": "v", "secret": {"secretName": "listed-4c1d"}}]), ("own-83d0", node_name(s), [])):
+            pod = {"metadata": {"name": name}, "spec": {"nodeName": node, "containers": [{"name": "c", "image": "i"}], "volumes": volumes}}
+            wait_until("a pod", 30, lambda: created(s, "/api/v1/namespaces/default/pods", pod))
+        wait_until("the ingress has the TLS key", 30, lambda: in_memory(ingress, "key-62af"))
+        wait_until("the kubelet knows its pod", 30, lambda: in_memory(kubelet, "own-83d0"))
+        for daemon in daemons:
             equal(in_memory(daemon, CANARY, encoded(CANARY * 3)), set(), f"the memory of {daemon.args[0]}")
     finally:
-        for daemon in (manager, scheduler):
+        for daemon in daemons:
             daemon.kill()
             daemon.wait()
 

@@ -4,50 +4,15 @@
 COXSWAIN_OLDER_API_SERVER names the api-server of a real earlier release, instead of the one of tests/chaos.
 """
 import concurrent.futures
-import threading
 
 from server import *
-from test_sealing import CANARY, MERGE, SECRETS, accepts, encoded, files_with, keys, new_token, put_secret, secrets
+from test_sealing import CANARY, SECRETS, Writers, accepts, all_have_key, encoded, files_with, keys, new_token, put_secret, secrets
 from test_store_admin import Group, coxctl, with_group
-
-
-class Writers:
-    """Each writer changes a Secret of its own, and creates others, through one api-server."""
-
-    def __init__(self, servers):
-        self.stop, self.acknowledged, self.failed = threading.Event(), {}, []
-        self.threads = [threading.Thread(target=self.write, args=(s, f"w{i}")) for i, s in enumerate(servers)]
-        for thread in self.threads:
-            thread.start()
-
-    def write(self, s, own):
-        connection, n = s.connect(timeout=60), 0
-        put_secret(s, own, connection=connection)
-        while not self.stop.wait(0.005):
-            n += 1
-            name, value = (own if n % 2 else f"{own}-{n}"), f"{CANARY}-{n}"
-            self.acknowledged.pop(name, None)
-            answer = (s.call("PATCH", f"{SECRETS}/{own}", json.dumps({"stringData": {"v": value}}), MERGE, connection=connection)
-                      if name == own else put_secret(s, name, value, connection=connection))
-            if answer.status < 300:
-                self.acknowledged[name] = value
-            elif answer.status not in (429, 503, 504):  # any request can get these codes while the leader changes
-                self.failed.append(answer.body)
-
-    def end(self):
-        self.stop.set()
-        for thread in self.threads:
-            thread.join()
 
 
 def start_again(member):
     member.launch()
     wait_until(f"member {member.id} is ready again", 60, member.well)
-
-
-def all_have_key(s, number):
-    status = keys(s)
-    return status["dataKeys"][-1]["number"] == number and not status["plainSecrets"] and not any(k["secrets"] for k in status["dataKeys"][:-1])
 
 
 @with_group
