@@ -1,4 +1,5 @@
 """Checks of running daemons and their files, which must hold however root has started them. docs/cis.md refers to them."""
+import base64
 import contextlib
 import os
 import pathlib
@@ -14,6 +15,8 @@ KEPT = {"api-server": "FOWNER NET_BIND_SERVICE", "scheduler": "", "controller-ma
         "kubelet": "CHOWN FOWNER FSETID KILL NET_ADMIN NET_BIND_SERVICE NET_RAW SYS_ADMIN SYS_CHROOT SYS_MODULE SYS_PTRACE SYS_RESOURCE"}
 # This matches a PEM key, a JWT and a join token.
 CREDENTIAL = re.compile(rb"PRIVATE KEY|eyJ[\w-]+\.eyJ|\b[a-z0-9]{6}\.[a-z0-9]{16}\b")
+# The name of an Event, such as worker.17f3a9c51e2d8b60, looks like a join token.
+LOGGED_CREDENTIAL = re.compile(rb"(?!\w{6}\.[0-9a-f]{16})(?:%s)" % CREDENTIAL.pattern)
 
 
 def status_of(folder):
@@ -43,10 +46,23 @@ def check_private(paths, mode=0o600):
         check((about.st_mode & 0o777, about.st_uid, about.st_gid) == (mode, 0, 0), f"{path} has mode {about.st_mode:o} and owner {about.st_uid}")
 
 
+def keys_in(files):
+    keys = {key for file in files for key in re.findall(rb"[A-Za-z0-9+/]{40,}", file.read_bytes())}
+    check(keys, "there are no keys to search for")
+    return keys
+
+
+def check_no_secret_is_logged(logs, files, value):
+    """Searches the logs for tokens, for the keys in `files`, and for the value of a Secret."""
+    secrets = {*keys_in(files), value.encode(), base64.b64encode(value.encode())}
+    for log in logs:
+        text = log.read_bytes()
+        check(not LOGGED_CREDENTIAL.search(text) and not any(secret in text for secret in secrets), f"{log} has a secret")
+
+
 def check_no_secret_is_passed(name, pid, files):
     """Searches the arguments and the environment for tokens, and for the keys in `files`."""
-    keys = [key for file in files for key in re.findall(rb"[A-Za-z0-9+/]{40,}", file.read_bytes())]
-    check(keys, "there are no keys to search for")
+    keys = keys_in(files)
     inherited = {variable + b"=" + value for variable, value in os.environb.items()}  # a CI service may have tokens of its own
     for part in ("cmdline", "environ"):
         for word in set(pathlib.Path(f"/proc/{pid}/{part}").read_bytes().split(b"\0")) - inherited:

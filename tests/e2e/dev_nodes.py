@@ -16,7 +16,7 @@ import sys
 
 from dev_up import HERE, Dev, alive
 from checks import check, run_tests, wait_until
-from hardening import KEPT, check_capabilities, check_no_secret_is_passed, check_open_ports, check_private, key_files
+from hardening import KEPT, check_capabilities, check_no_secret_is_logged, check_no_secret_is_passed, check_open_ports, check_private, key_files
 from several_nodes import IMAGE, check_pods_reach_each_other, check_policies, check_ways_from_outside, start_pods
 
 UNITS = pathlib.Path("/etc/systemd/system")
@@ -30,6 +30,10 @@ def run(*command, **more):
 
 def kubectl_of(dev):
     return lambda *words: run("kubectl", "--kubeconfig", dev.home / "kubeconfig/admin.conf", *words)
+
+
+def data_folders(dev):
+    return [dev.home, dev.home / "node-2/node", dev.home / "node-3/node"]
 
 
 def inside(dev, node):
@@ -63,7 +67,7 @@ def test_pods_of_three_nodes_reach_each_other(dev):
 
 
 def test_the_daemons_are_hardened(dev):
-    folders = [dev.home, dev.home / "node-2/node", dev.home / "node-3/node"]
+    folders = data_folders(dev)
     for folder in folders:
         check_private(key_files(folder))
         check_private(folder.glob("run/wanted/*"))
@@ -78,6 +82,22 @@ def test_the_daemons_are_hardened(dev):
                 check_open_ports(name, process.name)
                 seen.append(name)
     check(set(seen) == set(KEPT) and seen.count("coxctl") == 2, f"all daemons were checked: {seen}")
+
+
+def test_the_daemons_log_no_secrets(dev):
+    kubectl, canary = kubectl_of(dev), "canary-7f3a9c51e2d8b604"
+    # The ingress reads Secrets of this type.
+    kubectl("create", "secret", "generic", "canary", "--type=kubernetes.io/tls", f"--from-literal=tls.crt={canary}", f"--from-literal=tls.key={canary}")
+    container = {"name": "c", "image": IMAGE, "command": ["sh", "-c", 'test "$KEY" = "$(cat /secret/tls.key)"'],
+                 "env": [{"name": "KEY", "valueFrom": {"secretKeyRef": {"name": "canary", "key": "tls.key"}}}],
+                 "volumeMounts": [{"name": "v", "mountPath": "/secret"}]}
+    spec = {"containers": [container], "volumes": [{"name": "v", "secret": {"secretName": "canary"}}]}
+    kubectl("run", "canary", f"--image={IMAGE}", "--restart=Never", "--overrides", json.dumps({"spec": spec}))
+    wait_until("a pod has used the Secret", 60, lambda: kubectl("get", "pod", "canary", "-o", "jsonpath={.status.phase}") == "Succeeded")
+    kubectl("delete", "pod,secret", "canary")
+    logs = [log for folder in data_folders(dev) for log in folder.glob("logs/*.log")]
+    check({log.stem for log in logs} >= {*KEPT, "renewal"} - {"coxctl"}, f"all daemons have logs: {logs}")
+    check_no_secret_is_logged(logs, [file for folder in data_folders(dev) for file in key_files(folder)], canary)
 
 
 def test_network_policies_hold_between_nodes(dev):
