@@ -1,4 +1,7 @@
 # CI checks the largest example. Published manifests are not part of this repository: pass their folder to run.py by hand.
 add_test(NAME manifests_shop
   COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/run.py ${PROJECT_BINARY_DIR} ${PROJECT_SOURCE_DIR}/examples/shop)
-set_tests_properties(manifests_shop PROPERTIES TIMEOUT 300 LABELS integration SKIP_RETURN_CODE 77)
+# The shop has no ServiceAccounts, roles, definitions or webhooks.
+add_test(NAME manifests_own
+  COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/run.py ${PROJECT_BINARY_DIR} ${CMAKE_CURRENT_SOURCE_DIR}/own server-side)
+set_tests_properties(manifests_shop manifests_own PROPERTIES TIMEOUT 300 LABELS integration SKIP_RETURN_CODE 77)
