@@ -54,6 +54,20 @@ services:
       - controller-manager:/volumes/controller-manager
       - balancer:/volumes/balancer
 
+  # Renews the certificates of schedulers and controller-managers. Each api-server renews its own.
+  renewal:
+    <<: *service
+    user: root
+    cap_add: [CHOWN, DAC_OVERRIDE, FOWNER]
+    init: true
+    hostname: credentials
+    network_mode: none
+    command: /usr/local/lib/coxswain/share-credentials ${COXSWAIN_ADDRESS:-127.0.0.1}:${COXSWAIN_PORT:-6443} --renew
+    volumes:
+      - pki:/volumes/pki
+      - scheduler:/volumes/scheduler
+      - controller-manager:/volumes/controller-manager
+
   api-server-1:
     <<: *api-server
     hostname: api-server-1
@@ -96,9 +110,12 @@ services:
   controller-manager-1: &controller-manager
     <<: *service
     hostname: controller-manager-1
+    # A volume from an earlier release has no signing key until `credentials` runs again, which `up --no-deps` does not do.
     command: >-
-      controller-manager --kubeconfig /etc/coxswain/controller-manager/controller-manager.conf
-      --api-servers https://api-server-1:6443,https://api-server-2:6443,https://api-server-3:6443
+      sh -c 'cd /etc/coxswain/controller-manager;
+      test ! -e signing.key || signing="--cluster-signing-cert-file ca.crt --cluster-signing-key-file signing.key";
+      exec controller-manager --kubeconfig controller-manager.conf $$signing
+      --api-servers https://api-server-1:6443,https://api-server-2:6443,https://api-server-3:6443'
     volumes: ["controller-manager:/etc/coxswain/controller-manager:ro"]
 
   controller-manager-2:

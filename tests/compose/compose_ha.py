@@ -31,7 +31,7 @@ ADDRESS = "192.0.2.10"  # the address of the test's isolated machine
 SERVERS = ("api-server-1", "api-server-2", "api-server-3")
 LONGEST_WRITE_S = 10  # the limit for one write while an api-server, possibly the leader, is killed
 TAKE_OVER_S = 15
-SHORT_TESTS = ("test_up", "test_the_privileges_of_each_container", "test_a_process_that_dies")
+SHORT_TESTS = ("test_up", "test_the_privileges_of_each_container", "test_a_machine_joins", "test_certificates_are_renewed", "test_a_process_that_dies")
 
 
 def missing():
@@ -87,6 +87,9 @@ class ControlPlane:
 
     def kill(self, service):
         run("docker", "kill", "--signal", "KILL", self.container(service))
+
+    def volume(self, service, destination):
+        return next(pathlib.Path(mount["Source"]) for mount in self.inspect(service)["Mounts"] if mount["Destination"] == destination)
 
     def fetch_kubeconfig(self):
         self.conf.write_text(self.compose("exec", "-T", "api-server-1", "cat", "kubeconfig/admin.conf"))
@@ -155,6 +158,32 @@ def test_the_privileges_of_each_container(p):
         check(about["Config"]["User"] == "coxswain" and about["HostConfig"]["ReadonlyRootfs"], f"{service}: {about['Config']}")
     seen = p.compose("exec", "-T", "scheduler-1", "find", "/etc/coxswain", "/var/lib/coxswain", "-name", "*.key", "-o", "-name", "*.conf")
     check(seen.split() == ["/etc/coxswain/scheduler/scheduler.conf"], f"a scheduler has its own credentials only: {seen}")
+    keys = p.volume("controller-manager-1", "/etc/coxswain/controller-manager").glob("*.key")
+    check([key.read_text().count("PRIVATE KEY-----") // 2 for key in keys] == [2], "a controller-manager has only two of the four CAs")
+
+
+def test_a_machine_joins_with_a_token(p):
+    token, server, ca_hash = run("docker", "exec", p.container("api-server-1"),
+                                 "coxctl", "node", "token", "--server", f"https://{ADDRESS}:6443", "-o", "words").split()
+    run(p.bin / "coxctl", "node", "join", server, "--ca-cert-hash", ca_hash, "--node-name", "joined", "--data-dir", p.home / "joined",
+        "--credentials-only", "--timeout-seconds", "30", input=token)
+    run(p.bin / "coxctl", "--kubeconfig", p.home / "joined/kubeconfig/kubelet.conf", "get", "services")
+
+
+def test_certificates_are_renewed(p):
+    """A missing certificate is replaced like one that expires soon. The restart saves the hour until the next round."""
+    pki, old = p.volume("renewal", "/volumes/pki"), {}
+    for name in ("scheduler", "controller-manager"):
+        conf = p.volume(f"{name}-1", f"/etc/coxswain/{name}") / f"{name}.conf"
+        old[conf] = conf.read_text()
+        (pki / f"pki/{name}-client.crt").unlink()
+    run("docker", "restart", p.container("renewal"))
+    for conf, text in old.items():
+        wait_until(f"{conf.name} is renewed", 30, lambda: conf.read_text() != text)
+        check(conf.stat().st_uid == 10001, f"{conf.name} belongs to the daemon's user")
+        run(p.bin / "coxctl", "--kubeconfig", conf, "get", "nodes")
+    local = p.volume("api-server-1", "/var/lib/coxswain") / "local.conf"
+    check("client-certificate-data" not in local.read_text(), "local.conf has no copy of a certificate, which would expire")
 
 
 def survive_a_kill(p, server, kill, comes_back):
