@@ -35,7 +35,10 @@ WORKDIR /var/lib/coxswain
 FROM control-plane AS node
 USER root
 COPY docker/install-packages tools/dev/packages-node.txt /tmp/setup/
-RUN /tmp/setup/install-packages /tmp/setup/packages-node.txt && rm -r /tmp/setup
+RUN /tmp/setup/install-packages /tmp/setup/packages-node.txt && rm -r /tmp/setup && \
+    for user in 10002:scheduler 10003:controller-manager 10004:cloud-controller-manager 10005:coxswain-ingress; do \
+      useradd --uid "${user%:*}" --home-dir /nonexistent --shell /usr/sbin/nologin "${user#*:}" || exit; \
+    done
 COPY docker/kubeconfig /usr/local/bin/
 COPY docker/run-control-plane docker/run-node /usr/local/lib/coxswain/docker/
 COPY tools/dev/example.sh /usr/local/lib/coxswain/tools/dev/

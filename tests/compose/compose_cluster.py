@@ -6,6 +6,7 @@ usage: compose_cluster.py BUILD_DIR       exits 77 (skipped) if a prerequisite i
 Like compose_ha.py, the test runs on a machine of its own, once with docker-compose 1.29 and once with the compose plugin, if both exist.
 COXSWAIN_COMPOSE can name the only program to use instead.
 """
+import base64
 import json
 import os
 import pathlib
@@ -21,6 +22,11 @@ from checks import Failure, check, run_tests, wait_until
 from several_nodes import check_a_drain_moves_pods, check_pods_reach_each_other, check_policies, check_ways_from_outside, start_pods
 
 SERVICES = ("control-plane", "node-1", "node-2")
+DATA, COPIES = "/var/lib/coxswain", "/run/coxswain-credentials"
+# The daemons beside the api-server, and the files in COPIES that each may read.
+CREDENTIALS = {"scheduler": ["kubeconfig"], "controller-manager": ["ca.crt", "kubeconfig", "signing.key"],
+               "cloud-controller-manager": ["kubeconfig"], "coxswain-ingress": ["kubeconfig"]}
+CAP_NET_BIND_SERVICE = 10
 CAP_SYS_RESOURCE = 24
 WRITABLE = """for point in $(awk '$2 ~ "^/proc/" { print $2 }' /proc/mounts); do umount $point; done
 for point in $(awk '$2 == "/sys" || $2 ~ "^/sys/fs/cgroup" { print $2 }' /proc/mounts); do mount -o remount,bind,rw $point; done
@@ -77,6 +83,54 @@ def test_up(c):
     check(c.kubectl("get", "nodes").split().count("Ready") == 3, "all nodes are ready")
     taints = c.kubectl("get", "node", "control-plane", "-o", "jsonpath={.spec.taints[*].key}")
     check("node-role.kubernetes.io/control-plane" in taints, f"ordinary pods stay away from the control plane: {taints}")
+
+
+def check_secrets_and_access(c, shell):
+    c.kubectl("create", "secret", "generic", "canary", "--from-literal=a=sealed-canary")
+    c.kubectl("create", "configmap", "canary", "--from-literal=a=plain-canary")
+    check(shell(f"grep -rlF plain-canary {DATA}/store || true"), "the search finds what is not sealed")
+    found = shell(f"grep -rlF -e sealed-canary -e {base64.b64encode(b'sealed-canary').decode()} {DATA} || true")
+    check(not found, f"the Secret is not on the disk: {found}")
+    wait_until("the audit log names its creator", 30, lambda: "kubernetes-admin" in shell("coxctl audit secret/canary"))
+    request = {"apiVersion": "authentication.k8s.io/v1", "kind": "TokenRequest", "spec": {}}
+    (c.home / "token.json").write_text(json.dumps(request))
+    answer = c.kubectl("create", "--raw", "/api/v1/namespaces/default/serviceaccounts/default/token", "-f", c.home / "token.json")
+    for options, wanted in (([], "401"), (["--oauth2-bearer", json.loads(answer)["status"]["token"]], "403")):
+        code = run("curl", "-ks", "--noproxy", "*", "-o", os.devnull, "-w", "%{http_code}", *options,
+                   "https://127.0.0.1:6443/api/v1/namespaces/default/secrets/canary")
+        check(code == wanted, f"a request for the Secret gets {wanted}: {code}")
+
+
+def check_privileges(shell, pids):
+    for name in ("api-server", *CREDENTIALS):
+        status = dict(re.findall(r"(\w+):\t(\w+)", pathlib.Path(f"/proc/{pids[name]}/status").read_text()))
+        wanted = 1 << CAP_NET_BIND_SERVICE if name == "coxswain-ingress" else 0
+        check(status["Uid"] != "0" and int(status["CapPrm"], 16) == wanted and status["NoNewPrivs"] == "1", f"{name}: {status}")
+        if name in CREDENTIALS:
+            # Root lists the files, because a user may be able to open a file in a folder that it cannot list.
+            readable = shell(f"cd /; find {DATA} {DATA}-node/node/pki {DATA}-node/node/kubeconfig {COPIES} /join /run/docker.sock ! -type d | "
+                             f"setpriv --reuid {status['Uid']} --regid {status['Gid']} --clear-groups "
+                             "sh -c 'while read -r file; do test ! -r $file || echo $file; done'").split()
+            check(sorted(readable) == [f"{COPIES}/{name}/{file}" for file in CREDENTIALS[name]], f"{name} reads only its own files: {readable}")
+    shell(f"cmp {DATA}/pki/signing.key {COPIES}/controller-manager/signing.key")
+    exposed = shell(f"find {DATA} -perm /077 '(' -path {DATA} -o -name '*.key' -o -name '*.conf' -o -name audit.log ')'")
+    check(not exposed, f"only the owner can open keys, kubeconfigs and the audit log: {exposed}")
+
+
+def test_the_defaults_are_secure(c):
+    container = c.compose("ps", "-q", "control-plane").strip()
+
+    def shell(script):
+        return run("docker", "exec", container, "sh", "-c", script)
+
+    def pids():
+        return {name: int(pid) for pid, name in re.findall(r"^(\d+) +(\S+)", run("docker", "top", container, "-eo", "pid,args"), re.M)}
+    check_secrets_and_access(c, shell)
+    check_privileges(shell, pids())
+    original = f"{DATA}/kubeconfig/coxswain-ingress.conf"
+    shell(f"echo '# renewed' >>{original}")
+    os.kill(wait_until("the copying waits for its next round", 30, lambda: pids()["sleep"]), signal.SIGTERM)
+    wait_until("a daemon gets its renewed kubeconfig", 90, lambda: shell(f"cmp {original} {COPIES}/coxswain-ingress/kubeconfig") == "")
 
 
 def test_pods_reach_each_other(c):
