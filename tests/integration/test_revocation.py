@@ -127,4 +127,23 @@ def test_a_stalled_watch_gets_no_secret_from_between_two_pods(s):
         assert event["object"].get("data") != {"a": base64.b64encode(b"hidden").decode()}, "the node got the hidden value"
 
 
+def test_a_failed_patch_does_not_quote_a_foreign_event(s):
+    events = "/api/v1/namespaces/default/events"
+    created(s, events, {"metadata": {"name": "e"}, "involvedObject": {"namespace": "default"}, "message": "canary"})
+    for daemon in NODE, {"Impersonate-User": "system:kube-proxy"}:
+        answer = s.call("PATCH", f"{events}/e", [{"op": "copy", "from": "/message", "path": "/metadata/name"}],
+                        {**daemon, "Content-Type": "application/json-patch+json"})
+        equal((answer.status, b"canary" in answer.body), (403, False), "the answer")
+
+
+def test_a_node_cannot_block_deletions_with_its_objects(s):
+    own = {"apiVersion": "v1", "kind": "Node", "name": "n", "uid": "a"}
+    for path, rest, allowed in (("/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases", {}, [own]),
+                                ("/apis/storage.k8s.io/v1/csinodes", {"spec": {"drivers": []}}, [own]),
+                                ("/api/v1/namespaces/default/events", {"involvedObject": {"namespace": "default"}}, [])):
+        for metadata, status in (({"finalizers": ["a.io/b"]}, 403), ({"ownerReferences": [{**own, "name": "other"}]}, 403),
+                                 ({"ownerReferences": allowed}, 201)):
+            equal(s.call("POST", path, {"metadata": {"name": "n", **metadata}, **rest}, NODE).status, status, f"{path} with {metadata}")
+
+
 main(globals())

@@ -210,32 +210,24 @@ std::string refuse_for_signing_request(const Operation& operation, const std::st
   return "can only create a node CSR with CN=system:node:" + node;
 }
 
-// The two groups of Events have different names for the same fields.
-bool is_from_host(const json::Value& event, std::string_view host) {
-  return event.get_string_path({"source", "host"}) == host ||
-         event.get_string_path({"deprecatedSource", "host"}) == host ||
-         event.get_string("reportingInstance") == host;
-}
-
-bool is_from_kube_proxy(const json::Value& event) {
-  return event.get_string("reportingComponent") == "kube-proxy" ||
-         event.get_string("reportingController") == "kube-proxy";
-}
-
-// The daemons of a node patch Events only to count repetitions. The answer to a patch also reveals the Event.
-std::string refuse_for_event(const Operation& operation) {
-  if (operation.old == nullptr) return {};
-  const std::optional<std::string_view> node = node_of(*operation.user);
-  if (node && !is_from_host(*operation.old, *node))
-    return "node \"" + std::string(*node) + "\" can only change its own events";
-  if (operation.user->name == "system:kube-proxy" && !is_from_kube_proxy(*operation.old))
-    return "kube-proxy can only change its own events";
-  return {};
+// With a finalizer and an owner reference, a Lease or CSINode could block the deletion of any object.
+std::string refuse_for_dependent(const Operation& operation, const std::string& node,
+                                 const std::string& self) {
+  if (changes_list(operation, {"metadata", "finalizers"}))
+    return self + "is not allowed to modify finalizers";
+  const json::Array& owners = json::list_at_path(operation.object, {"metadata", "ownerReferences"});
+  if (owners.empty() || !changes_list(operation, {"metadata", "ownerReferences"})) return {};
+  if (owners.size() == 1 && owners[0].get_string("apiVersion") == "v1" &&
+      owners[0].get_string("kind") == "Node" && owners[0].get_string("name") == node)
+    return {};
+  return self + "can only name its own Node as an owner";
 }
 
 std::string refuse(AdmissionView& view, const Operation& operation) {
-  if (operation.resource == "events" && (operation.group.empty() || operation.group == "events.k8s.io"))
-    return refuse_for_event(operation);
+  if (is_event(operation.group, operation.resource) && is_daemon_of_node(*operation.user) &&
+      (changes_list(operation, {"metadata", "finalizers"}) ||
+       changes_list(operation, {"metadata", "ownerReferences"})))
+    return "the daemons of a node are not allowed to modify the finalizers or ownerReferences of events";
   const std::optional<std::string_view> node = node_of(*operation.user);
   if (!node) return {};
   const std::string name(*node), self = "node \"" + name + "\" ";
@@ -255,6 +247,8 @@ std::string refuse(AdmissionView& view, const Operation& operation) {
     return self + "is not allowed to modify persistentvolumeclaims";
   if (operation.resource == "leases" && (operation.ns != "kube-node-lease" || operation.name != *node))
     return "can only access node lease with the same name as the requesting node";
+  if (operation.resource == "leases" || operation.resource == "csinodes")
+    return refuse_for_dependent(operation, name, self);
   return {};
 }
 

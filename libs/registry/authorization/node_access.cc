@@ -17,6 +17,18 @@ bool is_one_of(std::string_view text, std::initializer_list<std::string_view> li
 
 Permission allowed_if(bool condition) { return condition ? Permission::kAllowed : Permission::kRefused; }
 
+// The two groups of Events have different names for the same fields.
+bool is_from_host(const json::Value& event, std::string_view host) {
+  return event.get_string_path({"source", "host"}) == host ||
+         event.get_string_path({"deprecatedSource", "host"}) == host ||
+         event.get_string("reportingInstance") == host;
+}
+
+bool is_from_kube_proxy(const json::Value& event) {
+  return event.get_string("reportingComponent") == "kube-proxy" ||
+         event.get_string("reportingController") == "kube-proxy";
+}
+
 }  // namespace
 
 std::optional<std::string_view> node_of(const UserInfo& user) {
@@ -29,6 +41,27 @@ std::optional<std::string_view> node_of(const UserInfo& user) {
 
 bool is_node_or_joining(const UserInfo& user) {
   return node_of(user) || std::ranges::count(user.groups, "system:bootstrappers") != 0;
+}
+
+bool is_daemon_of_node(const UserInfo& user) { return node_of(user) || user.name == "system:kube-proxy"; }
+
+bool is_event(std::string_view group, std::string_view resource) {
+  return resource == "events" && is_one_of(group, {"", "events.k8s.io"});
+}
+
+std::string refuse_foreign_object(const UserInfo& user, std::string_view group, std::string_view resource,
+                                  const json::Value& stored) {
+  if (!is_daemon_of_node(user)) return {};
+  const std::optional<std::string_view> node = node_of(user);
+  if (!node)
+    return is_event(group, resource) && !is_from_kube_proxy(stored)
+               ? "kube-proxy can only change its own events"
+               : "";
+  if (is_event(group, resource) && !is_from_host(stored, *node))
+    return "node \"" + std::string(*node) + "\" can only change its own events";
+  if (group.empty() && resource == "pods" && stored.get_string_path({"spec", "nodeName"}) != *node)
+    return "node \"" + std::string(*node) + "\" can only write pods with spec.nodeName set to itself";
+  return {};
 }
 
 Permission node_may(std::string_view node, const Access& access, const Selectors& selectors) {

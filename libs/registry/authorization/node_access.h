@@ -15,6 +15,15 @@ std::optional<std::string_view> node_of(const UserInfo& user);
 // Whether this user is a kubelet, or has a token with which a machine joins.
 bool is_node_or_joining(const UserInfo& user);
 
+// Whether this user is a kubelet or kube-proxy.
+bool is_daemon_of_node(const UserInfo& user);
+
+bool is_event(std::string_view group, std::string_view resource);
+
+// Says why a daemon of a node may not write this stored object, or returns an empty string.
+std::string refuse_foreign_object(const UserInfo& user, std::string_view group, std::string_view resource,
+                                  const json::Value& stored);
+
 enum class Permission {
   kRefused,
   kAllowed,

@@ -11,16 +11,13 @@ namespace coxswain::registry {
 namespace {
 
 // The errors of a write reveal something about the stored object: a patch can test a value or copy it to a
-// place that an error quotes, and a conflict names the UID. Nodes are the only users that may write what they
+// place that an error quotes, and a conflict names the UID. The daemons of nodes may write what they
 // may not read, and admission would refuse them too late to prevent this leak.
 api::ApiResult<void> check_may_read_old(const Attempt& attempt) {
-  const std::optional<std::string_view> node = node_of(attempt.call.user);
-  if (!node || !attempt.resource().group.empty() || attempt.resource().plural != "pods" ||
-      attempt.old.get_string_path({"spec", "nodeName"}) == *node)
-    return {};
-  return api::forbidden(
-      attempt.call.group_resource(), attempt.operation.name,
-      "node \"" + std::string(*node) + "\" can only write pods with spec.nodeName set to itself");
+  const std::string refusal = refuse_foreign_object(attempt.call.user, attempt.resource().group,
+                                                    attempt.resource().plural, attempt.old);
+  if (refusal.empty()) return {};
+  return api::forbidden(attempt.call.group_resource(), attempt.operation.name, refusal);
 }
 
 }  // namespace
