@@ -59,27 +59,28 @@ void Connection::contained(Task&& task) noexcept {
 
 void Connection::take_turn(Step step) {
   if (closed_) return;
-  const bool is_paced = wants_much_ && loop_.connections.is_paced(*payer_);
+  const bool is_paced = may_be_paced_ && loop_.connections.is_paced(*payer_);
   if (!is_paced && loop_.connections.take_turn_now(*payer_)) return use_turn(step);
   contained([&] { wait_for_turn(step); });
 }
 
-// A client with a token counts as unauthenticated until its first request is read. New connections get a
-// separate queue, so that they do not wait behind older ones from the same address, which many pods may
-// share.
+// Only the queue with the payer's plain name is paced.
+std::string Connection::queue_name() const {
+  // A client with a token counts as unauthenticated until its first request is read. New connections get a
+  // separate queue, so that they do not wait behind older ones from the same address, which many pods may
+  // share.
+  if (payer_->rank == Rank::kStranger) return has_asked_ ? payer_->name : "new " + payer_->name;
+  // The pods of a namespace are one payer. The Leases of one must not wait behind the lists of the others.
+  constexpr char kUnpacedPrefix = '\n';  // unlike a word, it does not make the name of another user
+  return may_be_paced_ ? payer_->name : kUnpacedPrefix + payer_->name;
+}
+
 void Connection::wait_for_turn(Step step) {
-  const bool is_new = payer_->rank == Rank::kStranger && !has_asked_;
   // A payer's large answers go out one after the other. Side by side, all would be late and keep their
   // memory.
   const std::size_t urgency = step == &Connection::on_writable && sends_in_turns() ? 1 + sent_bytes_ : 0;
-  // The pods of a namespace are one payer. The Leases of one must not wait behind the lists of the others.
-  const bool is_modest = !wants_much_ && payer_->rank != Rank::kStranger;
   loop_.connections.add(
-      payer_->rank,
-      (is_new      ? "new "
-       : is_modest ? "\n"
-                   : "") +
-          payer_->name,
+      payer_->rank, queue_name(),
       [weak = weak_from_this(), step] {
         if (const auto self = weak.lock()) self->use_turn(step);
       },
@@ -101,7 +102,7 @@ void Connection::start() {
     Request none;
     none.peer = peer_;
     if (!find_payer(none)) return close();
-    wants_much_ = !transport_->uses_http2();
+    may_be_paced_ = !transport_->uses_http2();
     set_deadline(idle_timeout_ms());  // a paced payer may wait long for this turn
     take_turn(&Connection::on_started);
   });
@@ -489,9 +490,6 @@ void Connection::dispatch() {
   exchange_ = std::make_shared<ExchangeImpl>(weak_from_this(), loop_, std::move(request),
                                              std::move(held_request_), payer_);
   run_handler(loop_.shared.handler, exchange_);
-  // A worker builds the answer. If more lists of a flood were read meanwhile, they would fill all processors.
-  constexpr std::size_t kBuildTurns = 8;
-  if (wants_much_ && phase_ == Phase::kHandling) loop_.connections.reserve_turns(*payer_, kBuildTurns);
 }
 
 std::string Connection::head(int status, const Headers& headers, std::int64_t content_length,
@@ -525,7 +523,7 @@ void Connection::respond(ExchangeImpl& exchange, Response response) {
   const std::size_t size = size_of(response.body);
   if (!reader_.keep_alive() || loop_.draining.load(std::memory_order_relaxed)) close_after_flush_ = true;
   const bool no_body = !has_body(response.status);
-  wants_much_ = response.status == 429;  // write_queued() notices a large answer
+  may_be_paced_ = response.status == 429;  // write_queued() notices a large answer
   held_answer_ = exchange.take_held_answer();
   queue(Chunk::of(
       head(response.status, response.headers, no_body ? -1 : static_cast<std::int64_t>(size), false)));
@@ -550,7 +548,7 @@ bool Connection::begin_stream(ExchangeImpl& exchange, int status, const Headers&
   exchange.count_framing(text.size());
   queue(Chunk::of(std::move(text)));
   phase_ = Phase::kStreaming;
-  wants_much_ = false;
+  may_be_paced_ = false;
   return true;
 }
 

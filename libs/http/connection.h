@@ -77,6 +77,7 @@ class Connection final : public Guest, public Responder, public std::enable_shar
   void contained(Task&& task) noexcept;
   using Step = void (Connection::*)();
   void take_turn(Step step);
+  std::string queue_name() const;
   void wait_for_turn(Step step);
   void use_turn(Step step) noexcept;
   void end_soon();
@@ -145,8 +146,8 @@ class Connection final : public Guest, public Responder, public std::enable_shar
   bool has_turn_ = false;    // one request may be handled now: see connection_turns.h
   bool will_drive_ = false;  // drive_later() has been called
   bool close_after_flush_ = false;
-  bool linger_ = false;     // the client may still be sending: let it read the answer
-  bool wants_much_ = true;  // false after a small answer; such a connection is not paced
+  bool linger_ = false;       // the client may still be sending: let it read the answer
+  bool may_be_paced_ = true;  // false after a small answer; such a connection is not paced
   bool is_head_ = false;
   bool chunked_ = false;
   bool waiting_read_ = false;   // waiting for a readable socket, and then for ConnectionTurns

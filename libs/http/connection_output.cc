@@ -112,7 +112,7 @@ bool Connection::write_queued() {
   std::size_t until = SIZE_MAX;  // the value of sent_bytes_ at which this turn ends
   if (sends_in_turns()) {
     const std::size_t turn_bytes = loop_.connections.is_paced(*payer_) ? kPacedTurnBytes : kTurnBytes;
-    wants_much_ = true;
+    may_be_paced_ = true;
     if (has_turn_ && sent_bytes_ == 0) loop_.connections.reserve_turns(*payer_, unsent_bytes_ / turn_bytes);
     until = sent_bytes_ + (std::exchange(has_turn_, false) ? turn_bytes : 0);
     loop_.connections.end_batch(*payer_);

@@ -97,7 +97,7 @@ void ConnectionTurns::spend_reserved_turns(const Payer& payer) {
     spend_reserved_turns(payer);
   };
   add(
-      payer.rank, payer.name, [spend] { contain("reserved turn", spend); }, 2);
+      payer.rank, payer.name, [spend] { contain("reserved turn", spend); }, kReservedUrgency);
 }
 
 void ConnectionTurns::look() {

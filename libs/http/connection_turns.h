@@ -40,6 +40,8 @@ class ConnectionTurns {
   // a usual request.
   static constexpr std::size_t kStrangersAtATime = 8, kKnownAtATime = 32;
   static constexpr std::size_t kFloodTurns = 32;
+  // A request has the urgency 0, an answer 1 plus its sent bytes. So only begun answers reach this one.
+  static constexpr std::size_t kReservedUrgency = 2;
   static constexpr std::int64_t kPauseUs = 200, kFloodMs = 100, kActiveMs = 1'000;
 
   // `post_after_pause` waits for kPauseUs. The thread does its other work meanwhile.
@@ -52,9 +54,9 @@ class ConnectionTurns {
   void add(Rank rank, std::string_view payer, Task task, std::size_t urgency = 0);
   // Reports that the current turn has sent a part of a large answer, which costs as much as many requests.
   void end_batch(const Payer& payer);
-  // Reports that an answer of this many turns begins. A paced payer's tasks with an urgency below 2 wait for
-  // that many turns, even if the answer cannot use them. Otherwise a slow reader would have all of its
-  // answers built and begun at once.
+  // Reports that an answer of this many turns begins. A paced payer's tasks with an urgency below
+  // kReservedUrgency wait for that many turns, even if the answer cannot use them. Otherwise a slow reader
+  // would have all of its answers built and begun at once.
   void reserve_turns(const Payer& payer, std::size_t turns);
   // Called periodically. Resumes the queues if an earlier post failed for lack of memory.
   void look();
