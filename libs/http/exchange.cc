@@ -12,19 +12,6 @@
 
 namespace coxswain::http {
 
-std::size_t memory_of(const std::vector<Chunk>& chunks) {
-  std::size_t bytes = 0;
-  for (const Chunk& chunk : chunks)
-    bytes += sizeof(Chunk) + (chunk.owner.use_count() == 1 ? chunk.bytes.size() : 0);
-  return bytes;
-}
-
-std::size_t size_of(const std::vector<Chunk>& chunks) {
-  std::size_t size = 0;
-  for (const Chunk& chunk : chunks) size += chunk.bytes.size();
-  return size;
-}
-
 const std::string& http_date() {
   const std::time_t now = static_cast<std::time_t>(system_clock().unix_ms() / 1000);
   thread_local std::time_t cached_at = 0;
@@ -173,17 +160,10 @@ bool ExchangeImpl::hold_unpacked_body() {
 // connections. The compressed bytes count against the budget; if it is exhausted, the answer goes out
 // uncompressed.
 void ExchangeImpl::pack_if_wanted(Response& response) {
-  const std::size_t size = size_of(response.body);
-  if (!response.may_pack || !will_pack(request_, size) ||
-      !find_header(response.headers, "Content-Encoding").empty())
-    return;
-  const std::size_t plain_bytes = memory_of(response.body);
-  const auto has_room = [&](std::size_t packed_bytes) { return hold_answer(plain_bytes + packed_bytes); };
-  std::optional<std::vector<Chunk>> packed = gzip(response.body, has_room);
-  if (!packed) return;
-  response.body = std::move(*packed);
-  response.headers.emplace_back("Content-Encoding", "gzip");
-  response.headers.emplace_back("Vary", "Accept-Encoding");
+  if (!should_pack(request_, response)) return;
+  ResponsePacker packer(std::move(response), [this](std::size_t bytes) { return hold_answer(bytes); });
+  while (packer.pack_slice()) continue;
+  response = packer.take();
 }
 
 void ExchangeImpl::respond(Response response) {

@@ -10,6 +10,7 @@
 #include <boost/asio/io_context.hpp>
 
 #include "libs/http/byte_budget.h"
+#include "libs/http/chunks.h"
 #include "libs/http/connection_turns.h"
 #include "libs/http/pauses.h"
 #include "libs/http/payer.h"
@@ -167,10 +168,6 @@ void run_handler(const Handler& handler, std::shared_ptr<ExchangeImpl> exchange,
 Response error_response(int status, const std::string& message);
 constexpr bool has_body(int status) { return status >= 200 && status != 204 && status != 304; }
 const std::string& http_date();
-std::size_t size_of(const std::vector<Chunk>& chunks);
-// Returns the memory that only these chunks keep alive. For a chunk that points into the store, only the
-// Chunk struct counts.
-std::size_t memory_of(const std::vector<Chunk>& chunks);
 const char* reason_phrase(int status);
 std::string status_body(int status, const std::string& message);  // a Kubernetes Status object
 

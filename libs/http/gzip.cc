@@ -4,10 +4,14 @@
 
 #include <utility>
 
+#include "libs/http/chunks.h"
+
 namespace coxswain::http {
 namespace {
 
 constexpr int kGzipWindow = 15 + 16;  // zlib: 15 bits, plus 16 for the gzip wrapper
+
+}  // namespace
 
 class Packer {
  public:
@@ -42,8 +46,6 @@ class Packer {
   const bool started_;
 };
 
-}  // namespace
-
 Result<std::string> gunzip(std::string_view bytes, std::size_t max_bytes) {
   z_stream stream{};
   if (inflateInit2(&stream, kGzipWindow) != Z_OK)
@@ -75,24 +77,46 @@ std::string gzip(std::string_view bytes, int level) {
   return packer.write(bytes, out) && packer.finish(out) ? out : std::string();
 }
 
-std::optional<std::vector<Chunk>> gzip(const std::vector<Chunk>& body,
-                                       const std::function<bool(std::size_t)>& has_room) {
-  constexpr std::size_t kPieceBytes = 256 * 1024;
-  std::vector<Chunk> out;
+bool should_pack(const Request& request, const Response& response) {
+  return response.may_pack && will_pack(request, size_of(response.body)) &&
+         find_header(response.headers, "Content-Encoding").empty();
+}
+
+ResponsePacker::ResponsePacker(Response response, std::function<bool(std::size_t)> has_room)
+    : response_(std::move(response)),
+      has_room_(std::move(has_room)),
+      held_bytes_(memory_of(response_.body)) {}
+
+ResponsePacker::~ResponsePacker() = default;
+
+bool ResponsePacker::pack_slice() {
+  if (packer_ == nullptr) packer_ = std::make_unique<Packer>(1);
+  std::vector<Chunk>& body = response_.body;
   std::string piece;
-  std::size_t bytes = 0;
-  const auto end_piece = [&] {
-    bytes += piece.size();
-    out.push_back(Chunk::of(std::exchange(piece, {})));
-    return has_room(bytes);
-  };
-  Packer packer(1);
-  for (const Chunk& chunk : body) {
-    if (!packer.write(chunk.bytes, piece)) return std::nullopt;
-    if (piece.size() >= kPieceBytes && !end_piece()) return std::nullopt;
+  for (std::size_t left = kSliceBytes; left > 0 && chunk_ < body.size();) {
+    const std::string_view part = body[chunk_].bytes.substr(offset_, left);
+    if (!packer_->write(part, piece)) return false;
+    left -= part.size();
+    offset_ += part.size();
+    if (offset_ < body[chunk_].bytes.size()) break;
+    ++chunk_;
+    offset_ = 0;
   }
-  if (!packer.finish(piece) || !end_piece()) return std::nullopt;
-  return out;
+  const bool is_last = chunk_ == body.size();
+  if (is_last && !packer_->finish(piece)) return false;
+  held_bytes_ += piece.size();
+  if (!has_room_(held_bytes_)) return false;
+  if (!piece.empty()) packed_.push_back(Chunk::of(std::move(piece)));
+  if (!is_last) return true;
+  body = std::move(packed_);
+  response_.headers.emplace_back("Content-Encoding", "gzip");
+  response_.headers.emplace_back("Vary", "Accept-Encoding");
+  return false;
+}
+
+Response ResponsePacker::take() {
+  response_.may_pack = false;
+  return std::move(response_);
 }
 
 }  // namespace coxswain::http

@@ -1,4 +1,5 @@
 #include "libs/common/base/strings.h"
+#include "libs/http/chunks.h"
 #include "libs/http/gzip.h"
 #include "libs/http/server.h"
 
@@ -55,6 +56,19 @@ bool will_pack(const Request& request, std::size_t bytes) {
       return parameters != "q=0" && !parameters.starts_with("q=0.0");
   }
   return false;
+}
+
+std::size_t memory_of(const std::vector<Chunk>& chunks) {
+  std::size_t bytes = 0;
+  for (const Chunk& chunk : chunks)
+    bytes += sizeof(Chunk) + (chunk.owner.use_count() == 1 ? chunk.bytes.size() : 0);
+  return bytes;
+}
+
+std::size_t size_of(const std::vector<Chunk>& chunks) {
+  std::size_t size = 0;
+  for (const Chunk& chunk : chunks) size += chunk.bytes.size();
+  return size;
 }
 
 Chunk Chunk::of(std::string text) {

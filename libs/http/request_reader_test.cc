@@ -228,13 +228,21 @@ TEST_CASE("an answer is compressed piece by piece, as long as there is room for 
       return bytes <= room;
     };
   };
-  const auto packed = gzip(body, up_to(4'000'000));
-  REQUIRE(packed.has_value());
-  std::string bytes;
-  for (const Chunk& chunk : *packed) bytes += chunk.bytes;
-  CHECK(bytes.size() == most);
-  CHECK(gunzip(bytes, 4'000'000).value() == text);
-  CHECK_FALSE(gzip(body, up_to(1'000'000)).has_value());
+  const auto pack = [&](std::size_t room, std::size_t expected_slices, std::string_view encoding) {
+    ResponsePacker packer({200, {}, body}, up_to(room));
+    std::size_t slices = 1;
+    while (packer.pack_slice()) ++slices;
+    CHECK(slices == expected_slices);
+    const Response response = packer.take();
+    CHECK(find_header(response.headers, "Content-Encoding") == encoding);
+    std::string bytes;
+    for (const Chunk& chunk : response.body) bytes += chunk.bytes;
+    return bytes;
+  };
+  const std::string packed = pack(4'000'000, 12, "gzip");
+  CHECK(packed.size() + body.size() * sizeof(Chunk) == most);
+  CHECK(gunzip(packed, 4'000'000).value() == text);
+  CHECK(pack(1'000'000, 4, "") == text);
   CHECK(most < 1'500'000);
 }
 

@@ -95,4 +95,21 @@ def test_large_yaml_lists_yield_their_workers(s):
     equal([line.split()[1] for line in lines if " name: m" in line], names, "the listed objects")
 
 
+def test_a_flood_of_lists_waits_and_delays_nothing_else(s):
+    bob, jane = user(s, "bob", RULE), user(s, "jane", RULE)
+    for number in range(100):
+        s.put_map(f"m{number}", {"v": "x" * 30_000})
+    listers = [s.connect(bob) for _ in range(300)]
+    for lister in listers:
+        lister.connect()
+    for lister in listers:
+        lister.request("GET", MAPS)
+    wait_until("a further list waits too long", 10, lambda: b"unfinished lists" in s.call("GET", f"{MAPS}?timeout=1s", context=bob).body, 0.02)
+    for context, path in ((jane, "?"), (bob, "/m0?"), (bob, "?limit=5&")):
+        equal(s.call("GET", f"{MAPS}{path}timeout=4s", context=context).status, 200, f"the request {path}")
+    for lister in listers[:-1]:
+        lister.close()
+    equal(listers[-1].getresponse().status, 200, "the last list, after the others have left")
+
+
 main(globals())

@@ -110,6 +110,47 @@ bool FlowControl::leave_if_waiting(Request& request) {
   return true;
 }
 
+void FlowControl::announce(ListPacer::List* first, std::unique_lock<BriefMutex>& lock) {
+  if (first == nullptr || is_stopped_) return;
+  const std::function<void()> callback = std::move(static_cast<List*>(first)->on_first);
+  lock.unlock();
+  callback();
+}
+
+Seats::Outcome FlowControl::enter(List& list, const std::string& user) {
+  std::unique_lock lock(mutex_);
+  if (!pacer_.enter(list, user)) return Seats::Outcome::kRefused;
+  if (!list.is_waiting()) return Seats::Outcome::kRuns;
+  if (list.is_first()) announce(&list, lock);
+  return Seats::Outcome::kWaits;
+}
+
+std::optional<std::int64_t> FlowControl::try_start(List& list) {
+  const std::int64_t now_us = system_clock().now_ms() * 1000;
+  std::unique_lock lock(mutex_);
+  if (!list.is_waiting()) return std::nullopt;
+  const std::int64_t wait_us = pacer_.wait_us(list, now_us);
+  if (wait_us == 0) announce(pacer_.start(list, now_us), lock);
+  return wait_us;
+}
+
+void FlowControl::settle(List& list, std::int64_t cost_us) {
+  const std::lock_guard lock(mutex_);
+  pacer_.settle(list, cost_us, system_clock().now_ms() * 1000);
+}
+
+void FlowControl::leave(List& list) {
+  std::unique_lock lock(mutex_);
+  announce(pacer_.leave(list), lock);
+}
+
+bool FlowControl::leave_if_waiting(List& list) {
+  std::unique_lock lock(mutex_);
+  if (!list.is_waiting()) return false;
+  announce(pacer_.leave(list), lock);
+  return true;
+}
+
 void FlowControl::stop() {
   const std::lock_guard lock(mutex_);
   is_stopped_ = true;

@@ -3,6 +3,8 @@
 #include <memory>
 #include <utility>
 
+#include "libs/http/chunks.h"
+#include "libs/http/gzip.h"
 #include "libs/registry/audit/record.h"
 #include "libs/registry/request/fairness.h"
 #include "libs/registry/request/priority.h"
@@ -36,15 +38,28 @@ void record_stream(const Call& call, int code) {
   if (call.audit != nullptr) call.audit->stream_started(code);
 }
 
+void hand_over(const Call& call, http::Response response) {
+  keep_list_open_until_sent(call, response);
+  call.exchange->respond(std::move(response));
+}
+
+void pack_on_worker(const CallPtr& call, const std::shared_ptr<http::ResponsePacker>& packer,
+                    FairQueue::Order order);
+
+// Compressing a list can take seconds, so it yields its worker to other users. It stays ahead of its own
+// user's other requests, because it holds memory.
+void pack_slice(const CallPtr& call, const std::shared_ptr<http::ResponsePacker>& packer) {
+  if (call->exchange->closed()) return;
+  if (packer->pack_slice()) return pack_on_worker(call, packer, FairQueue::Order::kFirst);
+  hand_over(*call, packer->take());
+}
+
 // Compression is too slow for I/O threads and the store's thread. If the workers' queue is full, the response
 // is sent uncompressed.
-void pack_on_worker(const CallPtr& call, http::Response response) {
-  const auto shared = std::make_shared<http::Response>(std::move(response));
-  if (call->core.workers.submit(lane_of(*call), call->payer,
-                                [call, shared] { call->exchange->respond(std::move(*shared)); }))
-    return;
-  shared->may_pack = false;
-  call->exchange->respond(std::move(*shared));
+void pack_on_worker(const CallPtr& call, const std::shared_ptr<http::ResponsePacker>& packer,
+                    FairQueue::Order order) {
+  const auto slice = [call, packer] { run_charged(*call, [&] { pack_slice(call, packer); }); };
+  if (!call->core.workers.submit(lane_of(*call), call->payer, slice, order)) hand_over(*call, packer->take());
 }
 
 }  // namespace
@@ -52,11 +67,11 @@ void pack_on_worker(const CallPtr& call, http::Response response) {
 void respond_raw(const CallPtr& call, http::Response response) {
   add_warnings(call->warnings, response.headers);
   record_answer(*call, response);
-  std::size_t bytes = 0;
-  for (const http::Chunk& chunk : response.body) bytes += chunk.bytes.size();
-  if (!WorkerPool::runs_this_thread() && http::will_pack(call->request(), bytes))
-    return pack_on_worker(call, std::move(response));
-  call->exchange->respond(std::move(response));
+  if (!http::should_pack(call->request(), response)) return hand_over(*call, std::move(response));
+  const auto packer = std::make_shared<http::ResponsePacker>(
+      std::move(response), [call](std::size_t bytes) { return call->exchange->hold_answer(bytes); });
+  if (WorkerPool::runs_this_thread()) return pack_slice(call, packer);
+  pack_on_worker(call, packer, FairQueue::Order::kLast);
 }
 
 http::Response refusal_of(const Call& call, http::Response response) {

@@ -7,6 +7,7 @@
 #include "libs/registry/custom/definition.h"
 #include "libs/registry/documents/stored_object.h"
 #include "libs/registry/read/list_options.h"
+#include "libs/registry/request/priority.h"
 #include "libs/registry/request/respond.h"
 #include "libs/registry/subresources/subresource.h"
 
@@ -150,6 +151,12 @@ api::ApiResult<void> check_room(Call& call, const http::Request& head) {
   return too_many_waiting();
 }
 
+void run_charged(const Call& call, const std::function<void()>& step) {
+  constexpr std::int64_t kLeastUs = 50;
+  if (call.info.verb != "list") return step();
+  charge_list(call, processor_us(kLeastUs, step));
+}
+
 void take_turn(const CallPtr& call, void (*handle)(const CallPtr&)) {
   Core& core = call->core;
   const std::size_t bytes = bytes_to_parse(*call);
@@ -161,7 +168,8 @@ void take_turn(const CallPtr& call, void (*handle)(const CallPtr&)) {
     return;
   }
   call->on_worker = true;
-  if (!core.workers.submit(lane_of(*call), call->payer, [call, handle] { handle(call); })) {
+  if (!core.workers.submit(lane_of(*call), call->payer,
+                           [call, handle] { run_charged(*call, [&] { handle(call); }); })) {
     call->on_worker = false;
     respond_status(call, too_many_waiting());
   }
@@ -180,7 +188,9 @@ bool try_on_io_thread(const Call& call, const std::function<void()>& step) {
 
 void go_on_in_turn(const CallPtr& call, std::function<void()> task, FairQueue::Order order) {
   if (!call->on_worker) return call->exchange->post(0, std::move(task));
-  if (call->core.workers.submit(lane_of(*call), call->payer, task, order)) return;
+  if (call->core.workers.submit(
+          lane_of(*call), call->payer, [call, task] { run_charged(*call, task); }, order))
+    return;
   call->exchange->post(kFullMs, [call, task = std::move(task)] { go_on_in_turn(call, task); });
 }
 

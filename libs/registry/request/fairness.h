@@ -22,6 +22,9 @@ api::ApiResult<void> check_room(Call& call, const http::Request& head);
 // many waiting requests.
 void take_turn(const CallPtr& call, void (*handle)(const CallPtr&));
 
+// Runs a step of a request on this worker. Its CPU time counts towards the cost of a list (priority.h).
+void run_charged(const Call& call, const std::function<void()>& step);
+
 // Runs a later step of a request that take_turn() has left on this thread, and charges its user for the time.
 // Returns false instead if that user's requests now belong on workers.
 bool try_on_io_thread(const Call& call, const std::function<void()>& step);

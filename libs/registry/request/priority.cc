@@ -4,16 +4,29 @@
 
 #include "libs/common/base/strings.h"
 #include "libs/common/log/contain.h"
+#include "libs/http/chunks.h"
 #include "libs/registry/documents/stored_object.h"
 #include "libs/registry/flow/flow_control.h"
 #include "libs/registry/request/authorization.h"
 #include "libs/registry/request/deadline.h"
+#include "libs/registry/request/payer.h"
 #include "libs/registry/request/respond.h"
 
 namespace coxswain::registry {
 
+// The Call and the last chunk of its answer own this.
+struct OpenList : FlowControl::List {
+  ~OpenList() {
+    contain("end of a list", [this] { control->leave(*this); });
+  }
+  std::shared_ptr<FlowControl> control;
+};
+
 struct FlowTicket {
-  ~FlowTicket() { leave(); }
+  ~FlowTicket() {
+    leave();
+    if (cost_us > 0) control->settle(*list, cost_us);
+  }
   void leave() {
     if (has_entered.exchange(false)) contain("end of a request", [this] { control->leave(request); });
   }
@@ -22,21 +35,30 @@ struct FlowTicket {
   std::shared_ptr<FlowControl> control;
   FlowControl::Request request;
   std::atomic<bool> has_entered{false};
+  std::shared_ptr<OpenList> list;        // null unless the request is a large list
+  std::atomic<std::int64_t> cost_us{0};  // the cost of that list
 };
 
 namespace {
 
-// Kubernetes counts one seat for 100 listed objects. Here, lists send stored bytes, and cost much less.
-std::int64_t seats_of(const Call& call) {
-  constexpr std::int64_t kObjectsOfSeat = 1'000, kMostSeats = 10;
+constexpr std::int64_t kLargeList = 100;  // objects
+
+std::int64_t objects_to_read(const Call& call) {
   if (call.resource == nullptr || (call.info.verb != "list" && call.info.verb != "deletecollection"))
     return 1;
   const http::Request& request = call.request();
-  std::int64_t objects = call.core.store.count(key_prefix(*call.resource, call.info.ns));
-  if (objects < kObjectsOfSeat || !selected_name(call.info, request).empty()) return 1;
+  const std::int64_t objects = call.core.store.count(key_prefix(*call.resource, call.info.ns));
+  if (objects < kLargeList) return objects;  // a closer look would change nothing
+  if (!selected_name(call.info, request).empty()) return 1;
   const std::int64_t limit = parse_int64(request.query_value("limit")).value_or(0);
   if (limit > 0 && !request.has_query("labelSelector") && !request.has_query("fieldSelector"))
-    objects = std::min(objects, limit);
+    return std::min(objects, limit);
+  return objects;
+}
+
+// Kubernetes counts one seat for 100 listed objects. Here, lists send stored bytes, and cost much less.
+std::int64_t seats_for(std::int64_t objects) {
+  constexpr std::int64_t kObjectsOfSeat = 1'000, kMostSeats = 10;
   return std::min(1 + objects / kObjectsOfSeat, kMostSeats);
 }
 
@@ -52,6 +74,69 @@ void refuse_seats(const CallPtr& call) {
       call, api::too_many_requests("Too many requests, please try again later. The priority level \"" +
                                        schema.level + "\" of the FlowSchema \"" + schema.name + "\" is full.",
                                    1));
+}
+
+std::int64_t longest_wait_ms(const Call& call) {
+  return std::max<std::int64_t>(1, time_left_ms(call).value_or(60'000) / 4);
+}
+
+void take_seats(const CallPtr& call, Call::Handler go_on) {
+  FlowTicket& ticket = *call->ticket;
+  const FlowSchema& schema = ticket.route->schema;
+  ticket.request.has_own_seat = schema.distinguisher == FlowSchema::Distinguisher::kByUser;
+  ticket.request.on_start = [weak = std::weak_ptr(call), go_on] {
+    const CallPtr alive = weak.lock();
+    if (alive == nullptr) return;
+    alive->exchange->post(0, [alive, go_on] {
+      if (!alive->exchange->closed()) go_on(alive);
+    });
+  };
+  ticket.has_entered = true;
+  const Seats::Outcome outcome = ticket.control->enter(ticket.request, schema.level, flow_of(*call, schema));
+  if (outcome == Seats::Outcome::kRuns) return go_on(call);
+  if (outcome == Seats::Outcome::kRefused) return refuse_seats(call);
+  // Only the delayed tasks own a waiting Call. So it leaves the queue when the connection notices that its
+  // client is gone.
+  call->exchange->on_closed([] {});
+  call->exchange->post(longest_wait_ms(*call), [call] {
+    if (call->ticket->control->leave_if_waiting(call->ticket->request)) return refuse_seats(call);
+    // Keeps the Call alive a little longer, because another thread may be about to call on_start.
+    call->exchange->post(5'000, [call] {});
+  });
+}
+
+void refuse_list(const CallPtr& call) {
+  respond_status(call,
+                 api::too_many_requests(
+                     "Too many requests, please try again later. You have too many unfinished lists.", 1));
+}
+
+void start_list_when_due(const CallPtr& call, Call::Handler go_on) {
+  constexpr std::int64_t kLookAgainMs = 50;  // the flood may end meanwhile
+  if (call->exchange->closed()) return;
+  const std::optional<std::int64_t> wait_us = call->ticket->control->try_start(*call->ticket->list);
+  if (!wait_us) return;
+  if (*wait_us == 0) return take_seats(call, go_on);
+  call->exchange->post(std::min(1 + *wait_us / 1000, kLookAgainMs),
+                       [call, go_on] { start_list_when_due(call, go_on); });
+}
+
+// A list waits here before it takes seats, so the user's other requests do not wait behind it.
+void pace_list(const CallPtr& call, Call::Handler go_on) {
+  FlowTicket& ticket = *call->ticket;
+  ticket.list = std::make_shared<OpenList>();
+  ticket.list->control = ticket.control;
+  ticket.list->on_first = [weak = std::weak_ptr(call), go_on] {
+    if (const CallPtr alive = weak.lock())
+      alive->exchange->post(0, [alive, go_on] { start_list_when_due(alive, go_on); });
+  };
+  const Seats::Outcome outcome = ticket.control->enter(*ticket.list, call->payer);
+  if (outcome == Seats::Outcome::kRuns) return take_seats(call, go_on);
+  if (outcome == Seats::Outcome::kRefused) return refuse_list(call);
+  call->exchange->on_closed([] {});  // see take_seats()
+  call->exchange->post(longest_wait_ms(*call), [call] {
+    if (call->ticket->control->leave_if_waiting(*call->ticket->list)) refuse_list(call);
+  });
 }
 
 }  // namespace
@@ -70,30 +155,25 @@ void when_seated(const CallPtr& call, Call::Handler go_on) {
   // Administrators are exempt, so that they can always fix a broken configuration.
   if (ticket.route->is_exempt || is_administrator(call->user)) return go_on(call);
 
-  const FlowSchema& schema = ticket.route->schema;
   ticket.control = call->core.flow_control;
-  ticket.request.seats = seats_of(*call);
-  ticket.request.has_own_seat = schema.distinguisher == FlowSchema::Distinguisher::kByUser;
-  ticket.request.on_start = [weak = std::weak_ptr(call), go_on] {
-    const CallPtr alive = weak.lock();
-    if (alive == nullptr) return;
-    alive->exchange->post(0, [alive, go_on] {
-      if (!alive->exchange->closed()) go_on(alive);
-    });
-  };
-  ticket.has_entered = true;
-  const Seats::Outcome outcome = ticket.control->enter(ticket.request, schema.level, flow_of(*call, schema));
-  if (outcome == Seats::Outcome::kRuns) return go_on(call);
-  if (outcome == Seats::Outcome::kRefused) return refuse_seats(call);
-  // Only the delayed tasks own a waiting Call. So it leaves the queue when the connection notices that its
-  // client is gone.
-  call->exchange->on_closed([] {});
-  const std::int64_t left_ms = time_left_ms(*call).value_or(60'000);
-  call->exchange->post(std::max<std::int64_t>(1, left_ms / 4), [call] {
-    if (call->ticket->control->leave_if_waiting(call->ticket->request)) return refuse_seats(call);
-    // Keeps the Call alive a little longer, because another thread may be about to call on_start.
-    call->exchange->post(5'000, [call] {});
-  });
+  const std::int64_t objects = objects_to_read(*call);
+  ticket.request.seats = seats_for(objects);
+  if (objects >= kLargeList && call->info.verb == "list" &&
+      payer_of_request(call->request()).rank != http::Rank::kControlPlane)
+    return pace_list(call, go_on);
+  take_seats(call, go_on);
+}
+
+void charge_list(const Call& call, std::int64_t processor_us) {
+  if (call.ticket != nullptr && call.ticket->list != nullptr) call.ticket->cost_us += processor_us;
+}
+
+void keep_list_open_until_sent(const Call& call, http::Response& response) {
+  constexpr std::size_t kSentBytesPerUs = 500;  // the usual cost of TLS and the kernel
+  if (call.ticket == nullptr || call.ticket->list == nullptr || response.body.empty()) return;
+  charge_list(call, 1 + static_cast<std::int64_t>(http::size_of(response.body) / kSentBytesPerUs));
+  auto owners = std::pair(std::move(response.body.back().owner), call.ticket->list);
+  response.body.back().owner = std::make_shared<decltype(owners)>(std::move(owners));
 }
 
 void leave_seats(const Call& call) {

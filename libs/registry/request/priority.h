@@ -9,6 +9,9 @@ namespace coxswain::registry {
 void when_seated(const CallPtr& call, Call::Handler go_on);
 // The seats are also freed when the Call is destroyed.
 void leave_seats(const Call& call);
+// These two report what a large list costs, and do nothing for other requests (flow/list_pacer.h).
+void charge_list(const Call& call, std::int64_t processor_us);
+void keep_list_open_until_sent(const Call& call, http::Response& response);
 void add_priority_headers(const Call& call, http::Headers& headers);
 
 }  // namespace coxswain::registry

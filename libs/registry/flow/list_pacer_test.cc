@@ -1,0 +1,60 @@
+#include "libs/registry/flow/list_pacer.h"
+
+#include <deque>
+#include <catch2/catch.hpp>
+
+namespace coxswain::registry {
+namespace {
+
+// A user with the most lists that run at once, and three that wait.
+struct ListFlood {
+  ListFlood() {
+    while (lists.size() < ListPacer::kFreeLists) REQUIRE(!add("greedy").is_waiting());
+    for (ListPacer::List* list : {&first, &second, &third}) pacer.enter(*list, "greedy");
+  }
+  ListPacer::List& add(const char* user) {
+    REQUIRE(pacer.enter(lists.emplace_back(), user));
+    return lists.back();
+  }
+  ListPacer pacer;
+  std::deque<ListPacer::List> lists;
+  ListPacer::List first, second, third;
+};
+
+}  // namespace
+
+TEST_CASE_METHOD(ListFlood, "paced lists rest in proportion to their cost") {
+  while (lists.size() < ListPacer::kFloodLists) add("greedy");
+  pacer.settle(lists[0], 3'000, 0);
+  CHECK(pacer.wait_us(first, 0) == 0);
+  CHECK(pacer.start(first, 0) == &second);
+  CHECK(pacer.wait_us(second, 0) == 30'000);
+  pacer.settle(first, 100, 100);
+  CHECK(pacer.wait_us(second, 100) == 900);
+  pacer.start(second, 1'000);
+  pacer.settle(second, 60'000'000, 2'000);
+  CHECK(pacer.wait_us(third, 2'000) == ListPacer::kLongestRestUs);
+  for (ListPacer::List& list : lists) pacer.leave(list);
+  CHECK(pacer.wait_us(third, 2'000) == 0);  // the flood is over
+}
+
+TEST_CASE_METHOD(ListFlood, "paced lists of 100 informers get a whole processor") {
+  while (lists.size() < 100) add("greedy");
+  pacer.settle(lists[0], 3'000, 0);
+  pacer.start(first, 0);
+  CHECK(pacer.wait_us(second, 0) == 3'000);
+}
+
+TEST_CASE_METHOD(ListFlood, "paced lists that leave pass on their place") {
+  CHECK(pacer.leave(second) == nullptr);
+  CHECK(pacer.leave(first) == &third);
+  CHECK(pacer.leave(first) == nullptr);
+}
+
+TEST_CASE_METHOD(ListFlood, "paced lists have a bounded queue for each user") {
+  for (std::size_t i = 3; i < ListPacer::kMostWaiting; ++i) add("greedy");
+  CHECK(!pacer.enter(lists.emplace_back(), "greedy"));
+  CHECK(!add("other").is_waiting());
+}
+
+}  // namespace coxswain::registry
