@@ -7,6 +7,7 @@ coxswain_executable(access_bench SRCS access_bench.cc DEPS cox_flags cox_memory 
 foreach(name IN ITEMS fairness_bench handshake_bench)
   coxswain_executable(${name} SRCS ${name}.cc connection.cc DEPS cox_kubeconfig cox_base cox_flags OpenSSL::SSL OpenSSL::Crypto)
 endforeach()
+target_link_libraries(fairness_bench PRIVATE cox_http_client)
 foreach(name IN ITEMS delivery_bench repeat_request watch_bench write_load)
   coxswain_executable(${name} SRCS ${name}.cc connection.cc readers.cc
     DEPS cox_kubeconfig cox_base cox_flags OpenSSL::SSL OpenSSL::Crypto)

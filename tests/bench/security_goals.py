@@ -6,7 +6,8 @@ usage: security_goals.py BUILD_DIR [--quick] [--rounds N] [--only REGEX]
 The clients are ordinary users, and share the machine with the server. --quick is also the test of fairness in CI.
 Its checks hold on a slow or busy machine, so they are much weaker than the goal.
 Except with --quick, the client that lists on 1,000 connections runs at idle priority, because it stands for another machine.
-The measuring client has the usual priority, and each p99 comes from about 4,000 requests.
+The measuring client has the usual priority, and each p99 comes from about 3,000 requests.
+Three phases of 1.5 s alternate five times: an idle server, the onset of the lists, and their continuation.
 """
 import argparse
 import contextlib
@@ -88,9 +89,9 @@ def add_other_user(b):
     return kubeconfig
 
 
-def check_fairness(result):
+def check_fairness(result, phase):
     """A server without fairness delays both users alike, and so does a busy machine. So this compares the two users."""
-    busy = result["busy"]
+    busy = result[phase]
     check(busy["get"]["failed"] == busy["lease"]["failed"] == 0, f"no request of the other user fails: {result}")
     list_ms = result["ms"] * 1_000 / max(result["listed"], 1_000)  # the mean time of a list on 1,000 connections
     check(busy["get"]["p50"] < max(list_ms / 5, 30),  # a fast machine delays neither user
@@ -102,19 +103,25 @@ def fairness(options):
     with started(options) as b:
         other = add_other_user(b)
         b.seconds(500 if options.quick else 5_000, "POST", f"{CORE}/configmaps", named("m-@", data={"payload": "x" * 1024}))
-        for lists, query in (("pages of 500", "?limit=500"), ("lists of 5,000", ""))[:1 if options.quick else 2]:
-            result = run(options, "fairness_bench", "--greedy", b.kubeconfig, "--other", other, "--path", f"/api/v1/configmaps{query}",
-                         *(["--ms", 1_500] if options.quick else ["--ms", 10_000, "--idle-priority"]))
+        pages = ["--path", "/api/v1/configmaps?limit=500"]
+        like_go = ["--http2", "--accept", "application/vnd.kubernetes.protobuf"]
+        floods = (("pages of 500", pages), ("protobuf pages over HTTP/2", pages + like_go),
+                  ("lists of 5,000", []), ("protobuf lists over HTTP/2", like_go))
+        for lists, flags in floods[:2] if options.quick else floods:
+            result = run(options, "fairness_bench", "--greedy", b.kubeconfig, "--other", other, *flags,
+                         *(["--ms", 500] if options.quick else ["--cycles", 5, "--idle-priority"]))
             if options.quick:
-                check_fairness(result)
+                check_fairness(result, "onset")
+                check_fairness(result, "busy")
             idle, busy = result["idle"], result["busy"]
             yield "GET on an idle server, p99 in ms", idle["get"]["p99"], ""
             during = f"during {lists} on 1,000 connections"
             yield f"GET {during}, p50 in ms", busy["get"]["p50"], ""
             yield f"GET {during}, p99 in ms", busy["get"]["p99"], ""
             yield f"GET {during}, p99 as a factor", busy["get"]["p99"] / idle["get"]["p99"], "at most 2"
+            yield f"GET {during}, p99 of the onset as a factor", result["onset"]["get"]["p99"] / idle["get"]["p99"], "at most 2"
             yield f"GET of the listing user {during}, p50 in ms", busy["greedy_get"]["p50"], ""
-            yield f"the slowest renewal of a Lease {during}, ms", busy["lease"]["max"], "at most 2000"
+            yield f"the slowest renewal of a Lease {during}, ms", max(busy["lease"]["max"], result["onset"]["lease"]["max"]), "at most 2000"
             yield f"{lists} that were completed, per second", result["listed"] / result["ms"] * 1000, ""
 
 
