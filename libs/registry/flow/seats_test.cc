@@ -51,7 +51,7 @@ TEST_CASE("a request for a collection takes seats for the objects that it may ha
     http::Request request;
     request.query = row.query;
     INFO("row " << &row - rows);
-    CHECK(seats_for_collection(info, request, row.objects) == row.seats);
+    CHECK(seats_for(objects_to_read(info, request, row.objects)) == row.seats);
   }
 }
 

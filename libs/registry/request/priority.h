@@ -5,14 +5,17 @@
 
 namespace coxswain::registry {
 
-// Returns the cost of listing or deleting a collection that has this many objects.
-std::int64_t seats_for_collection(const RequestInfo& info, const http::Request& request,
-                                  std::int64_t objects);
+// Estimates how many of a collection's `objects` a list or a deletion reads.
+std::int64_t objects_to_read(const RequestInfo& info, const http::Request& request, std::int64_t objects);
+std::int64_t seats_for(std::int64_t objects);
 
 // Calls `go_on`, at once or on the connection's thread, or answers 429.
 void when_seated(const CallPtr& call, Call::Handler go_on);
 // The seats are also freed when the Call is destroyed.
 void leave_seats(const Call& call);
+// These two report what a large list costs, and do nothing for other requests (flow/list_pacer.h).
+void charge_list(const Call& call, std::int64_t processor_us);
+void keep_list_open_until_sent(const Call& call, http::Response& response);
 void add_priority_headers(const Call& call, http::Headers& headers);
 
 }  // namespace coxswain::registry
