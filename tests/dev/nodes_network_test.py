@@ -5,11 +5,13 @@ import pathlib
 import select
 import shutil
 import socket
+import struct
 import subprocess
 import sys
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 STRANGER, FORGED, NODE, ITS_POD, LOCAL_POD = "192.0.2.1", "10.243.0.99", "10.243.0.2", "10.244.1.5", "10.244.0.5"
+JOINED_POD = "10.244.2.5"
 SET_UP = f"""source {ROOT}/tools/dev/nodes.sh
 nodes_network_up
 iptables -N DOCKER-USER; iptables -I FORWARD -j DOCKER-USER
@@ -22,12 +24,13 @@ machine() {{
   ip netns add $1; ip link set $2 netns $1 up; ip -n $1 address add $3/24 dev $2; ip -n $1 route add default via $4
 }}
 machine lan outside {STRANGER} 192.0.2.10; ip -n lan address add {FORGED}/32 dev outside
+ip -n lan address add {JOINED_POD}/32 dev outside; ip route add {JOINED_POD} via {STRANGER}
 machine node to-node {NODE} 10.243.0.1; ip -n node address add {ITS_POD}/32 dev to-node
 machine pod to-pod {LOCAL_POD} 10.244.0.1
 echo 1 >/proc/sys/net/ipv4/ip_forward
 for i in all uplink; do echo 0 >/proc/sys/net/ipv4/conf/$i/rp_filter; done
 """
-MACHINES = {STRANGER: "lan", FORGED: "lan", NODE: "node", ITS_POD: "node", LOCAL_POD: "pod"}
+MACHINES = {STRANGER: "lan", FORGED: "lan", JOINED_POD: "lan", NODE: "node", ITS_POD: "node", LOCAL_POD: "pod"}
 
 
 def socket_at(address):
@@ -47,6 +50,14 @@ def arrives(source, destination, attempts):
     return False
 
 
+def forged_flow_is_forwarded():
+    """Sends a datagram from the stranger to the stranger, through this machine, with the address of an extra node's pod."""
+    with socket_at(STRANGER) as server, socket.socket(type=socket.SOCK_RAW, proto=socket.IPPROTO_RAW) as raw:
+        header = bytes.fromhex("450000000000000040110000") + socket.inet_aton(ITS_POD) + socket.inet_aton(STRANGER)
+        raw.sendto(header + struct.pack(">4H", 10250, server.getsockname()[1], 8, 0), ("192.0.2.10", 0))
+        return bool(select.select([server], [], [], 0.2)[0])
+
+
 def main():
     if sys.argv[1:] != ["--inside"]:
         if not shutil.which("iptables") or subprocess.run(["unshare", "--net", "true"]).returncode != 0:
@@ -54,10 +65,11 @@ def main():
             return 77
         os.execv(ROOT / "tests/e2e/in-own-machine", ["in-own-machine", sys.executable, __file__, "--inside"])
     subprocess.run(["bash", "-ec", SET_UP], check=True)
-    for way in (NODE, STRANGER), (LOCAL_POD, NODE), (STRANGER, ITS_POD):  # kube-proxy decides who may reach pods
+    for way in (NODE, STRANGER), (LOCAL_POD, NODE), (JOINED_POD, ITS_POD), (STRANGER, ITS_POD):  # kube-proxy decides who may reach pods
         assert arrives(*way, attempts=300), way
     passed = [way for way in [(STRANGER, NODE), (FORGED, ITS_POD), (FORGED, LOCAL_POD)] if arrives(*way, attempts=2)]
     assert not passed, passed
+    assert not forged_flow_is_forwarded()
     return 0
 
 

@@ -15,6 +15,8 @@ extra_nodes() {
 # Docker drops nothing if forwarding was on before it started, so the rules also keep out other machines and their forged packets.
 nodes_rules() {
   "$@" mangle FORWARD -s $NODES_NETWORK.0/24 ! -i cox+ -j DROP # in `filter`, the kubelet accepts packets for pods first
+  # Nodes masquerade the flows that leave the pods' range. After a forged one, a stranger's connection to an extra node would count as a reply.
+  "$@" mangle FORWARD -s 10.244.0.0/16 ! -d 10.244.0.0/16 ! -i cox+ -m conntrack --ctstate NEW -j DROP
   "$@" filter FORWARD -i $NODES_BRIDGE -o docker0 -m conntrack ! --ctstate DNAT,RELATED,ESTABLISHED -j DROP
   "$@" filter FORWARD -i $NODES_BRIDGE -o br-+ -m conntrack ! --ctstate DNAT,RELATED,ESTABLISHED -j DROP
   "$@" filter FORWARD -i $NODES_BRIDGE -j ACCEPT
