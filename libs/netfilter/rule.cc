@@ -97,6 +97,13 @@ struct Writer {
       out.u32(NFTA_FIB_FLAGS, source ? NFTA_FIB_F_SADDR : NFTA_FIB_F_DADDR);
     });
   }
+  void operator()(const LoadReversePath& e) {
+    expression("fib", [&] {
+      out.u32(NFTA_FIB_DREG, reg(e.to));
+      out.u32(NFTA_FIB_RESULT, NFT_FIB_RESULT_OIF);
+      out.u32(NFTA_FIB_FLAGS, NFTA_FIB_F_SADDR | NFTA_FIB_F_IIF);
+    });
+  }
   void operator()(const LoadNextHop& e) {
     expression("rt", [&] {
       out.u32(NFTA_RT_DREG, reg(e.to));
@@ -267,6 +274,7 @@ struct Text {
   std::string operator()(const LoadInputName& e) { return "iifname =>" + r(e.to); }
   std::string operator()(const LoadInputInterface& e) { return "iif =>" + r(e.to); }
   std::string operator()(const LoadEtherType& e) { return "ether type =>" + r(e.to); }
+  std::string operator()(const LoadReversePath& e) { return "reverse path =>" + r(e.to); }
   std::string operator()(const LoadNextHop& e) { return "next hop =>" + r(e.to); }
   std::string operator()(const LoadValue& e) { return "0x" + hex_encode(e.value) + " =>" + r(e.to); }
   std::string operator()(const Bits& e) {

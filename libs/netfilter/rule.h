@@ -71,6 +71,12 @@ struct LoadAddressType {  // RTN_LOCAL for an address of this machine
   int to;
   bool operator==(const LoadAddressType&) const = default;
 };
+// The index of the input interface if a route to the packet's source uses it, otherwise 0. It works only in
+// the prerouting hook.
+struct LoadReversePath {
+  int to;
+  bool operator==(const LoadReversePath&) const = default;
+};
 struct LoadOutputInterface {  // the interface name, 16 bytes
   int to;
   bool operator==(const LoadOutputInterface&) const = default;
@@ -188,10 +194,10 @@ struct Reject {
 // time of files that write many rules.
 struct Expression
     : std::variant<LoadField, LoadProtocol, LoadPacketType, LoadMark, SetMark, LoadPriority, SetPriority,
-                   LoadConnection, LoadAddressType, LoadOutputInterface, LoadInputName, LoadInputInterface,
-                   LoadEtherType, LoadNextHop, LoadValue, Bits, ToNetworkOrder, Compare, NumberGenerator,
-                   Hash, InSet, LookUp, FollowMap, Remember, MoreConnections, MorePackets, DoNotTrack,
-                   Verdict, TranslateDestination, Masquerade, Reject> {
+                   LoadConnection, LoadAddressType, LoadReversePath, LoadOutputInterface, LoadInputName,
+                   LoadInputInterface, LoadEtherType, LoadNextHop, LoadValue, Bits, ToNetworkOrder, Compare,
+                   NumberGenerator, Hash, InSet, LookUp, FollowMap, Remember, MoreConnections, MorePackets,
+                   DoNotTrack, Verdict, TranslateDestination, Masquerade, Reject> {
   using variant::variant;
   Expression(const Expression&);
   Expression(Expression&&) noexcept;

@@ -388,7 +388,7 @@ TEST_CASE(
   const std::size_t size = kernel.size();
   around.containers = {{Range::parse("172.18.0.0/16"), "docker0"}};
   REQUIRE(proxy->sync(around, {}, 0).ok());
-  CHECK(kernel.size() == size + 2);  // a rule in each of two chains
+  CHECK(kernel.size() == size + 5);  // a rule in each of two chains
   around.containers.clear();
   REQUIRE(proxy->sync(around, {}, 0).ok());
   CHECK(kernel.size() == size);

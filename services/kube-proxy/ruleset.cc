@@ -296,9 +296,10 @@ void Ruleset::set_nodes(const std::set<Address>& nodes, Changes& out) {
 void Ruleset::set_containers(const std::vector<DockerNetwork>& containers, Changes& out) {
   if (containers == settings_.containers) return;
   settings_.containers = containers;
-  for (const char* chain : {"cluster_ip_services", "from_outside", "strangers"})
+  for (const char* chain : {"cluster_ip_services", "from_outside", "strangers", "forged_containers"})
     out.commands.push_back(FlushChain{chain});
   add_clients(settings_, out.commands);
+  drop_forged_containers(settings_, out.commands);
   out.ends.emplace_back(out.commands.size(), "");
 }
 

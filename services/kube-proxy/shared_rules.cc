@@ -34,6 +34,7 @@ namespace {
 // so the rules of Services come first, in whatever order kube-proxy and Docker were started: the kernel takes
 // the first translation.
 constexpr int kBeforeDocker = -101;
+constexpr int kAfterConntrack = -150;  // this priority precedes all NAT
 
 Rule follow(Table table) {
   const bool with_address = kTables[table].key.size() == 3;
@@ -96,6 +97,8 @@ void add_hooks(Transaction& out) {
     out.push_back(AddChain{chain, where});
     out.push_back(AddRule{chain, std::move(rule)});
   };
+  hook("filter_prerouting", {Hook::kPrerouting, Hook::kFilter, kAfterConntrack},
+       connection_is_new() + jump("forged_containers"));
   hook("nat_prerouting", {Hook::kPrerouting, Hook::kNat, kBeforeDocker}, jump("services"));
   hook("nat_output", {Hook::kOutput, Hook::kNat, kBeforeDocker}, jump("services"));
   hook("filter_input", {Hook::kInput, Hook::kFilter, 0}, connection_is_new() + jump("unserved"));
@@ -116,10 +119,11 @@ void add_hooks(Transaction& out) {
 
 // No flow starts at a ClusterIP. With a forged one, a client's later packets to the Service would count as
 // replies, and leave the node untranslated. A dropped packet leaves no conntrack entry. Clients rarely use
-// ports below 1024, so these stay open for SSH from a network that overlaps with the Service range.
+// ports below 512 (NFS starts at 665), so these stay open for SSH and DHCP from a network that overlaps with
+// the Service range.
 void drop_forged_services(const ProxySettings& around, Transaction& out) {
   const Rule to_client_port{LoadField{PacketField::kDestinationPort, 0},
-                            Bits{0, big_endian_16(0xfc00), big_endian_16(0)},
+                            Bits{0, big_endian_16(0xfe00), big_endian_16(0)},
                             Compare{Compare::kNotEqual, 0, big_endian_16(0)}};
   const Rule forged = connection_is_new() + kLoadSource + Rule{InSet{"cluster_ips", 0}} + to_client_port;
   out.push_back(AddRule{"filter_input", forged + arrives_at("lo", false) + go_to("drop_service")});
@@ -167,15 +171,31 @@ void add_clients(const ProxySettings& around, Transaction& out) {
   rule("strangers", address_in(PacketField::kDestinationAddress, around.pods) + go_to("reject_service"));
 }
 
+// Docker masquerades every packet with a source in its networks, and keeps the source port. After a forged
+// packet from port 6443 to a client, that client's packets to the api-server would count as replies. Another
+// network of the machine may overlap with Docker's, so the routes decide what is forged.
+void drop_forged_containers(const ProxySettings& around, Transaction& out) {
+  if (around.containers.empty()) return;
+  const auto rule = [&out](Rule text) { out.push_back(AddRule{"forged_containers", std::move(text)}); };
+  const Rule pass{Verdict{Verdict::kReturn, ""}};
+  const Rule no_route_back{LoadReversePath{0}, Compare{Compare::kEqual, 0, host_order_32(0)}};
+  rule(address_is_local(PacketField::kDestinationAddress) + pass);
+  // Containers may run their own Docker, with the same ranges.
+  for (const DockerNetwork& network : around.containers) rule(arrives_at(network.bridge) + pass);
+  for (const DockerNetwork& network : around.containers)
+    rule(address_in(PacketField::kSourceAddress, network.addresses) + no_route_back + go_to("drop_service"));
+}
+
 void add_shared_rules(const ProxySettings& around, Transaction& out) {
   for (const AddSet& table : kTables) out.push_back(table);
   for (const char* chain : {"services", "cluster_ip_services", "unserved", "unserved_cluster_ip",
                             "mark_masquerade", "keep_destination", "reject_service", "drop_service", "leave",
-                            "from_outside", "strangers", "hide_source", "hide_pod"})
+                            "from_outside", "strangers", "forged_containers", "hide_source", "hide_pod"})
     out.push_back(AddChain{chain, {}});
   add_routing(around, out);
   add_hooks(out);
   drop_forged_services(around, out);
+  drop_forged_containers(around, out);
   add_masquerading(around, out);
 }
 

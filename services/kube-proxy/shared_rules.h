@@ -38,5 +38,7 @@ netfilter::Rule jump(const std::string& chain);
 void add_shared_rules(const ProxySettings& around, netfilter::Transaction& out);
 // Fills the chains that decide which clients may reach pods and ClusterIPs.
 void add_clients(const ProxySettings& around, netfilter::Transaction& out);
+// Fills the chain that drops new flows whose source is a forged address of a Docker network.
+void drop_forged_containers(const ProxySettings& around, netfilter::Transaction& out);
 
 }  // namespace coxswain::proxy
