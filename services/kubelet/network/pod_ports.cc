@@ -65,6 +65,26 @@ Result<void> set_up_inside(pid_t process, const Transaction& rules) {
   });
 }
 
+// The conntrack entries of a deleted pod could stay for days, and count against the next pod with its
+// address.
+void forget_flows_of(const std::set<Address>& pods) {
+  const auto forgotten = forget_flows(
+      [&](const Flow& flow) { return pods.contains(flow.source) || pods.contains(flow.destination); });
+  if (!forgotten.ok())
+    log_warning("cannot delete the conntrack entries of a removed pod",
+                {{"error", forgotten.error().message}});
+}
+
+// Clients keep sending to the MAC address of a removed pod, and the bridge would copy these frames to all
+// ports. A pod needs no such copies, because its own address is pinned to its port.
+void stop_flooding(std::uint32_t port) {
+  char name[IF_NAMESIZE];
+  if (!::if_indextoname(port, name)) return;
+  const auto written = write_setting("/sys/class/net/" + std::string(name) + "/brport/unicast_flood", "0");
+  if (!written.ok() && exists(port))
+    log_warning("a pod can read packets for removed pods", {{"error", written.error().message}});
+}
+
 }  // namespace
 
 Transaction pod_port_rules(const PodAddresses& pods) {
@@ -193,6 +213,11 @@ Result<void> PodPorts::bind(pid_t process, const std::string& hardware_address, 
   COX_RETURN_IF_ERROR(set_up_inside(process, rules_inside(network, uses_docker_dns_, own_rules)));
   COX_RETURN_IF_ERROR(pin(bridge, port, pod));
   const bool changed = known != pods_.end();
+  // The runtime can reuse an address before keep() has noticed that its pod is gone.
+  const auto is_previous = [&](const auto& other) {
+    return other.first != port && other.second.address == *ip;
+  };
+  if (std::ranges::any_of(pods_, is_previous)) forget_flows_of({*ip});
   pods_[port] = pod;
   // Another program may have removed the table.
   if (!changed && table_.commit(add_pod_port(port, pod)).ok()) return {};
@@ -204,6 +229,7 @@ Result<void> PodPorts::bind(pid_t process, const std::string& hardware_address, 
 
 Result<void> PodPorts::pin(std::uint32_t bridge, std::uint32_t port, const Neighbour& pod) {
   COX_RETURN_IF_ERROR(links_.pin_to_port(port, pod.hardware_address));
+  stop_flooding(port);
   return links_.pin(bridge, pod);
 }
 
@@ -242,8 +268,6 @@ Result<void> PodPorts::keep() {
   return {};
 }
 
-// The conntrack entries of a deleted pod could stay for days, and count against the next pod with its
-// address.
 void PodPorts::forget(const std::vector<Address>& gone) {
   std::set<Address> free(gone.begin(), gone.end());
   for (const auto& [port, pod] : pods_) free.erase(pod.address);
@@ -254,11 +278,7 @@ void PodPorts::forget(const std::vector<Address>& gone) {
     if (!unpinned.ok() && unpinned.error().code != ErrorCode::kNotFound)
       log_warning("cannot free the address of a pod", {{"error", unpinned.error().message}});
   }
-  const auto forgotten = forget_flows(
-      [&](const Flow& flow) { return free.contains(flow.source) || free.contains(flow.destination); });
-  if (!forgotten.ok())
-    log_warning("cannot delete the conntrack entries of a removed pod",
-                {{"error", forgotten.error().message}});
+  forget_flows_of(free);
 }
 
 }  // namespace coxswain::kubelet

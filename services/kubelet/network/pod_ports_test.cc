@@ -2,10 +2,12 @@
 #include "services/kubelet/network/pod_ports.h"
 
 #include <catch2/catch.hpp>
+#include <linux/if_ether.h>
 #include <unistd.h>
 
 #include <cstdlib>
 
+#include "libs/netfilter/conntrack.h"
 #include "services/kubelet/node/test_pods.h"
 
 using namespace coxswain;
@@ -56,6 +58,36 @@ TEST_CASE("a pod sends with its own addresses only") {
   }
   SECTION("no other pod gets what is sent to a silent one") {
     CHECK(shell("bridge fdb show br cox0 | grep -q '02:42:0a:f4:00:05 dev veth1 master cox0 static'"));
+  }
+  SECTION("no other pod gets what is sent to a removed one") {
+    const int sniffer = socket_in(thief.process(), AF_PACKET, SOCK_DGRAM, htons(ETH_P_IP));
+    REQUIRE(shell("ip link del veth1 && bash -c 'echo secret >/dev/udp/10.244.0.5/9'"));
+    CHECK(reaches(::getpid(), thief.process(), "10.244.0.6"));
+    for (std::string packet(100, '\0'); ::recv(sniffer, packet.data(), packet.size(), MSG_DONTWAIT) > 0;)
+      CHECK(packet.find("secret") == std::string::npos);
+    ::close(sniffer);
+  }
+  SECTION("it inherits no conntrack entries from the previous pod with its address") {
+    REQUIRE(
+        shell("nft 'add table ip track; add chain ip track input { type filter hook input priority 0; }; "
+              "add rule ip track input ct state new'"));
+    const auto has_flows = [](const char* address) {
+      bool found = false;
+      const auto look = [&](const netfilter::Flow& flow) {
+        found |= flow.source == parse_ipv4(address);
+        return false;
+      };
+      REQUIRE(netfilter::forget_flows(look).ok());
+      return found;
+    };
+    for (const Pod* pod : {&victim, &thief}) CHECK(reaches(pod->process(), ::getpid(), "10.244.0.1"));
+    REQUIRE(shell("ip link del veth2"));
+    const Pod next("veth3", "02:42:0a:f4:00:06", "10.244.0.6");
+    CHECK(has_flows("10.244.0.6"));
+    CHECK(ports.bind(next.process(), "02:42:0a:f4:00:06", "10.244.0.6/24").ok());
+    CHECK_FALSE(has_flows("10.244.0.6"));
+    CHECK(has_flows("10.244.0.5"));
+    CHECK(shell("nft delete table ip track"));
   }
   SECTION("it cannot take the address of another one") {
     thief.send(arp_answer(kOtherMac, "0af40005"));
