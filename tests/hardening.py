@@ -13,6 +13,7 @@ KEPT_BY_ALL = "DAC_OVERRIDE DAC_READ_SEARCH"
 KEPT = {"api-server": "FOWNER NET_BIND_SERVICE", "scheduler": "", "controller-manager": "", "cloud-controller-manager": "", "coxswain-dns": "",
         "coxswain-ingress": "NET_BIND_SERVICE", "kube-proxy": "NET_ADMIN NET_BIND_SERVICE", "coxctl": "",  # coxctl node renew --forever
         "kubelet": "CHOWN FOWNER FSETID KILL NET_ADMIN NET_BIND_SERVICE NET_RAW SYS_ADMIN SYS_CHROOT SYS_MODULE SYS_PTRACE SYS_RESOURCE"}
+CONFINED = ("coxswain-dns", "coxswain-ingress")
 # This matches a PEM key, a JWT and a join token.
 CREDENTIAL = re.compile(rb"PRIVATE KEY|eyJ[\w-]+\.eyJ|\b[a-z0-9]{6}\.[a-z0-9]{16}\b")
 # The name of an Event, such as worker.17f3a9c51e2d8b60, looks like a join token.
@@ -20,11 +21,14 @@ LOGGED_CREDENTIAL = re.compile(rb"(?!\w{6}\.[0-9a-f]{16})(?:%s)" % CREDENTIAL.pa
 
 
 def status_of(folder):
-    return dict(re.findall(r"^(\w+):\s*(.*)$", pathlib.Path(folder, "status").read_text(), re.M))
+    return dict(re.findall(r"^(\w+):[ \t]*(.*)$", pathlib.Path(folder, "status").read_text(), re.M))
 
 
 def check_capabilities(name, pid):
-    wanted = sum(1 << NUMBERS[word] for word in f"{KEPT_BY_ALL} {KEPT[name]}".split()) & int(status_of("/proc/self")["CapBnd"], 16)
+    is_copier = status_of(f"/proc/{pid}")["Name"] == "kubeconfig-copy"  # the child of a confined daemon
+    is_confined = name in CONFINED and not is_copier
+    kept = KEPT_BY_ALL if is_copier else KEPT[name] if is_confined else f"{KEPT_BY_ALL} {KEPT[name]}"
+    wanted = sum(1 << NUMBERS[word] for word in kept.split()) & int(status_of("/proc/self")["CapBnd"], 16)
     for thread in pathlib.Path(f"/proc/{pid}/task").iterdir():
         with contextlib.suppress(FileNotFoundError, ProcessLookupError):  # the thread has ended
             status = status_of(thread)
@@ -32,6 +36,8 @@ def check_capabilities(name, pid):
                 check(int(status[field], 16) == wanted, f"{field} of {name} is {status[field]} instead of {wanted:x}")
             check((int(status["CapInh"], 16) | int(status["CapAmb"], 16)) & ~wanted == 0, f"{name} passes on other capabilities")
             check(status["NoNewPrivs"] == "1", f"{name} can gain privileges")
+            if is_confined:
+                check("0" not in f"{status['Uid']} {status['Gid']}".split() and not status["Groups"].strip(), f"{name} has an id of root")
 
 
 def key_files(data):

@@ -1,2 +1,2 @@
 # What every daemon does around its own work; see daemon.h.
-coxswain_folder(daemon DEPS cox_base PRIVATE_DEPS cox_http_server cox_log cox_metrics TEST daemon_test)
+coxswain_folder(daemon DEPS cox_base cox_files PRIVATE_DEPS cox_http_server cox_log cox_metrics TEST daemon_test)

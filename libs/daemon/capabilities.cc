@@ -1,5 +1,6 @@
 #include "libs/daemon/capabilities.h"
 
+#include <grp.h>
 #include <sys/prctl.h>
 #include <sys/syscall.h>
 #include <unistd.h>
@@ -8,6 +9,7 @@
 #include <cerrno>
 #include <cstdint>
 #include <cstring>
+#include <random>
 
 #include "libs/common/log/log.h"
 
@@ -15,6 +17,10 @@ namespace coxswain {
 namespace {
 
 using CapabilityBits = std::bitset<64>;
+
+// useradd, the default ranges of /etc/subuid and systemd leave these ids free.
+constexpr uid_t kFirstFreeId = 0x7800'0000, kLastFreeId = 0x78ff'ffff;
+constexpr uid_t kNobody = 65534;
 
 // On failure, returns false and sets errno.
 bool limit_capability_sets(const CapabilityBits& kept) {
@@ -38,19 +44,48 @@ bool limit_capability_sets(const CapabilityBits& kept) {
   return ::syscall(SYS_capset, &header, halves) == 0;
 }
 
-}  // namespace
-
-void keep_only_capabilities(const Capabilities& needed) {
+void keep_exactly(const Capabilities& needed) {
   CapabilityBits kept;
-  // Under sudo, the program, its credentials and its sockets may be in the folders of another user.
-  kept.set(CAP_DAC_OVERRIDE);
-  // A process may trace one of the same user that has no capability beyond its own. Containers lack this one,
-  // so root in a pod with hostPID cannot open the daemon's memory, or the node's files at /proc/PID/root.
-  kept.set(CAP_DAC_READ_SEARCH);
   for (const int number : needed) kept.set(static_cast<std::size_t>(number));
   if (!limit_capability_sets(kept) || ::prctl(PR_SET_NO_NEW_PRIVS, 1UL, 0UL, 0UL, 0UL) != 0)
     log_warning("cannot give up unneeded privileges: allow this program to call capset and prctl",
                 {{"error", std::strerror(errno)}});
+}
+
+// Changes the user and the group, and keeps the capabilities. On failure, returns false and sets errno.
+bool become_user(uid_t id) {
+  __user_cap_header_struct header{_LINUX_CAPABILITY_VERSION_3, 0};
+  __user_cap_data_struct halves[2] = {};
+  return ::syscall(SYS_capget, &header, halves) == 0 && ::prctl(PR_SET_KEEPCAPS, 1UL, 0UL, 0UL, 0UL) == 0 &&
+         ::setgroups(0, nullptr) == 0 && ::setresgid(id, id, id) == 0 && ::setresuid(id, id, id) == 0 &&
+         ::syscall(SYS_capset, &header, halves) == 0;  // setresuid() has cleared the effective set
+}
+
+}  // namespace
+
+void keep_only_capabilities(const Capabilities& needed) {
+  Capabilities kept = needed;
+  // Under sudo, the program, its credentials and its sockets may be in the folders of another user.
+  kept.push_back(CAP_DAC_OVERRIDE);
+  // A process may trace one of the same user that has no capability beyond its own. Containers lack this one,
+  // so root in a pod with hostPID cannot open the daemon's memory, or the node's files at /proc/PID/root.
+  kept.push_back(CAP_DAC_READ_SEARCH);
+  keep_exactly(kept);
+}
+
+void leave_root(const Capabilities& needed) {
+  // Linux limits threads and epoll watches per user. A pod that knew the id could use up those of the daemon.
+  std::random_device random;
+  const uid_t id = std::uniform_int_distribution<uid_t>(kFirstFreeId, kLastFreeId)(random);
+  // A user namespace often has only 65536 ids.
+  if (!become_user(id) && !become_user(kNobody)) {
+    log_warning("cannot give up root: start this program as another user, or with CAP_SETUID and CAP_SETGID",
+                {{"error", std::strerror(errno)}});
+    return keep_only_capabilities(needed);
+  }
+  keep_exactly(needed);
+  // Root in a pod with hostPID can assume the same id. It must not be able to trace the daemon then.
+  ::prctl(PR_SET_DUMPABLE, 0UL, 0UL, 0UL, 0UL);
 }
 
 }  // namespace coxswain

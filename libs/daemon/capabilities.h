@@ -15,4 +15,8 @@ using Capabilities = std::vector<int>;  // such as {CAP_NET_ADMIN}
 // Call it before the first thread starts: each thread has its own capabilities, and new threads inherit them.
 void keep_only_capabilities(const Capabilities& needed);
 
+// Like keep_only_capabilities(), but root also becomes a user who has no account and owns no file, and keeps
+// only `needed` (decision 0079). If the kernel refuses the new user, it logs a warning and remains root.
+void leave_root(const Capabilities& needed);
+
 }  // namespace coxswain

@@ -96,9 +96,14 @@ int run_daemon(const DaemonOptions& options, const std::function<Result<void>(Da
   set_log_level(level);
   Capabilities needed = options.capabilities;
   if (has_privileged_port(options.healthz_bind_address)) needed.push_back(CAP_NET_BIND_SERVICE);
-  keep_only_capabilities(needed);
+  HealthSockets sockets = bind_health_sockets(options.healthz_bind_address);
+  if (options.leaves_root) {
+    leave_root(needed);
+  } else {
+    keep_only_capabilities(needed);
+  }
   Daemon daemon;
-  auto health = HealthServer::start(daemon, options.healthz_bind_address);
+  auto health = HealthServer::start(daemon, options.healthz_bind_address, std::move(sockets));
   if (!health.ok()) return fail(options, health.error());
   Result<void> result;
   {

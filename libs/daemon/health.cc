@@ -110,7 +110,7 @@ class HealthSocket {
   std::jthread thread_;
 };
 
-Result<std::shared_ptr<void>> serve_socket(const Daemon& daemon, const std::string& path) {
+Result<Descriptor> bind_socket(const std::string& path) {
   sockaddr_un address{};
   address.sun_family = AF_UNIX;
   if (path.empty() || path.size() >= sizeof(address.sun_path))
@@ -128,15 +128,26 @@ Result<std::shared_ptr<void>> serve_socket(const Daemon& daemon, const std::stri
     if (listener >= 0) ::close(listener);
     return make_error(ErrorCode::kUnavailable, "cannot listen on " + path + ": " + why);
   }
-  return std::shared_ptr<void>(std::make_shared<HealthSocket>(daemon, listener));
+  return Descriptor(listener);
 }
 
 Result<std::shared_ptr<void>> serve_place(Daemon& daemon, const std::string& place) {
-  return place.starts_with(kUnix) ? serve_socket(daemon, place.substr(kUnix.size()))
-                                  : serve_port(daemon, place);
+  if (!place.starts_with(kUnix)) return serve_port(daemon, place);
+  COX_ASSIGN_OR_RETURN(Descriptor listener, bind_socket(place.substr(kUnix.size())));
+  return std::shared_ptr<void>(std::make_shared<HealthSocket>(daemon, listener.release()));
 }
 
 }  // namespace
+
+HealthSockets bind_health_sockets(const std::string& places) {
+  HealthSockets out;
+  for (const std::string& place : split(places, ',')) {
+    if (!place.starts_with(kUnix)) continue;
+    if (auto listener = bind_socket(place.substr(kUnix.size())); listener.ok())
+      out[place] = *std::move(listener);
+  }
+  return out;
+}
 
 bool has_privileged_port(const std::string& places) {
   for (const std::string& place : split(places, ',')) {
@@ -145,10 +156,13 @@ bool has_privileged_port(const std::string& places) {
   return false;
 }
 
-Result<std::unique_ptr<HealthServer>> HealthServer::start(Daemon& daemon, const std::string& places) {
+Result<std::unique_ptr<HealthServer>> HealthServer::start(Daemon& daemon, const std::string& places,
+                                                          HealthSockets bound) {
   std::unique_ptr<HealthServer> out(new HealthServer(daemon));
+  for (auto& [place, listener] : bound)
+    out->serving_.push_back(std::make_shared<HealthSocket>(daemon, listener.release()));
   for (const std::string& place : split(places, ',')) {
-    if (place.empty()) continue;
+    if (place.empty() || bound.contains(place)) continue;
     auto served = serve_place(daemon, place);
     if (served.ok()) {
       out->serving_.push_back(*std::move(served));

@@ -1,15 +1,23 @@
 // Where a daemon answers /healthz and /metrics.
 #pragma once
 
+#include <map>
 #include <memory>
 #include <string>
 #include <thread>
 #include <vector>
 
 #include "libs/common/base/result.h"
+#include "libs/common/files/descriptor.h"
 #include "libs/daemon/daemon.h"
 
 namespace coxswain {
+
+using HealthSockets = std::map<std::string, Descriptor>;  // by place, such as "unix:/run/x"
+
+// Binds the unix sockets among `places`, and starts no thread. So a daemon can call it before it gives up the
+// right to write their folders. A socket that fails is left out; HealthServer tries it again and reports it.
+HealthSockets bind_health_sockets(const std::string& places);
 
 // Serves until it is destroyed. If an address is unavailable (another program has the port), it logs a
 // warning and retries every few seconds. The daemon keeps working meanwhile.
@@ -18,7 +26,8 @@ class HealthServer {
   // `places` is a comma-separated list of ADDRESS:PORT and unix:PATH; anything else is an error. Only the
   // daemon's user and root can open the unix socket. A supervisor uses it, because other users can keep a
   // port busy.
-  static Result<std::unique_ptr<HealthServer>> start(Daemon& daemon, const std::string& places);
+  static Result<std::unique_ptr<HealthServer>> start(Daemon& daemon, const std::string& places,
+                                                     HealthSockets bound = {});
 
  private:
   explicit HealthServer(Daemon& daemon) : daemon_(daemon) {}

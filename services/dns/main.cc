@@ -6,6 +6,7 @@
 
 #include "libs/api/rules/routed.h"
 #include "libs/client/api_client.h"
+#include "libs/client/confined.h"
 #include "libs/client/daemon_flags.h"
 #include "libs/client/informer.h"
 #include "libs/common/base/descriptors.h"
@@ -51,8 +52,9 @@ Result<std::unique_ptr<dns::Server>> open_server(const Options& options, const d
                              dns::name_servers(read_file(options.resolv_conf).value_or("")), clients);
 }
 
-Result<void> run(const Options& options, Daemon& daemon, dns::Names& names, dns::Server& server) {
-  COX_ASSIGN_OR_RETURN(auto api, client::ApiClient::from_kubeconfig(options.server.kubeconfig, "coxswain-dns",
+Result<void> run(const Options& options, const std::string& kubeconfig, Daemon& daemon, dns::Names& names,
+                 dns::Server& server) {
+  COX_ASSIGN_OR_RETURN(auto api, client::ApiClient::from_kubeconfig(kubeconfig, "coxswain-dns",
                                                                     {.servers = options.server.api_servers}));
   client::InformerSet informers(*api);
   informers.get<api::RoutedService>().add_handler([&names](const client::Change<api::RoutedService>& change) {
@@ -105,13 +107,14 @@ int main(int argc, char** argv) {
     std::fprintf(stderr, "coxswain-dns: --kubeconfig, --node-name and --node-ip are needed; see --help\n");
     return 1;
   }
-  // The sockets are opened before run_daemon() drops the capabilities. Recent kernels demand CAP_NET_ADMIN
+  // The sockets are opened before the daemon drops its capabilities. Recent kernels demand CAP_NET_ADMIN
   // for the filter of --client-cidrs, and a daemon that all pods can reach should not keep that.
   raise_descriptor_limit();
   dns::Names names(options.domain);
   const auto server = open_server(options, names);
-  return run_daemon(options.daemon, [&](Daemon& daemon) -> Result<void> {
-    if (!server.ok()) return server.error();
-    return run(options, daemon, names, **server);
-  });
+  return client::run_confined_daemon(options.daemon, options.server.kubeconfig,
+                                     [&](Daemon& daemon, const std::string& kubeconfig) -> Result<void> {
+                                       if (!server.ok()) return server.error();
+                                       return run(options, kubeconfig, daemon, names, **server);
+                                     });
 }

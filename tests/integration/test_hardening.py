@@ -2,9 +2,10 @@
 """The capabilities, ports and files of the daemons, and the checks of the CIS benchmark that docs/cis.md assigns to this file."""
 import contextlib
 import re
+import signal
 
 from backends import *
-from hardening import check_capabilities, check_no_secret_is_passed, check_open_ports, check_private, key_files, listeners, status_of
+from hardening import CONFINED, check_capabilities, check_no_secret_is_passed, check_open_ports, check_private, key_files, listeners, status_of
 from test_daemons import arguments, node_name
 
 HEALTH_PORTS = {"scheduler": 10259, "controller-manager": 10257, "cloud-controller-manager": 10258, "kubelet": 10248, "kube-proxy": 10256,
@@ -98,6 +99,50 @@ def test_another_user_keeps_only_the_needed_ambient_capabilities(s):
         wait_until("it runs", 30, lambda: get(10253, "/healthz") == 200)
         status = status_of(f"/proc/{pid}")
         equal({int(status[field], 16) for field in ("CapPrm", "CapEff", "CapInh", "CapAmb")}, {1 << 1 | 1 << 10}, "its capabilities")
+
+
+def copier_of(pid):
+    return int(subprocess.check_output(["pgrep", "-P", str(pid), "-x", "kubeconfig-copy"]))
+
+
+def has_ended(pid):
+    try:
+        return status_of(f"/proc/{pid}")["State"].startswith("Z")
+    except (FileNotFoundError, ProcessLookupError):
+        return True
+
+
+@starts_itself
+def test_confined_daemons_reach_no_keys_and_end_with_their_copiers(s):
+    start_in_own_network(s)
+    s.home.chmod(0o755)
+    for name, victim in zip(CONFINED, ("daemon", "copier")):
+        with running(s, ["setpriv", "--groups=0", *command_of(s, name)]) as pid:
+            wait_until("it runs", 30, lambda: get(HEALTH_PORTS[name], "/healthz") == 200)
+            check_capabilities(name, pid)
+            copier, user_id = copier_of(pid), int(status_of(f"/proc/{pid}")["Uid"].split()[0])
+            wait_until("the copier has closed the sockets", 10, lambda: len(os.listdir(f"/proc/{copier}/fd")) == 4)
+            check_capabilities(name, copier)
+            for path in (s.data / "pki/ca.key", s.data / "kubeconfig/admin.conf", f"/proc/{pid}/environ", f"/proc/{copier}/environ"):
+                tried = subprocess.run(["cat", path], user=user_id, group=user_id, extra_groups=[], env={}, capture_output=True)
+                check(b"Permission denied" in tried.stderr, f"the user of {name} can read {path}")
+            os.kill(pid if victim == "daemon" else copier, signal.SIGKILL)
+            wait_until(f"both end with the {victim}", 20, lambda: has_ended(pid) and has_ended(copier))
+
+
+@starts_itself
+def test_a_confined_daemon_gets_a_renewed_kubeconfig(s):
+    start_in_own_network(s)
+    config = s.data / "kubeconfig/coxswain-ingress.conf"
+    config.write_text(re.sub(r" *client-.*\n", "", config.read_text()))  # the api-server refuses it, as if it had expired
+    with running(s, command_of(s, "coxswain-ingress")):
+        wait_until("it is refused", 30, lambda: "Unauthorized" in s.log.read_text())
+        # The new one names files that only root can read, and no CA.
+        text = re.sub(r"certificate-authority-data.*", "insecure-skip-tls-verify: true", config.read_text())
+        files = "../pki/coxswain-ingress-client"
+        (s.data / "new").write_text(text.replace("  user:\n", f"  user:\n    client-certificate: {files}.crt\n    client-key: {files}.key\n"))
+        (s.data / "new").replace(config)
+        wait_until("it creates its class", 30, lambda: s.call("GET", "/apis/networking.k8s.io/v1/ingressclasses").json()["items"])
 
 
 def cis_checks(s, pids):

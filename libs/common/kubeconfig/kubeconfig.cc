@@ -165,6 +165,7 @@ std::string format(const Config& config, const std::string& cluster_name) {
                      "\n  cluster:\n    server: " + server_text(config.server) + "\n";
   if (!config.ca_pem.empty())
     text += "    certificate-authority-data: " + base64_encode(config.ca_pem) + "\n";
+  if (config.insecure_skip_verify) text += "    insecure-skip-tls-verify: true\n";
   text += "users:\n- name: " + in_quotes(config.user) + "\n  user:\n";
   if (!config.certificate_pem.empty())
     text += "    client-certificate-data: " + base64_encode(config.certificate_pem) + "\n";
