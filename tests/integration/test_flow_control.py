@@ -105,6 +105,8 @@ def test_a_flood_of_lists_waits_and_delays_nothing_else(s):
     for lister in listers:
         lister.request("GET", MAPS)
     wait_until("a further list waits too long", 10, lambda: b"unfinished lists" in s.call("GET", f"{MAPS}?timeout=1s", context=bob).body, 0.02)
+    wait_until("a list of one name in all namespaces waits, too", 10,
+               lambda: b"unfinished lists" in s.call("GET", "/api/v1/configmaps?fieldSelector=metadata.name=m0&timeout=200ms", context=bob).body, 0.02)
     for context, path in ((jane, "?"), (bob, "/m0?"), (bob, "?limit=5&")):
         equal(s.call("GET", f"{MAPS}{path}timeout=4s", context=context).status, 200, f"the request {path}")
     for lister in listers[:-1]:

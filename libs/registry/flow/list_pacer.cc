@@ -27,8 +27,8 @@ ListPacer::List* ListPacer::start(List& first, std::int64_t now_us) {
   User& user = *first.user_;
   if (user.open > kFreeLists) {
     first.factor_ = user.open > kFloodLists ? kFloodFactor : 1;
-    first.expected_us_ = user.last_cost_us;
-    user.next_start_us = std::max(user.next_start_us, now_us - kLateUs) + first.factor_ * user.last_cost_us;
+    first.expected_us_ = user.usual_cost_us;
+    user.next_start_us = std::max(user.next_start_us, now_us - kLateUs) + first.factor_ * user.usual_cost_us;
   }
   return unqueue(first);
 }
@@ -36,7 +36,10 @@ ListPacer::List* ListPacer::start(List& first, std::int64_t now_us) {
 void ListPacer::settle(List& list, std::int64_t cost_us, std::int64_t now_us) {
   if (list.user_ == nullptr) return;
   User& user = *list.user_;
-  user.last_cost_us = std::min(cost_us, kLongestRestUs / kFloodFactor);
+  // The estimate falls slowly. Otherwise one cheap answer, such as an error, would release the whole queue.
+  if (cost_us > 0)
+    user.usual_cost_us = std::min(std::max(cost_us, user.usual_cost_us - user.usual_cost_us / 8),
+                                  kLongestRestUs / kFloodFactor);
   user.next_start_us =
       std::min(user.next_start_us + list.factor_ * (cost_us - list.expected_us_), now_us + kLongestRestUs);
 }

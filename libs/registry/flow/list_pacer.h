@@ -49,7 +49,7 @@ class ListPacer {
     std::string name;
     std::size_t open = 0;
     std::list<List*> waiting;
-    std::int64_t last_cost_us = 1'000;
+    std::int64_t usual_cost_us = 1'000;
     std::int64_t next_start_us = 0;
   };
   static List* unqueue(List& list);

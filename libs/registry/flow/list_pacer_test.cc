@@ -45,6 +45,13 @@ TEST_CASE_METHOD(ListFlood, "paced lists of 100 informers get a whole processor"
   CHECK(pacer.wait_us(second, 0) == 3'000);
 }
 
+TEST_CASE_METHOD(ListFlood, "paced lists still rest after one cheap answer") {
+  pacer.settle(lists[0], 8'000, 0);
+  pacer.settle(lists[1], 1, 0);
+  pacer.start(first, 0);
+  CHECK(pacer.wait_us(second, 0) == 7'000);
+}
+
 TEST_CASE_METHOD(ListFlood, "paced lists that leave pass on their place") {
   CHECK(pacer.leave(second) == nullptr);
   CHECK(pacer.leave(first) == &third);

@@ -25,7 +25,7 @@ struct OpenList : FlowControl::List {
 struct FlowTicket {
   ~FlowTicket() {
     leave();
-    if (cost_us > 0) control->settle(*list, cost_us);
+    if (list != nullptr) control->settle(*list, cost_us);
   }
   void leave() {
     if (has_entered.exchange(false)) contain("end of a request", [this] { control->leave(request); });
@@ -46,8 +46,11 @@ constexpr std::int64_t kLargeList = 100;  // objects
 std::int64_t objects_of(const Call& call) {
   if (call.resource == nullptr || (call.info.verb != "list" && call.info.verb != "deletecollection"))
     return 1;
-  return objects_to_read(call.info, call.request(),
-                         call.core.store.count(key_prefix(*call.resource, call.info.ns)));
+  const std::int64_t objects = call.core.store.count(key_prefix(*call.resource, call.info.ns));
+  // Across namespaces, even a selector for one name reads all objects.
+  if (call.resource->namespaced && call.info.ns.empty() && call.request().has_query("fieldSelector"))
+    return objects;
+  return objects_to_read(call.info, call.request(), objects);
 }
 
 std::string flow_of(const Call& call, const FlowSchema& schema) {
@@ -175,6 +178,8 @@ void keep_list_open_until_sent(const Call& call, http::Response& response) {
   constexpr std::size_t kSentBytesPerUs = 500;  // the usual cost of TLS and the kernel
   if (call.ticket == nullptr || call.ticket->list == nullptr || response.body.empty()) return;
   charge_list(call, 1 + static_cast<std::int64_t>(http::size_of(response.body) / kSentBytesPerUs));
+  // A connection drops empty chunks at once.
+  while (response.body.size() > 1 && response.body.back().bytes.empty()) response.body.pop_back();
   auto owners = std::pair(std::move(response.body.back().owner), call.ticket->list);
   response.body.back().owner = std::make_shared<decltype(owners)>(std::move(owners));
 }
