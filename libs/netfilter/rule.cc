@@ -1,6 +1,7 @@
 #include "libs/netfilter/rule.h"
 
 #include <arpa/inet.h>
+#include <linux/if_packet.h>
 #include <linux/netfilter.h>
 #include <linux/netfilter/nf_conntrack_common.h>
 #include <linux/netfilter/nf_nat.h>
@@ -389,6 +390,10 @@ Rule next_hop_in(const Range& range, bool inside) { return Rule{LoadNextHop{0}} 
 
 Rule address_is_local(PacketField field) {
   return {LoadAddressType{field, 0}, Compare{Compare::kEqual, 0, host_order_32(RTN_LOCAL)}};
+}
+
+Rule frame_is_for_many() {
+  return {LoadPacketType{0}, Compare{Compare::kNotEqual, 0, std::string(1, PACKET_HOST)}};
 }
 
 Rule protocol_is(std::uint8_t protocol) {

@@ -225,6 +225,7 @@ Rule operator+(Rule left, const Rule& right);
 Rule address_in(PacketField field, const Range& range, bool inside = true);
 Rule next_hop_in(const Range& range, bool inside = true);
 Rule address_is_local(PacketField field);
+Rule frame_is_for_many();  // matches broadcast and multicast frames, regardless of the packet in them
 Rule protocol_is(std::uint8_t protocol);
 Rule arrives_at(std::string interface, bool there = true);  // matches the input interface by name
 // Conntrack cannot assign the packet to a connection, so the packet is neither new nor translated.

@@ -1,6 +1,6 @@
 #include "services/kubelet/network/forwarding.h"
 
-#include <linux/if_packet.h>
+#include <linux/rtnetlink.h>
 #include <netinet/in.h>
 
 #include <algorithm>
@@ -41,6 +41,7 @@ using namespace netfilter;
 constexpr std::uint32_t kToHostPort = 0x10000;  // the mark of packets from a pod to a host port of this node
 constexpr int kAfterServices = -90;  // this priority also follows Docker's rules, which skip these packets
 constexpr int kBeforeConntrack = -300, kAfterConntrack = -150;  // both priorities precede all NAT
+constexpr int kAfterTranslation = 0;
 
 Rule hide_source() { return {Verdict{Verdict::kGoto, "hide_source"}}; }
 
@@ -121,8 +122,19 @@ void drop_tcp_broadcasts(Transaction& out) {
   constexpr int kAfterOthers = 1000;
   out.push_back(AddChain{"input", Hook{Hook::kInput, Hook::kFilter, kAfterOthers}});
   out.push_back(
-      AddRule{"input", Rule{LoadPacketType{0}, Compare{Compare::kNotEqual, 0, std::string(1, PACKET_HOST)}} +
-                           protocol_is(IPPROTO_TCP) + Rule{Verdict{Verdict::kDrop, ""}}});
+      AddRule{"input", frame_is_for_many() + protocol_is(IPPROTO_TCP) + Rule{Verdict{Verdict::kDrop, ""}}});
+}
+
+// A bridge creates the conntrack entry for a broadcast or multicast frame before it copies the frame, and so
+// before any NetworkPolicy is checked. With a packet for a single receiver in such a frame, a sender could
+// open a forbidden flow. Other bridges of the node have the same effect on the packets for pods.
+void drop_unicasts_in_broadcast_frames(const ForwardingOptions& options, Transaction& out) {
+  const auto is_not = [](std::uint32_t type) { return Compare{Compare::kNotEqual, 0, host_order_32(type)}; };
+  const Rule drop_unicast{LoadAddressType{PacketField::kDestinationAddress, 0}, is_not(RTN_BROADCAST),
+                          is_not(RTN_MULTICAST), Verdict{Verdict::kDrop, ""}};
+  out.push_back(AddChain{"broadcast_frames", Hook{Hook::kPrerouting, Hook::kFilter, kAfterTranslation}});
+  for (const Rule& packets : {arrives_at(kBridge), address_in(PacketField::kDestinationAddress, options.pods)})
+    out.push_back(AddRule{"broadcast_frames", frame_is_for_many() + packets + drop_unicast});
 }
 
 // Senders are counted in groups. With one set element per sender, forged addresses would fill the set.
@@ -254,6 +266,7 @@ Transaction forwarding_rules(const ForwardingOptions& options) {
   keep_out_forged_senders(options, out);
   drop_forgeries(options, out);
   drop_tcp_broadcasts(out);
+  drop_unicasts_in_broadcast_frames(options, out);
   if (options.open_connections == 0) return out;
   limit_other_machines(options, out);
   add_reserve(options, out);

@@ -80,6 +80,11 @@ void add_policy_hooks(const Range& pods, Transaction& out) {
   add("from_pods", Hook::kForward, Set::kEgress);
   add("from_pods_to_node", Hook::kInput, Set::kEgress);
   add("to_pods", Hook::kForward, Set::kIngress);
+  // The bridge creates the conntrack entry of a broadcast before the hooks above. Other pods could then send
+  // data to the isolated sender, in ICMP errors about that broadcast.
+  out.push_back(AddChain{"broadcasts", Hook{Hook::kPrerouting, Hook::kFilter, kAfterRejects}});
+  out.push_back(AddRule{"broadcasts", frame_is_for_many() + Rule{LoadField{PacketField::kSourceAddress, 0},
+                                                                 FollowMap{name_of(Set::kEgress), 0}}});
 }
 
 std::vector<Element> only_in(const Plan& plan, const Plan& other) {

@@ -8,6 +8,7 @@
 
 #include "libs/common/base/clock.h"
 #include "libs/common/files/descriptor.h"
+#include "libs/netfilter/conntrack.h"
 #include "services/kubelet/network/forwarding.h"
 #include "services/kubelet/network/inside.h"
 #include "services/kubelet/network/pod_ports.h"
@@ -212,6 +213,48 @@ TEST_CASE("policies apply between pods on the same node and on different nodes")
   net.sync();
   net.check_probes(false);
   CHECK_FALSE(shell("nft list tables | grep -q coxswain-policies"));
+}
+
+// With an entry, ICMP errors and answers would pass as parts of an accepted connection.
+TEST_CASE("a forbidden packet in a broadcast or multicast frame gets no conntrack entry") {
+  if (!own_network()) return;
+  TwoNodes net;
+  net.isolate();
+  // A container at another bridge of the node.
+  const Pod container("veth7", "02:42:0a:f4:00:0a", "172.17.0.2");
+  REQUIRE(shell("ip link add other0 up type bridge nf_call_iptables 1 && ip link set veth7 master other0 && "
+                "ip addr add 172.17.0.1/24 dev other0"));
+  const std::pair<Probe, const Pod*> attempts[] = {
+      {{"egress to another machine", net.db.process(), 0, "192.0.2.11", IPPROTO_UDP, 9, false}, &net.db},
+      {{"egress to the node", net.db.process(), 0, "10.244.0.1", IPPROTO_UDP, 9, false}, &net.db},
+      {{"egress as a broadcast", net.db.process(), 0, "10.244.0.255", IPPROTO_UDP, 9, false}, &net.db},
+      {{"ingress", net.stranger.process(), 0, "10.244.0.2", IPPROTO_UDP, 9, false}, &net.stranger},
+      {{"ingress from a container", container.process(), 0, "10.244.0.2", IPPROTO_UDP, 9, false}, &container},
+      {{"an ordinary broadcast", net.web.process(), 0, "10.244.0.255", IPPROTO_UDP, 9, true}, &net.web}};
+  const auto take_flows = [] {
+    return netfilter::forget_udp_flows([](const netfilter::Flow& flow) { return flow.port == 9; }).value();
+  };
+  for (const std::string receiver : {"ff:ff:ff:ff:ff:ff", "01:00:5e:00:00:01"}) {
+    for (const auto& [probe, sender] : attempts) {
+      INFO(probe.what << ", to " << receiver);
+      const std::string address = probe.address;
+      const bool is_unicast = !address.ends_with(".255");
+      if (is_unicast) {
+        REQUIRE(shell(inside(*sender, "ip route replace " + address + " dev eth0; ip neigh replace " + address +
+                                          " lladdr " + receiver + " dev eth0")));
+      }
+      const Descriptor client = probe_socket(probe.from, IPPROTO_UDP, "0.0.0.0", 0);
+      const sockaddr_in to = probe_address(probe.address, probe.port);
+      std::size_t flows = 0;
+      for (int attempt = 0; flows == 0 && attempt < (probe.allowed ? 3000 : 5); ++attempt) {
+        REQUIRE(::sendto(client.get(), "x", 1, 0, reinterpret_cast<const sockaddr*>(&to), sizeof to) == 1);
+        ::usleep(10'000);
+        flows = take_flows();
+      }
+      CHECK((flows > 0) == probe.allowed);
+    }
+  }
+  CHECK(shell("ip link del other0"));
 }
 
 TEST_CASE("packets stay blocked while a new kubelet replaces the rules, and so do forged packets") {
