@@ -77,6 +77,30 @@ def test_a_watch_ends_with_its_permission_or_credential(s):
     equal(expiring.next(), None, "the watch of an expired certificate")
 
 
+def test_a_withheld_body_does_not_preserve_a_permission(s):
+    def withhold(method, name, context, headers):
+        body = json.dumps({"metadata": {"name": name}}).encode()
+        wait_until("the user has the permission", 30, lambda: s.call("GET", secrets(), None, headers, context).status == 200, 0.01)
+        connection = s.connect(context)
+        connection.putrequest(method, secrets())
+        for header in {**headers, "Content-Type": "application/json", "Content-Length": len(body)}.items():
+            connection.putheader(*header)
+        connection.endheaders(body[:-1])
+        return connection
+
+    bind(s, "kept"), bind(s, "unbound")
+    senders = {"kept": (None, {"Impersonate-User": "kept"}), "unbound": (None, {"Impersonate-User": "unbound"}),
+               "goes": tuple(as_account(s, "goes").values())}
+    waiting = [withhold(method, name, *how) for name, how in senders.items() for method in ("GET", "POST")]
+    s.call("DELETE", "/api/v1/namespaces/default/serviceaccounts/goes")
+    s.call("DELETE", f"{RBAC}/namespaces/default/rolebindings/unbound")
+    wait_until("the role is gone", 30, lambda: s.call("GET", secrets(), headers={"Impersonate-User": "unbound"}).status == 403, 0.01)
+    time.sleep(CHECK_SECONDS)
+    for connection in waiting:
+        connection.send(b"}")
+    equal([connection.getresponse().status for connection in waiting], [200, 201, 403, 403, 401, 401], "the answers")
+
+
 def test_only_a_cluster_wide_role_reaches_a_later_namespace(s):
     everywhere = user(s, "bob", READ)
     created(s, "/api/v1/namespaces", {"metadata": {"name": "a"}})

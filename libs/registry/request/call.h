@@ -41,6 +41,7 @@ struct Call {
   Output output;
   std::int64_t now_unix_ms = 0;
   std::int64_t started_ms = 0;
+  std::int64_t authorized_ms = 0;  // later than started_ms after pass_again()
   bool from_inside = false;  // a request of this server to itself
   bool dry_run = false;
   bool needs_relation = false;  // not authorized yet: see when_related()

@@ -5,6 +5,7 @@
 
 #include "libs/common/log/contain.h"
 #include "libs/registry/audit/record.h"
+#include "libs/registry/read/watch_access.h"
 #include "libs/registry/request/admit_request.h"
 #include "libs/registry/request/authorization.h"
 #include "libs/registry/request/body.h"
@@ -64,6 +65,13 @@ void report_lack_of_memory(const CallPtr& call, Call::Handler go_on) {
   }
 }
 
+// The client decides when its body arrives. Meanwhile, it may have lost its permission or its credential.
+void with_recent_access(const CallPtr& call, Call::Handler go_on) {
+  if (call->core.clock.now_ms() - call->authorized_ms <= kWatchAccessMs || !can_lose_access(*call))
+    return go_on(call);
+  pass_again(*call, std::make_shared<Call>(call->core));
+}
+
 // If a step for the headers needs a decision from the authorization webhook, calls the webhook and then
 // restarts the chain.
 void ask_authorization_webhook(const CallPtr& call, Call::Handler go_on) {
@@ -78,6 +86,7 @@ void only_for_resources(const CallPtr& call, Call::Handler go_on) {
 }
 
 constexpr BodyStep kBodySteps[] = {
+    with_recent_access,         // above
     when_seated,                // priority.h
     ask_authorization_webhook,  // webhook_reviews.h
     only_for_resources,         // above
@@ -102,7 +111,7 @@ void pass_body_steps(const CallPtr& call) {
 }  // namespace
 
 api::ApiResult<void> pass_head(Call& call, const http::Request& head) {
-  call.started_ms = call.core.clock.now_ms();
+  call.started_ms = call.authorized_ms = call.core.clock.now_ms();
   call.now_unix_ms = call.core.clock.unix_ms();
   call.output.pretty = wants_pretty(head);
   if (call.reviews == nullptr && call.core.options.authorization_webhook != nullptr)
@@ -112,7 +121,10 @@ api::ApiResult<void> pass_head(Call& call, const http::Request& head) {
   // Refused requests are recorded, too. They may not have reached the step that reads their URL.
   if (!passed.ok() && !call.info.is_resource) call.info = parse_request_info(*call.catalogue, head);
   if (has_open_review(call)) return {};  // pass_body() asks the webhook, and repeats these steps
-  if (call.audit == nullptr) call.audit = AuditRecord::begin(call, head, !passed.ok(), decision);
+  if (call.audit == nullptr)
+    call.audit = AuditRecord::begin(call, head, !passed.ok(), decision);
+  else if (decision && !decision->allowed)  // the request had been allowed before pass_again()
+    call.audit->mark_refused(std::move(decision->reason));
   return passed;
 }
 
@@ -127,7 +139,7 @@ void pass_again(const Call& call, const CallPtr& again) {
   again->started_ms = call.started_ms;
   again->exchange = call.exchange;
   if (!passed.ok()) return respond_status(again, passed.error());
-  pass_body(again);
+  pass_body_steps<1>(again);  // with_recent_access() could repeat the steps forever on a very slow machine
 }
 
 }  // namespace coxswain::registry
