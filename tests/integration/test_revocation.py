@@ -125,6 +125,18 @@ def test_a_node_reads_no_secret_from_before_its_pod(s):
             equal(Watch(s, f"{path}&{query}", headers=NODE).status, status, query)
 
 
+def test_a_node_reads_no_earlier_pod_with_the_name_of_its_pod(s):
+    pods = "/api/v1/namespaces/default/pods"
+    foreign = created(s, pods, {"metadata": {"name": "p"}, "spec": {"nodeName": "other", "containers": [{"name": "c", "image": "i"}]}})
+    s.call("DELETE", f"{pods}/p?gracePeriodSeconds=0")
+    add_pod(s, "p")
+    own = s.call("GET", f"{pods}/p", headers=NODE).json()
+    for pod, status in ((foreign, 410), (own, 200)):
+        for query in ("resourceVersionMatch=Exact", "watch=1"):
+            path = f"{pods}?fieldSelector=metadata.name=p&resourceVersion={pod['metadata']['resourceVersion']}&{query}"
+            equal(Watch(s, path, headers=NODE).status, status, path)
+
+
 def test_the_oldest_pod_decides_where_a_node_may_resume(s):
     add_pod(s, "z-old", "s", "u")
     version = created(s, secrets(), {"metadata": {"name": "s"}})["metadata"]["resourceVersion"]

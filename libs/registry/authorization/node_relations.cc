@@ -48,7 +48,9 @@ bool NodeRelations::find(const Catalogue& catalogue, std::string_view node, cons
   const std::string name(access.name);
   if (access.resource == "pods") {
     const Result<store::EntryPtr> pod = store_.get(pods_of(access.ns) + name);
-    return pod.ok() && is_on(*catalogue.find("", "v1", "pods"), **pod, node);
+    if (!pod.ok() || !is_on(*catalogue.find("", "v1", "pods"), **pod, node)) return false;
+    remember_all(**pod, node, access.ns, {{access.resource, name}});
+    return true;
   }
   if (access.resource == "volumeattachments") {
     return read(store_, "/registry/storage.k8s.io/volumeattachments/" + name)

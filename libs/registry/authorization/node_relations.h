@@ -24,9 +24,10 @@
 
 namespace coxswain::registry {
 
-// A pod gives its node no right to the values that a Secret or ConfigMap had before the pod existed.
+// A pod gives its node no right to an earlier pod with its name, or to the values that a Secret or ConfigMap
+// had before the pod existed.
 inline bool hides_history_from_nodes(std::string_view resource) {
-  return resource == "secrets" || resource == "configmaps";
+  return resource == "secrets" || resource == "configmaps" || resource == "pods";
 }
 
 // Thread-safe.
