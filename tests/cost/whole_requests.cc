@@ -310,4 +310,20 @@ TEST_CASE("the cost of a node's request does not depend on the size of its pods"
   }
 }
 
+TEST_CASE("a token request does not parse the pod") {
+  registry::Cluster cluster;
+  cluster.json("POST", kCore + "serviceaccounts", 201, R"({"metadata":{"name":"a"}})");
+  cluster.json("POST", kCore + "pods", 201,
+               fill(1'000'000,
+                    R"({"metadata":{"name":"p"},"spec":{"serviceAccountName":"a",)"
+                    R"("containers":[{"name":"c","image":"i","args":["x",)",
+                    numbered("\"", "\""), "]}]}}"));
+  const auto ask = [&] {
+    cluster.json("POST", kCore + "serviceaccounts/a/token", 201,
+                 R"({"spec":{"boundObjectRef":{"kind":"Pod","name":"p"}}})");
+  };
+  ask();
+  CHECK(measure(ask).peak_bytes < 500'000);
+}
+
 }  // namespace coxswain::cost

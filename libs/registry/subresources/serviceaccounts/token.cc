@@ -2,6 +2,7 @@
 // users run `kubectl create token`.
 #include "libs/common/base/strings.h"
 #include "libs/common/json/members.h"
+#include "libs/common/json/projection.h"
 #include "libs/common/json/string_list.h"
 #include "libs/registry/audit/record.h"
 #include "libs/registry/authorization/node_access.h"
@@ -19,12 +20,23 @@ namespace {
 constexpr std::int64_t kDefaultSeconds = 3600, kLeastSeconds = 600, kMostSeconds = std::int64_t{1} << 32;
 constexpr std::size_t kMostAudiences = 100;
 
+// Returns only the fields that a token depends on. A user decides how large a pod is and how many tokens it
+// needs, but its node pays for the requests.
 api::ApiResult<json::Value> find_object(const Call& call, const std::string& resource,
                                         const std::string& name) {
   const std::string ns = resource == "nodes" ? "" : call.info.ns + "/";
   const Result<store::EntryPtr> entry = call.core.store.get("/registry/core/" + resource + "/" + ns + name);
   if (!entry.ok()) return status_of_read_error(entry.error(), {"", resource}, name);
-  return decode_stored(**entry);
+  static const json::Projection kFields = [] {
+    json::Projection fields;
+    for (const char* path : {"metadata.uid", "spec.nodeName", "spec.serviceAccountName",
+                             "spec.volumes.projected.sources.serviceAccountToken"})
+      fields.add(path);
+    return fields;
+  }();
+  std::string text;
+  kFields.copy((*entry)->value, text);
+  return decode_stored(text);
 }
 
 // With a token for another audience, a node could log in at services outside of the cluster as the pod.
