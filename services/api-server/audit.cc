@@ -29,6 +29,10 @@ Result<std::shared_ptr<registry::Auditor>> open_audit_log(const AuditOptions& op
     constexpr std::uint64_t kKeptForStore = 512 << 20, kSmallFileBytes = 4 << 20;
     settings.file = {data_dir + "/audit/audit.log", options.max_mib << 20, options.backups, kKeptForStore};
     settings.reads = {data_dir + "/audit/reads.log", kSmallFileBytes, 3, kKeptForStore};
+    settings.bulk_changes = settings.file;
+    settings.bulk_changes.path = data_dir + "/audit/bulk.log";
+    settings.bulk_reads = settings.reads;
+    settings.bulk_reads.path = data_dir + "/audit/bulk-reads.log";
     settings.refusals = {data_dir + "/audit/refused.log", kSmallFileBytes, 1, kKeptForStore};
   } else {
     settings.file = {options.log_path, options.max_mib << 20, options.backups};

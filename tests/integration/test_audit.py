@@ -87,6 +87,27 @@ def test_floods_of_refusals_and_reads_leave_the_changes_alone(s):
     check((s.data / "audit/refused.log").stat().st_size < 400_000, "the refusals exceed their shares")
 
 
+@starts_itself
+def test_a_flood_displaces_no_event_of_another_user(s):
+    s.flags += ["--audit-log-maxsize", "1", "--audit-log-maxbackup", "1"]
+    s.start()
+    created(s, f"{DEFAULT}/secrets", {"metadata": {"name": "evidence"}})
+    s.call("GET", f"{DEFAULT}/secrets/evidence")
+    flood = s.connect(user(s, "mallory", {"apiGroups": [""], "resources": ["secrets"], "verbs": ["get", "delete"]}))
+    for method, count in (("DELETE", 1_000), ("GET", 4_500)):
+        for _ in range(count):
+            s.call(method, f"{DEFAULT}/secrets/missing?a={'x' * 4000}", connection=flood)
+    s.call("DELETE", f"{DEFAULT}/secrets/evidence?a={'x' * 4000}", connection=flood)
+    equal([row[:2] for row in coxctl_audit(s, "--reads", "secret/evidence")],
+          [["kubernetes-admin", "create"], ["kubernetes-admin", "get"], ["mallory", "delete"]], "the history")
+
+
+def test_a_user_who_takes_a_lease_is_recorded(s):
+    leases = "/apis/coordination.k8s.io/v1/namespaces/kube-system/leases"
+    lease = created(s, leases, {"metadata": {"name": "kube-scheduler"}})
+    events_of(s, s.call("PUT", f"{leases}/kube-scheduler", {**lease, "spec": {"holderIdentity": "thief"}}))
+
+
 def test_requests_that_others_can_cause_in_bulk_are_left_out(s):
     manager, cloud = s.tls(None), s.tls(None)
     manager.load_cert_chain(*issue(s, "/CN=system:kube-controller-manager", ca="client-ca"))

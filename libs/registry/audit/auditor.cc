@@ -40,6 +40,12 @@ void complete_text(AuditEvent& event) {
   event.text += '}';
 }
 
+std::size_t bytes_of(const AuditEvent& event) {
+  std::size_t bytes = event.text.capacity();
+  for (const AuditEvent::Body& body : event.bodies) bytes += body.bytes.size();
+  return bytes;
+}
+
 }  // namespace
 
 // A connection to a pod, such as exec, counts as a change even if it begins with a GET.
@@ -51,6 +57,8 @@ AuditClass audit_class_of(const Access& access) {
 Auditor::Auditor(AuditSettings given)
     : settings(std::move(given)),
       sender_(settings.webhook == nullptr ? nullptr : std::make_unique<AuditSender>(settings.webhook)),
+      change_shares_(settings.file.total_bytes()),
+      read_shares_(settings.reads.total_bytes()),
       thread_([this](const std::stop_token& stop) {
         for (bool goes_on = true; goes_on;) {
           wake_.wait_ms(3'600'000, stop);
@@ -74,6 +82,21 @@ bool Auditor::charge_refusal(const std::string& payer, std::size_t bytes) {
   return (refusal_bytes_[payer] += bytes) <= kBytesPerMinute;
 }
 
+bool Auditor::exceeds_share(const AuditEvent& event, const std::string& payer) {
+  const bool is_change = event.type == AuditClass::kChange;
+  if (event.type == AuditClass::kRefusal ||
+      (is_change ? settings.bulk_changes : settings.bulk_reads).path.empty())
+    return false;
+  return !(is_change ? change_shares_ : read_shares_).take(payer, bytes_of(event), system_clock().now_ms());
+}
+
+const AuditFile& Auditor::file_of(const AuditEvent& event) const {
+  if (event.type == AuditClass::kChange) return event.is_bulk ? settings.bulk_changes : settings.file;
+  if (event.is_bulk) return settings.bulk_reads;
+  const AuditFile& own = event.type == AuditClass::kRead ? settings.reads : settings.refusals;
+  return own.path.empty() ? settings.file : own;
+}
+
 void Auditor::add(AuditEvent event, const std::string& payer) {
   ++made_;
   if (event.type == AuditClass::kRefusal && !charge_refusal(payer, event.text.size()))
@@ -83,8 +106,8 @@ void Auditor::add(AuditEvent event, const std::string& payer) {
     lock.unlock();
     return lose(1, "audit events arrive faster than they can be written");
   }
-  waiting_bytes_ += event.text.capacity();
-  for (const AuditEvent::Body& body : event.bodies) waiting_bytes_ += body.bytes.size();
+  event.is_bulk = exceeds_share(event, payer);
+  waiting_bytes_ += bytes_of(event);
   waiting_.push_back(std::move(event));
   if (waiting_.size() == 1) wake_.wake();
 }
@@ -98,7 +121,8 @@ void Auditor::flush() {
   struct Batch {
     const AuditFile& file;
     std::string lines{};
-  } batches[] = {{settings.file}, {settings.reads}, {settings.refusals}};  // in the order of AuditClass
+  } batches[] = {
+      {settings.file}, {settings.bulk_changes}, {settings.reads}, {settings.bulk_reads}, {settings.refusals}};
   const auto write = [this](Batch& batch) {
     if (batch.lines.empty()) return;
     if (const Result<void> written = batch.file.append(batch.lines); !written.ok())
@@ -108,8 +132,7 @@ void Auditor::flush() {
   for (AuditEvent& each : events) {
     AuditEvent event = std::move(each);
     complete_text(event);
-    Batch& own = batches[static_cast<std::size_t>(event.type)];
-    Batch& batch = own.file.path.empty() ? batches[0] : own;
+    Batch& batch = *std::ranges::find(batches, &file_of(event), [](const Batch& one) { return &one.file; });
     batch.lines.append(event.text).push_back('\n');
     if (batch.lines.size() >= kAuditWriteBytes) write(batch);
     if (sender_ != nullptr && !sender_->add(std::move(event.text), event.type == AuditClass::kChange))

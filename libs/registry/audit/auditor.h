@@ -9,6 +9,7 @@
 #include "libs/registry/audit/event_sender.h"
 #include "libs/registry/audit/log_file.h"
 #include "libs/registry/audit/policy.h"
+#include "libs/registry/audit/shares.h"
 #include "libs/registry/request/media.h"
 
 namespace coxswain::registry {
@@ -19,6 +20,9 @@ struct AuditSettings {
   // Separate files for reads and refused requests, so that clients without write permission cannot rotate the
   // events of writes out of `file`. If such a file has no path, its events go to `file`.
   AuditFile reads, refusals;
+  // The changes and reads of users who have exceeded their share of `file` or `reads`. So a flood displaces
+  // only the events of other floods. Without a path, there are no shares.
+  AuditFile bulk_changes, bulk_reads;
   std::shared_ptr<http::Client> webhook;  // may be null
 };
 
@@ -35,6 +39,7 @@ struct AuditEvent {
   std::vector<Body> bodies{};
   AuditClass type = AuditClass::kChange;
   bool omits_managed_fields = false;
+  bool is_bulk = false;  // set by the Auditor
 };
 
 class Auditor {
@@ -50,6 +55,8 @@ class Auditor {
 
  private:
   bool charge_refusal(const std::string& payer, std::size_t bytes);
+  bool exceeds_share(const AuditEvent& event, const std::string& payer);  // mutex_ held
+  const AuditFile& file_of(const AuditEvent& event) const;
   void lose(std::size_t events, const std::string& why);
 
   const std::unique_ptr<AuditSender> sender_;  // may be null
@@ -62,6 +69,7 @@ class Auditor {
   std::size_t waiting_bytes_ = 0;       // guarded by mutex_
   TextMap<std::size_t> refusal_bytes_;  // by payer, in this minute; guarded by mutex_
   std::int64_t minute_ = 0;             // guarded by mutex_
+  AuditShares change_shares_, read_shares_;  // guarded by mutex_
   std::jthread thread_;                 // last, because it uses the other members
 };
 

@@ -15,6 +15,7 @@ struct AuditFile {
   std::uint64_t least_free_bytes = 0;  // nothing is written while the disk has less free space
 
   std::string name(int age) const { return age == 0 ? path : path + "." + std::to_string(age); }
+  std::uint64_t total_bytes() const { return max_bytes * static_cast<std::uint64_t>(backups + 1); }
   // Appends complete lines. The file is opened each time, so other programs may move it away.
   Result<void> append(std::string_view lines) const;
 };

@@ -36,6 +36,12 @@ rules:
   - group: authorization.k8s.io
 - level: None
   verbs: [update]
+  userGroups: ["system:nodes", "system:serviceaccounts"]
+  resources:
+  - group: coordination.k8s.io
+- level: None
+  verbs: [update]
+  users: ["system:kube-scheduler", "system:kube-controller-manager", "system:cloud-controller-manager"]
   resources:
   - group: coordination.k8s.io
 - level: None

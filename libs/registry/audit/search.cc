@@ -73,15 +73,18 @@ json::Array search_rotated_files(const Call& call, const AuditFile& file, std::s
 void search_audit_log(const CallPtr& call, std::size_t limit) {
   Auditor& auditor = *call->core.options.auditor;
   auditor.flush();
-  json::Array events = search_rotated_files(*call, auditor.settings.file, limit);
-  if (const bool refused = query_bool(call->request(), "refused");
-      refused || query_bool(call->request(), "reads")) {
-    const AuditFile& other = refused ? auditor.settings.refusals : auditor.settings.reads;
-    std::ranges::move(search_rotated_files(*call, other, limit), std::back_inserter(events));
-    std::ranges::stable_sort(events, {},
-                             [](const json::Value& event) { return event.get_string("stageTimestamp"); });
-    events.erase(events.begin(), events.end() - static_cast<std::ptrdiff_t>(std::min(limit, events.size())));
-  }
+  const AuditSettings& settings = auditor.settings;
+  std::vector<const AuditFile*> files{&settings.file, &settings.bulk_changes};
+  if (query_bool(call->request(), "refused"))
+    files.push_back(&settings.refusals);
+  else if (query_bool(call->request(), "reads"))
+    files.insert(files.end(), {&settings.reads, &settings.bulk_reads});
+  json::Array events;
+  for (const AuditFile* file : files)
+    std::ranges::move(search_rotated_files(*call, *file, limit), std::back_inserter(events));
+  std::ranges::stable_sort(events, {},
+                           [](const json::Value& event) { return event.get_string("stageTimestamp"); });
+  events.erase(events.begin(), events.end() - static_cast<std::ptrdiff_t>(std::min(limit, events.size())));
   json::Value list = json::Value::object({{"kind", "EventList"}, {"apiVersion", "audit.k8s.io/v1"}});
   list.set("items", std::move(events));
   respond_json(call, 200, list);
