@@ -21,7 +21,9 @@ std::string_view field_value(const store::Entry& entry, const Selectable& select
 
 bool may_select(const api::schema::Resource& resource, std::string_view field) {
   if (field == "metadata.name") return true;
-  if (field == "metadata.namespace") return resource.namespaced;
+  // As in Kubernetes, a cluster-scoped kind accepts this field unless it has its own list of fields.
+  if (field == "metadata.namespace")
+    return resource.namespaced || (resource.field_selectors.empty() && custom_kind(resource) == nullptr);
   return std::find(resource.field_selectors.begin(), resource.field_selectors.end(), field) !=
          resource.field_selectors.end();
 }
@@ -169,9 +171,16 @@ api::ApiResult<Selection> Selection::parse(const api::schema::Resource& resource
   selection.labels_ = combined(parsed->requirements());
   Result<std::vector<api::FieldTerm>> terms = api::parse_field_selector(fields);
   if (!terms.ok()) return api::bad_request(terms.error().message);
-  for (const api::FieldTerm& term : *terms) {
+  for (api::FieldTerm& term : *terms) {
     if (!may_select(resource, term.field)) {
       return api::bad_request("field label not supported: " + term.field);
+    }
+    if (term.field == "metadata.namespace" && !resource.namespaced) {
+      // The term holds for all objects or for none, like a comparison of the name with "".
+      term.equals = term.equals != term.value.empty();
+      term.field = "metadata.name";
+      term.value.clear();
+      continue;
     }
     if (custom_kind(resource) != nullptr && !term.field.starts_with("metadata."))
       selection.reads_custom_fields_ = true;
