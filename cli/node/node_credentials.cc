@@ -22,7 +22,7 @@
 namespace coxswain::cli {
 namespace {
 
-constexpr std::int64_t kRenewBeforeMs = 30LL * 24 * 3600 * 1000;
+constexpr std::int64_t kMonthMs = 30LL * 24 * 3600 * 1000;
 constexpr client::ResourceInfo kSigningRequests{"certificates.k8s.io", "v1", "CertificateSigningRequest",
                                                 "certificatesigningrequests", false};
 
@@ -130,6 +130,15 @@ std::int64_t valid_for_ms(const std::string& path) {
   return pki::certificate_end_unix_ms(path + ".crt").value_or(0) - system_clock().unix_ms();
 }
 
+// A running node renews its certificates every month, so that it can be switched off for eleven months at any
+// time. A join does not wait for such an early renewal, because the control plane may be down.
+bool needs_renewal(const NodeOptions& options, const std::string& path) {
+  const std::int64_t left_ms = valid_for_ms(path);
+  if (left_ms < kMonthMs) return true;
+  const Result<std::int64_t> start_ms = pki::certificate_start_unix_ms(path + ".crt");
+  return options.renews_monthly && start_ms.ok() && system_clock().unix_ms() - *start_ms > kMonthMs;
+}
+
 // A new key and its certificate are first written to PATH.new.key and PATH.new.crt. This function moves them
 // into place once both exist. It also completes a move that was interrupted.
 Result<void> install_new_pair(const std::string& path) {
@@ -176,6 +185,7 @@ Result<void> join_with_token(const NodeOptions& options, const kubeconfig::Confi
 Result<void> renew_once(const std::string& data_dir) {
   NodeOptions options;
   options.data_dir = data_dir;
+  options.renews_monthly = true;
   options.name = joined_name(data_dir);
   if (options.name.empty())
     return make_error(ErrorCode::kNotFound, "no node is set up in " + data_dir + ": check --data-dir");
@@ -277,7 +287,7 @@ Result<void> ensure_node_credentials(const NodeOptions& options, const std::stri
     COX_RETURN_IF_ERROR(join_with_token(options, cluster, certificates.front()));
   for (const NodeCertificate& wanted : certificates) {
     const std::string path = keys + wanted.file;
-    if (valid_for_ms(path) < kRenewBeforeMs) {
+    if (needs_renewal(options, path)) {
       COX_ASSIGN_OR_RETURN(const kubeconfig::Config node, with_certificate(cluster, keys + "kubelet"));
       COX_RETURN_IF_ERROR(ask_for_certificate(node, wanted, path + ".new", options.timeout_s));
       COX_RETURN_IF_ERROR(install_new_pair(path));

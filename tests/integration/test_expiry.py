@@ -105,6 +105,17 @@ def test_a_joined_node_shows_the_days_left_and_keeps_renewing(s):
     equal(who(s, context=identity(s, "a", "kubelet")), "system:node:worker", "the renewed certificate")
 
 
+def test_a_joined_node_renews_long_before_its_certificates_expire(s):
+    with controllers(s):
+        succeeds(join(s, "a", "worker", *new_token(s)))
+        old, young = s.home / "a/pki/kubelet.crt", s.home / "a/pki/kube-proxy.crt"
+        old.write_bytes(ending_in(s, old.read_bytes(), 200))
+        before = young.read_bytes()
+        succeeds(node(s, "renew", "--data-dir", s.home / "a"))
+    openssl("x509", "-checkend", 360 * 86400, "-in", old)
+    equal(young.read_bytes(), before, "a certificate of today")
+
+
 def test_daemons_and_nodes_work_again(s):
     with controllers(s):
         _, server, ca_hash = words = new_token(s)

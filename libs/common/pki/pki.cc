@@ -285,15 +285,23 @@ Result<KeyPair> ensure_certificate(const std::string& dir, const std::string& na
   return paths;
 }
 
-Result<std::int64_t> certificate_end_unix_ms(const std::string& path) {
+static Result<std::int64_t> certificate_time(const std::string& path, const ASN1_TIME* (*field)(const X509*)) {
   COX_ASSIGN_OR_RETURN(const std::string text, read_file(path));
   const Certificate certificate = parse_certificate(text);
-  std::tm end{};
-  if (certificate == nullptr || ASN1_TIME_to_tm(X509_get0_notAfter(certificate.get()), &end) != 1) {
+  std::tm time{};
+  if (certificate == nullptr || ASN1_TIME_to_tm(field(certificate.get()), &time) != 1) {
     ERR_clear_error();
     return make_error(ErrorCode::kCorruption, path + " is not a certificate");
   }
-  return static_cast<std::int64_t>(::timegm(&end)) * 1000;
+  return static_cast<std::int64_t>(::timegm(&time)) * 1000;
+}
+
+Result<std::int64_t> certificate_start_unix_ms(const std::string& path) {
+  return certificate_time(path, X509_get0_notBefore);
+}
+
+Result<std::int64_t> certificate_end_unix_ms(const std::string& path) {
+  return certificate_time(path, X509_get0_notAfter);
 }
 
 }  // namespace coxswain::pki

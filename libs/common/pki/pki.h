@@ -34,7 +34,8 @@ Result<KeyPair> ensure_ca(const std::string& dir, std::int64_t now_unix_ms);
 // <dir>/<name>.crt and .key, signed by `ca`, valid for a year.
 Result<KeyPair> ensure_certificate(const std::string& dir, const std::string& name, const KeyPair& ca,
                                    const CertificateRequest& request, std::int64_t now_unix_ms);
-// Returns when the certificate in this file expires.
+// Return when the certificate in this file becomes valid, and when it expires.
+Result<std::int64_t> certificate_start_unix_ms(const std::string& path);
 Result<std::int64_t> certificate_end_unix_ms(const std::string& path);
 
 }  // namespace coxswain::pki
