@@ -91,7 +91,7 @@ Command node_join_command(const SharedNodeOptions& o) {
 Command node_command() {
   auto o = std::make_shared<NodeOptions>();
   Command renew{.name = "renew",
-                .summary = "Renew the certificates of this node that expire within 30 days",
+                .summary = "Renew the certificates of this node that are older than 30 days",
                 .examples = "A node does this by itself, unless it has joined with --credentials-only.",
                 .arguments = {{"--forever", &o->forever, "Keep running, and check every hour"}}};
   Command leave{.name = "leave",

@@ -199,7 +199,7 @@ def test_the_log_is_rotated_and_searched(s):
     for i in range(60):
         s.put_map(f"m{i}", {"k": "x" * 90_000})
     equal([row[3] for row in coxctl_audit(s, "cm", "--limit", "15")], [f"configmaps/m{i}" for i in range(45, 60)], "the latest events")
-    sizes = [path.stat().st_size for path in (s.data / "audit").glob("audit.log*")]
+    sizes = [path.stat().st_size for path in (s.data / "audit").glob("bulk.log*")]
     check(len(sizes) == 3 and max(sizes) <= 1 << 20, f"the files have {sizes} bytes")
 
 

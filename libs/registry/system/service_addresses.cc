@@ -125,17 +125,23 @@ void check_families(const json::Value& spec, Causes& out) {
 
 // A headless Service without a selector needs no address of the cluster, so it may have both families, and
 // has them by default.
-void complete_families(const json::Value* old, bool may_have_both, json::Value& spec) {
+void complete_families(const json::Value* old, bool may_have_both, json::Value& spec, Causes& out) {
   std::string policy = spec.get_string("ipFamilyPolicy");
   if (policy.empty() && old != nullptr) policy = old->get_string_path({"spec", "ipFamilyPolicy"});
   if (policy.empty()) policy = may_have_both ? "RequireDualStack" : "SingleStack";
   json::Array families = json::list_at(spec, "ipFamilies");
+  const auto refuse_policy = [&](const char* why) { refuse(out, "spec.ipFamilyPolicy", json::write(policy), why); };
+  if (may_have_both && policy != "SingleStack" && old != nullptr && families.size() == 1 &&
+      json::list_at_path(*old, {"spec", "ipFamilies"}).size() == 2)
+    refuse_policy("must be 'SingleStack' to release the secondary IP family");
   if (families.empty()) families.emplace_back("IPv4");
   if (policy == "SingleStack" || (policy == "PreferDualStack" && !may_have_both)) {
     if (old != nullptr && families == json::list_at_path(*old, {"spec", "ipFamilies"})) families.resize(1);
   } else if (may_have_both && families.size() == 1) {
     families.emplace_back(families.front() == json::Value("IPv4") ? "IPv6" : "IPv4");
   }
+  if (policy == "SingleStack" && families.size() == 2)
+    refuse_policy("must be 'RequireDualStack' or 'PreferDualStack' when multiple IP families are specified");
   spec.set("ipFamilies", std::move(families));
   spec.set("ipFamilyPolicy", policy);
 }
@@ -196,8 +202,8 @@ void allocate_cluster_ip(const Context& context, const json::Value* old, json::V
   const std::string old_ip = had_ip ? old->get_string_path({"spec", "clusterIP"}) : "";
   if (ip.empty() && !old_ip.empty()) ip = old_ip;
   const bool may_have_both = ip == "None" && spec.find("selector") == nullptr;
-  complete_families(had_ip ? old : nullptr, may_have_both, spec);
-  if (!may_have_both) check_families(spec, out);
+  complete_families(had_ip ? old : nullptr, may_have_both, spec, out);
+  if (!may_have_both && out.empty()) check_families(spec, out);
   if (!out.empty()) return;
   const std::vector<Ipv4Range> ranges = cluster_ip_ranges(context);
   if (ip.empty()) {
