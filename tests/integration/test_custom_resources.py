@@ -84,6 +84,14 @@ def test_the_timeout_of_a_client_cannot_skip_a_policy(s):
     equal((answer.status, s.call("GET", V1 + "/a").status), (504, 404), "the write has timed out")
 
 
+def test_a_conversion_webhook_that_is_down_leaves_the_stored_version_usable(s):
+    webhook = {"conversionReviewVersions": ["v1"], "clientConfig": {"url": "https://127.0.0.1:1/"}}
+    define(s, version("v1", "address"), version("v2", "host"), conversion={"strategy": "Webhook", "webhook": webhook})
+    equal(s.call("POST", V1, {"apiVersion": "example.com/v1", "kind": "Server", "metadata": {"name": "a"}}).status, 201, "the creation")
+    check("Repair the server in spec.conversion" in s.call("GET", V2 + "/a").json()["message"], "the error says what to do")
+    equal(s.call("DELETE", V1 + "/a").status, 200, "the deletion")
+
+
 def test_coxctl_and_restart(s):
     define(s, version("v1", "address"))
     for address in ("a:1", "b:2"):

@@ -76,6 +76,21 @@ def test_media_types(s):
         equal(s.call("POST", MAPS, body, {"Content-Type": body_type}).status, status, f"{body_type} {body!r}")
 
 
+def test_every_built_in_kind_is_listed_and_watched_in_protobuf(s):
+    protobuf, seen = "application/vnd.kubernetes.protobuf", 0
+    versions = [version["groupVersion"] for group in s.call("GET", "/apis").json()["groups"] for version in group["versions"]]
+    for path in ["/api/v1", *(f"/apis/{version}" for version in versions)]:
+        for kind in (kind for kind in s.call("GET", path).json()["resources"] if "watch" in kind["verbs"]):
+            listed = s.call("GET", f"{path}/{kind['name']}", headers={"Accept": protobuf})
+            equal((listed.headers["Content-Type"], listed.body[:4]), (protobuf, b"k8s\0"), f"the list of {kind['name']}")
+            connection = s.connect()
+            connection.request("GET", f"{path}/{kind['name']}?watch=1", headers={"Accept": protobuf})
+            equal(connection.getresponse().headers["Content-Type"], protobuf + ";stream=watch", f"the watch of {kind['name']}")
+            connection.close()
+            seen += 1
+    check(seen >= 55, f"only {seen} kinds are served")
+
+
 def test_large_answers_are_compressed_except_on_loopback(s):
     with socket.socket(type=socket.SOCK_DGRAM) as probe:
         if probe.connect_ex(("192.0.2.1", 9)) != 0 or probe.getsockname()[0].startswith("127."):  # this sends no packet

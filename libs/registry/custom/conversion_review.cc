@@ -99,7 +99,10 @@ api::ApiResult<json::Array> converted_objects(const CustomKind& to, const std::s
     return api::too_many_requests(answer.error().message, 1);
   if (!answer.ok() && answer.error().code == ErrorCode::kCancelled)
     return api::service_unavailable(answer.error().message, 1);
-  if (!answer.ok()) return error("failed: " + answer.error().message);
+  if (!answer.ok())
+    return error("failed: " + answer.error().message +
+                 ". Repair the server in spec.conversion.webhook of this kind's CustomResourceDefinition. "
+                 "Until then, only objects in their stored version can be read and written");
   if (const std::string failure = failure_of(to, uid, *answer); !failure.empty())
     return error("failed: " + failure);
   json::Value* list = answer->find_path({"response", "convertedObjects"});

@@ -122,6 +122,7 @@ Kind storage_csi_driver() {
           "CSIDriver",
           {.has_generation = true,
            .allow_unconditional_update = false,
+           .missing_effect = "no volume of this driver is mounted",
            .default_object = default_object,
            .prepare_create = prepare_create,
            .validate_create = validate_create,
