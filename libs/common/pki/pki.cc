@@ -285,7 +285,8 @@ Result<KeyPair> ensure_certificate(const std::string& dir, const std::string& na
   return paths;
 }
 
-static Result<std::int64_t> certificate_time(const std::string& path, const ASN1_TIME* (*field)(const X509*)) {
+static Result<std::int64_t> certificate_time(const std::string& path,
+                                             const ASN1_TIME* (*field)(const X509*)) {
   COX_ASSIGN_OR_RETURN(const std::string text, read_file(path));
   const Certificate certificate = parse_certificate(text);
   std::tm time{};

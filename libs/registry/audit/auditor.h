@@ -65,12 +65,12 @@ class Auditor {
   Wake wake_;
   std::mutex writing_;
   mutable std::mutex mutex_;
-  std::vector<AuditEvent> waiting_;     // guarded by mutex_
-  std::size_t waiting_bytes_ = 0;       // guarded by mutex_
-  TextMap<std::size_t> refusal_bytes_;  // by payer, in this minute; guarded by mutex_
-  std::int64_t minute_ = 0;             // guarded by mutex_
+  std::vector<AuditEvent> waiting_;          // guarded by mutex_
+  std::size_t waiting_bytes_ = 0;            // guarded by mutex_
+  TextMap<std::size_t> refusal_bytes_;       // by payer, in this minute; guarded by mutex_
+  std::int64_t minute_ = 0;                  // guarded by mutex_
   AuditShares change_shares_, read_shares_;  // guarded by mutex_
-  std::jthread thread_;                 // last, because it uses the other members
+  std::jthread thread_;                      // last, because it uses the other members
 };
 
 }  // namespace coxswain::registry

@@ -42,7 +42,7 @@ struct Call {
   std::int64_t now_unix_ms = 0;
   std::int64_t started_ms = 0;
   std::int64_t authorized_ms = 0;  // later than started_ms after pass_again()
-  bool from_inside = false;  // a request of this server to itself
+  bool from_inside = false;        // a request of this server to itself
   bool dry_run = false;
   bool needs_relation = false;  // not authorized yet: see when_related()
   bool on_worker = false;       // the request is too expensive for an I/O thread

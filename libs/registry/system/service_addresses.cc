@@ -130,7 +130,9 @@ void complete_families(const json::Value* old, bool may_have_both, json::Value& 
   if (policy.empty() && old != nullptr) policy = old->get_string_path({"spec", "ipFamilyPolicy"});
   if (policy.empty()) policy = may_have_both ? "RequireDualStack" : "SingleStack";
   json::Array families = json::list_at(spec, "ipFamilies");
-  const auto refuse_policy = [&](const char* why) { refuse(out, "spec.ipFamilyPolicy", json::write(policy), why); };
+  const auto refuse_policy = [&](const char* why) {
+    refuse(out, "spec.ipFamilyPolicy", json::write(policy), why);
+  };
   if (may_have_both && policy != "SingleStack" && old != nullptr && families.size() == 1 &&
       json::list_at_path(*old, {"spec", "ipFamilies"}).size() == 2)
     refuse_policy("must be 'SingleStack' to release the secondary IP family");

@@ -133,7 +133,8 @@ void drop_unicasts_in_broadcast_frames(const ForwardingOptions& options, Transac
   const Rule drop_unicast{LoadAddressType{PacketField::kDestinationAddress, 0}, is_not(RTN_BROADCAST),
                           is_not(RTN_MULTICAST), Verdict{Verdict::kDrop, ""}};
   out.push_back(AddChain{"broadcast_frames", Hook{Hook::kPrerouting, Hook::kFilter, kAfterTranslation}});
-  for (const Rule& packets : {arrives_at(kBridge), address_in(PacketField::kDestinationAddress, options.pods)})
+  for (const Rule& packets :
+       {arrives_at(kBridge), address_in(PacketField::kDestinationAddress, options.pods)})
     out.push_back(AddRule{"broadcast_frames", frame_is_for_many() + packets + drop_unicast});
 }
 

@@ -222,8 +222,9 @@ TEST_CASE("a forbidden packet in a broadcast or multicast frame gets no conntrac
   net.isolate();
   // A container at another bridge of the node.
   const Pod container("veth7", "02:42:0a:f4:00:0a", "172.17.0.2");
-  REQUIRE(shell("ip link add other0 up type bridge nf_call_iptables 1 && ip link set veth7 master other0 && "
-                "ip addr add 172.17.0.1/24 dev other0"));
+  REQUIRE(
+      shell("ip link add other0 up type bridge nf_call_iptables 1 && ip link set veth7 master other0 && "
+            "ip addr add 172.17.0.1/24 dev other0"));
   const std::pair<Probe, const Pod*> attempts[] = {
       {{"egress to another machine", net.db.process(), 0, "192.0.2.11", IPPROTO_UDP, 9, false}, &net.db},
       {{"egress to the node", net.db.process(), 0, "10.244.0.1", IPPROTO_UDP, 9, false}, &net.db},
@@ -240,8 +241,8 @@ TEST_CASE("a forbidden packet in a broadcast or multicast frame gets no conntrac
       const std::string address = probe.address;
       const bool is_unicast = !address.ends_with(".255");
       if (is_unicast) {
-        REQUIRE(shell(inside(*sender, "ip route replace " + address + " dev eth0; ip neigh replace " + address +
-                                          " lladdr " + receiver + " dev eth0")));
+        REQUIRE(shell(inside(*sender, "ip route replace " + address + " dev eth0; ip neigh replace " +
+                                          address + " lladdr " + receiver + " dev eth0")));
       }
       const Descriptor client = probe_socket(probe.from, IPPROTO_UDP, "0.0.0.0", 0);
       const sockaddr_in to = probe_address(probe.address, probe.port);
