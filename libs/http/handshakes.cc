@@ -5,6 +5,7 @@
 #include <boost/asio/post.hpp>
 
 #include "libs/common/base/clock.h"
+#include "libs/common/base/long_slices.h"
 #include "libs/common/log/contain.h"
 
 namespace coxswain::http {
@@ -39,6 +40,7 @@ Handshakes::Handshakes(Shared& shared, TlsContext& tls, Welcome welcome)
     : shared_(shared), tls_(tls), welcome_(std::move(welcome)), thread_(io_) {}
 
 void Handshakes::start(std::function<void()> each_sweep) {
+  boost::asio::post(io_, ask_for_long_time_slices);
   thread_.start([this, each_sweep = std::move(each_sweep)] {
     each_sweep();
     sweep();

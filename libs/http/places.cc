@@ -8,7 +8,7 @@ void Places::close(ConnectionId id) {
   const auto seat = seats_.find(id);
   if (seat == seats_.end()) return;
   if (seat->second.io != nullptr) {
-    boost::asio::post(*seat->second.io, [weak = std::move(seat->second.guest)] {
+    boost::asio::post(*seat->second.io, [weak = std::move(seat->second.guest), mark = mark_] {
       if (const auto guest = weak.lock()) guest->close();
     });
   }

@@ -34,13 +34,22 @@ class Places {
   void heard_from(ConnectionId id);  // an unauthenticated client has sent a request
   void leave(ConnectionId id) noexcept;
 
+  // A connection that loses its slot keeps its descriptor until its thread has run the queued tasks. Each
+  // such task holds a copy of this mark, and no client is accepted while there are too many of them.
+  // Otherwise a delayed thread would let clients take the descriptors that are reserved for the rest of the
+  // process.
+  std::shared_ptr<const void> mark_of_queued_task() const { return mark_; }
+  bool has_backlog() const { return mark_.use_count() > kMostQueuedTasks; }
+
  private:
+  static constexpr long kMostQueuedTasks = 64;
   struct Seat {
     std::weak_ptr<Guest> guest;
     boost::asio::io_context* io = nullptr;
   };
   void close(ConnectionId id);  // caller holds mutex_
 
+  const std::shared_ptr<const void> mark_ = std::make_shared<char>();
   std::mutex mutex_;
   // guarded by mutex_
   ConnectionTable table_;

@@ -13,6 +13,7 @@
 #include "libs/common/base/descriptors.h"
 #include "libs/common/base/host_port.h"
 #include "libs/common/base/passed_sockets.h"
+#include "libs/common/base/text_map.h"
 #include "libs/common/log/contain.h"
 #include "libs/common/log/log.h"
 #include "libs/http/connection.h"
@@ -36,6 +37,18 @@ NamedPayer user_of_certificate(const Request& head) { return {head.peer.common_n
 
 std::size_t places_for(const ServerOptions& options) {
   return std::min(options.max_connections, descriptors_for_connections(raise_descriptor_limit()));
+}
+
+// Throws if the kernel has no memory for watching the socket.
+tcp::socket moved_to(boost::asio::io_context& io, tcp::socket socket) {
+  const tcp protocol = socket.local_endpoint().protocol();
+  tcp::socket moved(io);
+  const int fd = socket.release();
+  boost::system::error_code error;
+  moved.assign(protocol, fd, error);
+  if (!error) return moved;
+  ::close(fd);
+  throw boost::system::system_error(error);
 }
 
 // The connections of one I/O thread. About twice a second it looks for expired deadlines.
@@ -101,8 +114,9 @@ class ConnectionThread {
 
 // A listening port. After an error, such as a lack of descriptors, it stops accepting until the next sweep.
 struct Listener {
-  explicit Listener(boost::asio::io_context& io) : acceptor(io) {}
+  explicit Listener(boost::asio::io_context& io) : acceptor(io), pause(io) {}
   tcp::acceptor acceptor;
+  boost::asio::steady_timer pause;
   bool accepting = false;  // used only by the accepting thread
 };
 
@@ -120,19 +134,19 @@ class ServerImpl final : public Server {
     for (int i = 0; i < std::max(options_.io_threads, 1); ++i) {
       threads_.push_back(std::make_unique<ConnectionThread>(shared_));
     }
-    if (tls_ != nullptr) {
-      handshakes_ = std::make_unique<Handshakes>(
+    for (int i = 0; tls_ != nullptr && i < std::max(options_.handshake_threads, 1); ++i) {
+      handshakes_.push_back(std::make_unique<Handshakes>(
           shared_, *tls_,
           [this](tcp::socket socket, std::unique_ptr<Transport> transport, Connection::Client client) {
             welcome(std::move(socket), std::move(transport), std::move(client));
-          });
+          }));
     }
     COX_ASSIGN_OR_RETURN(listener_, listen(options_.port));
     port_ = listener_->acceptor.local_endpoint().port();
     const std::function<void()> accepting = [this] { accept_again(); }, nothing = [] {};
     for (std::size_t i = 0; i < threads_.size(); ++i)
-      threads_[i]->start(i == 0 && handshakes_ == nullptr ? accepting : nothing);
-    if (handshakes_ != nullptr) handshakes_->start(accepting);
+      threads_[i]->start(i == 0 && tls_ == nullptr ? accepting : nothing);
+    for (auto& thread : handshakes_) thread->start(thread == handshakes_.front() ? accepting : nothing);
     return {};
   }
 
@@ -153,10 +167,8 @@ class ServerImpl final : public Server {
       listener_->acceptor.close(ignored);
       if (shared_listener_ != nullptr) shared_listener_->acceptor.close(ignored);
     };
-    if (handshakes_ != nullptr)
-      handshakes_->stop(refuse);
-    else
-      boost::asio::post(accepting_io(), refuse);
+    if (tls_ == nullptr) boost::asio::post(accepting_io(), refuse);
+    for (auto& thread : handshakes_) thread->stop(thread == handshakes_.front() ? refuse : [] {});
     for (auto& thread : threads_) thread->drain();
     const std::int64_t deadline_ms = system_clock().now_ms() + grace_ms;
     while (shared_.open.load() > 0 && system_clock().now_ms() < deadline_ms)
@@ -220,17 +232,27 @@ class ServerImpl final : public Server {
     if (shared_listener_ != nullptr && !shared_listener_->accepting) accept(*shared_listener_);
   }
 
-  // Clients are accepted on the thread that does their handshake.
+  // With TLS, the first handshake thread accepts all clients.
   boost::asio::io_context& accepting_io() {
-    return handshakes_ != nullptr ? handshakes_->io() : threads_[0]->loop().io;
+    return tls_ != nullptr ? handshakes_.front()->io() : threads_[0]->loop().io;
   }
 
   ConnectionThread& next_thread() { return *threads_[next_++ % threads_.size()]; }
 
+  void accept_after_pause(Listener& listener) {
+    listener.pause.expires_after(std::chrono::milliseconds(1));
+    listener.pause.async_wait([this, &listener](const boost::system::error_code& error) {
+      listener.accepting = false;
+      if (!error && !stopped_.load()) accept(listener);
+    });
+    listener.accepting = true;
+  }
+
   void accept(Listener& listener) {
-    ConnectionThread* const target = handshakes_ == nullptr ? &next_thread() : nullptr;
+    if (shared_.places.has_backlog()) return accept_after_pause(listener);
+    ConnectionThread* const target = tls_ == nullptr ? &next_thread() : nullptr;
     listener.acceptor.async_accept(
-        target != nullptr ? target->loop().io : handshakes_->io(),
+        target != nullptr ? target->loop().io : accepting_io(),
         [this, target, &listener](const boost::system::error_code& error, tcp::socket socket) {
           listener.accepting = false;
           if (error || stopped_.load()) return;  // out of descriptors, perhaps: accept_again() tries later
@@ -260,24 +282,26 @@ class ServerImpl final : public Server {
     client.tls = tls_ != nullptr;
     client.id = shared_.places.arrive(client.address);
     if (client.id == 0) return;
-    if (target == nullptr) return handshakes_->add(std::move(socket), std::move(client));
+    if (target == nullptr) return begin_handshake(std::move(socket), std::move(client));
     auto transport = plain_transport(socket.native_handle());
     adopt(*target, std::move(socket), std::move(transport), std::move(client));
+  }
+
+  // Each address has one handshake thread. So one machine cannot keep more than one processor busy.
+  void begin_handshake(tcp::socket socket, Connection::Client client) {
+    Handshakes& thread = *handshakes_[hash_text(client.address) % handshakes_.size()];
+    if (&thread == handshakes_.front().get()) return thread.add(std::move(socket), std::move(client));
+    boost::asio::post(thread.io(),
+                      [&thread, socket = moved_to(thread.io(), std::move(socket)), client = std::move(client),
+                       mark = shared_.places.mark_of_queued_task()]() mutable {
+                        contain("new connection", [&] { thread.add(std::move(socket), std::move(client)); });
+                      });
   }
 
   // The handshake is done: the socket moves to the thread that will serve it.
   void welcome(tcp::socket socket, std::unique_ptr<Transport> transport, Connection::Client client) {
     ConnectionThread& target = next_thread();
-    const tcp protocol = socket.local_endpoint().protocol();
-    tcp::socket moved(target.loop().io);
-    const int fd = socket.release();
-    boost::system::error_code error;
-    moved.assign(protocol, fd, error);
-    if (error) {
-      ::close(fd);
-      throw boost::system::system_error(error);
-    }
-    adopt(target, std::move(moved), std::move(transport), std::move(client));
+    adopt(target, moved_to(target.loop().io, std::move(socket)), std::move(transport), std::move(client));
   }
 
   void adopt(ConnectionThread& target, tcp::socket socket, std::unique_ptr<Transport> transport,
@@ -293,11 +317,11 @@ class ServerImpl final : public Server {
   const ServerOptions& options_;
   std::shared_ptr<TlsContext> tls_;
   std::vector<std::unique_ptr<ConnectionThread>> threads_;
-  std::unique_ptr<Handshakes> handshakes_;  // null without TLS
+  std::vector<std::unique_ptr<Handshakes>> handshakes_;  // empty without TLS
   std::unique_ptr<Listener> listener_;
   std::unique_ptr<Listener> shared_listener_;             // null while another process has the port
   std::unique_ptr<boost::asio::steady_timer> take_over_;  // set by share()
-  std::size_t next_ = 0;
+  std::atomic<std::size_t> next_{0};
   std::uint16_t port_ = 0;
   std::atomic<bool> stopped_{false};
 };

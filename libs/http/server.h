@@ -131,6 +131,7 @@ struct ServerOptions {
   bool tls_enabled = true;
   TlsConfig tls;
   int io_threads = 2;
+  int handshake_threads = 1;  // each may keep Handshakes::kMostBegun unfinished handshakes in memory
   std::size_t max_body_bytes = 3 * 1024 * 1024;  // Kubernetes' limit; larger bodies get 413
   std::size_t max_header_bytes = 64 * 1024;      // larger headers get 431
   // The connection limit; it is lowered to leave file descriptors for the rest of the process. At the limit,

@@ -17,6 +17,7 @@
 
 #include "libs/common/base/test_reserved_port.h"
 #include "libs/http/client.h"
+#include "libs/http/places.h"
 #include "libs/http/test_peer.h"
 
 using namespace coxswain;
@@ -330,4 +331,17 @@ TEST_CASE("one server holds a shared port exclusively, and another takes over so
   first->shutdown(0);
   CHECK(answers());
   second->shutdown(0);
+}
+
+TEST_CASE("connections that wait to be closed by a delayed thread are a backlog") {
+  boost::asio::io_context delayed;
+  Places places(10);
+  int arrived = 0;
+  while (!places.has_backlog()) {
+    REQUIRE(++arrived < 100);
+    REQUIRE(places.settle(places.arrive("192.0.2.1"), {}, delayed));
+  }
+  CHECK(arrived > 10);
+  delayed.run();
+  CHECK_FALSE(places.has_backlog());
 }

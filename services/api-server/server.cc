@@ -157,6 +157,7 @@ Result<std::unique_ptr<http::Server>> listen(const ServerOptions& options,
   edge.address = options.bind_address;
   edge.port = options.port;
   edge.io_threads = options.io_threads;
+  edge.handshake_threads = std::min(options.io_threads, 4);  // all nodes reconnect after a restart
   const std::size_t limit = raise_descriptor_limit();
   edge.max_connections = std::min(
       edge.max_connections, descriptors_for_connections(limit) - registry::descriptors_for_backends(limit));

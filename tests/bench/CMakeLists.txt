@@ -4,10 +4,8 @@ coxswain_executable(scheduler_bench SRCS scheduler_bench.cc DEPS cox_flags cox_s
 coxswain_executable(proxy_bench SRCS proxy_bench.cc DEPS cox_flags cox_proxy)
 coxswain_executable(sealing_bench SRCS sealing_bench.cc DEPS cox_registry)
 coxswain_executable(access_bench SRCS access_bench.cc DEPS cox_flags cox_memory cox_registry)
-foreach(name IN ITEMS fairness_bench handshake_bench)
-  coxswain_executable(${name} SRCS ${name}.cc connection.cc DEPS cox_kubeconfig cox_base cox_flags OpenSSL::SSL OpenSSL::Crypto)
-endforeach()
-target_link_libraries(fairness_bench PRIVATE cox_http_client)
+coxswain_executable(fairness_bench SRCS fairness_bench.cc connection.cc
+  DEPS cox_kubeconfig cox_base cox_flags cox_http_client OpenSSL::SSL OpenSSL::Crypto)
 foreach(name IN ITEMS delivery_bench repeat_request watch_bench write_load)
   coxswain_executable(${name} SRCS ${name}.cc connection.cc readers.cc
     DEPS cox_kubeconfig cox_base cox_flags OpenSSL::SSL OpenSSL::Crypto)

@@ -70,7 +70,7 @@ std::string prepare(std::string_view method, std::string_view target, std::strin
   return out + "\r\n" + std::string(body);
 }
 
-Connection::Connection(const Target& target, const Session& to_resume) {
+Connection::Connection(const Target& target) {
   fd_ = socket(AF_INET, SOCK_STREAM, 0);
   sockaddr_in address{};
   address.sin_family = AF_INET;
@@ -84,7 +84,6 @@ Connection::Connection(const Target& target, const Session& to_resume) {
   ssl_ = SSL_new(target.context);
   SSL_set_fd(ssl_, fd_);
   SSL_set_default_read_buffer_len(ssl_, target.read_bytes);
-  if (to_resume != nullptr) SSL_set_session(ssl_, to_resume.get());
   if (SSL_connect(ssl_) != 1) die("TLS");
 }
 

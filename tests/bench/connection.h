@@ -20,11 +20,9 @@ struct Target {
   std::size_t read_bytes = 0;  // the most that one system call reads; 0 means one TLS record
 };
 
-using Session = std::shared_ptr<SSL_SESSION>;
-
 class Connection {
  public:
-  explicit Connection(const Target& target, const Session& to_resume = nullptr);
+  explicit Connection(const Target& target);
   ~Connection();
   Connection(const Connection&) = delete;
   Connection& operator=(const Connection&) = delete;
@@ -44,10 +42,6 @@ class Connection {
   int open_stream(std::string_view bytes);
   bool drain(std::string* out);
   void send(std::string_view bytes);
-
-  // The session can be resumed once an answer has been read.
-  Session session() const { return {SSL_SESSION_dup(SSL_get0_session(ssl_)), SSL_SESSION_free}; }
-  bool is_resumed() const { return SSL_session_reused(ssl_) == 1; }
 
  private:
   bool fill();

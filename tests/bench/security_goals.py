@@ -12,6 +12,7 @@ Three phases of 1.5 s alternate five times: an idle server, the onset of the lis
 import argparse
 import contextlib
 import json
+import os
 import pathlib
 import re
 import resource
@@ -70,12 +71,18 @@ def audit(options):
 
 def handshakes(options):
     with started(options) as b:
-        for kind, count, flags, goal in (("resumed", 2_000, ["--resume"], "at least 1500"), ("full", 500, [], "")):
-            count = 30 if options.quick else count
-            before = b.server.processor_seconds()
-            seconds = run(options, "handshake_bench", "--kubeconfig", b.kubeconfig, "--count", count, *flags)
-            yield f"{kind} TLS handshakes with one request each, per second", count / seconds, goal
-            yield f"a {kind} TLS handshake with one request, us of CPU time", (b.server.processor_seconds() - before) / count * 1e6, ""
+        client, pki = b.server.home / "handshakes", b.server.data / "pki"
+        subprocess.run(["go", "build", "-o", client, pathlib.Path(__file__).with_name("handshakes.go")], check=True,
+                       env={**os.environ, "GOCACHE": str(b.server.home / "go")})
+        for kind, count, flags, goal in (("resumed TLS handshake", 6_000, ["-resume"], "at least 1500"),
+                                         ("resumed TLS handshake from one address", 3_000, ["-resume", "-addresses=1"], ""),
+                                         ("full TLS handshake", 500, [], "")):
+            count = 40 if options.quick else count
+            before = b.cpu_seconds()
+            seconds = float(subprocess.check_output([client, f"-server=127.0.0.1:{b.server.port}", f"-ca={pki}/ca.crt", f"-client={pki}/jane",
+                                                     f"-count={count}", *flags], timeout=200))
+            yield f"a {kind} with one request, per second", count / seconds, goal
+            yield f"a {kind} with one request, us of CPU time", (b.cpu_seconds() - before) / count * 1e6, ""
 
 
 def add_other_user(b):
@@ -96,7 +103,7 @@ def check_fairness(result, phase):
     list_ms = result["ms"] * 1_000 / max(result["listed"], 1_000)  # the mean time of a list on 1,000 connections
     check(busy["get"]["p50"] < max(list_ms / 5, 30),  # a fast machine delays neither user
           f"the other user does not wait behind the lists: {result}")
-    check(busy["lease"]["max"] < 10_000, f"a leader renews its Lease before its deadline: {result}")
+    check(busy["lease"]["max"] < 4_000, f"a leader renews its Lease before its deadline: {result}")
 
 
 def fairness(options):

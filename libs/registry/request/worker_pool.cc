@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "libs/common/base/crash.h"
+#include "libs/common/base/long_slices.h"
 #include "libs/common/log/contain.h"
 
 namespace coxswain::registry {
@@ -68,6 +69,7 @@ FairQueue* WorkerPool::next_lane(bool system_only) {
 void WorkerPool::run(bool system_only) {
   report_stack_overflows();
   is_worker = true;
+  if (!system_only) ask_for_long_time_slices();
   std::unique_lock lock(mutex_);
   while (true) {
     FairQueue* lane = nullptr;
