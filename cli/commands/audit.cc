@@ -61,6 +61,16 @@ void print_audit_events(const json::Array& events) {
   say(align(rows));
 }
 
+// Returns false if the user may not read the endpoints of the API.
+bool has_several_servers(client::ApiClient& api) {
+  const auto endpoints = api.raw("GET", "/api/v1/namespaces/default/endpoints/kubernetes");
+  if (!endpoints.ok()) return false;
+  std::size_t servers = 0;
+  for (const json::Value& subset : json::list_at(*endpoints, "subsets"))
+    servers += json::list_at(subset, "addresses").size();
+  return servers > 1;
+}
+
 int run_audit(const GlobalOptions& global, const AuditOptions& options) {
   auto session = connect_and_discover(global);
   if (!session) return 1;
@@ -85,6 +95,10 @@ int run_audit(const GlobalOptions& global, const AuditOptions& options) {
     put(pretty_json(*list) + "\n");
   else
     print_audit_events(events);
+  if (has_several_servers(*session->api))
+    complain(
+        "Warning: this cluster has several api-servers, and each records only its own requests. Repeat the "
+        "command with the --server of each, or collect the events with --audit-webhook-config-file.\n");
   if (std::ssize(events) == options.limit)
     complain("For older events, add --until " + events.front().get_string("stageTimestamp") +
              ", or raise --limit.\n");
