@@ -9,12 +9,19 @@ from server import JSON
 from values import overlay
 
 
+def renamed(item, names, version):
+    """`names` has the name of one field of the spec in each version."""
+    old, new = (names.get(each.split("/")[1]) for each in (item["apiVersion"], version))
+    return {**item, "spec": {new if key == old else key: value for key, value in item["spec"].items()}} if names and "spec" in item else item
+
+
 def respond_to(review, script):
     request = review["request"]
     response = {"uid": request["uid"]}
     if review["kind"] == "ConversionReview":
         changes = {"apiVersion": request["desiredAPIVersion"], **script.get(request["desiredAPIVersion"].split("/")[1], {})}
-        response.update(result={"status": "Success"}, convertedObjects=[overlay(item, changes) for item in request["objects"]])
+        objects = [renamed(item, script.get("names", {}), request["desiredAPIVersion"]) for item in request["objects"]]
+        response.update(result={"status": "Success"}, convertedObjects=[overlay(item, changes) for item in objects])
     else:
         response["allowed"] = True
     if "patch" in script:

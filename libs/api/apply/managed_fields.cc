@@ -1,6 +1,7 @@
 #include "libs/api/apply/managed_fields.h"
 
 #include <algorithm>
+#include <map>
 #include <utility>
 #include <vector>
 
@@ -8,6 +9,7 @@
 #include "libs/api/apply/field_set.h"
 #include "libs/api/apply/managers.h"
 #include "libs/api/apply/merge.h"
+#include "libs/api/apply/other_versions.h"
 #include "libs/common/base/clock.h"
 
 namespace coxswain::api::apply {
@@ -31,22 +33,73 @@ std::string writable(std::string fields, const Writer& writer) {
   return writer.only.empty() ? fields : inside(FieldSet(fields), FieldSet(writer.only));
 }
 
+Changes writable(Changes changes, const Writer& writer) {
+  return {writable(std::move(changes.changed), writer), writable(std::move(changes.removed), writer)};
+}
+
 // For each changed or removed field that has another path in the other API version, adds that path too.
-void add_renamed(const Writer& writer, Changes& changes) {
+Changes with_renamed(const Writer& writer, Changes changes) {
   for (const RenamedField& field : writer.renamed) {
     for (std::string* set : {&changes.changed, &changes.removed}) {
       if (!inside(FieldSet(*set), FieldSet(field.here)).empty())
         *set = unite(FieldSet(*set), FieldSet(field.there));
     }
   }
+  return changes;
 }
 
+bool needs_conversion(const Writer& writer, const Manager& manager) {
+  return writer.other_versions != nullptr && !manager.fields.empty() &&
+         manager.api_version != writer.api_version && writer.other_versions->schema_of(manager.api_version);
+}
+
+// The changes of a write, as paths in the API version of each manager.
+class VersionedChanges {
+ public:
+  struct Sets {
+    explicit Sets(Changes given) : texts(std::move(given)) {}
+    const Changes texts;
+    const FieldSet changed{texts.changed}, removed{texts.removed};
+  };
+
+  VersionedChanges(const Writer& writer, Changes changes)
+      : writer_(writer), own_(with_renamed(writer, std::move(changes))) {}
+
+  // After an error, the remaining versions have the writer's paths.
+  ApiResult<void> convert(const json::Value& old, const json::Value& object, const Comparison& how,
+                          Managers& managers) {
+    if (writer_.other_versions == nullptr || are_only_in_metadata()) return {};
+    for (const Manager& other : managers.all()) {
+      if (!needs_conversion(writer_, other) || converted_.contains(other.api_version)) continue;
+      COX_ASSIGN_OR_RETURN(Changes changes,
+                           compare_in(*writer_.other_versions, other.api_version, old, object, how));
+      converted_.emplace(other.api_version, writable(std::move(changes), writer_));
+    }
+    return {};
+  }
+
+  const Sets& of(const Manager& manager) const {
+    const auto found = converted_.find(manager.api_version);
+    return found == converted_.end() ? own_ : found->second;
+  }
+
+ private:
+  // Metadata is the same in all versions. So finalizers can be removed while the conversion webhook is down.
+  bool are_only_in_metadata() const {
+    const FieldSet metadata(R"({"f:metadata":{}})");
+    return outside(own_.changed, metadata).empty() && outside(own_.removed, metadata).empty();
+  }
+
+  const Writer& writer_;
+  const Sets own_;
+  std::map<std::string_view, Sets> converted_;
+};
+
 // Other managers lose ownership of the fields that were changed or removed.
-void take_from_others(const Changes& changes, const Manager& writer, Managers& managers) {
-  const FieldSet changed(changes.changed), removed(changes.removed);
+void take_from_others(const VersionedChanges& changes, const Manager& writer, Managers& managers) {
   for (Manager& other : managers.all()) {
     if (&other == &writer) continue;
-    for (const FieldSet* lost : {&changed, &removed}) {
+    for (const FieldSet* lost : {&changes.of(other).changed, &changes.of(other).removed}) {
       if (!lost->text().empty()) managers.set_fields(other, outside(FieldSet(other.fields), *lost));
     }
   }
@@ -59,8 +112,9 @@ void add_update(const KindSchema& kind, const json::Value* old, const json::Valu
       compare(kind, old == nullptr ? nothing : *old, object, {.without_status = writer.without_status});
   Manager& own = managers.entry(identity_of(writer, false, managers));
   if (managers.all().size() > 1) {
-    Changes in_all_versions = changes;
-    add_renamed(writer, in_all_versions);
+    VersionedChanges in_all_versions(writer, changes);
+    // As in Kubernetes, an update does not fail because of its managedFields.
+    if (old != nullptr) (void)in_all_versions.convert(*old, object, {}, managers);
     take_from_others(in_all_versions, own, managers);
   }
   if (!changes.removed.empty())
@@ -69,6 +123,24 @@ void add_update(const KindSchema& kind, const json::Value* old, const json::Valu
   own.time = writer.time;
   managers.set_fields(own, own.fields.empty() ? std::move(changes.changed)
                                               : unite(FieldSet(own.fields), FieldSet(changes.changed)));
+}
+
+// Removes the fields that the writer applied `earlier`, and that no manager owns now.
+ApiResult<void> remove_given_up(const KindSchema& kind, const Writer& writer, const Manager& earlier,
+                                const Manager& own, Managers& managers, json::Value& object) {
+  const auto is_foreign = [&](const Manager& manager) { return needs_conversion(writer, manager); };
+  if (!is_foreign(earlier) && (earlier.fields.empty() || earlier.fields == own.fields)) return {};
+  if (is_foreign(earlier) || std::ranges::any_of(managers.all(), is_foreign)) {
+    const Manager given_up{.api_version = is_foreign(earlier) ? earlier.api_version : writer.api_version,
+                           .fields = earlier.fields};
+    COX_ASSIGN_OR_RETURN(object, prune_across_versions(*writer.other_versions, given_up, managers, object));
+    return {};
+  }
+  std::vector<std::string_view> sets;
+  for (const Manager& manager : managers.all()) sets.push_back(manager.fields);
+  const std::string united = sets.size() == 1 ? "" : unite_all(sets);
+  prune(kind, FieldSet(earlier.fields), FieldSet(sets.size() == 1 ? sets.front() : united), object);
+  return {};
 }
 
 // --- client-side apply -----------------------------------------------------------------------------
@@ -159,12 +231,11 @@ Status status_of(std::vector<Conflict> conflicts) {
   return status;
 }
 
-std::vector<Conflict> find_conflicts(const Changes& changes, const Manager& writer, Managers& managers) {
+std::vector<Conflict> find_conflicts(const VersionedChanges& changes, const Manager& writer, Managers& managers) {
   std::vector<Conflict> conflicts;
-  if (changes.changed.empty()) return conflicts;
-  const FieldSet changed(changes.changed);
   for (const Manager& other : managers.all()) {
-    if (&other == &writer) continue;
+    const FieldSet& changed = changes.of(other).changed;
+    if (&other == &writer || changed.text().empty()) continue;
     std::string fields = overlap(FieldSet(other.fields), changed);
     if (!fields.empty()) conflicts.push_back({&other, std::move(fields)});
   }
@@ -215,30 +286,26 @@ ApiResult<ApplyResult> apply_configuration(const KindSchema& kind, const json::V
                                            const Writer& writer, bool force) {
   Managers managers(managed_fields);
   if (old != nullptr && managed_fields.empty()) {
-    Writer earlier = writer;
-    earlier.manager = "before-first-apply";
-    add_update(kind, nullptr, *old, earlier, managers);
+    Writer unknown = writer;
+    unknown.manager = "before-first-apply";
+    add_update(kind, nullptr, *old, unknown, managers);
     for (Manager& manager : managers.all())
       managers.set_fields(manager, writable(std::string(manager.fields), writer));
   }
-  Manager& own = managers.entry(identity_of(writer, true, managers));
-  const std::string_view last = own.fields;
+  const Manager identity = identity_of(writer, true, managers);
+  const auto found = std::ranges::find(managers.all(), identity.identity(), &Manager::identity);
+  const Manager earlier = found == managers.all().end() ? identity : *found;
+  Manager& own = managers.entry(identity);
   managers.set_fields(own, writable(fields_of(kind, configuration), writer));
 
   json::Value object = old == nullptr ? json::Value() : *old;
   merge(kind, configuration, object);
-  if (!last.empty() && last != own.fields) {
-    std::vector<std::string_view> sets;
-    for (const Manager& manager : managers.all()) sets.push_back(manager.fields);
-    const std::string united = sets.size() == 1 ? "" : unite_all(sets);
-    prune(kind, FieldSet(last), FieldSet(sets.size() == 1 ? sets.front() : united), object);
-  }
+  COX_RETURN_IF_ERROR(remove_given_up(kind, writer, earlier, own, managers, object));
   if (old == nullptr || !(object == *old)) own.time = writer.time;
 
   if (old != nullptr && managers.all().size() > 1) {
-    Changes changes = compare(kind, *old, object, {.applied = true});
-    changes = {writable(std::move(changes.changed), writer), writable(std::move(changes.removed), writer)};
-    add_renamed(writer, changes);
+    VersionedChanges changes(writer, writable(compare(kind, *old, object, {.applied = true}), writer));
+    COX_RETURN_IF_ERROR(changes.convert(*old, object, {.applied = true}, managers));
     std::vector<Conflict> conflicts;
     if (!force) conflicts = find_conflicts(changes, own, managers);
     if (!conflicts.empty() && writer.manager == kKubectl)

@@ -18,6 +18,8 @@
 
 namespace coxswain::api::apply {
 
+struct OtherVersions;  // other_versions.h
+
 inline constexpr std::size_t kMaxManagerBytes = 128;
 
 struct Writer {
@@ -29,6 +31,7 @@ struct Writer {
   bool without_status = false;
   std::string_view only;  // the writable fields and their children (field_set.h); empty: all fields
   std::span<const RenamedField> renamed{};
+  const OtherVersions* other_versions = nullptr;  // null: only the `renamed` fields differ between versions
 };
 
 struct ManagedFields {
@@ -37,7 +40,8 @@ struct ManagedFields {
 };
 
 // Makes the writer the owner of the fields that it has changed. `old` is null for a new object. An update
-// adds no managers to an existing object that has none.
+// adds no managers to an existing object that has none. If the object cannot be converted to the version of
+// another manager, that manager's paths are taken as they are.
 ManagedFields record_update(const KindSchema& kind, const json::Value* old, const json::Value& object,
                             std::string_view managed_fields, const Writer& writer);
 

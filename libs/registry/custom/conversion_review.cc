@@ -102,7 +102,7 @@ api::ApiResult<json::Array> converted_objects(const CustomKind& to, const std::s
   if (!answer.ok())
     return error("failed: " + answer.error().message +
                  ". Repair the server in spec.conversion.webhook of this kind's CustomResourceDefinition. "
-                 "Until then, only objects in their stored version can be read and written");
+                 "Until then, objects can be read, updated and deleted in their stored version");
   if (const std::string failure = failure_of(to, uid, *answer); !failure.empty())
     return error("failed: " + failure);
   json::Value* list = answer->find_path({"response", "convertedObjects"});

@@ -181,7 +181,7 @@ api::ApiResult<void> fill_in(Attempt& attempt, bool is_from_client) {
   // The field manager owns defaulted fields. It does not own fields that the server adds to a new object, or
   // fields that the request may not change.
   if (attempt.operation.action == Action::kCreate) {
-    if (is_from_client) record_manager(attempt);
+    if (is_from_client) COX_RETURN_IF_ERROR(record_manager(attempt));
     complete_new(attempt);
   } else {
     // An earlier release may have stored other zero values or finer quantities, which must not count as
@@ -190,7 +190,7 @@ api::ApiResult<void> fill_in(Attempt& attempt, bool is_from_client) {
       apply_defaults(attempt.resource(), attempt.strategy(), attempt.old);
     add_zero_structs(*attempt.resource().type, attempt.old);
     COX_RETURN_IF_ERROR(complete_changed(attempt));
-    if (is_from_client) record_manager(attempt);
+    if (is_from_client) COX_RETURN_IF_ERROR(record_manager(attempt));
   }
   add_zero_structs(*attempt.resource().type, object);
   return {};

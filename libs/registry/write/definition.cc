@@ -43,10 +43,9 @@ api::ApiResult<json::Value> convert(Attempt& attempt, const CustomKind& to, json
   objects.push_back(std::move(object));
   const auto known = attempt.remembered.answers.find(key);
   if (known == attempt.remembered.answers.end()) {
-    const api::Status waiting = api::service_unavailable("the conversion webhook has not answered yet", 1);
     // Validating policies and validating webhooks can need the same conversion in one attempt.
     if (std::ranges::any_of(attempt.questions, [&](const Question& asked) { return asked.key == key; }))
-      return waiting;
+      return waiting_for_conversion();
     // After a conflict, the conversions of the object's previous version must no longer count against the
     // user's memory budget.
     const auto is_outdated = [&](const auto& entry) {
@@ -57,7 +56,7 @@ api::ApiResult<json::Value> convert(Attempt& attempt, const CustomKind& to, json
     const std::string uid = make_uuid(attempt.call.core.random);
     attempt.questions.push_back(
         question_for(attempt, std::move(key), uid, conversion_review(to, uid, objects)));
-    return waiting;
+    return waiting_for_conversion();
   }
   const json::Value& answer = known->second;
   Result<json::Value> review =
@@ -68,6 +67,10 @@ api::ApiResult<json::Value> convert(Attempt& attempt, const CustomKind& to, json
   COX_ASSIGN_OR_RETURN(json::Array converted,
                        converted_objects(to, answer.get_string("uid"), objects, std::move(review)));
   return std::move(converted.front());
+}
+
+std::string revision_key(const Attempt& attempt) {
+  return std::to_string(attempt.current == nullptr ? 0 : attempt.current->mod_revision) + " ";
 }
 
 }  // namespace
@@ -109,9 +112,15 @@ api::ApiResult<void> convert_to_storage(Attempt& attempt) {
 // Each attempt repeats all mutations, so it needs all conversions that belong to the stored revision.
 api::ApiResult<json::Value> convert_for_admission(Attempt& attempt, const CatalogueEntry& to,
                                                   json::Value object) {
-  const store::Revision revision = attempt.current == nullptr ? 0 : attempt.current->mod_revision;
-  return convert(attempt, *custom_kind(*to.resource), std::move(object), "admission",
-                 std::to_string(revision) + " ");
+  return convert(attempt, *custom_kind(*to.resource), std::move(object), "admission", revision_key(attempt));
+}
+
+api::ApiResult<json::Value> convert_for_manager(Attempt& attempt, const CustomKind& to, json::Value object) {
+  return convert(attempt, to, std::move(object), "managers", revision_key(attempt));
+}
+
+api::Status waiting_for_conversion() {
+  return api::service_unavailable("the conversion webhook has not answered yet", 1);
 }
 
 bool is_waiting_for_conversion(const Attempt& attempt) {

@@ -5,11 +5,13 @@
 #include <utility>
 
 #include "libs/api/apply/managed_fields.h"
+#include "libs/api/apply/other_versions.h"
 #include "libs/common/base/utf8.h"
 #include "libs/registry/custom/apply_schema.h"
 #include "libs/registry/custom/definition.h"
 #include "libs/registry/subresources/subresource.h"
 #include "libs/registry/validation/field_errors.h"
+#include "libs/registry/write/definition.h"
 
 namespace coxswain::registry {
 namespace {
@@ -43,10 +45,22 @@ void check_manager(std::string_view name, FieldErrors& errors) {
   }
 }
 
+api::apply::OtherVersions versions_of(Attempt& attempt, const Definition& definition) {
+  const auto schema_of = [&definition](std::string_view version) -> std::optional<api::apply::KindSchema> {
+    const CustomKind* kind = definition.find_version(version);
+    if (kind == nullptr) return std::nullopt;
+    return custom::apply_schema(kind->schema());
+  };
+  const auto convert = [&attempt, &definition](const json::Value& object, std::string_view version) {
+    return convert_for_manager(attempt, *definition.find_version(version), object);
+  };
+  return {schema_of, convert};
+}
+
 // Describes the field manager of a request, and owns the strings that the description refers to.
 class RequestWriter {
  public:
-  explicit RequestWriter(const Attempt& attempt)
+  explicit RequestWriter(Attempt& attempt)
       : manager_(manager_of(attempt.call)),
         version_(api_version(attempt.resource())),
         time_(format_rfc3339(attempt.call.now_unix_ms)) {
@@ -62,12 +76,16 @@ class RequestWriter {
                .renamed = attempt.strategy().renamed_fields};
     if (attempt.rules == Rules::kStatus && attempt.status_keeps_metadata())
       writer_.only = R"({"f:status":{}})";
+    if (const CustomKind* kind = custom_kind(attempt.resource());
+        kind != nullptr && !kind->definition.webhook.is_null())
+      writer_.other_versions = &versions_.emplace(versions_of(attempt, kind->definition));
   }
   RequestWriter(const RequestWriter&) = delete;
   const api::apply::Writer& get() const { return writer_; }
 
  private:
   const std::string manager_, version_, time_;
+  std::optional<api::apply::OtherVersions> versions_;
   api::apply::Writer writer_;
 };
 
@@ -106,11 +124,13 @@ api::ApiResult<void> take_managed_fields(Attempt& attempt) {
   return {};
 }
 
-void record_manager(Attempt& attempt) {
-  if (attempt.managers.applied) return;
+api::ApiResult<void> record_manager(Attempt& attempt) {
+  if (attempt.managers.applied) return {};
   const Operation& operation = attempt.operation;
   keep(attempt, api::apply::record_update(schema_for_apply(attempt.call), operation.old, operation.object,
                                           managed_fields(attempt), RequestWriter(attempt).get()));
+  if (is_waiting_for_conversion(attempt)) return waiting_for_conversion();
+  return {};
 }
 
 api::ApiResult<void> apply_as_manager(Attempt& attempt, const json::Value& configuration) {

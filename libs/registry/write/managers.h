@@ -20,7 +20,8 @@ std::string_view managed_fields(const Attempt& attempt);
 api::ApiResult<void> take_managed_fields(Attempt& attempt);
 
 // Records the request's field manager as the owner of the changed fields. Does nothing after an apply.
-void record_manager(Attempt& attempt);
+// It fails only to wait for the conversion webhook.
+api::ApiResult<void> record_manager(Attempt& attempt);
 
 // Merges a validated configuration with `old` into `operation.object`. Returns 409 for a conflict with other
 // managers.
