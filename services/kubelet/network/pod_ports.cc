@@ -124,8 +124,8 @@ Transaction remove_pod_port(std::uint32_t interface, const Neighbour& pod) {
 }
 
 // Without the first rule, a program could treat every address as on-link. The kernel would resolve each one
-// and keep it in the neighbour table, which the whole machine shares. Addresses from 224.0.0.0 on are
-// multicast and broadcast.
+// and keep it in the neighbour table, which the whole machine shares. Multicasts and broadcasts are exempt,
+// but Linux resolves the reserved addresses from 240.0.0.0 on like any other.
 //
 // dockerd runs a DNS server at 127.0.0.11 in each pod's network namespace. This server uses the node's memory
 // and descriptors, and has no connection limit.
@@ -143,7 +143,8 @@ Transaction rules_inside(const Range& pods, bool uses_docker_dns, bool own_rules
       AddChain{"postrouting", Hook{Hook::kPostrouting, Hook::kFilter, 0}},
       AddRule{"postrouting", Rule{LoadOutputInterface{0}, Compare{Compare::kEqual, 0, card}} +
                                  next_hop_in(pods, false) +
-                                 Rule{LoadNextHop{0}, Compare{Compare::kLess, 0, big_endian_32(0xe0000000)},
+                                 next_hop_in(Range::parse("224.0.0.0/4"), false) +
+                                 Rule{LoadNextHop{0}, Compare{Compare::kNotEqual, 0, big_endian_32(0xffffffff)},
                                       Verdict{Verdict::kDrop, ""}}},
       AddChain{"input", Hook{Hook::kInput, Hook::kFilter, 0}},
       AddRule{"input", to_docker + protocol_is(IPPROTO_TCP) + Rule{Reject{Reject::kTcpReset}}}};

@@ -154,6 +154,14 @@ TEST_CASE("a pod sends with its own addresses only") {
     CHECK(look_for("10.244.0.77"));
     CHECK_FALSE(look_for("203.0.113.5"));
     CHECK_FALSE(look_for("10.244.1.5"));
+    CHECK_FALSE(look_for("240.0.0.1"));
+    CHECK_FALSE(look_for("255.255.255.254"));
+    const int on = 1;
+    REQUIRE(::setsockopt(socket, SOL_SOCKET, SO_BROADCAST, &on, sizeof on) == 0);
+    for (const std::uint32_t many : {INADDR_BROADCAST, INADDR_ALLHOSTS_GROUP}) {
+      const sockaddr_in where{AF_INET, htons(9), {htonl(many)}, {}};
+      CHECK(::sendto(socket, "x", 1, 0, reinterpret_cast<const sockaddr*>(&where), sizeof where) == 1);
+    }
     ::close(socket);
   }
   SECTION("the rules come back, and stay while the kubelet restarts") {
