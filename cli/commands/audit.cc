@@ -98,7 +98,7 @@ int run_audit(const GlobalOptions& global, const AuditOptions& options) {
   if (has_several_servers(*session->api))
     complain(
         "Warning: this cluster has several api-servers, and each records only its own requests. Repeat the "
-        "command with the --server of each, or collect the events with --audit-webhook-config-file.\n");
+        "command with a kubeconfig for each, or collect the events with --audit-webhook-config-file.\n");
   if (std::ssize(events) == options.limit)
     complain("For older events, add --until " + events.front().get_string("stageTimestamp") +
              ", or raise --limit.\n");

@@ -22,7 +22,6 @@ struct NodeOptions {
   std::vector<std::string> kubelet_flags, proxy_flags, dns_flags;  // "max-pods=50"
   std::int64_t timeout_s = 120;
   bool boot = false, credentials_only = false, forever = false, purge = false;
-  bool renews_monthly = false;  // otherwise only in the last month of a certificate
 };
 
 Result<void> print_join_line(const GlobalOptions& global, const NodeOptions& options);

@@ -130,13 +130,8 @@ std::int64_t valid_for_ms(const std::string& path) {
   return pki::certificate_end_unix_ms(path + ".crt").value_or(0) - system_clock().unix_ms();
 }
 
-// A running node renews its certificates every month, so that it can be switched off for eleven months at any
-// time. A join does not wait for such an early renewal, because the control plane may be down.
-bool needs_renewal(const NodeOptions& options, const std::string& path) {
-  const std::int64_t left_ms = valid_for_ms(path);
-  if (left_ms < kMonthMs) return true;
-  const Result<std::int64_t> start_ms = pki::certificate_start_unix_ms(path + ".crt");
-  return options.renews_monthly && start_ms.ok() && system_clock().unix_ms() - *start_ms > kMonthMs;
+bool is_a_month_old(const std::string& path) {
+  return system_clock().unix_ms() - pki::certificate_start_unix_ms(path + ".crt").value_or(0) > kMonthMs;
 }
 
 // A new key and its certificate are first written to PATH.new.key and PATH.new.crt. This function moves them
@@ -185,7 +180,6 @@ Result<void> join_with_token(const NodeOptions& options, const kubeconfig::Confi
 Result<void> renew_once(const std::string& data_dir) {
   NodeOptions options;
   options.data_dir = data_dir;
-  options.renews_monthly = true;
   options.name = joined_name(data_dir);
   if (options.name.empty())
     return make_error(ErrorCode::kNotFound, "no node is set up in " + data_dir + ": check --data-dir");
@@ -197,7 +191,13 @@ Result<void> renew_once(const std::string& data_dir) {
   COX_ASSIGN_OR_RETURN(const kubeconfig::Config config,
                        kubeconfig::load(data_dir + "/kubeconfig/kubelet.conf"));
   options.server = config.server;
-  return ensure_node_credentials(options, config.ca_pem);
+  COX_RETURN_IF_ERROR(ensure_node_credentials(options, config.ca_pem));
+  // With monthly renewals, a machine can be switched off for eleven months at any time. They are not urgent,
+  // so they must not delay or fail a boot while the control plane is down.
+  options.timeout_s = 10;
+  if (const Result<void> early = ensure_node_credentials(options, config.ca_pem, Renewal::kEarly); !early.ok())
+    complain("Warning: the certificates are still valid, but were not renewed: " + early.error().message + "\n");
+  return {};
 }
 
 Result<http::ClientResponse> download_ca(const http::ClientOptions& server, const std::string& target) {
@@ -268,7 +268,7 @@ std::string joined_name(const std::string& data_dir) {
   return std::string(trim(read_file(data_dir + "/node-name").value_or("")));
 }
 
-Result<void> ensure_node_credentials(const NodeOptions& options, const std::string& ca_pem) {
+Result<void> ensure_node_credentials(const NodeOptions& options, const std::string& ca_pem, Renewal renewal) {
   const std::string keys = options.data_dir + "/pki/";
   // The lock is needed because a repeated `coxctl node join` can run during the hourly renewal.
   const Descriptor lock(::open(keys.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
@@ -287,7 +287,7 @@ Result<void> ensure_node_credentials(const NodeOptions& options, const std::stri
     COX_RETURN_IF_ERROR(join_with_token(options, cluster, certificates.front()));
   for (const NodeCertificate& wanted : certificates) {
     const std::string path = keys + wanted.file;
-    if (needs_renewal(options, path)) {
+    if (valid_for_ms(path) < kMonthMs || (renewal == Renewal::kEarly && is_a_month_old(path))) {
       COX_ASSIGN_OR_RETURN(const kubeconfig::Config node, with_certificate(cluster, keys + "kubelet"));
       COX_RETURN_IF_ERROR(ask_for_certificate(node, wanted, path + ".new", options.timeout_s));
       COX_RETURN_IF_ERROR(install_new_pair(path));

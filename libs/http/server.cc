@@ -282,7 +282,12 @@ class ServerImpl final : public Server {
     client.tls = tls_ != nullptr;
     client.id = shared_.places.arrive(client.address);
     if (client.id == 0) return;
-    if (target == nullptr) return begin_handshake(std::move(socket), std::move(client));
+    if (target == nullptr) {
+      const ConnectionId id = client.id;
+      if (!contain("new connection", [&] { begin_handshake(std::move(socket), std::move(client)); }))
+        shared_.places.leave(id);
+      return;
+    }
     auto transport = plain_transport(socket.native_handle());
     adopt(*target, std::move(socket), std::move(transport), std::move(client));
   }

@@ -114,6 +114,9 @@ def test_a_joined_node_renews_long_before_its_certificates_expire(s):
         succeeds(node(s, "renew", "--data-dir", s.home / "a"))
     openssl("x509", "-checkend", 360 * 86400, "-in", old)
     equal(young.read_bytes(), before, "a certificate of today")
+    old.write_bytes(ending_in(s, old.read_bytes(), 200))
+    s.stop()
+    succeeds(node(s, "renew", "--data-dir", s.home / "a"))
 
 
 def test_daemons_and_nodes_work_again(s):

@@ -99,6 +99,8 @@ def test_a_withheld_body_does_not_preserve_a_permission(s):
     for connection in waiting:
         connection.send(b"}")
     equal([connection.getresponse().status for connection in waiting], [200, 201, 403, 403, 401, 401], "the answers")
+    events = s.call("GET", "/audit/v1/events?refused&resource=secrets").json()["items"]
+    equal({event["annotations"]["authorization.k8s.io/decision"] for event in events}, {"forbid"}, "the audited decisions")
 
 
 def test_only_a_cluster_wide_role_reaches_a_later_namespace(s):

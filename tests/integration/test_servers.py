@@ -103,6 +103,9 @@ def test_the_first_server_waits_for_the_others(s):
         equal(a.put_map("m", {"k": "1"}).status, 201, "a write")
         c.spawn().wait_started()
         equal(c.call("GET", f"{MAPS}/m").json()["data"], {"k": "1"}, "the third knows it")
+        audit = [pathlib.Path(s.binary).with_name("coxctl"), "audit", "--kubeconfig", c.data / "kubeconfig/admin.conf"]
+        wait_until("coxctl audit warns that its result is incomplete", 30,
+                   lambda: b"several api-servers" in subprocess.run(audit, capture_output=True).stderr)
 
 
 @starts_itself

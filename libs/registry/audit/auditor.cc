@@ -12,7 +12,7 @@
 namespace coxswain::registry {
 namespace {
 
-// Bodies, reads and refused requests may fill only a part of the queue, so that they cannot displace the
+// Bodies, reads, floods and refused requests may fill only a part of the queue, so that they cannot displace the
 // events of writes.
 constexpr std::size_t kAuditQueueBytes = 32 << 20, kAuditExtrasBytes = 4 << 20;
 constexpr std::size_t kAuditWriteBytes = 128 << 10;
@@ -40,10 +40,9 @@ void complete_text(AuditEvent& event) {
   event.text += '}';
 }
 
-std::size_t bytes_of(const AuditEvent& event) {
-  std::size_t bytes = event.text.capacity();
-  for (const AuditEvent::Body& body : event.bodies) bytes += body.bytes.size();
-  return bytes;
+std::size_t room_in_queue(const AuditEvent& event) {
+  if (event.type != AuditClass::kChange) return 2 * kAuditExtrasBytes;
+  return event.is_bulk ? kAuditQueueBytes - 2 * kAuditExtrasBytes : kAuditQueueBytes;
 }
 
 }  // namespace
@@ -82,12 +81,20 @@ bool Auditor::charge_refusal(const std::string& payer, std::size_t bytes) {
   return (refusal_bytes_[payer] += bytes) <= kBytesPerMinute;
 }
 
-bool Auditor::exceeds_share(const AuditEvent& event, const std::string& payer) {
-  const bool is_change = event.type == AuditClass::kChange;
-  if (event.type == AuditClass::kRefusal ||
-      (is_change ? settings.bulk_changes : settings.bulk_reads).path.empty())
+bool Auditor::exceeds_share(AuditClass type, const std::string& payer, std::size_t bytes) {
+  const bool is_change = type == AuditClass::kChange;
+  if (type == AuditClass::kRefusal || (is_change ? settings.bulk_changes : settings.bulk_reads).path.empty())
     return false;
-  return !(is_change ? change_shares_ : read_shares_).take(payer, bytes_of(event), system_clock().now_ms());
+  return !(is_change ? change_shares_ : read_shares_).take(payer, bytes, system_clock().now_ms());
+}
+
+// Bodies are charged with the size that they have in the file.
+void Auditor::add_bodies(AuditEvent& event) {
+  const std::size_t charged = event.text.size();
+  complete_text(event);
+  if (event.bodies.empty() || event.is_bulk) return;
+  const std::lock_guard lock(mutex_);
+  event.is_bulk = exceeds_share(event.type, event.payer, event.text.size() - charged);
 }
 
 const AuditFile& Auditor::file_of(const AuditEvent& event) const {
@@ -101,13 +108,15 @@ void Auditor::add(AuditEvent event, const std::string& payer) {
   ++made_;
   if (event.type == AuditClass::kRefusal && !charge_refusal(payer, event.text.size()))
     return lose(1, "one client has sent too many refused requests in this minute");
+  if (!event.bodies.empty()) event.payer = payer;
   std::unique_lock lock(mutex_);
-  if (waiting_bytes_ > (event.type == AuditClass::kChange ? kAuditQueueBytes : 2 * kAuditExtrasBytes)) {
+  event.is_bulk = exceeds_share(event.type, payer, event.text.size());
+  if (waiting_bytes_ > room_in_queue(event)) {
     lock.unlock();
     return lose(1, "audit events arrive faster than they can be written");
   }
-  event.is_bulk = exceeds_share(event, payer);
-  waiting_bytes_ += bytes_of(event);
+  waiting_bytes_ += event.text.capacity();
+  for (const AuditEvent::Body& body : event.bodies) waiting_bytes_ += body.bytes.size();
   waiting_.push_back(std::move(event));
   if (waiting_.size() == 1) wake_.wake();
 }
@@ -131,11 +140,11 @@ void Auditor::flush() {
   };
   for (AuditEvent& each : events) {
     AuditEvent event = std::move(each);
-    complete_text(event);
+    add_bodies(event);
     Batch& batch = *std::ranges::find(batches, &file_of(event), [](const Batch& one) { return &one.file; });
     batch.lines.append(event.text).push_back('\n');
     if (batch.lines.size() >= kAuditWriteBytes) write(batch);
-    if (sender_ != nullptr && !sender_->add(std::move(event.text), event.type == AuditClass::kChange))
+    if (sender_ != nullptr && !sender_->add(std::move(event.text), room_in_queue(event)))
       lose(1, "too many events are queued for the audit webhook");
   }
   std::ranges::for_each(batches, write);

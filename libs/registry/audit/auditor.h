@@ -39,7 +39,9 @@ struct AuditEvent {
   std::vector<Body> bodies{};
   AuditClass type = AuditClass::kChange;
   bool omits_managed_fields = false;
-  bool is_bulk = false;  // set by the Auditor
+  // The Auditor sets these two members. `payer` is empty unless there are bodies.
+  bool is_bulk = false;
+  std::string payer{};
 };
 
 class Auditor {
@@ -55,7 +57,8 @@ class Auditor {
 
  private:
   bool charge_refusal(const std::string& payer, std::size_t bytes);
-  bool exceeds_share(const AuditEvent& event, const std::string& payer);  // mutex_ held
+  bool exceeds_share(AuditClass type, const std::string& payer, std::size_t bytes);  // mutex_ held
+  void add_bodies(AuditEvent& event);
   const AuditFile& file_of(const AuditEvent& event) const;
   void lose(std::size_t events, const std::string& why);
 

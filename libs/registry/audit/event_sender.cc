@@ -13,10 +13,9 @@ AuditSender::AuditSender(std::shared_ptr<http::Client> webhook)
         }
       }) {}
 
-bool AuditSender::add(std::string event, bool is_change) {
-  constexpr std::size_t kMostBytes = 32 << 20;
+bool AuditSender::add(std::string event, std::size_t most_waiting_bytes) {
   const std::lock_guard lock(mutex_);
-  if (waiting_bytes_ > (is_change ? kMostBytes : kMostBytes / 4)) return false;
+  if (waiting_bytes_ > most_waiting_bytes) return false;
   waiting_bytes_ += waiting_.emplace_back(std::move(event)).size();
   wake_.wake();
   return true;

@@ -15,8 +15,8 @@ class AuditSender {
  public:
   explicit AuditSender(
       std::shared_ptr<http::Client> webhook);  // the destructor tries for 2 s to send the rest
-  // Returns false if too many events are waiting. Most of the queue is reserved for the events of writes.
-  bool add(std::string event, bool is_change);
+  // Returns false if the waiting events have more than `most_waiting_bytes`.
+  bool add(std::string event, std::size_t most_waiting_bytes);
   std::int64_t rejected() const { return rejected_; }  // the events that the webhook has refused permanently
 
  private:

@@ -117,7 +117,8 @@ AuditRecord::AuditRecord(const Call& call, const http::Request& head, const Acce
       clock_(call.core.clock),
       decision_(decision),
       has_object_(!access.resource.empty()),
-      payer_(call.payer),
+      // Leader election with a user's certificate must not use up that user's share of the log.
+      payer_(access.resource == "leases" && !is_refusal ? call.payer + " for Leases" : call.payer),
       class_(is_refusal ? AuditClass::kRefusal : audit_class_of(access)),
       name_(access.name.substr(0, kAuditObjectNameBytes)) {
   head_.reserve(1000);

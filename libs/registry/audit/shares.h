@@ -10,32 +10,40 @@
 namespace coxswain::registry {
 
 // A user may fill a 32nd of the file and its backups at once, and as much again every six hours. So one user
-// needs more than a week to displace all events.
+// needs more than a week to displace all events. One user can also cause requests of many nodes or
+// ServiceAccounts, so each of these two groups has a quarter of the file for all of its members together.
 class AuditShares {
  public:
-  explicit AuditShares(std::uint64_t total_bytes)
-      : ms_per_byte_(kPeriodMs * 32.0 / static_cast<double>(total_bytes)) {}
+  explicit AuditShares(std::uint64_t total_bytes) : total_bytes_(static_cast<double>(total_bytes)) {}
 
-  // Returns false, and takes nothing, if the event does not fit into what is left of the user's share.
+  // Returns false if the event does not fit into what is left of the shares.
   bool take(const std::string& user, std::size_t bytes, std::int64_t now_ms) {
     const auto now = static_cast<double>(now_ms);
-    if (repaid_ms_.size() >= next_sweep_) {
-      std::erase_if(repaid_ms_, [now](const auto& entry) { return entry.second <= now; });
-      next_sweep_ = 2 * repaid_ms_.size() + kFewestSwept;
+    if (users_.size() >= next_sweep_) {
+      std::erase_if(users_, [now](const auto& entry) { return entry.second <= now; });
+      next_sweep_ = 2 * users_.size() + kFewestSwept;
     }
-    double& repaid = repaid_ms_[user];
-    const double later = std::max(repaid, now) + static_cast<double>(bytes) * ms_per_byte_;
-    if (later > now + kPeriodMs) return false;
-    repaid = later;
-    return true;
+    const double part = static_cast<double>(bytes) / total_bytes_;
+    if (!spend(users_[user], 32 * part, now)) return false;
+    if (user.starts_with("system:node:")) return spend(nodes_, 4 * part, now);
+    return !user.starts_with("system:serviceaccount:") || spend(accounts_, 4 * part, now);
   }
 
  private:
   static constexpr double kPeriodMs = 6 * 3'600'000;
   static constexpr std::size_t kFewestSwept = 1'000;
 
-  const double ms_per_byte_;
-  TextMap<double> repaid_ms_;  // when each user's share will be whole again
+  static bool spend(double& whole_at_ms, double part_of_share, double now_ms) {
+    const double later = std::max(whole_at_ms, now_ms) + part_of_share * kPeriodMs;
+    if (later > now_ms + kPeriodMs) return false;
+    whole_at_ms = later;
+    return true;
+  }
+
+  const double total_bytes_;
+  // Each share is stored as the time at which it will be whole again.
+  TextMap<double> users_;
+  double nodes_ = 0, accounts_ = 0;
   std::size_t next_sweep_ = kFewestSwept;
 };
 

@@ -123,8 +123,8 @@ api::ApiResult<void> pass_head(Call& call, const http::Request& head) {
   if (has_open_review(call)) return {};  // pass_body() asks the webhook, and repeats these steps
   if (call.audit == nullptr)
     call.audit = AuditRecord::begin(call, head, !passed.ok(), decision);
-  else if (decision && !decision->allowed)  // the request had been allowed before pass_again()
-    call.audit->mark_refused(std::move(decision->reason));
+  else if (!passed.ok() && (passed.error().code == 401 || passed.error().code == 403))
+    call.audit->mark_refused(decision ? decision->reason : "");  // it had been allowed before pass_again()
   return passed;
 }
 
