@@ -195,8 +195,10 @@ Result<void> renew_once(const std::string& data_dir) {
   // With monthly renewals, a machine can be switched off for eleven months at any time. They are not urgent,
   // so they must not delay or fail a boot while the control plane is down.
   options.timeout_s = 10;
-  if (const Result<void> early = ensure_node_credentials(options, config.ca_pem, Renewal::kEarly); !early.ok())
-    complain("Warning: the certificates are still valid, but were not renewed: " + early.error().message + "\n");
+  if (const Result<void> early = ensure_node_credentials(options, config.ca_pem, Renewal::kEarly);
+      !early.ok())
+    complain("Warning: the certificates are still valid, but were not renewed: " + early.error().message +
+             "\n");
   return {};
 }
 

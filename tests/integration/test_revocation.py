@@ -184,4 +184,14 @@ def test_a_node_cannot_block_deletions_with_its_objects(s):
             equal(s.call("POST", path, {"metadata": {"name": "n", **metadata}, **rest}, NODE).status, status, f"{path} with {metadata}")
 
 
+def test_the_name_server_of_a_node_cannot_block_deletions(s):
+    sender = s.tls(None)
+    sender.load_cert_chain(*issue(s, "/O=coxswain:on:n/CN=system:coxswain-dns", ca="client-ca"))
+    owner = {"apiVersion": "v1", "kind": "Namespace", "name": "default", "uid": "a"}
+    for metadata, status in (({"finalizers": ["a.io/b"]}, 403), ({"ownerReferences": [owner]}, 403), ({}, 201)):
+        body = {"metadata": {"name": "kube-dns-n", "labels": {"kubernetes.io/service-name": "kube-dns"}, **metadata},
+                "addressType": "IPv4", "endpoints": [{"addresses": ["192.0.2.7"], "nodeName": "n"}]}
+        equal(s.call("POST", "/apis/discovery.k8s.io/v1/namespaces/kube-system/endpointslices", body, context=sender).status, status, metadata)
+
+
 main(globals())

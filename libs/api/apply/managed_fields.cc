@@ -231,7 +231,8 @@ Status status_of(std::vector<Conflict> conflicts) {
   return status;
 }
 
-std::vector<Conflict> find_conflicts(const VersionedChanges& changes, const Manager& writer, Managers& managers) {
+std::vector<Conflict> find_conflicts(const VersionedChanges& changes, const Manager& writer,
+                                     Managers& managers) {
   std::vector<Conflict> conflicts;
   for (const Manager& other : managers.all()) {
     const FieldSet& changed = changes.of(other).changed;

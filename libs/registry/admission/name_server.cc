@@ -2,6 +2,7 @@
 // plugin ensures that its certificate cannot be used to redirect the traffic of other Services, or the
 // queries on other nodes.
 #include <algorithm>
+#include <array>
 
 #include "libs/common/json/members.h"
 #include "libs/common/pki/joining.h"
@@ -44,9 +45,16 @@ bool serves_all_pods(const json::Value& service, const std::string& address) {
   };
   return service.get_string_path({"spec", "clusterIP"}) == address && has_port("dns", "UDP") &&
          has_port("dns-tcp", "TCP") &&
-         service.find_path({"metadata", "labels", "service.kubernetes.io/service-proxy-name"}) == nullptr &&
-         json::list_at_path(service, {"metadata", "finalizers"}).empty() &&
-         json::list_at_path(service, {"metadata", "ownerReferences"}).empty();
+         service.find_path({"metadata", "labels", "service.kubernetes.io/service-proxy-name"}) == nullptr;
+}
+
+// With a finalizer and an owner, the slice of a node could block the deletion of any object.
+bool changes_its_deletion(const Operation& operation) {
+  return std::ranges::any_of(std::array{"finalizers", "ownerReferences"}, [&](const char* field) {
+    const json::Array& now = json::list_at_path(operation.object, {"metadata", field});
+    return !now.empty() &&
+           (operation.old == nullptr || !(now == json::list_at_path(*operation.old, {"metadata", field})));
+  });
 }
 
 std::string refuse(AdmissionView& view, const Operation& operation) {
@@ -60,6 +68,7 @@ std::string refuse(AdmissionView& view, const Operation& operation) {
            "`api-server issue-node NODE` creates";
   if (!concerns_only_node(operation, group->substr(on_node.size())))
     return "coxswain-dns on a node may only route the queries of that node to itself";
+  if (changes_its_deletion(operation)) return "coxswain-dns may not add finalizers or ownerReferences";
   const std::string address = name_server_address(*view.context.settings);
   if (operation.resource == "services" && !serves_all_pods(operation.object, address))
     return "coxswain-dns may only create a plain Service for port 53 of " + address +

@@ -12,8 +12,8 @@
 namespace coxswain::registry {
 namespace {
 
-// Bodies, reads, floods and refused requests may fill only a part of the queue, so that they cannot displace the
-// events of writes.
+// Bodies, reads, floods and refused requests may fill only a part of the queue, so that they cannot displace
+// the events of writes.
 constexpr std::size_t kAuditQueueBytes = 32 << 20, kAuditExtrasBytes = 4 << 20;
 constexpr std::size_t kAuditWriteBytes = 128 << 10;
 constexpr std::int64_t kAuditBatchMs = 20;

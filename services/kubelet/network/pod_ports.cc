@@ -136,18 +136,17 @@ Transaction rules_inside(const Range& pods, bool uses_docker_dns, bool own_rules
   std::string card = "eth0";
   card.resize(16);  // the kernel compares 16 bytes of an interface name
   const Rule to_docker = address_in(PacketField::kDestinationAddress, Range::parse("127.0.0.11/32"));
-  Transaction out{
-      AddTable{},
-      DeleteTable{},
-      AddTable{},
-      AddChain{"postrouting", Hook{Hook::kPostrouting, Hook::kFilter, 0}},
-      AddRule{"postrouting", Rule{LoadOutputInterface{0}, Compare{Compare::kEqual, 0, card}} +
-                                 next_hop_in(pods, false) +
-                                 next_hop_in(Range::parse("224.0.0.0/4"), false) +
-                                 Rule{LoadNextHop{0}, Compare{Compare::kNotEqual, 0, big_endian_32(0xffffffff)},
-                                      Verdict{Verdict::kDrop, ""}}},
-      AddChain{"input", Hook{Hook::kInput, Hook::kFilter, 0}},
-      AddRule{"input", to_docker + protocol_is(IPPROTO_TCP) + Rule{Reject{Reject::kTcpReset}}}};
+  Transaction out{AddTable{},
+                  DeleteTable{},
+                  AddTable{},
+                  AddChain{"postrouting", Hook{Hook::kPostrouting, Hook::kFilter, 0}},
+                  AddRule{"postrouting",
+                          Rule{LoadOutputInterface{0}, Compare{Compare::kEqual, 0, card}} +
+                              next_hop_in(pods, false) + next_hop_in(Range::parse("224.0.0.0/4"), false) +
+                              Rule{LoadNextHop{0}, Compare{Compare::kNotEqual, 0, big_endian_32(0xffffffff)},
+                                   Verdict{Verdict::kDrop, ""}}},
+                  AddChain{"input", Hook{Hook::kInput, Hook::kFilter, 0}},
+                  AddRule{"input", to_docker + protocol_is(IPPROTO_TCP) + Rule{Reject{Reject::kTcpReset}}}};
   if (!uses_docker_dns) out.push_back(AddRule{"input", to_docker + Rule{Reject{Reject::kPortUnreachable}}});
   if (uses_docker_dns || own_rules) return out;
   for (const auto& [chain, where] :
