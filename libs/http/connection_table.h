@@ -12,6 +12,7 @@
 // other ranks.
 #pragma once
 
+#include <algorithm>
 #include <array>
 #include <cstddef>
 #include <cstdint>
@@ -68,6 +69,10 @@ class ConnectionTable {
   // Moves a connection to another payer, which may be unauthenticated.
   ConnectionId identify(ConnectionId id, const Payer& payer);
   ConnectionId add(ConnectionId id, const Payer& payer);  // like arrive(), if the payer is already known
+  // Whether the table is full, and this address has the most unauthenticated connections.
+  bool would_evict_its_own(const std::string& address) {
+    return size() >= places_ && strangers().count(address) >= std::max<std::size_t>(strangers().largest(), 1);
+  }
   void heard_from(ConnectionId id) { strangers().refresh(id); }  // records an unauthenticated request
   void leave(ConnectionId id);
   std::size_t size() const;

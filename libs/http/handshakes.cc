@@ -39,17 +39,13 @@ class Handshakes::Newcomer : public Guest {
 Handshakes::Handshakes(Shared& shared, TlsContext& tls, Welcome welcome)
     : shared_(shared), tls_(tls), welcome_(std::move(welcome)), thread_(io_) {}
 
-void Handshakes::start(std::function<void()> each_sweep) {
+void Handshakes::start() {
   boost::asio::post(io_, ask_for_long_time_slices);
-  thread_.start([this, each_sweep = std::move(each_sweep)] {
-    each_sweep();
-    sweep();
-  });
+  thread_.start([this] { sweep(); });
 }
 
-void Handshakes::stop(std::function<void()> last) {
-  thread_.stop([this, last = std::move(last)] {
-    last();
+void Handshakes::stop() {
+  thread_.stop([this] {
     const auto all = std::exchange(newcomers_, {});
     for (const auto& [id, newcomer] : all) newcomer->close();
   });

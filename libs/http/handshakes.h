@@ -41,10 +41,8 @@ class Handshakes {
 
   Handshakes(Shared& shared, TlsContext& tls, Welcome welcome);
   boost::asio::io_context& io() { return io_; }
-  // `each_sweep` is called on this thread about twice a second.
-  void start(std::function<void()> each_sweep);
-  // Runs `last` on this thread, and ends all handshakes.
-  void stop(std::function<void()> last);
+  void start();
+  void stop();                                         // ends all handshakes
   void add(Socket socket, Connection::Client client);  // handshake thread only
 
  private:

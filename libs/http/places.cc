@@ -17,6 +17,7 @@ void Places::close(ConnectionId id) {
 
 ConnectionId Places::arrive(const std::string& address) {
   const std::lock_guard lock(mutex_);
+  if (mark_.use_count() > kManyUnclosed && table_.would_evict_its_own(address)) return 0;
   const ConnectionId id = ++last_;
   seats_.emplace(id, Seat{});
   if (const ConnectionId gone = table_.arrive(id, address); gone != 0) {

@@ -34,22 +34,21 @@ class Places {
   void heard_from(ConnectionId id);  // an unauthenticated client has sent a request
   void leave(ConnectionId id) noexcept;
 
-  // A connection that loses its slot keeps its descriptor until its thread has run the queued tasks. Each
-  // such task holds a copy of this mark, and no client is accepted while there are too many of them.
-  // Otherwise a delayed thread would let clients take the descriptors that are reserved for the rest of the
-  // process.
-  std::shared_ptr<const void> mark_of_queued_task() const { return mark_; }
-  bool has_backlog() const { return mark_.use_count() > kMostQueuedTasks; }
+  // A connection that loses its slot keeps its descriptor until its thread closes it. If that thread is
+  // delayed, clients could take the descriptors that are reserved for the rest of the process. So while many
+  // connections wait to be closed, arrive() refuses the address that has the most connections. If twice as
+  // many wait, there is a backlog, and the caller must stop accepting.
+  bool has_backlog() const { return mark_.use_count() > 2 * kManyUnclosed; }
 
  private:
-  static constexpr long kMostQueuedTasks = 64;
+  static constexpr long kManyUnclosed = 48;
   struct Seat {
     std::weak_ptr<Guest> guest;
     boost::asio::io_context* io = nullptr;
   };
   void close(ConnectionId id);  // caller holds mutex_
 
-  const std::shared_ptr<const void> mark_ = std::make_shared<char>();
+  const std::shared_ptr<const void> mark_ = std::make_shared<char>();  // each queued close holds a copy
   std::mutex mutex_;
   // guarded by mutex_
   ConnectionTable table_;

@@ -146,7 +146,8 @@ class ServerImpl final : public Server {
     const std::function<void()> accepting = [this] { accept_again(); }, nothing = [] {};
     for (std::size_t i = 0; i < threads_.size(); ++i)
       threads_[i]->start(i == 0 && tls_ == nullptr ? accepting : nothing);
-    for (auto& thread : handshakes_) thread->start(thread == handshakes_.front() ? accepting : nothing);
+    for (auto& thread : handshakes_) thread->start();
+    if (tls_ != nullptr) accepting_thread_.start(accepting);
     return {};
   }
 
@@ -167,8 +168,11 @@ class ServerImpl final : public Server {
       listener_->acceptor.close(ignored);
       if (shared_listener_ != nullptr) shared_listener_->acceptor.close(ignored);
     };
-    if (tls_ == nullptr) boost::asio::post(accepting_io(), refuse);
-    for (auto& thread : handshakes_) thread->stop(thread == handshakes_.front() ? refuse : [] {});
+    if (tls_ != nullptr)
+      accepting_thread_.stop(refuse);
+    else
+      boost::asio::post(accepting_io(), refuse);
+    for (auto& thread : handshakes_) thread->stop();
     for (auto& thread : threads_) thread->drain();
     const std::int64_t deadline_ms = system_clock().now_ms() + grace_ms;
     while (shared_.open.load() > 0 && system_clock().now_ms() < deadline_ms)
@@ -232,10 +236,9 @@ class ServerImpl final : public Server {
     if (shared_listener_ != nullptr && !shared_listener_->accepting) accept(*shared_listener_);
   }
 
-  // With TLS, the first handshake thread accepts all clients.
-  boost::asio::io_context& accepting_io() {
-    return tls_ != nullptr ? handshakes_.front()->io() : threads_[0]->loop().io;
-  }
+  // With TLS, a thread does nothing but accept clients. The kernel's queue is not fair, so clients must not
+  // wait there for the handshakes of others.
+  boost::asio::io_context& accepting_io() { return tls_ != nullptr ? accepting_io_ : threads_[0]->loop().io; }
 
   ConnectionThread& next_thread() { return *threads_[next_++ % threads_.size()]; }
 
@@ -295,12 +298,12 @@ class ServerImpl final : public Server {
   // Each address has one handshake thread. So one machine cannot keep more than one processor busy.
   void begin_handshake(tcp::socket socket, Connection::Client client) {
     Handshakes& thread = *handshakes_[hash_text(client.address) % handshakes_.size()];
-    if (&thread == handshakes_.front().get()) return thread.add(std::move(socket), std::move(client));
-    boost::asio::post(thread.io(),
-                      [&thread, socket = moved_to(thread.io(), std::move(socket)), client = std::move(client),
-                       mark = shared_.places.mark_of_queued_task()]() mutable {
-                        contain("new connection", [&] { thread.add(std::move(socket), std::move(client)); });
-                      });
+    // If the client loses its slot on the way, this counts it towards the backlog of that thread.
+    if (!shared_.places.settle(client.id, {}, thread.io())) return;
+    boost::asio::post(thread.io(), [&thread, socket = moved_to(thread.io(), std::move(socket)),
+                                    client = std::move(client)]() mutable {
+      contain("new connection", [&] { thread.add(std::move(socket), std::move(client)); });
+    });
   }
 
   // The handshake is done: the socket moves to the thread that will serve it.
@@ -323,6 +326,8 @@ class ServerImpl final : public Server {
   std::shared_ptr<TlsContext> tls_;
   std::vector<std::unique_ptr<ConnectionThread>> threads_;
   std::vector<std::unique_ptr<Handshakes>> handshakes_;  // empty without TLS
+  boost::asio::io_context accepting_io_{1};
+  IoThread accepting_thread_{accepting_io_};  // runs only with TLS
   std::unique_ptr<Listener> listener_;
   std::unique_ptr<Listener> shared_listener_;             // null while another process has the port
   std::unique_ptr<boost::asio::steady_timer> take_over_;  // set by share()

@@ -333,15 +333,18 @@ TEST_CASE("one server holds a shared port exclusively, and another takes over so
   second->shutdown(0);
 }
 
-TEST_CASE("connections that wait to be closed by a delayed thread are a backlog") {
+TEST_CASE("a delayed thread stops a flood of connections first, and then all clients") {
   boost::asio::io_context delayed;
   Places places(10);
-  int arrived = 0;
-  while (!places.has_backlog()) {
-    REQUIRE(++arrived < 100);
-    REQUIRE(places.settle(places.arrive("192.0.2.1"), {}, delayed));
-  }
-  CHECK(arrived > 10);
+  const auto arrives = [&](const std::string& address) {
+    return places.settle(places.arrive(address), {}, delayed);
+  };
+  int flooded = 0, others = 0;
+  while (arrives("192.0.2.1")) REQUIRE(++flooded < 100);
+  CHECK(flooded > 10);
+  for (; !places.has_backlog(); ++others) REQUIRE(arrives("198.51.100." + std::to_string(others)));
+  CHECK((others > 0 && flooded + others < 128));
   delayed.run();
   CHECK_FALSE(places.has_backlog());
+  CHECK(arrives("192.0.2.1"));
 }

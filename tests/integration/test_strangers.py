@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 """Clients without a certificate attack the api-server. It must keep serving all others."""
+import contextlib
 import resource
 import struct
 
@@ -9,7 +10,8 @@ OWN_CURVE = pathlib.Path(__file__).resolve().parents[2] / "libs/common/tls/own_c
 
 # With small files, the store must open a new one every few writes.
 SMALL_FILES = ["--store-log-segment-bytes", "65536", "--store-checkpoint-log-bytes", "131072"]
-FLAGS = {"test_silent_connections_leave_file_descriptors_for_the_store": SMALL_FILES}
+FLAGS = {"test_silent_connections_leave_file_descriptors_for_the_store": SMALL_FILES,
+         "test_new_clients_do_not_wait_behind_the_handshakes_of_another_address": ["--io-threads", "1"]}
 
 
 def first_line(connection):
@@ -137,6 +139,32 @@ def test_costly_certificates(s):
         used = s.processor_seconds() - before
         check(used < 0.3, f"certificates took {used} s of processor time")  # parsing the certificates would take 0.6 s
     check(s.ready(), "the server is well")
+
+
+def costly_flight():
+    """Returns a ClientHello for TLS 1.2, followed at once by eight certificates that the server must check."""
+    context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+    context.maximum_version, output = ssl.TLSVersion.TLSv1_2, ssl.MemoryBIO()
+    with contextlib.suppress(ssl.SSLWantReadError):
+        context.wrap_bio(ssl.MemoryBIO(), output, server_hostname="localhost").do_handshake()
+    certificate = subprocess.run("openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-384 -nodes -keyout /dev/null -subj /CN=x "
+                                 "-outform DER".split(), check=True, capture_output=True).stdout
+
+    def sized(data, size=3):
+        return len(data).to_bytes(size, "big") + data
+    return output.read() + b"\x16\3\3" + sized(b"\x0b" + sized(sized(sized(certificate) * 8)), 2)
+
+
+def test_new_clients_do_not_wait_behind_the_handshakes_of_another_address(s):
+    resource.setrlimit(resource.RLIMIT_NOFILE, [resource.getrlimit(resource.RLIMIT_NOFILE)[1]] * 2)
+    flight, context = costly_flight(), s.tls()
+    with contextlib.ExitStack() as flood:
+        for _ in range(3_000):
+            flood.enter_context(socket.create_connection(("127.0.0.1", s.port), source_address=("127.0.0.2", 0))).sendall(flight)
+        before = s.processor_seconds()
+        equal(s.call("GET", "/version", connection=s.connect(context, timeout=100)).status, 200, "the answer")
+        used = s.processor_seconds() - before
+    check(used < 2, f"the client has waited for {used} s of processor time")  # all handshakes take more than 5 s
 
 
 if __name__ == "__main__":
