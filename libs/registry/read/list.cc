@@ -115,11 +115,15 @@ void respond_raw_list(const CallPtr& call, Page page) {
   response.body.push_back(http::Chunk::of(
       "{\"kind\":\"" + std::string(call->resource->list_kind) + "\",\"apiVersion\":\"" +
       api_version(*call->resource) + "\",\"metadata\":" + json::write(list_metadata(page)) + ",\"items\":["));
+  // The part that as_list_item() removes. encode() writes it first.
+  const std::string type = "{\"kind\":\"" + std::string(call->resource->kind) + "\",\"apiVersion\":\"" +
+                           api_version(*call->resource) + "\",";
   for (std::size_t i = 0; i < page.entries.size(); ++i) {
     prefetch_ahead(page.entries, i);
-    if (i > 0) response.body.push_back(http::Chunk::literal(","));
+    response.body.push_back(http::Chunk::literal(i == 0 ? "{" : ",{"));
     store::EntryPtr& entry = page.entries[i];
-    const std::string_view bytes = entry->value;
+    const bool omits_type = !call->resource->custom && entry->value.starts_with(type);
+    const std::string_view bytes = entry->value.substr(omits_type ? type.size() : 1);
     response.body.push_back(http::Chunk{std::move(entry), bytes});
   }
   response.body.push_back(http::Chunk::literal("]}\n"));
@@ -190,7 +194,7 @@ void write_shaped_list(const CallPtr& call, const std::shared_ptr<ShapedList>& s
     const bool has_room = table     ? list.add(table_row(*call->resource, *call->strategy, object, include,
                                                          call->now_unix_ms, call->output.is_beta_table))
                           : partial ? list.add(partial_metadata(object))
-                                    : list.add(std::move(object));
+                                    : list.add(as_list_item(*call->resource, std::move(object)));
     if (!has_room) return respond_status(call, no_room());
   }
   respond_raw(call, list.finish());

@@ -20,6 +20,12 @@ void append_indented(const std::string& text, std::size_t spaces, std::string& o
 
 }  // namespace
 
+json::Value as_list_item(const api::schema::Resource& resource, json::Value object) {
+  if (resource.custom || object.get_string("kind") != resource.kind) return object;
+  for (const char* field : {"kind", "apiVersion"}) object.erase(field);
+  return object;
+}
+
 ListWriter::ListWriter(http::Exchange& exchange, const Output& output, const json::Value& head,
                        std::string_view field, std::size_t held_bytes)
     : exchange_(exchange), output_(output), field_(field), held_bytes_(held_bytes) {

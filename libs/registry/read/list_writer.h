@@ -9,11 +9,16 @@
 
 #include "libs/api/meta/status.h"
 #include "libs/api/protobuf/encode.h"
+#include "libs/api/schema/schema.h"
 #include "libs/common/json/json.h"
 #include "libs/http/server.h"
 #include "libs/registry/request/media.h"
 
 namespace coxswain::registry {
+
+// As in Kubernetes, the items of a list have no kind and apiVersion, unless they are custom objects or
+// metadata.
+json::Value as_list_item(const api::schema::Resource& resource, json::Value object);
 
 class ListWriter {
  public:

@@ -102,7 +102,7 @@ struct Sweep : std::enable_shared_from_this<Sweep> {
       object = served_form(*call->resource, *call->strategy, std::move(*stored));
     }
     if (wants_metadata(*call)) object = partial_metadata(object);
-    if (deleted.add(std::move(object))) return true;
+    if (deleted.add(as_list_item(*call->resource, std::move(object)))) return true;
     api::Status refused = no_room();
     refused.message =
         "only some objects were deleted, because a response that lists all of them would be too large: " +
