@@ -4,6 +4,7 @@ import contextlib
 import socketserver
 import threading
 
+from backends import created
 from server import *
 
 REQUESTS = "/apis/certificates.k8s.io/v1/certificatesigningrequests"
@@ -135,6 +136,24 @@ def test_a_renewal_replaces_the_key(s):
         ends = subprocess.run(["openssl", "x509", "-checkend", "700", "-in", pki / "join.crt"], capture_output=True, text=True).stdout
         check("will expire" in ends, f"its certificate is short-lived: {ends}")
         renew()
+
+
+def test_the_requests_of_one_node_do_not_delay_those_of_another(s):
+    for name, count in (("a", 300), ("b", 1)):
+        created(s, "/api/v1/nodes", {"metadata": {"name": name}})
+        request = openssl("req", "-new", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-keyout", "/dev/null",
+                          "-subj", f"/O=system:nodes/CN=system:node:{name}")
+        spec = {"request": base64.b64encode(request).decode(), "signerName": "kubernetes.io/kube-apiserver-client-kubelet",
+                "usages": ["digital signature", "client auth"]}
+        sender, connection = {"Impersonate-User": f"system:node:{name}", "Impersonate-Group": "system:nodes"}, s.connect()
+        for number in range(count):
+            answer = s.call("POST", REQUESTS, {"metadata": {"name": f"{name}{number}"}, "spec": spec}, sender, connection=connection)
+            equal(answer.status, 201, "the request")
+    events, earlier = Watch(s, f"{REQUESTS}?watch=1&resourceVersion={answer.json()['metadata']['resourceVersion']}"), 0
+    with controllers(s):
+        while (request := events.next()["object"])["metadata"]["name"] != "b0" or "certificate" not in request["status"]:
+            earlier += "certificate" in request["status"]
+    check(earlier < 150, f"{earlier} requests of the other node were signed first")
 
 
 def test_a_wrong_address_changes_nothing(s):

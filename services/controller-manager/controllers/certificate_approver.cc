@@ -9,6 +9,7 @@
 #include "libs/controllers/builder.h"
 #include "services/controller-manager/context.h"
 #include "services/controller-manager/controllers/certificate_approver_plan.h"
+#include "services/controller-manager/controllers/certificate_queue.h"
 
 namespace coxswain::controllers {
 namespace {
@@ -137,7 +138,8 @@ class CertificateApprover {
 }  // namespace
 
 std::unique_ptr<Loop> make_certificate_approver(Context& context) {
-  return build_controller<CertificateApprover>(context, {.name = "certificate-approver"})
+  return build_controller<CertificateApprover>(
+             context, {.name = "certificate-approver", .queue = queue_by_requester(context.informers)})
       .reconciles<CertificateSigningRequest>()
       .loop();
 }

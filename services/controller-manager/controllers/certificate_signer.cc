@@ -6,6 +6,7 @@
 #include "libs/controllers/builder.h"
 #include "libs/controllers/conditions.h"
 #include "services/controller-manager/context.h"
+#include "services/controller-manager/controllers/certificate_queue.h"
 #include "services/controller-manager/controllers/certificate_signer_plan.h"
 
 namespace coxswain::controllers {
@@ -82,7 +83,8 @@ class CertificateSigner {
 }  // namespace
 
 std::unique_ptr<Loop> make_certificate_signer(Context& context) {
-  return build_controller<CertificateSigner>(context, {.name = "certificate-signer"})
+  return build_controller<CertificateSigner>(
+             context, {.name = "certificate-signer", .queue = queue_by_requester(context.informers)})
       .reconciles<CertificateSigningRequest>()
       .loop();
 }
