@@ -103,6 +103,23 @@ def test_a_withheld_body_does_not_preserve_a_permission(s):
     equal({event["annotations"]["authorization.k8s.io/decision"] for event in events}, {"forbid"}, "the audited decisions")
 
 
+def test_a_queued_list_does_not_preserve_a_permission(s):
+    for number in range(100):
+        created(s, secrets(), {"metadata": {"name": f"s{number}"}, "stringData": {"a": "x" * 60_000}})
+    bob = user(s, "bob", READ)
+    wait_until("the user has the permission", 30, lambda: s.call("GET", secrets(), context=bob).status == 200, 0.01)
+    lists = [s.connect(bob) for _ in range(200)]  # The last one waits for more than three seconds.
+    for connection in lists:
+        connection.connect()
+    for connection in lists:
+        connection.request("GET", secrets())
+    s.call("DELETE", f"{RBAC}/clusterroles/bob")
+    time.sleep(CHECK_SECONDS)
+    for connection in lists[:-1]:
+        connection.close()
+    equal(lists[-1].getresponse().status, 403, "the last list")
+
+
 def test_only_a_cluster_wide_role_reaches_a_later_namespace(s):
     everywhere = user(s, "bob", READ)
     created(s, "/api/v1/namespaces", {"metadata": {"name": "a"}})

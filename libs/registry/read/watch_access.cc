@@ -19,7 +19,7 @@ using AccessChecked = std::function<void(WatchAccess)>;
 CallPtr probe_of(const Call& watch) {
   auto probe = std::make_shared<Call>(watch.core);
   probe->exchange = watch.exchange;
-  probe->info = watch.info;
+  probe->info = parse_request_info(*watch.catalogue, watch.request());  // routing changes `watch.info`
   probe->started_ms = watch.core.clock.now_ms();
   probe->now_unix_ms = watch.core.clock.unix_ms();
   if (watch.reviews != nullptr) probe->reviews = std::make_shared<WebhookReviews>();

@@ -1,4 +1,4 @@
-// Authenticates and authorizes an open watch again (decision 0078).
+// Authenticates and authorizes an open watch again (decision 0078), or another request that has waited.
 //
 // A watch is checked when it has something to send, and not when a role changes. So changes of roles cost
 // nothing here, and the checks run in the turns of the user who watches (libs/http/stream_turns.h).

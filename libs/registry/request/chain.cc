@@ -65,11 +65,15 @@ void report_lack_of_memory(const CallPtr& call, Call::Handler go_on) {
   }
 }
 
-// The client decides when its body arrives. Meanwhile, it may have lost its permission or its credential.
+// A client decides when its body arrives, and can make its request wait behind its other requests. Meanwhile,
+// it may have lost its permission or its credential. The steps for the headers then produce the refusal.
 void with_recent_access(const CallPtr& call, Call::Handler go_on) {
   if (call->core.clock.now_ms() - call->authorized_ms <= kWatchAccessMs || !can_lose_access(*call))
     return go_on(call);
-  pass_again(*call, std::make_shared<Call>(call->core));
+  check_access_again(call, [call, go_on](WatchAccess access) {
+    if (access.verdict == WatchAccess::kKept) return go_on(call);
+    pass_again(*call, std::make_shared<Call>(call->core));
+  });
 }
 
 // If a step for the headers needs a decision from the authorization webhook, calls the webhook and then
@@ -86,9 +90,9 @@ void only_for_resources(const CallPtr& call, Call::Handler go_on) {
 }
 
 constexpr BodyStep kBodySteps[] = {
-    with_recent_access,         // above
     when_seated,                // priority.h
     ask_authorization_webhook,  // webhook_reviews.h
+    with_recent_access,         // above
     only_for_resources,         // above
     when_fresh,                 // freshness.h
     when_related,               // authorization.h
@@ -139,7 +143,7 @@ void pass_again(const Call& call, const CallPtr& again) {
   again->started_ms = call.started_ms;
   again->exchange = call.exchange;
   if (!passed.ok()) return respond_status(again, passed.error());
-  pass_body_steps<1>(again);  // with_recent_access() could repeat the steps forever on a very slow machine
+  pass_body(again);
 }
 
 }  // namespace coxswain::registry

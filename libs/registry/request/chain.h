@@ -1,7 +1,7 @@
 // The request chain: what happens to every request, in this order. Each step is a file of its own.
 //
 //   headers: identity -> foreign pages -> request info -> fairness -> authorisation -> route -> options
-//   body:    the steps above again if the body is late -> priority level -> authorisation webhook; then,
+//   body:    priority level -> authorisation webhook -> a second authorisation if the request is late; then,
 //            only for requests for resources:
 //            -> freshness -> authorisation of nodes -> definition -> WebSocket handshake -> fairness
 //            -> unpacked body -> admission of requests that are not plain writes -> handler -> exit
