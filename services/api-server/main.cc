@@ -1,4 +1,7 @@
 // api-server: flags, signals, exit codes. The server itself is server.h.
+#include <sys/syscall.h>
+#include <unistd.h>
+
 #include <csignal>
 #include <cstdio>
 
@@ -14,6 +17,16 @@ namespace {
 
 // The port may be 443. CAP_FOWNER lets root make the data directory of another user private.
 coxswain::Capabilities needed_capabilities() { return {CAP_NET_BIND_SERVICE, CAP_FOWNER}; }
+
+// Pods may keep the store's disk so busy that Leases are renewed too late. So this takes the lowest priority
+// of the real-time I/O class, unless the operator has chosen a class. It needs root. Later threads inherit
+// it.
+void prefer_own_disk_requests() {
+  // The kernel's header for these numbers is not valid C++.
+  constexpr int kOfProcess = 1, kClassShift = 13, kRealTime = 1, kLowest = 7;
+  if (::geteuid() != 0 || ::syscall(SYS_ioprio_get, kOfProcess, 0) >> kClassShift != 0) return;
+  ::syscall(SYS_ioprio_set, kOfProcess, 0, kRealTime << kClassShift | kLowest);
+}
 
 void add_store_options(coxswain::CommandLine& line, coxswain::apiserver::ServerOptions& options) {
   line.add_option("--store,--store-backend", options.store_backend,
@@ -179,6 +192,7 @@ int main(int argc, char** argv) {
     return 1;
   }
   coxswain::set_log_level(level);
+  prefer_own_disk_requests();
   coxswain::keep_only_capabilities(needed_capabilities());
   const sigset_t signals = coxswain::block_stop_signals();
   const auto act = [&] {

@@ -101,6 +101,14 @@ def test_another_user_keeps_only_the_needed_ambient_capabilities(s):
         equal({int(status[field], 16) for field in ("CapPrm", "CapEff", "CapInh", "CapAmb")}, {1 << 1 | 1 << 10}, "its capabilities")
 
 
+def test_the_store_goes_first_at_the_disk(s):
+    if subprocess.run(["ionice", "-c1", "true"], capture_output=True).returncode != 0:
+        raise Skipped("this needs root")
+    threads = [thread.name for thread in pathlib.Path(f"/proc/{s.process.pid}/task").iterdir()]
+    classes = subprocess.run(["ionice", "-p", *threads], capture_output=True, text=True).stdout
+    equal(set(classes.splitlines()), {"realtime: prio 7"}, "the I/O classes of all threads")
+
+
 def copier_of(pid):
     return int(subprocess.check_output(["pgrep", "-P", str(pid), "-x", "kubeconfig-copy"]))
 

@@ -110,9 +110,10 @@ def test_a_queued_list_does_not_preserve_a_permission(s):
     wait_until("the user has the permission", 30, lambda: s.call("GET", secrets(), context=bob).status == 200, 0.01)
     lists = [s.connect(bob) for _ in range(200)]  # The last one waits for more than three seconds.
     for connection in lists:
-        connection.connect()
+        s.call("GET", "/version", connection=connection)  # The first request of a connection could wait before it is read.
     for connection in lists:
         connection.request("GET", secrets())
+    time.sleep(0.3)
     s.call("DELETE", f"{RBAC}/clusterroles/bob")
     time.sleep(CHECK_SECONDS)
     for connection in lists[:-1]:

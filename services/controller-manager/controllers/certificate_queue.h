@@ -7,8 +7,8 @@
 
 namespace coxswain::controllers {
 
-// Requesters take turns. Otherwise the requests of one node could keep all other machines from joining, and from
-// renewing their certificates.
+// Requesters take turns. Otherwise the requests of one node could keep all other machines from joining, and
+// from renewing their certificates.
 inline WorkQueueOptions queue_by_requester(client::InformerSet& informers) {
   const auto& requests = informers.get<api::certificates::v1::CertificateSigningRequest>().lister();
   return {.namespace_of = [&requests](const std::string& name) {
