@@ -124,13 +124,16 @@ v1::PodStatus StatusWriter::latest(const std::string& uid) const {
 }
 
 // Serves the namespaces round-robin in name order, and the pods of each namespace round-robin, because new
-// statuses may arrive faster than they can be written. Pods whose write has just failed come last.
+// statuses may arrive faster than they can be written. A namespace with large pods yields to the others, so
+// that it cannot take nearly all of the time. Pods whose write has just failed come last.
 std::string StatusWriter::next(Clock::time_point now) const {
   const auto rank = [this](const Item& item) {
     const std::string_view ns = item.pod->metadata.namespace_;
     const bool has_failed = item.turn > turns_;
-    return has_failed ? std::tuple(2, std::string_view(), item.turn)
-                      : std::tuple(ns > last_namespace_ ? 0 : 1, ns, item.turn);
+    if (has_failed) return std::tuple(Clock::time_point::max(), 0, std::string_view(), item.turn);
+    const auto yields = yields_until_.find(ns);
+    return std::tuple(yields == yields_until_.end() ? Clock::time_point() : yields->second,
+                      ns > last_namespace_ ? 0 : 1, ns, item.turn);
   };
   const std::pair<const std::string, Item>* best = nullptr;
   for (const auto& entry : items_) {
@@ -160,9 +163,13 @@ void StatusWriter::loop(std::stop_token stop) {
     items_[uid].was_sent_ready = reports_ready(item.status);
     last_namespace_ = item.pod->metadata.namespace_;
     lock.unlock();
+    const Clock::time_point began = Clock::now();
     const auto written = write_what_is_accepted(pod_api_, *item.pod, item.status, item.text.size());
     const std::chrono::seconds pause = pause_after_write(written.ok() ? *written : 0, item.writes);
+    const Clock::time_point ended = Clock::now();
     lock.lock();
+    std::erase_if(yields_until_, [ended](const auto& entry) { return entry.second <= ended; });
+    yields_until_[item.pod->metadata.namespace_] = ended + (ended - began);
     const auto it = items_.find(uid);
     if (it == items_.end()) continue;
     it->second.turn = ++turns_;

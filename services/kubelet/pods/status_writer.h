@@ -50,6 +50,8 @@ class StatusWriter {
   std::map<std::string, Item> items_;  // by uid; guarded by mutex_
   std::uint64_t turns_ = 0;            // guarded by mutex_
   std::string last_namespace_;         // the namespace of the last write; guarded by mutex_
+  // After a write, its namespace lets the others go first for as long as the write took. Guarded by mutex_.
+  std::map<std::string, Clock::time_point, std::less<>> yields_until_;
   std::jthread thread_;
 };
 

@@ -132,3 +132,23 @@ TEST_CASE("status writer: a large pod whose status keeps changing waits, unless 
   writer.stop();
   CHECK(cluster.writes == 26);
 }
+
+TEST_CASE("status writer: a namespace whose writes are slow does not slow down the writes of others") {
+  struct SlowNamespace : FakePodApi {
+    api::ApiResult<std::size_t> write_status(const v1::Pod& pod, const v1::PodStatus&) override {
+      order += pod.metadata.namespace_;
+      if (pod.metadata.namespace_ == "a") std::this_thread::sleep_for(std::chrono::milliseconds(500));
+      return std::size_t{0};
+    }
+    std::string order;
+  } cluster;
+  StatusWriter writer(cluster);
+  for (const std::string uid : {"a1", "a2", "b1", "b2", "b3"}) {
+    auto pod = std::make_shared<v1::Pod>(*pod_with_uid(uid));
+    pod->metadata.namespace_ = uid.substr(0, 1);
+    writer.set(pod, status_with("first"));
+  }
+  writer.start();
+  writer.stop();
+  CHECK(cluster.order == "abbba");
+}
