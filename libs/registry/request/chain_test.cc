@@ -310,6 +310,10 @@ TEST_CASE("leases, node status and administrators have a lane of their own") {
   CHECK(lane("PATCH", "/api/v1/nodes/a/status", 20'000, "system:nodes") == Lane::kSystem);
   CHECK(lane("PATCH", "/api/v1/nodes/a", 20'000, "system:nodes") == Lane::kOrdinary);
   CHECK(lane("GET", "/api/v1/pods", 0, "system:masters") == Lane::kSystem);
+  const std::string large =
+      R"({"kind":"Node","apiVersion":"v1","metadata":{"name":"b"},"x":")" + std::string(300'000, 'x') + "\"}";
+  REQUIRE(server.store->txn_wait({{}, {{store::Op::Type::kPut, "/registry/core/nodes/b", large}}}).ok());
+  CHECK(lane("PATCH", "/api/v1/nodes/b/status", 30, "system:nodes") == Lane::kOrdinary);
 }
 
 TEST_CASE("a user whose small request took long is remembered for a while") {

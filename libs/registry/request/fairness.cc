@@ -142,7 +142,12 @@ std::size_t bytes_to_parse(const Call& call) {
   return plus(request.body.size(), call.info.name.empty() ? 0 : stored_bytes(call, call.key()));
 }
 
-Lane lane_of(const Call& call) { return lane_of(call, call.request(), call.request().body.size()); }
+// A small patch of a large Node costs as much as a large body.
+Lane lane_of(const Call& call) {
+  const bool has_object = call.resource != nullptr && !call.info.name.empty();
+  return lane_of(call, call.request(),
+                 call.request().body.size() + (has_object ? stored_bytes(call, call.key()) : 0));
+}
 
 api::ApiResult<void> check_room(Call& call, const http::Request& head) {
   if (!call.info.is_resource) return {};
