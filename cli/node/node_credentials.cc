@@ -93,7 +93,8 @@ Result<void> ask_for_certificate(const kubeconfig::Config& as, const NodeCertifi
                                  const std::string& path, std::int64_t timeout_s) {
   using json::Value;
   COX_ASSIGN_OR_RETURN(const std::string pem, pki::make_signing_request(path + ".key", wanted.request));
-  COX_ASSIGN_OR_RETURN(const auto api, connect_to(as, as.server, 30'000, 5'000));
+  COX_ASSIGN_OR_RETURN(const auto api,
+                       connect_to(as, as.server, std::min<std::int64_t>(30, timeout_s) * 1'000, 5'000));
   const Value usages =
       Value::array({"digital signature", wanted.request.server ? "server auth" : "client auth"});
   Value spec =
@@ -193,7 +194,7 @@ Result<void> renew_once(const std::string& data_dir) {
   options.server = config.server;
   COX_RETURN_IF_ERROR(ensure_node_credentials(options, config.ca_pem));
   // With monthly renewals, a machine can be switched off for eleven months at any time. They are not urgent,
-  // so they must not delay or fail a boot while the control plane is down.
+  // so they wait only briefly for a control plane that is down, and do not fail a boot.
   options.timeout_s = 10;
   if (const Result<void> early = ensure_node_credentials(options, config.ca_pem, Renewal::kEarly);
       !early.ok())

@@ -192,7 +192,7 @@ int main(int argc, char** argv) {
     return 1;
   }
   coxswain::set_log_level(level);
-  prefer_own_disk_requests();
+  if (options.store_backend == "local") prefer_own_disk_requests();
   coxswain::keep_only_capabilities(needed_capabilities());
   const sigset_t signals = coxswain::block_stop_signals();
   const auto act = [&] {

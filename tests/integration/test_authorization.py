@@ -148,6 +148,21 @@ def test_the_webhook_is_asked_again_for_an_open_watch(s):
     equal((kept.next()["type"], lost.next()), ("ADDED", None), "the events")
 
 
+def test_the_webhook_is_asked_again_for_a_request_with_a_late_body(s):
+    allowed, connections = {"kept", "lost"}, {}
+    start_authorizer(s, lambda asked: {"allowed": asked["name"] in allowed}, "--authorization-mode=Node,RBAC,Webhook",
+                     "--authorization-webhook-cache-authorized-ttl=1s")
+    for name in ("kept", "lost"):
+        equal(s.call("GET", f"{MAPS}/{name}", headers={"Impersonate-User": "bob"}).status, 404, "a request that fills the cache")
+        connections[name] = s.connect()
+        connections[name].request("GET", f"{MAPS}/{name}", headers={"Impersonate-User": "bob", "Content-Length": "1"})
+    allowed.remove("lost")
+    time.sleep(1.2)
+    for connection in connections.values():
+        connection.send(b" ")
+    equal([connection.getresponse().status for connection in connections.values()], [404, 403], "the answers")
+
+
 def test_a_request_impersonates_only_one_user(s):
     for parts, status in (("User Uid Group Group Extra-a Extra-a", b"200"), ("User user", b"400"), ("User Uid Uid", b"400")):
         headers = "".join(f"Impersonate-{part}: a\r\n" for part in parts.split())

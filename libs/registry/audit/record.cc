@@ -118,7 +118,9 @@ AuditRecord::AuditRecord(const Call& call, const http::Request& head, const Acce
       decision_(decision),
       has_object_(!access.resource.empty()),
       // Leader election with a user's certificate must not use up that user's share of the log.
-      payer_(access.resource == "leases" && !is_refusal ? call.payer + " for Leases" : call.payer),
+      payer_(access.group == "coordination.k8s.io" && access.verb == "update" && !is_refusal
+                 ? call.payer + " for Leases"
+                 : call.payer),
       class_(is_refusal ? AuditClass::kRefusal : audit_class_of(access)),
       name_(access.name.substr(0, kAuditObjectNameBytes)) {
   head_.reserve(1000);

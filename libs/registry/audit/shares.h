@@ -10,7 +10,7 @@
 namespace coxswain::registry {
 
 // A user may fill a 32nd of the file and its backups at once, and as much again every six hours. So one user
-// needs more than a week to displace all events. One user can also cause requests of many nodes or
+// needs days to displace all events. One user can also cause requests of many nodes or
 // ServiceAccounts, so each of these two groups has a quarter of the file for all of its members together.
 class AuditShares {
  public:

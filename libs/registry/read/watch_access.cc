@@ -58,18 +58,16 @@ void check_relation(const CallPtr& probe, const AccessChecked& done) {
   if (!probe->core.workers.submit(Lane::kOrdinary, probe->payer, search)) done({WatchAccess::kLost});
 }
 
-void check_probe(const CallPtr& probe, const AccessChecked& done) {
+void authorize_probe(const CallPtr& probe, const Authorized& done) {
   std::string reason;
   api::ApiResult<void> passed = identify(*probe, probe->request());
   if (passed.ok()) passed = authorize(*probe, probe->request(), reason);
-  if (has_open_review(*probe)) {
-    return send_open_review(
-        probe, [probe, done] { check_probe(probe, done); },
-        [probe, done](const api::Status& refusal) { report_access(*probe, done, access_after(refusal)); });
-  }
-  if (!passed.ok()) return done(access_after(passed.error()));
-  if (probe->needs_relation) return check_relation(probe, done);
-  done({WatchAccess::kKept});
+  if (!has_open_review(*probe)) return done(passed);
+  send_open_review(
+      probe, [probe, done] { authorize_probe(probe, done); },
+      [probe, done](const api::Status& refusal) {
+        probe->exchange->take_turn(0, [done, refusal] { done(refusal); });
+      });
 }
 
 }  // namespace
@@ -81,7 +79,20 @@ bool can_lose_access(const Call& watch) {
 }
 
 void check_access_again(const CallPtr& watch, std::function<void(WatchAccess)> done) {
-  check_probe(probe_of(*watch), done);
+  const CallPtr probe = probe_of(*watch);
+  authorize_probe(probe, [probe, done](const api::ApiResult<void>& passed) {
+    if (!passed.ok()) return done(access_after(passed.error()));
+    if (probe->needs_relation) return check_relation(probe, done);
+    done({WatchAccess::kKept});
+  });
+}
+
+void authorize_again(const CallPtr& call, Authorized done) {
+  const CallPtr probe = probe_of(*call);
+  authorize_probe(probe, [call, probe, done](const api::ApiResult<void>& passed) {
+    call->needs_relation |= probe->needs_relation;
+    done(passed);
+  });
 }
 
 bool has_newer_namespace(const Call& watch, store::Revision revision) {

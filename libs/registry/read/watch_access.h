@@ -31,6 +31,11 @@ struct WatchAccess {
 // unless the check needs the authorization webhook or a search through pods.
 void check_access_again(const CallPtr& watch, std::function<void(WatchAccess)> done);
 
+// Like check_access_again(), for a request that has not started yet. The relation of a node is left to
+// when_related().
+using Authorized = std::function<void(const api::ApiResult<void>&)>;
+void authorize_again(const CallPtr& call, Authorized done);
+
 // Whether the watched namespace was created after `revision`.
 bool has_newer_namespace(const Call& watch, store::Revision revision);
 // Whether the credential is still valid, and a cluster-wide role allows the watch. The roles of a namespace

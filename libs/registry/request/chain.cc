@@ -66,13 +66,14 @@ void report_lack_of_memory(const CallPtr& call, Call::Handler go_on) {
 }
 
 // A client decides when its body arrives, and can make its request wait behind its other requests. Meanwhile,
-// it may have lost its permission or its credential. The steps for the headers then produce the refusal.
+// it may have lost its permission or its credential.
 void with_recent_access(const CallPtr& call, Call::Handler go_on) {
   if (call->core.clock.now_ms() - call->authorized_ms <= kWatchAccessMs || !can_lose_access(*call))
     return go_on(call);
-  check_access_again(call, [call, go_on](WatchAccess access) {
-    if (access.verdict == WatchAccess::kKept) return go_on(call);
-    pass_again(*call, std::make_shared<Call>(call->core));
+  authorize_again(call, [call, go_on](const api::ApiResult<void>& passed) {
+    if (passed.ok()) return go_on(call);
+    if (call->audit != nullptr) call->audit->mark_refused("the permission was not confirmed after a wait");
+    respond_status(call, passed.error());
   });
 }
 
