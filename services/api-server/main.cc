@@ -15,9 +15,6 @@
 
 namespace {
 
-// The port may be 443. CAP_FOWNER lets root make the data directory of another user private.
-coxswain::Capabilities needed_capabilities() { return {CAP_NET_BIND_SERVICE, CAP_FOWNER}; }
-
 // Pods may keep the store's disk so busy that Leases are renewed too late. So this takes the lowest priority
 // of the real-time I/O class, unless the operator has chosen a class. It needs root. Later threads inherit
 // it.
@@ -26,6 +23,12 @@ void prefer_own_disk_requests() {
   constexpr int kOfProcess = 1, kClassShift = 13, kRealTime = 1, kLowest = 7;
   if (::geteuid() != 0 || ::syscall(SYS_ioprio_get, kOfProcess, 0) >> kClassShift != 0) return;
   ::syscall(SYS_ioprio_set, kOfProcess, 0, kRealTime << kClassShift | kLowest);
+}
+
+void use_and_drop_privileges(const coxswain::apiserver::ServerOptions& options) {
+  if (options.store_backend == "local") prefer_own_disk_requests();
+  // The port may be 443. CAP_FOWNER lets root make the data directory of another user private.
+  coxswain::keep_only_capabilities({CAP_NET_BIND_SERVICE, CAP_FOWNER});
 }
 
 void add_store_options(coxswain::CommandLine& line, coxswain::apiserver::ServerOptions& options) {
@@ -192,8 +195,7 @@ int main(int argc, char** argv) {
     return 1;
   }
   coxswain::set_log_level(level);
-  if (options.store_backend == "local") prefer_own_disk_requests();
-  coxswain::keep_only_capabilities(needed_capabilities());
+  use_and_drop_privileges(options);
   const sigset_t signals = coxswain::block_stop_signals();
   const auto act = [&] {
     if (cluster.parsed()) return coxswain::apiserver::issue_cluster(options);

@@ -105,7 +105,8 @@ class Attack:
         return answer
 
     def objects(self, resource):
-        items = self.call("GET", collection(resource)).json()["items"]
+        listed = self.call("GET", collection(resource)).json()
+        items = [{"kind": listed["kind"].removesuffix("List"), "apiVersion": listed["apiVersion"], **item} for item in listed["items"]]
         for item in items:
             item["metadata"].pop("managedFields", None)
         return [item for item in items if item["metadata"]["name"] not in ("fixed", "kubernetes")]
