@@ -88,6 +88,15 @@ def test_no_package_is_removed(m):
     check(done.returncode != 0 and "would remove packages that you have" in done.stderr, done.stderr)
 
 
+def test_the_busybox_of_a_standard_installation_is_enough(m):
+    """Debian's installer adds the package busybox, which conflicts with busybox-static, and needs shared libraries."""
+    install_all_but(m, "busybox-static")
+    shutil.copy("/bin/ls", m.bin / "busybox")
+    check(m.output("packages_missing") == "", "busybox-static is not needed")
+    m.run('busybox_rootfs "$1"', m.dir / "image")
+    check(list((m.dir / "image").rglob("libc.so.6")), "the image has the libraries of the program")
+
+
 def test_the_build_begins_while_docker_is_installed(m):
     m.program("id", "echo 0")
     calls = m.dir / "calls"

@@ -2,11 +2,12 @@
 
 GUESTBOOK_IMAGE=coxswain/guestbook:3
 
-# busybox_rootfs DIR: creates a root file system that contains only Debian's static busybox.
+# busybox_rootfs DIR: creates a root file system that contains only this machine's busybox, with its libraries if it needs any.
 busybox_rootfs() {
   mkdir -p "$1"/{bin,etc,tmp,data,dev,proc,sys,root}
-  cp /bin/busybox "$1/bin/busybox"
-  local applet
+  local applet library
+  cp "$(command -v busybox)" "$1/bin/busybox"
+  for library in $(ldd "$1/bin/busybox" 2>/dev/null | grep -o '\s/[^ ]*'); do install -D "$library" "$1$library"; done
   for applet in $("$1/bin/busybox" --list); do
     [ "$applet" = busybox ] || ln -sf busybox "$1/bin/$applet"
   done
