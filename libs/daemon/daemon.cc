@@ -103,7 +103,8 @@ int run_daemon(const DaemonOptions& options, const std::function<Result<void>(Da
     keep_only_capabilities(needed);
   }
   Daemon daemon;
-  auto health = HealthServer::start(daemon, options.healthz_bind_address, std::move(sockets));
+  auto health =
+      HealthServer::start(daemon, options.healthz_bind_address, std::move(sockets), Alive::kWhileAnswering);
   if (!health.ok()) return fail(options, health.error());
   Result<void> result;
   {

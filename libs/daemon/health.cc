@@ -15,6 +15,7 @@
 #include "libs/common/base/strings.h"
 #include "libs/common/log/log.h"
 #include "libs/common/metrics/metrics.h"
+#include "libs/daemon/systemd.h"
 #include "libs/http/server.h"
 
 namespace coxswain {
@@ -157,7 +158,7 @@ bool has_privileged_port(const std::string& places) {
 }
 
 Result<std::unique_ptr<HealthServer>> HealthServer::start(Daemon& daemon, const std::string& places,
-                                                          HealthSockets bound) {
+                                                          HealthSockets bound, Alive alive) {
   std::unique_ptr<HealthServer> out(new HealthServer(daemon));
   for (auto& [place, listener] : bound)
     out->serving_.push_back(std::make_shared<HealthSocket>(daemon, listener.release()));
@@ -176,6 +177,9 @@ Result<std::unique_ptr<HealthServer>> HealthServer::start(Daemon& daemon, const 
   }
   if (!out->missing_.empty())
     out->retry_ = std::jthread([server = out.get()](std::stop_token stop) { server->try_again(stop); });
+  out->watchdog_ = notify_systemd([&daemon, alive] {
+    return answer(daemon, "/healthz").first == 200 || alive == Alive::kWhileAnswering;
+  });
   return out;
 }
 

@@ -19,15 +19,22 @@ using HealthSockets = std::map<std::string, Descriptor>;  // by place, such as "
 // right to write their folders. A socket that fails is left out; HealthServer tries it again and reports it.
 HealthSockets bind_health_sockets(const std::string& places);
 
+// When a daemon tells systemd's watchdog that it is alive. coxswain-supervisor makes the same distinction.
+enum class Alive {
+  kWhileHealthy,    // for the api-server, whose check fails only if a restart helps
+  kWhileAnswering,  // for daemons that report problems which a restart does not fix, such as a missing Docker
+};
+
 // Serves until it is destroyed. If an address is unavailable (another program has the port), it logs a
-// warning and retries every few seconds. The daemon keeps working meanwhile.
+// warning and retries every few seconds. The daemon keeps working meanwhile. It also notifies systemd.
 class HealthServer {
  public:
   // `places` is a comma-separated list of ADDRESS:PORT and unix:PATH; anything else is an error. Only the
   // daemon's user and root can open the unix socket. A supervisor uses it, because other users can keep a
   // port busy.
   static Result<std::unique_ptr<HealthServer>> start(Daemon& daemon, const std::string& places,
-                                                     HealthSockets bound = {});
+                                                     HealthSockets bound = {},
+                                                     Alive alive = Alive::kWhileHealthy);
 
  private:
   explicit HealthServer(Daemon& daemon) : daemon_(daemon) {}
@@ -36,7 +43,8 @@ class HealthServer {
   Daemon& daemon_;
   std::vector<std::string> missing_;            // addresses not yet bound; owned by the thread once it runs
   std::vector<std::shared_ptr<void>> serving_;  // also owned by the thread once it runs
-  std::jthread retry_;                          // declared last, because it uses the other members
+  std::jthread watchdog_;
+  std::jthread retry_;  // declared last, because it uses the other members
 };
 
 // Whether one of the places has a port below 1024, which needs CAP_NET_BIND_SERVICE.
