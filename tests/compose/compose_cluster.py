@@ -194,6 +194,20 @@ def test_down_keeps_the_cluster_and_down_v_does_not(c):
         check(not run("docker", *what).strip(), f"nothing is left: {what}")
 
 
+def test_the_packaged_images_run(c):
+    if "COXSWAIN_COMPOSE" not in os.environ:
+        print("        left to the long test compose_plugin, because it is slow")
+        return
+    home = c.home
+    version = re.search(r"coxswain/node:([\d.]+)", (ROOT / "docker/compose.yaml").read_text())[1]
+    images = [f"coxswain/{name}:{version}" for name in ("coxswain", "node")]
+    run(ROOT / "tools/package/make-images", home / "tree/bin", home, timeout=600)
+    run("docker", "rmi", *images)
+    run("docker", "load", "--input", *home.glob("coxswain-images_*.tar"), timeout=600)
+    for image in images:
+        check(version in run("docker", "run", "--rm", "--network", "none", image, "api-server", "--version"), f"{image} runs")
+
+
 def main():
     if len(sys.argv) > 4 and sys.argv[1] == "--inside":
         print(f"  {run(*sys.argv[4:], 'version').splitlines()[0]}", flush=True)

@@ -13,7 +13,9 @@ add_test(NAME dev_supervisor COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURC
 set_tests_properties(dev_supervisor PROPERTIES LABELS integration TIMEOUT 180)
 find_program(shellcheck shellcheck)
 if(shellcheck)
-  file(GLOB scripts ${PROJECT_SOURCE_DIR}/tools/dev/*.sh ${PROJECT_SOURCE_DIR}/tools/dev/run-* ${PROJECT_SOURCE_DIR}/docker/run-*)
+  file(GLOB scripts ${PROJECT_SOURCE_DIR}/tools/dev/*.sh ${PROJECT_SOURCE_DIR}/tools/dev/run-* ${PROJECT_SOURCE_DIR}/docker/run-*
+    ${PROJECT_SOURCE_DIR}/tools/package/*.sh ${PROJECT_SOURCE_DIR}/tools/package/make-* ${PROJECT_SOURCE_DIR}/tools/package/cluster
+    ${PROJECT_SOURCE_DIR}/tools/package/try-api-server ${PROJECT_SOURCE_DIR}/tools/package/debian/*.p*)
   add_test(NAME shellcheck COMMAND ${shellcheck} -x -s bash ${PROJECT_SOURCE_DIR}/dev ${scripts} WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
   set_tests_properties(shellcheck PROPERTIES LABELS unit TIMEOUT 300)
 endif()

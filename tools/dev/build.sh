@@ -53,3 +53,14 @@ build_all() {
   build_configure "$BUILD_DIR"
   build_run "$BUILD_DIR" "$@"
 }
+
+# ./dev package [debs | images]
+package_all() {
+  local folder=$BUILD_DIR/packages
+  [[ $* =~ ^(debs|images|)$ ]] || fail "usage: ./dev package [debs | images]"
+  # shellcheck disable=SC2086
+  build_all $PROGRAMS
+  as_builder mkdir -p "$folder"
+  [ "$*" = images ] || as_builder tools/package/make-debs "$BUILD_DIR/bin" "$folder"
+  [ "$*" = debs ] || tools/package/make-images "$BUILD_DIR/bin" "$folder"
+}

@@ -26,7 +26,7 @@ daemon_arguments() {
     api-server | api-server-*)
       api_server_arguments "$1"
       printf '%s\n' --healthz-bind-address "unix:$(health_socket "$1")" --store-memory-quota-bytes "$(store_quota)"
-      grep -sv '^\s*\(#\|$\)' "$COXSWAIN_HOME/api-server.flags" || true
+      api_server_flags
       ;;
     *) printf '%s\n' --healthz-bind-address "127.0.0.1:$(daemon_port "$1"),unix:$(health_socket "$1")" ;;
   esac
@@ -65,6 +65,9 @@ daemon_arguments() {
       ;;
   esac
 }
+
+# api_server_flags: prints the user's own flags for the api-server.
+api_server_flags() { grep -sv '^\s*\(#\|$\)' "$COXSWAIN_HOME/api-server.flags" || true; }
 
 # store_quota: prints how many bytes the objects of the cluster may take in the memory of an api-server. The default, a third of
 # the machine's memory, is too high here, because the other daemons share the machine. They cache many objects, which can take
@@ -170,12 +173,12 @@ daemon_await() {
     if cmp -s "$RUN/$name.started" "$RUN/wanted/$name" && [ "${failures:-0}" -ge 3 ] && [ "$failures" != "$earlier" ]; then
       stage_done "failed"
       daemon_failure "$name" | cut -c1-300 | sed -n 1,8p >&2
-      fail "$name stops right after its start; its log is $COXSWAIN_HOME/logs/$name.log"
+      fail "$name stops right after its start; $(where_is_log "$name")"
     fi
     if [ $((SECONDS - began)) -ge 60 ]; then
       stage_done "not ready"
-      tail -3 "$COXSWAIN_HOME/logs/$name.log" >&2
-      fail "$name was not ready within 60 s; its log is $COXSWAIN_HOME/logs/$name.log"
+      daemon_log "$name" -n 3 >&2
+      fail "$name was not ready within 60 s; $(where_is_log "$name")"
     fi
     show_waiting "$began"
     sleep 0.05
@@ -190,9 +193,10 @@ daemon_start() {
   if [ "$before" = "$(daemon_pid "$1")" ]; then stage_done "running"; else stage_done "ready"; fi
 }
 
-cluster_up() {
-  need_root "./dev up"
-  local name wanted='' nodes surplus
+# cluster_prepare [--api-servers N] [--nodes N]: checks the machine, and prepares the data directory for cluster_start.
+cluster_prepare() {
+  need_root "$SELF up"
+  local wanted='' nodes
   nodes=$(extra_nodes | tail -1)
   nodes=${nodes#node-}
   while [ $# -gt 0 ]; do
@@ -201,7 +205,7 @@ cluster_up() {
       --api-servers=*) wanted=${1#*=} && shift ;;
       --nodes) nodes=${2:-none} && set -- "${@:3}" ;;
       --nodes=*) nodes=${1#*=} && shift ;;
-      *) fail "unknown option '$1'; usage: ./dev up [--api-servers N] [--nodes N]" ;;
+      *) fail "unknown option '$1'; usage: $SELF up [--api-servers N] [--nodes N]" ;;
     esac
   done
   [[ ${nodes:=1} =~ ^[1-9]$ ]] || fail "--nodes must be a number from 1 to 9, not '$nodes'"
@@ -212,21 +216,22 @@ cluster_up() {
   machine_claim
   home_save_settings
   group_prepare "${wanted:=$(api_server_count)}"
-  surplus=" $(api_servers | sed "1,${wanted}d" | paste -sd' ') "
-  STEPS=$((3 + nodes + $(daemons | wc -l)))
-  stage "packages"
-  # The build begins on one core, so it can overlap with the installation. build_cluster continues it, and reports its errors.
-  # These three libraries are small, and the daemons need them anyway.
-  if [ -z "${AS_BUILT:-}" ] && [ -n "$(packages_missing)" ]; then packages_install build_all cox_kubeconfig cox_flags cox_pki; else stage_done; fi
-  stage "build"
-  if [ -z "${AS_BUILT:-}" ]; then build_cluster; else stage_done "using the existing build"; fi
+  WANTED_API_SERVERS=$wanted WANTED_NODES=$nodes
+  STEPS=$((nodes + $(daemons | wc -l)))
+}
+
+# cluster_start: starts the daemons that do not run, and restarts those whose program or arguments have changed.
+cluster_start() {
+  local name surplus
+  surplus=" $(api_servers | sed "1,${WANTED_API_SERVERS}d" | paste -sd' ') "
   stage "container runtime"
   supervisor_start
   docker_start
   stage_done "$(docker_socket)"
   stop_unwanted
-  # The members of a group wait for each other, so all are started before ./dev waits for one of them.
-  if [ "$(api_server_count)" -gt 1 ]; then
+  # The members of a group wait for each other, so all are started before ./dev waits for one of them. An upgrade restarts
+  # the members of a healthy group one by one, so that the API stays available.
+  if [ "$(api_server_count)" -gt 1 ] && [ -z "${COXSWAIN_ONE_BY_ONE:-}" ]; then
     for name in $(api_servers); do ! is_member "$name" || daemon_launch "$name"; done
   fi
   for name in $(daemons); do
@@ -243,12 +248,24 @@ cluster_up() {
     esac
     daemon_start "$name"
     [[ $name != api-server-* ]] || wait_for 60 group_promote "$name" ||
-      fail "$name has not copied all data of the store yet: see coxctl store status, then run ./dev up again"
+      fail "$name has not copied all data of the store yet: see coxctl store status, then run $SELF up again"
   done
-  nodes_up "$nodes"
+  nodes_up "$WANTED_NODES"
   check_dns
   check_runc
   check_ingress_ports
+}
+
+cluster_up() {
+  cluster_prepare "$@"
+  STEPS=$((STEPS + 3))
+  stage "packages"
+  # The build begins on one core, so it can overlap with the installation. build_cluster continues it, and reports its errors.
+  # These three libraries are small, and the daemons need them anyway.
+  if [ -z "${AS_BUILT:-}" ] && [ -n "$(packages_missing)" ]; then packages_install build_all cox_kubeconfig cox_flags cox_pki; else stage_done; fi
+  stage "build"
+  if [ -z "${AS_BUILT:-}" ]; then build_cluster; else stage_done "using the existing build"; fi
+  cluster_start
   stage "example: guestbook"
   example_up
   cluster_summary
@@ -261,7 +278,7 @@ check_ingress_ports() {
     port=${!setting}
     if grep -qsE "^ *[0-9]+: [0-9A-F]+:$(printf %04X "$port") [0-9A-F:]+ 0A " /proc/net/tcp /proc/net/tcp6 &&
       ! listens "$(daemon_pid coxswain-ingress)" "$port"; then
-      warn "another program has port $port, so Ingresses cannot use it. Stop that program, or run: sudo $GIVEN$setting=$((8000 + port % 1000)) ./dev up"
+      warn "another program has port $port, so Ingresses cannot use it. Stop that program, or run: sudo $GIVEN$setting=$((8000 + port % 1000)) $SELF up"
     fi
   done
 }
@@ -308,17 +325,17 @@ TEXT
 }
 
 cluster_down() {
-  need_root "./dev down"
+  need_root "$SELF down"
   local purge=no name socket stopped=no things=
   case "${1:-}" in
     --purge) purge=yes && shift ;;
     --purge-docker) purge=all && shift ;;
   esac
-  [ $# = 0 ] || fail "unknown option '$1'; usage: ./dev down [--purge | --purge-docker]"
+  [ $# = 0 ] || fail "unknown option '$1'; usage: $SELF down [--purge | --purge-docker]"
   home_check_owner
   if ! home_is_ours; then
     machine_hint
-    [ ! -e "$COXSWAIN_HOME" ] || fail "$COXSWAIN_HOME was not made by ./dev up; nothing was stopped or removed$(home_adoption)"
+    [ ! -e "$COXSWAIN_HOME" ] || fail "$COXSWAIN_HOME was not made by $SELF up; nothing was stopped or removed$(home_adoption)"
     say "there is no cluster in $COXSWAIN_HOME"
     return
   fi
@@ -334,7 +351,7 @@ cluster_down() {
   home_check_unused
   if socket=$(docker_socket); then
     "$COXSWAIN_ROOT/tools/dev/remove-pods" "$socket" "$(node_name)@$COXSWAIN_HOME/kubelet" ||
-      fail "the pods could not be removed (see above): run ./dev down again"
+      fail "the pods could not be removed (see above): run $SELF down again"
   fi
   if [ "$purge" != no ] && [ -d "$COXSWAIN_HOME/docker" ]; then
     things=$(docker_users_things) || things="unknown, because this Docker could not be started"
@@ -357,16 +374,16 @@ cluster_down() {
     home_purge "$things"
     boot_off
   else
-    say "data kept in $COXSWAIN_HOME (remove it with: ./dev down --purge)"
+    say "data kept in $COXSWAIN_HOME (remove it with: $SELF down --purge)"
   fi
 }
 
 cluster_status() {
   local name pid state
-  home_readable "./dev status"
+  home_readable "$SELF status"
   if ! cluster_runs "$COXSWAIN_HOME"; then
     machine_hint
-    say "the cluster in $COXSWAIN_HOME is not running: start it with ./dev up"
+    say "the cluster in $COXSWAIN_HOME is not running: start it with $SELF up"
     return 1
   fi
   printf '%-25s %-9s %-10s %-9s %s\n' DAEMON PID STATE MEMORY RESTARTS
@@ -390,7 +407,7 @@ cluster_status() {
     coxctl get pods -A
   else
     say ""
-    say "the api-server does not answer: look at ./dev logs api-server, or run ./dev up again"
+    say "the api-server does not answer: look at $SELF logs api-server, or run $SELF up again"
     return 1
   fi
 }
@@ -423,7 +440,7 @@ status_certificates() {
   [ ${#first[@]} != 0 ] || return 0
   printf '\n%-10s %s\n' "DAYS LEFT" CERTIFICATES
   for days in "${!first[@]}"; do printf '%-10s %s\n' "$days" "${first[$days]}${more[$days]:+ and ${more[$days]} more}"; done | sort -n
-  [ -z "${first[expired]:-}" ] || warn "certificates have expired. To renew all but those of the CAs, run ./dev down, then ./dev up"
+  [ -z "${first[expired]:-}" ] || warn "certificates have expired. To renew all but those of the CAs, run $SELF down, then $SELF up"
 }
 
 # status_problems: prints why daemons crashed, and problems that the user must solve.
@@ -433,27 +450,27 @@ status_problems() {
     text=$(daemon_failure "$name" | cut -c1-200)
     [ -z "$text" ] || printf '\n%s stopped by itself at %s\n%s\n' "$name" "$(head -1 <<<"$text")" "$(sed -n '2,16s/^/    /p' <<<"$text")"
   done
-  supervisor_pid >/dev/null || warn "the supervisor is not running, so daemons that stop are not restarted. Run ./dev up"
+  supervisor_pid >/dev/null || warn "the supervisor is not running, so daemons that stop are not restarted. Run $SELF up"
   had=$(sed -n '/^command=--node-ip$/{n;s/^command=//p}' "$RUN/wanted/kubelet" 2>/dev/null || true)
   check_node_ip warn
   [ -z "$had" ] || [ "$had" = "$(node_ip)" ] ||
-    warn "this machine's address is $(node_ip) now, and was $had. Run ./dev up to give the node its new address"
+    warn "this machine's address is $(node_ip) now, and was $had. Run $SELF up to give the node its new address"
 }
 
 cluster_logs() {
   local name=${1:-} known
-  home_readable "./dev logs $*"
+  home_readable "$SELF logs $*"
   [ -d "$COXSWAIN_HOME/logs" ] || fail_without_cluster
   known="$(daemons | paste -sd' ') dockerd supervisor$(extra_nodes | sed 's|.*| & &/kubelet &/kube-proxy &/coxswain-dns|' | tr -d '\n')"
-  [ -n "$name" ] || fail "usage: ./dev logs DAEMON [-f]   (one of: $known)"
-  if [ ! -f "$COXSWAIN_HOME/logs/$name.log" ]; then
-    [[ " $known " != *" $name "* ]] || fail "$name has no log, because ./dev up has not started it"
-    fail "'$name' is not the name of a daemon. Run ./dev logs with one of these names: $known"
+  [ -n "$name" ] || fail "usage: $SELF logs DAEMON [-f]   (one of: $known)"
+  if ! daemon_has_log "$name"; then
+    [[ " $known " != *" $name "* ]] || fail "$name has no log, because $SELF up has not started it"
+    fail "'$name' is not the name of a daemon. Run $SELF logs with one of these names: $known"
   fi
   if [ "${2:-}" = -f ] || [ "${2:-}" = --follow ]; then
-    tail -n 100 -f "$COXSWAIN_HOME/logs/$name.log"
+    daemon_log "$name" -n 100 -f
   else
-    tail -n 200 "$COXSWAIN_HOME/logs/$name.log"
+    daemon_log "$name" -n 200
   fi
 }
 

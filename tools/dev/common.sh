@@ -1,5 +1,9 @@
 # Shared by all parts of ./dev: settings, output, small helpers.
 
+# The packages use these scripts, too (tools/package/cluster). Messages name the command that the user has called.
+SELF=${SELF:-./dev}
+SELF_FILE=${SELF_FILE:-dev} # in COXSWAIN_ROOT
+
 # absolute PATH: prints the path without links, ".." and double slashes, so that paths can be compared. A relative path begins
 # in the folder from which ./dev was called.
 absolute() { (cd "${COXSWAIN_CALLED_FROM:-.}" && realpath -m -- "$1"); }
@@ -8,10 +12,12 @@ absolute() { (cd "${COXSWAIN_CALLED_FROM:-.}" && realpath -m -- "$1"); }
 quoted() { printf %q "$1"; }
 
 # The settings from the environment. Commands that ./dev suggests repeat them, because sudo does not pass them on.
+# When the script calls itself with all settings (`locked`), COXSWAIN_GIVEN has those that came from the user.
 GIVEN=
 for name in COXSWAIN_HOME COXSWAIN_PORT COXSWAIN_PEER_PORT COXSWAIN_HTTP_PORT COXSWAIN_HTTPS_PORT COXSWAIN_NODE_IP COXSWAIN_DOCKER COXSWAIN_BUILD_DIR; do
   [ -z "${!name:-}" ] || GIVEN+="$name=$(quoted "${!name}") "
 done
+GIVEN=${COXSWAIN_GIVEN-$GIVEN}
 
 DEFAULT_HOME=/var/lib/coxswain
 COXSWAIN_HOME=$(absolute "${COXSWAIN_HOME:-$DEFAULT_HOME}")

@@ -1,5 +1,6 @@
 # Starts and stops the daemons. ./dev writes a file into run/wanted/ for each daemon that should run. coxswain-supervisor reads these
 # files, starts the daemons, and restarts them when they stop (services/supervisor/supervisor.h describes the files in run/).
+# In a cluster from the packages, systemd does the work of the supervisor (tools/package/systemd.sh).
 
 PROGRAMS="api-server controller-manager scheduler kubelet kube-proxy coxswain-dns cloud-controller-manager coxswain-ingress coxctl coxswain-supervisor"
 RUN=$COXSWAIN_HOME/run
@@ -19,21 +20,29 @@ process_start() {
 same_process() { [ "$3" = "$(cat /proc/sys/kernel/random/boot_id)" ] && [ "$(process_start "$1")" = "$2" ] && [ -n "$2" ]; }
 
 # state_value NAME KEY: prints a value from the state file that the supervisor keeps for a daemon.
-state_value() { sed -n "s/^$2=//p" "$RUN/$1.state" 2>/dev/null; }
+state_value() { supervised_value "$@"; }
+supervised_value() { sed -n "s/^$2=//p" "$RUN/$1.state" 2>/dev/null; }
 
 # daemon_pid NAME: prints the process id of a daemon of this cluster. Returns false when it does not run.
-daemon_pid() {
+daemon_pid() { supervised_pid "$1"; }
+supervised_pid() {
   local pid
-  pid=$(state_value "$1" pid)
-  same_process "$pid" "$(state_value "$1" started)" "$(state_value "$1" boot)" && printf '%s' "$pid"
+  pid=$(supervised_value "$1" pid)
+  same_process "$pid" "$(supervised_value "$1" started)" "$(supervised_value "$1" boot)" && printf '%s' "$pid"
 }
+
+# units_run HOME: true if the cluster with this data directory has systemd units. Only the packages create them.
+UNITS=/run/systemd/system
+units_run() { grep -qsxF "$(units_mark "$1")" "$UNITS"/coxswain-*.service; }
+units_mark() { printf 'X-CoxswainHome=%s' "$1"; }
 
 # cluster_runs HOME: true if any daemon of the cluster with this data directory runs.
 cluster_runs() {
   local RUN=$1/run file name
+  ! units_run "$1" || return 0
   for file in "$RUN"/*.state; do
     name=${file##*/}
-    ! daemon_pid "${name%.state}" >/dev/null || return 0
+    ! supervised_pid "${name%.state}" >/dev/null || return 0
   done
   return 1
 }
@@ -59,6 +68,10 @@ daemon_spec() {
 daemon_want() {
   # After several failures the supervisor waits before it tries again. ./dev up tries at once: the user may have removed the cause.
   if [ "$(state_value "$1" phase)" = down ]; then daemon_stop "$1" || true; fi
+  write_wanted "$@"
+}
+
+write_wanted() { # write_wanted NAME COMMAND...
   mkdir -p "$RUN/wanted" "$COXSWAIN_HOME/logs"
   daemon_spec "$@" >"$RUN/wanted/.new"
   if cmp -s "$RUN/wanted/.new" "$RUN/wanted/$1"; then
@@ -158,6 +171,11 @@ listens() {
   done < <(cat "/proc/$1/net/tcp" "/proc/$1/net/tcp6" 2>/dev/null)
   return 1
 }
+
+# daemon_log NAME OPTION...: prints the daemon's log. The options are -n LINES and -f.
+daemon_log() { tail "${@:2}" "$COXSWAIN_HOME/logs/$1.log"; }
+daemon_has_log() { [ -f "$COXSWAIN_HOME/logs/$1.log" ]; }
+where_is_log() { printf 'its log is %s/logs/%s.log' "$COXSWAIN_HOME" "$1"; }
 
 # daemon_failure NAME: prints when and why the daemon last crashed, and the end of its log. Prints nothing if it never crashed.
 daemon_failure() {

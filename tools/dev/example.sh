@@ -70,7 +70,7 @@ example_up() {
     stage_done "answers at $url"
   else
     stage_done "no answer"
-    warn "the cluster is up, but the example does not answer at $url; see ./dev kubectl get pods -n guestbook"
+    warn "the cluster is up, but the example does not answer at $url; see: kubectl get pods -n guestbook"
   fi
 }
 

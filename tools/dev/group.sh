@@ -80,7 +80,7 @@ group_check_not_removed() {
   role=$(coxctl store member list 2>/dev/null | awk -v name="$1" '$2 == name { role = $3 } END { print role }') || true
   [ "$role" = removed ] || return 0
   daemon_stop "$1" || true
-  fail "$1 was removed from the group for good: delete $(api_server_dir "$1"), then run ./dev up again"
+  fail "$1 was removed from the group for good: delete $(api_server_dir "$1"), then run $SELF up again"
 }
 
 # group_remove NAME: removes an api-server from the group, stops it, and deletes its folder. The other members have its data. When this
@@ -90,7 +90,7 @@ group_remove() {
   dir=$(api_server_dir "$1")
   home_mounts || fail "/proc/self/mountinfo cannot be read; $1 was not removed"
   for point in "${MOUNTS[@]}"; do
-    [[ $point/ != "$dir"/* ]] || fail "$point is mounted, so $1 was not removed. Run ./dev down, unmount it, then run this again"
+    [[ $point/ != "$dir"/* ]] || fail "$point is mounted, so $1 was not removed. Run $SELF down, unmount it, then run this again"
   done
   wait_for 60 group_leave "$1" || fail "$1 could not be removed from the group: see coxctl store status, then run this again"
   daemon_stop "$1" || true

@@ -4,8 +4,9 @@
 HOME_MARKER=.coxswain-home
 
 # Patterns for the files of a cluster.
-HOME_ENTRIES=(pki kubeconfig audit store store.lock STORE STORE.tmp NEW-CLUSTER 'store.replaced-*' 'store.before-force-alone*' kubelet logs run docker LOCK 'api-server-[2-9]'
-  'node-[2-9]' node-name example-applied example-guestbook settings settings.new api-server.flags)
+HOME_ENTRIES=(pki kubeconfig audit store store.lock STORE STORE.tmp NEW-CLUSTER 'store.replaced-*' 'store.before-force-alone*'
+  'store.before-rollback-*' kubelet logs run docker LOCK 'api-server-[2-9]' 'node-[2-9]' node-name example-applied example-guestbook
+  settings settings.new api-server.flags releases)
 
 # home_foreign_entries: prints the names of the files in the data directory that do not belong to a cluster.
 home_foreign_entries() {
@@ -29,7 +30,7 @@ home_is_ours() { [ -f "$COXSWAIN_HOME/$HOME_MARKER" ]; }
 # home_adoption: prints how to continue with a cluster that ./dev created before it wrote the marker. Prints nothing for other folders.
 home_adoption() {
   [ -e "$COXSWAIN_HOME/kubeconfig/admin.conf" ] || return 0
-  printf '. %s' "If an earlier ./dev has made this cluster, and you have started no daemon there by hand, run this, then repeat the \
+  printf '. %s' "If an earlier $SELF has made this cluster, and you have started no daemon there by hand, run this, then repeat the \
 command: sudo touch $(quoted "$COXSWAIN_HOME/$HOME_MARKER")"
 }
 
@@ -39,7 +40,7 @@ home_check_unused() {
   local file
   for file in "$COXSWAIN_HOME"/{LOCK,store/LOCK,kubelet/kubelet.lock} "$COXSWAIN_HOME"/api-server-[2-9]/{LOCK,store/LOCK}; do
     [ ! -f "$file" ] || flock --nonblock "$file" true ||
-      fail "a daemon that ./dev has not started uses $COXSWAIN_HOME, so nothing was removed. Stop it, then run this again. \
+      fail "a daemon that $SELF has not started uses $COXSWAIN_HOME, so nothing was removed. Stop it, then run this again. \
 This shows its process: lslocks | grep $(quoted "$file")"
   done
 }
@@ -82,7 +83,7 @@ home_prepare() {
   elif [ "$(stat -c '%u %a' "$dir")" != "$(id -u) 700" ]; then
     fail "COXSWAIN_HOME is $dir, which other users can read; choose a folder that does not exist yet, such as $dir/coxswain"
   fi
-  say "This folder belongs to a Coxswain cluster. './dev down --purge' removes the cluster's files from it." >"$dir/$HOME_MARKER"
+  say "This folder belongs to a Coxswain cluster. '$SELF down --purge' removes the cluster's files from it." >"$dir/$HOME_MARKER"
 }
 
 # home_save_settings: saves the settings for later commands. Exits with an error when the disk is full, because the daemons could not be
@@ -166,7 +167,7 @@ home_unmount() {
 home_purge() {
   local things=${1:-} pattern path others point MOUNTS
   [ -e "$COXSWAIN_HOME" ] || { say "nothing to remove: $COXSWAIN_HOME does not exist"; return 0; }
-  home_is_ours || fail "$COXSWAIN_HOME was not made by ./dev up; nothing was removed$(home_adoption)"
+  home_is_ours || fail "$COXSWAIN_HOME was not made by $SELF up; nothing was removed$(home_adoption)"
   home_mounts || fail "/proc/self/mountinfo cannot be read; nothing was removed"
   for point in "${MOUNTS[@]}"; do
     [ -z "$things" ] || ! home_of_docker "$point" || continue
@@ -181,7 +182,7 @@ home_purge() {
   if [ -n "$things" ]; then
     say "removed the cluster from $COXSWAIN_HOME. Your own objects in its Docker stay:"
     say "$things" | sed 's/^/  /'
-    say "To use them, run ./dev up. To delete them, too, run ./dev down --purge-docker"
+    say "To use them, run $SELF up. To delete them, too, run $SELF down --purge-docker"
   elif rmdir -- "$COXSWAIN_HOME" 2>/dev/null; then
     say "removed $COXSWAIN_HOME"
   else

@@ -9,12 +9,12 @@ locked() {
     unset COXSWAIN_LOCKED
     return 0
   fi
-  need_root "./dev $*"
+  need_root "$SELF $*"
   machine_lock_prepare
-  flock --nonblock "$MACHINE/lock" true || say "another ./dev up or ./dev down is running; waiting for it"
-  export COXSWAIN_HOME COXSWAIN_BUILD_DIR=$BUILD_DIR COXSWAIN_LOCKED=yes
+  flock --nonblock "$MACHINE/lock" true || say "another $SELF up or $SELF down is running; waiting for it"
+  export COXSWAIN_HOME COXSWAIN_BUILD_DIR=$BUILD_DIR COXSWAIN_LOCKED=yes COXSWAIN_GIVEN=$GIVEN
   export COXSWAIN_PORT COXSWAIN_PEER_PORT COXSWAIN_HTTP_PORT COXSWAIN_HTTPS_PORT COXSWAIN_NODE_IP COXSWAIN_DOCKER
-  exec flock --close "$MACHINE/lock" "$COXSWAIN_ROOT/dev" "$@"
+  exec flock --close "$MACHINE/lock" "$COXSWAIN_ROOT/$SELF_FILE" "$@"
 }
 
 # machine_lock_prepare: creates the file of the lock. Only root can open it: a user who can open a file can also lock it, and would
@@ -44,7 +44,7 @@ other_cluster() {
 machine_claim() {
   local other
   if other=$(other_cluster); then
-    fail "another cluster runs on this machine, and only one can run at a time. Stop it with: $(at_home "$other" './dev down')"
+    fail "another cluster runs on this machine, and only one can run at a time. Stop it with: $(at_home "$other" "$SELF down")"
   fi
   mkdir -p "$MACHINE"
   printf '%s' "$COXSWAIN_HOME" >"$MACHINE/home"
@@ -54,14 +54,14 @@ machine_claim() {
 machine_hint() {
   local other
   if other=$(other_cluster); then
-    say "a cluster runs on this machine, in another folder. Name the folder in each command: $(at_home "$other" './dev status')"
+    say "a cluster runs on this machine, in another folder. Name the folder in each command: $(at_home "$other" "$SELF status")"
   fi
 }
 
 fail_without_cluster() {
   local hint
   hint=$(machine_hint)
-  fail "there is no cluster in $COXSWAIN_HOME: ${hint:-start a cluster with ./dev up}"
+  fail "there is no cluster in $COXSWAIN_HOME: ${hint:-start a cluster with $SELF up}"
 }
 
 # machine_release STOPPED: removes the nftables tables of the cluster, the permanent ARP entries of its pods, and the routes to
@@ -143,12 +143,13 @@ as() {
 
 # Functions for `sh -c`, which runs as the user. An existing coxswain.conf may hold the user's only key for another cluster. So ./dev replaces
 # only files that it has written and that are unchanged since: their first line has a checksum of the rest. Otherwise it uses another name.
+# In files of earlier releases, that line names ./dev.
 # shellcheck disable=SC2016
 KUBECONFIG_FILES='umask 077; set -e; dir=$1
-mark="# ./dev has written this file, and replaces it unless you change it. Checksum: "
+mark="# Coxswain has written this file, and replaces it unless you change it. Checksum: "
 name() { if [ "$1" = 0 ]; then printf "%s/coxswain.conf" "$dir"; else printf "%s/coxswain-%s.conf" "$dir" "$1"; fi; }
 sum() { sha256sum | cut -c1-64; }
-written() { [ -f "$1" ] && [ "$(head -n 1 "$1")" = "$mark$(tail -n +2 "$1" | sum)" ]; }
+written() { [ -f "$1" ] && [ "$(sed "s|^# ./dev has|# Coxswain has|; q" "$1")" = "$mark$(tail -n +2 "$1" | sum)" ]; }
 write() {
   mkdir -p "$dir"
   conf=$(cat) n=0
@@ -188,7 +189,7 @@ readable_kubeconfig() {
   if [ -r "$(admin_conf)" ]; then
     admin_conf
   elif ! sh -c "${KUBECONFIG_FILES}find_written" sh "$HOME/.kube"; then
-    home_readable "./dev kubectl"
+    home_readable "$SELF kubectl"
     fail_without_cluster
   fi
 }
@@ -205,7 +206,7 @@ MERGED_NAME=coxswain-local # the name of the context, the cluster and the user i
 # ./dev kubeconfig [--merge]
 cluster_kubeconfig() {
   local conf user dir
-  [ $# -le 1 ] || fail "unknown option '$2'; usage: ./dev kubeconfig [--merge]"
+  [ $# -le 1 ] || fail "unknown option '$2'; usage: $SELF kubeconfig [--merge]"
   conf=$(readable_kubeconfig)
   case "${1:-}" in
     '') say "export KUBECONFIG=$(quoted "$conf")" ;;
@@ -222,7 +223,7 @@ cluster_kubeconfig() {
       say "kubectl now uses this cluster (context $MERGED_NAME)"
       [ ! -s "$dir/config.before-coxswain" ] || say "your earlier kubeconfig is saved as $dir/config.before-coxswain"
       ;;
-    *) fail "unknown option '$1'; usage: ./dev kubeconfig [--merge]" ;;
+    *) fail "unknown option '$1'; usage: $SELF kubeconfig [--merge]" ;;
   esac
 }
 

@@ -59,5 +59,5 @@ check_dns() {
     case "$server" in 127.* | *:*) ;; *) return 0 ;; esac
   done
   warn "containers cannot resolve host names, because they cannot reach the DNS servers in $file (${servers:-it names none}): \
-containers have only IPv4 addresses. Give this machine a DNS server with an IPv4 address, and run ./dev up again"
+containers have only IPv4 addresses. Give this machine a DNS server with an IPv4 address, and run $SELF up again"
 }

@@ -32,7 +32,7 @@ nodes_network_up() {
   local used
   if [ ! -e /sys/class/net/$NODES_BRIDGE ]; then
     used=$(ip -4 route show root $NODES_NETWORK.0/24; ip -4 route show match $NODES_NETWORK.0/24 scope link | sed '/^default/d')
-    [ -z "$used" ] || fail "extra nodes need the addresses $NODES_NETWORK.0/24, but this machine uses them: ${used%%$'\n'*}. Run ./dev up --nodes 1"
+    [ -z "$used" ] || fail "extra nodes need the addresses $NODES_NETWORK.0/24, but this machine uses them: ${used%%$'\n'*}. Run $SELF up --nodes 1"
     # Without a fixed MAC address, the bridge would change its address whenever a node starts or stops.
     ip link add $NODES_BRIDGE address 02:00:0a:f3:00:01 type bridge
   fi
@@ -56,7 +56,7 @@ nodes_up() {
     nodes_network_down
     return
   fi
-  [ "$(node_ip)" != 127.0.0.1 ] || fail "extra nodes need an address of this machine: connect it to a network, or run ./dev up --nodes 1"
+  [ "$(node_ip)" != 127.0.0.1 ] || fail "extra nodes need an address of this machine: connect it to a network, or run $SELF up --nodes 1"
   nodes_network_up
   words=$(coxctl node token --ttl 10m --nodes $((wanted - 1)) --server "https://$(node_ip):$COXSWAIN_PORT" -o words)
   for ((i = 2; i <= wanted; i++)); do
@@ -121,15 +121,15 @@ nodes_down() {
 # ./dev load IMAGE...
 nodes_load() {
   local image name socket
-  need_root "./dev load $*"
+  need_root "$SELF load $*"
   home_check_owner
-  [ $# -gt 0 ] || fail "usage: ./dev load IMAGE..."
+  [ $# -gt 0 ] || fail "usage: $SELF load IMAGE..."
   [ -n "$(extra_nodes)" ] || say "this cluster has no extra nodes, and its pods use the images of this machine"
   for image in "$@"; do
     [[ $image =~ ^[a-z0-9][A-Za-z0-9._/:@-]*$ ]] && docker_has_image "$image" || fail "the Docker of this machine has no image '$image'"
     for name in $(extra_nodes); do
       socket=$COXSWAIN_HOME/$name/docker.sock
-      docker_answers "$socket" || fail "$name does not run: start it with ./dev up"
+      docker_answers "$socket" || fail "$name does not run: start it with $SELF up"
       docker_api GET "/images/$image/get" | docker -H "unix://$socket" load --quiet | sed "s/^/$name: /"
     done
   done

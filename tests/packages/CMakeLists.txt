@@ -1,0 +1,4 @@
+# The Debian packages as a user installs, upgrades and removes them, in a bare Debian 12 with systemd.
+add_test(NAME packages_short COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/packages_test.py ${PROJECT_BINARY_DIR} --short)
+add_test(NAME packages COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/packages_test.py ${PROJECT_BINARY_DIR})
+set_tests_properties(packages packages_short PROPERTIES LABELS e2e TIMEOUT 1200 SKIP_RETURN_CODE 77)
