@@ -12,7 +12,7 @@ namespace {
 struct ClusterOptions {
   std::int64_t api_servers = 0, nodes = 0;  // 0: the number stays
   bool example = false, purge = false, purge_docker = false, follow = false, merge = false;
-  bool check = false, force = false, restore = false;
+  bool check = false, one_way = false, force = false, restore = false;
   std::string daemon;
   std::vector<std::string> images;
 };
@@ -86,6 +86,7 @@ std::vector<Command> cluster_life_commands(ClusterOptions& o) {
            "release on a copy of the data, saves a snapshot, and restarts the daemons one by one. Containers "
            "keep running. If the new release does not start, the cluster goes back to the old one.",
        .arguments = {{"--check", &o.check, "Only check whether the upgrade is possible"},
+                     {"--one-way", &o.one_way, "Upgrade even if a rollback would lose all later changes"},
                      {"--force", &o.force,
                       "Skip the checks, for example because the old release does not start"}}},
       {.name = "rollback",

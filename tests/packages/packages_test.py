@@ -24,6 +24,9 @@ SANDBOXED = ("api-server", "scheduler", "controller-manager", "cloud-controller-
 SHORT_TESTS = ("test_install", "test_up$", "test_sandboxes", "test_upgrade$", "test_rollback$", "test_removal")
 APT = "apt-get -y -o Dpkg::Use-Pty=0 --no-install-recommends"
 GUESTBOOK = "192.0.2.10:30080/cgi-bin/guestbook"
+# A coxctl that marks the copies of the store that it has restored or read as too new for other releases.
+TOO_NEW = f""""$real" "$@" || exit
+[[ $3 != restore && $2 != secrets ]] || [ ! -d {HOME}/releases/trial/data ] || echo 'coxswain store 99' >{HOME}/releases/trial/data/store/FORMAT"""
 
 
 def run(*command, code=0, **more):
@@ -104,6 +107,7 @@ def test_install(m):
 
 def test_up(m):
     check("sudo coxctl cluster up" in m.sh("coxctl cluster up", code=1, user="user"), "it asks for sudo")
+    check("other users can change" in m.sh("COXSWAIN_HOME=/home/user/cluster coxctl cluster up", code=1), "a user cannot plant programs")
     said = m.sh("sudo coxctl cluster up --example", user="user")
     check("export KUBECONFIG" not in said and "./dev" not in said, said)
     check(" Ready " in m.sh("coxctl get nodes", user="user"), "the user needs no further step")
@@ -124,7 +128,7 @@ def test_sandboxes(m):
         inside = f"nsenter --mount --target {m.daemon_pid(name)} setpriv --bounding-set -all"
         attacks = ["touch /etc/x", "ls /home/user", "docker ps", "systemctl daemon-reload", f"ls {HOME}/kubelet/pods",
                    f"touch {HOME}/releases/current/x", f"touch {HOME}/run/wanted/x", "touch /run/systemd/system/x"]
-        for attack in attacks + [f"touch {HOME}/pki/x"] * (name != "api-server"):
+        for attack in attacks + [f"touch {HOME}/kubeconfig/x", f"ls {HOME}/store"] * (name != "api-server"):
             check(m.sh(f"{inside} true; {inside} {attack} &>/dev/null || echo refused") == "refused\n", f"{name} may not {attack}")
         m.sh(f"systemd-analyze security --threshold=35 {unit(name)}")
     check(not m.sh("systemd-analyze verify /run/systemd/system/coxswain-* /etc/systemd/system/coxswain.service --man=no"), "the units are valid")
@@ -177,11 +181,28 @@ def test_a_failed_upgrade_is_undone(m):
     m.check_release("1.0")
 
 
+def test_an_interrupted_upgrade_is_continued(m):
+    m.pretend_installed("2.0")
+    m.sh("setsid coxctl cluster upgrade >/said & until grep -q 'api-server  *ready' /said; do sleep 0.05; done; kill -9 -$!")
+    check("The cluster runs release 2.0" in m.sh("coxctl cluster upgrade"), "the second attempt finishes it")
+    m.check_release("2.0")
+    m.sh("coxctl cluster rollback")
+
+
+def test_systemctl_stops_and_starts_all_daemons(m):
+    m.sh("systemctl stop coxswain")
+    check(m.daemon_pid("api-server") == m.daemon_pid("kubelet") == "0", "the daemons have stopped")
+    m.sh("systemctl start coxswain")
+    m.check_release("1.0")
+
+
 def test_three_api_servers_and_two_nodes_are_upgraded(m):
     m.sh("coxctl cluster up --api-servers 3 --nodes 2")
     # The data of this release is too new for others.
-    m.pretend_installed("3.2", "coxctl", '"$real" "$@" || exit\n[ "$3" != restore ] || echo "coxswain store 99" >"$6/store/FORMAT"')
-    m.sh("coxctl cluster upgrade")
+    m.pretend_installed("3.2", "coxctl", TOO_NEW)
+    check("upgrade --one-way" in m.sh("coxctl cluster upgrade", code=1), "the user must confirm that")
+    m.sh("coxctl cluster upgrade --one-way")
+    m.sh(f"echo 'level: 0' >{HOME}/releases/previous/last.version")
     m.check_release("3.2")
     check(m.sh("coxctl get nodes").split().count("Ready") == 2, "both nodes are ready")
 

@@ -12,7 +12,7 @@ unit_word() {
 boot_home_line() { say "Environment=$(unit_word "COXSWAIN_HOME=$COXSWAIN_HOME")"; }
 boot_is_on() { grep -qsxF "$(boot_home_line)" "$BOOT_UNIT"; }
 
-# boot_unit SCRIPT: prints the unit, which runs `SCRIPT boot start`.
+# boot_unit SCRIPT [SETTING]: prints the unit, which runs `SCRIPT boot start`.
 boot_unit() {
   cat <<TEXT
 # Coxswain has written this file, and \`$SELF down --purge\` removes it.
@@ -35,6 +35,7 @@ Environment=$(unit_word "COXSWAIN_BUILD_DIR=$BUILD_DIR")
 ExecStart=$(unit_word "$1") boot start
 # The daemons may be children of this command, and must outlive it.
 KillMode=process
+${2:-}
 
 [Install]
 WantedBy=multi-user.target

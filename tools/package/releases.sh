@@ -2,7 +2,9 @@
 #
 #   releases/VERSION/             a copy of the installed release
 #   releases/VERSION/last.snap    the store just before the upgrade from this release
+#   releases/VERSION/last.*       the data version at that time, and the number of api-servers during a rollback
 #   releases/current, previous    links to the release that runs, and to the one that a rollback starts
+#   releases/.upgrading           exists until the daemons of an upgrade have started
 #
 # The installed release does the upgrade and the rollback. It relies on these parts of other releases: the command `cluster up`, its
 # variables COXSWAIN_LOCKED, COXSWAIN_ONE_BY_ONE and COXSWAIN_NO_SUMMARY, the names of the daemons, and bin/.
@@ -11,6 +13,17 @@ RELEASES=$COXSWAIN_HOME/releases
 TRIAL=$RELEASES/trial
 INSTALLED=/usr/lib/coxswain
 VERSION=$(<"$COXSWAIN_ROOT/VERSION")
+
+# release_check_owner: exits with an error when another user could replace the programs that root runs at each boot.
+release_check_owner() {
+  local folder=$COXSWAIN_HOME
+  home_check_owner
+  while folder=$(dirname "$folder"); do
+    [ -z "$(find "$folder" -maxdepth 0 \( ! -uid 0 -o -perm /022 ! -perm -1000 \) 2>/dev/null)" ] ||
+      fail "other users can change $folder, so they could replace the cluster's programs. Set COXSWAIN_HOME to a folder elsewhere"
+    [ "$folder" != / ] || return 0
+  done
+}
 
 # release_folder current | previous: prints the folder of that release. Returns false if there is none.
 release_folder() { [ -L "$RELEASES/$1" ] && readlink -e "$RELEASES/$1"; }
@@ -39,7 +52,7 @@ release_copy() {
   mv "$new" "$RELEASES/$VERSION"
 }
 
-# release_prune: deletes the releases that no link names, and the files of a trial.
+# release_prune: deletes the releases that no link names. Call it only after a successful start, because daemons may still use them before.
 release_prune() {
   local folder
   for folder in "$RELEASES"/*; do
@@ -54,8 +67,16 @@ release_start() { COXSWAIN_LOCKED=yes COXSWAIN_NO_SUMMARY=yes "$RELEASES/current
 
 has_own_store() { ! api_server_flags | grep -Ex -- '--store(-backend)?=.*' | grep -v '=local$' >/dev/null; }
 
+# data_version: prints the level of the running store, and the formats of its folders. A release that raises them makes the data too
+# new for earlier ones.
+data_version() {
+  coxctl store status -o yaml | grep '^level:'
+  cat "$COXSWAIN_HOME"/{.,api-server-[2-9]}/store/FORMAT | sort -u
+} 2>/dev/null
+
+trial_end() { rm -rf --one-file-system -- "$TRIAL"; }
 trial_begin() {
-  rm -rf --one-file-system -- "$TRIAL"
+  trial_end
   mkdir -m 700 "$TRIAL"
 }
 
@@ -86,9 +107,9 @@ refuse() {
 # --- upgrade ------------------------------------------------------------------------------------------------
 
 release_need_cluster() {
-  home_check_owner
+  release_check_owner
   [ -L "$RELEASES/current" ] || fail_without_cluster
-  trap release_prune EXIT
+  trap trial_end EXIT
 }
 
 # first_not_ready: prints the name of a daemon that is not ready. Returns false if all are ready.
@@ -98,7 +119,7 @@ first_not_ready() {
   return 1
 }
 
-# upgrade_check CURRENT: exits with an error unless the cluster is healthy and this release works with its data.
+# upgrade_check CURRENT OPTIONS: exits with an error unless the cluster is healthy and this release works with its data.
 upgrade_check() {
   local name needed unchanged='The cluster was not changed.'
   STEPS=4
@@ -121,45 +142,66 @@ upgrade_check() {
   trial_run "$COXSWAIN_ROOT" || refuse "release $VERSION does not work with the data or the flags of this cluster (see above). $unchanged"
   stage_done
   stage "the old release reads that copy afterwards"
-  if trial_run "$1"; then stage_done "ok: a rollback keeps all changes"; else stage_done "no: a rollback loses the changes after the upgrade"; fi
+  if trial_run "$1"; then
+    stage_done "ok: a rollback keeps all changes"
+  else
+    stage_done "no"
+    [[ $2 == *--one-way* ]] || fail "release $VERSION converts the data, so a rollback would lose all changes after the upgrade. $unchanged To upgrade \
+anyway, run: sudo $GIVEN$SELF upgrade --one-way"
+  fi
 }
 
-# coxctl cluster upgrade [--check] [--force]
+# upgrade_start: restarts the daemons with the current release, or goes back to the previous one.
+upgrade_start() {
+  local one_by_one=yes
+  say "Restarting the daemons. Containers keep running."
+  coxctl get namespace default >/dev/null 2>&1 || one_by_one= # without a quorum, a member waits for the others
+  if ! COXSWAIN_ONE_BY_ONE=$one_by_one release_start; then
+    warn "release $VERSION does not start (see above), so the cluster goes back"
+    release_rollback ''
+    fail "the upgrade has failed, and was undone"
+  fi
+  rm -f "$RELEASES/.upgrading"
+  release_prune
+  printf '\n%s\n' "The cluster runs release $VERSION. To go back, run: sudo $GIVEN$SELF rollback"
+  [ "$(coxctl get nodes --no-headers | wc -l)" -le $((1 + $(extra_nodes | wc -l))) ] ||
+    say "To upgrade the other machines, install the new packages coxctl and coxswain-node on each."
+}
+
+# coxctl cluster upgrade [--check] [--one-way] [--force]
 release_upgrade() {
   local old
   release_need_cluster
   old=$(release_folder current)
   if [ "${old##*/}" = "$VERSION" ]; then
-    say "The cluster already has the installed release $VERSION. To get another one, install its packages first."
-    [ "$*" = --check ] || ! cluster_runs "$COXSWAIN_HOME" || release_start # an earlier upgrade may have been interrupted
+    if [ -e "$RELEASES/.upgrading" ] && [[ $* != *--check* ]]; then
+      upgrade_start
+    else
+      say "The cluster already has the installed release $VERSION. To get another one, install its packages first."
+    fi
     return
   fi
   say "From release ${old##*/} to $VERSION:"
   trial_begin
-  if [ "$*" != --force ]; then
-    upgrade_check "$old"
-    export COXSWAIN_ONE_BY_ONE=yes
+  if [[ $* != *--force* ]]; then
+    upgrade_check "$old" "$*"
   elif ! has_own_store || ! trial_snapshot "$old"; then
     warn "no snapshot of the store could be saved, so a rollback may be impossible"
   fi
-  if [ "$*" = --check ]; then
-    say "The upgrade is possible. To start it, run: sudo $GIVEN$SELF upgrade"
+  if [[ $* == *--check* ]]; then
+    say "The upgrade is possible. To start it, run this again without --check."
     return
   fi
   release_copy
-  [ ! -f "$TRIAL/store.snap" ] || mv "$TRIAL/store.snap" "$old/last.snap"
+  if [ -f "$TRIAL/store.snap" ]; then
+    mv "$TRIAL/store.snap" "$old/last.snap"
+    data_version >"$old/last.version" || true
+  fi
+  trial_end
+  touch "$RELEASES/.upgrading"
   release_link previous "${old##*/}"
   release_link current "$VERSION"
-  say "Restarting the daemons. Containers keep running."
-  if ! release_start; then
-    warn "release $VERSION does not start (see above), so the cluster goes back to ${old##*/}"
-    unset COXSWAIN_ONE_BY_ONE
-    release_rollback ''
-    fail "the upgrade has failed, and was undone"
-  fi
-  printf '\n%s\n' "The cluster runs release $VERSION. To go back, run: sudo $GIVEN$SELF rollback"
-  [ "$(coxctl get nodes --no-headers | wc -l)" -le $((1 + $(extra_nodes | wc -l))) ] ||
-    say "To upgrade the other machines, install the new packages coxctl and coxswain-node on each."
+  upgrade_start
 }
 
 # --- rollback -----------------------------------------------------------------------------------------------
@@ -174,6 +216,7 @@ rollback_data() {
     [[ $point/ != "$COXSWAIN_HOME"/@(store|api-server-[2-9])/* ]] ||
       fail "$point is a volume, so the cluster was not changed. Restore $1/last.snap by hand (see operations.md), then run $SELF rollback"
   done
+  [ -s "$1/last.count" ] || { api_server_count >"$1/last.count" && sync "$1/last.count" "$1"; }
   for name in $(api_servers | sort -r); do daemon_stop "$name" || true; done
   mkdir -m 700 "$aside"
   for name in $(api_servers | sed 1d) store; do [ ! -e "$COXSWAIN_HOME/$name" ] || mv "$COXSWAIN_HOME/$name" "$aside/"; done
@@ -183,11 +226,13 @@ rollback_data() {
 
 # coxctl cluster rollback [--restore]
 release_rollback() {
-  local old new count lossy
+  local old writer lossy one_by_one=
   release_need_cluster
   old=$(release_folder previous) ||
     fail "this cluster has no earlier release to go back to. To use another release, install its packages, and run $SELF upgrade"
-  new=$(release_folder current) count=$(api_server_count)
+  # A restored copy has the version of the release that restores it. After a failed upgrade, the data may still have the old one.
+  writer=$(release_folder current)
+  [ "$(data_version || true)" != "$(cat "$old/last.version" 2>/dev/null)" ] || writer=$old
   lossy="No snapshot from before the upgrade exists, so restore a backup (see operations.md)"
   [ ! -f "$old/last.snap" ] ||
     lossy="This goes back anyway, and loses all changes of objects since $(date -r "$old/last.snap" '+%F %T'): sudo $GIVEN$SELF rollback --restore"
@@ -200,17 +245,20 @@ release_rollback() {
     trial_restore "$old" "$old/last.snap" && trial_run "$old" ||
       refuse "release ${old##*/} does not work with its snapshot and the present keys and flags (see above). The cluster was not changed."
     stage_done
+    trial_end # the real store needs the space
     rollback_data "$old"
-  elif has_own_store && trial_snapshot "$new" && trial_restore "$new" "$TRIAL/store.snap"; then
+  elif has_own_store && trial_snapshot "$writer" && trial_restore "$writer" "$TRIAL/store.snap"; then
     trial_run "$old" || refuse "release ${old##*/} cannot read the present data (see above), so the cluster was not changed. $lossy"
     stage_done
-    first_not_ready >/dev/null || export COXSWAIN_ONE_BY_ONE=yes
+    first_not_ready >/dev/null || one_by_one=yes
   else
     stage_done "skipped: no copy could be made" # an api-server refuses data that is too new for it, and leaves it unchanged
   fi
+  rm -f "$RELEASES/.upgrading"
   release_link current "${old##*/}"
-  release_start --api-servers "$count" ||
+  COXSWAIN_ONE_BY_ONE=$one_by_one release_start --api-servers "$(cat "$old/last.count" 2>/dev/null || api_server_count)" ||
     fail "release ${old##*/} does not start (see above). To return to the installed release, run $SELF upgrade --force. $lossy"
-  rm -f "$RELEASES/previous" "$old/last.snap"
+  rm -f "$RELEASES/previous" "$old"/last.*
+  release_prune
   printf '\n%s\n' "The cluster runs release ${old##*/} again."
 }

@@ -16,21 +16,29 @@ health_socket() { printf '%s/%s/health' "$MACHINE" "$1"; }
 
 # unit_sandbox NAME: prints the settings that confine the daemon.
 unit_sandbox() {
-  local units=$COXSWAIN_ROOT/tools/package/units hidden own
+  local units=$COXSWAIN_ROOT/tools/package/units own
   own=$units/$(daemon_program "$1").conf
   [ -f "$own" ] || own=$units/other.conf
   case "$1" in
     dockerd | node-*) cat "$units/runtime.conf" ;;
     kubelet) cat "$units/daemon.conf" ;; # it mounts volumes for Docker, so it must use the mount namespace of the machine
-    *)
-      cat "$units"/{daemon,sandbox}.conf "$own"
-      for hidden in "$RUN" "$COXSWAIN_HOME"/{kubelet,docker,logs} ${COXSWAIN_DOCKER:+"$COXSWAIN_DOCKER"}; do
-        say "InaccessiblePaths=$(unit_word "-$hidden")"
-      done
-      ;;&
-    api-server*) say "BindPaths=$(unit_word "$COXSWAIN_HOME")" && say "ReadOnlyPaths=$(unit_word "$RELEASES")" ;;
-    *) say "BindReadOnlyPaths=$(unit_word "$COXSWAIN_HOME")" ;;
+    *) cat "$units"/{daemon,sandbox}.conf "$own" && unit_folders "$1" ;;
   esac
+}
+
+# unit_folders NAME: prints which parts of the data directory the daemon sees.
+unit_folders() {
+  local path
+  if [[ $1 == api-server* ]]; then
+    say "BindPaths=$(unit_word "$COXSWAIN_HOME")"
+    say "ReadOnlyPaths=$(unit_word "$RELEASES")"
+    for path in run kubelet docker logs; do say "InaccessiblePaths=$(unit_word "-$COXSWAIN_HOME/$path")"; done
+  else
+    say "TemporaryFileSystem=$(unit_word "$COXSWAIN_HOME:ro")"
+    say "BindReadOnlyPaths=$(unit_word "$BUILD_DIR/bin") $(unit_word "$COXSWAIN_HOME/kubeconfig")"
+    [ "$1" != controller-manager ] || say "BindReadOnlyPaths=$(unit_word "$COXSWAIN_HOME/pki")"
+  fi
+  [ -z "$COXSWAIN_DOCKER" ] || say "InaccessiblePaths=$(unit_word "-$COXSWAIN_DOCKER")"
 }
 
 service_unit() { # service_unit NAME
@@ -46,7 +54,6 @@ service_unit() { # service_unit NAME
 Description=Coxswain $1
 Documentation=man:coxctl-cluster(1)
 $(units_mark "$COXSWAIN_HOME")
-PartOf=${BOOT_UNIT##*/}
 Wants=$sockets
 After=network.target docker.service $sockets
 RequiresMountsFor=$(unit_word "$COXSWAIN_HOME")
@@ -69,7 +76,6 @@ socket_unit() {
   cat <<TEXT
 [Unit]
 Description=Coxswain port ${1##*:}
-PartOf=${BOOT_UNIT##*/}
 
 [Socket]
 ListenStream=$1
@@ -133,7 +139,7 @@ daemon_stop() {
 supervisor_pid() { printf 1; }
 supervisor_stop() { :; }
 supervisor_start() {
-  mkdir -p "$RUN" "$COXSWAIN_HOME/logs"
+  mkdir -p "$RUN" "$COXSWAIN_HOME"/{logs,kubelet} # a sandbox hides only the folders that exist when its daemon starts
   [ -n "$COXSWAIN_DOCKER" ] || [ -d "$COXSWAIN_HOME/docker" ] || docker_socket >/dev/null || systemctl start docker.service 2>/dev/null || true
 }
 
@@ -164,7 +170,8 @@ boot_unit_install() {
   local is_new=yes
   [ -z "${AT_BOOT:-}" ] || return 0
   [ ! -e "$BOOT_UNIT" ] || is_new=no
-  boot_unit "$1" >"$BOOT_UNIT"
+  # With PartOf=, each new attempt of this unit would restart all daemons.
+  boot_unit "$1" 'ExecStop=systemctl stop coxswain-*.socket coxswain-*.service' >"$BOOT_UNIT"
   [ $is_new = no ] || systemctl --quiet --no-reload enable "${BOOT_UNIT##*/}"
   systemctl daemon-reload
   systemctl start "${BOOT_UNIT##*/}"
