@@ -10,7 +10,7 @@
 
 namespace coxswain::cli {
 
-// `shell` is bash or zsh.
+// `shell` is bash, zsh or fish.
 std::string completion_script(std::string_view shell, const std::vector<Command>& commands);
 
 }  // namespace coxswain::cli

@@ -1,4 +1,4 @@
-// Runs the completion script in bash, with a coxctl that answers as if there were a server.
+// Runs the completion scripts in bash and fish, with a coxctl that answers as if there were a server.
 #include "cli/completion.h"
 
 #include <array>
@@ -19,20 +19,28 @@ coxctl() {
     "get events -o name") printf 'event/%s\n' '$(echo${IFS}1)' '`echo${IFS}2`' '$HOME' '{3,4}' '5;6' --all web.17f ;;
   esac
 }
-cd tests/fuzz
 )";
 
 // Returns the completions for the last of `words`, separated by spaces.
-std::string offered(const std::string& words) {
-  const std::string run = completion_script("bash", all_commands()) + kServer + "COMP_WORDS=(" + words +
-                          ")\nCOMP_CWORD=$((${#COMP_WORDS[@]} - 1))\n_coxctl\necho \"${COMPREPLY[*]}\"\n";
+std::string offered(const std::string& shell, const std::string& words) {
+  std::string run = completion_script(shell, all_commands());
+  if (shell == "bash") {
+    run += kServer + ("cd tests/fuzz\nCOMP_WORDS=(" + words) +
+           ")\nCOMP_CWORD=$((${#COMP_WORDS[@]} - 1))\n_coxctl_complete\necho \"${COMPREPLY[*]}\"\n";
+  } else {
+    ::setenv("COXCTL_SERVER", kServer, 1);
+    run +=
+        "function coxctl; bash -c \"$COXCTL_SERVER\"'coxctl \"$@\"' bash $argv; end\ncd tests/fuzz\n"
+        "echo (complete -C \"" +
+        words.substr(0, words.find('\'')) + "\" | string replace -r '/?\\t.*|/$' '')";
+  }
   ::setenv("COXCTL_COMPLETION", run.c_str(), 1);
-  const std::unique_ptr<std::FILE, int (*)(std::FILE*)> bash(::popen("bash -c \"$COXCTL_COMPLETION\"", "r"),
-                                                             &::pclose);
-  REQUIRE(bash != nullptr);
+  const std::string command = (shell == "fish" ? "fish --no-config" : shell) + " -c \"$COXCTL_COMPLETION\"";
+  const std::unique_ptr<std::FILE, int (*)(std::FILE*)> pipe(::popen(command.c_str(), "r"), &::pclose);
+  REQUIRE(pipe != nullptr);
   std::string out;
   std::array<char, 4096> piece{};
-  while (std::fgets(piece.data(), piece.size(), bash.get()) != nullptr) out += piece.data();
+  while (std::fgets(piece.data(), piece.size(), pipe.get()) != nullptr) out += piece.data();
   return out.substr(0, out.find('\n'));
 }
 
@@ -61,12 +69,13 @@ TEST_CASE("the shell completes commands, flags and argument values") {
       {"coxctl store snapshot verify corp", "corpus"},
       {"coxctl store member force-alone --data-dir corp", "corpus"},
       {"coxctl get --kubeconfig corp", "corpus"},
-      {"coxctl completion ''", "bash zsh"},
+      {"coxctl completion ''", "bash zsh fish"},
       {"coxctl version ''", ""},
   };
   for (const Case& c : cases) {
     INFO(c.words);
-    CHECK(offered(c.words) == c.offered);
+    CHECK(offered("bash", c.words) == c.offered);
+    CHECK(offered("fish", c.words) == c.offered);
   }
 }
 

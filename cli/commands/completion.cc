@@ -9,7 +9,15 @@ Command completion_command() {
   return {
       .name = "completion",
       .summary = "Print a completion script: source <(coxctl completion bash)",
-      .arguments = {{"shell", shell.get(), "bash or zsh", {.required = true, .one_of = {"bash", "zsh"}}}},
+      .examples =
+          "Examples:\n"
+          "  source <(coxctl completion bash)   # in ~/.bashrc\n"
+          "  source <(coxctl completion zsh)    # in ~/.zshrc, after compinit\n"
+          "  coxctl completion fish | source    # in ~/.config/fish/config.fish",
+      .arguments = {{"shell",
+                     shell.get(),
+                     "bash, zsh or fish",
+                     {.required = true, .one_of = {"bash", "zsh", "fish"}}}},
       .run =
           [shell](const GlobalOptions&) {
             put(completion_script(*shell, all_commands()));

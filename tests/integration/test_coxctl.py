@@ -1,6 +1,8 @@
 #!/usr/bin/env python3
 """coxctl with a real api-server: it keeps changes of others, shows no secrets, and explains mistakes."""
 import http.server
+import pty
+import select
 import threading
 
 from server import *
@@ -34,6 +36,51 @@ def test_api_versions(s):
     groups = s.call("GET", "/apis").json()["groups"]
     served = ["v1", *(version["groupVersion"] for group in groups for version in group["versions"])]
     equal(coxctl(s, "api-versions").splitlines(), sorted(served), "all versions of all groups")
+
+
+@starts_itself
+def test_man_pages_have_no_warnings(s):
+    coxctl(s, "manual", s.home / "man1")
+    pages = sorted((s.home / "man1").iterdir())
+    check({"coxctl.1", "coxctl-get.1", "coxctl-store-snapshot-save.1"} <= {page.name for page in pages}, f"the pages: {pages}")
+    (s.home / "all.1").write_text("".join(page.read_text() for page in pages))  # one run of man is much faster than fifty
+    shown = subprocess.run(["man", "--warnings=w", "-l", s.home / "all.1"], capture_output=True, text=True,
+                           env={**os.environ, "LC_ALL": "C.UTF-8", "MANWIDTH": "80"})
+    equal(shown.stderr, "", "the warnings of man")
+    check("coxctl store snapshot save /backup/cluster-$(date +%F).snap" in shown.stdout, "an example can be copied")
+    check("cannot" in coxctl(s, "manual", s.home / "all.1", code=1), "a file is not a folder")
+
+
+def after_typing(command, environment, keys):
+    """Types a line into an interactive shell, and returns the line as it is after its completion."""
+    ours, theirs = pty.openpty()
+    shell = subprocess.Popen(command, stdin=theirs, stdout=theirs, stderr=theirs, env=environment, start_new_session=True)
+    seen = b""
+    try:
+        for line, end in ((b"", b"ready>"), (keys.encode() + b"\x01printf '%s ' \\< \x05 \\>\n", b"> ")):
+            os.write(ours, line)
+            while end not in seen.rpartition(b"\n< " if line else b"\0")[2] or (line and b"\n< " not in seen):
+                check(select.select([ours], [], [], 20)[0], f"{command[0]} has printed: {seen}")
+                seen += os.read(ours, 4096).replace(b"\r< ", b"\n< ")
+        return seen.rpartition(b"\n< ")[2].partition(b" >")[0].decode()
+    finally:
+        shell.kill()
+        shell.wait()
+        os.close(ours)
+        os.close(theirs)
+
+
+def test_installed_completions_work_at_the_first_tab(s):
+    (s.home / "completions").mkdir()
+    (s.home / "completions/coxctl").write_text(coxctl(s, "completion", "bash"))
+    (s.home / "completions/_coxctl").write_text(coxctl(s, "completion", "zsh"))
+    (s.home / ".bashrc").write_text("source /usr/share/bash-completion/bash_completion; PS1='ready>'")
+    (s.home / ".zshrc").write_text("fpath=(~/completions $fpath); autoload compinit; compinit -u; bindkey -e; PS1='ready>'")
+    environment = {"HOME": str(s.home), "BASH_COMPLETION_USER_DIR": str(s.home), "TERM": "dumb", "KUBECONFIG": str(s.data / "kubeconfig/admin.conf"),
+                   "PATH": f"{pathlib.Path(s.binary).absolute().parent}:{os.environ['PATH']}"}
+    for shell in (["bash", "-i"], ["zsh", "--no-globalrcs", "-i"]):
+        equal(after_typing(shell, environment, "coxctl desc\tnamespaces kube-sy\t--kubec\t"),
+              "coxctl describe namespaces kube-system --kubeconfig", shell[0])
 
 
 def test_apply_loses_no_change_of_others(s):

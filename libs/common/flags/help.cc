@@ -47,7 +47,9 @@ std::string placeholder(const Flag& flag) {
   return is_text ? "TEXT" : "NUMBER";
 }
 
-std::string row_of(const Flag& flag) {
+}  // namespace
+
+std::string label_of(const Flag& flag) {
   std::string name = join(flag.spellings(), ", ");
   if (!flag.without_value.empty())
     name += "[=" + placeholder(flag) + "]";
@@ -57,10 +59,18 @@ std::string row_of(const Flag& flag) {
   if (flag.is_list() && !flag.one_value) name += "...";
   if (flag.required) name += " (required)";
   if (!flag.shown_default.empty()) name += " (default: " + flag.shown_default + ")";
-  return row(name, flag.help);
+  return name;
 }
 
-}  // namespace
+std::string usage_of(const Syntax& syntax) {
+  std::string usage = "[FLAGS]";
+  for (const Flag& flag : syntax.flags) {
+    const std::string name = flag.name + (flag.is_list() ? "..." : "");
+    if (flag.is_positional()) usage += flag.required ? " " + name : " [" + name + "]";
+  }
+  if (!syntax.commands.empty()) usage += syntax.needs_command ? " COMMAND" : " [COMMAND]";
+  return usage;
+}
 
 std::string value_text(const Target& target) {
   return std::visit([](const auto* value) { return text_of(*value); }, target);
@@ -68,17 +78,13 @@ std::string value_text(const Target& target) {
 
 std::string help_text(const Parsed& parsed) {
   const Syntax& syntax = *parsed.path.back();
-  std::string usage = parsed.command() + " [FLAGS]", arguments, flags, commands;
-  for (const Flag& flag : syntax.flags) {
-    (flag.is_positional() ? arguments : flags) += row_of(flag);
-    const std::string name = flag.name + (flag.is_list() ? "..." : "");
-    if (flag.is_positional()) usage += flag.required ? " " + name : " [" + name + "]";
-  }
+  std::string arguments, flags, commands;
+  for (const Flag& flag : syntax.flags)
+    (flag.is_positional() ? arguments : flags) += row(label_of(flag), flag.help);
   if (!syntax.version.empty()) flags += row("--version", "Print the version");
   flags += row("-h, --help", "Print this help");
   for (const Syntax& below : syntax.commands) commands += row(below.name, below.summary);
-  if (!commands.empty()) usage += syntax.needs_command ? " COMMAND" : " [COMMAND]";
-  std::string out = syntax.summary + "\n\nUsage: " + usage + "\n";
+  std::string out = syntax.summary + "\n\nUsage: " + parsed.command() + " " + usage_of(syntax) + "\n";
   if (!commands.empty()) out += "\nCommands:\n" + commands;
   if (!arguments.empty()) out += "\nArguments:\n" + arguments;
   out += "\nFlags:\n" + flags;

@@ -64,6 +64,9 @@ Parsed parse(const Syntax& program, const std::vector<std::string>& words);
 
 // The help of the last command in `parsed.path`.
 std::string help_text(const Parsed& parsed);
+// Parts of the help: "-o, --output TEXT (required)", and "[FLAGS] file", which follows the command's name.
+std::string label_of(const Flag& flag);
+std::string usage_of(const Syntax& syntax);
 
 // The present value of a target, as a user would write it.
 std::string value_text(const Target& target);
