@@ -255,6 +255,7 @@ bool PodActions::create_sandbox(PodEntry& entry, const Action& action) {
   if (made.ok()) {
     entry.memory.sandbox = {};
     entry.sandbox_failures = 0;
+    entry.address_wait_ends_ms.reset();
     observe(entry, *std::move(made));
     entry.memory.volumes_ready = entry.volumes_are_usable = false;  // the downward API may show the address
     return true;

@@ -6,6 +6,7 @@ FakePodApi::FakePodApi() = default;
 FakePodApi::~FakePodApi() = default;
 
 api::ApiResult<std::size_t> FakePodApi::write_status(const v1::Pod& pod, const v1::PodStatus& status) {
+  if (!takes_statuses) return api::internal_error("a webhook does not answer");
   const std::lock_guard lock(mutex_);
   if (returns_from_its_end(pod.spec.restartPolicy, statuses[pod.metadata.uid], status))
     return api::bad_request("status.containerStatuses: may not be transitioned to non-terminated state");

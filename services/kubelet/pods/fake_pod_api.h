@@ -46,6 +46,7 @@ class FakePodApi : public PodApi {
   std::map<std::string, std::string> runtime_handlers;  // by RuntimeClass
   std::vector<std::shared_ptr<const v1::Service>> services;
   std::atomic<bool> refuses = false;  // the API refuses to say whether other objects exist
+  std::atomic<bool> takes_statuses = true;
   int status_writes = 0;
   int secret_reads = 0;
   std::atomic<int> config_map_reads = 0;

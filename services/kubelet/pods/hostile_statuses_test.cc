@@ -38,6 +38,42 @@ TEST_CASE("hostile pods: a pod without a sandbox does not show the address that 
   CHECK(node.cluster.status("uid-1").podIP.empty());
 }
 
+// The fake runtime gives the same address to the first sandbox of each pod.
+TEST_CASE("hostile pods: no container starts at an address that the API still shows for another pod") {
+  const auto [loss, release] = GENERATE(table<std::string, std::string>({{"finished", "written"},
+                                                                         {"sandbox died", "written"},
+                                                                         {"rebooted", "deleted"},
+                                                                         {"finished", "overdue"}}));
+  INFO(loss << ", " << release);
+  Node node;
+  auto old = pod_from(simple()), next = pod_from(R"({"containers":[)" + container("next", kServe) + "]}");
+  old->spec.hostNetwork = next->spec.hostNetwork = false;
+  old->spec.restartPolicy = "OnFailure";
+  next->metadata.uid = "uid-2";
+  node.run(old);
+  REQUIRE(node.eventually([&] { return node.ready(); }));
+
+  node.cluster.takes_statuses = false;
+  const std::string sandbox = node.runtime.id_of("sandbox");
+  if (loss == "rebooted") node.manager.reset();
+  node.runtime.end_container(loss == "finished" ? node.runtime.id_of("c") : sandbox, 0);
+  if (loss == "rebooted") node.boot();  // only in this case does the watch show the old address
+  REQUIRE(node.eventually([&] {
+    const auto seen = node.runtime.inspect(sandbox);
+    return !seen.ok() || seen->ip.empty();
+  }));
+  node.manager->set_pod(next);
+  const auto waits = [&] { return node.cluster.all_events().find("WaitingForAddress") != std::string::npos; };
+  REQUIRE(node.eventually([&] { return waits() || node.running("next") > 0; }));
+  node.settle();
+  REQUIRE(node.running("next") == 0);
+
+  if (release == "written") node.cluster.takes_statuses = true;
+  if (release == "deleted") node.manager->pod_gone("uid-1");
+  if (release == "overdue") node.clock.advance_ms(120'000);
+  CHECK(node.eventually([&] { return node.running("next") == 1; }));
+}
+
 TEST_CASE("hostile pods: the writer of statuses keeps no old version of a pod") {
   FakePodApi cluster;
   StatusWriter writer(cluster);

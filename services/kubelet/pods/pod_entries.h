@@ -67,12 +67,13 @@ struct PodEntry {
   bool forgetting = false;                  // containers are being removed: no more statuses
   bool keeps_status = false;                // like `forgetting`, until the API has the final status
   bool watching = false;
-  std::int64_t volumes_rest_until_ms = 0;  // no volume refresh before this time of system_clock()
-  bool volumes_are_usable = false;         // the volumes were prepared for the current sandbox
-  int sandbox_failures = 0;                // consecutive failures in the runtime
-  int volume_failures = 0;                 // consecutive failures
-  bool volumes_are_old = false;            // a refresh is due at volumes_rest_until_ms
-  std::int64_t tokens_until_ms = 0;        // when to check the tokens in the volumes again; 0: there are none
+  std::int64_t volumes_rest_until_ms = 0;            // no volume refresh before this time of system_clock()
+  bool volumes_are_usable = false;                   // the volumes were prepared for the current sandbox
+  int sandbox_failures = 0;                          // consecutive failures in the runtime
+  std::optional<std::int64_t> address_wait_ends_ms;  // see PodManager::waits_for_address()
+  int volume_failures = 0;                           // consecutive failures
+  bool volumes_are_old = false;                      // a refresh is due at volumes_rest_until_ms
+  std::int64_t tokens_until_ms = 0;  // when to check the tokens in the volumes again; 0: there are none
 };
 
 // Thread-safe.

@@ -32,6 +32,7 @@ constexpr std::int64_t kMostListRestMs = 300'000;
 // How long a mirror pod stays visible as failed. Its controller sees the failure, and backs off before
 // creating the next pod.
 constexpr std::int64_t kMirrorMs = 2'000;
+constexpr std::int64_t kMostAddressWaitMs = 120'000;
 constexpr std::int64_t kWorkerEnded = -1;  // a special value of Worker::since_ms
 constexpr std::int64_t kStuckMs = 1000;    // a worker that spends longer on one pod counts as stuck
 
@@ -345,6 +346,10 @@ bool PodManager::carry_out(PodEntry& entry, const Plan& plan) {
     if (action.kind == ActionKind::kStartContainer &&
         is_to_end(entry, entries_.pod(entry.pod->metadata.uid).get()))
       return false;
+    if (action.kind == ActionKind::kStartContainer && waits_for_address(entry)) {
+      entries_.queue().add_after(entry.pod->metadata.uid, kBusyMs);
+      return false;
+    }
     if (action.kind == ActionKind::kDeleteObject && is_mirror(*entry.pod) && !entry.memory.removed) {
       const std::int64_t age_ms = unix_ms() - entry.memory.first_seen_ms;
       if (age_ms >= 0 && age_ms < kMirrorMs) {
@@ -356,6 +361,30 @@ bool PodManager::carry_out(PodEntry& entry, const Plan& plan) {
     if (action.kind == ActionKind::kStartContainer) show_footprint(entry, false);
   }
   return again;
+}
+
+// A runtime gives the address of a stopped sandbox to the next one, even if the API still shows it for the
+// old pod. The new pod would then get the old pod's requests, so its first container waits (decision 0083).
+// The wait is limited, because the new pod may be the webhook without which no status can be written.
+bool PodManager::waits_for_address(PodEntry& entry) {
+  const ObservedContainer* sandbox = entry.observed.sandbox();
+  if (!sandbox || sandbox->ip.empty() || entry.pod->spec.hostNetwork) return false;
+  const auto has_started = [&](const ObservedContainer& c) {
+    return c.sandbox_id == sandbox->id && c.state != RunState::kCreated;
+  };
+  const auto claims_address = [&](const std::shared_ptr<const v1::Pod>& other) {
+    return other->metadata.uid != entry.pod->metadata.uid && statuses_.may_show_address(*other, sandbox->ip);
+  };
+  if (std::ranges::any_of(entry.observed.containers, has_started) ||
+      std::ranges::none_of(pods(), claims_address))
+    return false;
+  const std::int64_t now = options_.clock->now_ms();
+  if (!entry.address_wait_ends_ms) {
+    entry.address_wait_ends_ms = now + kMostAddressWaitMs;
+    pod_api_.event(*entry.pod, "", false, "WaitingForAddress",
+                   "The pod is waiting until the status of an earlier pod no longer shows " + sandbox->ip);
+  }
+  return now < *entry.address_wait_ends_ms;
 }
 
 void PodManager::forget(const std::string& uid) {

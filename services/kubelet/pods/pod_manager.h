@@ -59,6 +59,7 @@ class PodManager {
   void work(Worker& worker, std::stop_token stop);
   void sync(const std::string& uid);
   bool carry_out(PodEntry& entry, const Plan& plan);  // false: there is nothing more to do now
+  bool waits_for_address(PodEntry& entry);
   bool refresh(PodEntry& entry);
   void publish(PodEntry& entry);
   void forget(const std::string& uid);

@@ -10,6 +10,7 @@
 #include "libs/common/json/json.h"
 #include "libs/common/log/log.h"
 #include "services/kubelet/core/short_status.h"
+#include "services/kubelet/core/status.h"
 
 namespace coxswain::kubelet {
 
@@ -33,6 +34,9 @@ bool reports_ready(const v1::PodStatus& status) {
   return std::ranges::any_of(status.conditions,
                              [](const auto& c) { return c.type == "Ready" && c.status == "True"; });
 }
+
+// Services, proxies and NetworkPolicies ignore the address of a finished pod.
+std::string used_address(const v1::PodStatus& status) { return is_over(status) ? "" : status.podIP; }
 
 // Whether the API has rejected the status permanently, so that a retry would not help.
 bool is_refused(const api::Status& answer) {
@@ -95,6 +99,7 @@ void StatusWriter::set(std::shared_ptr<const v1::Pod> pod, v1::PodStatus status)
   // Services must not send traffic to a pod that has failed or has lost its address.
   item.is_urgent |= status.phase != item.status.phase || status.podIP != item.status.podIP ||
                     (item.was_sent_ready && !reports_ready(status));
+  item.addresses.insert(used_address(status));
   item.status = std::move(status);
   item.text = std::move(text);
   changed_.notify_all();
@@ -121,6 +126,12 @@ v1::PodStatus StatusWriter::latest(const std::string& uid) const {
   const std::lock_guard lock(mutex_);
   const auto it = items_.find(uid);
   return it == items_.end() ? v1::PodStatus() : it->second.status;
+}
+
+bool StatusWriter::may_show_address(const v1::Pod& pod, const std::string& ip) const {
+  const std::lock_guard lock(mutex_);
+  const auto it = items_.find(pod.metadata.uid);
+  return used_address(pod.status) == ip || (it != items_.end() && it->second.addresses.contains(ip));
 }
 
 // Serves the namespaces round-robin in name order, and the pods of each namespace round-robin, because new
@@ -180,6 +191,7 @@ void StatusWriter::loop(std::stop_token stop) {
                   {{"pod", item.pod->metadata.name}, {"error", written.error().message}});
       }
       it->second.sent = item.text;
+      it->second.addresses = {used_address(item.status), used_address(it->second.status)};
       it->second.failures = 0;
       ++it->second.writes;
       it->second.paused_until = Clock::now() + pause;

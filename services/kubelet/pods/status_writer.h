@@ -8,6 +8,7 @@
 #include <map>
 #include <memory>
 #include <mutex>
+#include <set>
 #include <string>
 #include <thread>
 
@@ -26,14 +27,18 @@ class StatusWriter {
   bool flush(const std::string& uid, std::int64_t timeout_ms);
   void forget(const std::string& uid);
   v1::PodStatus latest(const std::string& uid) const;  // empty if the pod has no status yet
+  // Whether the API shows `ip` as the address of this unfinished pod, or may do so. `pod` is the version from
+  // the watch, which can be older than the statuses that were written.
+  bool may_show_address(const v1::Pod& pod, const std::string& ip) const;
 
  private:
   using Clock = std::chrono::steady_clock;
   struct Item {
     std::shared_ptr<const v1::Pod> pod;
     v1::PodStatus status;
-    std::string text;  // `status` as JSON
-    std::string sent;  // the last status that the API has accepted
+    std::string text;                 // `status` as JSON
+    std::string sent;                 // the last status that the API has accepted
+    std::set<std::string> addresses;  // those of `sent` and of all later statuses
     int failures = 0;
     std::uint64_t writes = 0;
     bool was_sent_ready = false;
