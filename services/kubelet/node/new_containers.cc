@@ -9,6 +9,7 @@
 #include "services/kubelet/pods/footprint.h"
 #include "services/kubelet/pods/pod_manager.h"
 #include "services/kubelet/runtime/host/end_process.h"
+#include "services/kubelet/runtime/host/socket_limit.h"
 
 namespace coxswain::kubelet {
 
@@ -26,6 +27,7 @@ Result<void> prepare_sandbox(const ObservedContainer& sandbox, Runtime& runtime,
 }
 
 void limit_memory(const ObservedContainer& running, Runtime& runtime) {
+  update_socket_limit(running.id);
   if (!running.sandbox) {
     if (const auto together = end_together(static_cast<pid_t>(running.process)); !together.ok())
       log_warning(
@@ -53,6 +55,7 @@ void keep_limits(const PodManager& pods, const NodeCapacity& node, std::stop_tok
       const std::shared_ptr<const Footprint> footprint = pods.footprint(pod->metadata.uid);
       if (footprint == nullptr) continue;
       for (const Footprint::Container& c : footprint->containers) {
+        if (c.running) update_socket_limit(c.id);
         if (!c.running || !in_container(static_cast<pid_t>(c.process), c.id))
           continue;  // the PID may be reused
         (void)limit_processes(static_cast<pid_t>(c.process), most_processes(node));

@@ -26,6 +26,7 @@
 #include "services/kubelet/runtime/host/end_process.h"
 #include "services/kubelet/runtime/host/own_memory.h"
 #include "services/kubelet/runtime/host/shared_memory.h"
+#include "services/kubelet/runtime/host/socket_limit.h"
 #include "services/kubelet/runtime/host/user_files.h"
 
 namespace coxswain::kubelet {
@@ -210,6 +211,7 @@ class CriRuntime : public Runtime {
       COX_RETURN_IF_ERROR(in_container(waiting, id)
                               ? ensure_limits(waiting, id, made.pids_limit, made.user_limit)
                               : prepare_process_limit(id, made.pids_limit));
+      prepare_socket_limit(id);
       const auto answer = client_.runtime("StartContainer", about(id));
       // Without the kill, the runtime would keep waiting for the container to start.
       if (failed_with(answer, ErrorCode::kDeadlineExceeded)) end_container(id);
@@ -255,6 +257,7 @@ class CriRuntime : public Runtime {
     COX_RETURN_IF_ERROR(ok_when_absent(client_.runtime("RemoveContainer", about(id))));
     running_.removed(*seen);
     remove_prepared_limit(id);
+    remove_socket_limit(id);
     (void)remove_tree(logs_of(*seen));  // list() retries after a failure
     if (!is_retired(seen->sandbox_id) || remove_sandbox(seen->sandbox_id).ok()) return {};
     const std::lock_guard lock(mutex_);

@@ -8,6 +8,7 @@
 
 #include "services/kubelet/runtime/docker/docker_runtime.h"
 #include "services/kubelet/runtime/docker/fake_engine.h"
+#include "services/kubelet/runtime/host/socket_limit.h"
 
 using namespace coxswain;
 using namespace coxswain::kubelet;
@@ -144,6 +145,7 @@ TEST_CASE("a start is repeated only if runc could not read the table of mounts")
                         : R"({"message":"no such file"})"};
   });
   CHECK(make_docker_runtime(engine.path(), "owner").value()->start("a").ok() == mounts);
+  remove_socket_limit("a");  // on a machine that has run pods, start() has created a real cgroup
 }
 
 TEST_CASE("a stream without a time limit ends when the Engine stays silent") {

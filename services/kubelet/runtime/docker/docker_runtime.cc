@@ -34,6 +34,7 @@
 #include "services/kubelet/runtime/host/own_memory.h"
 #include "services/kubelet/runtime/host/pause_image.h"
 #include "services/kubelet/runtime/host/shared_memory.h"
+#include "services/kubelet/runtime/host/socket_limit.h"
 #include "services/kubelet/runtime/host/user_files.h"
 
 namespace coxswain::kubelet {
@@ -191,6 +192,7 @@ class DockerRuntime : public Runtime {
     const std::int64_t last_retry_ms =
         system_clock().now_ms() + 10'000;  // a pod can cause this error for its own container
     for (int attempt = 1;; ++attempt) {
+      prepare_socket_limit(id);  // runc removes the cgroup after a failed attempt
       auto started = client_.order("POST", "/containers/" + id + "/start");
       if (is_late(started)) end_container(id);  // otherwise the Engine would keep waiting for the start
       if (started.ok() || attempt == kAttempts || system_clock().now_ms() > last_retry_ms ||
@@ -216,7 +218,10 @@ class DockerRuntime : public Runtime {
     clear_written(id);
     auto removed = client_.order("DELETE", "/containers/" + id + "?force=1&v=1");
     if (is_late(removed)) end_container(id);  // the kill lets the next attempt succeed
-    if (removed.ok()) forget_command(id);
+    if (removed.ok()) {
+      forget_command(id);
+      remove_socket_limit(id);
+    }
     // 409: a removal is in progress already.
     if (!removed.ok() &&
         (removed.error().code == ErrorCode::kNotFound || removed.error().code == ErrorCode::kConflict)) {

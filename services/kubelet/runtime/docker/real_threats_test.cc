@@ -22,6 +22,7 @@
 #include "services/kubelet/runtime/docker/test_engine.h"
 #include "services/kubelet/runtime/host/pause_image.h"
 #include "services/kubelet/runtime/host/protected_paths.h"
+#include "services/kubelet/runtime/host/socket_limit.h"
 
 namespace coxswain::kubelet::docker_testing {
 
@@ -62,6 +63,25 @@ TEST_CASE("only a privileged container can read the interrupts and change the se
   const std::filesystem::path counters = node.root / "cpu0/thermal_throttle";
   std::filesystem::create_directories(counters);
   CHECK(masked_paths(node.root.string()).back() == counters.string());
+}
+
+TEST_CASE("with cgroup v1, the sockets of a container have a limit from its start", "[docker]") {
+  const char* socket = socket_path();
+  if (!socket || !std::filesystem::exists("/sys/fs/cgroup/memory")) return;
+  REQUIRE(import_image(socket));
+  Node node(socket);
+  ContainerSpec spec = container(node, {"sleep", "1000"});
+  spec.memory_bytes = 64 << 20;
+  const std::string id = node.runtime->create(spec).value();
+  const auto limit = [&] {
+    return node.runtime->exec(id, {"cat", "/sys/fs/cgroup/memory/memory.kmem.tcp.limit_in_bytes"}, 60'000)
+        .value()
+        .output;
+  };
+  REQUIRE(node.runtime->start(id).ok());
+  CHECK(limit() == "33554432\n");
+  update_socket_limit(id);
+  CHECK(limit() == "67108864\n");
 }
 
 // The Engine would keep a descriptor open for each level, and fail each time.

@@ -22,4 +22,10 @@ std::string container_group(const std::string& path, const std::string& id) {
   return id.empty() || at == std::string::npos ? "" : path.substr(0, path.find('/', at));
 }
 
+std::vector<std::string> possible_groups(const std::string& id) {
+  const std::string pods = "/" + std::string(kPodsGroup), name = url_encode(id);
+  return {pods + "/" + name, pods + ".slice/docker-" + name + ".scope",
+          pods + ".slice/cri-containerd-" + name + ".scope"};
+}
+
 }  // namespace coxswain::kubelet

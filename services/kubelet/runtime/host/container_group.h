@@ -4,6 +4,7 @@
 
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace coxswain::kubelet {
 
@@ -15,5 +16,8 @@ std::string container_group(const std::string& path);
 
 // Returns the cgroup of the container with this id, wherever the runtime has put it.
 std::string container_group(const std::string& path, const std::string& id);
+
+// The cgroups that Docker or containerd may give to a container. The first is the one without systemd.
+std::vector<std::string> possible_groups(const std::string& id);
 
 }  // namespace coxswain::kubelet

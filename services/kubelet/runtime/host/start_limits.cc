@@ -8,6 +8,7 @@
 #include "libs/common/base/strings.h"
 #include "libs/common/files/whole_file.h"
 #include "libs/common/log/contain.h"
+#include "services/kubelet/runtime/host/container_group.h"
 #include "services/kubelet/runtime/host/end_process.h"
 
 namespace coxswain::kubelet {
@@ -48,10 +49,7 @@ bool group_exceeds(const std::string& mount, const std::string& group, const Con
 }  // namespace
 
 bool start_exceeds_limits(const std::string& id, const ContainerSize& size, const std::string& mount) {
-  const std::string pods = "/" + std::string(kPodsGroup), name = url_encode(id);
-  // The name depends on the runtime, and on whether systemd manages the cgroups.
-  for (const std::string& group : {pods + "/" + name, pods + ".slice/docker-" + name + ".scope",
-                                   pods + ".slice/cri-containerd-" + name + ".scope"}) {
+  for (const std::string& group : possible_groups(id)) {
     if (group_exceeds(mount, group, size)) return true;
   }
   return false;
