@@ -1,5 +1,6 @@
 // The parts of /proc and /sys that unprivileged containers must not read or write, as in Kubernetes. CRI
-// runtimes protect only the paths that a request lists, and Docker's own list depends on its version.
+// runtimes protect only the paths that a request lists, and Docker's own list depends on its version. Unlike
+// in Kubernetes, /proc/locks is masked too, because all file locks of the node wait while a program reads it.
 //
 // `procMount: Unmasked` would lift this protection. It needs `hostUsers: false`, which this kubelet refuses.
 #pragma once
@@ -15,8 +16,9 @@ namespace coxswain::kubelet {
 
 inline std::vector<std::string> masked_paths(const std::string& cpu_folder = "/sys/devices/system/cpu") {
   std::vector<std::string> out = split(
-      "/proc/acpi /proc/asound /proc/interrupts /proc/kcore /proc/keys /proc/latency_stats /proc/sched_debug "
-      "/proc/scsi /proc/timer_list /proc/timer_stats /sys/devices/virtual/powercap /sys/firmware",
+      "/proc/acpi /proc/asound /proc/interrupts /proc/kcore /proc/keys /proc/latency_stats /proc/locks "
+      "/proc/sched_debug /proc/scsi /proc/timer_list /proc/timer_stats /sys/devices/virtual/powercap "
+      "/sys/firmware",
       ' ');
   const long cpus = ::sysconf(_SC_NPROCESSORS_CONF);
   for (long cpu = 0; cpu < cpus; ++cpu) {
