@@ -156,6 +156,25 @@ def test_the_requests_of_one_node_do_not_delay_those_of_another(s):
     check(earlier < 150, f"{earlier} requests of the other node were signed first")
 
 
+def test_a_node_or_a_token_keeps_only_its_newest_requests(s):
+    request = openssl("req", "-new", "-key", s.data / "pki/admin-client.key", "-subj", "/CN=a")
+    spec = {"request": base64.b64encode(request).decode(), "signerName": "a.io/b", "usages": ["client auth"]}
+    senders = {"node": {"headers": {"Impersonate-User": "system:node:a", "Impersonate-Group": "system:nodes"}}, "token": bearer(s, new_token(s)[0])}
+    for name, sender in senders.items():
+        connection = s.connect(sender.get("context"))
+
+        def ask(suffix):
+            body = {"metadata": {"name": f"{name}-{suffix}", "finalizers": []}, "spec": spec}
+            return s.call("POST", REQUESTS, body, sender["headers"], connection=connection).status
+
+        ask("held")
+        s.call("PATCH", f"{REQUESTS}/{name}-held", {"metadata": {"finalizers": ["a.io/b"]}}, MERGE)
+        equal({ask(number) for number in range(502, 0, -1)}, {201}, "the answers")
+        equal(ask(500), 409, "the name of the oldest request")
+    stored = {item["metadata"]["name"] for item in s.call("GET", f"{REQUESTS}?fieldSelector=spec.signerName=a.io/b").json()["items"]}
+    equal(stored ^ {f"{name}-{suffix}" for name in senders for suffix in ("held", *range(1, 501))}, set(), "unexpected or missing requests")
+
+
 def test_a_wrong_address_changes_nothing(s):
     token, server, ca_hash = new_token(s)
     with controllers(s):
