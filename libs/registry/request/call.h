@@ -44,8 +44,9 @@ struct Call {
   std::int64_t authorized_ms = 0;  // later than started_ms after pass_again()
   bool from_inside = false;        // a request of this server to itself
   bool dry_run = false;
-  bool needs_relation = false;  // not authorized yet: see when_related()
-  bool on_worker = false;       // the request is too expensive for an I/O thread
+  bool needs_relation = false;             // not authorized yet: see when_related()
+  bool on_worker = false;                  // the request is too expensive for an I/O thread
+  std::size_t heartbeat_object_bytes = 0;  // the size of the stored Lease or Node; take_turn() sets it
   std::vector<std::string> warnings;
   // The user whose per-user limits the request counts against: its sender, not the user that the sender
   // impersonates. All ServiceAccounts of a namespace count as one user.

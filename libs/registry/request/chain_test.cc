@@ -294,10 +294,11 @@ TEST_CASE("leases, node status and administrators have a lane of their own") {
     http::Request request = make_request(method, target, std::string(body, ' '));
     for (const http::Header& header : headers) request.headers.push_back(header);
     request.peer = {"somebody", {group}};
-    Call call(core);
-    REQUIRE(pass_head(call, request).ok());
-    call.exchange = std::make_shared<LocalExchange>(std::move(request));
-    return lane_of(call);
+    const auto call = std::make_shared<Call>(core);
+    REQUIRE(pass_head(*call, request).ok());
+    call->exchange = std::make_shared<LocalExchange>(std::move(request));
+    take_turn(call, [](const CallPtr&) {});
+    return lane_of(*call);
   };
   const std::string lease = "/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases/a";
   CHECK(lane("PUT", lease, 500, "system:nodes") == Lane::kSystem);

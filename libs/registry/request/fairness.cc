@@ -85,15 +85,18 @@ bool reads_past(const http::Request& request) {
   return options.ok() && (options->continued || options->exact);
 }
 
+bool is_heartbeat(const RequestInfo& info) {
+  return (info.resource == "leases" && info.group == "coordination.k8s.io") ||
+         (info.resource == "nodes" && info.group.empty() && info.subresource == "status");
+}
+
 Lane lane_of(const Call& call, const http::Request& head, std::size_t body_bytes) {
   // A compressed body may expand to a thousand times its size: it must not delay Leases and node status.
   if (!http::find_header(head.headers, "Content-Encoding").empty()) return Lane::kOrdinary;
   const RequestInfo& info = call.info;
-  const bool lives_on = (info.resource == "leases" && info.group == "coordination.k8s.io") ||
-                        (info.resource == "nodes" && info.group.empty() && info.subresource == "status");
   // A request for a collection can take seconds, although it has no body.
   const bool is_single = info.verb != "list" && info.verb != "watch" && info.verb != "deletecollection";
-  if (lives_on && is_single && info.is_resource && body_bytes <= kSystemBytes) return Lane::kSystem;
+  if (is_heartbeat(info) && is_single && info.is_resource && body_bytes <= kSystemBytes) return Lane::kSystem;
   const std::vector<std::string>& groups = call.user.groups;
   return std::find(groups.begin(), groups.end(), "system:masters") != groups.end() ? Lane::kSystem
                                                                                    : Lane::kOrdinary;
@@ -144,9 +147,7 @@ std::size_t bytes_to_parse(const Call& call) {
 
 // A small patch of a large Node costs as much as a large body.
 Lane lane_of(const Call& call) {
-  const bool has_object = call.resource != nullptr && !call.info.name.empty();
-  return lane_of(call, call.request(),
-                 call.request().body.size() + (has_object ? stored_bytes(call, call.key()) : 0));
+  return lane_of(call, call.request(), call.request().body.size() + call.heartbeat_object_bytes);
 }
 
 api::ApiResult<void> check_room(Call& call, const http::Request& head) {
@@ -165,6 +166,8 @@ void run_charged(const Call& call, const std::function<void()>& step) {
 
 void take_turn(const CallPtr& call, void (*handle)(const CallPtr&)) {
   Core& core = call->core;
+  if (is_heartbeat(call->info) && !call->info.name.empty())
+    call->heartbeat_object_bytes = stored_bytes(*call, call->key());
   const std::size_t bytes = bytes_to_parse(*call);
   if (bytes == 0 && call->info.verb != "list") return handle(call);
   // Uses the current time, not the start of the request, because a client can delay its body.

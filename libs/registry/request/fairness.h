@@ -39,6 +39,7 @@ void go_on_in_turn(const CallPtr& call, std::function<void()> task,
 // if the bound is unknown, or if the response is a very long list.
 std::size_t bytes_to_parse(const Call& call);
 
+// Does not read the store, so it may run on any thread.
 Lane lane_of(const Call& call);
 
 }  // namespace coxswain::registry
