@@ -149,18 +149,21 @@ def test_the_webhook_is_asked_again_for_an_open_watch(s):
 
 
 def test_the_webhook_is_asked_again_for_a_request_with_a_late_body(s):
-    allowed, connections = {"kept", "lost"}, {}
-    start_authorizer(s, lambda asked: {"allowed": asked["name"] in allowed}, "--authorization-mode=Node,RBAC,Webhook",
+    allowed, connections = {"kept": True, "lost": True, "broken": True}, {}
+    start_authorizer(s, lambda asked: {"allowed": allowed[asked["name"]]}, "--authorization-mode=Node,RBAC,Webhook",
                      "--authorization-webhook-cache-authorized-ttl=1s")
-    for name in ("kept", "lost"):
-        equal(s.call("GET", f"{MAPS}/{name}", headers={"Impersonate-User": "bob"}).status, 404, "a request that fills the cache")
+    for name in allowed:
+        equal(s.call("DELETE", f"{MAPS}/{name}", headers={"Impersonate-User": "bob"}).status, 404, "a request that fills the cache")
         connections[name] = s.connect()
-        connections[name].request("GET", f"{MAPS}/{name}", headers={"Impersonate-User": "bob", "Content-Length": "1"})
-    allowed.remove("lost")
+        connections[name].request("DELETE", f"{MAPS}/{name}", headers={"Impersonate-User": "bob", "Content-Type": "application/json", "Content-Length": "2"})
+    allowed.update(lost=False, broken="yes")
     time.sleep(1.2)
     for connection in connections.values():
-        connection.send(b" ")
-    equal([connection.getresponse().status for connection in connections.values()], [404, 403], "the answers")
+        connection.send(b"{}")
+    equal([connection.getresponse().status for connection in connections.values()], [404, 403, 500], "the answers")
+    events = s.call("GET", "/audit/v1/events?resource=configmaps&name=broken").json()["items"]
+    equal([(event["responseStatus"]["code"], event["annotations"]["authorization.k8s.io/decision"]) for event in events],
+          [(404, "allow"), (500, "allow")], "a failure is not audited as a refusal")
 
 
 def test_a_request_impersonates_only_one_user(s):

@@ -7,7 +7,7 @@ from test_join import openssl
 RBAC = "/apis/rbac.authorization.k8s.io/v1"
 NODE = {"Impersonate-User": "system:node:n", "Impersonate-Group": "system:nodes"}
 READ = {"apiGroups": [""], "resources": ["secrets"], "verbs": ["list", "watch"]}
-CHECK_SECONDS = 1.05  # kWatchAccessMs
+CHECK_SECONDS = 1.05  # kRecentAccessMs
 
 
 def secrets(ns="default"):

@@ -18,6 +18,7 @@
 #include "libs/registry/read/watch_lag.h"
 #include "libs/registry/request/call.h"
 #include "libs/registry/request/conversion.h"
+#include "libs/registry/request/recent_access.h"
 #include "libs/registry/request/respond.h"
 
 namespace coxswain::registry {
@@ -429,14 +430,14 @@ struct Watch : std::enable_shared_from_this<Watch> {
   // without a new list, and any other client learns the reason from its next request.
   void pump() {
     if (over || checks_access) return;
-    if (!is_revocable || call->core.clock.now_ms() - allowed_ms < kWatchAccessMs) return send_events();
+    if (!is_revocable || call->core.clock.now_ms() - allowed_ms < kRecentAccessMs) return send_events();
     checks_access = true;
     check_access_again(call, [weak = weak_from_this()](WatchAccess access) {
       const std::shared_ptr<Watch> self = weak.lock();
       if (self == nullptr) return;
       self->checks_access = false;
       if (access.verdict == WatchAccess::kLost) return self->finish();
-      if (access.verdict == WatchAccess::kUnknown) return self->pump_in(kWatchAccessMs);
+      if (access.verdict == WatchAccess::kUnknown) return self->pump_in(kRecentAccessMs);
       if (!self->stored.empty() && self->revision < access.since) return self->finish();
       self->allowed_since = access.since;
       self->allowed_ms = self->call->core.clock.now_ms();

@@ -8,23 +8,12 @@
 #include "libs/registry/authorization/node_relations.h"
 #include "libs/registry/request/authorization.h"
 #include "libs/registry/request/identity.h"
-#include "libs/registry/request/webhook_reviews.h"
+#include "libs/registry/request/recent_access.h"
 
 namespace coxswain::registry {
 namespace {
 
 using AccessChecked = std::function<void(WatchAccess)>;
-
-// Returns a copy of the request without its user, and without the webhook's earlier answers.
-CallPtr probe_of(const Call& watch) {
-  auto probe = std::make_shared<Call>(watch.core);
-  probe->exchange = watch.exchange;
-  probe->info = parse_request_info(*watch.catalogue, watch.request());  // routing changes `watch.info`
-  probe->started_ms = watch.core.clock.now_ms();
-  probe->now_unix_ms = watch.core.clock.unix_ms();
-  if (watch.reviews != nullptr) probe->reviews = std::make_shared<WebhookReviews>();
-  return probe;
-}
 
 WatchAccess access_after(const api::Status& refusal) {
   return {refusal.code == 429 ? WatchAccess::kUnknown : WatchAccess::kLost};
@@ -58,25 +47,7 @@ void check_relation(const CallPtr& probe, const AccessChecked& done) {
   if (!probe->core.workers.submit(Lane::kOrdinary, probe->payer, search)) done({WatchAccess::kLost});
 }
 
-void authorize_probe(const CallPtr& probe, const Authorized& done) {
-  std::string reason;
-  api::ApiResult<void> passed = identify(*probe, probe->request());
-  if (passed.ok()) passed = authorize(*probe, probe->request(), reason);
-  if (!has_open_review(*probe)) return done(passed);
-  send_open_review(
-      probe, [probe, done] { authorize_probe(probe, done); },
-      [probe, done](const api::Status& refusal) {
-        probe->exchange->take_turn(0, [done, refusal] { done(refusal); });
-      });
-}
-
 }  // namespace
-
-bool can_lose_access(const Call& watch) {
-  if (watch.from_inside) return false;
-  const bool uses_token = watch.core.options.authenticate && watch.request().peer.common_name.empty();
-  return uses_token || watch.impersonator != nullptr || !is_administrator(watch.user);
-}
 
 void check_access_again(const CallPtr& watch, std::function<void(WatchAccess)> done) {
   const CallPtr probe = probe_of(*watch);
@@ -84,14 +55,6 @@ void check_access_again(const CallPtr& watch, std::function<void(WatchAccess)> d
     if (!passed.ok()) return done(access_after(passed.error()));
     if (probe->needs_relation) return check_relation(probe, done);
     done({WatchAccess::kKept});
-  });
-}
-
-void authorize_again(const CallPtr& call, Authorized done) {
-  const CallPtr probe = probe_of(*call);
-  authorize_probe(probe, [call, probe, done](const api::ApiResult<void>& passed) {
-    call->needs_relation |= probe->needs_relation;
-    done(passed);
   });
 }
 

@@ -1,4 +1,4 @@
-// Authenticates and authorizes an open watch again (decision 0078), or another request that has waited.
+// Authenticates and authorizes an open watch again (decision 0078).
 //
 // A watch is checked when it has something to send, and not when a role changes. So changes of roles cost
 // nothing here, and the checks run in the turns of the user who watches (libs/http/stream_turns.h).
@@ -10,12 +10,6 @@
 #include "libs/registry/request/call.h"
 
 namespace coxswain::registry {
-
-// A watch may send events for this long after a successful check.
-inline constexpr std::int64_t kWatchAccessMs = 1'000;
-
-// False for an administrator with a certificate. The connection itself notices when a certificate expires.
-bool can_lose_access(const Call& watch);
 
 struct WatchAccess {
   enum Verdict : std::uint8_t {
@@ -30,11 +24,6 @@ struct WatchAccess {
 // Finds out whether the same request would be accepted now. `done` runs on the connection's thread, at once
 // unless the check needs the authorization webhook or a search through pods.
 void check_access_again(const CallPtr& watch, std::function<void(WatchAccess)> done);
-
-// Like check_access_again(), for a request that has not started yet. The relation of a node is left to
-// when_related().
-using Authorized = std::function<void(const api::ApiResult<void>&)>;
-void authorize_again(const CallPtr& call, Authorized done);
 
 // Whether the watched namespace was created after `revision`.
 bool has_newer_namespace(const Call& watch, store::Revision revision);

@@ -5,7 +5,6 @@
 
 #include "libs/common/log/contain.h"
 #include "libs/registry/audit/record.h"
-#include "libs/registry/read/watch_access.h"
 #include "libs/registry/request/admit_request.h"
 #include "libs/registry/request/authorization.h"
 #include "libs/registry/request/body.h"
@@ -16,6 +15,7 @@
 #include "libs/registry/request/identity.h"
 #include "libs/registry/request/options.h"
 #include "libs/registry/request/priority.h"
+#include "libs/registry/request/recent_access.h"
 #include "libs/registry/request/respond.h"
 #include "libs/registry/request/route.h"
 #include "libs/registry/request/web_socket.h"
@@ -65,16 +65,18 @@ void report_lack_of_memory(const CallPtr& call, Call::Handler go_on) {
   }
 }
 
-// A client decides when its body arrives, and can make its request wait behind its other requests. Meanwhile,
-// it may have lost its permission or its credential.
 void with_recent_access(const CallPtr& call, Call::Handler go_on) {
-  if (call->core.clock.now_ms() - call->authorized_ms <= kWatchAccessMs || !can_lose_access(*call))
-    return go_on(call);
+  if (has_recent_access(*call)) return go_on(call);
   authorize_again(call, [call, go_on](const api::ApiResult<void>& passed) {
     if (passed.ok()) return go_on(call);
-    if (call->audit != nullptr) call->audit->mark_refused("the permission was not confirmed after a wait");
     respond_status(call, passed.error());
   });
+}
+
+// Only a request that has waited for a worker pays for another look at the clock.
+void with_recent_access_on_worker(const CallPtr& call, Call::Handler go_on) {
+  if (!call->on_worker) return go_on(call);
+  with_recent_access(call, go_on);
 }
 
 // If a step for the headers needs a decision from the authorization webhook, calls the webhook and then
@@ -91,18 +93,19 @@ void only_for_resources(const CallPtr& call, Call::Handler go_on) {
 }
 
 constexpr BodyStep kBodySteps[] = {
-    when_seated,                // priority.h
-    ask_authorization_webhook,  // webhook_reviews.h
-    with_recent_access,         // above
-    only_for_resources,         // above
-    when_fresh,                 // freshness.h
-    when_related,               // authorization.h
-    with_current_definition,    // definition.h
-    at_once<open_web_socket>,   // web_socket.h
-    take_turn,                  // fairness.h
-    at_once<unpack_body>,       // body.h
-    report_lack_of_memory,      // above
-    admit_request,              // admit_request.h
+    when_seated,                   // priority.h
+    ask_authorization_webhook,     // webhook_reviews.h
+    with_recent_access,            // above
+    only_for_resources,            // above
+    when_fresh,                    // freshness.h
+    when_related,                  // authorization.h
+    with_current_definition,       // definition.h
+    at_once<open_web_socket>,      // web_socket.h
+    take_turn,                     // fairness.h
+    with_recent_access_on_worker,  // above
+    at_once<unpack_body>,          // body.h
+    report_lack_of_memory,         // above
+    admit_request,                 // admit_request.h
 };
 
 template <std::size_t kFirst>

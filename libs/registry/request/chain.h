@@ -4,7 +4,8 @@
 //   body:    priority level -> authorisation webhook -> a second authorisation if the request is late; then,
 //            only for requests for resources:
 //            -> freshness -> authorisation of nodes -> definition -> WebSocket handshake -> fairness
-//            -> unpacked body -> admission of requests that are not plain writes -> handler -> exit
+//            -> another authorisation if a worker was late -> unpacked body
+//            -> admission of requests that are not plain writes -> handler -> exit
 //
 // The server keeps nothing of a body before the request has passed the steps for its headers. Admission is a
 // part of the write path, and the exit records every answer: see docs/decisions/0026.

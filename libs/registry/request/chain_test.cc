@@ -3,6 +3,7 @@
 #include <future>
 #include <catch2/catch.hpp>
 
+#include "libs/common/base/strings.h"
 #include "libs/registry/documents/stored_object.h"
 #include "libs/registry/read/list_options.h"
 #include "libs/registry/request/chain.h"
@@ -283,6 +284,47 @@ TEST_CASE("the cost of a request is estimated from the stored objects and the re
     CHECK(bytes_to_parse(call) >= row.at_least);
     CHECK(bytes_to_parse(call) <= row.at_most);
   }
+}
+
+TEST_CASE("a request that has waited for a worker needs a credential that is still valid") {
+  // An I/O thread parses the small body, and its write then moves to a worker.
+  const std::size_t padding = GENERATE(0, 100'000);
+  const auto [wait_ms, status] = GENERATE(std::pair(2'000, 201), std::pair(20'000, 401));
+  Guarded server;
+  ManualClock clock;
+  Options options = without_roles();
+  options.clock = &clock;
+  options.workers = 1;
+  options.admission.push_back({.name = "", .validate = [](AdmissionView& view, const Operation&) {
+                                 if (!view.is_on_worker()) view.continue_on_worker();
+                                 return std::string();
+                               }});
+  json::Value secret = json::Value::object({{"type", "bootstrap.kubernetes.io/token"}});
+  secret["data"] =
+      json::Value::object({{"token-id", base64_encode("abcdef")},
+                           {"token-secret", base64_encode("0123456789abcdef")},
+                           {"usage-bootstrap-authentication", base64_encode("true")},
+                           {"expiration", base64_encode(format_rfc3339(clock.unix_ms() + 10'000))}});
+  const std::string key = "/registry/core/secrets/kube-system/bootstrap-token-abcdef";
+  REQUIRE(server.store->txn_wait({{}, {{store::Op::Type::kPut, key, json::write(secret)}}}).ok());
+  Core core(*server.store, options);
+  core.bootstrapped = true;
+  std::promise<void> go_on;
+  core.workers.submit(Lane::kOrdinary, "other", [wait = go_on.get_future().share()] { wait.wait(); });
+  // A dry run is answered without the store's thread, which outlives `core`.
+  const auto exchange = std::make_shared<LocalExchange>(
+      make_request("POST", "/api/v1/namespaces/default/configmaps?dryRun=All",
+                   R"({"metadata":{"name":"a"}})" + std::string(padding, ' ')));
+  exchange->mutable_request().headers.emplace_back("Authorization", "Bearer abcdef.0123456789abcdef");
+  const auto call = std::make_shared<Call>(core);
+  CHECK(pass_head(*call, exchange->request()).ok());
+  call->exchange = exchange;
+  pass_body(call);
+  clock.advance_ms(wait_ms);
+  go_on.set_value();
+  CHECK(exchange->wait_done());
+  core.workers.stop();
+  CHECK(exchange->status() == status);
 }
 
 TEST_CASE("leases, node status and administrators have a lane of their own") {

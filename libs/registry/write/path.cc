@@ -7,6 +7,7 @@
 #include "libs/registry/audit/record.h"
 #include "libs/registry/request/definition.h"
 #include "libs/registry/request/fairness.h"
+#include "libs/registry/request/recent_access.h"
 #include "libs/registry/request/respond.h"
 #include "libs/registry/request/webhook_reviews.h"
 #include "libs/registry/write/admission.h"
@@ -85,6 +86,16 @@ struct RunningWrite : std::enable_shared_from_this<RunningWrite> {
     }
   }
 
+  // Runs the write after it has waited. A write that holds `turn` is not checked, because it would block
+  // other writes while the authorization webhook decides.
+  void resume() {
+    if (!call->on_worker || turn != nullptr || has_recent_access(*call)) return run();
+    authorize_again(call, [self = shared_from_this()](const api::ApiResult<void>& passed) {
+      if (passed.ok()) return self->run();
+      self->end(passed.error());
+    });
+  }
+
   // Runs steps until the group may switch to its next write. Returns false when the attempt is over, and
   // another thread may have taken over this write.
   bool advance() {
@@ -112,7 +123,7 @@ struct RunningWrite : std::enable_shared_from_this<RunningWrite> {
       // Starts a new attempt, because the worker must not use the objects that the group shares.
       passing.reset();
       call->on_worker = true;
-      const auto rest = [self = shared_from_this()] { self->run_or_refuse([&] { self->run(); }); };
+      const auto rest = [self = shared_from_this()] { self->run_or_refuse([&] { self->resume(); }); };
       if (call->core.workers.submit(lane_of(*call), call->payer, rest)) return;
       call->on_worker = false;
       write.done(too_many_waiting());
@@ -263,7 +274,7 @@ struct RunningWrite : std::enable_shared_from_this<RunningWrite> {
       rounds_left = kQuestionRounds;
     }
     const api::ApiResult<void> sent = send_questions(call, remembered, rounds_left, attempt.questions,
-                                                     [self = shared_from_this()] { self->run(); });
+                                                     [self = shared_from_this()] { self->resume(); });
     if (!sent.ok()) end(sent.error());
   }
 
@@ -299,7 +310,7 @@ struct RunningWrite : std::enable_shared_from_this<RunningWrite> {
   // other users, so it is queued first.
   void run_in_turn() {
     go_on_in_turn(
-        call, [self = shared_from_this()] { self->run(); },
+        call, [self = shared_from_this()] { self->resume(); },
         turn == nullptr ? FairQueue::Order::kLast : FairQueue::Order::kFirst);
   }
 
