@@ -148,9 +148,9 @@ void add_pod_changes(std::vector<Row>& rows) {
          "application/strategic-merge-patch+json"}};
   }));
   rows.push_back(request_row("PATCH: status of a Pod with many empty arguments", [](std::size_t bytes) {
-    // The largest pods of this shape still take too much (decision 0067).
+    // Pods above kMostStored still take a little too much (decision 0067).
     const std::string pod = fill(
-        std::min(bytes, kMostStored / 2),
+        std::min(bytes, kMostStored),
         R"({"metadata":{"name":"x"},"spec":{"containers":[{"name":"c","image":"i","args":[)",
         [](std::size_t) { return R"("")"; }, "]}]}}");
     return Scene{{{"POST", kCore + "pods", pod}},

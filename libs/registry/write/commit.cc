@@ -133,20 +133,27 @@ Outcome plan_removal(Attempt& attempt) {
   return std::optional<Written>();
 }
 
-// Whether `stored` equals the currently stored object, ignoring the order of members and the timestamps in
-// managedFields.
-api::ApiResult<bool> changes_nothing(Attempt& attempt, const Encoded& encoded, const json::Value& stored) {
-  if (attempt.managers.changed) return false;
-  if (same_content(encoded, *attempt.current, managed_fields_bytes(attempt.managers.stored))) return true;
-  if (is_served_as_stored(attempt.resource(), attempt.strategy(), *attempt.current) &&
-      attempt.old.get_string("apiVersion") == stored.get_string("apiVersion")) {
-    // The served and stored forms are the same here. `old` is not needed afterwards, so it can be modified.
-    if (json::Value* metadata = attempt.old.find("metadata")) metadata->erase("resourceVersion");
-    return attempt.old == stored;
+// Returns `stored` as text, or nothing if it equals the currently stored object, ignoring the order of
+// members and the timestamps in managedFields. Afterwards, only the metadata of `attempt.old` is left.
+api::ApiResult<std::optional<Encoded>> encode_change(Attempt& attempt, const json::Value& stored) {
+  const bool may_be_same = !attempt.managers.changed;
+  const bool is_old_as_stored =
+      may_be_same && is_served_as_stored(attempt.resource(), attempt.strategy(), *attempt.current) &&
+      attempt.old.get_string("apiVersion") == stored.get_string("apiVersion");
+  if (json::Value* metadata = attempt.old.find("metadata")) metadata->erase("resourceVersion");
+  if (is_old_as_stored && attempt.old == stored) return std::optional<Encoded>();
+  // The text of a large object must not be in memory together with two parsed versions (decision 0067).
+  attempt.old.as_object().erase_if([](const json::Member& member) { return member.first != "metadata"; });
+  std::optional<Encoded> encoded = encode(stored);
+  if (!may_be_same) return encoded;
+  if (same_content(*encoded, *attempt.current, managed_fields_bytes(attempt.managers.stored))) {
+    encoded.reset();
+  } else if (!is_old_as_stored) {
+    COX_ASSIGN_OR_RETURN(json::Value old, decode_without(attempt.current->value, attempt.managers.stored));
+    if (json::Value* metadata = old.find("metadata")) metadata->erase("resourceVersion");
+    if (old == stored) encoded.reset();
   }
-  COX_ASSIGN_OR_RETURN(json::Value old, decode_without(attempt.current->value, attempt.managers.stored));
-  if (json::Value* metadata = old.find("metadata")) metadata->erase("resourceVersion");
-  return old == stored;
+  return encoded;
 }
 
 Outcome plan_update(Attempt& attempt) {
@@ -154,9 +161,9 @@ Outcome plan_update(Attempt& attempt) {
   json::Value answer;
   if (operation.dry_run) answer = operation.object;
   operation.object = storage_form(attempt, std::move(operation.object));
-  Encoded encoded = encode(operation.object);
-  COX_ASSIGN_OR_RETURN(const bool same, changes_nothing(attempt, encoded, operation.object));
-  if (same) return std::optional(Written{.entry = attempt.current});
+  COX_ASSIGN_OR_RETURN(std::optional<Encoded> change, encode_change(attempt, operation.object));
+  if (!change) return std::optional(Written{.entry = attempt.current});
+  Encoded& encoded = *change;
   if (!attempt.replaced.is_null()) attempt.managers.list = "";  // a successor inherits no managedFields
   COX_RETURN_IF_ERROR(check_size(attempt, encoded.bytes.size()));
   if (operation.dry_run) {
