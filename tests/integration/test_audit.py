@@ -33,6 +33,12 @@ def test_an_event_says_why_the_request_was_allowed(s):
     alice = user(s, "alice", {"apiGroups": [""], "resources": ["configmaps"], "verbs": ["create"]})
     equal(decision(s.put_map("a", {}, context=alice)),
           ["allow", 'RBAC: allowed by ClusterRoleBinding "alice" of ClusterRole "alice" to User "alice"'], "a role")
+    reader = user(s, "bob", {"apiGroups": [""], "resources": ["pods/exec"], "verbs": ["get"]})
+    created(s, "/apis/rbac.authorization.k8s.io/v1/namespaces/default/rolebindings", {
+        "metadata": {"name": "runs"}, "subjects": [{"kind": "User", "name": "bob"}], "roleRef": {"kind": "ClusterRole", "name": "cluster-admin"}})
+    command = f"{DEFAULT}/pods/missing/exec?command=a&stdout=1"
+    wait_until("bob may run commands", 30, lambda: s.call("GET", command, context=reader).status != 403, 0.01)
+    check('RoleBinding "runs' in decision(s.call("GET", command, context=reader))[1], "the binding that allows `create` is named for exec")
     equal(decision(s.put_map("b", {})), ["allow", ""], "an administrator")
     equal(decision(s.call("DELETE", MAPS, context=alice), "refused.log"), ["forbid", ""], "no role")
     equal(decision(s.call("DELETE", MAPS, context=s.tls(None)), "refused.log"), [None, None], "a stranger")

@@ -106,7 +106,10 @@ std::shared_ptr<AuditRecord> AuditRecord::begin(const Call& call, const http::Re
   const AuditDecision decision = decide_audit(auditor->settings.policy, sender_of(call), access, head);
   if (decision.level == AuditLevel::kNone) return nullptr;
   auto record = std::make_shared<AuditRecord>(call, head, access, decision, is_refusal);
-  if (authorization) record->authorization_ = with_reason(call, call.user, access, *authorization);
+  if (!authorization) return record;
+  Access decisive = access;
+  if (has_resource && reaches_into_pod(info, head)) decisive.verb = "create";
+  record->authorization_ = with_reason(call, call.user, decisive, *authorization);
   return record;
 }
 

@@ -19,8 +19,14 @@ std::string_view field_value(const store::Entry& entry, const Selectable& select
   return selectable.field(key);
 }
 
+bool is_pod(const api::schema::Resource& resource) {
+  return resource.group.empty() && resource.kind == "Pod";
+}
+
 bool may_select(const api::schema::Resource& resource, std::string_view field) {
   if (field == "metadata.name") return true;
+  // Kubernetes accepts this field, but its value is always "".
+  if (is_pod(resource) && field == "status.podIPs") return true;
   // As in Kubernetes, a cluster-scoped kind accepts this field unless it has its own list of fields.
   if (field == "metadata.namespace")
     return resource.namespaced || (resource.field_selectors.empty() && custom_kind(resource) == nullptr);
@@ -172,6 +178,7 @@ api::ApiResult<Selection> Selection::parse(const api::schema::Resource& resource
   Result<std::vector<api::FieldTerm>> terms = api::parse_field_selector(fields);
   if (!terms.ok()) return api::bad_request(terms.error().message);
   for (api::FieldTerm& term : *terms) {
+    if (is_pod(resource) && term.field == "spec.host") term.field = "spec.nodeName";  // its earlier name
     if (!may_select(resource, term.field)) {
       return api::bad_request("field label not supported: " + term.field);
     }

@@ -70,16 +70,6 @@ bool is_permitted(const Call& call, const UserInfo& user, const Access& access, 
   return call.core.node_relations->find(*call.catalogue, *node_of(user), access);
 }
 
-// A WebSocket begins with a GET, but read-only roles must not allow commands in containers.
-// `nodes/proxy` can run such commands, too.
-bool reaches_into_pod(const RequestInfo& info, const http::Request& head) {
-  if (info.group.empty() && info.resource == "nodes" && info.subresource == "proxy")
-    return !http::find_header(head.headers, "Upgrade").empty();
-  if (!info.group.empty() || info.subresource.empty()) return false;
-  const Subresource* subresource = find_subresource(info.resource, info.subresource);
-  return subresource != nullptr && subresource->leaves_http;
-}
-
 // The ingress controller is exposed to the network, so it may read only one type of Secret. RBAC cannot
 // express that.
 bool is_secret_beyond_ingress(const UserInfo& user, const RequestInfo& info, const Selectors& selectors) {
@@ -137,6 +127,16 @@ Access access_to(const RequestInfo& info, std::string_view name) {
           .subresource = info.subresource,
           .ns = info.group.empty() && info.resource == "namespaces" ? info.name : info.ns,
           .name = name};
+}
+
+// A WebSocket begins with a GET, but read-only roles must not allow commands in containers.
+// `nodes/proxy` can run such commands, too.
+bool reaches_into_pod(const RequestInfo& info, const http::Request& head) {
+  if (info.group.empty() && info.resource == "nodes" && info.subresource == "proxy")
+    return !http::find_header(head.headers, "Upgrade").empty();
+  if (!info.group.empty() || info.subresource.empty()) return false;
+  const Subresource* subresource = find_subresource(info.resource, info.subresource);
+  return subresource != nullptr && subresource->leaves_http;
 }
 
 bool is_administrator(const UserInfo& user) {

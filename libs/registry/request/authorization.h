@@ -16,6 +16,9 @@ api::ApiResult<void> authorize(Call& call, const http::Request& head, std::strin
 // store must be fresh to decide that. Calls `go_on`, at once or on the connection's thread, or answers 403.
 void when_related(const CallPtr& call, void (*go_on)(const CallPtr&));
 
+// Whether the request needs the verb `create` in addition to its own.
+bool reaches_into_pod(const RequestInfo& info, const http::Request& head);
+
 bool is_administrator(const UserInfo& user);
 
 // Whether `user` is authorized for `access`, which may differ from the request. A false result is provisional
