@@ -81,11 +81,13 @@ bool Auditor::charge_refusal(const std::string& payer, std::size_t bytes) {
   return (refusal_bytes_[payer] += bytes) <= kBytesPerMinute;
 }
 
-bool Auditor::exceeds_share(AuditClass type, const std::string& payer, std::size_t bytes) {
-  const bool is_change = type == AuditClass::kChange;
-  if (type == AuditClass::kRefusal || (is_change ? settings.bulk_changes : settings.bulk_reads).path.empty())
+bool Auditor::exceeds_share(const AuditEvent& event, const std::string& payer, std::size_t bytes) {
+  const bool is_change = event.type == AuditClass::kChange;
+  if (event.type == AuditClass::kRefusal ||
+      (is_change ? settings.bulk_changes : settings.bulk_reads).path.empty())
     return false;
-  return !(is_change ? change_shares_ : read_shares_).take(payer, bytes, system_clock().now_ms());
+  return !(is_change ? change_shares_ : read_shares_)
+              .take(payer, bytes, system_clock().now_ms(), event.updates_lease);
 }
 
 // Bodies are charged with the size that they have in the file.
@@ -94,7 +96,7 @@ void Auditor::add_bodies(AuditEvent& event) {
   complete_text(event);
   if (event.bodies.empty() || event.is_bulk) return;
   const std::lock_guard lock(mutex_);
-  event.is_bulk = exceeds_share(event.type, event.payer, event.text.size() - charged);
+  event.is_bulk = exceeds_share(event, event.payer, event.text.size() - charged);
 }
 
 const AuditFile& Auditor::file_of(const AuditEvent& event) const {
@@ -110,7 +112,7 @@ void Auditor::add(AuditEvent event, const std::string& payer) {
     return lose(1, "one client has sent too many refused requests in this minute");
   if (!event.bodies.empty()) event.payer = payer;
   std::unique_lock lock(mutex_);
-  event.is_bulk = exceeds_share(event.type, payer, event.text.size());
+  event.is_bulk = exceeds_share(event, payer, event.text.size());
   if (waiting_bytes_ > room_in_queue(event)) {
     lock.unlock();
     return lose(1, "audit events arrive faster than they can be written");

@@ -39,6 +39,7 @@ struct AuditEvent {
   std::vector<Body> bodies{};
   AuditClass type = AuditClass::kChange;
   bool omits_managed_fields = false;
+  bool updates_lease = false;
   // The Auditor sets these two members. `payer` is empty unless there are bodies.
   bool is_bulk = false;
   std::string payer{};
@@ -57,7 +58,7 @@ class Auditor {
 
  private:
   bool charge_refusal(const std::string& payer, std::size_t bytes);
-  bool exceeds_share(AuditClass type, const std::string& payer, std::size_t bytes);  // mutex_ held
+  bool exceeds_share(const AuditEvent& event, const std::string& payer, std::size_t bytes);  // mutex_ held
   void add_bodies(AuditEvent& event);
   const AuditFile& file_of(const AuditEvent& event) const;
   void lose(std::size_t events, const std::string& why);

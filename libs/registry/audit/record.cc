@@ -120,10 +120,8 @@ AuditRecord::AuditRecord(const Call& call, const http::Request& head, const Acce
       clock_(call.core.clock),
       decision_(decision),
       has_object_(!access.resource.empty()),
-      // Leader election with a user's certificate must not use up that user's share of the log.
-      payer_(access.group == "coordination.k8s.io" && access.verb == "update" && !is_refusal
-                 ? call.payer + " for Leases"
-                 : call.payer),
+      updates_lease_(access.group == "coordination.k8s.io" && access.verb == "update"),
+      payer_(call.payer),
       class_(is_refusal ? AuditClass::kRefusal : audit_class_of(access)),
       name_(access.name.substr(0, kAuditObjectNameBytes)) {
   head_.reserve(1000);
@@ -248,7 +246,8 @@ void AuditRecord::emit(AuditStage stage, std::vector<AuditEvent::Body> bodies) {
     add_text(text, ":", value, value.size());
   }
   if (authorization_ || !annotations_.empty()) text += '}';
-  auditor_->add({std::move(text), std::move(bodies), class_, decision_.omits_managed_fields}, payer_);
+  auditor_->add({std::move(text), std::move(bodies), class_, decision_.omits_managed_fields, updates_lease_},
+                payer_);
 }
 
 }  // namespace coxswain::registry

@@ -44,6 +44,7 @@ class AuditRecord {
   const Clock& clock_;
   const AuditDecision decision_;
   const bool has_object_;
+  const bool updates_lease_;
   const std::string payer_;
   std::mutex mutex_;
   // mutex_ guards all fields below.

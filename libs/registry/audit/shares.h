@@ -16,15 +16,19 @@ class AuditShares {
  public:
   explicit AuditShares(std::uint64_t total_bytes) : total_bytes_(static_cast<double>(total_bytes)) {}
 
-  // Returns false if the event does not fit into what is left of the shares.
-  bool take(const std::string& user, std::size_t bytes, std::int64_t now_ms) {
+  // Returns false if the event does not fit into what is left of the shares. A user has a second share for
+  // updates of Leases, so that leader election does not use up the first one.
+  bool take(const std::string& user, std::size_t bytes, std::int64_t now_ms, bool updates_lease = false) {
     const auto now = static_cast<double>(now_ms);
     if (users_.size() >= next_sweep_) {
-      std::erase_if(users_, [now](const auto& entry) { return entry.second <= now; });
+      std::erase_if(users_, [now](const auto& entry) {
+        return std::max(entry.second.leases, entry.second.rest) <= now;
+      });
       next_sweep_ = 2 * users_.size() + kFewestSwept;
     }
     const double part = static_cast<double>(bytes) / total_bytes_;
-    if (!spend(users_[user], 32 * part, now)) return false;
+    User& own = users_[user];
+    if (!spend(updates_lease ? own.leases : own.rest, 32 * part, now)) return false;
     if (user.starts_with("system:node:")) return spend(nodes_, 4 * part, now);
     return !user.starts_with("system:serviceaccount:") || spend(accounts_, 4 * part, now);
   }
@@ -42,7 +46,10 @@ class AuditShares {
 
   const double total_bytes_;
   // Each share is stored as the time at which it will be whole again.
-  TextMap<double> users_;
+  struct User {
+    double leases = 0, rest = 0;
+  };
+  TextMap<User> users_;
   double nodes_ = 0, accounts_ = 0;
   std::size_t next_sweep_ = kFewestSwept;
 };
