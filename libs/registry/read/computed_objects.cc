@@ -45,7 +45,8 @@ void respond_computed_list(const CallPtr& call, const ComputedKind& kind, std::s
                   wants_table(*call) ? "rows" : "items");
   for (std::size_t i = 0; i < count; ++i) {
     json::Value object = object_at(i);
-    if (!object.is_null() && !list.add(in_wanted_shape(*call, kind, std::move(object))))
+    if (object.is_null()) continue;
+    if (!list.add(as_list_item(kind.resource, in_wanted_shape(*call, kind, std::move(object)))))
       return respond_status(call, no_room());
   }
   respond_raw(call, list.finish());

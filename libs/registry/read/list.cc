@@ -115,15 +115,13 @@ void respond_raw_list(const CallPtr& call, Page page) {
   response.body.push_back(http::Chunk::of(
       "{\"kind\":\"" + std::string(call->resource->list_kind) + "\",\"apiVersion\":\"" +
       api_version(*call->resource) + "\",\"metadata\":" + json::write(list_metadata(page)) + ",\"items\":["));
-  // The part that as_list_item() removes. encode() writes it first.
-  const std::string type = "{\"kind\":\"" + std::string(call->resource->kind) + "\",\"apiVersion\":\"" +
-                           api_version(*call->resource) + "\",";
+  const std::string omitted = omitted_start_of_items(*call->resource);
   for (std::size_t i = 0; i < page.entries.size(); ++i) {
     prefetch_ahead(page.entries, i);
     response.body.push_back(http::Chunk::literal(i == 0 ? "{" : ",{"));
     store::EntryPtr& entry = page.entries[i];
-    const bool omits_type = !call->resource->custom && entry->value.starts_with(type);
-    const std::string_view bytes = entry->value.substr(omits_type ? type.size() : 1);
+    const std::string_view bytes =
+        entry->value.substr(entry->value.starts_with(omitted) ? omitted.size() : 1);
     response.body.push_back(http::Chunk{std::move(entry), bytes});
   }
   response.body.push_back(http::Chunk::literal("]}\n"));

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "libs/api/yaml/yaml.h"
+#include "libs/registry/documents/stored_object.h"
 
 namespace coxswain::registry {
 namespace {
@@ -24,6 +25,11 @@ json::Value as_list_item(const api::schema::Resource& resource, json::Value obje
   if (resource.custom || object.get_string("kind") != resource.kind) return object;
   for (const char* field : {"kind", "apiVersion"}) object.erase(field);
   return object;
+}
+
+std::string omitted_start_of_items(const api::schema::Resource& resource) {
+  if (resource.custom) return "{";
+  return "{\"kind\":\"" + std::string(resource.kind) + "\",\"apiVersion\":\"" + api_version(resource) + "\",";
 }
 
 ListWriter::ListWriter(http::Exchange& exchange, const Output& output, const json::Value& head,

@@ -19,6 +19,8 @@ namespace coxswain::registry {
 // As in Kubernetes, the items of a list have no kind and apiVersion, unless they are custom objects or
 // metadata.
 json::Value as_list_item(const api::schema::Resource& resource, json::Value object);
+// The same rule for objects that are not parsed: the beginning of a stored object that "{" replaces.
+std::string omitted_start_of_items(const api::schema::Resource& resource);
 
 class ListWriter {
  public:
