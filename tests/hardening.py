@@ -4,16 +4,17 @@ import contextlib
 import os
 import pathlib
 import re
+import subprocess
 
 from checks import check
 
 NUMBERS = {"CHOWN": 0, "DAC_OVERRIDE": 1, "DAC_READ_SEARCH": 2, "FOWNER": 3, "FSETID": 4, "KILL": 5, "NET_BIND_SERVICE": 10, "NET_ADMIN": 12,
-           "NET_RAW": 13, "SYS_MODULE": 16, "SYS_CHROOT": 18, "SYS_PTRACE": 19, "SYS_ADMIN": 21, "SYS_RESOURCE": 24}
+           "NET_RAW": 13, "SYS_MODULE": 16, "SYS_CHROOT": 18, "SYS_PTRACE": 19, "SYS_ADMIN": 21, "SYS_RESOURCE": 24, "WAKE_ALARM": 35}
 KEPT_BY_ALL = "DAC_OVERRIDE DAC_READ_SEARCH"
 KEPT = {"api-server": "FOWNER NET_BIND_SERVICE", "scheduler": "", "controller-manager": "", "cloud-controller-manager": "", "coxswain-dns": "",
         "coxswain-ingress": "NET_BIND_SERVICE", "kube-proxy": "NET_ADMIN NET_BIND_SERVICE", "coxctl": "",  # coxctl node renew --forever
         "kubelet": "CHOWN FOWNER FSETID KILL NET_ADMIN NET_BIND_SERVICE NET_RAW SYS_ADMIN SYS_CHROOT SYS_MODULE SYS_PTRACE SYS_RESOURCE"}
-CONFINED = ("coxswain-dns", "coxswain-ingress")
+CONFINED = ("coxswain-dns", "coxswain-ingress", "scheduler", "controller-manager", "cloud-controller-manager")
 # This matches a PEM key, a JWT and a join token.
 CREDENTIAL = re.compile(rb"PRIVATE KEY|eyJ[\w-]+\.eyJ|\b[a-z0-9]{6}\.[a-z0-9]{16}\b")
 # The name of an Event, such as worker.17f3a9c51e2d8b60, looks like a join token.
@@ -24,10 +25,14 @@ def status_of(folder):
     return dict(re.findall(r"^(\w+):[ \t]*(.*)$", pathlib.Path(folder, "status").read_text(), re.M))
 
 
-def check_capabilities(name, pid):
+def copier_of(pid):
+    return int(subprocess.check_output(["pgrep", "-P", str(pid), "-x", "kubeconfig-copy"]))
+
+
+def check_capabilities(name, pid, more=""):
     is_copier = status_of(f"/proc/{pid}")["Name"] == "kubeconfig-copy"  # the child of a confined daemon
     is_confined = name in CONFINED and not is_copier
-    kept = KEPT_BY_ALL if is_copier else KEPT[name] if is_confined else f"{KEPT_BY_ALL} {KEPT[name]}"
+    kept = KEPT_BY_ALL if is_copier else f"{'WAKE_ALARM' if is_confined else KEPT_BY_ALL} {KEPT[name]} {more}"
     wanted = sum(1 << NUMBERS[word] for word in kept.split()) & int(status_of("/proc/self")["CapBnd"], 16)
     for thread in pathlib.Path(f"/proc/{pid}/task").iterdir():
         with contextlib.suppress(FileNotFoundError, ProcessLookupError):  # the thread has ended

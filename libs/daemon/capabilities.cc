@@ -61,6 +61,18 @@ bool become_user(uid_t id) {
          ::syscall(SYS_capset, &header, halves) == 0;  // setresuid() has cleared the effective set
 }
 
+// A user other than root keeps only its ambient capabilities when it executes a program.
+void make_ambient(const Capabilities& kept) {
+  __user_cap_header_struct header{_LINUX_CAPABILITY_VERSION_3, 0};
+  __user_cap_data_struct halves[2] = {};
+  if (::syscall(SYS_capget, &header, halves) != 0) return;
+  for (auto& half : halves) half.inheritable = half.permitted;
+  ::syscall(SYS_capset, &header, halves);
+  // This fails for a capability that the daemon never had.
+  for (const int number : kept)
+    ::prctl(PR_CAP_AMBIENT, PR_CAP_AMBIENT_RAISE, static_cast<unsigned long>(number), 0UL, 0UL);
+}
+
 }  // namespace
 
 void keep_only_capabilities(const Capabilities& needed) {
@@ -77,14 +89,19 @@ void leave_root(const Capabilities& needed) {
   // Linux limits threads and epoll watches per user. A pod that knew the id could use up those of the daemon.
   std::random_device random;
   const uid_t id = std::uniform_int_distribution<uid_t>(kFirstFreeId, kLastFreeId)(random);
-  // A user namespace often has only 65536 ids.
-  if (!become_user(id) && !become_user(kNobody)) {
+  // A user namespace often has only 65536 ids. After restart_process(), the daemon has its id already.
+  if (::geteuid() == 0 && !become_user(id) && !become_user(kNobody)) {
     log_warning("cannot give up root: start this program as another user, or with CAP_SETUID and CAP_SETGID",
                 {{"error", std::strerror(errno)}});
     return keep_only_capabilities(needed);
   }
-  keep_exactly(needed);
-  // Root in a pod with hostPID can assume the same id. It must not be able to trace the daemon then.
+  // Root in a pod with hostPID can assume the same id. It must not be able to trace the daemon then. A
+  // restart undoes PR_SET_DUMPABLE for a moment, so the daemon also keeps a harmless capability that
+  // containers lack.
+  Capabilities kept = needed;
+  kept.push_back(CAP_WAKE_ALARM);
+  keep_exactly(kept);
+  make_ambient(kept);
   ::prctl(PR_SET_DUMPABLE, 0UL, 0UL, 0UL, 0UL);
 }
 

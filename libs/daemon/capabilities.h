@@ -16,7 +16,8 @@ using Capabilities = std::vector<int>;  // such as {CAP_NET_ADMIN}
 void keep_only_capabilities(const Capabilities& needed);
 
 // Like keep_only_capabilities(), but root also becomes a user who has no account and owns no file, and keeps
-// only `needed` (decision 0079). If the kernel refuses the new user, it logs a warning and remains root.
+// only `needed` and CAP_WAKE_ALARM, also across restart_process() (decision 0079). If the kernel refuses the
+// new user, it logs a warning and remains root.
 void leave_root(const Capabilities& needed);
 
 }  // namespace coxswain

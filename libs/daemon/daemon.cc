@@ -1,5 +1,6 @@
 #include "libs/daemon/daemon.h"
 
+#include <fcntl.h>
 #include <malloc.h>
 #include <pthread.h>
 #include <sys/prctl.h>
@@ -10,6 +11,7 @@
 #include <csignal>
 #include <cstdio>
 #include <cstdlib>
+#include <cstring>
 #include <ctime>
 #include <memory>
 #include <thread>
@@ -21,6 +23,7 @@
 #include "libs/common/log/log.h"
 #include "libs/common/metrics/metrics.h"
 #include "libs/daemon/health.h"
+#include "libs/daemon/kept_descriptors.h"
 
 namespace coxswain {
 namespace {
@@ -98,6 +101,7 @@ int run_daemon(const DaemonOptions& options, const std::function<Result<void>(Da
   if (has_privileged_port(options.healthz_bind_address)) needed.push_back(CAP_NET_BIND_SERVICE);
   HealthSockets sockets = bind_health_sockets(options.healthz_bind_address);
   if (options.leaves_root) {
+    for (const auto& [place, listener] : sockets) keep_across_restart(place, listener);
     leave_root(needed);
   } else {
     keep_only_capabilities(needed);
@@ -131,7 +135,9 @@ void restart_process() {
   // The descriptors are marked close-on-exec instead of being closed now. Other threads still use them, and
   // could otherwise write to a descriptor number that has been reused.
   close_range(3, ~0U, CLOSE_RANGE_CLOEXEC);
+  for (const auto& [name, number] : kept_descriptors()) fcntl(number, F_SETFD, 0);
   execv("/proc/self/exe", arguments.data());
+  log_error("cannot restart: allow all users to execute this program", {{"error", std::strerror(errno)}});
   _exit(1);
 }
 

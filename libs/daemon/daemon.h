@@ -81,7 +81,7 @@ int run_daemon(const DaemonOptions& options, const std::function<Result<void>(Da
 
 // Re-executes this process, with the same arguments and process id. A daemon that has lost its lease uses
 // this to stop all work at once and become a candidate again, without a supervisor. Closes every descriptor
-// above stderr.
+// above stderr, except for those of kept_descriptors.h.
 [[noreturn]] void restart_process();
 
 // Blocks until a stop is requested.

@@ -15,6 +15,7 @@
 #include "libs/common/base/strings.h"
 #include "libs/common/log/log.h"
 #include "libs/common/metrics/metrics.h"
+#include "libs/daemon/kept_descriptors.h"
 #include "libs/daemon/systemd.h"
 #include "libs/http/server.h"
 
@@ -142,10 +143,14 @@ Result<std::shared_ptr<void>> serve_place(Daemon& daemon, const std::string& pla
 
 HealthSockets bind_health_sockets(const std::string& places) {
   HealthSockets out;
+  const std::map<std::string, int> kept = kept_descriptors();
   for (const std::string& place : split(places, ',')) {
-    if (!place.starts_with(kUnix)) continue;
-    if (auto listener = bind_socket(place.substr(kUnix.size())); listener.ok())
+    if (!place.starts_with(kUnix) || out.contains(place)) continue;
+    if (kept.contains(place)) {
+      out[place] = Descriptor(kept.at(place));
+    } else if (auto listener = bind_socket(place.substr(kUnix.size())); listener.ok()) {
       out[place] = *std::move(listener);
+    }
   }
   return out;
 }

@@ -17,6 +17,7 @@ using HealthSockets = std::map<std::string, Descriptor>;  // by place, such as "
 
 // Binds the unix sockets among `places`, and starts no thread. So a daemon can call it before it gives up the
 // right to write their folders. A socket that fails is left out; HealthServer tries it again and reports it.
+// A socket that was kept across restart_process() is used again.
 HealthSockets bind_health_sockets(const std::string& places);
 
 // When a daemon tells systemd's watchdog that it is alive. coxswain-supervisor makes the same distinction.

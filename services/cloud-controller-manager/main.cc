@@ -3,6 +3,7 @@
 #include <string>
 #include <vector>
 
+#include "libs/client/confined.h"
 #include "libs/client/connect.h"
 #include "libs/client/daemon_flags.h"
 #include "libs/client/elected.h"
@@ -90,5 +91,6 @@ int main(int argc, char** argv) {
       .capture_default_str();
   client::add_leader_election_flags(line, options.election);
   if (const auto exit_code = line.parse(argc, argv)) return *exit_code;
-  return run_daemon(options.daemon, [&](Daemon& daemon) { return run(options, daemon); });
+  return client::run_confined_daemon(options.daemon, options.server.kubeconfig,
+                                     [&](Daemon& daemon) { return run(options, daemon); });
 }

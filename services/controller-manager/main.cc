@@ -1,3 +1,4 @@
+#include "libs/client/confined.h"
 #include "libs/common/base/strings.h"
 #include "libs/common/flags/command_line.h"
 #include "services/controller-manager/manager.h"
@@ -46,8 +47,11 @@ int main(int argc, char** argv) {
   options.settings.node_monitor_grace_ms = duration("--node-monitor-grace-period", grace);
   options.settings.node_monitor_period_ms = duration("--node-monitor-period", period);
   options.settings.namespace_deletion_delay_ms = duration("--namespace-deletion-delay", delay);
-  return coxswain::run_daemon(daemon_options, [&](coxswain::Daemon& daemon) -> coxswain::Result<void> {
+  const auto body = [&](coxswain::Daemon& daemon) -> coxswain::Result<void> {
     if (!bad.empty()) return coxswain::make_error(coxswain::ErrorCode::kInvalidArgument, bad);
     return coxswain::controllers::run_manager(daemon, options);
-  });
+  };
+  return coxswain::client::run_confined_daemon(
+      daemon_options, options.server.kubeconfig, body,
+      {&options.settings.signing_certificate_file, &options.settings.signing_key_file});
 }

@@ -52,9 +52,8 @@ Result<std::unique_ptr<dns::Server>> open_server(const Options& options, const d
                              dns::name_servers(read_file(options.resolv_conf).value_or("")), clients);
 }
 
-Result<void> run(const Options& options, const std::string& kubeconfig, Daemon& daemon, dns::Names& names,
-                 dns::Server& server) {
-  COX_ASSIGN_OR_RETURN(auto api, client::ApiClient::from_kubeconfig(kubeconfig, "coxswain-dns",
+Result<void> run(const Options& options, Daemon& daemon, dns::Names& names, dns::Server& server) {
+  COX_ASSIGN_OR_RETURN(auto api, client::ApiClient::from_kubeconfig(options.server.kubeconfig, "coxswain-dns",
                                                                     {.servers = options.server.api_servers}));
   client::InformerSet informers(*api);
   informers.get<api::RoutedService>().add_handler([&names](const client::Change<api::RoutedService>& change) {
@@ -113,8 +112,8 @@ int main(int argc, char** argv) {
   dns::Names names(options.domain);
   const auto server = open_server(options, names);
   return client::run_confined_daemon(options.daemon, options.server.kubeconfig,
-                                     [&](Daemon& daemon, const std::string& kubeconfig) -> Result<void> {
+                                     [&](Daemon& daemon) -> Result<void> {
                                        if (!server.ok()) return server.error();
-                                       return run(options, kubeconfig, daemon, names, **server);
+                                       return run(options, daemon, names, **server);
                                      });
 }

@@ -24,14 +24,15 @@ struct Options {
       .name = kName, .healthz_bind_address = "127.0.0.1:10253", .capabilities = {CAP_NET_BIND_SERVICE}};
 };
 
-Result<void> run(const Options& options, const std::string& kubeconfig, Daemon& daemon) {
+Result<void> run(const Options& options, Daemon& daemon) {
   ingress::Settings settings = options.settings;
   settings.guard.pods = Ipv4Range::parse(options.cluster_cidr);
   settings.guard.reserved_ports = {options.reserved_ports.begin(), options.reserved_ports.end()};
   if (settings.guard.pods.length == 0)
     return make_error(ErrorCode::kInvalidArgument, "--cluster-cidr takes an IPv4 network like 10.244.0.0/16");
-  COX_ASSIGN_OR_RETURN(const auto api, client::ApiClient::from_kubeconfig(
-                                           kubeconfig, kName, {.servers = options.server.api_servers}));
+  COX_ASSIGN_OR_RETURN(const auto api,
+                       client::ApiClient::from_kubeconfig(options.server.kubeconfig, kName,
+                                                          {.servers = options.server.api_servers}));
   COX_ASSIGN_OR_RETURN(const auto server,
                        ingress::Server::make(static_cast<std::size_t>(options.most_connections)));
   client::EventRecorder events(*api, kName, settings.node_name);
@@ -75,7 +76,6 @@ int main(int argc, char** argv) {
       .delimiter(',')
       .capture_default_str();
   if (const auto exit_code = line.parse(argc, argv)) return *exit_code;
-  return client::run_confined_daemon(
-      options.daemon, options.server.kubeconfig,
-      [&](Daemon& daemon, const std::string& kubeconfig) { return run(options, kubeconfig, daemon); });
+  return client::run_confined_daemon(options.daemon, options.server.kubeconfig,
+                                     [&](Daemon& daemon) { return run(options, daemon); });
 }

@@ -20,6 +20,7 @@ HERE = pathlib.Path(__file__).resolve().parent
 ROOT = HERE.parents[1]
 sys.path.insert(0, str(HERE.parent))
 from checks import check, run_tests, wait_until  # noqa: E402
+from hardening import copier_of  # noqa: E402
 
 DAEMONS = ("api-server", "scheduler", "controller-manager", "kubelet", "kube-proxy", "coxswain-dns", "cloud-controller-manager", "coxswain-ingress")
 
@@ -155,6 +156,7 @@ def resident_pages(pid):
 def test_the_idle_control_plane_is_small(dev):
     """These are the goals of docs/benchmarks.md, with an Ingress, a claim, a job, an autoscaler and a load balancer."""
     pids = [dev.pids()[name].split()[0] for name in ("api-server", "scheduler", "controller-manager", "cloud-controller-manager")]
+    pids += [copier_of(pid) for pid in pids[1:]]
 
     def processor_seconds():
         utime, stime = 13, 14

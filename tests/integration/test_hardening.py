@@ -1,12 +1,14 @@
 #!/usr/bin/env python3
 """The capabilities, ports and files of the daemons, and the checks of the CIS benchmark that docs/cis.md assigns to this file."""
 import contextlib
+import itertools
 import re
+import shutil
 import signal
 
 from backends import *
-from hardening import CONFINED, check_capabilities, check_no_secret_is_passed, check_open_ports, check_private, key_files, listeners, status_of
-from test_daemons import arguments, node_name
+from hardening import CONFINED, check_capabilities, check_no_secret_is_passed, check_open_ports, check_private, copier_of, key_files, listeners, status_of
+from test_daemons import arguments, health_over_socket, node_name
 
 HEALTH_PORTS = {"scheduler": 10259, "controller-manager": 10257, "cloud-controller-manager": 10258, "kubelet": 10248, "kube-proxy": 10256,
                 "coxswain-dns": 10254, "coxswain-ingress": 10253}
@@ -109,10 +111,6 @@ def test_the_store_goes_first_at_the_disk(s):
     equal(set(classes.splitlines()), {"realtime: prio 7"}, "the I/O classes of all threads")
 
 
-def copier_of(pid):
-    return int(subprocess.check_output(["pgrep", "-P", str(pid), "-x", "kubeconfig-copy"]))
-
-
 def has_ended(pid):
     try:
         return status_of(f"/proc/{pid}")["State"].startswith("Z")
@@ -124,7 +122,7 @@ def has_ended(pid):
 def test_confined_daemons_reach_no_keys_and_end_with_their_copiers(s):
     start_in_own_network(s)
     s.home.chmod(0o755)
-    for name, victim in zip(CONFINED, ("daemon", "copier")):
+    for name, victim in zip(CONFINED, itertools.cycle(("daemon", "copier"))):
         with running(s, ["setpriv", "--groups=0", *command_of(s, name)]) as pid:
             wait_until("it runs", 30, lambda: get(HEALTH_PORTS[name], "/healthz") == 200)
             check_capabilities(name, pid)
@@ -151,6 +149,50 @@ def test_a_confined_daemon_gets_a_renewed_kubeconfig(s):
         (s.data / "new").write_text(text.replace("  user:\n", f"  user:\n    client-certificate: {files}.crt\n    client-key: {files}.key\n"))
         (s.data / "new").replace(config)
         wait_until("it creates its class", 30, lambda: s.call("GET", "/apis/networking.k8s.io/v1/ingressclasses").json()["items"])
+
+
+@starts_itself
+def test_a_confined_daemon_that_loses_its_lease_leads_again_with_renewed_files(s):
+    def lease():
+        return s.call("GET", path).json()["spec"]
+
+    def issuer():
+        certificate = base64.b64decode(s.call("GET", request).json()["status"]["certificate"])
+        return subprocess.check_output(["openssl", "x509", "-noout", "-issuer"], input=certificate)
+
+    start_in_own_network(s)
+    name, path = "controller-manager", "/apis/coordination.k8s.io/v1/namespaces/kube-system/leases/kube-controller-manager"
+    merge, config = {"Content-Type": "application/merge-patch+json"}, s.data / f"kubeconfig/{name}.conf"
+    program, ca, key = (s.home / file for file in (name, "ca.crt", "ca.key"))  # only root can enter this folder
+    for source, target in ((command_of(s, name)[0], program), (s.data / "pki/ca.crt", ca), (s.data / "pki/signing.key", key)):
+        shutil.copy(source, target)
+    flags = ["--healthz-bind-address", f"127.0.0.1:81,unix:{s.home}/health", "--cluster-signing-cert-file", ca, "--cluster-signing-key-file", key,
+             "--leader-elect-lease-duration=2s", "--leader-elect-renew-deadline=1s", "--leader-elect-retry-period=100ms"]
+    with running(s, [program, *command_of(s, name)[1:], *flags]) as pid:
+        identity = wait_until("it leads", 30, lambda: lease()["holderIdentity"])
+        copier, user_id = copier_of(pid), status_of(f"/proc/{pid}")["Uid"]
+        for restarts in (1, 2):
+            s.call("PATCH", path, {"spec": {"holderIdentity": "other", "leaseDurationSeconds": 1}}, merge)
+            wait_until("it leads again", 30, lambda: s.log.read_text().count("leadership lost") >= restarts and lease()["holderIdentity"] == identity)
+        check_capabilities(name, pid, "NET_BIND_SERVICE")
+        equal((copier_of(pid), status_of(f"/proc/{pid}")["Uid"]), (copier, user_id), "its copier and its user")
+        equal((health_over_socket(s.home / "health"), get(81, "/healthz")), ((200, "ok"), 200), "its health")
+
+        subprocess.run(["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-subj", "/CN=renewed",
+                        "-keyout", key, "-out", ca], check=True, capture_output=True)
+        pem = subprocess.check_output(["openssl", "req", "-new", "-key", key, "-subj", "/CN=jane"])
+        valid = config.read_text()
+        config.write_text(re.sub(r" *client-.*\n", "", valid))
+        wait_until("it uses the new kubeconfig", 30, lambda: "Unauthorized" in s.log.read_text())
+        config.write_text(valid)
+        requests = "/apis/certificates.k8s.io/v1/certificatesigningrequests"
+        request = f"{requests}/jane"
+        created(s, requests, {"metadata": {"name": "jane"}, "spec": {"request": base64.b64encode(pem).decode(), "usages": ["client auth"],
+                                                                     "signerName": "kubernetes.io/kube-apiserver-client"}})
+        s.call("PATCH", f"{request}/approval", {"status": {"conditions": [{"type": "Approved", "status": "True"}]}}, merge)
+        check(b"renewed" in wait_until("it signs", 30, issuer), "it signs with the new CA")
+        os.kill(copier, signal.SIGKILL)
+        wait_until("it still ends with its copier", 20, lambda: has_ended(pid))
 
 
 def cis_checks(s, pids):
