@@ -1,5 +1,5 @@
-// One user lists all ConfigMaps on many connections, while another user gets one of them and renews a Lease.
-// Prints the latencies in milliseconds as JSON. security_goals.py creates the users and objects.
+// One user lists all ConfigMaps on many connections, while another user gets one of them and a node renews
+// its Lease. Prints the latencies in milliseconds as JSON. security_goals.py creates the users and objects.
 #include <sched.h>
 #include <sys/epoll.h>
 #include <unistd.h>
@@ -115,7 +115,7 @@ std::string get_map() { return prepare("GET", "/api/v1/namespaces/default/config
 
 std::string renew_lease() {
   return prepare(
-      "PATCH", "/apis/coordination.k8s.io/v1/namespaces/default/leases/bench",
+      "PATCH", "/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases/bench",
       R"({"spec":{"holderIdentity":")" + std::to_string(Time::now().time_since_epoch().count()) + "\"}}",
       "application/merge-patch+json");
 }
@@ -161,13 +161,14 @@ struct Phase {
 }  // namespace
 
 int main(int argc, char** argv) {
-  std::string greedy_config, other_config;
+  std::string greedy_config, other_config, node_config;
   Lists lists;
   int ms = 1'500, cycles = 1;
   bool is_remote = false;
   coxswain::CommandLine line("fairness_bench measures how much the lists of one user delay another user");
   line.add_option("--greedy", greedy_config, "Kubeconfig of the user who lists").required();
   line.add_option("--other", other_config, "Kubeconfig of the other user").required();
+  line.add_option("--node", node_config, "Kubeconfig of the node \"bench\"").required();
   line.add_option("--path", lists.path, "Path and query of the list").capture_default_str();
   line.add_option("--connections", lists.connections, "Number of connections that list").positive();
   line.add_option("--ms", ms, "Duration of each phase: idle, onset of the lists, and busy").positive();
@@ -177,13 +178,14 @@ int main(int argc, char** argv) {
   line.add_flag("--idle-priority", is_remote, "Read the lists only when a processor is idle");
   if (const auto exit_code = line.parse(argc, argv)) return *exit_code;
   std::signal(SIGPIPE, SIG_IGN);
-  const Target greedy = target_of(greedy_config), other = target_of(other_config);
+  const Target greedy = target_of(greedy_config), other = target_of(other_config),
+               node = target_of(node_config);
   const Target flooder = target_of(greedy_config);
   constexpr unsigned char kHttp2[] = {2, 'h', '2'};
   if (lists.uses_http2) SSL_CTX_set_alpn_protos(flooder.context, kHttp2, sizeof(kHttp2));
   // The phases alternate, so that other work on the machine disturbs all of them alike.
   Phase idle, onset, busy;
-  ProbeConnections probes{Connection(other), Connection(other), Connection(greedy)};
+  ProbeConnections probes{Connection(other), Connection(node), Connection(greedy)};
   double flood_ms = 0;
   for (int cycle = 0; cycle < cycles; ++cycle) {
     // The server needs this time to notice that the previous flood has left.

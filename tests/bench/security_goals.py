@@ -21,9 +21,9 @@ import subprocess
 
 from api_goals import CORE, TURN, Bench, interval_of_median, named
 from processes import Server, check
-from backends import user
+from backends import issue, user
 
-LEASES = "/apis/coordination.k8s.io/v1/namespaces/default/leases"
+LEASES = "/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases"
 
 
 def run(options, program, *arguments):
@@ -85,37 +85,41 @@ def handshakes(options):
             yield f"a {kind} with one request, us of CPU time", (b.cpu_seconds() - before) / count * 1e6, ""
 
 
-def add_other_user(b):
-    """Returns the kubeconfig of a second user, who has a Lease."""
-    b.create(LEASES, named("bench"))
-    user(b.server, "bob", {"apiGroups": ["*"], "verbs": ["get", "patch"], "resources": ["configmaps", "leases"]})
-    for suffix in ("crt", "key"):  # user() leaves these files in a folder of their own
-        next(b.server.home.glob(f"*/{suffix}")).rename(b.server.data / f"pki/bob.{suffix}")
-    kubeconfig = b.server.home / "bob.conf"
-    kubeconfig.write_text(b.kubeconfig.read_text().replace("/jane.", "/bob."))
+def kubeconfig_of(b, name, subject):
+    for file in issue(b.server, subject, ca="client-ca"):
+        file.rename(b.server.data / f"pki/{name}.{file.name}")
+    kubeconfig = b.server.home / f"{name}.conf"
+    kubeconfig.write_text(b.kubeconfig.read_text().replace("/jane.", f"/{name}."))
     return kubeconfig
+
+
+def add_other_clients(b):
+    """Returns the flags for a second user, and for a node that has a Lease."""
+    b.create(LEASES, named("bench"))
+    user(b.server, "bob", {"apiGroups": [""], "verbs": ["get"], "resources": ["configmaps"]})
+    return ["--other", kubeconfig_of(b, "bob", "/CN=bob"), "--node", kubeconfig_of(b, "node", "/O=system:nodes/CN=system:node:bench")]
 
 
 def check_fairness(result, phase):
     """A server without fairness delays both users alike, and so does a busy machine. So this compares the two users."""
     busy = result[phase]
-    check(busy["get"]["failed"] == busy["lease"]["failed"] == 0, f"no request of the other user fails: {result}")
+    check(busy["get"]["failed"] == busy["lease"]["failed"] == 0, f"no request of the other user or the node fails: {result}")
     list_ms = result["ms"] * 1_000 / max(result["listed"], 1_000)  # the mean time of a list on 1,000 connections
     check(busy["get"]["p50"] < max(list_ms / 5, 30),  # a fast machine delays neither user
           f"the other user does not wait behind the lists: {result}")
-    check(busy["lease"]["max"] < 4_000, f"a leader renews its Lease before its deadline: {result}")
+    check(busy["lease"]["max"] < 4_000, f"a node renews its Lease in time: {result}")
 
 
 def fairness(options):
     with started(options) as b:
-        other = add_other_user(b)
+        others = add_other_clients(b)
         b.seconds(500 if options.quick else 5_000, "POST", f"{CORE}/configmaps", named("m-@", data={"payload": "x" * 1024}))
         pages = ["--path", "/api/v1/configmaps?limit=500"]
         like_go = ["--http2", "--accept", "application/vnd.kubernetes.protobuf"]
         floods = (("pages of 500", pages), ("protobuf pages over HTTP/2", pages + like_go),
                   ("lists of 5,000", []), ("protobuf lists over HTTP/2", like_go))
         for lists, flags in floods[:2] if options.quick else floods:
-            result = run(options, "fairness_bench", "--greedy", b.kubeconfig, "--other", other, *flags,
+            result = run(options, "fairness_bench", "--greedy", b.kubeconfig, *others, *flags,
                          *(["--ms", 500] if options.quick else ["--cycles", 5, "--idle-priority"]))
             if options.quick:
                 check_fairness(result, "onset")
@@ -128,7 +132,7 @@ def fairness(options):
             yield f"GET {during}, p99 as a factor", busy["get"]["p99"] / idle["get"]["p99"], "at most 2"
             yield f"GET {during}, p99 of the onset as a factor", result["onset"]["get"]["p99"] / idle["get"]["p99"], "at most 2"
             yield f"GET of the listing user {during}, p50 in ms", busy["greedy_get"]["p50"], ""
-            yield f"the slowest renewal of a Lease {during}, ms", max(busy["lease"]["max"], result["onset"]["lease"]["max"]), "at most 2000"
+            yield f"the slowest renewal of a node's Lease {during}, ms", max(busy["lease"]["max"], result["onset"]["lease"]["max"]), "at most 2000"
             yield f"{lists} that were completed, per second", result["listed"] / result["ms"] * 1000, ""
 
 
