@@ -62,10 +62,12 @@ bool wait_until(std::int64_t seconds, const std::function<bool()>& done) {
   return true;
 }
 
-Result<std::string> ask_socket(const std::string& socket, const char* method, const std::string& target) {
+Result<std::string> ask_socket(const std::string& socket, const char* method, const std::string& target,
+                               std::int64_t timeout_ms) {
   COX_ASSIGN_OR_RETURN(const auto client,
                        http::make_client({.base_url = "http://localhost", .unix_socket = socket}));
-  COX_ASSIGN_OR_RETURN(http::ClientResponse answer, client->send({.method = method, .target = target}));
+  COX_ASSIGN_OR_RETURN(http::ClientResponse answer,
+                       client->send({.method = method, .target = target, .timeout_ms = timeout_ms}));
   if (answer.status < 400) return std::move(answer.body);
   return make_error(answer.status == 404 ? ErrorCode::kNotFound : ErrorCode::kIo,
                     std::string(trim(answer.body)));
@@ -84,6 +86,13 @@ bool can_listen_at(const std::string& ip, std::uint16_t port) {
 
 bool a_kubelet_runs() { return !can_listen_at("0.0.0.0", 10250); }
 
+std::string node_resolv_conf() {
+  // Pods cannot reach the stub resolver of systemd-resolved.
+  const std::string own = "/etc/resolv.conf", resolved = "/run/systemd/resolve/resolv.conf";
+  const bool has_stub = read_file(own).value_or("").find("127.0.0.53") != std::string::npos;
+  return has_stub && read_file(resolved).ok() ? resolved : own;
+}
+
 Result<NodeMachine> find_node_machine() {
   NodeMachine out;
   std::error_code unknown;
@@ -95,12 +104,7 @@ Result<NodeMachine> find_node_machine() {
                                                   " is missing or does not start: copy all programs of "
                                                   "build/bin, and install tools/dev/packages-runtime.txt");
   }
-  // Pods cannot reach the stub resolver of systemd-resolved.
-  const std::string resolved = "/run/systemd/resolve/resolv.conf";
-  out.resolv_conf = "/etc/resolv.conf";
-  if (read_file(out.resolv_conf).value_or("").find("127.0.0.53") != std::string::npos &&
-      read_file(resolved).ok())
-    out.resolv_conf = resolved;
+  out.resolv_conf = node_resolv_conf();
   return out;
 }
 

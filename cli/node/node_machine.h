@@ -16,11 +16,13 @@ inline constexpr const char* kNodeMarker = "/.coxswain-node";
 bool wait_until(std::int64_t seconds, const std::function<bool()>& done);
 
 // The body of a successful answer over a unix socket. kNotFound: 404.
-Result<std::string> ask_socket(const std::string& socket, const char* method, const std::string& target);
+Result<std::string> ask_socket(const std::string& socket, const char* method, const std::string& target,
+                               std::int64_t timeout_ms = 30'000);
 
 bool can_listen_at(const std::string& ip, std::uint16_t port);
 bool a_kubelet_runs();  // true if the kubelet's port is in use
 
+std::string node_resolv_conf();           // the path of the file with the DNS servers for pods
 Result<NodeMachine> find_node_machine();  // fails when a program is missing
 
 // Creates the folder, or checks that it belongs to a node and that no other user can change it. The folder is

@@ -14,7 +14,6 @@ namespace {
 constexpr std::size_t kLongestNodeName = 52;
 // The data directory contains Unix sockets, whose paths must be short.
 constexpr std::size_t kLongestDataDir = 80;
-constexpr const char* kPodRange = "10.244.0.0/16";
 constexpr const char* kNameServer = "10.96.0.10";
 
 Error wrong_option(std::string message) {

@@ -10,6 +10,8 @@
 
 namespace coxswain::cli {
 
+inline constexpr const char* kPodRange = "10.244.0.0/16";
+
 struct ServerUrl {
   std::string host;
   std::uint16_t port = 443;

@@ -16,6 +16,7 @@
 #include "libs/common/files/whole_file.h"
 #include "libs/common/pki/authorities.h"
 #include "libs/common/pki/openssl_parts.h"
+#include "libs/common/pki/validity.h"
 
 namespace coxswain::pki {
 namespace {
@@ -285,24 +286,30 @@ Result<KeyPair> ensure_certificate(const std::string& dir, const std::string& na
   return paths;
 }
 
-static Result<std::int64_t> certificate_time(const std::string& path,
-                                             const ASN1_TIME* (*field)(const X509*)) {
-  COX_ASSIGN_OR_RETURN(const std::string text, read_file(path));
-  const Certificate certificate = parse_certificate(text);
-  std::tm time{};
-  if (certificate == nullptr || ASN1_TIME_to_tm(field(certificate.get()), &time) != 1) {
+std::optional<Validity> validity_of(const std::string& pem) {
+  const Certificate certificate = parse_certificate(pem);
+  std::tm start{}, end{};
+  if (certificate == nullptr || ASN1_TIME_to_tm(X509_get0_notBefore(certificate.get()), &start) != 1 ||
+      ASN1_TIME_to_tm(X509_get0_notAfter(certificate.get()), &end) != 1) {
     ERR_clear_error();
-    return make_error(ErrorCode::kCorruption, path + " is not a certificate");
+    return std::nullopt;
   }
-  return static_cast<std::int64_t>(::timegm(&time)) * 1000;
+  return Validity{std::int64_t{::timegm(&start)} * 1000, std::int64_t{::timegm(&end)} * 1000};
+}
+
+static Result<std::int64_t> certificate_time(const std::string& path, std::int64_t Validity::*field) {
+  COX_ASSIGN_OR_RETURN(const std::string text, read_file(path));
+  const std::optional<Validity> validity = validity_of(text);
+  if (!validity) return make_error(ErrorCode::kCorruption, path + " is not a certificate");
+  return *validity.*field;
 }
 
 Result<std::int64_t> certificate_start_unix_ms(const std::string& path) {
-  return certificate_time(path, X509_get0_notBefore);
+  return certificate_time(path, &Validity::start_unix_ms);
 }
 
 Result<std::int64_t> certificate_end_unix_ms(const std::string& path) {
-  return certificate_time(path, X509_get0_notAfter);
+  return certificate_time(path, &Validity::end_unix_ms);
 }
 
 }  // namespace coxswain::pki
