@@ -21,7 +21,7 @@ from checks import Failure, check, run_tests, wait_until  # noqa: E402
 
 HOME, LIB = "/var/lib/coxswain", "/usr/lib/coxswain"
 SANDBOXED = ("api-server", "scheduler", "controller-manager", "cloud-controller-manager", "kube-proxy", "coxswain-dns", "coxswain-ingress")
-SHORT_TESTS = ("test_install", "test_up$", "test_sandboxes", "test_upgrade$", "test_rollback$", "test_removal")
+SHORT_TESTS = ("test_install", "test_up$", "test_sandboxes", "test_doctor", "test_upgrade$", "test_rollback$", "test_removal")
 APT = "apt-get -y -o Dpkg::Use-Pty=0 --no-install-recommends"
 GUESTBOOK = "192.0.2.10:30080/cgi-bin/guestbook"
 # A coxctl that marks the copies of the store that it has restored or read as too new for other releases.
@@ -61,7 +61,7 @@ class Machine:
 
     def sh(self, script, code=0, user="root"):
         return run("nsenter", "--all", "--target", self.pid, "env", "-i", "PATH=/usr/sbin:/usr/bin:/sbin:/bin", "DEBIAN_FRONTEND=noninteractive",
-                   "runuser", "-u", user, "--", "bash", "-ec", script, code=code)
+                   "HOME=/root", *([] if user == "root" else ["runuser", "-u", user, "--"]), "bash", "-ec", script, code=code)
 
     def write(self, path, text):
         file = self.root / path.lstrip("/")
@@ -132,6 +132,14 @@ def test_sandboxes(m):
             check(m.sh(f"{inside} true; {inside} {attack} &>/dev/null || echo refused") == "refused\n", f"{name} may not {attack}")
         m.sh(f"systemd-analyze security --threshold=35 {unit(name)}")
     check(not m.sh("systemd-analyze verify /run/systemd/system/coxswain-* /etc/systemd/system/coxswain.service --man=no"), "the units are valid")
+
+
+def test_doctor(m):
+    wait_until("it finds no problem", 30, lambda: m.sh("sudo coxctl doctor", user="user"), 1)
+    m.sh("systemctl stop coxswain-scheduler")
+    said = m.sh("coxctl doctor", code=1)
+    check("scheduler" in said, said)
+    m.sh(re.search(r"`sudo (coxctl cluster up)`", said).group(1) + "; coxctl doctor --machine")
 
 
 def test_daemons_are_restarted(m):
