@@ -8,6 +8,7 @@
 #include "libs/common/json/members.h"
 #include "libs/registry/audit/auditor.h"
 #include "libs/registry/request/fairness.h"
+#include "libs/registry/request/recent_access.h"
 #include "libs/registry/request/respond.h"
 
 namespace coxswain::registry {
@@ -104,9 +105,8 @@ void handle_audit_search(const CallPtr& call) {
   if (limit < 1 || limit > kMostFoundEvents)
     return respond_status(
         call, api::bad_request("limit must be a number from 1 to " + std::to_string(kMostFoundEvents)));
-  if (!call->core.workers.submit(Lane::kOrdinary, call->payer,
-                                 [call, limit] { search_audit_log(call, static_cast<std::size_t>(limit)); }))
-    respond_status(call, too_many_waiting());
+  continue_on_worker(call, Lane::kOrdinary,
+                     [call, limit] { search_audit_log(call, static_cast<std::size_t>(limit)); });
 }
 
 }  // namespace coxswain::registry

@@ -16,6 +16,7 @@
 #include "libs/registry/custom/published_schema.h"
 #include "libs/registry/flow/flow_control.h"
 #include "libs/registry/request/fairness.h"
+#include "libs/registry/request/recent_access.h"
 #include "libs/registry/request/respond.h"
 #include "libs/registry/request/signing_key_wait.h"
 #include "libs/registry/sealing/sealed_store.h"
@@ -337,11 +338,7 @@ bool handle_openapi(const CallPtr& call, std::string_view path) {
     respond_document(call, openapi_v2_document(*call, protobuf),
                      protobuf ? api::openapi::kGnosticContentType : "application/json");
   };
-  call->on_worker = true;
-  if (!call->core.workers.submit(lane_of(*call), call->payer, answer)) {
-    call->on_worker = false;
-    respond_status(call, too_many_waiting());
-  }
+  continue_on_worker(call, lane_of(*call), answer);
   return true;
 }
 

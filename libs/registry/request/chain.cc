@@ -65,18 +65,15 @@ void report_lack_of_memory(const CallPtr& call, Call::Handler go_on) {
   }
 }
 
-void with_recent_access(const CallPtr& call, Call::Handler go_on) {
-  if (has_recent_access(*call)) return go_on(call);
-  authorize_again(call, [call, go_on](const api::ApiResult<void>& passed) {
-    if (passed.ok()) return go_on(call);
-    respond_status(call, passed.error());
-  });
+void check_after_wait(const CallPtr& call, Call::Handler go_on) {
+  if (has_recent_access(*call)) return go_on(call);  // the usual case allocates nothing
+  with_recent_access(call, [call, go_on] { go_on(call); });
 }
 
 // Only a request that has waited for a worker pays for another look at the clock.
-void with_recent_access_on_worker(const CallPtr& call, Call::Handler go_on) {
+void check_after_wait_for_worker(const CallPtr& call, Call::Handler go_on) {
   if (!call->on_worker) return go_on(call);
-  with_recent_access(call, go_on);
+  check_after_wait(call, go_on);
 }
 
 // If a step for the headers needs a decision from the authorization webhook, calls the webhook and then
@@ -93,19 +90,19 @@ void only_for_resources(const CallPtr& call, Call::Handler go_on) {
 }
 
 constexpr BodyStep kBodySteps[] = {
-    when_seated,                   // priority.h
-    ask_authorization_webhook,     // webhook_reviews.h
-    with_recent_access,            // above
-    only_for_resources,            // above
-    when_fresh,                    // freshness.h
-    when_related,                  // authorization.h
-    with_current_definition,       // definition.h
-    at_once<open_web_socket>,      // web_socket.h
-    take_turn,                     // fairness.h
-    with_recent_access_on_worker,  // above
-    at_once<unpack_body>,          // body.h
-    report_lack_of_memory,         // above
-    admit_request,                 // admit_request.h
+    when_seated,                  // priority.h
+    ask_authorization_webhook,    // webhook_reviews.h
+    check_after_wait,             // above
+    only_for_resources,           // above
+    when_fresh,                   // freshness.h
+    when_related,                 // authorization.h
+    with_current_definition,      // definition.h
+    at_once<open_web_socket>,     // web_socket.h
+    take_turn,                    // fairness.h
+    check_after_wait_for_worker,  // above
+    at_once<unpack_body>,         // body.h
+    report_lack_of_memory,        // above
+    admit_request,                // admit_request.h
 };
 
 template <std::size_t kFirst>

@@ -286,16 +286,18 @@ TEST_CASE("the cost of a request is estimated from the stored objects and the re
   }
 }
 
-TEST_CASE("a request that has waited for a worker needs a credential that is still valid") {
-  // An I/O thread parses the small body, and its write then moves to a worker.
-  const std::size_t padding = GENERATE(0, 100'000);
-  const auto [wait_ms, status] = GENERATE(std::pair(2'000, 201), std::pair(20'000, 401));
+// Sends a request with a token that is valid for 10 s, and lets it wait for the only worker. Each admission
+// takes `admission_ms`. Returns the status of the response.
+int status_after_waiting(http::Request request, std::int64_t wait_ms, std::int64_t admission_ms = 0) {
   Guarded server;
-  ManualClock clock;
+  static ManualClock clock;  // a plugin is a plain function
+  static std::int64_t each_admission_ms;
+  each_admission_ms = admission_ms;
   Options options = without_roles();
   options.clock = &clock;
   options.workers = 1;
   options.admission.push_back({.name = "", .validate = [](AdmissionView& view, const Operation&) {
+                                 if (view.is_on_worker()) clock.advance_ms(each_admission_ms);
                                  if (!view.is_on_worker()) view.continue_on_worker();
                                  return std::string();
                                }});
@@ -311,11 +313,8 @@ TEST_CASE("a request that has waited for a worker needs a credential that is sti
   core.bootstrapped = true;
   std::promise<void> go_on;
   core.workers.submit(Lane::kOrdinary, "other", [wait = go_on.get_future().share()] { wait.wait(); });
-  // A dry run is answered without the store's thread, which outlives `core`.
-  const auto exchange = std::make_shared<LocalExchange>(
-      make_request("POST", "/api/v1/namespaces/default/configmaps?dryRun=All",
-                   R"({"metadata":{"name":"a"}})" + std::string(padding, ' ')));
-  exchange->mutable_request().headers.emplace_back("Authorization", "Bearer abcdef.0123456789abcdef");
+  request.headers.emplace_back("Authorization", "Bearer abcdef.0123456789abcdef");
+  const auto exchange = std::make_shared<LocalExchange>(std::move(request));
   const auto call = std::make_shared<Call>(core);
   CHECK(pass_head(*call, exchange->request()).ok());
   call->exchange = exchange;
@@ -324,7 +323,29 @@ TEST_CASE("a request that has waited for a worker needs a credential that is sti
   go_on.set_value();
   CHECK(exchange->wait_done());
   core.workers.stop();
-  CHECK(exchange->status() == status);
+  return exchange->status();
+}
+
+// Writes are dry runs, which are answered without the store's thread. That thread outlives the Core.
+TEST_CASE("a request that has waited for a worker needs a credential that is still valid") {
+  const std::string maps = "/api/v1/namespaces/default/configmaps?dryRun=All",
+                    body = R"({"metadata":{"name":"a"}})";
+  const std::pair<http::Request, int> cases[] = {
+      {make_request("POST", maps, body), 201},  // an I/O thread parses it, and its write moves to a worker
+      {make_request("POST", maps, body + std::string(100'000, ' ')), 201},
+      {make_request("POST", "/api/v1/namespaces/default/serviceaccounts/missing/token", "{}"), 404}};
+  for (const auto& [request, status] : cases) {
+    CAPTURE(request.path, request.body.size());
+    CHECK(status_after_waiting(request, 2'000) == status);
+    CHECK(status_after_waiting(request, 20'000) == 401);
+  }
+}
+
+TEST_CASE("the deletion of a collection ends with the credential") {
+  const http::Request request =
+      make_request("DELETE", "/apis/rbac.authorization.k8s.io/v1/clusterroles?dryRun=All&limit=3", "");
+  CHECK(status_after_waiting(request, 0, 2'000) == 200);
+  CHECK(status_after_waiting(request, 0, 20'000) == 401);
 }
 
 TEST_CASE("leases, node status and administrators have a lane of their own") {

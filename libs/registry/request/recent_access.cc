@@ -6,6 +6,7 @@
 #include "libs/registry/audit/record.h"
 #include "libs/registry/request/authorization.h"
 #include "libs/registry/request/identity.h"
+#include "libs/registry/request/respond.h"
 #include "libs/registry/request/webhook_reviews.h"
 
 namespace coxswain::registry {
@@ -45,6 +46,22 @@ void authorize_again(const CallPtr& call, Authorized done) {
       call->audit->mark_refused("the permission was not confirmed after a wait");
     done(passed);
   });
+}
+
+void with_recent_access(const CallPtr& call, std::function<void()> go_on) {
+  if (has_recent_access(*call)) return go_on();
+  authorize_again(call, [call, go_on = std::move(go_on)](const api::ApiResult<void>& passed) {
+    if (passed.ok()) return go_on();
+    respond_status(call, passed.error());
+  });
+}
+
+void continue_on_worker(const CallPtr& call, Lane lane, std::function<void()> task) {
+  const auto checked = [call, task = std::move(task)] {
+    call->on_worker = true;
+    with_recent_access(call, task);
+  };
+  if (!call->core.workers.submit(lane, call->payer, checked)) respond_status(call, too_many_waiting());
 }
 
 CallPtr probe_of(const Call& call) {

@@ -7,6 +7,7 @@
 #include <functional>
 
 #include "libs/registry/request/call.h"
+#include "libs/registry/request/fairness.h"
 
 namespace coxswain::registry {
 
@@ -23,6 +24,13 @@ bool has_recent_access(const Call& call);
 // worker, the relation of a node is left to when_related().
 using Authorized = std::function<void(const api::ApiResult<void>&)>;
 void authorize_again(const CallPtr& call, Authorized done);
+
+// Calls `go_on` if the request has recent access or passes authorize_again(). Otherwise it sends the refusal.
+void with_recent_access(const CallPtr& call, std::function<void()> go_on);
+
+// For a handler that always needs a worker: queues `task`, and checks the access after the wait. If the
+// user's queue is full, it sends a refusal.
+void continue_on_worker(const CallPtr& call, Lane lane, std::function<void()> task);
 
 // The parts of authorize_again() that watches need, too. A probe is a copy of the request without its user,
 // and without the webhook's earlier answers.

@@ -7,6 +7,7 @@
 #include "libs/registry/documents/selection.h"
 #include "libs/registry/read/computed_objects.h"
 #include "libs/registry/request/fairness.h"
+#include "libs/registry/request/recent_access.h"
 #include "libs/registry/request/respond.h"
 #include "libs/registry/usage/node_report.h"
 
@@ -129,9 +130,8 @@ void answer_with_metrics(const CallPtr& call) {
                         [&](std::size_t i) { return metrics_object(*call, (*objects)[i]); });
 }
 
-void continue_on_worker(const CallPtr& call, Call::Handler step) {
-  if (!call->core.workers.submit(lane_of(*call), call->payer, [call, step] { step(call); }))
-    respond_status(call, too_many_waiting());
+void queue_metrics_step(const CallPtr& call, Call::Handler step) {
+  continue_on_worker(call, lane_of(*call), [call, step] { step(call); });
 }
 
 // The request continues when all kubelets have answered, or when it times out. It holds its slot while any
@@ -143,7 +143,7 @@ struct MetricsWaiter {
     contain("request for metrics", [this] { go_on(); });
   }
   void go_on() {
-    if (!has_gone_on.exchange(true)) continue_on_worker(std::exchange(call, nullptr), answer_with_metrics);
+    if (!has_gone_on.exchange(true)) queue_metrics_step(std::exchange(call, nullptr), answer_with_metrics);
   }
   CallPtr call;
   const UserPlaces::Place place;
@@ -166,7 +166,7 @@ void wait_for_kubelets(const CallPtr& call) {
   });
 }
 
-void handle_metrics(const CallPtr& call) { continue_on_worker(call, wait_for_kubelets); }
+void handle_metrics(const CallPtr& call) { queue_metrics_step(call, wait_for_kubelets); }
 
 void handle_metrics_discovery(const CallPtr& call) {
   if (call->request().method != "GET") return respond_status(call, api::page_not_found());

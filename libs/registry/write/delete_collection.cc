@@ -9,6 +9,7 @@
 #include "libs/registry/read/list_writer.h"
 #include "libs/registry/request/conversion.h"
 #include "libs/registry/request/fairness.h"
+#include "libs/registry/request/recent_access.h"
 #include "libs/registry/request/respond.h"
 #include "libs/registry/write/deletion.h"
 #include "libs/registry/write/verbs.h"
@@ -46,6 +47,8 @@ struct Sweep : std::enable_shared_from_this<Sweep> {
 
   void run() {
     while (next < victims.size()) {
+      if (!has_recent_access(*call))
+        return with_recent_access(call, [self = shared_from_this()] { self->run(); });
       met = false;
       run_write(call, deletion_of_next());
       if (!met.exchange(true)) return;

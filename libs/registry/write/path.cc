@@ -144,7 +144,7 @@ struct RunningWrite : std::enable_shared_from_this<RunningWrite> {
     if (has_open_review(*call)) {
       release_shared();  // the webhook may take long
       object_turn.reset();
-      return send_open_review(call, [self = shared_from_this()] { self->run(); });
+      return send_open_review(call, [self = shared_from_this()] { self->resume(); });
     }
     if (call->audit != nullptr && call->info.verb == "create") call->audit->set_name(attempt->operation.name);
     if (call->audit != nullptr && write.dry_run) call->audit->annotate("coxswain.io/dry-run", "true");

@@ -8,6 +8,7 @@
 #include "libs/registry/authorization/node_access.h"
 #include "libs/registry/documents/stored_object.h"
 #include "libs/registry/request/fairness.h"
+#include "libs/registry/request/recent_access.h"
 #include "libs/registry/request/respond.h"
 #include "libs/registry/request/signing_key_wait.h"
 #include "libs/registry/subresources/subresource.h"
@@ -188,8 +189,7 @@ void answer_with_token(const CallPtr& call) {
 
 // A signature takes a millisecond. So users take turns on the workers, and never in the lane of leases.
 void queue_for_signing(const CallPtr& call) {
-  if (!call->core.workers.submit(Lane::kOrdinary, call->payer, [call] { answer_with_token(call); }))
-    respond_status(call, too_many_waiting());
+  continue_on_worker(call, Lane::kOrdinary, [call] { answer_with_token(call); });
 }
 
 void handle(const CallPtr& call) { after_signing_key(call, queue_for_signing); }
