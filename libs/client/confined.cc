@@ -56,11 +56,14 @@ Result<std::string> flatten_kubeconfig(const std::string& path) {
   return kubeconfig::format(config, "coxswain");
 }
 
-// The first original is the kubeconfig.
+// The first original is the kubeconfig. If one of the others is removed later, its copy becomes empty: an
+// administrator who removes a signing key expects that signing stops.
 Result<std::shared_ptr<std::monostate>> write_copies(const std::vector<std::string>& originals,
-                                                     const std::vector<Descriptor>& copies) {
+                                                     const std::vector<Descriptor>& copies, bool is_first) {
   for (std::size_t i = 0; i < originals.size(); ++i) {
-    COX_ASSIGN_OR_RETURN(const std::string text, (i == 0 ? flatten_kubeconfig : read_file)(originals[i]));
+    const Result<std::string> read = (i == 0 ? flatten_kubeconfig : read_file)(originals[i]);
+    if (!read.ok() && (i == 0 || is_first)) return read.error();
+    const std::string text = read.value_or("");
     const int copy = copies[i].get();
     if (::ftruncate(copy, 0) != 0 || ::pwrite(copy, text.data(), text.size(), 0) != std::ssize(text))
       return cannot_copy();
@@ -101,7 +104,8 @@ Result<Copier> start_copier(const std::vector<std::string>& originals) {
     if (!copy) return cannot_copy();
     copier[name_of_copy(i)] = std::move(copy);
   }
-  const auto write = [&] { return write_copies(originals, writable); };
+  bool is_first = true;
+  const auto write = [&] { return write_copies(originals, writable, std::exchange(is_first, false)); };
   // The files that the kubeconfig names are read again once a day, as in make_renewing_client().
   COX_ASSIGN_OR_RETURN(const auto refresher, Refresher::open(originals, write, std::chrono::hours(24)));
   block_stop_signals();  // a signal to the whole process group must not end the child first

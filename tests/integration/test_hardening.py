@@ -191,6 +191,10 @@ def test_a_confined_daemon_that_loses_its_lease_leads_again_with_renewed_files(s
                                                                      "signerName": "kubernetes.io/kube-apiserver-client"}})
         s.call("PATCH", f"{request}/approval", {"status": {"conditions": [{"type": "Approved", "status": "True"}]}}, merge)
         check(b"renewed" in wait_until("it signs", 30, issuer), "it signs with the new CA")
+        key.unlink()
+        wait_until("the copy of a removed key is emptied", 20,
+                   lambda: not any("memfd:" in os.readlink(file) and file.read_text().startswith("-----BEGIN PRIVATE")
+                                   for file in pathlib.Path(f"/proc/{copier}/fd").iterdir()))
         os.kill(copier, signal.SIGKILL)
         wait_until("it still ends with its copier", 20, lambda: has_ended(pid))
 
