@@ -237,6 +237,16 @@ def test_a_reboot_starts_the_same_release(m):
     m.check_release("1.0")
 
 
+def test_without_systemd_the_supervisor_runs_the_daemons(m):
+    m.sh("coxctl cluster down; mv /run/systemd/system /run/systemd/hidden")
+    check("systemd does not run here" in m.sh("coxctl cluster up"), "it says that a reboot starts nothing")
+    for command, version in (("upgrade", "2.0"), ("rollback", "1.0")):
+        m.sh(f"coxctl cluster {command}")
+        check(f"/releases/{version}/" in m.sh(f"readlink /proc/$(cat {HOME}/run/kubelet.pid)/exe"), f"the kubelet runs release {version}")
+    m.sh("coxctl cluster down; mv /run/systemd/hidden /run/systemd/system; coxctl cluster up")
+    m.answers()
+
+
 def test_another_machine_joins_and_is_upgraded(m):
     other = m.other
     other.boot()
