@@ -156,7 +156,8 @@ MachineFacts read_machine(const std::string& data_dir) {
   facts.data_is_readable = !is_forbidden(facts.data_dir);
   if (is_there(facts.data_dir + kNodeMarker))
     facts.start_step = "run `sudo coxctl node join` again, with the same arguments";
-  else if (is_there(kPackagedKubelet) && !is_there(facts.data_dir + "/run/wanted/kubelet"))
+  else if (is_there(facts.data_dir + "/releases") ||
+           (is_there(kPackagedKubelet) && !is_there(facts.data_dir + "/run/wanted/kubelet")))
     facts.start_step = "run `sudo coxctl cluster up`";
   else
     facts.start_step = "run `sudo ./dev up`";
