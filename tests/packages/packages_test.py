@@ -194,7 +194,10 @@ def test_an_interrupted_upgrade_is_continued(m):
     m.sh("setsid coxctl cluster upgrade >/said & until grep -q 'api-server  *ready' /said; do sleep 0.05; done; kill -9 -$!")
     check("The cluster runs release 2.0" in m.sh("coxctl cluster upgrade"), "the second attempt finishes it")
     m.check_release("2.0")
-    m.sh("coxctl cluster rollback")
+    m.sh(f"touch {HOME}/releases/.upgrading")  # as if 2.0 had never started completely
+    m.pretend_installed("2.1")
+    m.sh("coxctl cluster upgrade --force; coxctl cluster rollback")
+    m.check_release("1.0")
 
 
 def test_systemctl_stops_and_starts_all_daemons(m):

@@ -2,7 +2,7 @@
 #
 #   releases/VERSION/             a copy of the installed release
 #   releases/VERSION/last.snap    the store just before the upgrade from this release
-#   releases/VERSION/last.*       the data version at that time, and the number of api-servers during a rollback
+#   releases/VERSION/last.*       the data version at that time, and what a rollback needs to continue after an interruption
 #   releases/current, previous    links to the release that runs, and to the one that a rollback starts
 #   releases/.upgrading           exists until the daemons of an upgrade have started
 #
@@ -56,8 +56,11 @@ release_copy() {
 release_prune() {
   local folder
   for folder in "$RELEASES"/*; do
-    [ -L "$folder" ] || [ "$folder" -ef "$RELEASES/current" ] || [ "$folder" -ef "$RELEASES/previous" ] || rm -rf --one-file-system -- "$folder"
+    [ -L "$folder" ] || [ "$folder" -ef "$RELEASES/current" ] || [ "$folder" -ef "$RELEASES/previous" ] && continue
+    rm -rf --one-file-system -- "$RELEASES/.old"
+    mv "$folder" "$RELEASES/.old" # an interruption must not leave half a release under its name
   done
+  rm -rf --one-file-system -- "$RELEASES/.old"
 }
 
 # release_start [OPTION...]: starts the current release.
@@ -170,9 +173,11 @@ upgrade_start() {
 
 # coxctl cluster upgrade [--check] [--one-way] [--force]
 release_upgrade() {
-  local old
+  local old is_unfinished=no
   release_need_cluster
   old=$(release_folder current)
+  # After an upgrade that has not finished, the release before it is still the one to go back to.
+  [ ! -e "$RELEASES/.upgrading" ] || [ ! -L "$RELEASES/previous" ] || [ "$RELEASES/previous" -ef "$old" ] || is_unfinished=yes
   if [ "${old##*/}" = "$VERSION" ]; then
     if [ -e "$RELEASES/.upgrading" ] && [[ $* != *--check* ]]; then
       upgrade_start
@@ -183,23 +188,23 @@ release_upgrade() {
   fi
   say "From release ${old##*/} to $VERSION:"
   trial_begin
-  if [[ $* != *--force* ]]; then
-    upgrade_check "$old" "$*"
-  elif ! has_own_store || ! trial_snapshot "$old"; then
-    warn "no snapshot of the store could be saved, so a rollback may be impossible"
-  fi
+  [[ $* == *--force* ]] || upgrade_check "$old" "$*"
   if [[ $* == *--check* ]]; then
     say "The upgrade is possible. To start it, run this again without --check."
     return
   fi
   release_copy
-  if [ -f "$TRIAL/store.snap" ]; then
+  trial_begin # a new snapshot, because clients have written during the checks
+  if has_own_store && trial_snapshot "$old"; then
     mv "$TRIAL/store.snap" "$old/last.snap"
     data_version >"$old/last.version" || true
+  elif has_own_store; then
+    [[ $* == *--force* ]] || refuse "no snapshot of the store could be saved (see above). The cluster was not changed."
+    warn "no snapshot of the store could be saved, so a rollback may be impossible"
   fi
   trial_end
+  [ $is_unfinished = yes ] || release_link previous "${old##*/}"
   touch "$RELEASES/.upgrading"
-  release_link previous "${old##*/}"
   release_link current "$VERSION"
   upgrade_start
 }
@@ -219,9 +224,11 @@ rollback_data() {
   [ -s "$1/last.count" ] || { api_server_count >"$1/last.count" && sync "$1/last.count" "$1"; }
   for name in $(api_servers | sort -r); do daemon_stop "$name" || true; done
   mkdir -m 700 "$aside"
+  say "$aside" >>"$1/last.aside" # an interrupted attempt may have moved it already
   for name in $(api_servers | sed 1d) store; do [ ! -e "$COXSWAIN_HOME/$name" ] || mv "$COXSWAIN_HOME/$name" "$aside/"; done
   "$1/bin/coxctl" store snapshot restore "$1/last.snap" --data-dir "$COXSWAIN_HOME" >/dev/null
-  say "The objects are now as they were at $(date -r "$1/last.snap" '+%F %T'). The newer store is kept in $aside"
+  say "The objects are now as they were at $(date -r "$1/last.snap" '+%F %T'). The newer store is kept in:" \
+    "$(paste -sd' ' "$1/last.aside")"
 }
 
 # coxctl cluster rollback [--restore]
@@ -251,8 +258,10 @@ release_rollback() {
     trial_run "$old" || refuse "release ${old##*/} cannot read the present data (see above), so the cluster was not changed. $lossy"
     stage_done
     first_not_ready >/dev/null || one_by_one=yes
+  elif has_own_store && coxctl get namespace default >/dev/null 2>&1; then
+    refuse "the store could not be copied (see above), so the cluster was not changed. Check that its disk has free space"
   else
-    stage_done "skipped: no copy could be made" # an api-server refuses data that is too new for it, and leaves it unchanged
+    stage_done "skipped: no built-in store answers" # an api-server refuses data that is too new for it, and leaves it unchanged
   fi
   rm -f "$RELEASES/.upgrading"
   release_link current "${old##*/}"
