@@ -185,11 +185,20 @@ const ObjectCase kObjectCases[] = {
     {"nodes", "", "",
      "status: {conditions: [{type: Ready, status: 'True'}], nodeInfo: {kubeletVersion: v1.36.4}}"},
     {"nodes", "problem", "silent",
-     "status: {conditions: [{type: Ready, status: Unknown, message: silent}, {type: DiskPressure, status: "
-     "'True'}]}"},
+     "{metadata: {creationTimestamp: OLD}, status: {conditions: [{type: Ready, status: Unknown, message: "
+     "silent}, {type: DiskPressure, status: 'True'}]}}"},
+    {"nodes", "warning", "not ready", "metadata: {creationTimestamp: '1970-01-01T00:59:59Z'}"},
+    {"certificatesigningrequests", "warning", "approve UNUSUAL-NAME`",
+     "metadata: {creationTimestamp: OLD, name: --server=x}"},
+    {"certificatesigningrequests", "warning", "which:   x'. Run 'y\n",
+     "metadata: {creationTimestamp: OLD, name: 'x`. Run `y'}"},
+    {"pods", "problem", "fit on no",
+     "{metadata: {creationTimestamp: OLD}, status: {conditions: [{type: PodScheduled, status: 'False'}]}}"},
+    {"pods", "", "",
+     "{spec: {nodeName: n1}, status: {containerStatuses: [1, {state: 2}, {state: {terminated: 3}}]}}"},
     {"nodes", "problem", "DiskPressure",
      "status: {conditions: [{type: Ready, status: 'True'}, {type: DiskPressure, status: 'True'}]}"},
-    {"nodes", "warning", "uncordon '$(id)'",
+    {"nodes", "warning", "uncordon UNUSUAL-NAME`",
      "{metadata: {name: $(id)}, spec: {unschedulable: true}, status: {conditions: [{type: Ready, status: "
      "'True'}]}}"},
     {"nodes", "warning", "v1.35, but",

@@ -22,6 +22,11 @@ std::string one_line(std::string_view text) {
   return printable_line(line) + (size < text.size() ? "..." : "");
 }
 
+bool is_plain(unsigned char c) {
+  return std::isalnum(c) != 0 ||
+         std::string_view("._-/:=@").find(static_cast<char>(c)) != std::string_view::npos;
+}
+
 std::string labelled(const char* label, const std::string& text) {
   return text.empty() ? "" : label + text + "\n";
 }
@@ -40,6 +45,8 @@ void Findings::add(Severity severity, Finding finding) {
   for (std::string* text :
        {&finding.what, &finding.effect, &finding.next, &finding.subject, &finding.message})
     *text = one_line(*text);
+  // Only the doctor's own suggestions look like commands.
+  for (std::string* text : {&finding.subject, &finding.message}) std::ranges::replace(*text, '`', '\'');
   auto group = std::ranges::find_if(
       groups_, [&](const Group& g) { return g.severity == severity && g.first.what == finding.what; });
   if (group == groups_.end()) {
@@ -95,11 +102,11 @@ json::Value Findings::document(const std::vector<std::string>& checked) const {
       {{"checked", array_of(checked)}, {"findings", std::move(findings)}, {"leftOut", std::move(left_out)}});
 }
 
+std::string plain_name(std::string_view name) {
+  return !name.starts_with('-') && std::ranges::all_of(name, is_plain) ? std::string(name) : "UNUSUAL-NAME";
+}
+
 std::string shell_word(std::string_view word) {
-  const auto is_plain = [](unsigned char c) {
-    return std::isalnum(c) != 0 ||
-           std::string_view("._-/:=").find(static_cast<char>(c)) != std::string_view::npos;
-  };
   if (!word.empty() && std::ranges::all_of(word, is_plain)) return std::string(word);
   std::string out = "'";
   // In fish, a backslash is special even between single quotes.

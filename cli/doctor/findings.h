@@ -60,7 +60,11 @@ class Findings {
   std::map<std::string, std::int64_t> left_out_;  // the number of findings beyond kMostGroups, by check
 };
 
-// Quotes a name if necessary, so that a suggested command is safe to paste into a shell.
+// Returns `name`, or a placeholder if it could be mistaken for an option, a command or a sentence. Users
+// choose the names in objects, so each one must pass this function before it appears in `what` or `next`.
+std::string plain_name(std::string_view name);
+
+// Quotes a path if necessary, so that a suggested command is safe to paste into a shell.
 std::string shell_word(std::string_view word);
 
 }  // namespace coxswain::cli::doctor

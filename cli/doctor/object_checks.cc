@@ -24,7 +24,7 @@ std::int64_t age_ms(const Value& object, const ClusterFacts& facts) {
 // "web -n shop", for a command.
 std::string arguments_for(const Value& object) {
   const std::string ns = meta(object, "namespace");
-  return shell_word(meta(object, "name")) + (ns.empty() ? "" : " -n " + shell_word(ns));
+  return plain_name(meta(object, "name")) + (ns.empty() ? "" : " -n " + plain_name(ns));
 }
 
 std::string describe_command(const std::string& kind, const Value& object) {
@@ -48,9 +48,10 @@ void check_node(const Value& node, const ClusterFacts& facts, Findings& out) {
   const Value ready = condition_of(node, "Ready");
   if (ready.get_string("status") != "True") {
     // The other conditions of such a node are out of date.
-    return out.problem({"Nodes are not ready.",
-                        "They get no new pods, and their pods are evicted after some minutes.",
-                        "Check that the machine is on. " + on_node, name, ready.get_string("message")});
+    const Finding down{"Nodes are not ready.",
+                       "They get no new pods, and their pods are evicted after some minutes.",
+                       "Check that the machine is on. " + on_node, name, ready.get_string("message")};
+    return age_ms(node, facts) < kSettleMs ? out.warning(down) : out.problem(down);
   }
   for (const std::string type : {"DiskPressure", "MemoryPressure", "PIDPressure", "NetworkUnavailable"}) {
     const Value condition = condition_of(node, type);
@@ -63,7 +64,8 @@ void check_node(const Value& node, const ClusterFacts& facts, Findings& out) {
     out.warning({"Nodes are cordoned.", "They get no new pods.",
                  "When their maintenance is over, run `kubectl uncordon " + arguments_for(node) + "`.",
                  name});
-  const std::string own = release_of(node.get_string_path({"status", "nodeInfo", "kubeletVersion"})),
+  const std::string own = plain_name(
+                        release_of(node.get_string_path({"status", "nodeInfo", "kubeletVersion"}))),
                     server = release_of(facts.version);
   if (!own.empty() && !server.empty() && own != server)
     out.warning({"Nodes run Kubernetes " + own + ", but the api-server runs " + server + ".",
@@ -81,9 +83,9 @@ void check_api_service(const Value& service, const ClusterFacts&, Findings& out)
   if (available.get_string("status") != "False") return;
   const std::string backend = client::object_key(service.get_string_path({"spec", "service", "namespace"}),
                                                  service.get_string_path({"spec", "service", "name"}));
-  out.problem({"The APIService " + meta(service, "name") + " is not available.",
+  out.problem({"The APIService " + plain_name(meta(service, "name")) + " is not available.",
                "Requests for its kinds fail, and deleted namespaces may stay in Terminating.",
-               "Repair the pods of the Service " + backend +
+               "Repair the pods of the Service " + plain_name(backend) +
                    ". If you have removed them on purpose, run `coxctl delete apiservice " +
                    arguments_for(service) + "`.",
                "", available.get_string("message")});
@@ -96,7 +98,7 @@ void check_webhooks(const std::string& kind, const Value& configuration, const C
     if (service == facts.services.end() || service->second == ServiceState::kUnknown ||
         service->second == ServiceState::kServes)
       continue;
-    out.problem({"Webhooks need the Service " + service->first +
+    out.problem({"Webhooks need the Service " + plain_name(service->first) +
                      (service->second == ServiceState::kMissing ? ", which does not exist."
                                                                 : ", which has no ready endpoints."),
                  "The api-server refuses all requests that these webhooks match.",
@@ -124,7 +126,7 @@ std::string pods_like(const Value& pod) {
       kind = "Deployment";
       name.resize(name.size() - suffix.size());
     }
-    return "Pods of the " + kind + " " + meta(pod, "namespace") + "/" + name;
+    return "Pods of the " + plain_name(kind) + " " + meta(pod, "namespace") + "/" + plain_name(name);
   }
   return "Pods in the namespace " + meta(pod, "namespace");
 }
@@ -144,12 +146,12 @@ bool check_container(const Value& pod, const Value& container, Findings& out) {
   if (reason == "CrashLoopBackOff" ||
       (ended != nullptr && ended->get_int("exitCode") != 0 && container.get_int("restartCount") > 0)) {
     const Value* last = ended != nullptr ? ended : container.find_path({"lastState", "terminated"});
-    const std::string name = container.get_string("name");
+    const std::string name = plain_name(container.get_string("name"));
     if (last != nullptr && last->get_string("reason") == "OOMKilled")
       return report(" keep running out of memory.",
                     "Raise resources.limits.memory of the container " + name + ".", "");
     return report(" keep crashing.",
-                  "Run `coxctl logs " + arguments_for(pod) + " -c " + shell_word(name) +
+                  "Run `coxctl logs " + arguments_for(pod) + " -c " + name +
                       (ended != nullptr ? "`." : " --previous`."),
                   last == nullptr
                       ? message
@@ -157,12 +159,12 @@ bool check_container(const Value& pod, const Value& container, Findings& out) {
                             std::to_string(last->get_int("exitCode")) + " " + last->get_string("message"));
   }
   if (reason.find("Image") != std::string::npos)
-    return report(" cannot pull the image " + container.get_string("image") + ".",
+    return report(" cannot pull the image " + plain_name(container.get_string("image")) + ".",
                   "Check the name of the image and the pod's imagePullSecrets. " +
                       describe_command("pod", pod) + " shows the answer of the registry.",
                   message);
   if (reason.ends_with("Error"))
-    return report(" cannot start a container (" + reason + ").",
+    return report(" cannot start a container (" + plain_name(reason) + ").",
                   "Correct what the message names. " + describe_command("pod", pod) + " shows more.",
                   message);
   return false;
@@ -172,12 +174,13 @@ void check_unscheduled(const Value& pod, const ClusterFacts& facts, Findings& ou
   const Value scheduled = condition_of(pod, "PodScheduled");
   if (!json::list_at_path(pod, {"spec", "schedulingGates"}).empty()) return;
   if (scheduled.get_string("status") == "False") {
-    out.problem({pods_like(pod) + " fit on no node.", kPodEffect,
-                 "Add or free a node, or change what the pod asks for. " + describe_command("pod", pod) +
-                     " shows its needs.",
-                 meta(pod, "name"), scheduled.get_string("message")});
+    const Finding unfit{pods_like(pod) + " fit on no node.", kPodEffect,
+                        "Add or free a node, or change what the pod asks for. " +
+                            describe_command("pod", pod) + " shows its needs.",
+                        meta(pod, "name"), scheduled.get_string("message")};
+    age_ms(pod, facts) < kSettleMs ? out.warning(unfit) : out.problem(unfit);
   } else if (age_ms(pod, facts) > kSettleMs) {
-    out.problem({"The scheduler \"" + pod.get_string_path({"spec", "schedulerName"}) +
+    out.problem({"The scheduler \"" + plain_name(pod.get_string_path({"spec", "schedulerName"})) +
                      "\" has not looked at new pods.",
                  "They stay Pending.", "Start that scheduler, or correct spec.schedulerName of the pods.",
                  key_text(pod)});
@@ -219,8 +222,9 @@ void check_claim(const Value& claim, const ClusterFacts& facts, Findings& out) {
     const auto mode = facts.binding_modes->find(name);
     if (mode == facts.binding_modes->end())
       return out.problem(
-          {"PersistentVolumeClaims wait for the StorageClass " + name + ", which does not exist.", effect,
-           "Create the claims again with a class that `coxctl get storageclasses` shows.", key_text(claim)});
+          {"PersistentVolumeClaims wait for the StorageClass " + plain_name(name) + ", which does not exist.",
+           effect, "Create the claims again with a class that `coxctl get storageclasses` shows.",
+           key_text(claim)});
     may_wait = mode->second == "WaitForFirstConsumer";
   }
   if (may_wait &&
@@ -237,12 +241,12 @@ void check_signing_request(const Value& request, const ClusterFacts& facts, Find
   const std::string effect = "The nodes or users that have sent them get no certificate.";
   if (condition_of(request, "Approved").is_null())
     out.warning({"CertificateSigningRequests wait for approval.", effect,
-                 "Read " + describe_command("csr", request) +
-                     ". If you trust the request, run `kubectl certificate approve " +
+                 "Read the subject in `kubectl describe csr " + arguments_for(request) +
+                     "`. If the sender may have that identity, run `kubectl certificate approve " +
                      arguments_for(request) + "`.",
                  meta(request, "name")});
   else
-    out.warning({"The signer " + request.get_string_path({"spec", "signerName"}) +
+    out.warning({"The signer " + plain_name(request.get_string_path({"spec", "signerName"})) +
                      " does not sign approved requests.",
                  effect,
                  "Start that signer. The controller-manager signs only with --cluster-signing-key-file.",
@@ -288,12 +292,12 @@ void check_deletion(const Value& object, const client::ResourceInfo& kind, const
   if (!finalizers.empty() && finalizers[0].is_string()) {
     const std::string& finalizer = finalizers[0].as_string();
     const bool is_protection = finalizer.ends_with("-protection") || finalizer == "foregroundDeletion";
-    out.problem({stuck + " because of the finalizer " + finalizer + ".", effect,
+    out.problem({stuck + " because of the finalizer " + plain_name(finalizer) + ".", effect,
                  is_protection ? "Delete the objects that still use them or belong to them. See " +
-                                     describe_command(shell_word(plural), object) + "."
+                                     describe_command(plain_name(plural), object) + "."
                                : "Start the controller of that finalizer. If it is gone for good, remove the "
                                  "finalizer, which skips its clean-up: `kubectl edit " +
-                                     shell_word(plural) + " " + arguments_for(object) + "`.",
+                                     plain_name(plural) + " " + arguments_for(object) + "`.",
                  key_text(object)});
   } else if (plural == "namespaces") {
     std::vector<std::string> reasons;

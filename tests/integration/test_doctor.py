@@ -107,7 +107,7 @@ def test_broken_objects_are_explained(s):
          "Pods of the Deployment default/web cannot pull the image ngnix.\n  which:   web-0, web-1, web-2 and 2 more",
          "2 Insufficient cpu", "the Service default/guard, which does not exist", "The APIService v1.example.com is not available")
     findings = json.loads(doctor(s, "--cluster", "-o", "json", "-n", "kube-system"))["findings"]
-    equal([f["check"] for f in findings], ["leaders", "nodes", "api-services", "webhooks"], "the findings without other namespaces")
+    equal([f["check"] for f in findings], ["leaders", "api-services", "webhooks", "nodes"], "the findings without other namespaces")
 
 
 def test_stuck_deletions_a_wrong_clock_and_a_silent_api(s):
@@ -127,8 +127,8 @@ def test_a_user_with_few_rights_gets_the_checks_of_one_namespace(s):
            subjects=[{"kind": "ServiceAccount", "name": "viewer", "namespace": "default"}])
     create(s, PODS, "big", {"conditions": [{"type": "PodScheduled", "status": "False"}]}, spec={"containers": [{"name": "c", "image": "i"}]})
     token = s.call("POST", "/api/v1/namespaces/default/serviceaccounts/viewer/token", {"spec": {}}).json()["status"]["token"]
-    says(doctor(s, kubeconfig=config_for(f"https://127.0.0.1:{s.port}", f"{{token: {token}}}", s.data / "pki/ca.crt")),
-         "fit on no node", "skipped: You may not read everything.", "Found 1 problem and no warnings")
+    says(doctor(s, code=0, kubeconfig=config_for(f"https://127.0.0.1:{s.port}", f"{{token: {token}}}", s.data / "pki/ca.crt")),
+         "fit on no node", "skipped: You may not read everything.", "Found no problems and 1 warning")
 
 
 def test_each_failure_to_connect_has_its_cause(s):
