@@ -150,7 +150,7 @@ TEST_CASE("the kernel has the security settings of a container") {
   CHECK(node.shell(id, "cd /sys/fs/cgroup; cat pids.max pids/pids.max 2>/dev/null; ulimit -Hu") ==
         "55\n333\n");
   if (std::filesystem::exists("/sys/fs/cgroup/memory"))  // cgroup v1
-    CHECK(node.shell(id, "cat /sys/fs/cgroup/memory/memory.kmem.tcp.limit_in_bytes") == "33554432\n");
+    CHECK(node.shell(id, "cat /sys/fs/cgroup/memory/memory.kmem.tcp.limit_in_bytes") == "4194304\n");
   must(node.runtime->resize(id, {.cpu_shares = 9, .memory_bytes = 64 << 20}));
   CHECK(node.shell(id, "cd /sys/fs/cgroup; cat pids.max pids/pids.max 2>/dev/null") == "55\n");
   const std::string group = "/coxswain/" + spec.sandbox_id + "/pids.max";

@@ -80,7 +80,7 @@ TEST_CASE("with cgroup v1, the sockets of a container have a limit from its star
         .output;
   };
   REQUIRE(node.runtime->start(id).ok());
-  CHECK(limit() == "33554432\n");
+  CHECK(limit() == "4194304\n");
   update_socket_limit(id);
   CHECK(limit() == "67108864\n");
 }

@@ -12,8 +12,9 @@ namespace {
 
 constexpr const char* kMemoryGroups = "/sys/fs/cgroup/memory";
 constexpr const char* kSocketLimit = "/memory.kmem.tcp.limit_in_bytes";
-// The first limit is small, because the kernel does not lower a limit below the usage.
-constexpr int kFirstSocketBytes = 32 << 20;
+// The kernel does not lower a limit below the usage. So the first one is below the memory limit of any
+// container that can start.
+constexpr int kFirstSocketBytes = 4 << 20;
 
 std::string prepared_memory_group(const std::string& id) {
   return kMemoryGroups + possible_groups(id).front();
