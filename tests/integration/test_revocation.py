@@ -92,15 +92,18 @@ def test_a_withheld_body_does_not_preserve_a_permission(s):
     senders = {"kept": (None, {"Impersonate-User": "kept"}), "unbound": (None, {"Impersonate-User": "unbound"}),
                "goes": tuple(as_account(s, "goes").values())}
     waiting = [withhold(method, name, *how) for name, how in senders.items() for method in ("GET", "POST")]
+    waiting.append(withhold("DELETE", "goes", *senders["goes"]))
     s.call("DELETE", "/api/v1/namespaces/default/serviceaccounts/goes")
     s.call("DELETE", f"{RBAC}/namespaces/default/rolebindings/unbound")
     wait_until("the role is gone", 30, lambda: s.call("GET", secrets(), headers={"Impersonate-User": "unbound"}).status == 403, 0.01)
     time.sleep(CHECK_SECONDS)
     for connection in waiting:
         connection.send(b"}")
-    equal([connection.getresponse().status for connection in waiting], [200, 201, 403, 403, 401, 401], "the answers")
+    equal([connection.getresponse().status for connection in waiting], [200, 201, 403, 403, 401, 401, 401], "the answers")
+    changes = s.call("GET", "/audit/v1/events?resource=secrets").json()["items"]
+    check(any(event["verb"] == "deletecollection" for event in changes), "a deletion that may have begun is audited as a change")
     events = s.call("GET", "/audit/v1/events?refused&resource=secrets").json()["items"]
-    equal({event["annotations"]["authorization.k8s.io/decision"] for event in events}, {"forbid"}, "the audited decisions")
+    equal({event["annotations"]["authorization.k8s.io/decision"] for event in events if event["verb"] != "deletecollection"}, {"forbid"}, "the audited decisions")
 
 
 def test_a_queued_list_does_not_preserve_a_permission(s):
