@@ -156,7 +156,7 @@ def test_the_requests_of_one_node_do_not_delay_those_of_another(s):
     check(earlier < 150, f"{earlier} requests of the other node were signed first")
 
 
-def test_a_node_or_a_token_keeps_only_its_newest_requests(s):
+def test_a_node_or_a_token_has_a_limited_number_of_requests(s):
     request = openssl("req", "-new", "-key", s.data / "pki/admin-client.key", "-subj", "/CN=a")
     spec = {"request": base64.b64encode(request).decode(), "signerName": "a.io/b", "usages": ["client auth"]}
     senders = {"node": {"headers": {"Impersonate-User": "system:node:a", "Impersonate-Group": "system:nodes"}}, "token": bearer(s, new_token(s)[0])}
@@ -164,15 +164,15 @@ def test_a_node_or_a_token_keeps_only_its_newest_requests(s):
         connection = s.connect(sender.get("context"))
 
         def ask(suffix):
-            body = {"metadata": {"name": f"{name}-{suffix}", "finalizers": []}, "spec": spec}
+            body = {"metadata": {"name": f"{name}-{suffix}"}, "spec": spec}
             return s.call("POST", REQUESTS, body, sender["headers"], connection=connection).status
 
-        ask("held")
-        s.call("PATCH", f"{REQUESTS}/{name}-held", {"metadata": {"finalizers": ["a.io/b"]}}, MERGE)
-        equal({ask(number) for number in range(502, 0, -1)}, {201}, "the answers")
-        equal(ask(500), 409, "the name of the oldest request")
-    stored = {item["metadata"]["name"] for item in s.call("GET", f"{REQUESTS}?fieldSelector=spec.signerName=a.io/b").json()["items"]}
-    equal(stored ^ {f"{name}-{suffix}" for name in senders for suffix in ("held", *range(1, 501))}, set(), "unexpected or missing requests")
+        most = 500 if name == "node" else 1000
+        equal({ask(number) for number in range(most)}, {201}, "the answers")
+        equal(ask("more"), 403, "one more request")
+        equal(s.call("GET", f"{REQUESTS}/{name}-0").status, 200, "the oldest request, whose name must not become free")
+        s.call("DELETE", f"{REQUESTS}/{name}-1")
+        equal(ask("more"), 201, "a request after a deletion")
 
 
 def test_a_wrong_address_changes_nothing(s):

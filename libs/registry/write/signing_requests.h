@@ -5,8 +5,8 @@
 
 namespace coxswain::registry {
 
-// A step of the write path (path.h): deletes the oldest requests of a requester that is at its limit, in the
-// transaction of its new request. A refusal instead could keep a node from renewing its certificates.
-api::ApiResult<void> drop_old_signing_requests(Attempt& attempt);
+// A step of the write path (path.h): refuses the request of a requester that is at its limit. Deleting its
+// oldest request instead would let it replace a request that an administrator is about to approve.
+api::ApiResult<void> limit_signing_requests(Attempt& attempt);
 
 }  // namespace coxswain::registry

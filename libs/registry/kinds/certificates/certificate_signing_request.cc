@@ -38,12 +38,10 @@ void validate_status(const Context&, const json::Value& old, const json::Value& 
   validate_request_change(RequestPart::kCertificate, old, object, errors);
 }
 
-// Only the limit in write/signing_requests.h selects by the user. It must not delete a request that has a
-// finalizer, which a node or a bootstrap token cannot add.
+// Only the limit in write/signing_requests.h selects by the user.
 void selectable_fields(const json::Value& object, FieldValues& out) {
   out.emplace_back("spec.signerName", spec_of(object).get_string("signerName"));
-  if (list_at_path(object, {"metadata", "finalizers"}).empty())
-    out.emplace_back("spec.username", spec_of(object).get_string("username"));
+  out.emplace_back("spec.username", spec_of(object).get_string("username"));
 }
 
 std::string condition_cell(const json::Value& object) {
