@@ -91,7 +91,8 @@ ApiResult<Operation> decode(const json::Value& source, std::size_t index) {
 
 class Applier {
  public:
-  explicit Applier(json::Value& document) : document_(document) {}
+  Applier(json::Value& document, std::size_t most_copied_bytes)
+      : document_(document), most_copied_bytes_(most_copied_bytes) {}
 
   ApiResult<void> apply(const Operation& operation) {
     if (operation.op == "test") return test(operation);
@@ -228,14 +229,24 @@ class Applier {
     if (source == nullptr) return settle(operation, false);
     // Without this limit, repeated copies could grow the document exponentially.
     copied_bytes_ += json::write(*source).size();
-    if (copied_bytes_ > kMaxPatchCopyBytes) return does_not_apply("the patch copies more than 3 MiB");
+    if (copied_bytes_ > most_copied_bytes_)
+      return does_not_apply("the patch copies more than " + std::to_string(most_copied_bytes_) + " bytes");
     return insert(operation, json::Value(*source));
   }
 
   json::Value& document_;
+  const std::size_t most_copied_bytes_;
   std::size_t copied_bytes_ = 0;
   std::size_t work_ = 0;  // see kMaxPatchWork
 };
+
+// A small patch of a small object runs on an I/O thread, so it must not be able to copy megabytes.
+std::size_t most_copied_bytes(const json::Value& patch, const json::Value& document) {
+  const auto is_copy = [](const json::Value& operation) { return operation.get_string("op") == "copy"; };
+  if (std::ranges::none_of(patch.as_array(), is_copy)) return 0;
+  return std::min(kMaxPatchCopyBytes,
+                  (256 << 10) + 2 * (json::write(patch).size() + json::write(document).size()));
+}
 
 }  // namespace
 
@@ -247,7 +258,7 @@ ApiResult<json::Value> apply_json_patch(const json::Value& patch, json::Value do
                              std::to_string(kMaxPatchOperations) + ", got " +
                              std::to_string(operations.size()));
   }
-  Applier applier(document);
+  Applier applier(document, most_copied_bytes(patch, document));
   for (std::size_t i = 0; i < operations.size(); ++i) {
     COX_ASSIGN_OR_RETURN(const Operation operation, decode(operations[i], i));
     COX_RETURN_IF_ERROR(applier.apply(operation));

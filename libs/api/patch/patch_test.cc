@@ -125,6 +125,17 @@ TEST_CASE("JSON patch is bounded") {
   CHECK(apply_json_patch(doubling, *json::parse(R"({"seed":1})")).error().code >= 413);
 }
 
+TEST_CASE("what a JSON patch may copy depends on the size of the object") {
+  const auto copies = [](std::size_t bytes, int times) {
+    json::Value patch = json::Value::array();
+    for (int i = 0; i < times; ++i) patch.push_back(*json::parse(R"({"op":"copy","from":"/a","path":"/b"})"));
+    return apply_json_patch(patch, json::Value::object({{"a", std::string(bytes, 'x')}})).ok();
+  };
+  CHECK(copies(5'000, 50));
+  CHECK(!copies(5'000, 100));
+  CHECK(copies(1'000'000, 2));
+}
+
 TEST_CASE("a JSON patch may change long lists, but may not shift them repeatedly") {
   json::Value list = json::Value::array();
   for (int i = 0; i < 100'000; ++i) list.push_back(i);
