@@ -18,7 +18,7 @@ api::ApiResult<void> limit_signing_requests(Attempt& attempt) {
   const Result<store::RangeResult> range =
       attempt.call.core.store.range({.prefix = key_prefix(attempt.resource(), ""), .sieve = &sieve});
   if (!range.ok()) return status_of_store_error(range.error());
-  attempt.changes_others = true;  // otherwise concurrent requests would not count each other
+  // Concurrent requests may exceed the limit together. A lock would let one node delay all others.
   const int most = node_of(*operation.user) ? 500 : 1'000;  // many machines may join with one token
   const auto is_own = [&](const store::EntryPtr& entry) {
     return own.selects(attempt.resource(), attempt.strategy(), *entry);
