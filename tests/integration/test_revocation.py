@@ -205,6 +205,18 @@ def test_a_node_cannot_block_deletions_with_its_objects(s):
             equal(s.call("POST", path, {"metadata": {"name": "n", **metadata}, **rest}, NODE).status, status, f"{path} with {metadata}")
 
 
+def test_a_node_cannot_block_deletions_with_its_deleted_volume(s):
+    path, merge = "/api/v1/persistentvolumes", {**NODE, "Content-Type": "application/merge-patch+json"}
+    here = {"matchExpressions": [{"key": "kubernetes.io/hostname", "operator": "In", "values": ["n"]}]}
+    created(s, path, {"metadata": {"name": "v", "finalizers": ["coxswain.io/local-volume"]}, "spec": {
+        "capacity": {"storage": "1Gi"}, "accessModes": ["ReadWriteOnce"], "local": {"path": "/v"},
+        "nodeAffinity": {"required": {"nodeSelectorTerms": [here]}}}})
+    s.call("DELETE", f"{path}/v")
+    owner = {"apiVersion": "v1", "kind": "Namespace", "name": "default", "uid": "a", "blockOwnerDeletion": True}
+    for metadata, status in (({"ownerReferences": [owner]}, 403), ({"finalizers": []}, 200)):
+        equal(s.call("PATCH", f"{path}/v", {"metadata": metadata}, merge).status, status, metadata)
+
+
 def test_the_name_server_of_a_node_cannot_block_deletions(s):
     sender = s.tls(None)
     sender.load_cert_chain(*issue(s, "/O=coxswain:on:n/CN=system:coxswain-dns", ca="client-ca"))

@@ -85,6 +85,10 @@ bool ends_own_volume(const Operation& operation, std::string_view node) {
   const json::Value* before = operation.old->find("spec");
   const json::Value* after = operation.object.find("spec");
   if (before == nullptr || after == nullptr || !(*before == *after)) return false;
+  // As a dependent, the volume could block the deletion of any object.
+  if (json::list_at_path(*operation.old, {"metadata", "ownerReferences"}) !=
+      json::list_at_path(operation.object, {"metadata", "ownerReferences"}))
+    return false;
   const json::Array& terms = json::list_at_path(*before, {"nodeAffinity", "required", "nodeSelectorTerms"});
   if (terms.size() != 1) return false;
   const json::Array& expressions = json::list_at_path(terms.front(), {"matchExpressions"});
@@ -240,7 +244,7 @@ std::string refuse(AdmissionView& view, const Operation& operation) {
     return "can only access CSINode with the same name as the requesting node";
   if (operation.group.empty() && operation.resource == "persistentvolumes" &&
       !ends_own_volume(operation, *node))
-    return self + "can only change deleted persistentvolumes on its own disk, and not their spec";
+    return self + "can only change deleted persistentvolumes on its own disk, and not their spec or owners";
   // Upstream kubelets update claims to report the progress of a volume resize. Coxswain's kubelets do not
   // resize volumes.
   if (operation.group.empty() && operation.resource == "persistentvolumeclaims")
