@@ -206,15 +206,17 @@ def test_a_node_cannot_block_deletions_with_its_objects(s):
 
 
 def test_a_node_cannot_block_deletions_with_its_deleted_volume(s):
-    path, merge = "/api/v1/persistentvolumes", {**NODE, "Content-Type": "application/merge-patch+json"}
+    path = "/api/v1/persistentvolumes"
     here = {"matchExpressions": [{"key": "kubernetes.io/hostname", "operator": "In", "values": ["n"]}]}
     created(s, path, {"metadata": {"name": "v", "finalizers": ["coxswain.io/local-volume"]}, "spec": {
-        "capacity": {"storage": "1Gi"}, "accessModes": ["ReadWriteOnce"], "local": {"path": "/v"},
+        "capacity": {"storage": "1Gi"}, "accessModes": ["ReadWriteOnce"], "csi": {"driver": "local.coxswain.io", "volumeHandle": "v"},
         "nodeAffinity": {"required": {"nodeSelectorTerms": [here]}}}})
     s.call("DELETE", f"{path}/v")
     owner = {"apiVersion": "v1", "kind": "Namespace", "name": "default", "uid": "a", "blockOwnerDeletion": True}
-    for metadata, status in (({"ownerReferences": [owner]}, 403), ({"finalizers": []}, 200)):
-        equal(s.call("PATCH", f"{path}/v", {"metadata": metadata}, merge).status, status, metadata)
+    for metadata, status in (({"ownerReferences": [owner]}, 403), ({"finalizers": ["kubernetes.io/pv-protection"]}, 200)):
+        volume = s.call("GET", f"{path}/v").json()
+        volume["metadata"].update(metadata)
+        equal(s.call("PUT", f"{path}/v", volume, NODE).status, status, metadata)
 
 
 def test_the_name_server_of_a_node_cannot_block_deletions(s):
