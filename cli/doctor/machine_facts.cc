@@ -84,6 +84,14 @@ void read_supervised(MachineFacts& facts) {
   }
 }
 
+// A start that has failed halfway has left no trace of the later daemons.
+void add_missing_daemons(MachineFacts& facts) {
+  if (!is_there(facts.data_dir + "/run/wanted/api-server")) return;
+  for (const char* name : {"controller-manager", "scheduler", "kubelet", "kube-proxy", "coxswain-dns",
+                           "cloud-controller-manager", "coxswain-ingress"})
+    facts.daemons.emplace(name, DaemonFacts{.state = DaemonFacts::State::kStopped});
+}
+
 void read_health(MachineFacts& facts) {
   for (auto& [name, daemon] : facts.daemons) {
     if (daemon.state != DaemonFacts::State::kRunning) continue;
@@ -163,8 +171,8 @@ MachineFacts read_machine(const std::string& data_dir) {
     facts.start_step = "run `sudo ./dev up`";
   for (const std::string& path : files_of_checks())
     if (const Result<std::string> text = read_file(path); text.ok()) facts.files[path] = *text;
-  for (const auto read :
-       {read_units, read_supervised, read_health, read_docker, read_disk, read_network, read_modules})
+  for (const auto read : {read_units, read_supervised, add_missing_daemons, read_health, read_docker,
+                          read_disk, read_network, read_modules})
     read(facts);
   return facts;
 }
