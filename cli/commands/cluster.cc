@@ -55,13 +55,13 @@ std::vector<Command> cluster_life_commands(ClusterOptions& o) {
        .examples =
            "The cluster then starts after each reboot. Run this again after the machine has moved to another "
            "network, or after you have changed a setting.\n\n"
-           "Settings (environment variables; all but COXSWAIN_HOME are remembered):\n"
-           "  COXSWAIN_HOME        the folder for data and keys (default /var/lib/coxswain)\n"
-           "  COXSWAIN_PORT        the port of the api-server (default 6443)\n"
-           "  COXSWAIN_HTTP_PORT   the port for Ingresses (default 80)\n"
-           "  COXSWAIN_HTTPS_PORT  the port for Ingresses with TLS (default 443)\n"
-           "  COXSWAIN_NODE_IP     the address at which other machines reach this one\n"
-           "  COXSWAIN_DOCKER      the socket of Docker (default /var/run/docker.sock)\n\n"
+           "Environment variables, and their defaults. All but the first are remembered:\n"
+           "  COXSWAIN_HOME        folder for all data (/var/lib/coxswain)\n"
+           "  COXSWAIN_PORT        port of the api-server (6443)\n"
+           "  COXSWAIN_HTTP_PORT   port for Ingresses (80)\n"
+           "  COXSWAIN_HTTPS_PORT  port for Ingresses with TLS (443)\n"
+           "  COXSWAIN_NODE_IP     address that other machines use\n"
+           "  COXSWAIN_DOCKER      socket of Docker (/var/run/docker.sock)\n\n"
            "The file api-server.flags in COXSWAIN_HOME can have one --NAME=VALUE for the api-server in each "
            "line.",
        .arguments = {{"--example", &o.example, "Deploy a small guestbook, which other machines can reach"},

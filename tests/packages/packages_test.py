@@ -136,9 +136,9 @@ def test_sandboxes(m):
 
 def test_doctor(m):
     wait_until("it finds no problem", 30, lambda: m.sh("sudo coxctl doctor", user="user"), 1)
-    m.sh("systemctl stop coxswain-scheduler")
+    m.sh(f"systemctl stop coxswain-scheduler coxswain-ingress; rm {HOME}/run/wanted/coxswain-ingress")  # as if it had never started
     said = m.sh("coxctl doctor", code=1)
-    check("scheduler" in said, said)
+    check("coxswain-ingress, scheduler" in said, said)
     m.sh(re.search(r"`sudo (coxctl cluster up)`", said).group(1) + "; coxctl doctor --machine")
 
 

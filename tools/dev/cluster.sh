@@ -173,15 +173,15 @@ daemon_await() {
     if cmp -s "$RUN/$name.started" "$RUN/wanted/$name" && [ "${failures:-0}" -ge 3 ] && [ "$failures" != "$earlier" ]; then
       stage_done "failed"
       daemon_failure "$name" | cut -c1-300 | sed -n 1,8p >&2
-      fail "$name stops right after its start; $(where_is_log "$name")"
+      fail "$name stops right after its start; $(where_is_log "$name"). Remove the cause, then run $SELF up again"
     fi
-    if [ $((SECONDS - began)) -ge 60 ]; then
+    if [ $((SECONDS - began)) -ge 180 ]; then
       stage_done "not ready"
       daemon_log "$name" -n 3 >&2
-      fail "$name was not ready within 60 s; $(where_is_log "$name")"
+      fail "$name was not ready within 3 minutes; $(where_is_log "$name"). To continue, run $SELF up again"
     fi
     show_waiting "$began"
-    sleep 0.05
+    if [ $((SECONDS - began)) -lt 3 ]; then sleep 0.05; else sleep 0.5; fi # on a slow machine, these checks compete with the daemon
   done
 }
 

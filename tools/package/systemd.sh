@@ -152,7 +152,7 @@ daemon_log() {
   fi
 }
 daemon_has_log() { [ -f "$COXSWAIN_HOME/logs/$1.log" ] || [ -n "$(daemon_log "$1" -n 1 2>/dev/null)" ]; }
-where_is_log() { printf 'see: sudo %s%s logs %s' "$GIVEN" "$SELF" "$1"; }
+where_is_log() { printf '"sudo %s%s logs %s" shows its log' "$GIVEN" "$SELF" "$1"; }
 
 daemon_failure() {
   local entry time log exited=98e322203f7a4ed290d09fe03c09fe15 # the id of systemd's message "Main process exited"
