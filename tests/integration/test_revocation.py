@@ -214,9 +214,8 @@ def test_a_node_cannot_block_deletions_with_its_deleted_volume(s):
     s.call("DELETE", f"{path}/v")
     owner = {"apiVersion": "v1", "kind": "Namespace", "name": "default", "uid": "a", "blockOwnerDeletion": True}
     for metadata, status in (({"ownerReferences": [owner]}, 403), ({"finalizers": ["kubernetes.io/pv-protection"]}, 200)):
-        volume = s.call("GET", f"{path}/v").json()
-        volume["metadata"].update(metadata)
-        equal(s.call("PUT", f"{path}/v", volume, NODE).status, status, metadata)
+        answer = s.call("PATCH", f"{path}/v", {"metadata": metadata}, {**NODE, "Content-Type": "application/merge-patch+json"})
+        equal(answer.status, status, answer.body)
 
 
 def test_the_name_server_of_a_node_cannot_block_deletions(s):
