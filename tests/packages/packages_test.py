@@ -240,6 +240,13 @@ def test_a_reboot_starts_the_same_release(m):
     m.check_release("1.0")
 
 
+def test_a_shutdown_does_not_hang(m):
+    m.sh("systemctl poweroff --no-block")
+    m.process.wait(80)  # systemd gives up on a unit after 90 s
+    m.boot()
+    m.answers()
+
+
 def test_without_systemd_the_supervisor_runs_the_daemons(m):
     m.sh("coxctl cluster down; mv /run/systemd/system /run/systemd/hidden")
     check("systemd does not run here" in m.sh("coxctl cluster up"), "it says that a reboot starts nothing")

@@ -170,8 +170,9 @@ boot_unit_install() {
   local is_new=yes
   [ -z "${AT_BOOT:-}" ] || return 0
   [ ! -e "$BOOT_UNIT" ] || is_new=no
-  # With PartOf=, each new attempt of this unit would restart all daemons.
-  boot_unit "$1" 'ExecStop=systemctl stop coxswain-*.socket coxswain-*.service' >"$BOOT_UNIT"
+  # With PartOf=, each new attempt of this unit would restart all daemons. At a shutdown, systemd closes the sockets only after this unit
+  # has stopped, so the unit must not wait for them.
+  boot_unit "$1" "ExecStop=sh -c 'systemctl is-system-running | grep -qx stopping || systemctl stop coxswain-*.socket coxswain-*.service'" >"$BOOT_UNIT"
   [ $is_new = no ] || systemctl --quiet --no-reload enable "${BOOT_UNIT##*/}"
   systemctl daemon-reload
   systemctl start "${BOOT_UNIT##*/}"
