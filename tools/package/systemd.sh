@@ -143,12 +143,17 @@ supervisor_start() {
   [ -n "$COXSWAIN_DOCKER" ] || [ -d "$COXSWAIN_HOME/docker" ] || docker_socket >/dev/null || systemctl start docker.service 2>/dev/null || true
 }
 
+# daemon_journal NAME ARGUMENT...: prints the output of the daemon. If a daemon exits at once, journald may not find out its unit.
+daemon_journal() {
+  journalctl --no-pager --quiet --output cat "_SYSTEMD_UNIT=$(unit_of "$1")" + _UID=0 "SYSLOG_IDENTIFIER=$1" "${@:2}"
+}
+
 # The daemons of extra nodes have log files, because those nodes have no systemd.
 daemon_log() {
   if [[ $1 == */* ]]; then
     tail "${@:2}" "$COXSWAIN_HOME/logs/$1.log"
   else
-    journalctl --no-pager --quiet --output cat --unit "$(unit_of "$1")" "${@:2}"
+    daemon_journal "$1" "${@:2}" + _PID=1 "UNIT=$(unit_of "$1")"
   fi
 }
 daemon_has_log() { [ -f "$COXSWAIN_HOME/logs/$1.log" ] || [ -n "$(daemon_log "$1" -n 1 2>/dev/null)" ]; }
@@ -162,6 +167,7 @@ daemon_failure() {
   [ -n "$time" ] || return 0
   say "$(date -d "@$time" '+%F %T'): $(sed -n 's/^MESSAGE=.*, code=//p' <<<"$entry")"
   log=$(journalctl --boot --lines 80 --output cat "_SYSTEMD_INVOCATION_ID=$(sed -n 's/^INVOCATION_ID=//p' <<<"$entry")")
+  [ -n "$log" ] || log=$(daemon_journal "$1" --boot --lines 5)
   if [[ $log == *' crashed'* ]]; then sed -n '/ crashed/,$p' <<<"$log"; else tail -n 5 <<<"$log"; fi
 }
 
