@@ -121,13 +121,14 @@ first_not_ready() {
   for name in $(daemons) $(extra_nodes); do daemon_ready "$name" >/dev/null 2>&1 || { say "$name" && return; }; done
   return 1
 }
+all_ready() { ! first_not_ready >/dev/null; }
 
 # upgrade_check CURRENT OPTIONS: exits with an error unless the cluster is healthy and this release works with its data.
 upgrade_check() {
   local name needed unchanged='The cluster was not changed.'
   STEPS=4
   stage "the cluster is healthy"
-  ! name=$(first_not_ready) || refuse "$name is not ready. $unchanged Run $SELF up, or add --force if the new release repairs this"
+  wait_for 30 all_ready || ! name=$(first_not_ready) || refuse "$name is not ready. $unchanged Run $SELF up, or add --force if the new release repairs this"
   stage_done
   stage "the disk has enough space"
   # A snapshot and a restored store each take at most the size of the store. The kubelet evicts pods with less than 1 GiB.
@@ -257,7 +258,7 @@ release_rollback() {
   elif has_own_store && trial_snapshot "$writer" && trial_restore "$writer" "$TRIAL/store.snap"; then
     trial_run "$old" || refuse "release ${old##*/} cannot read the present data (see above), so the cluster was not changed. $lossy"
     stage_done
-    first_not_ready >/dev/null || one_by_one=yes
+    ! all_ready || one_by_one=yes
   elif has_own_store && coxctl get namespace default >/dev/null 2>&1; then
     refuse "the store could not be copied (see above), so the cluster was not changed. Check that its disk has free space"
   else
