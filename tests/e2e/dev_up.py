@@ -236,7 +236,7 @@ def test_killed_daemons_come_back_by_themselves(dev):
     check(now["kube-proxy"] == pids["kube-proxy"] and now["kubelet"] != pids["kubelet"], "what ran goes on")
     out = dev.run("status").stdout
     check(re.search(r"^kubelet stopped by itself at \S+Z signal 9", out, re.M), f"how it ended: {out}")
-    check('E crashed program="scheduler" signal="SIGSEGV"' in out and "run_daemon" in out, f"why, and where: {out}")
+    check('E crashed program="scheduler" signal="SIGSEGV"' in out and "coxswain::scheduler::" in out, f"why, and where: {out}")
 
 
 def test_up_says_why_a_daemon_does_not_start_and_starts_it_later(dev):
