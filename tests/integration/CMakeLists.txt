@@ -1,5 +1,7 @@
 # Real processes on loopback, in their own temporary directories. One ctest entry per test file.
-foreach(theme IN ITEMS aggregation attack_classes audit authentication authorities authorization bad_input balancers clients coxctl crash custom_resources daemons disk doctor etcd expiry failover flow_control hardening hostile_objects join limits metrics policies process proxy revocation roles scheduler sealing sealing_groups servers store_accidents store_admin store_bad_blocks store_copies strangers watch webhooks)
+file(GLOB test_files CONFIGURE_DEPENDS test_*.py)
+list(TRANSFORM test_files REPLACE "^.*/test_(.*)\\.py$" "\\1" OUTPUT_VARIABLE themes)
+foreach(theme IN LISTS themes)
   add_test(NAME integration_${theme}
     COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/test_${theme}.py $<TARGET_FILE:api-server>)
   set_tests_properties(integration_${theme} PROPERTIES TIMEOUT 300 LABELS integration SKIP_RETURN_CODE 77)
