@@ -23,7 +23,7 @@ rules:
   - resources: [secrets, pods/exec, pods/attach, pods/portforward, nodes/proxy]
 - level: Metadata
   omitStages: [RequestReceived]
-  nonResourceURLs: [/store/*, /audit/*]
+  nonResourceURLs: [/store/*, /audit/*, /insight/*]
 - level: None
   verbs: [get, list, watch]
 - level: None

@@ -9,6 +9,7 @@
 #include "libs/registry/audit/record.h"
 #include "libs/registry/authorization/node_access.h"
 #include "libs/registry/authorization/node_relations.h"
+#include "libs/registry/insight/serve.h"
 #include "libs/registry/read/list_options.h"
 #include "libs/registry/read/nonresource.h"
 #include "libs/registry/request/fairness.h"
@@ -47,6 +48,9 @@ Permission permission(const Call& call, const UserInfo& user, const Access& acce
   if (is_store_admin_path(access.path) && !(core.options.authorize && core.roles.allows(user, access)))
     return Permission::kRefused;
   if (!core.options.authorize) return Permission::kAllowed;
+  // These endpoints authorize each object that they read (insight/reader.h).
+  if (is_insight_path(access.path) && std::ranges::count(user.groups, "system:authenticated") != 0)
+    return Permission::kAllowed;
   if (is_beyond_controllers(user, access)) return Permission::kRefused;
   const std::optional<std::string_view> node = node_of(user);
   const Permission as_node = node ? node_may(*node, access, selectors) : Permission::kRefused;

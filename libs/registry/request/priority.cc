@@ -7,6 +7,7 @@
 #include "libs/http/chunks.h"
 #include "libs/registry/documents/stored_object.h"
 #include "libs/registry/flow/flow_control.h"
+#include "libs/registry/insight/serve.h"
 #include "libs/registry/request/authorization.h"
 #include "libs/registry/request/deadline.h"
 #include "libs/registry/request/payer.h"
@@ -44,6 +45,7 @@ namespace {
 constexpr std::int64_t kLargeList = 100;  // objects
 
 std::int64_t objects_of(const Call& call) {
+  if (call.handler == handle_insight) return call.core.store.count("/registry/");
   if (call.resource == nullptr || (call.info.verb != "list" && call.info.verb != "deletecollection"))
     return 1;
   const std::int64_t objects = call.core.store.count(key_prefix(*call.resource, call.info.ns));
@@ -164,7 +166,7 @@ void when_seated(const CallPtr& call, Call::Handler go_on) {
   ticket.control = call->core.flow_control;
   const std::int64_t objects = objects_of(*call);
   ticket.request.seats = seats_for(objects);
-  if (objects >= kLargeList && call->info.verb == "list" &&
+  if (objects >= kLargeList && (call->info.verb == "list" || call->handler == handle_insight) &&
       payer_of_request(call->request()).rank != http::Rank::kControlPlane)
     return pace_list(call, go_on);
   take_seats(call, go_on);

@@ -5,6 +5,7 @@
 
 #include "libs/registry/aggregation/extension_server.h"
 #include "libs/registry/custom/definition.h"
+#include "libs/registry/insight/serve.h"
 #include "libs/registry/read/nonresource.h"
 #include "libs/registry/read/verbs.h"
 #include "libs/registry/request/definition.h"
@@ -67,7 +68,10 @@ Call::Handler find_object_handler(const Call& call) {
 
 api::ApiResult<void> find_route(Call& call, const http::Request& head) {
   if (!call.info.is_resource) {
-    if (!route_to_extension(call, head)) call.handler = handle_nonresource;
+    if (is_insight_path(head.path))
+      call.handler = handle_insight;
+    else if (!route_to_extension(call, head))
+      call.handler = handle_nonresource;
     return {};
   }
   if (!call.from_inside && !call.core.bootstrapped)

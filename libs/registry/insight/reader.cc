@@ -1,0 +1,272 @@
+#include "libs/registry/insight/reader.h"
+
+#include <algorithm>
+#include <set>
+
+#include "libs/api/meta/group_version.h"
+#include "libs/common/base/cpu_time.h"
+#include "libs/common/base/strings.h"
+#include "libs/registry/authorization/node_access.h"
+#include "libs/registry/custom/definition.h"
+#include "libs/registry/documents/selection.h"
+#include "libs/registry/documents/stored_managers.h"
+#include "libs/registry/insight/secret_values.h"
+#include "libs/registry/request/authorization.h"
+#include "libs/registry/request/respond.h"
+#include "libs/registry/request/webhook_reviews.h"
+
+namespace coxswain::registry::insight {
+namespace {
+
+// One run of an endpoint holds a worker for at most this much processor time.
+constexpr std::int64_t kMostRunMs = 500;
+
+bool is_stored_version(const Kind& kind) {
+  if (const CustomKind* custom = custom_kind(*kind.resource))
+    return custom == &custom->definition.storage_version() || !custom->definition.storage_version().served;
+  return kind.strategy->to_storage == nullptr &&
+         std::ranges::count(kind.resource->verbs, std::string_view("watch")) != 0;
+}
+
+// A slash would reach the keys of another namespace than the authorized one.
+bool is_key_part(std::string_view text) { return text.find('/') == text.npos; }
+
+Access access_of(std::string_view verb, const Kind& kind, std::string_view ns, std::string_view name) {
+  const api::schema::Resource& resource = *kind.resource;
+  // A RoleBinding must not open a kind that has no namespaces. But a Namespace counts as inside itself.
+  if (!resource.namespaced)
+    ns = resource.group.empty() && resource.plural == "namespaces" && verb != "list" ? name : "";
+  return {.verb = verb, .group = resource.group, .resource = resource.plural, .ns = ns, .name = name};
+}
+
+}  // namespace
+
+std::string name_of_kind(const Kind& kind) {
+  return api::GroupResource{std::string(kind.resource->group), std::string(kind.resource->plural)}
+      .qualified();
+}
+
+json::Value object_of(const store::Entry& entry) {
+  api::ApiResult<json::Value> object = decode_without(entry.value, managed_fields_text(entry.value));
+  return object.ok() ? *std::move(object) : json::Value::object();
+}
+
+json::Value reference_to(const Kind& kind, std::string_view ns, std::string_view name) {
+  json::Value out = json::Value::object({{"apiVersion", api_version(*kind.resource)},
+                                         {"kind", kind.resource->kind},
+                                         {"resource", name_of_kind(kind)}});
+  if (kind.resource->namespaced) out.set("namespace", ns);
+  out.set("name", name);
+  return out;
+}
+
+json::Value reference_to(const Kind& kind, const store::Entry& entry) {
+  const KeyParts key = split_key(entry.key);
+  return reference_to(kind, key.ns, key.name);
+}
+
+Reader::Reader(const Call& call, bool asks_webhook)
+    : call_(call),
+      asks_webhook_(asks_webhook),
+      began_cpu_us_(thread_cpu_us()),
+      next_look_ms_(call.core.clock.now_ms() + kMostRunMs) {
+  for (const Kind& kind : call.catalogue->entries()) {
+    const bool is_known = !kinds_.empty() && kinds_.back()->resource->plural == kind.resource->plural &&
+                          kinds_.back()->resource->group == kind.resource->group;
+    if (kind.resource->served && !is_known && is_stored_version(kind)) kinds_.push_back(&kind);
+  }
+  // A custom kind must not take a name away from a built-in one.
+  std::ranges::stable_partition(kinds_, [](const Kind* kind) { return !kind->resource->custom; });
+}
+
+api::ApiResult<const Kind*> Reader::kind_named(std::string_view name) const {
+  const std::size_t dot = name.find('.');
+  const std::string word = to_lower(name.substr(0, dot));
+  for (const Kind* kind : kinds_) {
+    const api::schema::Resource& resource = *kind->resource;
+    if (dot != name.npos && name.substr(dot + 1) != resource.group) continue;
+    if (word == resource.plural || word == resource.singular || iequals(word, resource.kind) ||
+        std::ranges::count(resource.short_names, word) != 0)
+      return kind;
+  }
+  return api::bad_request("the server stores no kind \"" + std::string(name) +
+                          "\"; `coxctl api-resources` lists the kinds");
+}
+
+const Kind* Reader::kind_of(std::string_view api_version, std::string_view kind) const {
+  const auto [group, version] = api::split_api_version(api_version);
+  for (const Kind* one : kinds_) {
+    if (one->resource->kind == kind && one->resource->group == group) return one;
+  }
+  return nullptr;
+}
+
+const UserInfo& Reader::user() const { return call_.user; }
+
+bool Reader::may(const Access& access) {
+  // The ingress controller may read Secrets only with a selector for their type (request/authorization.cc).
+  if (user().name == "system:coxswain-ingress" && access.resource == "secrets") return false;
+  // Each such question would search the pods of the node.
+  if (const auto node = node_of(user()); node && node_may(*node, access, {}) == Permission::kIfRelated)
+    return false;
+  const bool allowed = registry::may(call_, user(), access);
+  if (!has_open_review(call_)) return allowed;
+  if (asks_webhook_) {
+    is_late_ = true;  // this run will be discarded
+  } else {
+    const std::lock_guard lock(call_.reviews->mutex);
+    call_.reviews->open.clear();
+  }
+  return false;
+}
+
+bool Reader::may(std::string_view verb, const Kind& kind, std::string_view ns, std::string_view name) {
+  return may(access_of(verb, kind, ns, name));
+}
+
+bool Reader::may_read(const Kind& kind, std::string_view ns, std::string_view name) {
+  return may("get", kind, ns, name) || may("list", kind, ns, name);
+}
+
+api::Status Reader::refusal(std::string_view verb, const Kind& kind, std::string_view ns,
+                            std::string_view name) const {
+  return api::forbidden({std::string(kind.resource->group), std::string(kind.resource->plural)},
+                        std::string(name), describe_refusal(user().name, access_of(verb, kind, ns, name)));
+}
+
+api::ApiResult<store::EntryPtr> Reader::get(const Kind& kind, std::string_view ns, std::string_view name) {
+  if (kind.resource->namespaced && ns.empty())
+    return api::bad_request(name_of_kind(kind) + " are in namespaces: name the namespace, too");
+  if (!may_read(kind, ns, name)) return refusal("get", kind, ns, name);
+  if (store::EntryPtr entry = unfiltered_get(kind, ns, name)) return entry;
+  return api::not_found({std::string(kind.resource->group), std::string(kind.resource->plural)},
+                        std::string(name));
+}
+
+store::EntryPtr Reader::unfiltered_get(const Kind& kind, std::string_view ns, std::string_view name) {
+  if (!is_key_part(ns) || !is_key_part(name)) return nullptr;
+  Result<store::EntryPtr> entry = call_.core.store.get(object_key(*kind.resource, ns, name));
+  if (entry.ok()) return without_secret_values(*std::move(entry));
+  if (entry.error().code != ErrorCode::kNotFound) failure_ = status_of_store_error(entry.error());
+  return nullptr;
+}
+
+Entries Reader::unfiltered_list(const Kind& kind, std::string_view ns, const Selection* selection) {
+  if (!is_key_part(ns)) return {};
+  store::RangeRequest range{.prefix = key_prefix(*kind.resource, ns)};
+  const store::Sieve sieve =
+      selection != nullptr ? selection->sieve(*kind.resource, *kind.strategy) : store::Sieve();
+  if (!sieve.wanted.empty() || !sieve.unwanted.empty()) range.sieve = &sieve;
+  const bool is_secret = kind.resource->group.empty() && kind.resource->plural == "secrets";
+  // Secrets are decrypted into new memory, and selectors may have to parse. Both therefore come in parts.
+  range.limit = is_secret ? 100 : selection != nullptr ? 2'000 : 0;
+  Entries out;
+  for (bool more = true; more;) {
+    if (is_out_of_time()) {
+      note_not_searched(kind, !out.empty());
+      break;
+    }
+    Result<store::RangeResult> part = call_.core.store.range(range);
+    if (!part.ok()) {
+      failure_ = status_of_store_error(part.error());
+      break;
+    }
+    more = part->more && !part->entries.empty();
+    if (more) range.after = part->entries.back()->key;
+    if (!more && out.empty() && range.limit == 0) return std::move(part->entries);
+    for (store::EntryPtr& entry : part->entries) {
+      if (selection == nullptr || selection->selects(*kind.resource, *kind.strategy, *entry))
+        out.push_back(without_secret_values(std::move(entry)));
+    }
+  }
+  return out;
+}
+
+const std::map<std::string, Reader::Rules>& Reader::own_rules(std::string_view ns) {
+  const RoleBindings& roles = call_.core.roles;
+  if (rules_.empty()) rules_[""] = roles.rules_of(user(), "");
+  const auto add = [&](std::string_view name) {
+    Rules rules = roles.rules_of(user(), name);  // begins with the cluster-wide ones
+    if (rules.size() > rules_[""].size() || name == ns)
+      rules_.try_emplace(std::string(name), std::move(rules));
+  };
+  if (!ns.empty()) {
+    if (!rules_.contains(std::string(ns))) add(ns);
+  } else if (!std::exchange(has_all_rules_, true)) {
+    for (const store::EntryPtr& entry : unfiltered_list(*kind_of("v1", "Namespace"), "")) {
+      if (is_out_of_time()) break;
+      add(split_key(entry->key).name);
+    }
+  }
+  return rules_;
+}
+
+// Returns whether the caller may read any name.
+bool Reader::add_named(const Kind& kind, std::string_view ns, const Rules& rules, const Selection* selection,
+                       Entries& out) {
+  std::set<std::string_view> names;
+  for (const PolicyRule& rule : rules) {
+    if (!rule.names.empty() && (allows(rule, access_of("get", kind, ns, rule.names[0])) ||
+                                allows(rule, access_of("list", kind, ns, rule.names[0]))))
+      names.insert(rule.names.begin(), rule.names.end());
+  }
+  bool has_any = false;
+  for (const std::string_view name : names) {
+    if (is_out_of_time() || !may_read(kind, ns, name)) continue;
+    has_any = true;
+    store::EntryPtr entry = unfiltered_get(kind, ns, name);
+    if (entry && (selection == nullptr || selection->selects(*kind.resource, *kind.strategy, *entry)))
+      out.push_back(std::move(entry));
+  }
+  return has_any;
+}
+
+Entries Reader::list(const Kind& kind, std::string_view ns, const Selection* selection) {
+  if (!kind.resource->namespaced) ns = {};
+  if (may("list", kind, ns)) return unfiltered_list(kind, ns, selection);
+  Entries out;
+  bool has_any = false;
+  if (!ns.empty() || !kind.resource->namespaced) {
+    has_any = add_named(kind, ns, own_rules(ns).at(std::string(ns)), selection, out);
+  } else {
+    for (const auto& [name, rules] : own_rules("")) {
+      if (name.empty() || is_out_of_time()) continue;
+      const Access access = access_of("list", kind, name, "");
+      if (std::ranges::any_of(rules, [&](const PolicyRule& rule) { return allows(rule, access); }) &&
+          may(access)) {
+        std::ranges::move(unfiltered_list(kind, name, selection), std::back_inserter(out));
+        has_any = true;
+      } else {
+        has_any |= add_named(kind, name, rules, selection, out);
+      }
+    }
+    // The namespace "a-b" sorts after "a", but its keys come first.
+    const auto key = [](const store::EntryPtr& entry) { return entry->key; };
+    if (!std::ranges::is_sorted(out, {}, key)) std::ranges::stable_sort(out, {}, key);
+  }
+  note_not_searched(kind, has_any);
+  return out;
+}
+
+bool Reader::is_out_of_time() {
+  // The processor time needs a system call, so it is read only when it can have reached the limit.
+  if (const std::int64_t now_ms = call_.core.clock.now_ms(); !is_late_ && now_ms >= next_look_ms_) {
+    const std::int64_t left_ms = kMostRunMs - (thread_cpu_us() - began_cpu_us_) / 1000;
+    next_look_ms_ = now_ms + left_ms;
+    is_late_ = left_ms <= 0;
+  }
+  is_cut_ |= is_late_;
+  return is_late_;
+}
+
+void Reader::note_not_searched(const Kind& kind, bool partly) { not_searched_[name_of_kind(kind)] |= partly; }
+
+void Reader::add_notes(json::Value& answer) const {
+  json::Array none, some;
+  for (const auto& [name, partly] : not_searched_) (partly ? some : none).emplace_back(name);
+  answer.set("notSearched", std::move(none));
+  answer.set("partlySearched", std::move(some));
+  answer.set("cut", is_cut_);
+}
+
+}  // namespace coxswain::registry::insight
