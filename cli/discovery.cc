@@ -5,6 +5,8 @@
 #include "cli/suggest.h"
 #include "libs/api/schema/schema.h"
 #include "libs/common/base/strings.h"
+#include "libs/common/json/members.h"
+#include "libs/common/json/string_list.h"
 
 namespace coxswain::cli {
 namespace {
@@ -17,7 +19,7 @@ bool contains(const std::vector<std::string>& list, std::string_view text) {
 }
 
 bool matches_name(const ServedKind& kind, std::string_view name) {
-  return kind.plural == name || kind.singular == name || to_lower(kind.kind) == to_lower(name) ||
+  return iequals(kind.plural, name) || kind.singular == name || iequals(kind.kind, name) ||
          contains(kind.short_names, name);
 }
 
@@ -35,6 +37,9 @@ const ServedKind* find_in(const std::vector<ServedKind>& kinds, std::string_view
       return &kind;
     }
   }
+  for (const ServedKind& kind : kinds)  // the start of a group is enough: "storageclass.storage"
+    if (matches_name(kind, name.substr(0, dot)) && kind.group.starts_with(std::string(rest) + "."))
+      return &kind;
   return nullptr;
 }
 
@@ -47,9 +52,13 @@ const ServedKind* find_kind_in(const std::vector<ServedKind>& kinds, std::string
 }
 
 // All kinds of Kubernetes, including kinds that the server does not serve.
-std::vector<ServedKind> kinds_of_kubernetes() {
+// With `only_common`, those of the groups that every Kubernetes has, and prefers to all other groups.
+std::vector<ServedKind> kinds_of_kubernetes(bool only_common = false) {
   std::vector<ServedKind> kinds;
   for (const api::schema::Resource& resource : api::schema::tables().resources) {
+    const bool is_common = resource.version == "v1" &&
+                           (resource.group.empty() || resource.group == "apps" || resource.group == "batch");
+    if (only_common && !is_common) continue;
     ServedKind kind;
     kind.group = resource.group;
     kind.version = resource.version;
@@ -57,28 +66,95 @@ std::vector<ServedKind> kinds_of_kubernetes() {
     kind.plural = resource.plural;
     kind.singular = resource.singular;
     kind.short_names.assign(resource.short_names.begin(), resource.short_names.end());
+    kind.verbs.assign(resource.verbs.begin(), resource.verbs.end());
     kind.namespaced = resource.namespaced;
     kinds.push_back(std::move(kind));
   }
   return kinds;
 }
 
+// Kubernetes before 1.30 has a document for each version of a group. A version that fails is left out.
+void add_kinds_of_version(client::ApiClient& client, const std::string& group, const std::string& version,
+                          std::vector<ServedKind>& kinds) {
+  const auto document =
+      client.raw("GET", (group.empty() ? "/api/" : "/apis/" + url_encode(group) + "/") + url_encode(version));
+  if (!document.ok()) return;
+  for (const json::Value& resource : json::list_at(*document, "resources")) {
+    if (resource.get_string("name").find('/') != std::string::npos) continue;  // a subresource
+    const auto list = [&](const char* name) { return json::strings_in(json::list_at(resource, name)); };
+    const std::string kind = resource.get_string("kind"), singular = resource.get_string("singularName");
+    kinds.push_back({group, version, kind, resource.get_string("name"),
+                     singular.empty() ? to_lower(kind) : singular, list("shortNames"), list("categories"),
+                     list("verbs"), resource.get_bool("namespaced")});
+  }
+}
+
+api::ApiResult<std::vector<ServedKind>> ask_for_kinds(client::ApiClient& client) {
+  constexpr std::string_view kAccept =
+      "application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList,application/json";
+  client::ServedKinds served;
+  for (const char* path : {"/api", "/apis"}) {
+    COX_ASSIGN_OR_RETURN(const json::Value document, client.raw("GET", path, {}, {}, kAccept));
+    served.add(document);
+    for (const std::string& version : json::strings_in(json::list_at(document, "versions")))
+      add_kinds_of_version(client, "", version, served.kinds);
+    for (const json::Value& group : json::list_at(document, "groups"))
+      for (const json::Value& version : json::list_at(group, "versions"))
+        add_kinds_of_version(client, group.get_string("name"), version.get_string("version"), served.kinds);
+  }
+  return std::move(served.kinds);
+}
+
+Discovery::Ask asking(client::ApiClient& client) {
+  return [&client](const std::string& path) {
+    const auto answer = client.raw("GET", path);
+    return answer.ok() ? std::string() : answer.error().message;
+  };
+}
+
 }  // namespace
 
 api::ApiResult<Discovery> Discovery::load(client::ApiClient& client) {
-  COX_ASSIGN_OR_RETURN(client::ServedKinds served, client::discover(client));
-  Discovery discovery(std::move(served.kinds));
-  discovery.set_ask([&client](const std::string& path) {
-    const auto answer = client.raw("GET", path);
-    return answer.ok() ? std::string() : answer.error().message;
-  });
+  COX_ASSIGN_OR_RETURN(std::vector<ServedKind> kinds, ask_for_kinds(client));
+  Discovery discovery(std::move(kinds));
+  discovery.set_ask(asking(client));
   return discovery;
 }
 
-const ServedKind* Discovery::find(std::string_view name) const { return find_in(kinds_, name); }
+Discovery Discovery::on_demand(const std::shared_ptr<client::ApiClient>& client) {
+  Discovery discovery({});
+  discovery.not_asked_ = client;
+  discovery.common_kinds_ = kinds_of_kubernetes(true);
+  discovery.set_ask(asking(*client));
+  return discovery;
+}
+
+const std::vector<ServedKind>& Discovery::kinds() const {
+  if (const auto client = std::exchange(not_asked_, nullptr)) {
+    auto kinds = ask_for_kinds(*client);
+    if (kinds.ok())
+      kinds_ = *std::move(kinds);
+    else
+      load_error_ = make_error(ErrorCode::kUnavailable,
+                               "cannot ask the server for its kinds: " + kinds.error().message);
+  }
+  return kinds_;
+}
+
+Result<void> Discovery::loaded() const { return load_error_ ? Result<void>(*load_error_) : Result<void>(); }
+
+bool Discovery::knows_without_asking(std::string_view name) const {
+  return find_in(common_kinds_, name) != nullptr;
+}
+
+const ServedKind* Discovery::find(std::string_view name) const {
+  const ServedKind* common = find_in(common_kinds_, name);
+  return common != nullptr ? common : find_in(kinds(), name);
+}
 
 const ServedKind* Discovery::find_kind(std::string_view api_version, std::string_view kind_name) const {
-  return find_kind_in(kinds_, api_version, kind_name);
+  const ServedKind* common = find_kind_in(common_kinds_, api_version, kind_name);
+  return common != nullptr ? common : find_kind_in(kinds(), api_version, kind_name);
 }
 
 std::string Discovery::ask_why(const ServedKind* kind) const {
@@ -100,8 +176,13 @@ std::string Discovery::why_missing(std::string_view api_version, std::string_vie
 
 std::vector<const ServedKind*> Discovery::category(std::string_view name) const {
   std::vector<const ServedKind*> out;
-  for (const ServedKind& kind : kinds_) {
-    if (kind.has_verb("list") && contains(kind.categories, name)) out.push_back(&kind);
+  if (knows_without_asking(name)) return out;
+  for (const ServedKind& kind : kinds()) {
+    // find() returns the preferred version, so that no kind is listed twice.
+    if (kind.has_verb("list") && contains(kind.categories, name)) {
+      const ServedKind* preferred = find(kind.plural + (kind.group.empty() ? "" : "." + kind.group));
+      if (preferred != nullptr && std::ranges::find(out, preferred) == out.end()) out.push_back(preferred);
+    }
   }
   return out;
 }
@@ -109,6 +190,7 @@ std::vector<const ServedKind*> Discovery::category(std::string_view name) const 
 namespace {
 
 Error unknown_kind(const Discovery& discovery, const std::string& name) {
+  COX_RETURN_IF_ERROR(discovery.loaded());
   const std::string message = "the server doesn't have a resource type \"" + name + "\"";
   if (const std::string why = discovery.why_missing(name); !why.empty())
     return make_error(ErrorCode::kInvalidArgument, message + ": " + why);
@@ -125,6 +207,8 @@ Error unknown_kind(const Discovery& discovery, const std::string& name) {
 
 }  // namespace
 
+bool is_object_name(std::string_view name) { return !name.empty() && name != "." && name != ".."; }
+
 Result<std::vector<ObjectReference>> parse_targets(const Discovery& discovery, std::string_view ns,
                                                    const std::vector<std::string>& words) {
   if (words.empty()) {
@@ -135,7 +219,7 @@ Result<std::vector<ObjectReference>> parse_targets(const Discovery& discovery, s
   if (words[0].find('/') != std::string::npos) {
     for (const std::string& word : words) {
       const std::size_t slash = word.find('/');
-      if (slash == std::string::npos || slash + 1 == word.size()) {
+      if (slash == std::string::npos || !is_object_name(word.substr(slash + 1))) {
         return make_error(ErrorCode::kInvalidArgument,
                           "write TYPE/NAME for every object, not '" + word + "'");
       }
@@ -145,16 +229,18 @@ Result<std::vector<ObjectReference>> parse_targets(const Discovery& discovery, s
     }
     return targets;
   }
+  for (std::size_t i = 1; i < words.size(); ++i) {
+    if (!is_object_name(words[i]) || words[i].find('/') != std::string::npos)
+      return make_error(ErrorCode::kInvalidArgument,
+                        "\"" + words[i] + "\" is not the name of an object: write TYPE NAME or TYPE/NAME");
+  }
   std::vector<const ServedKind*> kinds;
   for (const std::string& name : split(words[0], ',')) {
-    const auto members = discovery.category(name);
-    if (!members.empty()) {
-      kinds.insert(kinds.end(), members.begin(), members.end());
-    } else if (const ServedKind* kind = discovery.find(name)) {
-      kinds.push_back(kind);
-    } else {
-      return unknown_kind(discovery, name);
-    }
+    std::vector<const ServedKind*> members = discovery.category(name);
+    if (members.empty()) members = {discovery.find(name)};
+    if (members[0] == nullptr) return unknown_kind(discovery, name);
+    for (const ServedKind* kind : members)
+      if (std::ranges::find(kinds, kind) == kinds.end()) kinds.push_back(kind);
   }
   for (const ServedKind* kind : kinds) {
     if (words.size() == 1) targets.push_back({kind, std::string(ns), "", ""});

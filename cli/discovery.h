@@ -3,6 +3,7 @@
 #pragma once
 
 #include <functional>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -20,14 +21,21 @@ class Discovery {
  public:
   // Asks the server for its kinds. `client` must exist as long as the result.
   static api::ApiResult<Discovery> load(client::ApiClient& client);
+  // Asks the server only when a kind is needed that not every Kubernetes has. So `get pods` is one request.
+  // The result must be used by one thread only.
+  static Discovery on_demand(const std::shared_ptr<client::ApiClient>& client);
   explicit Discovery(std::vector<ServedKind> kinds) : kinds_(std::move(kinds)) {}
+  // After on_demand(), a kind may be missing because the server did not answer. This returns that error.
+  Result<void> loaded() const;
+  // Whether find() knows this name without the server.
+  bool knows_without_asking(std::string_view name) const;
 
   // Finds a kind by plural, singular, short name or kind, with an optional ".group" or ".version.group".
   const ServedKind* find(std::string_view name) const;
   const ServedKind* find_kind(std::string_view api_version, std::string_view kind) const;
   // Members of a category such as "all".
   std::vector<const ServedKind*> category(std::string_view name) const;
-  const std::vector<ServedKind>& kinds() const { return kinds_; }
+  const std::vector<ServedKind>& kinds() const;
 
   // Asks the server why it lacks a kind that Kubernetes has, and returns the answer, for example "jobs.batch
   // is part of the Kubernetes API but not built yet in this release of Coxswain". Returns "" when Kubernetes
@@ -41,7 +49,10 @@ class Discovery {
 
  private:
   std::string ask_why(const ServedKind* kind) const;
-  std::vector<ServedKind> kinds_;
+  mutable std::vector<ServedKind> kinds_;
+  mutable std::shared_ptr<client::ApiClient> not_asked_;  // the server, until kinds() has asked it
+  mutable std::optional<Error> load_error_;
+  std::vector<ServedKind> common_kinds_;  // only after on_demand()
   Ask ask_;
 };
 
@@ -54,6 +65,9 @@ struct ObjectReference {
 
   std::string label() const { return kind->qualified_singular() + "/" + name; }  // "deployment.apps/web"
 };
+
+// False for "", "." and "..": a path with such a name would address a collection.
+bool is_object_name(std::string_view name);
 
 // Finds the objects that a user names: `pods`, `pods a b`, `pod/a deploy/b` or `pods,services`. The error is
 // for the user.

@@ -13,10 +13,6 @@ using Nodes = std::vector<const json::Value*>;
 
 Error bad(const std::string& why) { return make_error(ErrorCode::kInvalidArgument, "jsonpath: " + why); }
 
-std::string text_of(const json::Value& value) {
-  return value.is_string() ? value.as_string() : compact_json(value);
-}
-
 struct Piece {
   bool expression = false;
   std::string text;
@@ -51,62 +47,90 @@ Result<std::vector<Piece>> tokenize(std::string_view text) {
 
 constexpr int kMaxRangeDepth = 8;
 
-Result<std::size_t> render(const std::vector<Piece>& pieces, std::size_t at, const json::Value& node,
-                           int depth, bool emit, std::string& out);
-
-Result<std::size_t> render_range(const std::vector<Piece>& pieces, std::size_t at, const json::Value& node,
-                                 int depth, bool emit, std::string& out) {
-  if (depth >= kMaxRangeDepth) return bad("{range} is nested too deeply");
-  Nodes nodes;
-  if (emit) {
-    COX_ASSIGN_OR_RETURN(nodes, api::find_json_path(trim(std::string_view(pieces[at].text).substr(5)), node));
-  }
-  // The body is walked once without output to find its end even when there is nothing to show.
-  std::string ignored;
-  COX_ASSIGN_OR_RETURN(const std::size_t end, render(pieces, at + 1, node, depth + 1, false, ignored));
-  if (end >= pieces.size()) return bad("{range} without {end}");
-  for (const json::Value* item : nodes) {
-    COX_RETURN_IF_ERROR(render(pieces, at + 1, *item, depth + 1, true, out));
-  }
-  return end + 1;
+bool begins_range(const Piece& piece) {
+  return piece.expression && piece.text.starts_with("range") && piece.text.find_first_of(" .[$@") == 5;
+}
+bool ends_range(const Piece& piece) { return piece.expression && piece.text == "end"; }
+bool is_quoted(const Piece& piece) {
+  return piece.text.size() >= 2 && (piece.text[0] == '"' || piece.text[0] == '\'') &&
+         piece.text.back() == piece.text[0];
 }
 
-// Renders up to {end} (of a range) or the end; returns where it stopped.
-Result<std::size_t> render(const std::vector<Piece>& pieces, std::size_t at, const json::Value& node,
-                           int depth, bool emit, std::string& out) {
-  while (at < pieces.size()) {
-    const Piece& piece = pieces[at];
-    if (piece.expression && piece.text == "end") {
-      if (depth == 0) return bad("{end} without {range}");
-      return at;
-    }
-    if (piece.expression && piece.text.starts_with("range ")) {
-      COX_ASSIGN_OR_RETURN(at, render_range(pieces, at, node, depth, emit, out));
-      continue;
-    }
-    ++at;
-    if (!emit) continue;
-    if (!piece.expression) {
-      out += piece.text;
-    } else if (piece.text.size() >= 2 && (piece.text[0] == '"' || piece.text[0] == '\'')) {
-      out += api::unescape_json_path(std::string_view(piece.text).substr(1, piece.text.size() - 2));
-    } else {
-      COX_ASSIGN_OR_RETURN(const Nodes nodes, api::find_json_path(piece.text, node));
-      for (std::size_t i = 0; i < nodes.size(); ++i) out += (i > 0 ? " " : "") + text_of(*nodes[i]);
-    }
+// As in kubectl, a {range} without {end} lasts until the end of the template.
+Result<std::vector<Piece>> parse_template(std::string_view text) {
+  COX_ASSIGN_OR_RETURN(std::vector<Piece> pieces, tokenize(text));
+  int depth = 0;
+  for (Piece& piece : pieces) {
+    depth += begins_range(piece) ? 1 : ends_range(piece) ? -1 : 0;
+    if (depth < 0) return bad("{end} without {range}");
+    if (depth > kMaxRangeDepth) return bad("{range} is nested too deeply");
+    if (piece.expression && is_quoted(piece))
+      piece = {false, api::unescape_json_path(std::string_view(piece.text).substr(1, piece.text.size() - 2))};
+    if (piece.expression && !ends_range(piece))
+      COX_RETURN_IF_ERROR(api::find_json_path(piece.text.substr(begins_range(piece) ? 5 : 0), json::Value()));
   }
-  return at;
+  return pieces;
 }
+
+struct JsonPathWriter {
+  const std::vector<Piece>& pieces;
+  const JsonPathOptions& options;
+  std::string out;
+
+  void write(const Nodes& nodes) {
+    json::Value list = json::Value::array();
+    for (std::size_t i = 0; i < nodes.size(); ++i) {
+      if (options.as_json)
+        list.push_back(*nodes[i]);
+      else
+        out += (i > 0 ? " " : "") + (nodes[i]->is_string() ? nodes[i]->as_string() : compact_json(*nodes[i]));
+    }
+    if (options.as_json) out += pretty_json(list) + "\n";
+  }
+
+  std::size_t end_of_range(std::size_t at) const {
+    for (int depth = 0; at < pieces.size(); ++at) {
+      depth += begins_range(pieces[at]) ? 1 : ends_range(pieces[at]) ? -1 : 0;
+      if (depth == 0) break;
+    }
+    return at;
+  }
+
+  Result<void> render(std::size_t at, std::size_t end, const json::Value& node) {
+    for (; at < end; ++at) {
+      const Piece& piece = pieces[at];
+      if (!piece.expression) {
+        const json::Value text = piece.text;
+        write({&text});
+        continue;
+      }
+      const std::string_view path = std::string_view(piece.text).substr(begins_range(piece) ? 5 : 0);
+      COX_ASSIGN_OR_RETURN(const Nodes nodes,
+                           api::find_json_path(path, node, SIZE_MAX, !options.allow_missing_keys));
+      if (!begins_range(piece)) {
+        write(nodes);
+        continue;
+      }
+      const std::size_t first = std::exchange(at, end_of_range(at)) + 1;
+      for (const json::Value* item : nodes) COX_RETURN_IF_ERROR(render(first, at, *item));
+    }
+    return {};
+  }
+};
 
 }  // namespace
 
-Result<std::string> eval_jsonpath(std::string_view text, const json::Value& document) {
-  std::string whole(text);
-  if (whole.find('{') == std::string::npos) whole = "{" + whole + "}";
-  COX_ASSIGN_OR_RETURN(const std::vector<Piece> pieces, tokenize(whole));
-  std::string out;
-  COX_RETURN_IF_ERROR(render(pieces, 0, document, 0, true, out));
-  return out;
+Result<void> check_jsonpath(std::string_view text) {
+  COX_RETURN_IF_ERROR(parse_template(text));
+  return {};
+}
+
+Result<std::string> eval_jsonpath(std::string_view text, const json::Value& document,
+                                  const JsonPathOptions& options) {
+  COX_ASSIGN_OR_RETURN(const std::vector<Piece> pieces, parse_template(text));
+  JsonPathWriter writer{pieces, options, ""};
+  COX_RETURN_IF_ERROR(writer.render(0, pieces.size(), document));
+  return std::move(writer.out);
 }
 
 Result<std::vector<const json::Value*>> find_jsonpath(std::string_view path, const json::Value& document) {

@@ -1,5 +1,6 @@
 // kubectl's JSONPath templates: text with {expressions}.
-//   {.metadata.name}  {.items[*].metadata.name}  {.items[0]}  {.a['b.c']}
+//   {.metadata.name}  {.items[*].metadata.name}  {.items[0]}  {.a['b.c']}  {.items[::2]}
+//   {.metadata['name','uid']}
 //   {.status.conditions[?(@.type=="Ready")].status}  {range .items[*]}...{end}  {"\n"}
 #pragma once
 
@@ -12,8 +13,16 @@
 
 namespace coxswain::cli {
 
-// A missing field prints nothing, as kubectl does. The error says what is wrong with the template.
-Result<std::string> eval_jsonpath(std::string_view text, const json::Value& document);
+struct JsonPathOptions {
+  bool allow_missing_keys = true;  // a missing field prints nothing
+  bool as_json = false;            // each result is printed as a JSON list: -o jsonpath-as-json
+};
+
+// The error says what is wrong with the template.
+Result<std::string> eval_jsonpath(std::string_view text, const json::Value& document,
+                                  const JsonPathOptions& options = {});
+// Finds the mistakes that do not depend on a document.
+Result<void> check_jsonpath(std::string_view text);
 
 // Evaluates one expression on `document`, in the syntax of --sort-by and custom-columns: `.metadata.name`,
 // `metadata.name` and `{.metadata.name}` are the same.

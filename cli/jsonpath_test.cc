@@ -17,7 +17,18 @@ TEST_CASE("jsonpath templates") {
   };
   const Row rows[] = {
       {"{.metadata.name}", "web"},
-      {".metadata.name", "web"},
+      {".metadata.name", ".metadata.name"},
+      {"{ .items[*] .n }", "one two"},
+      {"{.items[1,0].n}", "two one"},
+      {"{.items[*]['n', 'v']}", "one two 1 2"},
+      {"{.items[::2].n}", "one"},
+      {"{.items..['n']}", "one two"},
+      {"{.items[?(@.v<1.5)].n}", "one"},
+      {"{.items[?(@.n!='a==b')].v}", "1 2"},
+      {"{.conditions[?(@.type==@.type)].type}", "Ready Other"},
+      {"{range .items[*]}{.n}", "onetwo"},
+      {"{range.items[*]}{range .*}{@},{end};{end}", "one,1,;two,2,;"},
+      {"{\"\\x41\\u00e4\\r\"}", "A\u00e4\r"},
       {"{$.metadata.name}", "web"},
       {"name={.metadata.name}!", "name=web!"},
       {"{.metadata.missing}", ""},
@@ -42,8 +53,10 @@ TEST_CASE("jsonpath templates") {
     CHECK(*result == row.expected);
   }
   for (const char* text :
-       {"{.a", "{range .items[*]}", "{end}", "{.items[x]}", "{.items[9]}", "{?}", "{.items[}"}) {
+       {"{.a", "{.items[::0]}", "{end}", "{.items[x]}", "{.items[9]}", "{?}", "{.items[}"}) {
     INFO(text);
     CHECK_FALSE(cli::eval_jsonpath(text, document).ok());
   }
+  CHECK_FALSE(cli::eval_jsonpath("{.metadata.missing}", document, {.allow_missing_keys = false}).ok());
+  CHECK(*cli::eval_jsonpath("{.items[*].v}", document, {.as_json = true}) == "[\n    1,\n    2\n]\n");
 }

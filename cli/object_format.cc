@@ -12,10 +12,24 @@
 namespace coxswain::cli {
 namespace {
 
+// As Go prints values: map[a:b c:[1 2]].
+std::string column_value(const json::Value& value) {
+  std::vector<std::string> parts;
+  if (value.is_array()) {
+    for (const json::Value& item : value.as_array()) parts.push_back(column_value(item));
+    return "[" + join(parts, " ") + "]";
+  }
+  if (!value.is_object())
+    return value.is_null() ? "<nil>" : value.is_string() ? value.as_string() : json::write(value);
+  for (const json::Member& member : value.as_object()) parts.push_back(member.first);
+  std::sort(parts.begin(), parts.end());
+  for (std::string& part : parts) part += ":" + column_value(*value.find(part));
+  return "map[" + join(parts, " ") + "]";
+}
+
 std::string column_text(const std::vector<const json::Value*>& found) {
   std::vector<std::string> texts;
-  for (const json::Value* value : found)
-    texts.push_back(value->is_string() ? value->as_string() : json::write(*value));
+  for (const json::Value* value : found) texts.push_back(column_value(*value));
   return texts.empty() ? "<none>" : join(texts, ",");
 }
 
@@ -79,6 +93,26 @@ json::Value list_of(std::vector<json::Value> objects) {
 
 Result<std::string> format_custom_columns(std::string_view columns, const std::vector<json::Value>& objects,
                                           bool headers) {
+  COX_ASSIGN_OR_RETURN(const auto rows, custom_column_rows(columns, objects, headers));
+  return align(rows);
+}
+
+Result<std::string> custom_columns_in_file(std::string_view text) {
+  std::vector<std::vector<std::string>> lines;
+  for (std::string& line : split(text, '\n')) {
+    std::replace(line.begin(), line.end(), '\t', ' ');
+    std::erase(lines.emplace_back(split(trim(line), ' ')), "");
+  }
+  if (lines.size() < 2 || lines[0].size() != lines[1].size())
+    return make_error(ErrorCode::kInvalidArgument,
+                      "a file of columns needs a line of headers, and a line with a path for each of them");
+  for (std::size_t i = 0; i < lines[0].size(); ++i) lines[0][i] += ":" + lines[1][i];
+  return join(lines[0], ",");
+}
+
+Result<std::vector<std::vector<std::string>>> custom_column_rows(std::string_view columns,
+                                                                 const std::vector<json::Value>& objects,
+                                                                 bool headers) {
   std::vector<std::string> header, paths;
   for (const std::string& column : split(columns, ',')) {
     const std::size_t colon = column.find(':');
@@ -99,7 +133,7 @@ Result<std::string> format_custom_columns(std::string_view columns, const std::v
       row.push_back(column_text(found));
     }
   }
-  return align(rows);
+  return rows;
 }
 
 Result<void> sort_by(std::vector<json::Value>& items, std::string_view path, std::string_view in) {

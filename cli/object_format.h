@@ -20,6 +20,11 @@ Result<std::string> format_object(const json::Value& object, std::string_view fo
 json::Value list_of(std::vector<json::Value> objects);
 
 // `columns` is what follows "custom-columns=": NAME:.metadata.name,IMAGES:.spec.containers[*].image
+Result<std::vector<std::vector<std::string>>> custom_column_rows(std::string_view columns,
+                                                                 const std::vector<json::Value>& objects,
+                                                                 bool headers);
+// Makes such `columns` from a file with a line of headers and a line of paths.
+Result<std::string> custom_columns_in_file(std::string_view text);
 Result<std::string> format_custom_columns(std::string_view columns, const std::vector<json::Value>& objects,
                                           bool headers);
 

@@ -1,5 +1,7 @@
 #include "cli/objects.h"
 
+#include <glob.h>
+
 #include <algorithm>
 #include <filesystem>
 #include <iostream>
@@ -8,34 +10,93 @@
 #include "libs/api/yaml/yaml.h"
 #include "libs/common/base/strings.h"
 #include "libs/common/files/whole_file.h"
+#include "libs/http/client.h"
 
 namespace coxswain::cli {
 namespace {
 
 namespace fs = std::filesystem;
 
-Result<std::vector<std::string>> expand(const std::string& path) {
-  if (path.starts_with("http://") || path.starts_with("https://")) {
-    return make_error(
-        ErrorCode::kUnimplemented,
-        "coxctl does not read files from the network. Use: curl -fsSL " + path + " | coxctl ... -f -");
+constexpr std::size_t kMostDownloadBytes = 64 << 20;
+constexpr int kMostRedirects = 10;
+
+bool is_url(const std::string& path) { return path.starts_with("http://") || path.starts_with("https://"); }
+
+// Links to folders are not followed, so a loop of links does no harm.
+void add_files_in(const fs::path& folder, bool recursive, std::vector<std::string>& files,
+                  std::error_code& error) {
+  std::vector<fs::path> entries;
+  for (fs::directory_iterator entry(folder, error); !error && entry != fs::directory_iterator();
+       entry.increment(error))
+    entries.push_back(entry->path());
+  std::sort(entries.begin(), entries.end());
+  for (const fs::path& entry : entries) {
+    if (error) return;
+    const std::string extension = entry.extension();
+    if (fs::is_directory(fs::symlink_status(entry, error))) {
+      if (recursive) add_files_in(entry, true, files, error);
+    } else if (extension == ".yaml" || extension == ".yml" || extension == ".json") {
+      files.push_back(entry);
+    }
   }
+}
+
+// A path that does not exist may be a pattern such as "*.yaml".
+Result<std::vector<std::string>> expand(const std::string& path, bool recursive) {
   std::error_code error;
-  if (path == "-" || !fs::is_directory(path, error)) return std::vector<std::string>{path};
-  std::vector<std::string> files;
-  for (const auto& entry : fs::directory_iterator(path, error)) {
-    const std::string extension = entry.path().extension();
-    if (extension == ".yaml" || extension == ".yml" || extension == ".json") files.push_back(entry.path());
+  std::vector<std::string> matches, files;
+  if (path != "-" && !is_url(path) && !fs::exists(path, error)) {
+    glob_t found{};
+    if (glob(path.c_str(), 0, nullptr, &found) == 0)
+      matches.assign(found.gl_pathv, found.gl_pathv + found.gl_pathc);
+    globfree(&found);
   }
-  if (files.empty()) return make_error(ErrorCode::kNotFound, "no .yaml, .yml or .json file in " + path);
-  std::sort(files.begin(), files.end());
+  if (matches.empty()) matches = {path};
+  for (const std::string& match : matches) {
+    if (match == "-" || !fs::is_directory(match, error)) {
+      files.push_back(match);
+      continue;
+    }
+    add_files_in(match, recursive, files, error);
+    if (error) return make_error(ErrorCode::kIo, "cannot read the folder " + match + ": " + error.message());
+  }
+  if (files.empty()) {
+    return make_error(ErrorCode::kNotFound, "no .yaml, .yml or .json file in " + path +
+                                                (recursive ? "" : "; -R reads its folders, too"));
+  }
   return files;
 }
 
-// "-" is the standard input.
-Result<std::string> read_input(const std::string& path) {
-  if (path == "-") return std::string(std::istreambuf_iterator<char>(std::cin), {});
-  return read_file(path);
+// The request has none of the credentials of the cluster.
+Result<std::string> download(std::string url) {
+  const auto failed = [&url](const std::string& why) {
+    return make_error(ErrorCode::kUnavailable, "unable to read URL \"" + url + "\", " + why);
+  };
+  for (int redirects = 0; redirects <= kMostRedirects; ++redirects) {
+    const std::size_t path = std::min(url.find_first_of("/?", url.find("//") + 2), url.size());
+    http::ClientOptions options;
+    options.base_url = url.substr(0, path);
+    options.user_agent = "coxctl";
+    COX_ASSIGN_OR_RETURN(const auto client, http::make_client(options));
+    http::ClientRequest request;
+    request.target = (url[path] == '/' ? "" : "/") + url.substr(path);
+    request.max_body_bytes = kMostDownloadBytes;
+    request.timeout_ms = 120'000;
+    auto answer = client->send(request);
+    if (!answer.ok()) return failed(answer.error().message);
+    if (answer->status == 200) return std::move(answer->body);
+    std::string next;
+    for (const auto& [name, value] : answer->headers)
+      if (answer->status / 100 == 3 && iequals(name, "Location")) next = value;
+    if (next.empty()) return failed("the server answered " + std::to_string(answer->status));
+    if (next.starts_with('/')) next = options.base_url + next;
+    if (!is_url(next))
+      next = options.base_url + request.target.substr(0, request.target.rfind('/') + 1) + next;
+    if (url.starts_with("https:") && !next.starts_with("https:"))
+      return failed("it redirects to " + next + ", which is not encrypted");
+    url = next;
+  }
+  return failed("there are too many redirects");
 }
 
 // Adds an object, or all items of a List. In a list of one kind, for example a PodList, the items need no
@@ -74,14 +135,26 @@ std::optional<ObjectSession> connect_and_discover(const GlobalOptions& options) 
   return ObjectSession{*std::move(session), *std::move(discovery)};
 }
 
+Result<std::string> read_input(const std::string& path) {
+  if (path == "-") return std::string(std::istreambuf_iterator<char>(std::cin), {});
+  return is_url(path) ? download(path) : read_file(path);
+}
+
 Result<std::vector<json::Value>> read_objects(const std::vector<std::string>& files) {
+  COX_ASSIGN_OR_RETURN(std::vector<Manifest> manifests, read_manifests(files, false));
   std::vector<json::Value> objects;
+  for (Manifest& manifest : manifests) objects.push_back(std::move(manifest.object));
+  return objects;
+}
+
+Result<std::vector<Manifest>> read_manifests(const std::vector<std::string>& files, bool recursive) {
+  std::vector<Manifest> manifests;
   std::vector<std::string> paths;
   for (const std::string& argument : files) {
     for (std::string& path : split(argument, ',')) paths.push_back(std::move(path));
   }
   for (const std::string& path : paths) {
-    COX_ASSIGN_OR_RETURN(const std::vector<std::string> expanded, expand(path));
+    COX_ASSIGN_OR_RETURN(const std::vector<std::string> expanded, expand(path, recursive));
     for (const std::string& file : expanded) {
       COX_ASSIGN_OR_RETURN(const std::string text, read_input(file));
       std::vector<std::string> duplicates;
@@ -91,11 +164,14 @@ Result<std::vector<json::Value>> read_objects(const std::vector<std::string>& fi
       if (!documents.ok()) return make_error(documents.error().code, file + ": " + documents.error().message);
       for (const std::string& field : duplicates)
         complain("Warning: " + file + ": " + field + " is written twice: only the last value is used\n");
+      std::vector<json::Value> objects;
       for (json::Value& document : *documents) add_object(std::move(document), objects);
+      for (json::Value& object : objects)
+        manifests.push_back({std::move(object), file == "-" ? "STDIN" : file});
     }
   }
-  if (objects.empty()) return make_error(ErrorCode::kNotFound, "no objects in the files given with -f");
-  return objects;
+  if (manifests.empty()) return make_error(ErrorCode::kNotFound, "no objects in the files given with -f");
+  return manifests;
 }
 
 Result<ObjectReference> reference_to(const ObjectSession& session, const json::Value& object) {
@@ -106,9 +182,12 @@ Result<ObjectReference> reference_to(const ObjectSession& session, const json::V
     return make_error(ErrorCode::kInvalidArgument, "an object has no kind or no apiVersion: add both");
   }
   if (name.empty()) return make_error(ErrorCode::kInvalidArgument, "a " + kind + " has no metadata.name");
+  if (!is_object_name(name))
+    return make_error(ErrorCode::kInvalidArgument, "\"" + name + "\" is not the name of an object");
   ObjectReference reference;
   reference.kind = session.discovery.find_kind(api_version, kind);
   if (reference.kind == nullptr) {
+    COX_RETURN_IF_ERROR(session.discovery.loaded());
     const std::string why = session.discovery.why_missing(api_version, kind);
     return make_error(
         ErrorCode::kInvalidArgument,

@@ -2,8 +2,10 @@
 #include <cstdarg>
 #include <cstdio>
 
+#include "cli/errors.h"
 #include "cli/session.h"
 #include "cli/terminal.h"
+#include "cli/warnings.h"
 #include "libs/http/async_client.h"
 
 namespace coxswain::cli {
@@ -24,8 +26,7 @@ Result<std::shared_ptr<client::ApiClient>> connect_to(const kubeconfig::Config& 
   COX_ASSIGN_OR_RETURN(auto transport, http::make_async_client(options));
   client::ApiClient::Options limits;
   limits.timeout_ms = timeout_ms;
-  return std::make_shared<client::ApiClient>(std::shared_ptr<http::AsyncClient>(std::move(transport)),
-                                             limits);
+  return std::make_shared<client::ApiClient>(printing_warnings(std::move(transport)), limits);
 }
 
 Result<Session> connect(const GlobalOptions& options, std::int64_t timeout_ms) {
@@ -69,10 +70,7 @@ api::Status status_of(const http::ClientResponse& response) {
 }
 
 int fail(const api::Status& status) {
-  if (client::is_connection_error(status))
-    complain("error: " + status.message + "\n");
-  else
-    complain("Error from server (" + status.reason + "): " + status.message + "\n");
+  complain(error_text(status));
   return 1;
 }
 
@@ -83,7 +81,7 @@ int fail(const Error& error) {
 
 int fail_usage(const std::string& message) {
   complain("error: " + message + "\n");
-  return 2;
+  return 1;
 }
 
 }  // namespace coxswain::cli

@@ -50,11 +50,10 @@ void put(std::string_view text);
 // The Status in an answer that reports an error.
 api::Status status_of(const http::ClientResponse& response);
 
-// Prints `Error from server (Reason): message`; or `error: message` when the server did not answer.
-// Returns 1.
+// Prints the error in kubectl's words (errors.h). Returns 1.
 int fail(const api::Status& status);
 int fail(const Error& error);
-// Prints what is wrong with the command line. Returns 2.
+// Prints what is wrong with the command line. Returns 1, as kubectl does.
 int fail_usage(const std::string& message);
 
 }  // namespace coxswain::cli

@@ -155,7 +155,7 @@ def test_dry_runs(s):
     for how, said in (("client", "(dry run)"), ("server", "(server dry run)")):
         check(said in coxctl(s, "apply", f"--dry-run={how}", "-f", "-", stdin=config_map("m", a=1)), how)
         equal(s.call("GET", MAPS + "/m").status, 404, f"--dry-run={how} writes nothing")
-    coxctl(s, "apply", "--dry-run=maybe", "-f", "-", code=2, stdin=config_map("m", a=1))
+    coxctl(s, "apply", "--dry-run=maybe", "-f", "-", code=1, stdin=config_map("m", a=1))
 
 
 def test_files(s):
@@ -254,8 +254,8 @@ def test_describe_node(s):
 def test_delete_takes_only_what_was_meant(s):
     s.put_map("keep", {})
     s.put_map("go", {})
-    for wrong in (["cm", "keep", "-l", "a=b"], ["cm", "--all", "-l", "a=b"], ["cm", "keep", "--all"], ["cm", "keep", "--dry-run=client"], ["cm"]):
-        coxctl(s, "delete", *wrong, code=2)
+    for wrong in (["cm", "keep", "-l", "a=b"], ["cm", "--all", "-l", "a=b"], ["cm", "keep", "--all"], ["cm"]):
+        coxctl(s, "delete", *wrong, code=1)
     coxctl(s, "delete", "cm", "go", "--timeout=5s", "--now")
     equal((s.call("GET", MAPS + "/keep").status, s.call("GET", MAPS + "/go").status), (200, 404), "only one is gone")
     s.call("PATCH", MAPS + "/keep", json.dumps({"metadata": {"finalizers": ["x.io/y"]}}), {"Content-Type": "application/merge-patch+json"})
@@ -347,7 +347,7 @@ def test_wrong_use_is_explained(s):
             (["logs"], "name one pod"), (["scale", "deploy/x", "--replica=3"], 'did you mean "--replicas"?'), ([], "")]
     for arguments, said in rows:
         done = run(s, *arguments)
-        equal((done.returncode, done.stdout), (2, ""), f"{arguments}: exit code and stdout: {done.stderr}")
+        equal((done.returncode, done.stdout), (1, ""), f"{arguments}: exit code and stdout: {done.stderr}")
         check(done.stderr.startswith("error: ") and said in done.stderr, f"{arguments}: {done.stderr}")
     helps = {c: run(s, c, "-h").stdout for c in ("get", "logs", "scale")}
     check("logs deployment/web" in helps["logs"] and "coxctl apply" not in helps["get"], "examples of its own under each command")

@@ -38,6 +38,7 @@ VARYING = [
     (r"\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?Z", "TIME"),
     (r"[A-Z][a-z]{2}, \d\d [A-Z][a-z]{2} \d{4} \d\d:\d\d:\d\d [+-]\d{4}", "TIME"),
     (r'(resourceVersion\\?"?: ?\\?)"\d+', r'\1"N'),
+    (r"(?<= deleted) from \S+ namespace", ""),  # kubectl adds this since 1.34
     (r"127\.0\.0\.1:\d+", "SERVER"),
     (r"(?m)(?<=  )\d+s( {2,}|$)", "AGE  "),
 ]

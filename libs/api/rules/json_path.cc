@@ -1,6 +1,7 @@
 #include "libs/api/rules/json_path.h"
 
 #include <algorithm>
+#include <charconv>
 #include <optional>
 #include <utility>
 
@@ -16,10 +17,38 @@ constexpr int kMaxFilterDepth = 8;
 
 Error bad(const std::string& why) { return make_error(ErrorCode::kInvalidArgument, "jsonpath: " + why); }
 
+// The position of the first of the characters `wanted` that is not in quotes or brackets.
+std::size_t find_outside(std::string_view text, std::string_view wanted, std::size_t from = 0) {
+  char quote = 0;
+  int depth = 0;
+  for (std::size_t i = from; i < text.size(); ++i) {
+    const char c = text[i];
+    if (c == '\\') {
+      ++i;
+    } else if (quote != 0) {
+      if (c == quote) quote = 0;
+    } else if (c == '\'' || c == '"') {
+      quote = c;
+    } else if (depth == 0 && wanted.find(c) != std::string_view::npos) {
+      return i;
+    } else {
+      depth += c == '[' ? 1 : c == ']' ? -1 : 0;
+    }
+  }
+  return std::string_view::npos;
+}
+
+std::optional<double> number_in(std::string_view text) {
+  double number = 0;
+  if (text.find_first_not_of("-.0123456789") != std::string_view::npos) return std::nullopt;
+  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
+  return error == std::errc() && end == text.data() + text.size() ? std::optional(number) : std::nullopt;
+}
+
 class Path {
  public:
-  Path(std::string_view text, std::size_t& steps_left, int depth)
-      : text_(text), steps_left_(steps_left), depth_(depth) {}
+  Path(std::string_view text, std::size_t& steps_left, int depth, bool needs_fields = false)
+      : text_(text), steps_left_(steps_left), depth_(depth), needs_fields_(needs_fields) {}
 
   Result<Nodes> eval(Nodes nodes) {
     spend(text_.size());
@@ -55,7 +84,7 @@ class Path {
 
   Result<Nodes> step(const Nodes& nodes) {
     const char c = text_[at_];
-    if (c == '$' || c == '@') {
+    if (c == '$' || c == '@' || c == ' ') {
       ++at_;
       return nodes;
     }
@@ -72,29 +101,33 @@ class Path {
       ++at_;
     }
     std::string name;
-    while (at_ < text_.size() && text_[at_] != '.' && text_[at_] != '[') {
+    while (at_ < text_.size() && text_[at_] != '.' && text_[at_] != '[' && text_[at_] != ' ') {
       if (text_[at_] == '\\' && at_ + 1 < text_.size()) ++at_;  // \. is part of the name
       name += text_[at_++];
     }
-    if (name.empty()) return nodes;  // "." alone is the node itself
     Nodes sources;
     if (recursive) {
       for (const json::Value* node : nodes) descendants(*node, sources);
     } else {
       sources = nodes;
     }
+    if (name.empty()) return sources;  // "." alone is the node itself
+    if (name != "*") return field(sources, name);
     Nodes out;
-    for (const json::Value* node : sources) {
-      if (name == "*")
-        children(*node, out);
-      else if (const json::Value* found = node->find(name))
-        out.push_back(found);
-    }
+    for (const json::Value* node : sources) children(*node, out);
+    return out;
+  }
+
+  Result<Nodes> field(const Nodes& nodes, const std::string& name) const {
+    Nodes out;
+    for (const json::Value* node : nodes)
+      if (const json::Value* found = node->find(name)) out.push_back(found);
+    if (needs_fields_ && out.empty() && !nodes.empty()) return bad(name + " is not found");
     return out;
   }
 
   Result<Nodes> bracket(const Nodes& nodes) {
-    const std::size_t end = closing();
+    const std::size_t end = find_outside(text_, "]", at_ + 1);
     if (end == std::string_view::npos) return bad("missing ] in '" + std::string(text_) + "'");
     const std::string_view inside = trim(text_.substr(at_ + 1, end - at_ - 1));
     at_ = end + 1;
@@ -105,48 +138,41 @@ class Path {
     }
     if (inside.starts_with("?(") && inside.ends_with(")"))
       return filter(nodes, inside.substr(2, inside.size() - 3));
-    if (inside.size() >= 2 && (inside[0] == '\'' || inside[0] == '"')) {
-      Nodes out;
-      const std::string key = unescape_json_path(inside.substr(1, inside.size() - 2));
-      for (const json::Value* node : nodes) {
-        if (const json::Value* found = node->find(key)) out.push_back(found);
-      }
-      return out;
+    Nodes out;
+    for (std::size_t from = 0; from <= inside.size();) {
+      const std::size_t comma = std::min(find_outside(inside, ",", from), inside.size());
+      const std::string_view part = trim(inside.substr(from, comma - from));
+      COX_ASSIGN_OR_RETURN(const Nodes found,
+                           is_quoted(part) ? field(nodes, unquoted(part)) : slice(nodes, part));
+      if (from > 0 && !spend(nodes.size())) return bad("the path takes too many steps");
+      out.insert(out.end(), found.begin(), found.end());
+      from = comma + 1;
     }
-    return slice(nodes, inside);
+    return out;
   }
 
-  std::size_t closing() const {
-    char quote = 0;
-    int depth = 0;
-    for (std::size_t i = at_; i < text_.size(); ++i) {
-      const char c = text_[i];
-      if (quote != 0) {
-        if (c == '\\')
-          ++i;
-        else if (c == quote)
-          quote = 0;
-      } else if (c == '\'' || c == '"') {
-        quote = c;
-      } else if (c == '[') {
-        ++depth;
-      } else if (c == ']' && --depth == 0) {
-        return i;
-      }
-    }
-    return std::string_view::npos;
+  static bool is_quoted(std::string_view text) {
+    return text.size() >= 2 && (text[0] == '\'' || text[0] == '"');
+  }
+  static std::string unquoted(std::string_view text) {
+    return unescape_json_path(text.substr(1, text.size() - 2));
+  }
+  static std::string text_of(const json::Value& value) {
+    return value.is_string() ? value.as_string() : json::write(value);
   }
 
-  // Index or start:end, negative counts from the end.
+  // Index or start:end:step, negative counts from the end.
   Result<Nodes> slice(const Nodes& nodes, std::string_view inside) {
     std::vector<std::optional<std::int64_t>> numbers;
     for (const std::string_view part : PartsOf(inside, ':')) {
       const auto number = parse_int64(part);
-      if ((!number && !part.empty()) || numbers.size() == 2)
+      if ((!number && !part.empty()) || numbers.size() == 3)
         return bad("'" + std::string(inside) + "' is not an index");
       numbers.push_back(number);
     }
     if (numbers.size() == 1 && !numbers[0]) return bad("'" + std::string(inside) + "' is not an index");
+    const std::int64_t stride = numbers.size() == 3 ? numbers[2].value_or(1) : 1;
+    if (stride <= 0) return bad("the step in '" + std::string(inside) + "' must be above 0");
     Nodes out;
     for (const json::Value* node : nodes) {
       if (!node->is_array()) continue;
@@ -154,13 +180,14 @@ class Path {
       const auto size = static_cast<std::int64_t>(items.size());
       const auto from_end = [size](std::int64_t n) { return n < 0 ? n + size : n; };
       std::int64_t first = from_end(numbers[0].value_or(0));
-      std::int64_t last = numbers.size() == 2 ? from_end(numbers[1].value_or(size)) : first + 1;
+      std::int64_t last =
+          numbers.size() > 1 ? from_end(numbers[1].value_or(size)) : std::min(first, size) + 1;
       if (numbers.size() == 1 && (first < 0 || first >= size)) {
         return bad("array index out of bounds: index " + std::to_string(*numbers[0]) + ", length " +
                    std::to_string(size));
       }
       for (first = std::max<std::int64_t>(first, 0), last = std::min(last, size); first < last && spend(1);
-           ++first) {
+           first += std::min(stride, size)) {
         out.push_back(&items[static_cast<std::size_t>(first)]);
       }
     }
@@ -168,31 +195,27 @@ class Path {
   }
 
   Result<Nodes> filter(const Nodes& nodes, std::string_view expression) {
-    static constexpr std::string_view kOperators[] = {"==", "!=", ">=", "<=", ">", "<"};
     if (depth_ >= kMaxFilterDepth) return bad("filters are nested too deeply");
-    std::string_view op;
-    std::size_t where = std::string_view::npos;
-    for (const std::string_view candidate : kOperators) {
-      where = expression.find(candidate);
-      if (where != std::string_view::npos) {
-        op = candidate;
-        break;
-      }
-    }
+    const std::size_t where = std::min(find_outside(expression, "=!<>"), expression.size());
+    const std::string_view op = expression.substr(where, expression.substr(where).find_first_not_of("=!<>"));
+    if (!op.empty() && op != "==" && op != "!=" && op != "<" && op != "<=" && op != ">" && op != ">=")
+      return bad("'" + std::string(op) + "' is not an operator; choose ==, !=, <, <=, > or >=");
     const std::string_view left = trim(expression.substr(0, where));
-    std::string_view right = op.empty() ? std::string_view() : trim(expression.substr(where + op.size()));
-    std::string wanted(right);
-    if (right.size() >= 2 && (right[0] == '"' || right[0] == '\''))
-      wanted = unescape_json_path(right.substr(1, right.size() - 2));
+    const std::string_view right = trim(expression.substr(where + op.size()));
+    std::string wanted = is_quoted(right) ? unquoted(right) : std::string(right);
     Nodes out;
     for (const json::Value* node : nodes) {
       Nodes items;
       children(*node, items);
       for (const json::Value* item : items) {
-        Path path(left, steps_left_, depth_ + 1);
-        Result<Nodes> found = path.eval({item});
-        if (!found.ok()) return found;
-        if (holds(*found, op, wanted)) out.push_back(item);
+        if (right.starts_with('@')) {
+          COX_ASSIGN_OR_RETURN(const Nodes other, Path(right, steps_left_, depth_ + 1).eval({item}));
+          if (other.empty()) continue;
+          wanted = text_of(*other[0]);
+          spend(wanted.size() / 16);
+        }
+        COX_ASSIGN_OR_RETURN(const Nodes found, Path(left, steps_left_, depth_ + 1).eval({item}));
+        if (holds(found, op, wanted)) out.push_back(item);
       }
     }
     return out;
@@ -201,11 +224,15 @@ class Path {
   bool holds(const Nodes& found, std::string_view op, const std::string& wanted) {
     if (op.empty()) return !found.empty();
     if (found.empty()) return false;
-    const std::string have = found[0]->is_string() ? found[0]->as_string() : json::write(*found[0]);
+    const std::string have = text_of(*found[0]);
     spend(have.size() / 16);
-    const auto a = parse_int64(have);
-    const auto b = parse_int64(wanted);
-    const int order = a && b ? (*a < *b ? -1 : *a > *b) : have.compare(wanted);
+    int order = have.compare(wanted);
+    if (const auto a = parse_int64(have), b = parse_int64(wanted); a && b) {
+      order = *a < *b ? -1 : *a > *b;
+    } else if (const auto number =
+                   found[0]->is_number() && wanted.size() < 32 ? number_in(wanted) : std::nullopt) {
+      order = found[0]->as_double() < *number ? -1 : found[0]->as_double() > *number;
+    }
     if (op == "==") return order == 0;
     if (op == "!=") return order != 0;
     if (op == ">=") return order >= 0;
@@ -217,20 +244,32 @@ class Path {
   std::size_t at_ = 0;
   std::size_t& steps_left_;
   const int depth_;  // the nesting depth of filters
+  const bool needs_fields_;
 };
 
 }  // namespace
 
-Result<Nodes> find_json_path(std::string_view path, const json::Value& document, std::size_t most_steps) {
-  return Path(path, most_steps, 0).eval({&document});
+Result<Nodes> find_json_path(std::string_view path, const json::Value& document, std::size_t most_steps,
+                             bool needs_fields) {
+  return Path(path, most_steps, 0, needs_fields).eval({&document});
 }
 
 std::string unescape_json_path(std::string_view text) {
   std::string out;
   for (std::size_t i = 0; i < text.size(); ++i) {
     if (text[i] == '\\' && i + 1 < text.size()) {
-      ++i;
-      out += text[i] == 'n' ? '\n' : text[i] == 't' ? '\t' : text[i];
+      const char c = text[++i];
+      const std::size_t digits = c == 'x' ? 2 : c == 'u' ? 4 : 0, known = std::string_view("abfnrtv").find(c);
+      const std::string_view hex = text.substr(i + 1, digits);
+      unsigned code = 0;
+      if (digits == 0 || std::from_chars(hex.data(), hex.data() + hex.size(), code, 16).ptr - hex.data() !=
+                             std::ptrdiff_t(digits)) {
+        out += known == std::string_view::npos ? c : "\a\b\f\n\r\t\v"[known];
+        continue;
+      }
+      const auto letter = json::parse("\"\\u" + std::string(hex) + "\"");
+      out += c == 'u' && letter.ok() ? letter->as_string() : std::string(1, static_cast<char>(code));
+      i += digits;
     } else {
       out += text[i];
     }
