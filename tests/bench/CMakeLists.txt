@@ -12,7 +12,7 @@ foreach(name IN ITEMS delivery_bench repeat_request watch_bench write_load)
 endforeach()
 
 # Quick runs of the benchmarks that need real processes. They test that the benchmarks work, not their speed.
-foreach(name IN ITEMS failover stuck_watchers big_snapshot compare api_goals sealing_goals security_goals)
+foreach(name IN ITEMS failover stuck_watchers big_snapshot compare api_goals insight_goals sealing_goals security_goals)
   add_test(NAME bench_${name}
     COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/${name}.py ${CMAKE_BINARY_DIR} --quick)
   set_tests_properties(bench_${name} PROPERTIES TIMEOUT 300 LABELS integration)

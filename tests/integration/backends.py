@@ -123,3 +123,20 @@ class Backend(http.server.ThreadingHTTPServer):
     def handle_error(self, *_):
         if not isinstance(sys.exc_info()[1], OSError):  # the api-server may hang up
             traceback.print_exc()
+
+
+def start_authorizer(s, decide, *flags):
+    """Restarts the api-server with a webhook that answers decide(attributes). Returns the list of the specs that it gets."""
+    specs = []
+
+    def serve(request):
+        equal((request.path.partition("?")[0], request.headers["Authorization"]), ("/review", "Bearer t"), "the request")
+        specs.append(json.loads(request.body)["spec"])
+        request.reply({"status": decide(specs[-1].get("resourceAttributes", {}))})
+
+    url = f"https://127.0.0.1:{Backend(serve, certificate=issue(s, '/CN=authorizer')).port}/review"
+    (s.home / "webhook").write_text(json.dumps({
+        "clusters": [{"name": "a", "cluster": {"server": url, "certificate-authority-data": ca_bundle(s)}}], "users": [{"name": "a", "user": {"token": "t"}}],
+        "contexts": [{"name": "a", "context": {"cluster": "a", "user": "a"}}], "current-context": "a"}))
+    restart_with(s, "--authorization-webhook-config-file", s.home / "webhook", *flags)
+    return specs

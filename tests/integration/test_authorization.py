@@ -82,23 +82,6 @@ def test_the_right_to_impersonate_accounts_covers_no_malformed_name(s):
         equal(s.call("GET", "/api", headers={"Impersonate-User": f"system:serviceaccount:{name}"}, context=bob).status, status, name)
 
 
-def start_authorizer(s, decide, *flags):
-    """Restarts the api-server with a webhook that answers decide(attributes). Returns the list of the specs that it gets."""
-    specs = []
-
-    def serve(request):
-        equal((request.path.partition("?")[0], request.headers["Authorization"]), ("/review", "Bearer t"), "the request")
-        specs.append(json.loads(request.body)["spec"])
-        request.reply({"status": decide(specs[-1].get("resourceAttributes", {}))})
-
-    url = f"https://127.0.0.1:{Backend(serve, certificate=issue(s, '/CN=authorizer')).port}/review"
-    (s.home / "webhook").write_text(json.dumps({
-        "clusters": [{"name": "a", "cluster": {"server": url, "certificate-authority-data": ca_bundle(s)}}], "users": [{"name": "a", "user": {"token": "t"}}],
-        "contexts": [{"name": "a", "context": {"cluster": "a", "user": "a"}}], "current-context": "a"}))
-    restart_with(s, "--authorization-webhook-config-file", s.home / "webhook", *flags)
-    return specs
-
-
 def test_a_webhook_decides_all_checks_that_roles_leave_open(s):
     bob, verbs = user(s, "bob", {"apiGroups": [""], "resources": ["podtemplates"], "verbs": ["list"]}), set()
     specs = start_authorizer(s, lambda asked: {"allowed": asked["verb"] in verbs}, "--authorization-mode=Node,RBAC,Webhook", "--authorization-webhook-version=v1",

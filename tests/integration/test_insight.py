@@ -4,6 +4,7 @@ from urllib.parse import urlencode
 from backends import *
 
 RBAC = "/apis/rbac.authorization.k8s.io/v1"
+WIDGET = {"apiVersion": "a.io/v1", "kind": "Widget"}
 
 
 def ask(s, endpoint, user=None, status=200, groups=None, **query):
@@ -67,6 +68,204 @@ def test_who_can_uses_only_the_bindings_and_roles_that_the_caller_may_read(s):
     equal(users("eve"), [], "bindings without their roles")
     grant(s, "eve-roles", "shop", ["roles"], user="eve")
     equal(users("eve"), [ben], "one namespace")
+
+
+def pod(s, ns, name, status=None, labels=None, owner=None, **spec):
+    made = make(s, "pods", ns, name, metadata={"labels": labels or {}, **owned_by(owner)}, spec={"containers": [{"name": "c", "image": "nginx:1"}], **spec})
+    if status:
+        equal(patch(s, f"/api/v1/namespaces/{ns}/pods/{name}/status", {"status": status}).status, 200, "the status")
+    return made
+
+
+def owned_by(owner):
+    return {"ownerReferences": [{"apiVersion": owner["apiVersion"], "kind": owner["kind"], "name": owner["metadata"]["name"],
+                                 "uid": owner["metadata"]["uid"]}]} if owner else {}
+
+
+def running(restarts=0, waiting=None):
+    state = {"waiting": {"reason": waiting}} if waiting else {"running": {}}
+    return {"phase": "Running", "conditions": [{"type": "Ready", "status": "False" if waiting else "True"}],
+            "containerStatuses": [{"name": "c", "image": "i", "imageID": "", "ready": not waiting, "restartCount": restarts, "state": state}]}
+
+
+def define_widgets(s):
+    version = {"name": "v1", "served": True, "storage": True, "additionalPrinterColumns": [{"name": "Size", "type": "string", "jsonPath": ".size"}],
+               "schema": {"openAPIV3Schema": {"type": "object", "x-kubernetes-preserve-unknown-fields": True}}}
+    make(s, "customresourcedefinitions", "", "widgets.a.io", "/apis/apiextensions.k8s.io/v1", spec={
+        "group": "a.io", "scope": "Namespaced", "names": {"plural": "widgets", "kind": "Widget"},
+        "versions": [version, {**version, "name": "v2", "storage": False}]})
+    wait_until("widgets are served", 30, lambda: s.call("GET", "/apis/a.io/v1/widgets").status == 200, 0.01)
+
+
+def found(s, word, user=None, **query):
+    return sorted(f"{one['kind']} {one.get('namespace', '')}/{one['name']}" for one in ask(s, "find", user, q=word, **query)["results"])
+
+
+def coxctl(s, *words):
+    command = [pathlib.Path(s.binary).with_name("coxctl"), *words, "--kubeconfig", s.data / "kubeconfig/admin.conf"]
+    done = subprocess.run(command, capture_output=True, text=True, timeout=60)
+    return done.returncode, [" ".join(line.split()) for line in done.stdout.splitlines()], done.stderr
+
+
+def test_each_caller_finds_and_counts_only_what_it_may_read(s):
+    def counts(user):
+        return {one["resource"]: one["count"] for one in ask(s, "overview", user)["kinds"] if one["resource"] in ("configmaps", "widgets.a.io", "nodes")}
+
+    define_widgets(s)
+    make(s, "nodes", "", "zebra-node")
+    for ns in ("a", "a-b"):
+        make(s, "namespaces", "", ns)
+        make(s, "widgets", ns, "w", "/apis/a.io/v1", **WIDGET, size="zebra")
+        for name in ("one", "two"):
+            make(s, "configmaps", ns, name, data={"k": "a Zebra"})
+    equal(len(found(s, "zebra")), 7, "the administrator finds each object once")
+    equal([ask(s, "view", kind=kind)["total"] for kind in ("widgets", "nodes")], [2, 1], "the administrator fills the cache")
+    grant(s, "lister", "a", ["configmaps", "widgets", "nodes"])
+    grant(s, "getter", "", ["configmaps"], ["get"])
+    grant(s, "named", "a-b", ["configmaps"], ["get"], ["two", "missing"])
+    grant(s, "wide", "", ["widgets"])
+    for user, wanted, counted in (("nobody", [], {}), ("getter", [], {}), ("named", ["ConfigMap a-b/two"], {"configmaps": 1}),
+                                  ("lister", ["ConfigMap a/one", "ConfigMap a/two", "Widget a/w"], {"configmaps": 2, "widgets.a.io": 1}),
+                                  ("wide", ["Widget a-b/w", "Widget a/w"], {"widgets.a.io": 2})):
+        equal((found(s, "zebra", user), ask(s, "find", user, q="zebra")["found"], counts(user)), (wanted, len(wanted), counted), user)
+        for kind in ("configmaps", "widgets.a.io", "nodes"):
+            view = ask(s, "view", user, kind=kind)
+            equal([view["total"], view["matched"], sum(view["health"].values()), len(view["rows"])], 4 * [counted.get(kind, 0)], f"{kind} of {user}")
+    answer = ask(s, "find", "lister", q="zebra")
+    equal((answer["partlySearched"], {"secrets", "nodes"} <= set(answer["notSearched"])), (["configmaps", "widgets.a.io"], True), "the notes")
+    equal(found(s, "zebra", "lister", namespace="a-b"), [], "another namespace")
+    equal(found(s, "zebra", "lister", namespace="a", kinds="nodes"), [], "a RoleBinding does not open nodes")
+    equal(ask(s, "view", "lister", kind="cm", namespace="a-b"), ask(s, "view", "lister", kind="cm", namespace="none"), "an empty and a hidden namespace")
+    for name in ("one", "missing"):
+        ask(s, "tree", "lister", 403, kind="cm", namespace="a-b", name=name)
+    ask(s, "tree", "getter", kind="cm", namespace="a", name="one")
+    equal(s.call("DELETE", f"{RBAC}/namespaces/a/rolebindings/lister").status, 200, "the revocation")
+    wait_until("the permission ends", 30, lambda: not found(s, "zebra", "lister"), 0.01)
+
+
+def test_values_of_secrets_are_neither_searched_nor_returned(s):
+    canary, encoded = "canary-123", base64.b64encode(b"canary-123").decode()
+    applied = {"kubectl.kubernetes.io/last-applied-configuration": json.dumps({"stringData": {"password": canary}})}
+    make(s, "secrets", "default", "db", metadata={"annotations": applied}, stringData={"password": canary})
+    equal([found(s, word, kinds="secrets") for word in (canary, encoded[:8], "password")], [[], [], ["Secret default/db"]], "only keys are found")
+    answers = [ask(s, "find", q="password"), ask(s, "view", kind="secrets"), ask(s, "tree", kind="secret", namespace="default", name="db")]
+    check(canary not in str(answers) and encoded not in str(answers), answers)
+    pod(s, "default", "p", nodeName="n", imagePullSecrets=[{"name": "db"}])
+    for user, groups in (("system:node:n", "system:nodes"), ("system:coxswain-ingress", None)):
+        equal(found(s, "password", user, groups=groups), [], user)
+        ask(s, "tree", user, 403, groups, kind="secret", namespace="default", name="db")
+
+
+def test_the_authorization_webhook_can_allow_deny_and_fail(s):
+    make(s, "configmaps", "default", "zebra")
+    make(s, "serviceaccounts", "default", "zebra")
+    make(s, "secrets", "default", "zebra")
+    make(s, "endpoints", "default", "zebra")
+    grant(s, "bob", "", ["configmaps", "serviceaccounts", "secrets"])
+    verdicts = {"configmaps": {"denied": True}, "endpoints": {"allowed": True}, "secrets": {"denied": "broken"}}
+    specs = start_authorizer(s, lambda asked: verdicts.get(asked["resource"], {}), "--authorization-mode=Node,Webhook,RBAC")
+    equal(found(s, "zebra", "bob"), ["Endpoints default/zebra", "ServiceAccount default/zebra"], "the decisions")
+    verdicts.clear()
+    grant(s, "many", "default", ["configmaps"], ["get"], [f"m{i:03}" for i in range(150)])
+    make(s, "configmaps", "default", "m000")
+    make(s, "configmaps", "default", "m149")
+    specs.clear()
+    equal((found(s, "m", "many", kinds="cm", namespace="default"), len(specs)), (["ConfigMap default/m000"], 100), "further questions fail closed")
+
+
+def test_find_ranks_its_results_and_says_where_they_matched(s):
+    pod(s, "default", "other", {"podIP": "10.1.2.3"}, labels={"app": "cart"})
+    pod(s, "default", "cart-1", {"podIP": "10.1.2.30"})
+    make(s, "configmaps", "default", "cart")
+    equal(coxctl(s, "find", "CART"), (0, ["NAMESPACE OBJECT FIELD VALUE", "default configmap/cart metadata.name cart",
+                                          "default pod/cart-1 metadata.name cart-1", "default pod/other metadata.labels[app] cart"], ""), "the table")
+    equal([one["name"] for one in ask(s, "find", q="10.1.2.3")["results"]], ["other", "cart-1"], "the whole address first")
+    code, lines, _ = coxctl(s, "find", "nginx", "--kind", "po,cm", "--limit", "1", "-o", "json")
+    answer = json.loads("".join(lines))
+    equal((code, answer["found"], answer["cut"], answer["results"][0]["matches"]),
+          (0, 2, True, [{"type": "image", "field": "spec.containers[0].image", "value": "nginx:1"}]), "a cut answer")
+    equal(coxctl(s, "find", "cart", "-n", "kube-system")[:2], (1, []), "nothing is found")
+    check("Group system:masters * clusterrolebinding/cluster-admin clusterrole/cluster-admin" in coxctl(s, "who-can", "get", "pods")[1], "who-can")
+
+
+def test_the_tree_rolls_health_up_and_hides_what_the_caller_may_not_read(s):
+    labels = {"app": "web"}
+    volumes = [{"name": "a", "configMap": {"name": "settings"}}, {"name": "b", "secret": {"secretName": "extra", "optional": True}}]
+    spec = {"replicas": 2, "selector": {"matchLabels": labels},
+            "template": {"metadata": {"labels": labels}, "spec": {"containers": [{"name": "c", "image": "i"}], "volumes": volumes}}}
+    make(s, "configmaps", "default", "settings")
+    deployment = make(s, "deployments", "default", "web", "/apis/apps/v1", spec=spec)
+    replicas = make(s, "replicasets", "default", "web-1", "/apis/apps/v1", owned_by(deployment), spec=spec)
+    for name, status in (("web-1-a", running()), ("web-1-b", running(3, "CrashLoopBackOff"))):
+        pod(s, "default", name, status, labels, replicas, automountServiceAccountToken=False)
+    make(s, "configmaps", "kube-system", "stranger", metadata=owned_by(deployment))
+    equal(coxctl(s, "tree", "deploy/web"), (0, [
+        "OBJECT RELATION HEALTH STATUS", "deployment.apps/web progressing, failing below NotReady: 0 of 2 pods are ready",
+        "├─ configmap/settings uses", "├─ secret/extra uses NotFound: it is optional",
+        "└─ replicaset.apps/web-1 owned progressing, failing below NotReady: 0 of 2 pods are ready",
+        "├─ pod/web-1-a owned healthy Running", "│ └─ serviceaccount/default uses", "└─ pod/web-1-b owned failing CrashLoopBackOff"], ""), "the tree")
+    equal([one["name"] for one in ask(s, "tree", kind="pod", namespace="default", name="web-1-a")["owners"]], ["web-1", "web"], "the owners")
+    cut = ask(s, "tree", kind="rs", namespace="default", name="web-1", children=1)
+    equal((cut["cut"], cut["root"]["omitted"], cut["root"]["children"][0]["name"]), (True, 3, "web-1-b"), "the worst child is kept")
+
+    def flat(node):
+        return [f"{node['name']} {node['health'].get('reason', '')}".strip(), *(line for child in node.get("children", []) for line in flat(child))]
+
+    for name, selector in (("web", labels), ("empty", {"app": "none"})):
+        make(s, "services", "default", name, spec={"selector": selector, "ports": [{"port": 80}]})
+    paths = [{"path": "/", "pathType": "Prefix", "backend": {"service": {"name": name, "port": {"number": 80}}}} for name in ("web", "empty", "gone")]
+    make(s, "ingresses", "default", "shop", "/apis/networking.k8s.io/v1", spec={"rules": [{"http": {"paths": paths}}]})
+    equal(flat(ask(s, "tree", kind="ing", namespace="default", name="shop")["root"]),
+          ["shop", "web", "web-1-a Running", "default", "web-1-b CrashLoopBackOff", "empty NoPods", "gone NotFound"], "an Ingress")
+    grant(s, "eve", "default", ["deployments", "services"])
+    root = ask(s, "tree", "eve", kind="deploy", namespace="default", name="web")["root"]
+    equal((flat(root), root["worst"]), (["web NotReady", "settings Forbidden", "extra Forbidden"], "progressing"), "hidden objects")
+    equal(flat(ask(s, "tree", "eve", kind="svc", namespace="default", name="empty")["root"]), ["empty"], "hidden pods")
+
+
+def test_view_and_overview_follow_changes(s):
+    def names(kind="pods", **query):
+        return [row["name"] for row in ask(s, "view", kind=kind, **query)["rows"]]
+
+    pod(s, "default", "p-10", running(2), {"app": "a"})
+    pod(s, "default", "p-9", running(11, "CrashLoopBackOff"), {"app": "a"})
+    pod(s, "kube-system", "p-1")
+    for query, wanted in (({}, ["p-10", "p-9", "p-1"]), ({"sort": "name"}, ["p-1", "p-9", "p-10"]), ({"sort": "health"}, ["p-9", "p-1", "p-10"]),
+                          ({"sort": "Restarts", "descending": "true", "offset": 1, "limit": 1}, ["p-10"]), ({"descending": "true", "limit": 1}, ["p-1"]),
+                          ({"q": "crashloop default"}, ["p-9"]), ({"health": "healthy,progressing"}, ["p-10", "p-1"]),
+                          ({"labelSelector": "app=a", "sort": "status"}, ["p-9", "p-10"]), ({"namespace": "kube-system"}, ["p-1"])):
+        equal(names(**query), wanted, query)
+    for query in ({"sort": "colour"}, {"health": "odd"}, {"labelSelector": "=="}, {"limit": 1001}):
+        ask(s, "view", status=400, kind="pods", **query)
+    view = ask(s, "view", kind="pods", health="failing")
+    equal((view["total"], view["matched"], view["health"], view["rows"][0]["cells"][:4]),
+          (3, 1, {"none": 0, "healthy": 1, "progressing": 1, "failing": 1}, ["p-9", "0/1", "CrashLoopBackOff", "11"]), "the counts")
+    make(s, "nodes", "", "n", status={"conditions": [{"type": "Ready", "status": "False"}], "capacity": {"cpu": "2"}})
+    overview = ask(s, "overview")
+    equal(([one["name"] for one in overview["problems"]], overview["nodes"][0]["allocatable"]["cpu"]), (["n", "p-9", "p-1"], "2"), "the problems")
+    patch(s, "/api/v1/namespaces/default/pods/p-9/status", {"status": {**running(11), "containerStatuses": None}})
+    s.call("DELETE", "/api/v1/namespaces/kube-system/pods/p-1")
+    equal((names(health="healthy"), [one["name"] for one in ask(s, "overview")["problems"]]), (["p-10", "p-9"], ["n"]), "after two changes")
+    for name, time in (("old", "2020-01-01T00:00:00Z"), ("older", "2019-12-31T23:59:00Z"), ("recent", "2021-01-01T00:00:00Z")):
+        make(s, "events", "default", name, involvedObject={"namespace": "default"}, firstTimestamp=time, lastTimestamp=time)
+    equal(names("events", sort="Last Seen", namespace="default"), ["recent", "old", "older"], "ages sort by their time")
+    define_widgets(s)
+    for name, size in (("a", "2Gi"), ("b", "500Mi")):
+        make(s, "widgets", "default", name, "/apis/a.io/v1", **WIDGET, size=size)
+    equal(names("widgets.a.io", sort="size"), ["b", "a"], "a column of a custom kind")
+    equal(s.stop(), 0, "the server stops while it has a cache")
+
+
+def test_coxctl_says_that_the_cluster_is_not_coxswain(s):
+    def serve(request):
+        if request.path == "/version":
+            return request.reply({"gitVersion": "v1.36.0"})
+        request.reply({"kind": "Status", "code": 404, "reason": "NotFound"}, 404)
+
+    port, config = Backend(serve, certificate=issue(s, "/CN=other")).port, s.data / "kubeconfig/admin.conf"
+    config.write_text(config.read_text().replace(f":{s.port}", f":{port}"))
+    code, _, error = coxctl(s, "find", "web")
+    check(code == 1 and "needs a Coxswain cluster" in error, error)
 
 
 main(globals())

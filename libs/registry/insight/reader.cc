@@ -51,6 +51,18 @@ json::Value object_of(const store::Entry& entry) {
   return object.ok() ? *std::move(object) : json::Value::object();
 }
 
+json::Value served_object(const Kind& kind, const store::Entry& entry) {
+  if (is_served_as_stored(*kind.resource, *kind.strategy, entry)) return object_of(entry);
+  return served_form(*kind.resource, *kind.strategy, object_of(entry));
+}
+
+json::Value describe_kind(const Kind& kind) {
+  return json::Value::object({{"apiVersion", api_version(*kind.resource)},
+                              {"kind", kind.resource->kind},
+                              {"resource", name_of_kind(kind)},
+                              {"namespaced", kind.resource->namespaced}});
+}
+
 json::Value reference_to(const Kind& kind, std::string_view ns, std::string_view name) {
   json::Value out = json::Value::object({{"apiVersion", api_version(*kind.resource)},
                                          {"kind", kind.resource->kind},
@@ -152,6 +164,7 @@ store::EntryPtr Reader::unfiltered_get(const Kind& kind, std::string_view ns, st
 }
 
 Entries Reader::unfiltered_list(const Kind& kind, std::string_view ns, const Selection* selection) {
+  if (!kind.resource->namespaced) ns = {};
   if (!is_key_part(ns)) return {};
   store::RangeRequest range{.prefix = key_prefix(*kind.resource, ns)};
   const store::Sieve sieve =
@@ -246,6 +259,11 @@ Entries Reader::list(const Kind& kind, std::string_view ns, const Selection* sel
   }
   note_not_searched(kind, has_any);
   return out;
+}
+
+std::size_t Reader::count(const Kind& kind, std::string_view ns) {
+  if (!is_key_part(ns) || !may("list", kind, ns)) return list(kind, ns).size();
+  return static_cast<std::size_t>(call_.core.store.count(key_prefix(*kind.resource, ns)));
 }
 
 bool Reader::is_out_of_time() {

@@ -27,6 +27,9 @@ using Entries = std::vector<store::EntryPtr>;
 std::string name_of_kind(const Kind& kind);  // "pods", "deployments.apps"
 // Parses an object without its managedFields. Returns an empty object if the stored bytes are damaged.
 json::Value object_of(const store::Entry& entry);
+// Like object_of(), with the defaults that the present schema of a custom kind adds.
+json::Value served_object(const Kind& kind, const store::Entry& entry);
+json::Value describe_kind(const Kind& kind);  // {apiVersion, kind, resource, namespaced}
 // Returns {apiVersion, kind, resource, namespace, name}, which is how all answers name an object.
 json::Value reference_to(const Kind& kind, std::string_view ns, std::string_view name);
 json::Value reference_to(const Kind& kind, const store::Entry& entry);
@@ -61,6 +64,7 @@ class Reader {
   // their keys. An empty `ns` means all namespaces. If there may be others, the answer names the kind as not
   // or partly searched. If the store fails, the request fails with its error.
   Entries list(const Kind& kind, std::string_view ns, const Selection* selection = nullptr);
+  std::size_t count(const Kind& kind, std::string_view ns);  // the size of list(), usually without reading it
 
   // --- for endpoints that filter by themselves: nothing of a result may reach the caller without may() ----
   store::EntryPtr unfiltered_get(const Kind& kind, std::string_view ns, std::string_view name);  // or null

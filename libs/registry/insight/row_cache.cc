@@ -1,0 +1,212 @@
+#include "libs/registry/insight/row_cache.h"
+
+#include <malloc.h>
+
+#include <cstring>
+#include <map>
+#include <mutex>
+
+#include "libs/api/rules/json_path.h"
+#include "libs/common/base/prefetch.h"
+#include "libs/common/base/sleep.h"
+#include "libs/common/base/strings.h"
+#include "libs/common/json/projection.h"
+#include "libs/registry/custom/definition.h"
+#include "libs/registry/documents/stored_object.h"
+#include "libs/registry/documents/table.h"
+#include "libs/registry/request/call.h"
+
+namespace coxswain::registry::insight {
+namespace {
+
+constexpr std::int64_t kRowIdleMs = 30'000, kSweepMs = 10'000;
+constexpr std::size_t kRowsOfRun = 10'000;  // about 0.1 s
+constexpr std::size_t kMostCellBytes = 256, kMostRowBytes = 4'096, kMostColumns = 64;
+using CellPlace = std::uint16_t[2];
+
+// Returns the milliseconds that the cell shows as a duration, as if it were the year 10000. Returns nothing
+// for other cells.
+std::optional<std::int64_t> age_in(const Kind& kind, const api::schema::PrinterColumn& column,
+                                   const json::Value& object) {
+  constexpr std::int64_t kFarMs = 253'402'300'800'000;
+  const auto time_at = [&](std::initializer_list<std::string_view> paths) -> std::optional<std::int64_t> {
+    for (const std::string_view path : paths) {
+      const auto found = api::find_json_path(path, object, 100'000);
+      std::int64_t unix_ms = 0;
+      if (found.ok() && !found->empty() && found->front()->is_string() &&
+          parse_rfc3339(found->front()->as_string(), &unix_ms))
+        return unix_ms;
+    }
+    return std::nullopt;
+  };
+  std::optional<std::int64_t> since, until;
+  if (column.type == "date" && !column.json_path.empty()) {
+    since = time_at({column.json_path});
+  } else if (kind.resource->custom) {
+    return std::nullopt;
+  } else if (column.name == "Age") {
+    since = time_at({".metadata.creationTimestamp"});
+  } else if (column.name == "Last Seen") {
+    since = time_at({".series.lastObservedTime", ".lastTimestamp", ".firstTimestamp", ".eventTime"});
+  } else if (column.name == "First Seen") {
+    since = time_at({".firstTimestamp", ".eventTime"});
+  } else if (column.name == "Last Schedule") {
+    since = time_at({".status.lastScheduleTime"});
+  } else if (column.name == "Duration") {
+    since = time_at({".status.startTime"});
+    until = time_at({".status.completionTime"});
+  }
+  return since ? std::optional(until.value_or(kFarMs) - *since) : std::nullopt;
+}
+
+class RowMaker {
+ public:
+  explicit RowMaker(const Kind& kind) : kind_(kind) {
+    for (const std::string_view path : kind.strategy->table_fields) fields_.add(path);
+    for (const char* path : {"kind", "apiVersion", "status"}) fields_.add(path);  // for the health
+  }
+
+  void fill(const store::Entry& entry, CachedRow& row) {
+    const json::Value object = parse(entry);
+    const Health health = health_of(object);
+    json::Value shown = table_row(*kind_.resource, *kind_.strategy, object, "None", 0);
+    const json::Array& cells = shown["cells"].as_array();
+    const auto& columns = kind_.resource->columns;
+    const std::size_t count = std::min(cells.size(), kMostColumns);
+    std::string& text = buffer_.assign(count * sizeof(CellPlace), '\0');
+    const auto add = [&](std::size_t column, std::string_view cell) {
+      cell = cell.substr(0, text.size() < kMostRowBytes ? kMostCellBytes : 0);
+      const CellPlace place = {static_cast<std::uint16_t>(text.size()),
+                               static_cast<std::uint16_t>(cell.size())};
+      std::memcpy(&text[column * sizeof place], place, sizeof place);
+      text.append(cell).push_back('\n');
+    };
+    std::uint64_t ages = 0;
+    for (std::size_t i = 0; i < count && i < columns.size(); ++i) {
+      if (const std::optional<std::int64_t> age = age_in(kind_, columns[i], object)) {
+        add(i, std::to_string(*age));
+        ages |= std::uint64_t{1} << i;
+      }
+    }
+    row.searched_from = static_cast<std::uint32_t>(text.size());
+    for (std::size_t i = 0; i < count; ++i) {
+      if ((ages >> i & 1) != 0) continue;
+      const std::string cell = cells[i].is_string() ? cells[i].as_string() : json::write(cells[i]);
+      add(i, cell.ends_with(" ago)") ? cell.substr(0, cell.rfind(" (")) : cell);  // "3 (5m ago)"
+    }
+    const KeyParts key = split_key(entry.key);
+    if (kind_.resource->namespaced) text.append(key.ns).push_back('/');
+    text.append(key.name).append("\n").append(health.reason, 0, 64);
+    row.text = text;
+    row.level = health.level;
+    row.revision = entry.mod_revision;
+  }
+
+ private:
+  json::Value parse(const store::Entry& entry) {
+    if (kind_.strategy->table_fields.empty()) return served_object(kind_, entry);
+    buffer_.clear();
+    fields_.copy(entry.value, buffer_);
+    api::ApiResult<json::Value> object = decode_stored(buffer_);
+    return object.ok() ? *std::move(object) : json::Value::object();
+  }
+
+  const Kind& kind_;
+  json::Projection fields_;
+  std::string buffer_;
+};
+
+struct KindRows {
+  std::mutex mutex;
+  std::map<std::string, CachedRow, std::less<>> rows;  // by namespace and name; guarded by mutex
+};
+
+// The caches of each api-server of this process. One exists only while its sweeping thread runs.
+std::mutex caches_mutex;
+std::map<const Core*, std::map<std::string, std::shared_ptr<KindRows>>> caches;  // guarded by caches_mutex
+
+// Returns false when the cache is gone.
+bool sweep(const Core& core, bool is_stopping) {
+  std::unique_lock lock(caches_mutex);
+  auto kinds = caches.at(&core);
+  lock.unlock();
+  const std::int64_t idle_ms = core.clock.now_ms() - kRowIdleMs;
+  for (const auto& [name, kind] : kinds) {
+    const std::lock_guard rows_lock(kind->mutex);
+    std::erase_if(kind->rows, [&](const auto& row) { return row.second.used_ms < idle_ms; });
+  }
+  kinds.clear();
+  lock.lock();
+  auto& cache = caches.at(&core);
+  // Requests get their pointer under caches_mutex, so none can use a kind that has a single owner.
+  std::erase_if(cache, [](const auto& kind) {
+    if (kind.second.use_count() > 1) return false;
+    const std::lock_guard rows_lock(kind.second->mutex);
+    return kind.second->rows.empty();
+  });
+  if (!cache.empty() && !is_stopping) return true;
+  caches.erase(&core);
+  return false;
+}
+
+std::shared_ptr<KindRows> rows_of_kind(Core& core, const Kind& kind) {
+  std::string name = name_of_kind(kind);
+  if (const CustomKind* custom = custom_kind(*kind.resource))  // a new definition may have other columns
+    name += "@" + std::to_string(custom->definition.entry->mod_revision);
+  const std::lock_guard lock(caches_mutex);
+  if (!caches.contains(&core)) {
+    std::stop_source stop;
+    core.log_threads.run(
+        [&core, stop] {
+          while (sweep(core, !sleep_for_ms(kSweepMs, stop.get_token()))) {
+          }
+          ::malloc_trim(0);
+        },
+        [stop]() mutable { stop.request_stop(); });
+  }
+  std::shared_ptr<KindRows>& rows = caches[&core][name];
+  if (rows == nullptr) rows = std::make_shared<KindRows>();
+  return rows;
+}
+
+}  // namespace
+
+std::string_view CachedRow::cell(std::size_t column) const {
+  if (column >= kMostColumns) return {};
+  CellPlace place;
+  std::memcpy(place, &text[column * sizeof place], sizeof place);
+  return std::string_view(text).substr(place[0], place[1]);
+}
+
+void with_rows(Reader& reader, const Kind& kind, const Entries& entries,
+               const std::function<void(const std::vector<const CachedRow*>&)>& use) {
+  if (entries.empty()) return use({});
+  Core& core = reader.unfiltered_call().core;  // only the rows of `entries` leave this function
+  const std::shared_ptr<KindRows> cache = rows_of_kind(core, kind);
+  const std::size_t prefix = key_prefix(*kind.resource, "").size();
+  const std::int64_t now_ms = core.clock.now_ms();
+  RowMaker maker(kind);
+  std::vector<const CachedRow*> rows;
+  rows.reserve(entries.size());
+  const std::lock_guard lock(cache->mutex);
+  auto at = cache->rows.begin();
+  for (std::size_t made = 0; rows.size() < entries.size(); ++at) {
+    prefetch_ahead(entries, rows.size());
+    const store::Entry& entry = *entries[rows.size()];
+    const std::string_view key = entry.key.substr(prefix);
+    if (at == cache->rows.end() || at->first != key) at = cache->rows.try_emplace(std::string(key)).first;
+    if (at->second.revision != entry.mod_revision) {
+      if (made == kRowsOfRun || reader.is_out_of_time()) {
+        if (made != 0) reader.run_again();
+        break;
+      }
+      maker.fill(entry, at->second);
+      ++made;
+    }
+    at->second.used_ms = now_ms;
+    rows.push_back(&at->second);
+  }
+  use(rows);
+}
+
+}  // namespace coxswain::registry::insight

@@ -1,0 +1,196 @@
+#include "libs/registry/insight/word_search.h"
+
+#include <algorithm>
+#include <bit>
+#include <cstring>
+
+#include "libs/common/base/strings.h"
+#include "libs/common/base/utf8.h"
+#include "libs/common/json/compact_text.h"
+#include "libs/common/json/json.h"
+
+namespace coxswain::registry::insight {
+namespace {
+
+constexpr std::size_t kAbsent = std::string_view::npos;
+
+bool begins_with_lower(const char* text, std::string_view lower) {
+  for (const char wanted : lower) {
+    const char c = *text++;
+    if ((c >= 'A' && c <= 'Z' ? c + ('a' - 'A') : c) != wanted) return false;
+  }
+  return true;
+}
+
+struct MatchType {
+  std::string_view name;
+  int whole, part;  // the scores
+};
+
+MatchType type_of_field(std::string_view path, std::string_view key) {
+  if (path.starts_with("metadata.labels")) return {"label", 65, 50};
+  if (path.starts_with("metadata.annotations")) return {"annotation", 45, 35};
+  if (key == "image") return {"image", 70, 55};
+  constexpr std::string_view kAddresses[] = {
+      "podIP",     "podIPs", "clusterIP", "clusterIPs", "externalIPs", "externalName", "address",
+      "addresses", "ip",     "host",      "hosts",      "hostname",    "podCIDR",      "podCIDRs"};
+  // The address of a node is repeated in all of its pods, and that of a pod in its endpoints.
+  if (std::ranges::count(kAddresses, key) == 0 || path.starts_with("status.hostIP")) return {"field", 40, 30};
+  return {"address", path.starts_with("spec.") || path.starts_with("status.") ? 95 : 75, 60};
+}
+
+bool only_repeats(std::string_view path) {
+  constexpr std::string_view kRepeating[] = {
+      "kind",
+      "apiVersion",
+      "metadata.generateName",
+      "metadata.namespace",
+      "metadata.resourceVersion",
+      "metadata.managedFields",
+      "metadata.annotations[kubectl.kubernetes.io/last-applied-configuration]"};
+  return std::ranges::count(kRepeating, path) != 0;
+}
+
+std::string text_around(std::string_view value, std::size_t at, std::size_t size) {
+  constexpr std::size_t kAround = 40;
+  const std::size_t line = value.substr(0, at).rfind('\n') + 1;
+  const std::string_view before = utf8_end(value.substr(line, at - line), kAround);
+  const std::string_view rest = utf8_start(value.substr(at, value.find('\n', at) - at), size + kAround);
+  return (before.size() < at ? "..." : "") + std::string(before) + std::string(rest) +
+         (at + rest.size() < value.size() ? "..." : "");
+}
+
+}  // namespace
+
+// Compares the first, middle and last byte of the word with 16 positions at once.
+std::size_t find_ignoring_case(std::string_view text, std::string_view lower) {
+  using Bytes [[gnu::vector_size(16)]] = char;
+  static_assert(std::endian::native == std::endian::little);
+  if (text.size() < lower.size()) return kAbsent;
+  const std::size_t last = lower.size() - 1, middle = last / 2, positions = text.size() - last;
+  const auto spread = [&](std::size_t i) { return Bytes{} + static_cast<char>(lower[i] | 0x20); };
+  const Bytes first_byte = spread(0), middle_byte = spread(middle), last_byte = spread(last);
+  const auto folded = [data = text.data()](std::size_t from) {
+    Bytes bytes;
+    std::memcpy(&bytes, data + from, sizeof bytes);
+    return bytes | 0x20;
+  };
+  std::size_t at = 0;
+  for (; at + sizeof(Bytes) <= positions; at += sizeof(Bytes)) {
+    const auto hits =
+        (folded(at) == first_byte) & (folded(at + middle) == middle_byte) & (folded(at + last) == last_byte);
+    std::uint64_t halves[2];
+    std::memcpy(halves, &hits, sizeof halves);
+    if ((halves[0] | halves[1]) == 0) [[likely]]
+      continue;
+    for (std::size_t half = 0; half < 2; ++half) {
+      for (std::uint64_t bits = halves[half] & 0x0101010101010101; bits != 0; bits &= bits - 1) {
+        const std::size_t candidate = at + half * 8 + static_cast<std::size_t>(std::countr_zero(bits)) / 8;
+        if (begins_with_lower(text.data() + candidate, lower)) return candidate;
+      }
+    }
+  }
+  for (; at < positions; ++at) {
+    if (begins_with_lower(text.data() + at, lower)) return at;
+  }
+  return kAbsent;
+}
+
+// Descends only into the values whose text contains the word.
+struct WordSearch::Walk {
+  static constexpr std::size_t kMostMatches = 32, kMostPathBytes = 400;
+
+  void add(std::string_view key, std::string_view text, bool is_key) {
+    const Result<json::Value> parsed = json::parse(text);
+    if (!parsed.ok()) return;
+    const std::string value = parsed->is_string() ? parsed->as_string() : std::string(text);
+    const std::size_t at = find_ignoring_case(value, search.word_);
+    if (at == kAbsent) return;
+    const MatchType type = type_of_field(path, key);
+    WordMatch match{value.size() == search.word_.size() && !is_key ? type.whole : type.part, type.name, path,
+                    text_around(value, at, search.word_.size())};
+    if (path == "metadata.name") match = {search.score_of_name(value), "name", path, match.value};
+    found.push_back(std::move(match));
+  }
+
+  bool contains_word(std::string_view text) {
+    if (next_hit != nullptr && next_hit >= text.data()) return next_hit < text.data() + text.size();
+    const std::string_view rest(text.data(), static_cast<std::size_t>(end - text.data()));
+    const std::string_view bare = std::string_view(search.quoted_).substr(1, search.quoted_.size() - 2);
+    next_hit = rest.data() + std::min(find_ignoring_case(rest, bare), rest.size());
+    return next_hit < text.data() + text.size();
+  }
+
+  void visit_object(std::string_view text, std::string_view key, int depth) {
+    // Users choose the keys of these maps.
+    const bool is_map = key == "labels" || key == "annotations" || path == "data" || path == "binaryData";
+    const std::size_t length = path.size();
+    for (std::size_t at = 1; at < text.size() && text[at] == '"' && found.size() < kMostMatches;) {
+      const std::string_view name = json::string_at(text, at);
+      const std::size_t value = at + name.size() + 3, behind = json::behind_value(text, value);
+      if (value >= text.size()) return;
+      if (contains_word(text.substr(at, behind - at))) {
+        if (length < kMostPathBytes)
+          path.append(is_map        ? "["
+                      : length == 0 ? ""
+                                    : ".")
+              .append(utf8_start(name, 256))
+              .append(is_map ? "]" : "");
+        if (!only_repeats(path)) {
+          if (is_map) add("", text.substr(at, name.size() + 2), true);
+          visit(text.substr(value, behind - value), is_map ? "" : name, depth + 1);
+        }
+        path.resize(length);
+      }
+      at = behind + 1;
+    }
+  }
+
+  void visit(std::string_view text, std::string_view key, int depth) {
+    if (text.empty() || depth > json::kMaxDocumentDepth || !contains_word(text)) return;
+    if (text[0] == '{') return visit_object(text, key, depth);
+    if (text[0] != '[') return add(key, text, false);
+    const std::size_t length = path.size();
+    for (std::size_t at = 1, index = 0; at + 1 < text.size() && found.size() < kMostMatches; ++index) {
+      const std::size_t behind = json::behind_value(text, at);
+      if (const std::string_view item = text.substr(at, behind - at); contains_word(item)) {
+        if (length < kMostPathBytes) path += "[" + std::to_string(index) + "]";
+        visit(item, key, depth + 1);
+        path.resize(length);
+      }
+      at = behind + 1;
+    }
+  }
+
+  const WordSearch& search;
+  const char* const end;
+  const char* next_hit = nullptr;  // the walk only moves forward, so each byte is searched once
+  std::string path{};
+  std::vector<WordMatch> found{};
+};
+
+WordSearch::WordSearch(std::string_view word) : word_(to_lower(word)) { json::write_string(word_, quoted_); }
+
+int WordSearch::score_of_name(std::string_view name) const {
+  const std::size_t at = find_ignoring_case(name, word_);
+  return at == kAbsent ? 0 : name.size() == word_.size() ? 100 : at == 0 ? 90 : 80;
+}
+
+bool WordSearch::may_be_in(std::string_view stored, bool as_whole) const {
+  // The uid follows the kind, the name and the namespace.
+  if (const std::size_t uid = stored.substr(0, 512).find(R"(,"uid":)"); uid != kAbsent)
+    stored.remove_prefix(uid);
+  const std::string_view quoted = quoted_;
+  return find_ignoring_case(stored, as_whole ? quoted : quoted.substr(1, quoted.size() - 2)) != kAbsent;
+}
+
+std::vector<WordMatch> WordSearch::matches_in(std::string_view stored) const {
+  constexpr std::size_t kBest = 3;
+  Walk walk{*this, stored.data() + stored.size()};
+  walk.visit(stored, "", 0);
+  std::ranges::stable_sort(walk.found, std::greater(), &WordMatch::score);
+  if (walk.found.size() > kBest) walk.found.resize(kBest);
+  return std::move(walk.found);
+}
+
+}  // namespace coxswain::registry::insight
