@@ -25,6 +25,11 @@ enum class Offer : std::uint8_t {
   kPods,
   kKinds,
   kObjects,  // a kind, and then the names of its objects
+  kContexts,
+  kClusters,  // of the kubeconfig
+  kUsers,
+  kPlaces,  // CONTEXT, CONTEXT/NAMESPACE or /NAMESPACE
+  kCommands,
 };
 
 struct Rules {
@@ -51,7 +56,7 @@ struct Command {
   std::vector<Argument> arguments;
   // Runs the command and returns the exit code. Empty: the command only has subcommands.
   std::function<int(const GlobalOptions& global)> run;
-  bool connects = true;         // uses a server, so it takes --kubeconfig, --context and --namespace
+  bool connects = true;         // uses a server, so it takes the flags of `coxctl options`
   bool all_namespaces = false;  // takes -A
   std::vector<Command> commands = {};
   // Flags that only kubectl's command of this name has: "--watch-only -R". The message about an unknown flag

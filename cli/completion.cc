@@ -28,6 +28,8 @@ std::string offer_of(const Rules& rules) {
       return "KINDS";
     case Offer::kObjects:
       return "OBJECTS";
+    default:
+      break;
   }
   return {};
 }

@@ -2,6 +2,7 @@
 
 #include <set>
 
+#include "cli/connection/protection.h"
 #include "libs/client/api_client.h"
 
 namespace coxswain::cli {
@@ -26,7 +27,8 @@ std::string invalid_text(const api::Status& status) {
 api::Status own_error(std::string message) { return {0, "", std::move(message)}; }
 
 std::string error_text(const api::Status& status) {
-  if (status.code == 0 || client::is_connection_error(status)) return "error: " + status.message + "\n";
+  if (status.code == 0 || client::is_connection_error(status) || status.reason == kProtectedContextReason)
+    return "error: " + status.message + "\n";
   if (status.reason == "Invalid") return invalid_text(status);
   if (status.reason == "Unauthorized")
     return "error: You must be logged in to the server (" + status.message + ")\n";

@@ -1,11 +1,12 @@
-// coxctl: a small kubectl-style client. This file reads the command line, and runs the command that it names.
+// coxctl: a client for Kubernetes APIs. This file reads the command line, and runs the command that it names.
 #include <algorithm>
 #include <csignal>
-#include <cstdio>
 #include <string>
 
+#include "cli/plugins.h"
 #include "cli/program.h"
 #include "cli/usage.h"
+#include "cli/warnings.h"
 
 namespace coxswain::cli {
 namespace {
@@ -28,19 +29,37 @@ std::string explain_unknown_word(const flags::Parsed& parsed, const Command& com
   return explain_unknown_argument(parsed.command(1), parsed.problem, long_flags, command.kubectl_flags);
 }
 
+int run_command(const Command& command, const flags::Parsed& parsed, const GlobalOptions& global) {
+  // `coxctl --context other cluster down` must not stop the cluster of this machine.
+  if (!command.connects && global != GlobalOptions() && command.name != "help" && command.name != "options")
+    return fail_usage("`" + parsed.command() + "` uses no kubeconfig: leave out the flags before `" +
+                      parsed.path[1]->name + "`");
+  const int code = command.run(global);
+  const std::size_t warnings = warnings_printed();
+  if (code != 0 || !global.warnings_as_errors || warnings == 0) return code;
+  complain("error: " + std::to_string(warnings) + (warnings == 1 ? " warning" : " warnings") + " received\n");
+  return 1;
+}
+
 int run_program(const std::vector<std::string>& words) {
   const Command program = whole_program();
+  if (const int code = become_plugin(program, words); code != 0) return code;
   GlobalOptions global;
-  const flags::Syntax syntax = program_syntax(program, global);
+  const flags::Syntax syntax = program_syntax(program, global, words);
   const flags::Parsed parsed = parse(syntax, words);
   const Command& command = chosen_command(program, parsed);
   using Outcome = flags::Parsed::Outcome;
-  if (parsed.outcome == Outcome::kRun) return command.run(global);
+  if (parsed.outcome == Outcome::kRun) return run_command(command, parsed, global);
   if (parsed.outcome == Outcome::kUnknownWord) return fail_usage(explain_unknown_word(parsed, command));
   if (parsed.outcome == Outcome::kInvalid)
     return fail_usage(parsed.problem + "\n`" + parsed.command() + " --help` explains its arguments");
-  std::fputs((parsed.outcome == Outcome::kHelp ? help_text(parsed) : syntax.version + "\n").c_str(), stdout);
-  return 0;
+  if (parsed.outcome == Outcome::kVersion) {
+    put(syntax.version + "\n");
+    return 0;
+  }
+  std::vector<std::string> names;
+  for (std::size_t i = 1; i < parsed.path.size(); ++i) names.push_back(parsed.path[i]->name);
+  return print_help(names);
 }
 
 }  // namespace

@@ -9,7 +9,13 @@ namespace coxswain::cli {
 // coxctl itself, with all commands below it.
 Command whole_program();
 
-// The result points to variables in `program` and `global`, so they must outlive it.
-flags::Syntax program_syntax(const Command& program, GlobalOptions& global);
+// The result points to variables in `program` and `global`, so they must outlive it. Only coxctl itself and
+// the commands that `words` name get all global flags; a command's own flag hides one of the same name.
+flags::Syntax program_syntax(const Command& program, GlobalOptions& global,
+                             const std::vector<std::string>& words = {});
+
+// Prints the help of a command, such as {"store", "status"}, and returns the exit code.
+int print_help(const std::vector<std::string>& names);
+std::string global_flags_help();
 
 }  // namespace coxswain::cli

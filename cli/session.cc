@@ -2,13 +2,56 @@
 #include <cstdarg>
 #include <cstdio>
 
+#include "cli/connection/access.h"
+#include "cli/connection/config_disk.h"
 #include "cli/errors.h"
 #include "cli/session.h"
 #include "cli/terminal.h"
 #include "cli/warnings.h"
-#include "libs/http/async_client.h"
+#include "libs/common/base/host_port.h"
+#include "libs/common/base/strings.h"
+#include "libs/common/files/whole_file.h"
 
 namespace coxswain::cli {
+namespace {
+
+// In a pod without a kubeconfig, coxctl uses the pod's ServiceAccount.
+void add_config_of_pod(ConfigFiles& config, const GlobalOptions& options) {
+  const std::string folder = "/var/run/secrets/kubernetes.io/serviceaccount";
+  const std::string host = environment_value("KUBERNETES_SERVICE_HOST");
+  const auto port = parse_int64(environment_value("KUBERNETES_SERVICE_PORT"));
+  if (host.empty() || !port ||
+      !(config.current_context() + options.context + options.cluster + options.server).empty() ||
+      !read_file(folder + "/token").ok())
+    return;
+  std::string ns = environment_value("POD_NAMESPACE");
+  if (ns.empty()) ns = trim(read_file(folder + "/namespace").value_or(""));
+  config.files.insert(config.files.begin(),
+                      config_of_pod("https://" + join_host_port(host, *port), folder, ns));
+}
+
+Result<Endpoint> find_endpoint(const GlobalOptions& options) {
+  COX_ASSIGN_OR_RETURN(ConfigFiles config, read_config_files(options.kubeconfig));
+  if (!options.kubeconfig.empty() && !config.files[0].exists)
+    return make_error(ErrorCode::kNotFound,
+                      "cannot read " + options.kubeconfig + ": there is no such file; correct --kubeconfig");
+  add_config_of_pod(config, options);
+  COX_ASSIGN_OR_RETURN(Endpoint endpoint, choose_endpoint(config, options));
+  if (!options.confirm_context.empty() && options.confirm_context != endpoint.context)
+    return make_error(ErrorCode::kInvalidArgument, "--confirm-context names \"" + options.confirm_context +
+                                                       "\", but the context is \"" + endpoint.context +
+                                                       "\": choose the right one with --context");
+  if (!endpoint.server.starts_with("https:") &&
+      !(options.token + options.password + options.client_key).empty())
+    complain("Warning: credentials are not sent to " + endpoint.server + ", because it does not use TLS\n");
+  return endpoint;
+}
+
+Result<std::string> read_pem(const PemSource& source) {
+  return source.path.empty() ? source.pem : read_file(source.path);
+}
+
+}  // namespace
 
 Result<std::shared_ptr<client::ApiClient>> connect_to(const kubeconfig::Config& config,
                                                       const std::string& url, std::int64_t timeout_ms,
@@ -29,13 +72,45 @@ Result<std::shared_ptr<client::ApiClient>> connect_to(const kubeconfig::Config& 
   return std::make_shared<client::ApiClient>(printing_warnings(std::move(transport)), limits);
 }
 
+Result<std::shared_ptr<client::ApiClient>> connect_to(const SessionConfig& config, const std::string& url,
+                                                      std::int64_t timeout_ms,
+                                                      std::int64_t connect_timeout_ms) {
+  client::ApiClient::Options limits;
+  limits.timeout_ms = timeout_ms;
+  return std::make_shared<client::ApiClient>(make_cluster_transport(config.access, url, connect_timeout_ms),
+                                             limits);
+}
+
 Result<Session> connect(const GlobalOptions& options, std::int64_t timeout_ms) {
+  std::int64_t limit_ms = 0;
+  if (!options.request_timeout.empty()) {
+    COX_ASSIGN_OR_RETURN(limit_ms, parse_request_timeout_ms(options.request_timeout));
+    timeout_ms = limit_ms;
+  }
+  COX_ASSIGN_OR_RETURN(const Endpoint endpoint, find_endpoint(options));
   Session session;
-  COX_ASSIGN_OR_RETURN(session.config, kubeconfig::load(options.kubeconfig, options.context));
-  COX_ASSIGN_OR_RETURN(session.api, connect_to(session.config, session.config.server, timeout_ms, 5'000));
+  SessionConfig& config = session.config;
+  config.server = endpoint.server;
+  config.ns = endpoint.ns;
+  config.context = endpoint.context;
+  config.user = endpoint.user;
+  config.token = endpoint.token;
+  config.insecure_skip_verify = endpoint.insecure;
+  COX_ASSIGN_OR_RETURN(config.ca_pem, read_pem(endpoint.ca));
+  COX_ASSIGN_OR_RETURN(config.certificate_pem, read_pem(endpoint.certificate));
+  COX_ASSIGN_OR_RETURN(config.key_pem, read_pem(endpoint.key));
+  config.access = std::make_shared<ClusterAccess>(
+      endpoint, config.ca_pem, ClientCredentials{config.token, config.certificate_pem, config.key_pem},
+      options, limit_ms);
+  COX_ASSIGN_OR_RETURN(session.api, connect_to(config, config.server, timeout_ms, 5'000));
   session.ns_is_given = !options.ns.empty();
-  session.ns = session.ns_is_given ? options.ns : session.config.ns.empty() ? "default" : session.config.ns;
+  session.ns = session.ns_is_given ? options.ns : config.ns.empty() ? "default" : config.ns;
   return session;
+}
+
+Result<http::ClientOptions> Session::prepare(http::ClientRequest& request) const {
+  COX_ASSIGN_OR_RETURN(ClusterAccess::Prepared prepared, config.access->prepare(config.server, request));
+  return std::move(prepared.server);
 }
 
 void put(std::string_view text) { std::fwrite(text.data(), 1, text.size(), stdout); }

@@ -1,5 +1,4 @@
-// The basics of every coxctl command: the flags that all commands share, a connection to the server, and
-// output.
+// The basics of every coxctl command: a connection to the server, and output.
 #pragma once
 
 #include <cstdint>
@@ -8,32 +7,46 @@
 #include <string_view>
 #include <vector>
 
+#include "cli/global_options.h"
 #include "libs/client/api_client.h"
 #include "libs/common/kubeconfig/kubeconfig.h"
 
 namespace coxswain::http {
+struct ClientOptions;
+struct ClientRequest;
 struct ClientResponse;
-}
+}  // namespace coxswain::http
 
 namespace coxswain::cli {
 
-struct GlobalOptions {
-  std::string kubeconfig;       // --kubeconfig; "": $KUBECONFIG, then ~/.kube/config
-  std::string context;          // --context; "": the file's current one
-  std::string ns;               // -n
-  bool all_namespaces = false;  // -A
+class ClusterAccess;
+
+// The context in use. Credentials from a plugin or a token file are not in the fields; `access` adds them.
+struct SessionConfig : kubeconfig::Config {
+  std::shared_ptr<ClusterAccess> access;
 };
 
 struct Session {
-  kubeconfig::Config config;
+  SessionConfig config;
   std::shared_ptr<client::ApiClient> api;
   std::string ns;            // from -n, else from the context of the kubeconfig, else "default"
   bool ns_is_given = false;  // -n was given, so files may not name other namespaces
+
+  // For a request on a connection of its own, such as that of http::open_tunnel(). Returns the server with
+  // valid credentials, and adds the headers of --as and the path of the server's URL to `request`. Call it
+  // once for each request, and before you switch the terminal to raw mode: it may run a credential plugin, or
+  // ask the user to confirm a change. Requests through `api` need no such call. Thread-safe.
+  Result<http::ClientOptions> prepare(http::ClientRequest& request) const;
 };
 
+// Sends nothing yet. --request-timeout replaces `timeout_ms`.
 Result<Session> connect(const GlobalOptions& options, std::int64_t timeout_ms = 30'000);
 
-// Connects to another server with the credentials of the kubeconfig.
+// Connects to another server of the same cluster, as the same user.
+Result<std::shared_ptr<client::ApiClient>> connect_to(const SessionConfig& config, const std::string& url,
+                                                      std::int64_t timeout_ms,
+                                                      std::int64_t connect_timeout_ms);
+// Connects with the credentials of a daemon.
 Result<std::shared_ptr<client::ApiClient>> connect_to(const kubeconfig::Config& config,
                                                       const std::string& url, std::int64_t timeout_ms,
                                                       std::int64_t connect_timeout_ms);

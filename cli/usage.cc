@@ -10,10 +10,7 @@ namespace {
 
 // The flags that all commands of kubectl 1.36 have, and coxctl does not.
 constexpr std::string_view kKubectlFlags =
-    "--as --as-group --as-uid --as-user-extra --cache-dir --certificate-authority --client-certificate "
-    "--client-key --cluster --disable-compression --insecure-skip-tls-verify --kuberc "
-    "--match-server-version --password --profile --profile-output --request-timeout --server -s "
-    "--tls-server-name --token --user --username --v -v --vmodule --warnings-as-errors";
+    "--kuberc --log-flush-frequency --match-server-version --profile --profile-output --vmodule";
 constexpr std::string_view kKubectlCommands =
     "annotate attach auth autoscale certificate cluster-info config cordon cp create debug diff "
     "drain edit events exec expose kustomize label options patch plugin port-forward proxy replace "

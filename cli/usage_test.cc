@@ -25,7 +25,7 @@ TEST_CASE("unknown arguments") {
   CHECK(has(said("--namspace=x"), "unknown flag --namspace; did you mean \"--namespace\"?"));
   CHECK(has(said("--raw=/x"), "kubectl has the flag --raw, coxctl does not"));
   CHECK(has(said("-k"), "kubectl has the flag -k,"));
-  CHECK(has(said("--as"), "kubectl has the flag --as,"));
+  CHECK(has(said("--profile"), "kubectl has the flag --profile,"));
   CHECK(has(said("--prune"), "unknown flag --prune"));  // only other kubectl commands have --prune
   CHECK(has(said("-x"), "unknown flag -x"));
   CHECK(has(said("more"), "does not take the argument \"more\""));

@@ -132,6 +132,7 @@ Command cluster_command() {
               "  sudo coxctl cluster status\n"
               "  sudo apt install ./*.deb && sudo coxctl cluster upgrade\n"
               "  sudo coxctl cluster rollback",
+          .connects = false,
           .commands = std::move(commands)};
 }
 

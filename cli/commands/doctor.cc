@@ -8,6 +8,7 @@
 #include "cli/doctor/machine.h"
 #include "cli/json_text.h"
 #include "cli/store/members_table.h"
+#include "libs/http/client.h"
 
 namespace coxswain::cli {
 namespace {
@@ -20,7 +21,7 @@ struct DoctorOptions {
 // True if the user has neither named a kubeconfig nor has the default one.
 bool has_no_kubeconfig(const GlobalOptions& global) {
   const char *variable = std::getenv("KUBECONFIG"), *home = std::getenv("HOME");
-  return global.kubeconfig.empty() && (variable == nullptr || *variable == '\0') &&
+  return (global.kubeconfig + global.server).empty() && (variable == nullptr || *variable == '\0') &&
          (home == nullptr || ::access((std::string(home) + "/.kube/config").c_str(), F_OK) != 0);
 }
 
@@ -42,6 +43,12 @@ std::string examine_chosen_cluster(GlobalOptions global, const std::string& data
                  "Set KUBECONFIG to the file of your cluster. Coxswain keeps one in "
                  "/var/lib/coxswain/kubeconfig/admin.conf.",
                  "", session.error().message});
+    return "";
+  }
+  http::ClientRequest request{.target = "/api"};
+  if (const Result<http::ClientOptions> login = session->prepare(request); !login.ok()) {
+    out.problem({"coxctl cannot get your credentials.", "You cannot use the cluster.",
+                 "Log in again, or correct the user in the kubeconfig.", "", login.error().message});
     return "";
   }
   doctor::examine_cluster(*session, out);

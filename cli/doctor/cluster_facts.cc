@@ -125,9 +125,11 @@ class Examination {
   bool is_narrowed(const std::string& ns) const { return !ns.empty() && !session_.ns_is_given; }
 
   void read_connection() {
-    const kubeconfig::Config& config = session_.config;
+    http::ClientRequest request{.target = "/api"};
+    const http::ClientOptions config = session_.prepare(request).value_or({});
     facts_.now_ms = facts_.own_ms = system_clock().unix_ms();
-    facts_.has_credentials = !config.certificate_pem.empty() || !config.token.empty();
+    facts_.has_credentials = !config.certificate_pem.empty() || !config.bearer_token.empty() ||
+                             !http::find_header(request.headers, "Authorization").empty();
     facts_.client_end_ms = end_of(config.certificate_pem);
     // In a bundle of several CAs, an old one may expire without harm.
     if (config.ca_pem.find("-----BEGIN") == config.ca_pem.rfind("-----BEGIN"))

@@ -133,7 +133,7 @@ std::string human_bytes(std::int64_t bytes) {
   return text;
 }
 
-ConnectTo connector(const kubeconfig::Config& config, std::int64_t timeout_ms) {
+ConnectTo connector(const SessionConfig& config, std::int64_t timeout_ms) {
   return [config, timeout_ms](const std::string& url) { return connect_to(config, url, timeout_ms, 3'000); };
 }
 

@@ -6,8 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "libs/client/api_client.h"
-#include "libs/common/kubeconfig/kubeconfig.h"
+#include "cli/session.h"
 
 namespace coxswain::cli {
 
@@ -32,7 +31,7 @@ client::ApiResult<StoreMembers> ask_members(client::ApiClient& api, const std::s
                                             const ConnectTo& connect);
 
 // Connects to other members with the credentials of `config`.
-ConnectTo connector(const kubeconfig::Config& config, std::int64_t timeout_ms);
+ConnectTo connector(const SessionConfig& config, std::int64_t timeout_ms);
 // The timeout is short, so that a hung member does not delay the command.
 inline constexpr std::int64_t kAskTimeoutMs = 5'000;
 

@@ -5,10 +5,13 @@
 #include <openssl/x509_vfy.h>
 
 #include <algorithm>
+#include <map>
+#include <mutex>
 #include <string_view>
 #include <utility>
 
 #include "libs/common/tls/context.h"
+#include "libs/http/proxy.h"
 #include "libs/http/token.h"
 
 // Debian's libcurl brings GnuTLS along for LDAP and RTMP, which no client here may use. With this function,
@@ -71,7 +74,35 @@ int on_progress(void* user, curl_off_t, curl_off_t, curl_off_t, curl_off_t) {
   return static_cast<std::stop_token*>(user)->stop_requested() ? 1 : 0;
 }
 
+// The proxies by base_url. They are never destroyed, because threads may still connect while the process
+// exits.
+struct Proxies {
+  std::mutex mutex;
+  std::map<std::string, std::string> urls;
+};
+Proxies& proxies() {
+  static Proxies& all = *new Proxies;
+  return all;
+}
+
+void use_proxy(CURL* handle, const std::string& base_url) {
+  const std::lock_guard lock(proxies().mutex);
+  const auto found = proxies().urls.find(base_url);
+  const bool has_proxy = found != proxies().urls.end() && !found->second.empty();
+  curl_easy_setopt(handle, CURLOPT_PROXY, has_proxy ? found->second.c_str() : "");
+  if (!has_proxy) return;
+  curl_easy_setopt(handle, CURLOPT_NOPROXY, "");
+  curl_easy_setopt(handle, CURLOPT_HTTPPROXYTUNNEL, 1L);
+  curl_easy_setopt(handle, CURLOPT_SUPPRESS_CONNECT_HEADERS, 1L);
+}
+
 }  // namespace
+
+void set_proxy(const std::string& base_url, const std::string& proxy_url) {
+  const std::lock_guard lock(proxies().mutex);
+  // With socks5h, the proxy resolves the name of the server, which may be known only behind it.
+  proxies().urls[base_url] = proxy_url.starts_with("socks5:") ? "socks5h" + proxy_url.substr(6) : proxy_url;
+}
 
 bool has_control_character(std::string_view text) {
   return std::any_of(text.begin(), text.end(),
@@ -122,7 +153,7 @@ void end_when_stopped(CURL* handle, std::stop_token& stop) {
 void CurlServer::configure(CURL* handle) const {
   curl_easy_setopt(handle, CURLOPT_NOSIGNAL, 1L);
   curl_easy_setopt(handle, CURLOPT_TCP_NODELAY, 1L);
-  curl_easy_setopt(handle, CURLOPT_PROXY, "");
+  use_proxy(handle, options.base_url);
   // HTTP/2 has no upgrades, and libcurl 7.88 crashes if the server of a tunnel chooses it.
   curl_easy_setopt(handle, CURLOPT_HTTP_VERSION, CURL_HTTP_VERSION_1_1);
   // libcurl would unpack nested Transfer-Encodings that were not asked for, without a limit of time or
@@ -182,6 +213,7 @@ Error CurlServer::error_of(int code, const std::string& told) const {
               (options.server_common_name.empty()
                    ? ""
                    : "; the server must have the certificate of " + options.server_common_name));
+    case CURLE_COULDNT_RESOLVE_PROXY:
     case CURLE_COULDNT_RESOLVE_HOST:
     case CURLE_COULDNT_CONNECT:
     case CURLE_SSL_CONNECT_ERROR:

@@ -1,0 +1,57 @@
+// The way to a cluster. Every request of every command passes ClusterAccess::prepare(), which enforces the
+// protection of the context and adds the credentials (decision 0088).
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <mutex>
+#include <optional>
+#include <string>
+
+#include "cli/connection/credential_plugin.h"
+#include "libs/http/async_client.h"
+
+namespace coxswain::cli {
+
+// Thread-safe.
+class ClusterAccess {
+ public:
+  // `credentials` are those of the kubeconfig itself. `timeout_ms` limits each request; 0: no limit.
+  ClusterAccess(Endpoint endpoint, std::string ca_pem, ClientCredentials credentials, GlobalOptions flags,
+                std::int64_t timeout_ms);
+
+  struct Prepared {
+    http::ClientOptions server;
+    std::uint64_t login = 0;  // changes when the credentials do
+  };
+  // Completes a request for the server at `url`. May ask the user, or run a plugin. kPermissionDenied: the
+  // context is protected.
+  Result<Prepared> prepare(const std::string& url, http::ClientRequest& request);
+
+  // Takes note of the status of an answer. Returns true if the request should be sent again, because the
+  // credentials have expired earlier than they said.
+  bool note_status(std::uint64_t login, int status);
+
+  std::int64_t verbosity() const { return flags_.verbosity; }
+
+ private:
+  Result<void> check_protection(const http::ClientRequest& request) const;
+  Result<void> add_credentials(Prepared& prepared, http::ClientRequest& request);
+  Result<void> renew();
+
+  const Endpoint endpoint_;
+  const std::string ca_pem_;
+  const GlobalOptions flags_;
+  const std::int64_t timeout_ms_;
+  std::mutex mutex_;  // guards the members below
+  ClientCredentials credentials_;
+  std::uint64_t login_ = 0;
+  bool was_accepted_ = false;     // the server has accepted the credentials
+  std::optional<Error> failure_;  // why there are no credentials
+};
+
+// A client whose requests pass `access`. It also prints the trace of -v, and the warnings of the server.
+std::shared_ptr<http::AsyncClient> make_cluster_transport(std::shared_ptr<ClusterAccess> access,
+                                                          std::string url, std::int64_t connect_timeout_ms);
+
+}  // namespace coxswain::cli
