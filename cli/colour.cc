@@ -49,6 +49,12 @@ bool stdout_is_terminal() {
   return is_terminal;
 }
 
+bool stderr_is_terminal() { return isatty(STDERR_FILENO) == 1; }
+
+void hint(std::string_view text) {
+  if (stderr_is_terminal()) complain(text);
+}
+
 bool colours_are_on() {
   if (colour_flag != "auto") return colour_flag == "always";
   const char *off = std::getenv("NO_COLOR"), *terminal = std::getenv("TERM");

@@ -17,6 +17,9 @@ enum class Colour : std::uint8_t { kNone, kBold, kFaint, kRed, kGreen, kYellow, 
 // The flag --color=auto|always|never. It holds for the whole process. output_arguments() includes it.
 Argument colour_argument();
 bool stdout_is_terminal();
+bool stderr_is_terminal();
+// Like complain(), but only on a terminal, so that scripts see what they would see with kubectl.
+void hint(std::string_view text);
 // With --color=auto: whether standard output is a terminal, NO_COLOR is empty and TERM is not "dumb".
 bool colours_are_on();
 

@@ -1,6 +1,7 @@
 #include "cli/discovery.h"
 
 #include <algorithm>
+#include <set>
 
 #include "cli/suggest.h"
 #include "libs/api/schema/schema.h"
@@ -139,6 +140,14 @@ const std::vector<ServedKind>& Discovery::kinds() const {
                                "cannot ask the server for its kinds: " + kinds.error().message);
   }
   return kinds_;
+}
+
+std::vector<const ServedKind*> Discovery::preferred_kinds() const {
+  std::set<std::string> seen;
+  std::vector<const ServedKind*> out;
+  for (const ServedKind& kind : kinds())
+    if (seen.insert(kind.plural + "." + kind.group).second) out.push_back(&kind);
+  return out;
 }
 
 Result<void> Discovery::loaded() const { return load_error_ ? Result<void>(*load_error_) : Result<void>(); }

@@ -36,6 +36,8 @@ class Discovery {
   // Members of a category such as "all".
   std::vector<const ServedKind*> category(std::string_view name) const;
   const std::vector<ServedKind>& kinds() const;
+  // Each kind once, in its preferred version.
+  std::vector<const ServedKind*> preferred_kinds() const;
 
   // Asks the server why it lacks a kind that Kubernetes has, and returns the answer, for example "jobs.batch
   // is part of the Kubernetes API but not built yet in this release of Coxswain". Returns "" when Kubernetes

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "cli/openapi.h"
+#include "cli/terminal.h"
 #include "libs/common/base/strings.h"
 #include "libs/common/json/members.h"
 
@@ -60,34 +61,38 @@ class Explainer {
 
   static bool is_required(const json::Value& schema, const std::string& name) {
     const json::Array& names = json::list_at(schema, "required");
-    return std::any_of(names.begin(), names.end(),
-                       [&](const json::Value& one) { return one.as_string() == name; });
+    return std::find(names.begin(), names.end(), json::Value(name)) != names.end();
   }
 
   static std::vector<std::string> enum_of(const json::Value& schema) {
     std::vector<std::string> out;
     for (const json::Value& value : json::list_at(schema, "enum"))
-      out.push_back(value.as_string().empty() ? "\"\"" : value.as_string());
+      out.push_back(value.is_string() && !value.as_string().empty() ? value.as_string() : json::write(value));
     return out;
   }
 
   static std::string describe(const json::Value& schema) {
     const std::string text = schema.get_string("description");
-    return text.empty() ? "    <no description>\n" : wrap(text);
+    return wrap(text.empty() ? "<no description>" : text);
   }
 
+  // As in kubectl, empty lines are indented, too, and spaces stay unless a line is broken at them.
   static std::string wrap(const std::string& text) {
     std::string out;
     for (const std::string& paragraph : split(text, '\n')) {
-      std::string line;
-      for (const std::string& word : split(paragraph, ' ')) {
-        if (!line.empty() && line.size() + 1 + word.size() > kWidth) {
-          out += "    " + line + "\n";
-          line.clear();
-        }
-        line += (line.empty() ? "" : " ") + word;
+      out += "    ";
+      std::size_t used = 0;
+      for (std::string_view rest = paragraph; !rest.empty();) {
+        const std::size_t spaces = std::min(rest.find_first_not_of(" \t"), rest.size());
+        const std::size_t end = std::min(rest.find_first_of(" \t", spaces), rest.size());
+        const std::string_view word = rest.substr(spaces, end - spaces);
+        const bool breaks = used + spaces + std::min(display_width(word), kWidth - 1) > kWidth;
+        if (breaks && !word.empty()) out += "\n    ";
+        out += breaks ? word : rest.substr(0, end);
+        used = (breaks ? 0 : used + spaces) + display_width(word);
+        rest.remove_prefix(end);
       }
-      out += (line.empty() ? "" : "    " + line) + "\n";
+      out += "\n";
     }
     return out;
   }
@@ -122,18 +127,17 @@ Result<std::string> explain(const json::Value& document, const ServedKind& kind,
   if (!path.empty()) {
     out += "FIELD: " + path.back() + " <" + explainer.type_of(*field) + ">\n";
     const std::vector<std::string> values = Explainer::enum_of(*field);
-    if (!values.empty()) out += "ENUM:\n    " + join(values, "\n    ") + "\n";
-    out += "\n";
+    out += (values.empty() ? "" : "ENUM:\n    " + join(values, "\n    ")) + "\n\n";
   }
   const json::Value& inner = api.element(*field);
-  out += "DESCRIPTION:\n";
-  const std::string own = field->get_string("description");
-  if (!own.empty()) out += Explainer::wrap(own);
-  if (&inner != field && !inner.get_string("description").empty())
-    out += Explainer::wrap(inner.get_string("description"));
+  std::string description;
+  for (const json::Value* part : {field, &inner == field ? nullptr : &inner})
+    if (part != nullptr && !part->get_string("description").empty())
+      description += part->get_string("description") + "\n";
+  out += "DESCRIPTION:\n" + Explainer::wrap(description.empty() ? "<empty>" : description);
   if (const std::string fields = explainer.fields(inner, recursive, {}); !fields.empty())
-    out += "\nFIELDS:\n" + fields;
-  return out;
+    out += "FIELDS:\n" + fields;
+  return out + "\n";
 }
 
 }  // namespace coxswain::cli

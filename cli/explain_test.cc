@@ -34,19 +34,21 @@ TEST_CASE("a kind and its fields are explained") {
   };
   const std::vector<Case> cases = {
       {{},
-       "DESCRIPTION:\n    A pot.\n\nFIELDS:\n"
+       "DESCRIPTION:\n    A pot.\n    \nFIELDS:\n"
        "  labels\t<map[string]string>\n    <no description>\n\n"
        "  lids\t<[]Lid>\n    Its lids.\n\n"
        "  size\t<integer> -required-\n"
        "    How much it holds, in litres. This text is long enough for a second line.\n\n"},
       {{"lids"},
-       "FIELD: lids <[]Lid>\n\nDESCRIPTION:\n    Its lids.\n    A lid.\n\nFIELDS:\n"
+       "FIELD: lids <[]Lid>\n\n\nDESCRIPTION:\n    Its lids.\n    A lid.\n    \nFIELDS:\n"
        "  inner\t<Lid>\n    <no description>\n\n"
        "  material\t<string>\n  enum: Glass, Steel\n    What it is made of.\n\n"},
       {{"lids", "material"},
-       "FIELD: material <string>\nENUM:\n    Glass\n    Steel\n\nDESCRIPTION:\n    What it is made of.\n"},
+       "FIELD: material <string>\nENUM:\n    Glass\n    Steel\n\nDESCRIPTION:\n    What it is made of.\n    "
+       "\n"},
   };
-  for (const Case& one : cases) CHECK(explain(document, pot(), one.path, false).value() == head + one.text);
+  for (const Case& one : cases)
+    CHECK(explain(document, pot(), one.path, false).value() == head + one.text + "\n");
 }
 
 TEST_CASE("the error for an unknown field names the field and says where to look") {

@@ -4,7 +4,6 @@
 
 #include "cli/json_text.h"
 #include "cli/jsonpath.h"
-#include "cli/printer.h"
 #include "libs/api/meta/quantity.h"
 #include "libs/api/yaml/yaml.h"
 #include "libs/common/base/strings.h"
@@ -58,25 +57,6 @@ SortKey sort_key(const json::Value& field) {
 
 }  // namespace
 
-Result<void> check_format(std::string_view format) {
-  for (const char* known : {"", "wide", "yaml", "json", "name"}) {
-    if (format == known) return {};
-  }
-  if (format.starts_with("jsonpath=") || format.starts_with("custom-columns=")) return {};
-  const std::string name(format.substr(0, format.find('=')));
-  for (const char* missing : {"go-template", "go-template-file", "template", "templatefile",
-                              "jsonpath-as-json", "jsonpath-file", "custom-columns-file", "kyaml"}) {
-    if (name == missing)
-      return make_error(ErrorCode::kUnimplemented,
-                        "kubectl has the output format '" + name +
-                            "', coxctl does not: use kubectl, or -o jsonpath=TEMPLATE");
-  }
-  return make_error(
-      ErrorCode::kInvalidArgument,
-      "there is no output format '" + std::string(format) +
-          "'; choose wide, yaml, json, name, jsonpath=TEMPLATE or custom-columns=NAME:PATH,...");
-}
-
 Result<std::string> format_object(const json::Value& object, std::string_view format) {
   if (format == "yaml") return yaml::write(object, true);
   if (format == "json") return pretty_json(object) + "\n";
@@ -89,12 +69,6 @@ json::Value list_of(std::vector<json::Value> objects) {
   list["metadata"].set("resourceVersion", "");
   list.set("items", json::Value(json::Array(std::move(objects))));
   return list;
-}
-
-Result<std::string> format_custom_columns(std::string_view columns, const std::vector<json::Value>& objects,
-                                          bool headers) {
-  COX_ASSIGN_OR_RETURN(const auto rows, custom_column_rows(columns, objects, headers));
-  return align(rows);
 }
 
 Result<std::string> custom_columns_in_file(std::string_view text) {

@@ -10,9 +10,6 @@
 
 namespace coxswain::cli {
 
-// Returns an error for a format that coxctl does not have. If kubectl has it, the error says so.
-Result<void> check_format(std::string_view format);
-
 // `format` is yaml, json or jsonpath=TEMPLATE. Fields are sorted by name, as kubectl writes them.
 Result<std::string> format_object(const json::Value& object, std::string_view format);
 
@@ -25,8 +22,6 @@ Result<std::vector<std::vector<std::string>>> custom_column_rows(std::string_vie
                                                                  bool headers);
 // Makes such `columns` from a file with a line of headers and a line of paths.
 Result<std::string> custom_columns_in_file(std::string_view text);
-Result<std::string> format_custom_columns(std::string_view columns, const std::vector<json::Value>& objects,
-                                          bool headers);
 
 // Sorts `items` by the field that a JSONPath such as .metadata.creationTimestamp names: numbers and
 // quantities by value, text by its letters. Items without the field come first; when no item has it, that is

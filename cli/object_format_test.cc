@@ -2,6 +2,8 @@
 
 #include <catch2/catch.hpp>
 
+#include "cli/printer.h"
+
 using namespace coxswain;
 
 namespace {
@@ -24,26 +26,17 @@ TEST_CASE("objects are formatted as in kubectl") {
         "apiVersion: v1\nitems:\n- kind: Pod\nkind: List\nmetadata:\n  resourceVersion: \"\"\n");
 }
 
-TEST_CASE("unknown output formats are refused") {
-  for (const char* good : {"", "wide", "yaml", "json", "name", "jsonpath={.a}", "custom-columns=A:.a"}) {
-    INFO(good);
-    CHECK(cli::check_format(good).ok());
-  }
-  CHECK(cli::check_format("xml").error().message.find("there is no output format 'xml'") == 0);
-  CHECK(cli::check_format("go-template={{.a}}").error().message.find("kubectl has") == 0);
-}
-
 TEST_CASE("custom columns") {
   const std::vector<json::Value> pods = {
       doc(R"({"metadata":{"name":"web"},"spec":{"containers":[{"image":"a"},{"image":"b"}]}})"),
       doc(R"({"metadata":{"name":"\u001b[31m"},"n":3})")};
-  CHECK(
-      *cli::format_custom_columns("NAME:.metadata.name,IMAGES:{.spec.containers[*].image},N:n", pods, true) ==
-      "NAME     IMAGES   N\nweb      a,b      <none>\n^[[31m   <none>   3\n");
-  CHECK(*cli::format_custom_columns("NAME:.metadata.name", {pods[0]}, false) == "web\n");
+  CHECK(cli::align(*cli::custom_column_rows("NAME:.metadata.name,IMAGES:{.spec.containers[*].image},N:n",
+                                            pods, true)) ==
+        "NAME     IMAGES   N\nweb      a,b      <none>\n^[[31m   <none>   3\n");
+  CHECK(cli::align(*cli::custom_column_rows("NAME:.metadata.name", {pods[0]}, false)) == "web\n");
   for (const char* bad : {"", "NAME", "NAME:", "A:.a,B"}) {
     INFO(bad);
-    CHECK_FALSE(cli::format_custom_columns(bad, pods, true).ok());
+    CHECK_FALSE(cli::custom_column_rows(bad, pods, true).ok());
   }
 }
 

@@ -4,6 +4,7 @@
 
 #include "cli/apply_patch.h"
 #include "cli/colour.h"
+#include "cli/json_text.h"
 #include "cli/jsonpath.h"
 #include "cli/object_format.h"
 #include "cli/printer.h"
@@ -129,6 +130,17 @@ Result<void> Output::print(json::Value object, std::string_view operation) {
   return print_document(object);
 }
 
+Result<void> Output::print_event(const std::string& type, json::Value object) {
+  if (format_ == "name") return print(std::move(object));
+  hide_fields(object);
+  const json::Value event = json::Value::object({{"type", type}, {"object", std::move(object)}});
+  if (format_ != "json") return columns_.empty() ? print_document(event) : print_columns({event});
+  const std::string line =
+      "{\"type\":" + compact_json(type) + ",\"object\":" + compact_json(*event.find("object")) + "}\n";
+  stdout_is_terminal() ? say(line) : put(line);
+  return {};
+}
+
 Result<void> Output::print_list(std::vector<json::Value> objects) {
   if (!columns_.empty()) return print_columns(objects);
   if (is_for_people() || format_ == "name") {
@@ -146,6 +158,19 @@ std::string object_label(const json::Value& object) {
   return to_lower(object.get_string("kind")) +
          (slash == std::string::npos ? "" : "." + api_version.substr(0, slash)) + "/" +
          (name.empty() ? "<unknown>" : name);
+}
+
+void decode_secret(json::Value& object) {
+  json::Value* data = object.get_string("kind") == "Secret" ? object.find("data") : nullptr;
+  if (data == nullptr || !data->is_object()) return;
+  json::Value texts = json::Value::object();
+  for (const auto& member : data->as_object()) {
+    const std::optional<std::string> text = base64_decode(data->get_string(member.first));
+    if (text && json::is_utf8(*text)) texts.set(member.first, *text);
+  }
+  data->as_object().erase_if([&](const json::Member& member) { return texts.find(member.first) != nullptr; });
+  if (data->as_object().empty()) object.erase("data");
+  if (!texts.as_object().empty()) object.set("stringData", std::move(texts));
 }
 
 bool remove_noise(json::Value& object) {

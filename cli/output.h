@@ -40,6 +40,8 @@ class Output {
 
   // Prints one object. Without a format, this is its label and `operation`: "pod/web labeled".
   Result<void> print(json::Value object, std::string_view operation = {});
+  // Prints an event of a watch: {"type": "ADDED", "object": ...}.
+  Result<void> print_event(const std::string& type, json::Value object);
   // Prints the objects as one document of `kind: List`; names and columns have a line for each object.
   Result<void> print_list(std::vector<json::Value> objects);
 
@@ -61,6 +63,9 @@ class Output {
 
 // "deployment.apps/web", from the apiVersion, kind and name of the object. Pure.
 std::string object_label(const json::Value& object);
+
+// Moves the values of a Secret from `data` to `stringData`, unless they are not text. Pure.
+void decode_secret(json::Value& object);
 
 // Removes the bookkeeping from the metadata: uid, resourceVersion, generation, managedFields and the
 // annotation last-applied-configuration. Returns whether there was any. Pure.

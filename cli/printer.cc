@@ -3,6 +3,8 @@
 #include <algorithm>
 
 #include "cli/terminal.h"
+#include "libs/api/meta/human_duration.h"
+#include "libs/common/base/clock.h"
 #include "libs/common/base/strings.h"
 #include "libs/common/json/members.h"
 
@@ -67,6 +69,7 @@ std::string align(const std::vector<Row>& rows) {
 
 Row TablePrinter::header() const {
   Row header;
+  if (options_.with_event) header.push_back("EVENT");
   if (options_.with_namespace) header.push_back("NAMESPACE");
   for (const Column& column : columns_) {
     if (column.shown) header.push_back(upper(column.name));
@@ -84,7 +87,7 @@ Row TablePrinter::line(const json::Value& row) const {
   for (std::size_t i = 0; i < columns_.size(); ++i) {
     if (!columns_[i].shown) continue;
     const std::string text = i < cells.size() ? cell_text(cells[i]) : "";
-    line.push_back(i == 0 ? options_.name_prefix + text : text);
+    line.push_back(columns_[i].is_name ? options_.name_prefix + text : text);
   }
   const json::Value* labels = row.find_path({"object", "metadata", "labels"});
   for (const std::string& label : options_.label_columns)
@@ -93,20 +96,46 @@ Row TablePrinter::line(const json::Value& row) const {
   return line;
 }
 
-std::string TablePrinter::format(const json::Value& table) {
+std::string TablePrinter::format(const json::Value& table, const std::string& event) {
   const json::Array& columns = json::list_at(table, "columnDefinitions");
   if (!columns.empty()) {
     columns_.clear();
     for (const json::Value& column : columns)
-      columns_.push_back({column.get_string("name"), options_.wide || column.get_int("priority") == 0});
+      columns_.push_back({column.get_string("name"), options_.wide || column.get_int("priority") == 0,
+                          column.get_string("format") == "name"});
   }
   const json::Value* rows = table.find("rows");
   if (columns_.empty() || rows == nullptr || !rows->is_array() || rows->as_array().empty()) return "";
   std::vector<Row> lines;
   if (options_.headers && !header_printed_) lines.push_back(header());
   header_printed_ = true;
-  for (const json::Value& row : rows->as_array()) lines.push_back(line(row));
+  for (const json::Value& row : rows->as_array()) {
+    lines.push_back(line(row));
+    // The padding leaves room for a later MODIFIED.
+    if (options_.with_event) lines.back().insert(lines.back().begin(), (event + "        ").substr(0, 8));
+  }
   return align(lines, widths_);
+}
+
+json::Value as_table(json::Value answer, std::int64_t now_unix_ms) {
+  if (answer.get_string("kind") == "Table" && answer.find("spec") == nullptr) {
+    if (!answer["rows"].is_array()) answer.set("rows", json::Value::array());
+    return answer;
+  }
+  json::Value table = json::Value::object({{"rows", json::Value::array()}});
+  table["columnDefinitions"].push_back(json::Value::object({{"name", "Name"}, {"format", "name"}}));
+  table["columnDefinitions"].push_back(json::Value::object({{"name", "Age"}}));
+  const bool is_list = answer.get_string("kind").ends_with("List") && answer.find("items") != nullptr;
+  for (const json::Value& object : is_list ? json::list_at(answer, "items") : json::Array{answer}) {
+    std::int64_t created_ms = 0;
+    const bool has_age =
+        parse_rfc3339(object.get_string_path({"metadata", "creationTimestamp"}), &created_ms);
+    const json::Value cells =
+        json::Value::array({object.get_string_path({"metadata", "name"}),
+                            has_age ? api::human_duration(now_unix_ms - created_ms) : "<unknown>"});
+    table["rows"].push_back(json::Value::object({{"cells", cells}, {"object", object}}));
+  }
+  return table;
 }
 
 std::string format_table(const json::Value& table, const TableOptions& options) {

@@ -21,6 +21,7 @@ struct TableOptions {
   bool with_namespace = false;             // a NAMESPACE column in front
   std::vector<std::string> label_columns;  // a column for each of these labels
   bool show_labels = false;                // a LABELS column at the end
+  bool with_event = false;                 // an EVENT column in front
   std::string name_prefix;                 // "pod/" when several kinds are shown
 };
 
@@ -29,12 +30,14 @@ struct TableOptions {
 class TablePrinter {
  public:
   explicit TablePrinter(TableOptions options) : options_(std::move(options)) {}
-  std::string format(const json::Value& table);  // "" when it has no rows
+  std::string format(const json::Value& table, const std::string& event = {});  // "" when it has no rows
+  bool header_comes_next() const { return options_.headers && !header_printed_; }
 
  private:
   struct Column {
     std::string name;
     bool shown = true;
+    bool is_name = false;
   };
   std::vector<std::string> header() const;
   std::vector<std::string> line(const json::Value& row) const;
@@ -44,6 +47,10 @@ class TablePrinter {
   std::vector<std::size_t> widths_;
   bool header_printed_ = false;
 };
+
+// Returns a Table whose `rows` are a list. A server that has no table for a kind sends an object or a list
+// instead: these get the columns NAME and AGE.
+json::Value as_table(json::Value answer, std::int64_t now_unix_ms);
 
 std::string format_table(const json::Value& table, const TableOptions& options);
 

@@ -6,7 +6,7 @@ using namespace coxswain;
 
 TEST_CASE("tables are aligned and honour priorities") {
   const json::Value table = *json::parse(R"({
-    "columnDefinitions": [{"name":"Name"},{"name":"Ready"},{"name":"Node","priority":1}],
+    "columnDefinitions": [{"name":"Name","format":"name"},{"name":"Ready"},{"name":"Node","priority":1}],
     "rows": [
       {"cells":["web","1/1","n1"],"object":{"metadata":{"namespace":"default","labels":{"a":"b"}}}},
       {"cells":["a-long-name",3,null],"object":{"metadata":{"namespace":"x"}}}]})");

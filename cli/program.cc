@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "cli/topics.h"
 #include "cli/usage.h"
 #include "libs/common/base/version.h"
 
@@ -130,7 +131,7 @@ int print_help(const std::vector<std::string>& names) {
     parsed.path.push_back(&*found);
   }
   const bool connects = std::ranges::count(parsed.path.back()->flags, "--kubeconfig", &flags::Flag::name) > 0;
-  put(help_text(parsed) +
+  put(help_by_topic(parsed) +
       (connects ? "\n`coxctl options` lists more flags, such as --as and --server.\n" : ""));
   return 0;
 }

@@ -1,7 +1,6 @@
 #include "cli/selection.h"
 
-#include <unistd.h>
-
+#include "cli/colour.h"
 #include "cli/errors.h"
 #include "cli/suggest.h"
 #include "libs/api/rules/selector.h"
@@ -83,13 +82,8 @@ void read_items(Selected& selected, const Selection& selection, Want want) {
   for (Item& target : std::exchange(selected.items, {})) {
     if (target.name.empty()) {
       const auto listed = list_chunks(*selected.api, target, selection, [&](json::Value chunk) {
-        for (json::Value& object : items_of(*target.kind, std::move(chunk))) {
-          ObjectReference found{target.kind, object.get_string_path({"metadata", "namespace"}),
-                                object.get_string_path({"metadata", "name"}),
-                                object.get_string_path({"metadata", "uid"})};
-          // The path of an item without a name would be that of the whole collection.
-          if (is_object_name(found.name)) selected.items.push_back({std::move(found), std::move(object), ""});
-        }
+        for (Item& item : listed_items(*target.kind, std::move(chunk)))
+          selected.items.push_back(std::move(item));
       });
       if (!listed.ok()) selected.code = fail(listed.error());
       continue;
@@ -110,7 +104,7 @@ void read_items(Selected& selected, const Selection& selection, Want want) {
 
 // --all next to a name may be a slip that would change many objects.
 Result<void> check_all_flag(const Selection& selection) {
-  if (!selection.all) return {};
+  if (!selection.all || !selection.has_all_flag) return {};
   if (selection.has_selector()) return bad_selection("cannot set --all and a selector at the same time");
   if (selection.words.size() > 1 ||
       (!selection.words.empty() && selection.words[0].find('/') != std::string::npos))
@@ -118,7 +112,14 @@ Result<void> check_all_flag(const Selection& selection) {
   return {};
 }
 
-Result<Selected> find_targets(const GlobalOptions& global, const Selection& selection) {
+Result<Selected> find_targets(const GlobalOptions& global, Selection selection) {
+  const std::string& type = selection.implied_type;
+  if (!type.empty()) {
+    for (std::string& word : selection.words)
+      if (word.find('/') == std::string::npos) word = type + "/" + word;
+    if (selection.words.empty() && selection.has_selector()) selection.words = {type};
+    if (selection.words.empty() && !selection.has_files()) return bad_selection("name one or more " + type);
+  }
   COX_RETURN_IF_ERROR(check_selection(selection));
   COX_RETURN_IF_ERROR(check_all_flag(selection));
   Session session;
@@ -129,12 +130,16 @@ Result<Selected> find_targets(const GlobalOptions& global, const Selection& sele
   Selected selected{{std::move(session), std::move(discovery)}, {}, false, 0, {}};
   COX_RETURN_IF_ERROR(selection.has_files() ? add_from_files(selected, selection)
                                             : add_from_words(selected, global, selection));
+  for (const Item& item : selected.items)
+    if (!type.empty() && item.kind->plural != type)
+      return bad_selection("this command is for " + type + ", not for " + item.label());
   return selected;
 }
 
 }  // namespace
 
 std::vector<Argument> selection_arguments(Selection& selection, unsigned flags) {
+  selection.has_all_flag |= (flags & kByAll) != 0;
   const std::pair<SelectionFlags, Argument> all[] = {
       {kByName, {"target", &selection.words, "TYPE [NAME...] or TYPE/NAME...", {.offer = Offer::kObjects}}},
       {kByFile,
@@ -221,9 +226,21 @@ std::vector<json::Value> items_of(const ServedKind& kind, json::Value chunk) {
   return std::move(items->as_array());
 }
 
+std::vector<Item> listed_items(const ServedKind& kind, json::Value chunk) {
+  std::vector<Item> items;
+  for (json::Value& object : items_of(kind, std::move(chunk))) {
+    const auto metadata = [&](const char* field) { return object.get_string_path({"metadata", field}); };
+    ObjectReference found{&kind, metadata("namespace"), metadata("name"), metadata("uid")};
+    if (is_object_name(found.name)) items.push_back({std::move(found), std::move(object), ""});
+  }
+  return items;
+}
+
 int fail_about(client::ApiClient& api, const ObjectReference& object, const api::Status& status) {
   fail(status);
-  if (!client::is_not_found(status) || status.name != object.name || isatty(STDERR_FILENO) != 1) return 1;
+  if (!client::is_not_found(status) || status.name != object.name || object.name.empty() ||
+      !stderr_is_terminal())
+    return 1;
   const auto metadata_in = [&](const std::string& ns, const std::string& fields, const char* field) {
     std::vector<std::string> values;
     const auto page = api.list_page(object.kind->info(), ns,

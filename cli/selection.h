@@ -32,6 +32,8 @@ struct Selection {
   bool local = false;  // only the files are read, and there is no connection
   std::int64_t chunk_size = 500;
   bool ignore_not_found = false;  // has no flag here
+  std::string implied_type;       // "nodes": the words are names of this type, and no other type is allowed
+  bool has_all_flag = false;      // set by selection_arguments()
   std::string subresource;        // is read instead of a named object; has no flag here
 
   bool has_files() const { return !files.empty(); }
@@ -88,6 +90,9 @@ api::ApiResult<std::string> list_chunks(client::ApiClient& api, const ObjectRefe
                                         std::string_view accept = {}, const std::string& query = {});
 // The items of such a chunk, each with apiVersion and kind.
 std::vector<json::Value> items_of(const ServedKind& kind, json::Value chunk);
+
+// The same as items. One without a name is left out, because its path would be that of the whole collection.
+std::vector<Item> listed_items(const ServedKind& kind, json::Value chunk);
 
 // Like fail(). If the object does not exist and a person reads the error, it also names a similar object, or
 // the namespace that has it.

@@ -11,6 +11,7 @@ namespace {
 struct ExplainOptions {
   std::string target;  // pods.spec.containers
   std::string api_version;
+  std::string output = "plaintext";
   bool recursive = false;
 };
 
@@ -65,6 +66,7 @@ Command explain_command() {
       .arguments =
           {{"target", &o->target, "TYPE or TYPE.FIELD.FIELD", {.required = true, .offer = Offer::kKinds}},
            {"--recursive", &o->recursive, "Show the names of all nested fields"},
+           {"-o,--output", &o->output, "Output format", {.one_of = {"plaintext"}}},
            {"--api-version", &o->api_version, "Describe this version, for example apps/v1"}},
       .run = [o](const GlobalOptions& global) { return run_explain(global, *o); },
   };

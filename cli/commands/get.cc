@@ -1,250 +1,265 @@
+#include <algorithm>
 #include <cstdio>
 
-#include "cli/command.h"
+#include "cli/colour.h"
 #include "cli/object_format.h"
-#include "cli/objects.h"
+#include "cli/output.h"
 #include "cli/printer.h"
-#include "cli/terminal.h"
+#include "cli/raw_request.h"
+#include "cli/selection.h"
 #include "libs/common/base/strings.h"
+#include "libs/common/json/members.h"
 
 namespace coxswain::cli {
 namespace {
 
 struct GetOptions {
-  std::vector<std::string> targets;
-  std::vector<std::string> files;  // -f; then there are no targets
-  std::string output;              // "", wide, yaml, json, name, jsonpath=..., custom-columns=...
-  std::string label_selector;
-  std::string field_selector;
+  Selection selection{.all = true};
+  OutputOptions output{.has_tables = true};
   std::string sort_by;                     // a JSONPath
   std::vector<std::string> label_columns;  // -L
+  std::string raw;
   bool watch = false;
-  bool no_headers = false;
+  bool watch_only = false;
+  bool watch_events = false;
   bool show_labels = false;
   bool show_kind = false;
-  bool ignore_not_found = false;
-  bool show_managed_fields = false;
+  bool server_print = true;
+  bool decode = false;
+
+  bool wants_everything() const { return selection.words == std::vector<std::string>{"everything"}; }
 };
 
-constexpr std::string_view kTableAccept = "application/json;as=Table;v=v1;g=meta.k8s.io,application/json";
+// Every kind that is stored, except events. Kinds without a namespace come only with -A.
+std::optional<Selected> select_everything(const GlobalOptions& global) {
+  std::optional<ObjectSession> session = connect_and_discover(global);
+  if (!session) return std::nullopt;
+  Selected selected{*std::move(session), {}, false, 0, {}};
+  for (const ServedKind* kind : selected.discovery.preferred_kinds()) {
+    if (kind->has_verb("list") && kind->has_verb("watch") && kind->plural != "events" &&
+        (kind->namespaced || global.all_namespaces))
+      selected.items.push_back({{kind, global.all_namespaces ? "" : selected.ns, "", ""}, {}, ""});
+  }
+  return selected;
+}
 
-bool is_table_output(const GetOptions& options) { return options.output.empty() || options.output == "wide"; }
+class Getter {
+ public:
+  Getter(const GlobalOptions& global, const GetOptions& options, Selected& selected, Output& output)
+      : global_(global), options_(options), selected_(selected), output_(output), code_(selected.code) {}
 
-Result<std::vector<ObjectReference>> find_references(const ObjectSession& session,
-                                                     const GlobalOptions& global, const GetOptions& options) {
-  if (!options.files.empty()) {
-    std::vector<ObjectReference> references;
-    COX_ASSIGN_OR_RETURN(const std::vector<json::Value> objects, read_objects(options.files));
-    for (const json::Value& object : objects) {
-      COX_ASSIGN_OR_RETURN(ObjectReference reference, reference_to(session, object));
-      references.push_back(std::move(reference));
+  int get() {
+    for (const Item& target : selected_.items) {
+      if (const api::ApiResult<std::string> done = fetch(target); !done.ok())
+        note_error(target, done.error());
     }
-    return references;
+    if (const Result<void> printed = output_.is_for_people() ? print_tables() : print_objects();
+        !printed.ok())
+      return fail(printed.error());
+    if (!forbidden_.empty()) complain("Warning: you may not list " + join(forbidden_, ", ") + "\n");
+    return code_;
   }
-  COX_ASSIGN_OR_RETURN(
-      std::vector<ObjectReference> references,
-      parse_targets(session.discovery, global.all_namespaces ? "" : session.ns, options.targets));
-  for (const ObjectReference& target : references) {
-    if (!target.name.empty() && global.all_namespaces) {
-      return make_error(ErrorCode::kInvalidArgument, "a name cannot be combined with -A: use -n NAMESPACE");
+
+  // Like kubectl, this ends when the server ends the watch.
+  int watch(const Item& target) {
+    const api::ApiResult<std::string> version = fetch(target);
+    if (!version.ok()) {
+      note_error(target, version.error());
+      return code_;
     }
-    if (!target.name.empty() && !(options.label_selector + options.field_selector).empty())
-      return make_error(ErrorCode::kInvalidArgument, "a name cannot be combined with a selector");
+    TablePrinter printer(table_options(*target.kind, false));
+    Result<void> printed = sort_fetched();
+    for (json::Value& object : objects_)
+      if (printed.ok() && !options_.watch_only) printed = print_event(printer, "ADDED", std::move(object));
+    if (printed.ok() && !options_.watch_only && !tables_.empty())
+      printed = print_event(printer, "ADDED", std::move(tables_[0].table));
+    if (!printed.ok()) return fail(printed.error());
+    // The version of a single object may be too old for a watch. So that watch begins with the present state.
+    const bool is_named = !target.name.empty();
+    const auto on_line = [&](std::string_view line) {
+      Result<json::Value> event = json::parse(line);
+      json::Value* object = event.ok() ? event->find("object") : nullptr;
+      const std::string type = object == nullptr ? "BOOKMARK" : event->get_string("type");
+      if (type == "BOOKMARK" || (type == "ADDED" && is_named &&
+                                 object->get_string_path({"metadata", "resourceVersion"}) == *version))
+        return true;
+      printed = type == "ERROR" ? make_error(ErrorCode::kUnavailable,
+                                             "the watch has ended: " + object->get_string("message"))
+                                : print_event(printer, type, std::move(*object));
+      return printed.ok();
+    };
+    const Selection& selection = options_.selection;
+    const std::string query = client::make_query(
+        {{"labelSelector", is_named ? "" : selection.label_selector},
+         {"fieldSelector", is_named ? "metadata.name=" + target.name : selection.field_selector},
+         {"resourceVersion", is_named ? "" : *version},
+         {"watch", "true"}});
+    const auto done =
+        selected_.api->stream_lines(target.kind->info().path(target.ns) + query, accept(), 0, on_line, {});
+    if (!printed.ok()) return fail(printed.error());
+    const bool is_over = done.ok() || (done.error().code == 504 && !global_.request_timeout.empty());
+    return is_over ? 0 : fail(done.error());
   }
-  return references;
-}
 
-std::string path_of(const ObjectReference& reference, const GetOptions& options, bool watch) {
-  std::string fields = options.field_selector;
-  if (watch && !reference.name.empty()) fields = "metadata.name=" + reference.name;
-  return reference.kind->info().path(reference.ns, watch ? "" : reference.name) +
-         client::make_query({{"labelSelector", options.label_selector},
-                             {"fieldSelector", fields},
-                             {"includeObject", options.sort_by.empty() ? "" : "Object"},
-                             {"watch", watch ? "true" : ""}});
-}
-
-TableOptions table_options(const GlobalOptions& global, const GetOptions& options, const ServedKind& kind,
-                           bool several_kinds) {
-  TableOptions table;
-  table.wide = options.output == "wide";
-  table.headers = !options.no_headers;
-  table.with_namespace = global.all_namespaces && kind.namespaced;
-  for (const std::string& labels : options.label_columns) {
-    for (std::string& label : split(labels, ',')) table.label_columns.push_back(std::move(label));
-  }
-  table.show_labels = options.show_labels;
-  if (several_kinds || options.show_kind) table.name_prefix = kind.qualified_singular() + "/";
-  return table;
-}
-
-// Calls `take` with the server's answer for each reference. Prints errors, and returns the exit code.
-int fetch(Session& session, const GetOptions& options, const std::vector<ObjectReference>& references,
-          const std::function<void(const ObjectReference&, json::Value)>& take) {
-  int code = 0;
-  for (const ObjectReference& one : references) {
-    auto answer = session.api->raw("GET", path_of(one, options, false), {}, {},
-                                   is_table_output(options) ? kTableAccept : "application/json");
-    if (answer.ok())
-      take(one, *std::move(answer));
-    else if (!options.ignore_not_found || !client::is_not_found(answer.error()))
-      code |= fail(answer.error());
-  }
-  return code;
-}
-
-void say_nothing_found(const Session& session, const GlobalOptions& global, const ObjectReference& first) {
-  const bool everywhere = !first.kind->namespaced || global.all_namespaces;
-  complain(everywhere ? "No resources found\n" : "No resources found in " + session.ns + " namespace.\n");
-}
-
-// Prints one table for each kind. Objects of the same kind that were named one by one are rows of one table.
-int get_tables(Session& session, const GlobalOptions& global, const GetOptions& options,
-               const std::vector<ObjectReference>& references) {
-  struct Group {
+ private:
+  struct KindTable {
     const ServedKind* kind;
     json::Value table;
   };
-  std::vector<Group> groups;
-  int code = fetch(session, options, references, [&](const ObjectReference& one, json::Value table) {
-    json::Value* rows = table.find("rows");
-    if (groups.empty() || groups.back().kind != one.kind || rows == nullptr || !rows->is_array()) {
-      groups.push_back({one.kind, std::move(table)});
-      return;
-    }
-    for (json::Value& row : rows->as_array()) groups.back().table["rows"].push_back(std::move(row));
-  });
-  bool several_kinds = false;
-  for (const ObjectReference& one : references) several_kinds |= one.kind != references.front().kind;
-  bool printed = false;
-  for (Group& group : groups) {
-    json::Value* rows = group.table.find("rows");
-    if (!options.sort_by.empty() && rows != nullptr && rows->is_array()) {
-      const Result<void> sorted = sort_by(rows->as_array(), options.sort_by, "object");
-      if (!sorted.ok()) return fail(sorted.error());
-    }
-    const std::string text =
-        format_table(group.table, table_options(global, options, *group.kind, several_kinds));
-    if (printed && !text.empty()) say("\n");
-    say(text);
-    printed |= !text.empty();
-  }
-  if (!printed && code == 0 && !options.ignore_not_found)
-    say_nothing_found(session, global, references.front());
-  return code;
-}
 
-// Adds the object that the server answered, or all items of a list. The items of a list have no apiVersion
-// and kind of their own, so both are set.
-void add_objects(const ServedKind& kind, json::Value answer, std::vector<json::Value>& out) {
-  json::Value* items = answer.find("items");
-  if (items == nullptr || !items->is_array() || !answer.get_string("kind").ends_with("List")) {
-    out.push_back(std::move(answer));
-    return;
+  std::string_view accept() const {
+    return output_.is_for_people() && options_.server_print
+               ? "application/json;as=Table;v=v1;g=meta.k8s.io,application/json"
+               : "application/json";
   }
-  for (json::Value& item : items->as_array()) {
-    item.set("apiVersion", kind.info().api_version());
-    item.set("kind", kind.kind);
-    out.push_back(std::move(item));
-  }
-}
 
-Result<std::string> format_all(const Discovery& discovery, const GetOptions& options,
-                               std::vector<json::Value> objects, bool single) {
-  if (options.output == "name") {
-    std::string names;
-    for (const json::Value& object : objects) {
-      const ServedKind* kind =
-          discovery.find_kind(object.get_string("apiVersion"), object.get_string("kind"));
-      names += (kind == nullptr ? to_lower(object.get_string("kind")) : kind->qualified_singular()) + "/" +
-               printable_line(object.get_string_path({"metadata", "name"})) + "\n";
-    }
-    return names;
+  // The metadata is most of a table, so the server sends it only when a column needs it.
+  std::string table_query() const {
+    if (!output_.is_for_people() || !options_.server_print) return "";
+    if (!options_.sort_by.empty()) return "includeObject=Object";
+    return global_.all_namespaces || options_.show_labels || !options_.label_columns.empty()
+               ? ""
+               : "includeObject=None";
   }
-  if (options.output.starts_with("custom-columns="))
-    return format_custom_columns(std::string_view(options.output).substr(15), objects, !options.no_headers);
-  if (!options.show_managed_fields && (options.output == "yaml" || options.output == "json")) {
-    for (json::Value& object : objects) {
-      if (json::Value* metadata = object.find("metadata")) metadata->erase("managedFields");
-    }
-  }
-  return format_object(single ? objects[0] : list_of(std::move(objects)), options.output);
-}
 
-int get_objects(ObjectSession& session, const GetOptions& options,
-                const std::vector<ObjectReference>& references) {
-  std::vector<json::Value> objects;
-  const int code = fetch(session, options, references, [&](const ObjectReference& one, json::Value answer) {
-    add_objects(*one.kind, std::move(answer), objects);
-  });
-  const bool single = references.size() == 1 && !references[0].name.empty();
-  if (objects.empty() && (single || code != 0)) return code;
-  if (!options.sort_by.empty()) {
-    const Result<void> sorted = sort_by(objects, options.sort_by);
-    if (!sorted.ok()) return fail(sorted.error());
-  }
-  const auto text = format_all(session.discovery, options, std::move(objects), single);
-  if (!text.ok()) return fail(text.error());
-  put(*text);
-  return code;
-}
-
-int watch(ObjectSession& session, const GlobalOptions& global, const GetOptions& options,
-          const ObjectReference& reference) {
-  const bool table = is_table_output(options);
-  if (!reference.name.empty()) {
-    auto there = session.api->get_json(reference.kind->info(), reference.ns, reference.name);
-    if (!there.ok()) return fail(there.error());
-  }
-  TablePrinter printer(table_options(global, options, *reference.kind, false));
-  bool first = true;
-  int code = 0;
-  const auto on_line = [&](std::string_view line) {
-    auto event = json::parse(line);
-    json::Value* object = event.ok() ? event->find("object") : nullptr;
-    if (object == nullptr || event->get_string("type") == "BOOKMARK") return true;
-    if (event->get_string("type") == "ERROR") {
-      code = fail(api::Status::from_json(*object));
-      return false;
+  // Adds the answers to `tables_` or `objects_`, and returns their resourceVersion.
+  api::ApiResult<std::string> fetch(const Item& target) {
+    const std::string query = table_query();
+    if (target.name.empty()) {
+      const auto take = [&](json::Value chunk) {
+        if (output_.is_for_people()) return add_table(*target.kind, std::move(chunk));
+        for (json::Value& object : items_of(*target.kind, std::move(chunk)))
+          objects_.push_back(std::move(object));
+      };
+      return list_chunks(*selected_.api, target, options_.selection, take, accept(), query);
     }
-    if (table) {
-      say(printer.format(*object));
+    const std::string path = target.path(options_.selection.subresource) + (query.empty() ? "" : "?" + query);
+    COX_ASSIGN_OR_RETURN(json::Value answer, selected_.api->raw("GET", path, {}, {}, accept()));
+    std::string version = answer.get_string_path({"metadata", "resourceVersion"});
+    if (output_.is_for_people())
+      add_table(*target.kind, std::move(answer));
+    else
+      objects_.push_back(std::move(answer));
+    return version;
+  }
+
+  // Chunks, and objects of one kind that were named one by one, are rows of one table.
+  void add_table(const ServedKind& kind, json::Value answer) {
+    json::Value table = as_table(std::move(answer), system_clock().unix_ms());
+    if (tables_.empty() || tables_.back().kind != &kind) return tables_.push_back({&kind, std::move(table)});
+    for (json::Value& row : table["rows"].as_array()) tables_.back().table["rows"].push_back(std::move(row));
+  }
+
+  void note_error(const Item& target, const api::Status& error) {
+    if (options_.wants_everything() && error.code == 403)
+      forbidden_.push_back(target.kind->plural);
+    else if (!options_.selection.ignore_not_found || !client::is_not_found(error))
+      code_ = fail_about(*selected_.api, target, error);
+  }
+
+  TableOptions table_options(const ServedKind& kind, bool with_kind) const {
+    TableOptions table;
+    table.wide = options_.output.format == "wide";
+    table.headers = !options_.output.no_headers;
+    table.with_namespace = global_.all_namespaces && kind.namespaced;
+    for (const std::string& labels : options_.label_columns)
+      for (std::string& label : split(labels, ',')) table.label_columns.push_back(std::move(label));
+    table.show_labels = options_.show_labels;
+    table.with_event = options_.watch_events;
+    if (with_kind || options_.show_kind) table.name_prefix = kind.qualified_singular() + "/";
+    return table;
+  }
+
+  Result<void> sort_fetched() {
+    if (options_.sort_by.empty()) return {};
+    for (KindTable& one : tables_)
+      COX_RETURN_IF_ERROR(sort_by(one.table["rows"].as_array(), options_.sort_by, "object"));
+    return sort_by(objects_, options_.sort_by);
+  }
+
+  Result<void> print_tables() {
+    COX_RETURN_IF_ERROR(sort_fetched());
+    const bool with_kind =
+        std::ranges::any_of(tables_, [&](const KindTable& one) { return one.kind != tables_[0].kind; });
+    bool printed = false, in_namespace = !global_.all_namespaces;
+    for (const KindTable& one : tables_) {
+      in_namespace &= one.kind->namespaced;
+      const std::string text = format_table(one.table, table_options(*one.kind, with_kind));
+      if (printed && !text.empty() && !options_.output.no_headers) put("\n");
+      put(painted_table(text, !options_.output.no_headers));
+      printed |= !text.empty();
+    }
+    if (!printed && code_ == 0 && !options_.selection.ignore_not_found)
+      complain(in_namespace ? "No resources found in " + selected_.ns + " namespace.\n"
+                            : "No resources found\n");
+    return {};
+  }
+
+  Result<void> print_objects() {
+    if (objects_.empty() && (selected_.is_single || options_.selection.ignore_not_found)) return {};
+    if (options_.decode) std::ranges::for_each(objects_, decode_secret);
+    if (selected_.is_single) return output_.print(std::move(objects_[0]));
+    COX_RETURN_IF_ERROR(sort_fetched());
+    return output_.print_list(std::move(objects_));
+  }
+
+  Result<void> print_event(TablePrinter& printer, const std::string& type, json::Value object) {
+    if (output_.is_for_people()) {
+      const bool with_header = printer.header_comes_next();
+      put(painted_table(printer.format(as_table(std::move(object), system_clock().unix_ms()), type),
+                        with_header));
     } else {
-      GetOptions shape = options;
-      shape.no_headers |= !first;
-      const auto text = format_all(session.discovery, shape, {std::move(*object)}, true);
-      if (!text.ok()) {
-        code = fail(text.error());
-        return false;
-      }
-      put(options.output == "yaml" && !first ? "---\n" + *text : *text);
+      if (options_.decode) decode_secret(object);
+      COX_RETURN_IF_ERROR(options_.watch_events ? output_.print_event(type, std::move(object))
+                                                : output_.print(std::move(object)));
     }
-    first = false;
     std::fflush(stdout);
-    return true;
-  };
-  auto done = session.api->stream_lines(path_of(reference, options, true),
-                                        table ? kTableAccept : "application/json", 0, on_line, {});
-  return done.ok() ? code : fail(done.error());
+    return {};
+  }
+
+  const GlobalOptions& global_;
+  const GetOptions& options_;
+  Selected& selected_;
+  Output& output_;
+  int code_;
+  std::vector<KindTable> tables_;
+  std::vector<json::Value> objects_;
+  std::vector<std::string> forbidden_;
+};
+
+// Says which flags contradict each other; "" when none do.
+std::string contradiction_in(const GetOptions& options, const Output& output) {
+  const Selection& selection = options.selection;
+  const bool watches = options.watch || options.watch_only;
+  if (!options.raw.empty() && (watches || !selection.words.empty() || selection.has_files() ||
+                               selection.has_selector() || !options.output.format.empty()))
+    return "--raw cannot be combined with objects, selectors, --watch or --output";
+  if (options.watch_events && !watches) return "--output-watch-events needs --watch or --watch-only";
+  if (watches && !selection.subresource.empty()) return "--subresource cannot be combined with --watch";
+  if (options.show_labels && !output.is_for_people()) return "--show-labels works only with tables";
+  if (options.decode && output.is_for_people()) return "--decode does not work with tables";
+  return "";
 }
 
-int run_get(const GlobalOptions& global, const GetOptions& options) {
-  const Result<void> format = check_format(options.output);
-  if (!format.ok()) return fail_usage(format.error().message);
-  if (options.watch && !options.sort_by.empty())
-    return fail_usage("--watch cannot be combined with --sort-by");
-  if (!options.files.empty() && !options.targets.empty())
-    return fail_usage("name the objects to get or use -f FILE, not both");
-  auto session = connect_and_discover(global);
-  if (!session) return 1;
-  const auto references = find_references(*session, global, options);
-  if (!references.ok()) return fail(references.error());
-  if (options.watch) {
-    if (references->size() != 1) return fail_usage("--watch works with one kind or one object only");
-    return watch(*session, global, options, references->front());
-  }
-  return is_table_output(options) ? get_tables(*session, global, options, *references)
-                                  : get_objects(*session, options, *references);
+int run_get(const GlobalOptions& global, GetOptions& options) {
+  if (options.decode && options.output.format.empty() && options.output.template_text.empty())
+    options.output.format = "yaml";
+  Result<Output> output = Output::make(options.output);
+  if (!output.ok()) return fail(output.error());
+  if (const std::string wrong = contradiction_in(options, *output); !wrong.empty()) return fail_usage(wrong);
+  if (!options.raw.empty()) return send_raw_request(global, "GET", options.raw, {});
+  auto selected = options.wants_everything() ? select_everything(global)
+                                             : select_objects(global, options.selection, Want::kTargets);
+  if (!selected) return 1;
+  if (options.decode &&
+      std::ranges::none_of(selected->items, [](const Item& item) { return item.kind->kind == "Secret"; }))
+    return fail_usage("--decode is for Secrets");
+  Getter getter(global, options, *selected, *output);
+  if (!options.watch && !options.watch_only) return getter.get();
+  if (selected->items.size() != 1) return fail_usage("--watch works with one kind or one object only");
+  if (!options.sort_by.empty())
+    complain("warning: --watch requested, --sort-by will be ignored for watch events received\n");
+  return getter.watch(selected->items[0]);
 }
 
 }  // namespace
@@ -258,35 +273,33 @@ Command get_command() {
           "Examples:\n"
           "  coxctl get pods -A -o wide\n"
           "  coxctl get deploy/web svc/web -o yaml\n"
+          "  coxctl get everything -n shop\n"
+          "  coxctl get secret db --decode\n"
           "  coxctl get pods -l app=web --sort-by=.metadata.creationTimestamp\n"
           "  coxctl get pods -o custom-columns=NAME:.metadata.name,IMAGE:.spec.containers[*].image",
-      .arguments = {{"target", &o->targets, "TYPE [NAME...] or TYPE/NAME...", {.offer = Offer::kObjects}},
-                    {"-f,--filename",
-                     &o->files,
-                     "Take the objects from a file or folder; - is standard input",
-                     {.offer = Offer::kFiles}},
-                    {"-o,--output", &o->output,
-                     "wide, yaml, json, name, jsonpath=TEMPLATE or custom-columns=HEADER:PATH,..."},
-                    {"-l,--selector", &o->label_selector, "Label selector, for example app=web,tier!=cache"},
-                    {"--field-selector", &o->field_selector,
-                     "Field selector, for example status.phase=Running"},
-                    {"--sort-by", &o->sort_by, "Order by a field, for example .metadata.creationTimestamp"},
-                    {"-L,--label-columns",
-                     &o->label_columns,
-                     "Add a column for each of these labels, for example app,tier",
-                     {.one_value = true}},
-                    {"-w,--watch", &o->watch, "Keep running and show changes"},
-                    {"--no-headers", &o->no_headers, "Print no header line"},
-                    {"--show-labels", &o->show_labels, "Add a column with all labels"},
-                    {"--show-kind", &o->show_kind, "Put the kind before each name"},
-                    {"--show-managed-fields", &o->show_managed_fields,
-                     "Keep metadata.managedFields in YAML and JSON"},
-                    {"--ignore-not-found", &o->ignore_not_found, "Do not treat missing objects as errors"}},
+      .arguments = joined(
+          {selection_arguments(o->selection, kByName | kByFile | kByLabel | kByField | kChunkFlag),
+           output_arguments(o->output),
+           {{"--sort-by", &o->sort_by, "Order by a field, for example .metadata.creationTimestamp"},
+            {"-L,--label-columns",
+             &o->label_columns,
+             "Add a column for each of these labels, for example app,tier",
+             {.one_value = true}},
+            {"-w,--watch", &o->watch, "Keep running and show changes"},
+            {"--watch-only", &o->watch_only, "Show only changes, without the present objects"},
+            {"--output-watch-events", &o->watch_events,
+             "Show whether each object was added, modified or deleted"},
+            {"--no-headers", &o->output.no_headers, "Print no header line"},
+            {"--show-labels", &o->show_labels, "Add a column with all labels"},
+            {"--show-kind", &o->show_kind, "Put the kind before each name"},
+            {"--server-print", &o->server_print, "With =false, tables have only names and ages"},
+            {"--subresource", &o->selection.subresource,
+             "Show this subresource, for example status or scale"},
+            {"--decode", &o->decode, "Show the values of Secrets as plain text, in the field stringData"},
+            {"--ignore-not-found", &o->selection.ignore_not_found, "Do not treat missing objects as errors"},
+            {"--raw", &o->raw, "Print the server's answer for this path, for example /readyz"}}}),
       .run = [o](const GlobalOptions& global) { return run_get(global, *o); },
       .all_namespaces = true,
-      .kubectl_flags =
-          "--allow-missing-template-keys --chunk-size --kustomize -k --output-watch-events --raw "
-          "--recursive -R --server-print --subresource --template --watch-only",
   };
 }
 

@@ -1,121 +1,180 @@
 #include <algorithm>
 #include <map>
 
-#include "cli/command.h"
+#include "cli/colour.h"
+#include "cli/errors.h"
 #include "cli/printer.h"
 #include "libs/api/meta/quantity.h"
+#include "libs/client/discovery.h"
 #include "libs/common/json/members.h"
 
 namespace coxswain::cli {
 namespace {
 
+using TopRow = std::vector<std::string>;
+
 struct TopOptions {
   std::string kind;
   std::string name;
   std::string selector;
+  std::string field_selector;
   std::string sort_by;
   bool containers = false;
+  bool sum = false;
+  bool show_capacity = false;
+  bool show_swap = false;
   bool no_headers = false;
+  bool protocol_buffers = true;
 };
 
 struct TopAmounts {
-  api::Quantity cpu, memory;
+  api::Quantity cpu, memory, swap;
 
   // `list`: {"cpu":"5m","memory":"1Mi"}, or null.
   void add(const json::Value* list) {
     if (list == nullptr) return;
     cpu.add(api::Quantity::parse(list->get_string("cpu")).value_or({}));
     memory.add(api::Quantity::parse(list->get_string("memory")).value_or({}));
+    swap.add(api::Quantity::parse(list->get_string("swap")).value_or({}));
   }
 };
 
+// A node, a pod or a container.
 struct TopLine {
-  std::vector<std::string> names;
+  TopRow names;
   TopAmounts used;
+  std::vector<TopLine> containers;
 };
 
-std::vector<TopLine> top_lines(const json::Array& items, bool with_namespace, bool by_container) {
+void sort_top_lines(std::vector<TopLine>& lines, const std::string& by) {
+  std::stable_sort(lines.begin(), lines.end(), [&](const TopLine& a, const TopLine& b) {
+    if (by.empty()) return a.names < b.names;
+    return by == "cpu" ? a.used.cpu > b.used.cpu : a.used.memory > b.used.memory;
+  });
+}
+
+std::vector<TopLine> top_lines(const json::Array& items, bool with_namespace, const std::string& sort_by) {
   std::vector<TopLine> lines;
   for (const json::Value& item : items) {
-    TopLine whole;
+    TopLine& whole = lines.emplace_back();
     if (with_namespace) whole.names.push_back(item.get_string_path({"metadata", "namespace"}));
     whole.names.push_back(item.get_string_path({"metadata", "name"}));
     whole.used.add(item.find("usage"));
     for (const json::Value& container : json::list_at(item, "containers")) {
       whole.used.add(container.find("usage"));
-      if (!by_container) continue;
-      TopLine& line = lines.emplace_back(TopLine{whole.names, {}});
+      TopLine& line = whole.containers.emplace_back(TopLine{whole.names, {}, {}});
       line.names.push_back(container.get_string("name"));
       line.used.add(container.find("usage"));
     }
-    if (!by_container) lines.push_back(std::move(whole));
+    sort_top_lines(whole.containers, sort_by);
   }
+  sort_top_lines(lines, sort_by);
   return lines;
 }
 
-std::string percent_of(std::int64_t used, std::int64_t all) {
-  if (all <= 0) return "<unknown>";
-  return std::to_string(
-             static_cast<std::int64_t>(100.0 * static_cast<double>(used) / static_cast<double>(all))) +
-         "%";
+// With `size`, each amount is followed by its share of it.
+TopRow top_row(const TopLine& line, const TopAmounts* size, bool with_swap) {
+  TopRow row = line.names;
+  const auto add = [&](api::Quantity TopAmounts::*amount) {
+    const bool is_cpu = amount == &TopAmounts::cpu;
+    const auto number = [&](const TopAmounts& of) {
+      return is_cpu ? of.cpu.milli_value() : (of.*amount).value();
+    };
+    const std::int64_t used = number(line.used);
+    row.push_back(is_cpu ? std::to_string(used) + "m" : std::to_string(used >> 20) + "Mi");
+    if (size == nullptr) return;
+    const double share =
+        100.0 * static_cast<double>(used) / static_cast<double>(std::max<std::int64_t>(1, number(*size)));
+    row.push_back(number(*size) <= 0
+                      ? "<unknown>"
+                      : std::to_string(static_cast<std::int64_t>(std::clamp(share, 0.0, 1e9))) + "%");
+  };
+  add(&TopAmounts::cpu);
+  add(&TopAmounts::memory);
+  if (with_swap) add(&TopAmounts::swap);
+  return row;
 }
 
-// The allocatable resources of each node, by node name.
-using NodeSizes = std::map<std::string, TopAmounts>;
+std::vector<TopRow> top_pod_rows(const std::vector<TopLine>& pods, const TopOptions& options,
+                                 bool everywhere) {
+  std::vector<TopRow> rows = {{"NAME", "CPU(cores)", "MEMORY(bytes)"}};
+  if (options.containers) rows[0].insert(rows[0].begin(), "POD");
+  if (everywhere) rows[0].insert(rows[0].begin(), "NAMESPACE");
+  TopLine total{TopRow(rows[0].size() - 2), {}, {}};
+  if (options.show_swap) rows[0].push_back("SWAP(bytes)");
+  for (const TopLine& pod : pods) {
+    for (const auto amount : {&TopAmounts::cpu, &TopAmounts::memory, &TopAmounts::swap})
+      (total.used.*amount).add(pod.used.*amount);
+    for (const TopLine& line : options.containers ? pod.containers : std::vector{pod})
+      rows.push_back(top_row(line, nullptr, options.show_swap));
+  }
+  if (!options.sum) return rows;
+  TopRow rule = total.names;
+  rule.resize(rows[0].size(), "________");
+  rows.push_back(std::move(rule));
+  rows.push_back(top_row(total, nullptr, options.show_swap));
+  return rows;
+}
 
-std::vector<std::string> top_row(const TopLine& line, const NodeSizes* nodes) {
-  const std::int64_t cpu = line.used.cpu.milli_value(), memory = line.used.memory.value();
-  TopAmounts size;
-  if (nodes != nullptr && nodes->contains(line.names[0])) size = nodes->at(line.names[0]);
-  std::vector<std::string> row = line.names;
-  row.push_back(std::to_string(cpu) + "m");
-  if (nodes != nullptr) row.push_back(percent_of(cpu, size.cpu.milli_value()));
-  row.push_back(std::to_string(memory >> 20) + "Mi");
-  if (nodes != nullptr) row.push_back(percent_of(memory, size.memory.value()));
-  return row;
+// Nodes without metrics come last.
+api::ApiResult<std::vector<TopRow>> top_node_rows(client::ApiClient& api, const std::vector<TopLine>& nodes,
+                                                  const TopOptions& options) {
+  std::map<std::string, TopAmounts> sizes;
+  client::ListOptions which;
+  which.label_selector = options.selector;
+  if (!options.name.empty()) which.field_selector = "metadata.name=" + options.name;
+  COX_RETURN_IF_ERROR(api.for_each({"", "v1", "Node", "nodes", false}, "", which, [&](json::Value node) {
+    TopAmounts& size = sizes[node.get_string_path({"metadata", "name"})];
+    size.add(node.find_path({"status", options.show_capacity ? "capacity" : "allocatable"}));
+    if (const json::Value* swap = node.find_path({"status", "nodeInfo", "swap"}))
+      size.swap = api::Quantity::parse(std::to_string(swap->get_int("capacity"))).value_or({});
+  }));
+  std::vector<TopRow> rows = {
+      {"NAME", "CPU(cores)", "CPU(%)", "MEMORY(bytes)", "MEMORY(%)", "SWAP(bytes)", "SWAP(%)"}};
+  rows[0].resize(options.show_swap ? 7 : 5);
+  for (const TopLine& node : nodes) {
+    rows.push_back(top_row(node, &sizes[node.names[0]], options.show_swap));
+    sizes.erase(node.names[0]);
+  }
+  for (const auto& [name, size] : sizes) {
+    rows.push_back({name});
+    rows.back().resize(rows[0].size(), "<unknown>");
+  }
+  return rows;
 }
 
 int run_top(const GlobalOptions& global, const TopOptions& options) {
   const bool of_pods = options.kind.starts_with("po");
   const bool everywhere = of_pods && global.all_namespaces;
-  if (!options.name.empty() && (everywhere || !options.selector.empty()))
-    return fail_usage("a name cannot be combined with --selector or --all-namespaces");
-  if (options.containers && !of_pods) return fail_usage("--containers is for pods");
+  if (!options.name.empty() && (everywhere || !(options.selector + options.field_selector).empty()))
+    return fail_usage("a name cannot be combined with a selector or --all-namespaces");
+  if (!of_pods && (options.containers || options.sum || !options.field_selector.empty()))
+    return fail_usage("--containers, --sum and --field-selector are for pods");
+  if (of_pods && options.show_capacity) return fail_usage("--show-capacity is for nodes");
   auto session = connect(global);
   if (!session.ok()) return fail(session.error());
   const client::ResourceInfo kind{"metrics.k8s.io", "v1beta1", "", of_pods ? "pods" : "nodes", of_pods};
   const auto answer =
-      session->api->raw("GET", kind.path(of_pods && !everywhere ? session->ns : "", options.name) +
-                                   client::make_query({{"labelSelector", options.selector}}));
+      session->api->raw("GET", kind.path(everywhere ? "" : session->ns, options.name) +
+                                   client::make_query({{"labelSelector", options.selector},
+                                                       {"fieldSelector", options.field_selector}}));
+  if (!answer.ok() && client::is_kind_not_served(answer.error()))
+    return fail(own_error("Metrics API not available: this cluster needs metrics-server"));
   if (!answer.ok()) return fail(answer.error());
-  std::vector<TopLine> lines =
+  const std::vector<TopLine> lines =
       top_lines(options.name.empty() ? json::list_at(*answer, "items") : json::Array{*answer}, everywhere,
-                options.containers);
+                options.sort_by);
   if (lines.empty()) {
     complain("No metrics found: no matching " + std::string(kind.plural) +
              " are running, or their kubelets do not answer.\n");
-    return 0;
+    return of_pods ? 0 : 1;
   }
-  std::stable_sort(lines.begin(), lines.end(), [&](const TopLine& a, const TopLine& b) {
-    if (options.sort_by.empty()) return a.names < b.names;
-    return options.sort_by == "cpu" ? a.used.cpu > b.used.cpu : a.used.memory > b.used.memory;
-  });
-  NodeSizes nodes;
-  std::vector<std::string> header{"NAME", "CPU(cores)", "MEMORY(bytes)"};
-  if (!of_pods) {
-    header = {"NAME", "CPU(cores)", "CPU(%)", "MEMORY(bytes)", "MEMORY(%)"};
-    const auto listed =
-        session->api->for_each({"", "v1", "Node", "nodes", false}, "", {}, [&](json::Value node) {
-          nodes[node.get_string_path({"metadata", "name"})].add(node.find_path({"status", "allocatable"}));
-        });
-    if (!listed.ok()) return fail(listed.error());
-  }
-  if (options.containers) header.insert(header.begin(), "POD");
-  if (everywhere) header.insert(header.begin(), "NAMESPACE");
-  std::vector<std::vector<std::string>> rows;
-  if (!options.no_headers) rows.push_back(std::move(header));
-  for (const TopLine& line : lines) rows.push_back(top_row(line, of_pods ? nullptr : &nodes));
-  say(align(rows));
+  auto rows =
+      of_pods ? top_pod_rows(lines, options, everywhere) : top_node_rows(*session->api, lines, options);
+  if (!rows.ok()) return fail(rows.error());
+  if (options.no_headers) rows->erase(rows->begin());
+  for (TopRow& row : *rows) row.emplace_back();  // kubectl pads the last column, too
+  put(painted_table(align(*rows), !options.no_headers));
   return 0;
 }
 
@@ -133,15 +192,23 @@ Command top_command() {
                      {.required = true, .one_of = {"nodes", "node", "no", "pods", "pod", "po"}}},
                     {"name", &o->name, "Show only the pod or node with this name"},
                     {"-l,--selector", &o->selector, "Label selector, for example app=web"},
+                    {"--field-selector", &o->field_selector,
+                     "Field selector for pods, for example metadata.name!=web"},
                     {"--containers", &o->containers, "Show a line for each container of a pod"},
+                    {"--sum", &o->sum, "Add a line with the sum of all pods"},
+                    {"--show-capacity", &o->show_capacity,
+                     "Give shares of the whole node, instead of the part that pods may use"},
+                    {"--show-swap", &o->show_swap, "Add the usage of swap"},
                     {"--sort-by",
                      &o->sort_by,
                      "Sort by the usage of this resource, highest first",
                      {.one_of = {"cpu", "memory"}}},
-                    {"--no-headers", &o->no_headers, "Print no header line"}},
+                    {"--no-headers", &o->no_headers, "Print no header line"},
+                    {"--use-protocol-buffers", &o->protocol_buffers,
+                     "For scripts written for kubectl; coxctl always asks for JSON"},
+                    colour_argument()},
       .run = [o](const GlobalOptions& global) { return run_top(global, *o); },
       .all_namespaces = true,
-      .kubectl_flags = "--field-selector --show-capacity --show-swap --sum --use-protocol-buffers",
   };
 }
 

@@ -341,8 +341,8 @@ def test_logs_of_a_workload(s):
 @starts_itself
 def test_wrong_use_is_explained(s):
     rows = [(["gte", "pods"], 'did you mean "get"?'), (["rollout", "status"], 'kubectl has the command "rollout"'),
-            (["get", "pods", "--namspace=x"], 'did you mean "--namespace"?'), (["get", "pods", "--raw=/x"], "kubectl has the flag --raw"),
-            (["get", "pods", "-o", "go-template={{.x}}"], "kubectl has the output format"), (["get", "pods", "-o", "xml"], "no output format"),
+            (["get", "pods", "--namspace=x"], 'did you mean "--namespace"?'),
+            (["get", "pods", "-o", "xml"], "no output format"),
             (["--bogus", "x", "get", "pods"], "unknown flag --bogus"), (["--profile=x"], "kubectl has the flag --profile"),
             (["logs"], "name one pod"), (["scale", "deploy/x", "--replica=3"], 'did you mean "--replicas"?'), ([], "")]
     for arguments, said in rows:
