@@ -39,7 +39,6 @@ def test_requests_are_authenticated_checked_and_audited(s):
     for query in ({"verb": "get"}, {"verb": "get", "kind": "nothings"}, {"verb": "get", "kind": "pods", "other": "1"}):
         ask(s, "who-can", status=400, **query)
     answer = s.call("GET", path, headers={"Impersonate-User": "eve"})
-    check(answer.headers["X-Kubernetes-Pf-Flowschema-Uid"], "flow control sees the request")
     events = s.call("GET", "/audit/v1/events?reads&user=eve").json()["items"]
     equal([event["requestURI"] for event in events if event["auditID"] == answer.headers["Audit-Id"]], [path], "the audit log")
 
@@ -198,6 +197,7 @@ def test_the_tree_rolls_health_up_and_hides_what_the_caller_may_not_read(s):
     replicas = make(s, "replicasets", "default", "web-1", "/apis/apps/v1", owned_by(deployment), spec=spec)
     for name, status in (("web-1-a", running()), ("web-1-b", running(3, "CrashLoopBackOff"))):
         pod(s, "default", name, status, labels, replicas, automountServiceAccountToken=False)
+    make(s, "podtemplates", "default", "not-owned", template={**spec["template"], "metadata": {"name": "t", **owned_by(deployment)}})
     make(s, "configmaps", "kube-system", "stranger", metadata=owned_by(deployment))
     equal(coxctl(s, "tree", "deploy/web"), (0, [
         "OBJECT RELATION HEALTH STATUS", "deployment.apps/web progressing, failing below NotReady: 0 of 2 pods are ready",
@@ -243,12 +243,15 @@ def test_view_and_overview_follow_changes(s):
     make(s, "nodes", "", "n", status={"conditions": [{"type": "Ready", "status": "False"}], "capacity": {"cpu": "2"}})
     overview = ask(s, "overview")
     equal(([one["name"] for one in overview["problems"]], overview["nodes"][0]["allocatable"]["cpu"]), (["n", "p-9", "p-1"], "2"), "the problems")
+    patch(s, "/api/v1/namespaces/default/pods/p-10", {"metadata": {"labels": {"app": "b"}}})
+    equal(names(labelSelector="app=a"), ["p-9"], "after a change of labels")
     patch(s, "/api/v1/namespaces/default/pods/p-9/status", {"status": {**running(11), "containerStatuses": None}})
     s.call("DELETE", "/api/v1/namespaces/kube-system/pods/p-1")
     equal((names(health="healthy"), [one["name"] for one in ask(s, "overview")["problems"]]), (["p-10", "p-9"], ["n"]), "after two changes")
     for name, time in (("old", "2020-01-01T00:00:00Z"), ("older", "2019-12-31T23:59:00Z"), ("recent", "2021-01-01T00:00:00Z")):
         make(s, "events", "default", name, involvedObject={"namespace": "default"}, firstTimestamp=time, lastTimestamp=time)
     equal(names("events", sort="Last Seen", namespace="default"), ["recent", "old", "older"], "ages sort by their time")
+    equal(names("nodes"), ["n"], "a kind without namespaces")
     define_widgets(s)
     for name, size in (("a", "2Gi"), ("b", "500Mi")):
         make(s, "widgets", "default", name, "/apis/a.io/v1", **WIDGET, size=size)

@@ -39,6 +39,16 @@ Access access_of(std::string_view verb, const Kind& kind, std::string_view ns, s
   return {.verb = verb, .group = resource.group, .resource = resource.plural, .ns = ns, .name = name};
 }
 
+Reader::Visit collect_selected(const Kind& kind, const Selection* selection, Entries& out) {
+  return [&kind, selection, &out](Entries& part) {
+    for (store::EntryPtr& entry : part) {
+      if (selection == nullptr || selection->selects(*kind.resource, *kind.strategy, *entry))
+        out.push_back(std::move(entry));
+    }
+    return true;
+  };
+}
+
 }  // namespace
 
 std::string name_of_kind(const Kind& kind) {
@@ -163,35 +173,36 @@ store::EntryPtr Reader::unfiltered_get(const Kind& kind, std::string_view ns, st
   return nullptr;
 }
 
-Entries Reader::unfiltered_list(const Kind& kind, std::string_view ns, const Selection* selection) {
+bool Reader::unfiltered_scan(const Kind& kind, std::string_view ns, const Visit& visit,
+                             const Selection* hint) {
   if (!kind.resource->namespaced) ns = {};
-  if (!is_key_part(ns)) return {};
-  store::RangeRequest range{.prefix = key_prefix(*kind.resource, ns)};
-  const store::Sieve sieve =
-      selection != nullptr ? selection->sieve(*kind.resource, *kind.strategy) : store::Sieve();
-  if (!sieve.wanted.empty() || !sieve.unwanted.empty()) range.sieve = &sieve;
+  if (!is_key_part(ns)) return true;
   const bool is_secret = kind.resource->group.empty() && kind.resource->plural == "secrets";
-  // Secrets are decrypted into new memory, and selectors may have to parse. Both therefore come in parts.
-  range.limit = is_secret ? 100 : selection != nullptr ? 2'000 : 0;
-  Entries out;
-  for (bool more = true; more;) {
-    if (is_out_of_time()) {
-      note_not_searched(kind, !out.empty());
-      break;
-    }
+  // Secrets are decrypted into new memory.
+  store::RangeRequest range{.prefix = key_prefix(*kind.resource, ns), .limit = is_secret ? 32U : 256U};
+  const store::Sieve sieve = hint != nullptr ? hint->sieve(*kind.resource, *kind.strategy) : store::Sieve();
+  if (!sieve.wanted.empty() || !sieve.unwanted.empty()) range.sieve = &sieve;
+  while (!is_out_of_time()) {
     Result<store::RangeResult> part = call_.core.store.range(range);
     if (!part.ok()) {
       failure_ = status_of_store_error(part.error());
-      break;
+      return false;
     }
-    more = part->more && !part->entries.empty();
-    if (more) range.after = part->entries.back()->key;
-    if (!more && out.empty() && range.limit == 0) return std::move(part->entries);
-    for (store::EntryPtr& entry : part->entries) {
-      if (selection == nullptr || selection->selects(*kind.resource, *kind.strategy, *entry))
-        out.push_back(without_secret_values(std::move(entry)));
+    if (part->entries.empty()) return true;
+    range.after = part->entries.back()->key;
+    if (is_secret) {
+      for (store::EntryPtr& entry : part->entries) entry = without_secret_values(std::move(entry));
     }
+    if (!visit(part->entries)) return false;
+    if (!part->more) return true;
   }
+  note_not_searched(kind, !range.after.empty());
+  return false;
+}
+
+Entries Reader::unfiltered_list(const Kind& kind, std::string_view ns, const Selection* selection) {
+  Entries out;
+  unfiltered_scan(kind, ns, collect_selected(kind, selection, out), selection);
   return out;
 }
 
@@ -214,50 +225,50 @@ const std::map<std::string, Reader::Rules>& Reader::own_rules(std::string_view n
   return rules_;
 }
 
-// Returns whether the caller may read any name.
-bool Reader::add_named(const Kind& kind, std::string_view ns, const Rules& rules, const Selection* selection,
-                       Entries& out) {
+bool Reader::scan_named(const Kind& kind, std::string_view ns, const Rules& rules, const Visit& visit,
+                        bool& may_read_any) {
   std::set<std::string_view> names;
   for (const PolicyRule& rule : rules) {
     if (!rule.names.empty() && (allows(rule, access_of("get", kind, ns, rule.names[0])) ||
                                 allows(rule, access_of("list", kind, ns, rule.names[0]))))
       names.insert(rule.names.begin(), rule.names.end());
   }
-  bool has_any = false;
   for (const std::string_view name : names) {
     if (is_out_of_time() || !may_read(kind, ns, name)) continue;
-    has_any = true;
-    store::EntryPtr entry = unfiltered_get(kind, ns, name);
-    if (entry && (selection == nullptr || selection->selects(*kind.resource, *kind.strategy, *entry)))
-      out.push_back(std::move(entry));
+    may_read_any = true;
+    if (Entries one = {unfiltered_get(kind, ns, name)}; one[0] != nullptr && !visit(one)) return false;
   }
-  return has_any;
+  return true;
 }
 
-Entries Reader::list(const Kind& kind, std::string_view ns, const Selection* selection) {
+void Reader::scan(const Kind& kind, std::string_view ns, const Visit& visit, const Selection* hint) {
   if (!kind.resource->namespaced) ns = {};
-  if (may("list", kind, ns)) return unfiltered_list(kind, ns, selection);
-  Entries out;
-  bool has_any = false;
+  if (may("list", kind, ns)) {
+    unfiltered_scan(kind, ns, visit, hint);
+    return;
+  }
+  bool may_read_any = false;
   if (!ns.empty() || !kind.resource->namespaced) {
-    has_any = add_named(kind, ns, own_rules(ns).at(std::string(ns)), selection, out);
+    scan_named(kind, ns, own_rules(ns).at(std::string(ns)), visit, may_read_any);
   } else {
     for (const auto& [name, rules] : own_rules("")) {
       if (name.empty() || is_out_of_time()) continue;
       const Access access = access_of("list", kind, name, "");
-      if (std::ranges::any_of(rules, [&](const PolicyRule& rule) { return allows(rule, access); }) &&
-          may(access)) {
-        std::ranges::move(unfiltered_list(kind, name, selection), std::back_inserter(out));
-        has_any = true;
-      } else {
-        has_any |= add_named(kind, name, rules, selection, out);
-      }
+      const bool lists =
+          std::ranges::any_of(rules, [&](const PolicyRule& rule) { return allows(rule, access); }) &&
+          may(access);
+      may_read_any |= lists;
+      if (!(lists ? unfiltered_scan(kind, name, visit, hint)
+                  : scan_named(kind, name, rules, visit, may_read_any)))
+        break;
     }
-    // The namespace "a-b" sorts after "a", but its keys come first.
-    const auto key = [](const store::EntryPtr& entry) { return entry->key; };
-    if (!std::ranges::is_sorted(out, {}, key)) std::ranges::stable_sort(out, {}, key);
   }
-  note_not_searched(kind, has_any);
+  note_not_searched(kind, may_read_any);
+}
+
+Entries Reader::list(const Kind& kind, std::string_view ns, const Selection* selection) {
+  Entries out;
+  scan(kind, ns, collect_selected(kind, selection, out), selection);
   return out;
 }
 

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <optional>
 #include <string>
@@ -60,10 +61,15 @@ class Reader {
   // --- objects: `ns` is ignored for kinds without namespaces -----------------------------------
   // Fails with 403 whether or not the object exists, and otherwise with 404.
   api::ApiResult<store::EntryPtr> get(const Kind& kind, std::string_view ns, std::string_view name);
-  // Returns the objects that the caller may list, and those that a role lets it read by name, in the order of
-  // their keys. An empty `ns` means all namespaces. If there may be others, the answer names the kind as not
-  // or partly searched. If the store fails, the request fails with its error.
+  // Returns the objects that the caller may list, and those that a role lets it read by name, by namespace
+  // and name. An empty `ns` means all namespaces. If there may be others, the answer names the kind as not or
+  // partly searched. If the store fails, the request fails with its error.
   Entries list(const Kind& kind, std::string_view ns, const Selection* selection = nullptr);
+  // Like list(), in small parts, which stay in the processor's cache. This is much faster for many objects.
+  // `hint` only lets the store skip objects, so `visit` must still select them. It returns false to end the
+  // scan.
+  using Visit = std::function<bool(Entries& part)>;
+  void scan(const Kind& kind, std::string_view ns, const Visit& visit, const Selection* hint = nullptr);
   std::size_t count(const Kind& kind, std::string_view ns);  // the size of list(), usually without reading it
 
   // --- for endpoints that filter by themselves: nothing of a result may reach the caller without may() ----
@@ -90,8 +96,10 @@ class Reader {
   using Rules = std::vector<PolicyRule>;
   // The caller's rules by namespace; "" has the cluster-wide ones. They only suggest what to ask may().
   const std::map<std::string, Rules>& own_rules(std::string_view ns);
-  bool add_named(const Kind& kind, std::string_view ns, const Rules& rules, const Selection* selection,
-                 Entries& out);
+  // These return false if `visit` has ended the scan.
+  bool unfiltered_scan(const Kind& kind, std::string_view ns, const Visit& visit, const Selection* hint);
+  bool scan_named(const Kind& kind, std::string_view ns, const Rules& rules, const Visit& visit,
+                  bool& may_read_any);
 
   const Call& call_;
   const bool asks_webhook_;

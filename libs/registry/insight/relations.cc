@@ -3,11 +3,11 @@
 #include <algorithm>
 #include <set>
 
-#include "libs/common/base/prefetch.h"
 #include "libs/common/json/compact_text.h"
 #include "libs/common/json/members.h"
 #include "libs/registry/authorization/pod_references.h"
 #include "libs/registry/documents/selection.h"
+#include "libs/registry/insight/word_search.h"
 
 namespace coxswain::registry::insight {
 namespace {
@@ -49,6 +49,16 @@ class Links {
   std::set<std::pair<const Kind*, std::string>> known_;
 };
 
+std::vector<std::string_view> uids_in_list(std::string_view stored, std::size_t at) {
+  std::vector<std::string_view> uids;
+  for (; at < stored.size() && (stored[at] == '[' || stored[at] == ',');
+       at = json::behind_value(stored, at + 1)) {
+    const std::size_t uid = json::find_member(stored, at + 1, "uid");
+    if (uid < stored.size() && stored[uid] == '"') uids.push_back(json::string_at(stored, uid));
+  }
+  return uids;
+}
+
 // Adds the names in all references with `optional: true`.
 void add_optional_names(const json::Value& value, TextSet& names) {
   if (value.is_array()) {
@@ -86,14 +96,8 @@ void link_ingress(const json::Value& spec, Links& links) {
 }  // namespace
 
 std::vector<std::string_view> owner_uids(std::string_view stored) {
-  std::vector<std::string_view> uids;
-  std::size_t at = json::find_member(stored, json::find_member(stored, 0, "metadata"), "ownerReferences");
-  for (; at < stored.size() && (stored[at] == '[' || stored[at] == ',');
-       at = json::behind_value(stored, at + 1)) {
-    const std::size_t uid = json::find_member(stored, at + 1, "uid");
-    if (uid < stored.size() && stored[uid] == '"') uids.push_back(json::string_at(stored, uid));
-  }
-  return uids;
+  return uids_in_list(stored,
+                      json::find_member(stored, json::find_member(stored, 0, "metadata"), "ownerReferences"));
 }
 
 Dependents::Dependents(Reader& reader, std::string_view ns) {
@@ -105,14 +109,23 @@ Dependents::Dependents(Reader& reader, std::string_view ns) {
                ns);  // each question to a webhook starts the endpoint again, so they come first
   }
   for (const Kind* kind : kinds) {
-    const Entries entries = reader.list(*kind, ns);
-    for (std::size_t i = 0; i < entries.size() && !reader.is_out_of_time(); ++i) {
-      prefetch_ahead(entries, i);
-      for (const std::string_view uid : owner_uids(entries[i]->value)) {
-        std::vector<Object>& known = by_owner_[uid];
-        if (known.empty() || known.back().entry != entries[i]) known.push_back({kind, entries[i]});
+    reader.scan(*kind, ns, [&](const Entries& entries) {
+      // A search is faster than following the structure. It may find the list of a template, so of() checks
+      // again.
+      constexpr std::string_view kMember = R"(,"ownerreferences":[)";
+      for (std::size_t i = 0; i < entries.size(); ++i) {
+        const std::string_view stored = entries[i]->value;
+        const std::size_t at =
+            find_ignoring_case(stored, kMember, entries[std::min(i + 1, entries.size() - 1)]->value.data());
+        if (at == stored.npos) continue;
+        if (reader.is_out_of_time()) return false;
+        for (const std::string_view uid : uids_in_list(stored, at + kMember.size() - 1)) {
+          std::vector<Object>& known = by_owner_[uid];
+          if (known.empty() || known.back().entry != entries[i]) known.push_back({kind, entries[i]});
+        }
       }
-    }
+      return true;
+    });
   }
 }
 
@@ -120,10 +133,12 @@ std::vector<Dependents::Object> Dependents::of(const Kind& kind, const store::En
   const auto found = by_owner_.find(uid_text(owner.value));
   if (found == by_owner_.end()) return {};
   std::vector<Object> objects = found->second;
-  // The garbage collector ignores a reference to an owner in another namespace.
   std::erase_if(objects, [&](const Object& one) {
-    return kind.resource->namespaced &&
-           (!one.kind->resource->namespaced || split_key(one.entry->key).ns != split_key(owner.key).ns);
+    // The garbage collector ignores a reference to an owner in another namespace.
+    if (kind.resource->namespaced &&
+        (!one.kind->resource->namespaced || split_key(one.entry->key).ns != split_key(owner.key).ns))
+      return true;
+    return std::ranges::count(owner_uids(one.entry->value), found->first) == 0;
   });
   return objects;
 }

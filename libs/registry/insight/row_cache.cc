@@ -7,12 +7,11 @@
 #include <mutex>
 
 #include "libs/api/rules/json_path.h"
-#include "libs/common/base/prefetch.h"
 #include "libs/common/base/sleep.h"
-#include "libs/common/base/strings.h"
+#include "libs/common/base/text_map.h"
 #include "libs/common/json/projection.h"
 #include "libs/registry/custom/definition.h"
-#include "libs/registry/documents/stored_object.h"
+#include "libs/registry/documents/selection.h"
 #include "libs/registry/documents/table.h"
 #include "libs/registry/request/call.h"
 
@@ -20,7 +19,7 @@ namespace coxswain::registry::insight {
 namespace {
 
 constexpr std::int64_t kRowIdleMs = 30'000, kSweepMs = 10'000;
-constexpr std::size_t kRowsOfRun = 10'000;  // about 0.1 s
+constexpr std::size_t kRowsOfRun = 10'000;  // about 0.2 s for pods
 constexpr std::size_t kMostCellBytes = 256, kMostRowBytes = 4'096, kMostColumns = 64;
 using CellPlace = std::uint16_t[2];
 
@@ -98,6 +97,7 @@ class RowMaker {
     if (kind_.resource->namespaced) text.append(key.ns).push_back('/');
     text.append(key.name).append("\n").append(health.reason, 0, 64);
     row.text = text;
+    row.verdicts = {};
     row.level = health.level;
     row.revision = entry.mod_revision;
   }
@@ -178,35 +178,53 @@ std::string_view CachedRow::cell(std::size_t column) const {
   return std::string_view(text).substr(place[0], place[1]);
 }
 
-void with_rows(Reader& reader, const Kind& kind, const Entries& entries,
-               const std::function<void(const std::vector<const CachedRow*>&)>& use) {
-  if (entries.empty()) return use({});
-  Core& core = reader.unfiltered_call().core;  // only the rows of `entries` leave this function
-  const std::shared_ptr<KindRows> cache = rows_of_kind(core, kind);
+api::ApiResult<void> visit_rows(Reader& reader, const Kind& kind, std::string_view ns,
+                                const RowSelectors& selectors,
+                                const std::function<void(const store::EntryPtr&, const CachedRow&)>& visit) {
+  COX_ASSIGN_OR_RETURN(const Selection selection,
+                       Selection::parse(*kind.resource, selectors.labels, selectors.fields));
+  const std::uint64_t hash =
+      hash_text(std::to_string(selectors.labels.size()) + " " + selectors.labels + selectors.fields);
+  bool has_progress = false;
+  const auto is_selected = [&, everything = selection.everything()](const store::Entry& entry,
+                                                                    CachedRow& row) {
+    if (everything) return true;
+    std::uint32_t& verdict = row.verdicts[hash % row.verdicts.size()];
+    const std::uint32_t mark = (static_cast<std::uint32_t>(hash >> 32) | 2) & ~1U;
+    if ((verdict & ~1U) != mark) {
+      verdict = mark | selection.selects(*kind.resource, *kind.strategy, entry);
+      has_progress = true;
+    }
+    return (verdict & 1) != 0;
+  };
+  Core& core = reader.unfiltered_call().core;  // only rows of the entries that the reader gives are used
   const std::size_t prefix = key_prefix(*kind.resource, "").size();
   const std::int64_t now_ms = core.clock.now_ms();
+  std::shared_ptr<KindRows> cache;
   RowMaker maker(kind);
-  std::vector<const CachedRow*> rows;
-  rows.reserve(entries.size());
-  const std::lock_guard lock(cache->mutex);
-  auto at = cache->rows.begin();
-  for (std::size_t made = 0; rows.size() < entries.size(); ++at) {
-    prefetch_ahead(entries, rows.size());
-    const store::Entry& entry = *entries[rows.size()];
-    const std::string_view key = entry.key.substr(prefix);
-    if (at == cache->rows.end() || at->first != key) at = cache->rows.try_emplace(std::string(key)).first;
-    if (at->second.revision != entry.mod_revision) {
-      if (made == kRowsOfRun || reader.is_out_of_time()) {
-        if (made != 0) reader.run_again();
-        break;
+  std::size_t made = 0;
+  const auto visit_part = [&](const Entries& entries) {
+    if (cache == nullptr) cache = rows_of_kind(core, kind);
+    const std::lock_guard lock(cache->mutex);
+    auto at = cache->rows.lower_bound(entries[0]->key.substr(prefix));
+    for (const store::EntryPtr& entry : entries) {
+      const std::string_view key = entry->key.substr(prefix);
+      if (at == cache->rows.end() || at->first != key) at = cache->rows.try_emplace(std::string(key)).first;
+      CachedRow& row = (at++)->second;
+      if (row.revision != entry->mod_revision) {
+        if (made == kRowsOfRun || reader.is_out_of_time()) return false;
+        maker.fill(*entry, row);
+        ++made;
+        has_progress = true;
       }
-      maker.fill(entry, at->second);
-      ++made;
+      row.used_ms = now_ms;
+      if (is_selected(*entry, row)) visit(entry, row);
     }
-    at->second.used_ms = now_ms;
-    rows.push_back(&at->second);
-  }
-  use(rows);
+    return true;
+  };
+  reader.scan(kind, ns, visit_part, &selection);
+  if (made == kRowsOfRun || (has_progress && reader.is_out_of_time())) reader.run_again();
+  return {};
 }
 
 }  // namespace coxswain::registry::insight

@@ -22,12 +22,19 @@ struct CachedRow {
   std::uint32_t searched_from = 0;
   store::Revision revision = 0;
   std::int64_t used_ms = 0;
+  std::array<std::uint32_t, 4>
+      verdicts{};    // for recent selectors: their hash, with the result in its last bit
   std::string text;  // two bytes for the start and two for the size of each cell, then the texts
 };
 
-// Calls `use` with the row of each entry; the rows are valid only during that call. If too many rows are
-// missing, `use` gets only the first ones, and the endpoint runs again.
-void with_rows(Reader& reader, const Kind& kind, const Entries& entries,
-               const std::function<void(const std::vector<const CachedRow*>&)>& use);
+struct RowSelectors {
+  std::string labels, fields;
+};
+
+// Calls `visit` for each selected object that the caller may read. If too many rows are missing in the cache,
+// it ends early, and lets the endpoint run again. Fails if a selector is invalid.
+api::ApiResult<void> visit_rows(Reader& reader, const Kind& kind, std::string_view ns,
+                                const RowSelectors& selectors,
+                                const std::function<void(const store::EntryPtr&, const CachedRow&)>& visit);
 
 }  // namespace coxswain::registry::insight

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <charconv>
 #include <cmath>
-#include <string>
 
 namespace coxswain::registry::insight {
 namespace {
@@ -61,18 +60,11 @@ std::vector<std::size_t> sorted_window(const std::vector<std::string_view>& cell
     std::string_view text;
     std::size_t index;
   };
-  // The texts are copied next to each other, because comparing them would otherwise wait for memory.
-  std::string texts;
-  std::size_t bytes = 0;
-  for (const std::string_view cell : cells) bytes += cell.size();
-  texts.reserve(bytes);
   std::vector<Item> items;
   items.reserve(cells.size());
   for (const std::string_view cell : cells) {
     const double number = number_in(cell);
-    const std::size_t start = texts.size();
-    if (number == HUGE_VAL) texts += cell;
-    items.push_back({number, std::string_view(texts).substr(start), items.size()});
+    items.push_back({number, number == HUGE_VAL ? cell : "", items.size()});
   }
   const auto before = [descending](const Item& a, const Item& b) {
     if (a.number != b.number) return (a.number < b.number) != descending;

@@ -60,38 +60,67 @@ std::string text_around(std::string_view value, std::size_t at, std::size_t size
          (at + rest.size() < value.size() ? "..." : "");
 }
 
-}  // namespace
-
-// Compares the first, middle and last byte of the word with 16 positions at once.
-std::size_t find_ignoring_case(std::string_view text, std::string_view lower) {
-  using Bytes [[gnu::vector_size(16)]] = char;
+// Compares the first, middle and last byte of the word with a block of positions at once. The text has at
+// least one block of positions.
+constexpr std::size_t kSearchBlock = 64;
+template <std::size_t kVector>
+[[gnu::always_inline]] inline std::size_t find_in_blocks(std::string_view text, std::string_view lower,
+                                                         const char* next) {
+  typedef char Bytes __attribute__((vector_size(kVector)));
   static_assert(std::endian::native == std::endian::little);
-  if (text.size() < lower.size()) return kAbsent;
-  const std::size_t last = lower.size() - 1, middle = last / 2, positions = text.size() - last;
-  const auto spread = [&](std::size_t i) { return Bytes{} + static_cast<char>(lower[i] | 0x20); };
-  const Bytes first_byte = spread(0), middle_byte = spread(middle), last_byte = spread(last);
-  const auto folded = [data = text.data()](std::size_t from) {
-    Bytes bytes;
-    std::memcpy(&bytes, data + from, sizeof bytes);
-    return bytes | 0x20;
-  };
-  std::size_t at = 0;
-  for (; at + sizeof(Bytes) <= positions; at += sizeof(Bytes)) {
-    const auto hits =
-        (folded(at) == first_byte) & (folded(at + middle) == middle_byte) & (folded(at + last) == last_byte);
-    std::uint64_t halves[2];
-    std::memcpy(halves, &hits, sizeof halves);
-    if ((halves[0] | halves[1]) == 0) [[likely]]
-      continue;
-    for (std::size_t half = 0; half < 2; ++half) {
-      for (std::uint64_t bits = halves[half] & 0x0101010101010101; bits != 0; bits &= bits - 1) {
-        const std::size_t candidate = at + half * 8 + static_cast<std::size_t>(std::countr_zero(bits)) / 8;
-        if (begins_with_lower(text.data() + candidate, lower)) return candidate;
+  const std::size_t last = lower.size() - 1, middle = last / 2,
+                    last_block = text.size() - last - kSearchBlock;
+  const Bytes first_byte = Bytes{} + static_cast<char>(lower[0] | 0x20),
+              middle_byte = Bytes{} + static_cast<char>(lower[middle] | 0x20),
+              last_byte = Bytes{} + static_cast<char>(lower[last] | 0x20);
+  for (std::size_t at = 0;; at = std::min(at + kSearchBlock, last_block)) {
+    __builtin_prefetch(reinterpret_cast<const void*>(reinterpret_cast<std::uintptr_t>(next) + at), 0, 2);
+    Bytes hits[kSearchBlock / kVector], any{};
+#pragma GCC unroll 4
+    for (std::size_t i = 0; i < kSearchBlock / kVector; ++i) {
+      Bytes a, b, c;
+      std::memcpy(&a, text.data() + at + i * kVector, kVector);
+      std::memcpy(&b, text.data() + at + i * kVector + middle, kVector);
+      std::memcpy(&c, text.data() + at + i * kVector + last, kVector);
+      any |= hits[i] = ((a | 0x20) == first_byte) & ((b | 0x20) == middle_byte) & ((c | 0x20) == last_byte);
+    }
+    std::uint64_t words[kSearchBlock / 8], found = 0;
+    std::memcpy(words, &any, kVector);
+#pragma GCC unroll 4
+    for (std::size_t i = 0; i < kVector / 8; ++i) found |= words[i];
+    if (found != 0) [[unlikely]] {
+      std::memcpy(words, hits, kSearchBlock);
+      for (std::size_t i = 0; i < kSearchBlock / 8; ++i) {
+        for (std::uint64_t bits = words[i] & 0x0101010101010101; bits != 0; bits &= bits - 1) {
+          const std::size_t candidate = at + i * 8 + static_cast<std::size_t>(std::countr_zero(bits)) / 8;
+          if (begins_with_lower(text.data() + candidate, lower)) return candidate;
+        }
       }
     }
+    if (at == last_block) return kAbsent;
   }
-  for (; at < positions; ++at) {
-    if (begins_with_lower(text.data() + at, lower)) return at;
+}
+
+#ifdef __x86_64__
+[[gnu::target("avx2")]] std::size_t find_with_avx2(std::string_view text, std::string_view lower,
+                                                   const char* next) {
+  return find_in_blocks<32>(text, lower, next);
+}
+#endif
+
+}  // namespace
+
+std::size_t find_ignoring_case(std::string_view text, std::string_view lower, const char* next) {
+  if (text.size() >= lower.size() + kSearchBlock) {
+    if (next == nullptr) next = text.data();
+#ifdef __x86_64__
+    // Short texts use the portable code, so that it is tested on every machine.
+    if (text.size() > 256 && __builtin_cpu_supports("avx2")) return find_with_avx2(text, lower, next);
+#endif
+    return find_in_blocks<16>(text, lower, next);
+  }
+  for (std::size_t at = 0; at + lower.size() <= text.size(); ++at) {
+    if ((text[at] | 0x20) == (lower[0] | 0x20) && begins_with_lower(text.data() + at, lower)) return at;
   }
   return kAbsent;
 }
@@ -176,12 +205,13 @@ int WordSearch::score_of_name(std::string_view name) const {
   return at == kAbsent ? 0 : name.size() == word_.size() ? 100 : at == 0 ? 90 : 80;
 }
 
-bool WordSearch::may_be_in(std::string_view stored, bool as_whole) const {
-  // The uid follows the kind, the name and the namespace.
-  if (const std::size_t uid = stored.substr(0, 512).find(R"(,"uid":)"); uid != kAbsent)
-    stored.remove_prefix(uid);
-  const std::string_view quoted = quoted_;
-  return find_ignoring_case(stored, as_whole ? quoted : quoted.substr(1, quoted.size() - 2)) != kAbsent;
+bool WordSearch::may_be_in(std::string_view stored, bool as_whole, const char* next) const {
+  const std::string_view word = as_whole ? quoted_ : std::string_view(quoted_).substr(1, quoted_.size() - 2);
+  const std::size_t at = find_ignoring_case(stored, word, next);
+  if (at == kAbsent) return false;
+  // The kind, the name and the namespace come before the uid.
+  const std::size_t uid = stored.substr(0, 512).find(R"(,"uid":)");
+  return uid == kAbsent || uid < at || find_ignoring_case(stored.substr(uid), word, next) != kAbsent;
 }
 
 std::vector<WordMatch> WordSearch::matches_in(std::string_view stored) const {

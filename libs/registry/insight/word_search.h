@@ -8,7 +8,8 @@
 namespace coxswain::registry::insight {
 
 // Like find(), but ignores the case of ASCII letters. `lower` must be in lower case, and not empty.
-std::size_t find_ignoring_case(std::string_view text, std::string_view lower);
+// Meanwhile, the processor loads the memory at `next`, which the caller will search next.
+std::size_t find_ignoring_case(std::string_view text, std::string_view lower, const char* next = nullptr);
 
 struct WordMatch {
   int score = 0;          // from 1 to 100; higher is better
@@ -23,7 +24,7 @@ class WordSearch {
 
   int score_of_name(std::string_view name) const;  // 0 if the name does not contain the word
   // A quick test: if it is false, only the name can match. With `as_whole`, it looks for complete values.
-  bool may_be_in(std::string_view stored, bool as_whole = false) const;
+  bool may_be_in(std::string_view stored, bool as_whole = false, const char* next = nullptr) const;
   // The best few matches, the best one first. Fields that only repeat others, such as managedFields, are left
   // out.
   std::vector<WordMatch> matches_in(std::string_view stored) const;

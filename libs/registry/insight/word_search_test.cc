@@ -6,7 +6,7 @@ namespace coxswain::registry::insight {
 
 TEST_CASE("a word is found at every position, in any case") {
   for (const std::string word : {"a", "ab", "web-1", "a-word-of-more-than-sixteen-bytes"}) {
-    for (std::size_t at = 0; at < 50; ++at) {
+    for (std::size_t at = 0; at < 400; ++at) {
       const std::string upper = "A" + word.substr(1), start(at, '.');
       CHECK(find_ignoring_case(start + (word[0] == 'a' ? upper : word) + std::string(at % 20, '.'), word) ==
             at);

@@ -1,7 +1,6 @@
 // find: the objects of all kinds that contain a word, the best matches first.
 #include <algorithm>
 
-#include "libs/common/base/prefetch.h"
 #include "libs/common/base/strings.h"
 #include "libs/registry/documents/stored_object.h"
 #include "libs/registry/insight/endpoint.h"
@@ -22,6 +21,10 @@ class BestObjects {
  public:
   explicit BestObjects(std::size_t limit) : limit_(limit) {}
   void add(int score, const Kind& kind, std::size_t name_bytes, const store::EntryPtr& entry) {
+    if (score < least_score_ || (score == least_score_ && name_bytes >= longest_name_)) {
+      ++count_;
+      return;
+    }
     found_.push_back({score, name_bytes, count_++, &kind, entry});
     if (found_.size() > 2 * limit_ + 1'000) keep_best();
   }
@@ -31,6 +34,10 @@ class BestObjects {
       return std::tie(b.score, a.name_bytes, a.order) < std::tie(a.score, b.name_bytes, b.order);
     });
     found_.erase(end, found_.end());
+    if (found_.size() == limit_ && limit_ != 0) {
+      least_score_ = found_.back().score;
+      longest_name_ = found_.back().name_bytes;
+    }
     return found_;
   }
   std::size_t count() const { return count_; }
@@ -38,6 +45,8 @@ class BestObjects {
  private:
   const std::size_t limit_;
   std::size_t count_ = 0;
+  int least_score_ = 0;  // these two describe the last object of a full list
+  std::size_t longest_name_ = 0;
   std::vector<FoundObject> found_;
 };
 
@@ -46,22 +55,26 @@ void search_kind(Reader& reader, const Kind& kind, const std::string& ns, const 
   // To locate a word costs ten times as much as to notice it. After this many objects, only those with the
   // word as a whole value are examined, and after as many again only names are compared.
   constexpr std::size_t kMostExamined = 2'000;
+  constexpr std::size_t kLargeObject = 8
+                                       << 10;  // after smaller ones, the scan looks at the clock often enough
   const int divisor = name_of_kind(kind) == "events" ? 4 : 1;  // events only talk about other objects
-  const Entries entries = reader.list(kind, ns);
   std::size_t examined = 0;
-  for (std::size_t i = 0; i < entries.size() && !reader.is_out_of_time(); ++i) {
-    const store::Entry& entry = *entries[i];
-    prefetch_ahead(entries, i);
-    if (i + 2 < entries.size()) prefetch(entries[i + 2]->value.data(), 1'024);
-    const std::string_view name = split_key(entry.key).name;
-    int score = search.score_of_name(name);
-    if (score == 0 && examined < 2 * kMostExamined &&
-        search.may_be_in(entry.value, examined >= kMostExamined)) {
-      if (++examined == kMostExamined) reader.note_cut();
-      if (const auto matches = search.matches_in(entry.value); !matches.empty()) score = matches[0].score;
+  reader.scan(kind, ns, [&](const Entries& entries) {
+    for (std::size_t i = 0; i < entries.size(); ++i) {
+      const store::Entry& entry = *entries[i];
+      const std::string_view name = entry.key.substr(entry.key.rfind('/') + 1);
+      const char* next = entries[std::min(i + 1, entries.size() - 1)]->value.data();
+      int score = search.score_of_name(name);
+      if (entry.value.size() > kLargeObject && reader.is_out_of_time()) return false;
+      if (score == 0 && examined < 2 * kMostExamined &&
+          search.may_be_in(entry.value, examined >= kMostExamined, next)) {
+        if (++examined == kMostExamined) reader.note_cut();
+        if (const auto matches = search.matches_in(entry.value); !matches.empty()) score = matches[0].score;
+      }
+      if (score != 0) best.add(score / divisor, kind, name.size(), entries[i]);
     }
-    if (score != 0) best.add(score / divisor, kind, name.size(), entries[i]);
-  }
+    return true;
+  });
 }
 
 api::ApiResult<json::Value> answer_find(const Request& request) {

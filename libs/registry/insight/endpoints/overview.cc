@@ -51,19 +51,18 @@ api::ApiResult<json::Value> answer_overview(const Request& request) {
         std::ranges::count(kind->resource->subresources, std::string_view("status")) == 0) {
       summary.set("count", reader.count(*kind, ns));
     } else {
-      const Entries entries = reader.list(*kind, ns);
       LevelCounts levels;
-      with_rows(reader, *kind, entries, [&](const std::vector<const CachedRow*>& rows) {
-        for (std::size_t i = 0; i < rows.size(); ++i) {
-          const Level level = rows[i]->level;
-          const auto place = static_cast<std::size_t>(levels.counts[static_cast<std::size_t>(level)]);
-          levels.add(level);
-          if (level >= Level::kProgressing && place < most_problems)
-            problems.push_back({level, place, kind, entries[i]});
-          if (is_node && place < most_nodes) nodes.push_back({level, place, kind, entries[i]});
-        }
-      });
-      summary.set("count", entries.size());
+      std::size_t count = 0;
+      const auto add = [&](const store::EntryPtr& entry, const CachedRow& row) {
+        const auto place = static_cast<std::size_t>(levels.counts[static_cast<std::size_t>(row.level)]);
+        levels.add(row.level);
+        ++count;
+        if (row.level >= Level::kProgressing && place < most_problems)
+          problems.push_back({row.level, place, kind, entry});
+        if (is_node && place < most_nodes) nodes.push_back({row.level, place, kind, entry});
+      };
+      COX_RETURN_IF_ERROR(visit_rows(reader, *kind, ns, {}, add));
+      summary.set("count", count);
       summary.set("health", levels.to_json());
     }
     if (summary.get_int("count") != 0) kinds.push_back(std::move(summary));

@@ -1,9 +1,8 @@
 // view: a window of the Table of a kind, which the server has filtered and sorted.
 #include <algorithm>
 
-#include "libs/common/base/prefetch.h"
 #include "libs/common/base/strings.h"
-#include "libs/registry/documents/selection.h"
+#include "libs/registry/documents/stored_object.h"
 #include "libs/registry/documents/table.h"
 #include "libs/registry/insight/endpoint.h"
 #include "libs/registry/insight/row_cache.h"
@@ -48,46 +47,51 @@ api::ApiResult<ViewOptions> view_options(const Query& query, const Kind& kind) {
   return options;
 }
 
-struct ViewWindow {
-  std::vector<std::size_t> indexes;
-  std::size_t matched = 0;
-  LevelCounts counts;  // before the filter by health
+// Many short texts in one block of memory.
+struct PackedTexts {
+  void add(std::string_view text) {
+    bytes += text;
+    ends.push_back(bytes.size());
+  }
+  std::string_view at(std::size_t i) const {
+    return std::string_view(bytes).substr(ends[i], ends[i + 1] - ends[i]);
+  }
+  std::size_t size() const { return ends.size() - 1; }
+
+  std::string bytes;
+  std::vector<std::size_t> ends = {0};
 };
 
-ViewWindow choose_window(const std::vector<const CachedRow*>& rows, const ViewOptions& options) {
-  ViewWindow window;
-  std::vector<std::size_t> matched;
-  std::vector<std::string_view> cells;
-  const bool is_sorted = options.column || options.by_health;
-  matched.reserve(rows.size());
-  if (is_sorted) cells.reserve(rows.size());
-  for (std::size_t i = 0; i < rows.size(); ++i) {
-    if (i + 16 < rows.size()) {
-      prefetch(rows[i + 16], sizeof(CachedRow));
-      if (options.column || !options.words.empty()) prefetch(rows[i + 8]->text.data(), 192);
+struct MatchedRows {
+  void add(std::string_view key, const CachedRow& row, const ViewOptions& options) {
+    ++total;
+    for (const std::string& word : options.words) {
+      if (find_ignoring_case(row.searched_text(), word) == std::string_view::npos) return;
     }
-    const CachedRow& row = *rows[i];
-    const auto is_in_row = [&](const std::string& word) {
-      return find_ignoring_case(row.searched_text(), word) != std::string_view::npos;
-    };
-    if (!std::ranges::all_of(options.words, is_in_row)) continue;
-    window.counts.add(row.level);
+    levels.add(row.level);
     const auto level = static_cast<std::size_t>(row.level);
-    if ((options.levels >> level & 1) == 0) continue;
-    matched.push_back(i);
-    if (is_sorted)
-      cells.push_back(options.column ? row.cell(*options.column) : std::string_view("dcba").substr(level, 1));
+    if ((options.levels >> level & 1) == 0) return;
+    keys.add(key);
+    if (options.column) cells.add(row.cell(*options.column));
+    if (options.by_health) cells.add(std::string_view("3210").substr(level, 1));
   }
-  window.matched = matched.size();
-  if (is_sorted) {
-    for (const std::size_t i : sorted_window(cells, options.descending, options.offset, options.limit))
-      window.indexes.push_back(matched[i]);
-    return window;
+
+  std::vector<std::size_t> window(const ViewOptions& options) const {
+    if (options.column || options.by_health) {
+      std::vector<std::string_view> column(cells.size());
+      for (std::size_t i = 0; i < column.size(); ++i) column[i] = cells.at(i);
+      return sorted_window(column, options.descending, options.offset, options.limit);
+    }
+    std::vector<std::size_t> indexes;
+    for (std::size_t i = options.offset; i < keys.size() && indexes.size() < options.limit; ++i)
+      indexes.push_back(options.descending ? keys.size() - 1 - i : i);
+    return indexes;
   }
-  for (std::size_t i = options.offset; i < matched.size() && i - options.offset < options.limit; ++i)
-    window.indexes.push_back(matched[options.descending ? matched.size() - 1 - i : i]);
-  return window;
-}
+
+  std::size_t total = 0;
+  LevelCounts levels;  // before the filter by health
+  PackedTexts keys, cells;
+};
 
 json::Value view_row(const Kind& kind, const store::Entry& entry, std::int64_t now_unix_ms) {
   const json::Value object = served_object(kind, entry);
@@ -104,25 +108,28 @@ api::ApiResult<json::Value> answer_view(const Request& request) {
   const Query& query = request.query;
   COX_ASSIGN_OR_RETURN(const Kind* kind, reader.kind_named(query.text("kind")));
   COX_ASSIGN_OR_RETURN(const ViewOptions options, view_options(query, *kind));
-  COX_ASSIGN_OR_RETURN(
-      const Selection selection,
-      Selection::parse(*kind->resource, query.text("labelSelector"), query.text("fieldSelector")));
-  const Entries entries =
-      reader.list(*kind, query.text("namespace"), selection.everything() ? nullptr : &selection);
-  ViewWindow window;
-  with_rows(reader, *kind, entries, [&](const auto& rows) { window = choose_window(rows, options); });
+  const std::size_t prefix = key_prefix(*kind->resource, "").size() - 1;
+  MatchedRows matched;
+  const RowSelectors selectors{query.text("labelSelector"), query.text("fieldSelector")};
+  const auto add = [&](const store::EntryPtr& entry, const CachedRow& row) {
+    matched.add(entry->key.substr(prefix), row, options);
+  };
+  COX_RETURN_IF_ERROR(visit_rows(reader, *kind, query.text("namespace"), selectors, add));
   json::Array rows;
   std::size_t bytes = 0;
-  for (const std::size_t index : window.indexes) {
+  for (const std::size_t index : matched.window(options)) {
     constexpr std::size_t kMostBytes = 4 << 20;
     if (bytes > kMostBytes) reader.note_cut();
     if (bytes > kMostBytes || reader.is_out_of_time()) break;
-    bytes += json::write(rows.emplace_back(view_row(*kind, *entries[index], request.now_unix_ms))).size();
+    // Reading the window again is faster than holding all entries. An object may be gone by now.
+    const KeyParts key = split_key(matched.keys.at(index));
+    if (const store::EntryPtr entry = reader.unfiltered_get(*kind, key.ns, key.name))
+      bytes += json::write(rows.emplace_back(view_row(*kind, *entry, request.now_unix_ms))).size();
   }
   json::Value answer = describe_kind(*kind);
-  answer.set("total", entries.size());
-  answer.set("matched", window.matched);
-  answer.set("health", window.counts.to_json());
+  answer.set("total", matched.total);
+  answer.set("matched", matched.keys.size());
+  answer.set("health", matched.levels.to_json());
   answer.set("columnDefinitions", table_column_definitions(*kind->resource));
   answer.set("rows", std::move(rows));
   return answer;
