@@ -1,6 +1,8 @@
 // coxctl: a client for Kubernetes APIs. This file reads the command line, and runs the command that it names.
 #include <algorithm>
 #include <csignal>
+#include <cstdio>
+#include <cstdlib>
 #include <string>
 
 #include "cli/plugins.h"
@@ -67,5 +69,8 @@ int run_program(const std::vector<std::string>& words) {
 
 int main(int argc, char** argv) {
   std::signal(SIGPIPE, SIG_DFL);  // `coxctl get ... | head` ends quietly
-  return coxswain::cli::run_program({argv + std::min(argc, 1), argv + argc});
+  int code = coxswain::cli::run_program({argv + std::min(argc, 1), argv + argc});
+  if ((std::fflush(nullptr) != 0 || std::ferror(stdout) != 0) && code == 0)
+    code = coxswain::cli::fail_usage("the output could not be written; is the disk full?");
+  std::_Exit(code);  // skips the cleanup of OpenSSL and forty other libraries
 }

@@ -58,6 +58,8 @@ def test_everything_and_decoded_secrets(s):
     check("namespace/default " in finish(start(s, "get", "everything", "-A")), "the objects of the cluster")
     secret = json.loads(finish(start(s, "get", "secret", "s", "--decode", "-o", "json")))
     equal((secret["stringData"], secret["data"]), ({"text": "hi"}, {"bytes": "/w=="}), "only text is decoded")
+    with open("/dev/full", "w") as full:
+        equal(start(s, "get", "everything", "-o", "yaml", output=full).wait(), 1, "the exit code when the disk is full")
     finish(start(s, "delete", "everything", "--all"), code=1)
 
 
