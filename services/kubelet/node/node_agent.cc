@@ -35,6 +35,11 @@ void condition(v1::NodeStatus& out, const v1::NodeStatus& old, const char* type,
   out.conditions.push_back(std::move(c));
 }
 
+bool is_ready(const v1::NodeStatus& status) {
+  return std::ranges::any_of(status.conditions,
+                             [](const auto& c) { return c.type == "Ready" && c.status == "True"; });
+}
+
 // When a machine joins the cluster, its Node is created before its kubelet starts, and so can lack the
 // kubelet's labels.
 void add_missing_labels(client::ApiClient& client, const v1::Node& node, const v1::Node& wanted) {
@@ -125,7 +130,7 @@ void NodeAgent::stop() {
 void NodeAgent::loop(std::stop_token stop) {
   while (!stop.stop_requested()) {
     if (ensure_registered()) report();
-    const bool settled = registered_ && network_ready_ && runtime_ok_();
+    const bool settled = registered_ && is_shown_ready_ && network_ready_ && runtime_ok_();
     if (!rest(settled ? options_.heartbeat_ms : kFastMs, stop)) return;
   }
 }
@@ -164,6 +169,8 @@ bool NodeAgent::ensure_registered() {
   }
   if (!complained_) log_error("cannot register the node yet", {{"error", made.error().message}});
   complained_ = true;
+  if (!network_ready_ && !client::is_connection_error(made.error()))
+    on_network_(false, "the node cannot register: " + made.error().message);
   return false;
 }
 
@@ -175,6 +182,8 @@ void NodeAgent::report() {
     return;
   }
   add_missing_labels(client_, *node, make_node(options_, pod_cidr_));
+  is_shown_ready_ = is_ready(node->status);
+  if (!network_ready_ && node->spec.podCIDR.empty()) on_network_(false, network_problem_);
   auto info = runtime_.info();
   if (info.ok() && !node->spec.podCIDR.empty() && !network_ready_) set_up_network(node->spec.podCIDR);
   std::string problem;
@@ -206,6 +215,7 @@ void NodeAgent::report() {
     log_warning("cannot report the node's status", {{"error", written.error().message}});
     return;
   }
+  is_shown_ready_ = problem.empty();
   reported_ = text;
   reported_version_ = written->get_string_path({"metadata", "resourceVersion"});
   reported_ms_ = now;

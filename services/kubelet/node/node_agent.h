@@ -79,6 +79,7 @@ class NodeAgent {
   std::vector<ImageInfo> images_;
   std::int64_t images_rest_until_ms_ = 0;
   bool registered_ = false;
+  bool is_shown_ready_ = false;  // the Node in the API is Ready; otherwise the next report comes soon
   bool network_ready_ = false;
   std::string pod_cidr_;  // empty until the network is ready
   std::string network_problem_ = "the node has no podCIDR yet";

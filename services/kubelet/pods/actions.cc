@@ -102,10 +102,10 @@ bool PodActions::busy(const std::string& pod_uid) { return hooks_.busy(pod_uid) 
 
 void PodActions::end_pulls(PodEntry& entry) { images_->end_pulls(entry); }
 
-void PodActions::set_network_ready(bool ready, const std::string& why_not) {
+bool PodActions::set_network_ready(bool ready, const std::string& why_not) {
   const std::lock_guard lock(mutex_);
-  network_ready_ = ready;
   network_message_ = why_not;
+  return std::exchange(network_ready_, ready) != ready;
 }
 
 bool PodActions::execute(PodEntry& entry, const Action& action) {
@@ -223,15 +223,16 @@ Result<std::string> PodActions::runtime_handler(const v1::Pod& pod) {
 }
 
 bool PodActions::create_sandbox(PodEntry& entry, const Action& action) {
+  Error problem;
+  if (!entry.pod->spec.hostNetwork) {
+    const std::lock_guard lock(mutex_);
+    // A kubelet that has just started has no failure to report. set_network_ready() wakes the pod.
+    if (!network_ready_.has_value()) return false;
+    if (!*network_ready_)
+      problem = make_error(ErrorCode::kUnavailable, "the pod network is not ready: " + network_message_);
+  }
   // An event tells users why all containers of a pod have restarted, for example after a reboot.
   if (!action.message.empty()) pod_api_.event(*entry.pod, "", false, "SandboxChanged", action.message);
-  Error problem;
-  {
-    const std::lock_guard lock(mutex_);
-    if (!network_ready_ && !entry.pod->spec.hostNetwork) {
-      problem = make_error(ErrorCode::kUnavailable, "the pod network is not ready: " + network_message_);
-    }
-  }
   const auto make = [&]() -> Result<ObservedContainer> {
     if (!problem.message.empty()) return problem;
     if (const char* missing = missing_feature(*entry.pod))

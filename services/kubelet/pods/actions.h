@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <memory>
 #include <mutex>
+#include <optional>
 #include <string>
 
 #include "libs/common/threads/lanes.h"
@@ -46,7 +47,7 @@ class PodActions {
   // Reads the state of a container or sandbox into `entry`. Also succeeds if it no longer exists.
   Result<void> look_at(PodEntry& entry, const std::string& id);
   void end_pulls(PodEntry& entry);  // cancels image pulls that are no longer needed
-  void set_network_ready(bool ready, const std::string& why_not);
+  bool set_network_ready(bool ready, const std::string& why_not);  // returns whether `ready` has changed
   void forget(const std::string& pod_uid);  // the pod is gone: cancels its hooks and pulls
   bool busy(const std::string& pod_uid);    // whether a hook or pull of the pod is still running
   void stop();
@@ -88,8 +89,8 @@ class PodActions {
   const std::unique_ptr<PodImages> images_;  // a pointer avoids including images.h here
   Lanes hooks_;                              // by pod uid
   std::mutex mutex_;
-  bool network_ready_ = false;                                   // guarded by mutex_
-  std::string network_message_ = "the node has no podCIDR yet";  // guarded by mutex_
+  std::optional<bool> network_ready_;  // unknown until the kubelet has read its Node; guarded by mutex_
+  std::string network_message_;        // guarded by mutex_
 };
 
 }  // namespace coxswain::kubelet

@@ -208,8 +208,7 @@ void PodManager::references_changed(const std::string& ns) {
 }
 
 void PodManager::set_network_ready(bool ready, const std::string& why_not) {
-  actions_.set_network_ready(ready, why_not);
-  if (!ready) return;
+  if (!actions_.set_network_ready(ready, why_not)) return;
   for (const auto& pod : pods())
     entries_.post(pod->metadata.uid, "network", [](PodEntry& e) { e.memory.sandbox.retry_at_ms = 0; });
 }

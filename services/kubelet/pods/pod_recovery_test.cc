@@ -120,3 +120,22 @@ TEST_CASE("a container that cannot be removed holds up neither the start of a ku
   changed.notify_all();
   CHECK(node.eventually([&] { return node.runtime.calls("remove").size() == 2; }));
 }
+
+TEST_CASE("a kubelet that has not read its Node yet reports no failure of the pod network") {
+  Node node;
+  node.has_network = false;
+  const auto pod = pod_from(simple());
+  pod->spec.hostNetwork = false;
+  node.run(pod);
+  REQUIRE(node.eventually([&] { return node.waiting() == "ContainerCreating"; }));
+  node.settle();
+  CHECK(node.cluster.all_events().find("FailedCreatePodSandBox") == std::string::npos);
+  SECTION("the Node has no podCIDR") {
+    node.manager->set_network_ready(false, "no podCIDR");
+    CHECK(node.eventually(
+        [&] { return node.cluster.all_events().find("not ready: no podCIDR") != std::string::npos; }));
+  }
+  SECTION("the Node has one") {}
+  node.manager->set_network_ready(true, "");
+  CHECK(node.eventually([&] { return node.ready(); }));
+}

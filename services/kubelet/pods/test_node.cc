@@ -70,7 +70,7 @@ void Node::boot() {
   options.limit = limit;
   options.seccomp_dir = (root / "seccomp").string();
   manager = std::make_unique<PodManager>(runtime, cluster, *volumes, options);
-  manager->set_network_ready(true, "");
+  if (has_network) manager->set_network_ready(true, "");
   if (pod) {
     auto known = std::make_shared<v1::Pod>(*pod);
     known->status = cluster.status("uid-1");

@@ -68,6 +68,7 @@ struct Node {
   std::function<Result<void>(const ObservedContainer& sandbox)> prepare;
   std::function<void(const ObservedContainer&)> limit;
   std::size_t most_remains_bytes = kMostRemainsBytes;
+  bool has_network = true;  // false: the kubelet has not read its Node yet
   SharedManualClock clock;
   WatchedRuntime runtime{clock};
   FakePodApi cluster;
