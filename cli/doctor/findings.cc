@@ -9,13 +9,15 @@
 namespace coxswain::cli::doctor {
 namespace {
 
+constexpr std::size_t kMostNameBytes = 320;  // enough for a name with its namespace
+
 const char* name_of(Severity severity) {
   return severity == Severity::kProblem ? "problem" : severity == Severity::kWarning ? "warning" : "skipped";
 }
 
 // Users write the messages of their objects, so a message must not fill the screen or imitate a finding.
-std::string one_line(std::string_view text) {
-  std::size_t size = std::min<std::size_t>(text.size(), 500);
+std::string one_line(std::string_view text, std::size_t most_bytes) {
+  std::size_t size = std::min(text.size(), most_bytes);
   while (size > 0 && size < text.size() && (text[size] & 0xc0) == 0x80) --size;  // keeps characters whole
   std::string line(trim(text.substr(0, size)));
   std::ranges::replace(line, '\n', ' ');
@@ -42,9 +44,10 @@ json::Value array_of(const std::vector<std::string>& texts) {
 }  // namespace
 
 void Findings::add(Severity severity, Finding finding) {
-  for (std::string* text :
-       {&finding.what, &finding.effect, &finding.next, &finding.subject, &finding.message})
-    *text = one_line(*text);
+  for (std::string* text : {&finding.what, &finding.effect, &finding.subject, &finding.message})
+    *text = one_line(*text, 500);
+  // A command that is cut off could name another object, so there is room for several names of plain_name().
+  finding.next = one_line(finding.next, 6 * kMostNameBytes);
   // Only the doctor's own suggestions look like commands.
   for (std::string* text : {&finding.subject, &finding.message}) std::ranges::replace(*text, '`', '\'');
   auto group = std::ranges::find_if(
@@ -103,7 +106,9 @@ json::Value Findings::document(const std::vector<std::string>& checked) const {
 }
 
 std::string plain_name(std::string_view name) {
-  return !name.starts_with('-') && std::ranges::all_of(name, is_plain) ? std::string(name) : "UNUSUAL-NAME";
+  const bool is_usual =
+      name.size() <= kMostNameBytes && !name.starts_with('-') && std::ranges::all_of(name, is_plain);
+  return is_usual ? std::string(name) : "UNUSUAL-NAME";
 }
 
 std::string shell_word(std::string_view word) {

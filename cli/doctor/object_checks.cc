@@ -239,7 +239,15 @@ void check_signing_request(const Value& request, const ClusterFacts& facts, Find
       !condition_of(request, "Denied").is_null() || !condition_of(request, "Failed").is_null())
     return;
   const std::string effect = "The nodes or users that have sent them get no certificate.";
-  if (condition_of(request, "Approved").is_null())
+  // A pending request is deleted after a day. Its sender can then use the name for another subject, between
+  // the administrator's two commands.
+  constexpr std::int64_t kNearlyExpiredMs = 23 * 3'600'000;
+  const bool is_pending = condition_of(request, "Approved").is_null();
+  if (is_pending && age_ms(request, facts) > kNearlyExpiredMs)
+    out.warning({"CertificateSigningRequests have waited for approval for about a day, and expire.", effect,
+                 "Do not approve them, because their senders can soon replace them. Ask for new requests.",
+                 meta(request, "name")});
+  else if (is_pending)
     out.warning({"CertificateSigningRequests wait for approval.", effect,
                  "Read the subject in `kubectl describe csr " + arguments_for(request) +
                      "`. If the sender may have that identity, run `kubectl certificate approve " +
@@ -309,8 +317,8 @@ void check_deletion(const Value& object, const client::ResourceInfo& kind, const
          "Solve the findings about APIServices, the controller-manager and the objects in this namespace.",
          "", join(reasons, "; ")});
   } else if (plural == "pods") {
-    out.problem({stuck + " on the node " + object.get_string_path({"spec", "nodeName"}) + ".", effect,
-                 "Repair the kubelet of that node. If the machine is gone for good, delete its Node.",
+    out.problem({stuck + " on the node " + plain_name(object.get_string_path({"spec", "nodeName"})) + ".",
+                 effect, "Repair the kubelet of that node. If the machine is gone for good, delete its Node.",
                  key_text(object)});
   }
 }

@@ -49,8 +49,8 @@ def config_for(server, user="{}", ca=""):
 
 
 @contextlib.contextmanager
-def an_hour_later(s, hangs="nothing"):
-    """Yields the kubeconfig of a proxy whose clock is an hour ahead. It never answers paths that contain `hangs`."""
+def an_hour_later(s, hangs="nothing", hours=1):
+    """Yields the kubeconfig of a proxy whose clock is ahead. It never answers paths that contain `hangs`."""
     over = threading.Event()
     tls = s.tls()
 
@@ -61,7 +61,7 @@ def an_hour_later(s, hangs="nothing"):
                 return
             answer = s.call("GET", self.path, headers={"Accept": self.headers["Accept"] or "*/*"}, context=tls)
             self.send_response_only(answer.status)
-            self.send_header("Date", email.utils.formatdate(time.time() + 3600, usegmt=True))
+            self.send_header("Date", email.utils.formatdate(time.time() + 3600 * hours, usegmt=True))
             self.end_headers()
             self.wfile.write(answer.body)
 
@@ -118,6 +118,18 @@ def test_stuck_deletions_a_wrong_clock_and_a_silent_api(s):
         says(doctor(s, kubeconfig=kubeconfig), "because of the finalizer example.com/backup", "kubectl edit configmaps kept -n default",
              "behind the server's", "skipped: Some requests have failed.")
         check(time.monotonic() - began < 20, "it waits only once for the five kinds of the silent group")
+
+
+def test_the_advice_for_a_certificate_request_approves_the_request_that_it_describes(s):
+    pem = subprocess.run(["openssl", "req", "-new", "-key", s.data / "pki/admin-client.key", "-subj", "/CN=a"], check=True, capture_output=True).stdout
+    name = "node-csr-" + "a" * 240
+    create(s, "/apis/certificates.k8s.io/v1/certificatesigningrequests", name,
+           spec={"request": base64.b64encode(pem).decode(), "signerName": "a.io/b", "usages": ["client auth"]})
+    with an_hour_later(s) as kubeconfig:
+        says(doctor(s, code=0, kubeconfig=kubeconfig), f"describe csr {name}`", f"certificate approve {name}`")
+    with an_hour_later(s, hours=23.5) as kubeconfig:
+        output = doctor(s, code=0, kubeconfig=kubeconfig)
+    check("Do not approve them" in output and "certificate approve" not in output, output)
 
 
 def test_a_user_with_few_rights_gets_the_checks_of_one_namespace(s):
