@@ -173,6 +173,24 @@ def test_a_node_or_a_token_has_a_limited_number_of_requests(s):
         equal(s.call("GET", f"{REQUESTS}/{name}-0").status, 200, "the oldest request, whose name must not become free")
         s.call("DELETE", f"{REQUESTS}/{name}-1")
         equal(ask("more"), 201, "a request after a deletion")
+    s.stop(), s.start()
+    connection, sender = None, senders["node"]
+    equal(ask("after-restart"), 403, "a request after a restart")
+    s.call("PATCH", f"{REQUESTS}/node-0", {"metadata": {"finalizers": ["a.io/b"]}}, MERGE)
+    s.call("DELETE", f"{REQUESTS}/node-0")
+    equal(ask("held"), 403, "a request while a finalizer holds another one")
+    s.call("PATCH", f"{REQUESTS}/node-0", {"metadata": {"finalizers": None}}, MERGE)
+    equal(ask("freed"), 201, "a request after the removal of that finalizer")
+
+
+def test_a_small_body_does_not_make_a_large_request_of_a_node(s):
+    request = openssl("req", "-new", "-key", s.data / "pki/admin-client.key", "-subj", "/CN=a")
+    spec = json.dumps({"request": base64.b64encode(request).decode(), "signerName": "a.io/b", "usages": ["client auth"]})
+    sender = {"Impersonate-User": "system:node:a", "Impersonate-Group": "system:nodes", "Content-Type": "application/yaml"}
+    for annotations, status in (('a: "' + "\\0" * 7000 + '"', 403), (f"a: &a {'x' * 14_000}, b: *a", 403), (f"a: {'x' * 17_000}", 413),
+                                (f"a: {'x' * 14_000}", 201)):
+        body = f"{{metadata: {{generateName: r, annotations: {{{annotations}}}}}, spec: {spec}}}"
+        equal(s.call("POST", REQUESTS, body, sender).status, status, annotations[:20])
 
 
 def test_a_wrong_address_changes_nothing(s):

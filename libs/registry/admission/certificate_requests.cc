@@ -1,5 +1,6 @@
 // Approving or signing a CertificateSigningRequest requires that permission for its signer, and no request
-// may ask for the certificate of an administrator. Kubernetes has three plugins for this.
+// may ask for the certificate of an administrator. Kubernetes has three plugins for this. The requests of
+// nodes and bootstrap tokens are also limited in number and size.
 #include <algorithm>
 
 #include "libs/common/base/strings.h"
@@ -7,6 +8,7 @@
 #include "libs/common/pki/signer.h"
 #include "libs/registry/admission/plugin.h"
 #include "libs/registry/authorization/node_access.h"
+#include "libs/registry/kinds/certificates/signing_request_rules.h"
 
 namespace coxswain::registry {
 namespace {
@@ -30,11 +32,23 @@ std::string check_subject(const json::Value& request, const std::string& signer)
   return "use of " + signer + " signer with system:masters group is not allowed";
 }
 
-// A finalizer would keep the request after its token has expired, and an owner reference could block the
-// deletion of any object.
-bool has_finalizers_or_owners(const json::Value& request) {
-  return !json::list_at_path(request, {"metadata", "finalizers"}).empty() ||
-         !json::list_at_path(request, {"metadata", "ownerReferences"}).empty();
+std::string check_request_of_machine(AdmissionView& view, const json::Value& request, const UserInfo& user) {
+  // A finalizer would keep the request after its token has expired, and an owner reference could block the
+  // deletion of any object.
+  if (!json::list_at_path(request, {"metadata", "finalizers"}).empty() ||
+      !json::list_at_path(request, {"metadata", "ownerReferences"}).empty())
+    return "the request of a node or a bootstrap token may not have finalizers or ownerReferences";
+  // The body has a limit, too. But a body in protobuf or YAML can become six times as large in JSON.
+  constexpr std::size_t kMostBytes = 20 << 10;
+  if (json::write_start(request, kMostBytes + 1).size() > kMostBytes)
+    return "the request of a node or a bootstrap token may take at most 20 KiB: remove its annotations";
+  // Deleting the oldest request instead would let its sender replace a request that an administrator is about
+  // to approve. Concurrent requests may exceed the limit together, because a lock would let one node delay
+  // all others.
+  const int most = node_of(user) ? 500 : 1'000;  // many machines may join with one token
+  if (view.count_claims(request_claims_of(user.name)) < most) return {};
+  return "this user already has " + std::to_string(most) +
+         " requests. Delete some, or wait: they expire an hour after their decision, or after a day";
 }
 
 bool changes_status(const json::Value& old, const json::Value& request) {
@@ -48,9 +62,10 @@ std::string refuse(AdmissionView& view, const Operation& operation) {
   if (operation.resource != "certificatesigningrequests" || operation.group != kGroup) return {};
   // `signerName` is immutable.
   const std::string signer = operation.object.get_string_path({"spec", "signerName"});
-  if (operation.old == nullptr && is_node_or_joining(*operation.user) &&
-      has_finalizers_or_owners(operation.object))
-    return "the request of a node or a bootstrap token may not have finalizers or ownerReferences";
+  if (operation.old == nullptr && is_node_or_joining(*operation.user)) {
+    if (std::string why = check_request_of_machine(view, operation.object, *operation.user); !why.empty())
+      return why;
+  }
   if (operation.old == nullptr) return check_subject(operation.object, signer);
   if (operation.subresource == "approval") return check_right(view, "approve", signer);
   if (operation.subresource == "status" && changes_status(*operation.old, operation.object))

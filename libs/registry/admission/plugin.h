@@ -62,6 +62,8 @@ class AdmissionView {
   // on the number of objects. Valid until the plugin returns.
   virtual const json::Value* find_holder(std::string_view group, std::string_view resource,
                                          const std::string& claim) = 0;
+  // Returns how many claims begin with `prefix`, without reading them.
+  virtual std::int64_t count_claims(const std::string& prefix) = 0;
   // The kinds that are served.
   virtual const Catalogue& catalogue() const = 0;
   // Whether the user who makes this write is also authorized for `access`.

@@ -51,6 +51,7 @@ class FoundObjects : public AdmissionView {
     for (const auto& object : all) look(*object);
     return all.size();
   }
+  std::int64_t count_claims(const std::string&) override { return 0; }
   const Catalogue& catalogue() const override { return *Catalogue::built_in(); }
   bool user_may(const Access&) override { return false; }
   AccessDecision decide(const UserInfo&, const Access&) override { return {}; }

@@ -201,12 +201,6 @@ api::ApiResult<Selection> Selection::parse(const api::schema::Resource& resource
   return selection;
 }
 
-Selection Selection::of_field(std::string field, std::string value) {
-  Selection selection;
-  selection.fields_.push_back({std::move(field), std::move(value)});
-  return selection;
-}
-
 bool Selection::selects(const api::schema::Resource& resource, const Strategy& strategy,
                         const store::Entry& entry) const {
   if (everything()) return true;

@@ -18,8 +18,6 @@ class Selection {
  public:
   static api::ApiResult<Selection> parse(const api::schema::Resource& resource, std::string_view labels,
                                          std::string_view fields);
-  // Selects by any field of Strategy::selectable_fields, even by one that clients cannot use.
-  static Selection of_field(std::string field, std::string value);
   bool everything() const { return labels_.empty() && fields_.empty(); }
   // Whether the selector reads fields of a custom kind. If so, each object is parsed, in the version of the
   // request.

@@ -11,7 +11,7 @@ namespace coxswain::registry {
 std::size_t max_body_bytes(const Call& call) {
   constexpr std::size_t kOptions = 64 * 1024;    // the body limit of reads and deletions
   if (call.user.name.empty()) return 1024;       // health and version requests need no body
-  constexpr std::size_t kOfMachine = 64 * 1024;  // the certificate request of a machine has about 1 KiB
+  constexpr std::size_t kOfMachine = 16 * 1024;  // the certificate request of a machine has about 1 KiB
   if (call.info.resource == "certificatesigningrequests" && is_node_or_joining(call.user)) return kOfMachine;
   const std::string& verb = call.info.verb;
   const bool carries_object =

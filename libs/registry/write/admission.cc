@@ -109,6 +109,10 @@ class View : public AdmissionView {
     return find(group, plural, holder.ns, std::string(holder.name));
   }
 
+  std::int64_t count_claims(const std::string& prefix) override {
+    return attempt_.call.core.store.count(claim_key(prefix));
+  }
+
   bool user_may(const Access& access) override { return decide(attempt_.call.user, access).allowed; }
   std::vector<PolicyRule> rules_of_user(std::string_view ns) override {
     return attempt_.call.core.roles.rules_of(attempt_.call.user, ns);

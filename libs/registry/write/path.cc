@@ -20,7 +20,6 @@
 #include "libs/registry/write/namespace.h"
 #include "libs/registry/write/questions.h"
 #include "libs/registry/write/quota.h"
-#include "libs/registry/write/signing_requests.h"
 #include "libs/registry/write/timed_turn.h"
 #include "libs/registry/write/validate.h"
 
@@ -47,9 +46,8 @@ api::ApiResult<void> complete(Attempt& attempt) {
 
 // The steps that follow the verb's own first step (Write::decode). charge_and_commit() comes last.
 using Step = api::ApiResult<void> (*)(Attempt&);
-constexpr Step kSteps[] = {
-    hold_definition, set_defaults,           enter_namespace,   mutate, validate, complete, put_successor,
-    take_claims,     limit_signing_requests, convert_to_storage};
+constexpr Step kSteps[] = {hold_definition, set_defaults, enter_namespace,   mutate, validate, complete,
+                           put_successor,   take_claims,  convert_to_storage};
 
 // A group switches to its next write only after these steps, because a switch costs more than most other
 // steps. All writes run enter_namespace() before any plugin reads, so no write sees an earlier namespace of

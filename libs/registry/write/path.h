@@ -9,7 +9,6 @@
 //   complete    increments the generation, and removes a terminating object that nothing blocks (path.cc)
 //   successor   recreates a deleted object that the cluster requires (deletion.h)
 //   claims      takes addresses and ports, or gives them back (claims.h)
-//   requests    refuses the certificate request of a node or token that has too many (signing_requests.h)
 //   conversion  a webhook converts a custom object to its storage version (definition.h)
 //   quota       charges the ResourceQuotas of the namespace, or refuses the write (quota.h)
 //   commit      makes one transaction of the store (commit.h)

@@ -38,10 +38,14 @@ void validate_status(const Context&, const json::Value& old, const json::Value& 
   validate_request_change(RequestPart::kCertificate, old, object, errors);
 }
 
-// Only the limit in write/signing_requests.h selects by the user.
+// The claims let admission count the requests of a user without reading them (decision 0085).
+void claims(const json::Value& object, std::vector<std::string>& out) {
+  out.push_back(request_claims_of(spec_of(object).get_string("username")) +
+                object.get_string_path({"metadata", "uid"}));
+}
+
 void selectable_fields(const json::Value& object, FieldValues& out) {
   out.emplace_back("spec.signerName", spec_of(object).get_string("signerName"));
-  out.emplace_back("spec.username", spec_of(object).get_string("username"));
 }
 
 std::string condition_cell(const json::Value& object) {
@@ -84,6 +88,7 @@ Kind certificates_certificate_signing_request() {
            .validate_update = validate_update,
            .prepare_status_update = prepare_status_update,
            .validate_status_update = validate_status,
+           .claims = claims,
            .selectable_fields = selectable_fields,
            .table_cell = table_cell}};
 }

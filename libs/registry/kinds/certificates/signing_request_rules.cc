@@ -131,6 +131,8 @@ void set_times(const Context& context, const json::Value& old, json::Value& cond
 
 }  // namespace
 
+std::string request_claims_of(std::string_view user) { return "requests/" + url_encode(user) + "/"; }
+
 void prepare_request_change(const Context& context, RequestPart part, const json::Value& old,
                             json::Value& object) {
   json::Value wanted = status_of(object);

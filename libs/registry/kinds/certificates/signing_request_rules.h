@@ -16,4 +16,7 @@ void validate_request_change(RequestPart part, const json::Value& old, const jso
 // `old` is null for a new object.
 void validate_request(const json::Value* old, const json::Value& object, FieldErrors& errors);
 
+// Each stored request has one claim (Strategy::claims), which begins with this prefix for its user.
+std::string request_claims_of(std::string_view user);
+
 }  // namespace coxswain::registry
