@@ -6,6 +6,7 @@ from backends import *
 from test_authorities import listens, running
 from test_clients import rss_mib
 from test_daemons import arguments
+from test_webhooks import Webhooks, rule
 from test_hardening import get
 
 SECRETS = "namespaces/default/secrets"
@@ -147,6 +148,23 @@ def test_the_webhook_is_asked_again_for_a_request_with_a_late_body(s):
     events = s.call("GET", "/audit/v1/events?resource=configmaps&name=broken").json()["items"]
     equal([(event["responseStatus"]["code"], event["annotations"]["authorization.k8s.io/decision"]) for event in events],
           [(404, "allow"), (500, "allow")], "a failure is not audited as a refusal")
+
+
+def test_the_webhook_is_asked_again_for_a_write_that_continues_on_a_worker(s):
+    allowed = {"kept": True, "lost": True}
+    start_authorizer(s, lambda asked: {"allowed": allowed[asked["name"]]}, "--authorization-mode=Node,RBAC,Webhook",
+                     "--authorization-webhook-cache-authorized-ttl=0s")
+
+    def hold(request):
+        allowed[request["name"]] = request["name"] == "kept"
+        time.sleep(1.05)
+
+    for name in allowed:
+        s.put_map(name, {})
+    Webhooks(s).add("validating", "hold", hold, rule("configmaps", "DELETE"), timeoutSeconds=30)
+    with concurrent.futures.ThreadPoolExecutor() as pool:
+        answers = pool.map(lambda name: s.call("DELETE", f"{MAPS}/{name}", headers={"Impersonate-User": "bob"}).status, ["kept", "lost"])
+    equal((list(answers), [s.call("GET", f"{MAPS}/{name}").status for name in allowed]), ([200, 403], [404, 200]), "the answers and the objects")
 
 
 def test_a_request_impersonates_only_one_user(s):

@@ -3,8 +3,10 @@ import re
 
 from backends import *
 from test_join import openssl
+from test_webhooks import Webhooks, rule
 
 RBAC = "/apis/rbac.authorization.k8s.io/v1"
+VOLUMES = "/api/v1/persistentvolumes"
 NODE = {"Impersonate-User": "system:node:n", "Impersonate-Group": "system:nodes"}
 READ = {"apiGroups": [""], "resources": ["secrets"], "verbs": ["list", "watch"]}
 CHECK_SECONDS = 1.05  # kRecentAccessMs
@@ -100,10 +102,38 @@ def test_a_withheld_body_does_not_preserve_a_permission(s):
     for connection in waiting:
         connection.send(b"}")
     equal([connection.getresponse().status for connection in waiting], [200, 201, 403, 403, 401, 401, 401], "the answers")
-    changes = s.call("GET", "/audit/v1/events?resource=secrets").json()["items"]
-    check(any(event["verb"] == "deletecollection" for event in changes), "a deletion that may have begun is audited as a change")
     events = s.call("GET", "/audit/v1/events?refused&resource=secrets").json()["items"]
-    equal({event["annotations"]["authorization.k8s.io/decision"] for event in events if event["verb"] != "deletecollection"}, {"forbid"}, "the audited decisions")
+    equal({event["annotations"]["authorization.k8s.io/decision"] for event in events}, {"forbid"}, "the audited decisions")
+    check(any(event["verb"] == "deletecollection" for event in events), "a deletion that has not begun is audited as a refusal")
+
+
+def test_a_deletion_that_loses_its_permission_is_audited_as_a_change(s):
+    """The permission is checked again after a second, and when the request starts again for a changed definition."""
+    definitions, things = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions", "/apis/x.io/v1/things"
+    created(s, definitions, {"metadata": {"name": "things.x.io"}, "spec": {
+        "group": "x.io", "scope": "Cluster", "names": {"plural": "things", "kind": "Thing"},
+        "versions": [{"name": "v1", "served": True, "storage": True, "schema": {"openAPIV3Schema": {"type": "object"}}}]}})
+    wait_until("the kind is served", 30, lambda: s.call("GET", things).status == 200, 0.01)
+    causes = {"waits": lambda: time.sleep(CHECK_SECONDS),
+              "restarts": lambda: patch(s, f"{definitions}/things.x.io", {"metadata": {"labels": {"a": "b"}}})}
+
+    def revoke(request):
+        name = request["userInfo"]["username"]
+        if request["name"] == "b":
+            s.call("DELETE", f"{RBAC}/clusterroles/{name}")
+            wait_until("the role is gone", 30, lambda: s.call("GET", things, headers={"Impersonate-User": name}).status == 403, 0.01)
+            causes[name]()
+
+    Webhooks(s).add("validating", "revoke", revoke, rule("things", "DELETE", "x.io"), timeoutSeconds=30)
+    for name in causes:
+        sender = user(s, name, {"apiGroups": ["x.io"], "resources": ["things"], "verbs": ["deletecollection", "list"]})
+        for thing in "ab":
+            s.call("POST", things, {"apiVersion": "x.io/v1", "kind": "Thing", "metadata": {"name": thing}})
+        equal(s.call("DELETE", things, context=sender).status, 403, name)
+        equal([item["metadata"]["name"] for item in s.call("GET", things).json()["items"]], ["b"], "the remaining objects")
+        events = s.call("GET", "/audit/v1/events?resource=things").json()["items"]
+        equal([event["annotations"]["authorization.k8s.io/decision"] for event in events if event["user"]["username"] == name
+               and event["verb"] == "deletecollection"], ["allow"], f"the audited changes of a request that {name}")
 
 
 def test_a_queued_list_does_not_preserve_a_permission(s):
@@ -205,17 +235,51 @@ def test_a_node_cannot_block_deletions_with_its_objects(s):
             equal(s.call("POST", path, {"metadata": {"name": "n", **metadata}, **rest}, NODE).status, status, f"{path} with {metadata}")
 
 
-def test_a_node_cannot_block_deletions_with_its_deleted_volume(s):
-    path = "/api/v1/persistentvolumes"
-    here = {"matchExpressions": [{"key": "kubernetes.io/hostname", "operator": "In", "values": ["n"]}]}
-    created(s, path, {"metadata": {"name": "v", "finalizers": ["coxswain.io/local-volume"]}, "spec": {
-        "capacity": {"storage": "1Gi"}, "accessModes": ["ReadWriteOnce"], "csi": {"driver": "local.coxswain.io", "volumeHandle": "v"},
-        "nodeAffinity": {"required": {"nodeSelectorTerms": [here]}}}})
-    s.call("DELETE", f"{path}/v")
+def add_deleted_volume(s, node, *finalizers, driver="local.coxswain.io"):
+    here = {"matchExpressions": [{"key": "kubernetes.io/hostname", "operator": "In", "values": [node]}]}
+    created(s, VOLUMES, {"metadata": {"name": "v", "finalizers": ["coxswain.io/local-volume", *finalizers]}, "spec": {
+        "capacity": {"storage": "1Gi"}, "accessModes": ["ReadWriteOnce"], "csi": {"driver": driver, "volumeHandle": "v"},
+        "claimRef": {"namespace": "default", "name": "c"}, "nodeAffinity": {"required": {"nodeSelectorTerms": [here]}}}})
+    s.call("DELETE", f"{VOLUMES}/v")
+
+
+def patch_volume_as_node(s, metadata):
+    return s.call("PATCH", f"{VOLUMES}/v", {"metadata": metadata}, {**NODE, "Content-Type": "application/strategic-merge-patch+json"})
+
+
+def without(finalizer):
+    return {"$deleteFromPrimitiveList/finalizers": [finalizer]}
+
+
+def test_a_node_removes_only_its_own_finalizer_from_its_deleted_volume(s):
+    add_deleted_volume(s, "n", "a.io/backup")
     owner = {"apiVersion": "v1", "kind": "Namespace", "name": "default", "uid": "a", "blockOwnerDeletion": True}
-    for metadata, status in (({"ownerReferences": [owner]}, 403), ({"finalizers": ["kubernetes.io/pv-protection"]}, 200)):
-        answer = s.call("PATCH", f"{path}/v", {"metadata": metadata}, {**NODE, "Content-Type": "application/merge-patch+json"})
-        equal(answer.status, status, answer.body)
+    for metadata, status in (({"ownerReferences": [owner]}, 403), (without("a.io/backup"), 403), (without("kubernetes.io/pv-protection"), 403),
+                             (without("coxswain.io/local-volume"), 200), (without("coxswain.io/local-volume"), 200)):
+        equal(patch_volume_as_node(s, metadata).status, status, metadata)
+    patch(s, f"{VOLUMES}/v", {"metadata": {"finalizers": None}})
+    add_deleted_volume(s, "n", driver="a.io")
+    created(s, "/api/v1/namespaces/default/pods", {"metadata": {"name": "p"}, "spec": {
+        "nodeName": "n", "volumes": [{"name": "v", "persistentVolumeClaim": {"claimName": "c"}}], "containers": [{"name": "c", "image": "i"}]}})
+    equal((s.call("GET", f"{VOLUMES}/v", headers=NODE).status, patch_volume_as_node(s, {"labels": {"a": "b"}}).status), (200, 403),
+          "the volume of another driver, which a pod of the node uses")
+
+
+def test_the_relation_of_a_node_is_checked_again_on_a_worker(s):
+    def hold(request):
+        if request["userInfo"]["username"] != "system:node:n":
+            return
+        if request["object"]["metadata"]["labels"]["a"] == "lost":
+            patch(s, f"{VOLUMES}/v", {"metadata": {"finalizers": None}})
+            add_deleted_volume(s, "other")
+        time.sleep(CHECK_SECONDS)
+
+    add_deleted_volume(s, "n")
+    Webhooks(s).add("mutating", "hold", hold, rule("persistentvolumes", "UPDATE"), timeoutSeconds=30)
+    equal(patch_volume_as_node(s, {"labels": {"a": "kept"}}).status, 200, "a write that keeps its relation")
+    answer = patch_volume_as_node(s, {"labels": {"a": "lost"}})
+    # Admission would refuse it, too, but only after the patch has been applied to the volume of another node.
+    check(answer.status == 403 and "cannot patch resource" in answer.json()["message"], answer.body)
 
 
 def test_the_name_server_of_a_node_cannot_block_deletions(s):

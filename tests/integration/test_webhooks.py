@@ -470,4 +470,5 @@ def test_a_delayed_write_does_not_subtract_an_overdue_pod_from_a_quota(s):
     equal((s.call("GET", PODS).json()["items"], s.call("GET", quota).json()["status"]["used"]), ([], {"pods": "2"}), "the pods and the usage")
 
 
-main(globals())
+if __name__ == "__main__":
+    main(globals())

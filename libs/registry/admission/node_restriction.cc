@@ -4,6 +4,7 @@
 #include <utility>
 #include <vector>
 
+#include "libs/api/rules/local_volume.h"
 #include "libs/api/rules/mirror_pod.h"
 #include "libs/common/base/strings.h"
 #include "libs/common/json/members.h"
@@ -78,22 +79,19 @@ bool is_controlled_by_node(AdmissionView& view, const json::Value& pod, const st
          owner.get_string("uid") == node->get_string_path({"metadata", "uid"});
 }
 
-// Whether a kubelet updates a deleted volume of its own node, as it does to remove the finalizer.
+// Whether a kubelet only removes its finalizer from a deleted volume on its own disk. The other finalizers
+// protect the volume for others, and with an owner it could block the deletion of any object.
 bool ends_own_volume(const Operation& operation, std::string_view node) {
-  if (operation.old == nullptr || operation.old->find_path({"metadata", "deletionTimestamp"}) == nullptr)
+  if (operation.old == nullptr || operation.old->find_path({"metadata", "deletionTimestamp"}) == nullptr ||
+      !api::is_on_disk_of(*operation.old, node))
     return false;
-  const json::Value* before = operation.old->find("spec");
-  const json::Value* after = operation.object.find("spec");
-  if (before == nullptr || after == nullptr || !(*before == *after)) return false;
-  // As a dependent, the volume could block the deletion of any object.
-  if (json::list_at_path(*operation.old, {"metadata", "ownerReferences"}) !=
-      json::list_at_path(operation.object, {"metadata", "ownerReferences"}))
-    return false;
-  const json::Array& terms = json::list_at_path(*before, {"nodeAffinity", "required", "nodeSelectorTerms"});
-  if (terms.size() != 1) return false;
-  const json::Array& expressions = json::list_at_path(terms.front(), {"matchExpressions"});
-  return expressions.size() == 1 &&
-         json::list_at_path(expressions.front(), {"values"}) == json::Array{std::string(node)};
+  const auto other_finalizers = [](const json::Value& volume) {
+    json::Array finalizers = json::list_at_path(volume, {"metadata", "finalizers"});
+    std::erase(finalizers, json::Value(api::kLocalFinalizer));
+    return finalizers;
+  };
+  return other_finalizers(*operation.old) == other_finalizers(operation.object) &&
+         !changes_member(operation, {"spec"}) && !changes_list(operation, {"metadata", "ownerReferences"});
 }
 
 // A node may read the objects that its pods reference, so its mirror pods must not reference any.
@@ -244,7 +242,7 @@ std::string refuse(AdmissionView& view, const Operation& operation) {
     return "can only access CSINode with the same name as the requesting node";
   if (operation.group.empty() && operation.resource == "persistentvolumes" &&
       !ends_own_volume(operation, *node))
-    return self + "can only change deleted persistentvolumes on its own disk, and not their spec or owners";
+    return self + "can only remove its own finalizer from deleted persistentvolumes on its own disk";
   // Upstream kubelets update claims to report the progress of a volume resize. Coxswain's kubelets do not
   // resize volumes.
   if (operation.group.empty() && operation.resource == "persistentvolumeclaims")

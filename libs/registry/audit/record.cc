@@ -171,6 +171,7 @@ void AuditRecord::mark_allowed() {
 }
 
 void AuditRecord::mark_refused(std::string reason) {
+  if (has_changed_) return;
   const std::lock_guard lock(mutex_);
   authorization_ = {false, std::move(reason)};
   class_ = AuditClass::kRefusal;

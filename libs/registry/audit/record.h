@@ -1,6 +1,7 @@
 // The audit events of one request. The request chain begins a record, and request/exit.h completes it.
 #pragma once
 
+#include <atomic>
 #include <map>
 #include <optional>
 
@@ -28,7 +29,10 @@ class AuditRecord {
 
   // For a request that is authorized after its body has arrived.
   void mark_allowed();
+  // Does nothing after mark_changed(), because refusals can be left out of the log.
   void mark_refused(std::string reason);
+  // Records that the request has changed an object. It may still lose its permission for further objects.
+  void mark_changed() { has_changed_ = true; }
 
   void stream_started(int code);
   // `request` is null if its body was not read.
@@ -46,6 +50,7 @@ class AuditRecord {
   const bool has_object_;
   const bool updates_lease_;
   const std::string payer_;
+  std::atomic<bool> has_changed_{false};
   std::mutex mutex_;
   // mutex_ guards all fields below.
   std::string head_;  // the JSON that all stages share; it ends inside of objectRef, if there is one

@@ -40,11 +40,9 @@ void authorize_again(const CallPtr& call, Authorized done) {
   authorize_probe(probe, [call, probe, done](api::ApiResult<void> passed) {
     call->needs_relation |= probe->needs_relation;
     if (passed.ok() && probe->needs_relation && call->on_worker) passed = require_relation(*probe);
-    // The deletion of a collection may have deleted objects already, and refusals can be left out of the log.
     if (passed.ok())
       call->authorized_ms = probe->started_ms;
-    else if (call->audit != nullptr && call->info.verb != "deletecollection" &&
-             (passed.error().code == 401 || passed.error().code == 403))
+    else if (call->audit != nullptr && (passed.error().code == 401 || passed.error().code == 403))
       call->audit->mark_refused("the permission was not confirmed after a wait");
     done(passed);
   });

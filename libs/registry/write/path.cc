@@ -282,6 +282,7 @@ struct RunningWrite : std::enable_shared_from_this<RunningWrite> {
   void finish(const std::shared_ptr<Attempt>& attempt, Result<store::TxnResult> result) {
     if (!result.ok()) return write.done(status_of_store_error(result.error()));
     if (result->succeeded) {
+      if (call->audit != nullptr) call->audit->mark_changed();
       release_shared();
       object_turn.reset();
       return answer(attempt, committed(*attempt, *result));
