@@ -53,9 +53,35 @@ Row request_row(std::string_view name, std::function<Scene(std::size_t bytes)> s
           }};
 }
 
+const std::string kCore = "/api/v1/namespaces/default/";
 constexpr std::size_t kMostStored = 1'200'000;   // the store accepts objects of up to 1.5 MiB
 constexpr std::size_t kMostParts = 100'000;      // the limit for lists of structs, whose defaults take memory
 constexpr std::size_t kMostContainers = 60'000;  // containers have the most defaults
+
+// Each parsed copy of such a pod takes 13 times its text, so no request may hold three (decision 0086).
+void add_dense_pods(std::vector<Row>& rows) {
+  constexpr std::size_t kMostDense = 780'000;  // check_entry_limit() refuses larger ones
+  const auto add = [&](std::string_view name, const Sent& request) {
+    rows.push_back(request_row(name, [=](std::size_t bytes) {
+      const std::string pod = fill(
+          std::min(bytes, kMostDense),
+          R"({"metadata":{"name":"x"},"spec":{"containers":[{"name":"c","image":"i","args":[)",
+          [](std::size_t) { return R"("")"; }, "]}]}}");
+      return Scene{{{"POST", kCore + "pods", pod}}, request};
+    }));
+  };
+  const std::string pod = kCore + "pods/x", merge = "application/merge-patch+json";
+  add("empty arguments: status",
+      {"PATCH", pod + "/status", R"({"status":{"message":"a"}})", "application/strategic-merge-patch+json"});
+  add("empty arguments: dry run",
+      {"PATCH", pod + "?dryRun=All", R"({"metadata":{"labels":{"a":""}}})", merge});
+  add("empty arguments: immutable field", {"PATCH", pod, R"({"spec":{"hostname":"a"}})", merge});
+  add("empty arguments: resize", {"PATCH", pod + "/resize", "{}", merge});
+  add("empty arguments: ephemeral containers", {"PATCH", pod + "/ephemeralcontainers", "{}", merge});
+  add("empty arguments: copy",
+      {"PATCH", pod, R"([{"op":"copy","from":"/spec","path":"/a"}])", "application/json-patch+json"});
+  add("empty arguments: deletion", {"DELETE", pod, ""});
+}
 
 // An object is created with `before`, and changed to have `after` by a PUT to itself or to a subresource.
 struct Change {
@@ -86,8 +112,6 @@ Element numbered(const std::string& head, const std::string& tail) {
 Element reversed(const std::string& head, const std::string& tail) {
   return [=](std::size_t i) { return head + number(800'000 - i) + tail; };
 }
-
-const std::string kCore = "/api/v1/namespaces/default/";
 
 void add_deletions(std::vector<Row>& rows) {
   const std::string target = kCore + "configmaps/x";
@@ -147,16 +171,7 @@ void add_pod_changes(std::vector<Row>& rows) {
         {"PATCH", kCore + "pods/x", fill(half, head, reversed(R"({"image":"j","name":"c)", "\"}"), "]}}"),
          "application/strategic-merge-patch+json"}};
   }));
-  rows.push_back(request_row("PATCH: status of a Pod with many empty arguments", [](std::size_t bytes) {
-    // Pods above kMostStored still take a little too much (decision 0067).
-    const std::string pod = fill(
-        std::min(bytes, kMostStored),
-        R"({"metadata":{"name":"x"},"spec":{"containers":[{"name":"c","image":"i","args":[)",
-        [](std::size_t) { return R"("")"; }, "]}]}}");
-    return Scene{{{"POST", kCore + "pods", pod}},
-                 {"PATCH", kCore + "pods/x/status", R"({"status":{"message":"a"}})",
-                  "application/strategic-merge-patch+json"}};
-  }));
+  add_dense_pods(rows);
   rows.push_back(request_row("POST: annotations of a Binding", [](std::size_t bytes) {
     const std::string pod = R"({"metadata":{"name":"x"},"spec":{"containers":[{"name":"c","image":"i"}]}})";
     return Scene{{{"POST", kCore + "pods", pod}},

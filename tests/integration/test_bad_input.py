@@ -184,5 +184,23 @@ def test_the_annotations_of_an_autoscaler_never_become_fields_without_validation
     equal((after["spec"], after["status"]), (before["spec"], before["status"]), "the spec and the status")
 
 
+def test_an_object_with_too_many_short_values_is_refused(s):
+    pods, merge = "/api/v1/namespaces/default/pods", {"Content-Type": "application/merge-patch+json"}
+
+    def create(count, query="?dryRun=All"):
+        pod = {"metadata": {"name": "p", "finalizers": ["a.io/" + "b" * 60]}, "spec": {"containers": [{"name": "c", "image": "i", "args": [""] * count}]}}
+        return s.call("POST", pods + query, json.dumps(pod, separators=(",", ":")), JSON)
+
+    answer = create(490_000)
+    check(answer.status == 422 and b"too many short values" in answer.body, answer.body[:500])
+    equal((create(265_000).status, create(260_000, "").status), (422, 201), "pods near the limit")
+    # This list takes 100 KB more than its text justifies, and so more than the pod has left.
+    groups = {"containerStatuses": [{"name": "c", "user": {"linux": {"uid": 0, "gid": 0, "supplementalGroups": [0] * 5000}}}]}
+    equal(s.call("PATCH", f"{pods}/p/status", {"status": groups}, merge).status, 200, "a status in the reserved room")
+    equal(s.call("PATCH", f"{pods}/p", {"metadata": {"labels": {"a": "x" * 60}}}, merge).status, 200, "a change that adds no excess")
+    equal(s.call("PATCH", f"{pods}/p", {"metadata": {"finalizers": None}}, merge).status, 200, "a change that shortens the text")
+    equal(s.call("PATCH", f"{pods}/p", {"metadata": {"labels": {"b": ""}}}, merge).status, 422, "a change that adds more excess")
+
+
 if __name__ == "__main__":
     main(globals())

@@ -231,12 +231,20 @@ class Applier {
     copied_bytes_ += json::write(*source).size();
     if (copied_bytes_ > most_copied_bytes_)
       return does_not_apply("the patch copies more than " + std::to_string(most_copied_bytes_) + " bytes");
+    // A parsed value takes up to 20 times its text, so the values have a limit of their own.
+    constexpr std::size_t kMostCopiedValues = 20'000;
+    const std::size_t work_before = work_;
+    depth_of(*source);
+    copied_values_ += work_ - work_before;
+    if (copied_values_ > kMostCopiedValues)
+      return does_not_apply("the patch copies more than " + std::to_string(kMostCopiedValues) + " values");
     return insert(operation, json::Value(*source));
   }
 
   json::Value& document_;
   const std::size_t most_copied_bytes_;
   std::size_t copied_bytes_ = 0;
+  std::size_t copied_values_ = 0;
   std::size_t work_ = 0;  // see kMaxPatchWork
 };
 

@@ -136,6 +136,16 @@ TEST_CASE("what a JSON patch may copy depends on the size of the object") {
   CHECK(copies(1'000'000, 2));
 }
 
+TEST_CASE("a JSON patch may copy a limited number of values") {
+  const auto copies = [](std::size_t values) {
+    const json::Value patch = *json::parse(R"([{"op":"copy","from":"/a","path":"/b"},
+                                               {"op":"copy","from":"/a","path":"/c"}])");
+    return apply_json_patch(patch, json::Value::object({{"a", json::Array(values, json::Value(0))}})).ok();
+  };
+  CHECK(copies(9'000));
+  CHECK(!copies(11'000));
+}
+
 TEST_CASE("a JSON patch may change long lists, but may not shift them repeatedly") {
   json::Value list = json::Value::array();
   for (int i = 0; i < 100'000; ++i) list.push_back(i);

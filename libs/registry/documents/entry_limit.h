@@ -1,5 +1,5 @@
 // Limits the number of labels and similar entries of an object. Daemons keep copies of objects, in which each
-// such entry takes about 100 bytes, however short it is. Pure.
+// such entry takes about 100 bytes, however short it is. It also limits the memory of a parsed object. Pure.
 #pragma once
 
 #include <cstddef>
@@ -16,7 +16,10 @@ inline constexpr std::size_t kMostEntries = 2000;
 // selectors, ...), including those in templates. Data at the top of the object, as in a ConfigMap, does not
 // count. Appends a cause when there are more than kMostEntries together, and more than `old` has. `old` may
 // be null.
+//
+// Also appends a cause if the parsed object takes more memory than its text justifies, unless it has not
+// grown (decision 0086). A status write gets some more, so that a user cannot block the status of an object.
 void check_entry_limit(const api::schema::Type& type, const json::Value* old, const json::Value& object,
-                       api::StatusCauses& out);
+                       bool is_status_write, api::StatusCauses& out);
 
 }  // namespace coxswain::registry

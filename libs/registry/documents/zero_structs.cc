@@ -1,5 +1,7 @@
 #include "libs/registry/documents/zero_structs.h"
 
+#include <algorithm>
+
 namespace coxswain::registry {
 namespace {
 
@@ -69,6 +71,37 @@ bool has_omitempty(const schema::Field& field) {
          field.kind == kBool || field.kind == kInt32 || field.kind == kInt64;
 }
 
+// These feature gates are off in Kubernetes, and Coxswain does not implement their fields. Clients may fail
+// on such a field, because it is not validated.
+bool is_switched_off(const schema::Field& field) {
+  return field.feature_gate == "GenericWorkload" || field.feature_gate == "VolumeLimitScaling";
+}
+
+// Like means_absent(), but a by-value struct may have members that are zero themselves.
+bool is_zero(const schema::Field& field, const json::Value& value) {
+  if (!by_value_struct(field) || !value.is_object()) return means_absent(field, value);
+  return std::ranges::all_of(value.as_object(), [&](const json::Member& member) {
+    const schema::Field* inner = field.type->find(member.first);
+    return inner != nullptr && is_zero(*inner, member.second);
+  });
+}
+
+bool same_structs(const schema::Field& field, const json::Value& a, const json::Value& b,
+                  const IgnoredField& is_ignored) {
+  if (field.kind != schema::Kind::kStruct || field.type == nullptr) return false;
+  const auto same = [&](const json::Value& left, const json::Value& right) {
+    return same_but_for_zero_values(*field.type, left, right, is_ignored);
+  };
+  if (field.container == schema::Container::kOne) return same(a, b);
+  if (field.container == schema::Container::kList)
+    return a.is_array() && b.is_array() && std::ranges::equal(a.as_array(), b.as_array(), same);
+  return a.is_object() && b.is_object() && a.as_object().size() == b.as_object().size() &&
+         std::ranges::all_of(a.as_object(), [&](const json::Member& member) {
+           const json::Value* other = b.find(member.first);
+           return other != nullptr && same(member.second, *other);
+         });
+}
+
 }  // namespace
 
 bool omit_empty_fields(const schema::Type& type, json::Value& object) {
@@ -84,9 +117,9 @@ bool omit_empty_fields(const schema::Type& type, json::Value& object) {
     if (field == nullptr) return false;
     if (field->kind == schema::Kind::kStruct && field->type != nullptr)
       visit_structs(*field, value, omit_below);
-    const bool is_empty = has_omitempty(*field) && means_absent(*field, value);
-    removed |= is_empty;
-    return is_empty;
+    const bool is_omitted = (has_omitempty(*field) && means_absent(*field, value)) || is_switched_off(*field);
+    removed |= is_omitted;
+    return is_omitted;
   });
   return removed;
 }
@@ -104,15 +137,24 @@ void add_zero_structs(const schema::Type& type, json::Value& object) {
   }
 }
 
-void remove_zero_values(const schema::Type& type, json::Value& object) {
-  if (!object.is_object()) return;
-  for (const schema::Field& field : type.fields) {
-    json::Value* value = object.find(field.name);
-    if (value == nullptr) continue;
-    if (field.kind == schema::Kind::kStruct && field.type != nullptr)
-      visit_structs(field, *value, remove_zero_values);
-    if (means_absent(field, *value)) object.erase(field.name);
-  }
+bool same_but_for_zero_values(const schema::Type& type, const json::Value& a, const json::Value& b,
+                              const IgnoredField& is_ignored) {
+  if (!a.is_object() || !b.is_object()) return a == b;
+  // `other` is null if the other object lacks the member.
+  const auto matches = [&](const json::Member& member, const json::Value* other) {
+    if (other != nullptr && *other == member.second) return true;
+    const schema::Field* field = type.find(member.first);
+    if (field == nullptr) return false;
+    if (is_ignored(type, *field)) return true;
+    if (is_zero(*field, member.second) && (other == nullptr || is_zero(*field, *other))) return true;
+    return other != nullptr && same_structs(*field, member.second, *other, is_ignored);
+  };
+  return std::ranges::all_of(
+             a.as_object(),
+             [&](const json::Member& member) { return matches(member, b.find(member.first)); }) &&
+         std::ranges::all_of(b.as_object(), [&](const json::Member& member) {
+           return a.find(member.first) != nullptr || matches(member, nullptr);
+         });
 }
 
 }  // namespace coxswain::registry

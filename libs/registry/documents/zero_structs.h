@@ -6,6 +6,8 @@
 // Pure.
 #pragma once
 
+#include <functional>
+
 #include "libs/api/schema/schema.h"
 #include "libs/common/json/json.h"
 
@@ -18,12 +20,15 @@ void add_zero_structs(const api::schema::Type& type, json::Value& object);
 
 // Removes the fields that Kubernetes does not store, as Go's `omitempty` does: optional fields with an empty
 // string, list or map, `false` or 0. It keeps structs, pointers, and the content of custom objects.
-// Returns whether it has removed a field.
+// It also removes the fields of feature gates that are off, except for strings. Returns whether it has
+// removed a field.
 bool omit_empty_fields(const api::schema::Type& type, json::Value& object);
 
-// Removes what a Go client omits or adds when it sends an object back: empty strings, lists, maps and
-// by-value structs, `false` and 0, at every depth. A field is kept if its absence means something other than
-// its zero value. Documents that are equal afterwards mean the same.
-void remove_zero_values(const api::schema::Type& type, json::Value& object);
+// Compares two documents without copying them. It ignores what a Go client omits or adds when it sends an
+// object back: empty strings, lists, maps and by-value structs, `false` and 0, at every depth. A field counts
+// if its absence means something other than its zero value.
+using IgnoredField = std::function<bool(const api::schema::Type&, const api::schema::Field&)>;
+bool same_but_for_zero_values(const api::schema::Type& type, const json::Value& a, const json::Value& b,
+                              const IgnoredField& is_ignored);
 
 }  // namespace coxswain::registry

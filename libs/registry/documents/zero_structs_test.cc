@@ -61,26 +61,36 @@ TEST_CASE("zero values that a Go client omits or adds are ignored") {
   struct Row {
     const char* before;
     const char* after;
+    bool is_same = true;
   };
   const Row rows[] = {
       {R"({"hostNetwork":false,"nodeSelector":{},"priority":0,"hostname":"","tolerations":[]})",
        R"({"priority":0})"},
-      {R"({"containers":[{"name":"c","args":[],"env":[{"name":"A","value":""}],"resources":{}}]})",
+      {R"({"containers":[{"name":"c","args":[],"env":[{"name":"A","value":""}],"resources":{"limits":{}}}]})",
        R"({"containers":[{"name":"c","env":[{"name":"A"}]}]})"},
       {R"({"containers":[{"env":[{"name":"A","valueFrom":{"resourceFieldRef":{"resource":"r","divisor":"0"}}}]}]})",
        R"({"containers":[{"env":[{"name":"A","valueFrom":{"resourceFieldRef":{"resource":"r"}}}]}]})"},
+      {R"({"containers":[{"image":"a"}]})", R"({"containers":[{"image":"b"}]})"},
       // For these fields, an absent value differs from the zero value.
-      {R"({"enableServiceLinks":false,"containers":[{"securityContext":{"allowPrivilegeEscalation":false}}]})",
-       R"({"enableServiceLinks":false,"containers":[{"securityContext":{"allowPrivilegeEscalation":false}}]})"},
-      {R"({"volumes":[{"name":"v","emptyDir":{}}],"nodeSelector":{"a":""}})",
-       R"({"volumes":[{"name":"v","emptyDir":{}}],"nodeSelector":{"a":""}})"},
-      {R"({"overhead":{"cpu":"0"},"containers":7})", R"({"overhead":{"cpu":"0"},"containers":7})"},
+      {R"({"priority":0})", "{}", false},
+      {R"({"enableServiceLinks":false})", "{}", false},
+      {R"({"containers":[{"securityContext":{"allowPrivilegeEscalation":false}}]})",
+       R"({"containers":[{"securityContext":{}}]})", false},
+      {R"({"volumes":[{"name":"v","emptyDir":{}}]})", R"({"volumes":[{"name":"v"}]})", false},
+      {R"({"nodeSelector":{"a":""}})", R"({"nodeSelector":{}})", false},
+      {R"({"overhead":{"cpu":"0"}})", "{}", false},
+      {R"({"hostNetwork":false})", R"({"hostNetwork":true})", false},
+      {R"({"containers":[{"resources":{"limits":{"cpu":"1"}}}]})", R"({"containers":[{}]})", false},
+      {R"({"containers":[{},{}]})", R"({"containers":[{}]})", false},
+      {R"({"containers":7})", R"({"containers":[{}]})", false},
+      {R"({"unknown":""})", "{}", false},
   };
+  const IgnoredField is_image = [](const auto&, const auto& field) { return field.name == "image"; };
   for (const Row& row : rows) {
     INFO(row.before);
-    json::Value spec = *json::parse(row.before);
-    remove_zero_values(type, spec);
-    CHECK(spec == *json::parse(row.after));
+    const json::Value before = *json::parse(row.before), after = *json::parse(row.after);
+    CHECK(same_but_for_zero_values(type, before, after, is_image) == row.is_same);
+    CHECK(same_but_for_zero_values(type, after, before, is_image) == row.is_same);
   }
 }
 

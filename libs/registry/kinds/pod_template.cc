@@ -102,9 +102,6 @@ void default_pod_spec(json::Value& spec) {
   // Reserves capacity, because defaults and admission add a dozen members, and each reallocation moves all
   // members.
   spec.as_object().reserve(16);
-  // Kubernetes drops this field, because its feature gate is off, and `kubectl describe` crashes if it is
-  // empty. A complete one stays in templates, so that stored objects can still be updated.
-  if (spec.find_path({"schedulingGroup", "podGroupName"}) == nullptr) spec.erase("schedulingGroup");
   set_default(spec, "restartPolicy", "Always");
   set_default(spec, "terminationGracePeriodSeconds", 30);
   set_default(spec, "dnsPolicy", "ClusterFirst");

@@ -112,10 +112,17 @@ Outcome plan_create(Attempt& attempt) {
   return std::optional<Written>();
 }
 
+// Frees all of `attempt.old` but its metadata. A large object must not be in memory a third time, and its
+// text not together with two parsed versions (decision 0086).
+void release_old(Attempt& attempt) {
+  attempt.old.as_object().erase_if([](const json::Member& member) { return member.first != "metadata"; });
+}
+
 // Watches receive the final state of the object. An update that removes the last finalizer is never stored,
 // so only its own client sees its result.
 Outcome plan_removal(Attempt& attempt) {
   Operation& operation = attempt.operation;
+  release_old(attempt);
   Encoded encoded = encode(storage_form(attempt, operation.object));
   if (!check_size(attempt, encoded.bytes.size()).ok()) attempt.managers.list = "";
   set_managed_fields(managed_fields(attempt), operation.object);
@@ -142,8 +149,7 @@ api::ApiResult<std::optional<Encoded>> encode_change(Attempt& attempt, const jso
       attempt.old.get_string("apiVersion") == stored.get_string("apiVersion");
   if (json::Value* metadata = attempt.old.find("metadata")) metadata->erase("resourceVersion");
   if (is_old_as_stored && attempt.old == stored) return std::optional<Encoded>();
-  // The text of a large object must not be in memory together with two parsed versions (decision 0067).
-  attempt.old.as_object().erase_if([](const json::Member& member) { return member.first != "metadata"; });
+  release_old(attempt);
   std::optional<Encoded> encoded = encode(stored);
   if (!may_be_same) return encoded;
   if (same_content(*encoded, *attempt.current, managed_fields_bytes(attempt.managers.stored))) {
@@ -158,8 +164,8 @@ api::ApiResult<std::optional<Encoded>> encode_change(Attempt& attempt, const jso
 
 Outcome plan_update(Attempt& attempt) {
   Operation& operation = attempt.operation;
-  json::Value answer;
-  if (operation.dry_run) answer = operation.object;
+  // The answer of a dry run is kept as text, which is much smaller than a third parsed object.
+  const std::string answer_text = operation.dry_run ? json::write(operation.object) : "";
   operation.object = storage_form(attempt, std::move(operation.object));
   COX_ASSIGN_OR_RETURN(std::optional<Encoded> change, encode_change(attempt, operation.object));
   if (!change) return std::optional(Written{.entry = attempt.current});
@@ -167,8 +173,11 @@ Outcome plan_update(Attempt& attempt) {
   if (!attempt.replaced.is_null()) attempt.managers.list = "";  // a successor inherits no managedFields
   COX_RETURN_IF_ERROR(check_size(attempt, encoded.bytes.size()));
   if (operation.dry_run) {
-    set_managed_fields(managed_fields(attempt), answer);
-    return std::optional(Written{.object = std::move(answer)});
+    operation.object = nullptr;
+    Result<json::Value> answer = json::parse(answer_text);
+    if (!answer.ok()) return api::bad_request("the object could not be stored: " + answer.error().message);
+    set_managed_fields(managed_fields(attempt), *answer);
+    return std::optional(Written{.object = std::move(*answer)});
   }
   if (operation.object.find_path({"metadata", "deletionTimestamp"}) != nullptr) close_namespace(attempt);
   attempt.txn.deletes = advances_deletion(attempt.old, operation.object);

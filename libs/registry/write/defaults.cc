@@ -98,9 +98,17 @@ void restore_metadata(const json::Value& old, json::Value& object) {
 // A status update changes only the status, labels, annotations and finalizers. With `keeps_metadata`, it
 // changes only the status.
 json::Value status_update(const json::Value& old, json::Value object, bool keeps_metadata) {
-  object.erase("spec");  // otherwise it would be in memory three times
-  json::Value result = old;
-  copy_member(object, result, "status");
+  // No part of a large object may be in memory three times (decision 0086).
+  object.as_object().erase_if(
+      [](const json::Member& member) { return member.first != "metadata" && member.first != "status"; });
+  json::Value result = json::Value::object();
+  result.as_object().reserve(old.as_object().size() + 1);
+  for (const auto& [name, value] : old.as_object())
+    result.as_object().append(name, name == "status" ? json::Value() : value);
+  if (json::Value* status = object.find("status"))
+    result.set("status", std::move(*status));
+  else
+    result.erase("status");
   json::Value& metadata = result["metadata"];
   if (const json::Value* from = object.find("metadata"); from != nullptr && !keeps_metadata) {
     for (const char* key : {"labels", "annotations", "finalizers"}) copy_member(*from, metadata, key);

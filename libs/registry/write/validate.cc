@@ -102,7 +102,8 @@ api::ApiResult<void> check_object(Attempt& attempt) {
   Causes& causes = attempt.causes;
   const json::Value& object = attempt.operation.object;
   check_metadata(attempt.resource(), attempt.strategy(), object, causes);
-  check_entry_limit(*attempt.resource().type, attempt.operation.old, object, causes);
+  check_entry_limit(*attempt.resource().type, attempt.operation.old, object, attempt.rules == Rules::kStatus,
+                    causes);
   if (!has_checked_types(attempt)) check_schema(*attempt.resource().type, object, causes);
   if (attempt.operation.old != nullptr) check_finalizers(attempt.old, object, causes);
   if (causes.empty() && attempt.rules == Rules::kObject) COX_RETURN_IF_ERROR(allocate(attempt));

@@ -106,7 +106,6 @@ bool has_pod_limits(const json::Value& pod) {
 
 void prepare_create(const Context& context, json::Value& object) {
   if (object.find("spec") == nullptr) object.set("spec", json::Value::object());
-  object["spec"].erase("schedulingGroup");  // its feature gate is off in Kubernetes
   default_pod_requests(*object.find("spec"));
   merge_label_keys(object);
   const char* qos = api::qos_class(*object.find("spec"));

@@ -23,6 +23,23 @@ bool same_name(const json::Value& a, const json::Value& b) {
   return a.get_string("name") == b.get_string("name");
 }
 
+// Frees the parts of a wanted spec that a resize ignores, so that the pod is not in memory three times.
+// Renamed containers stay complete, because they are validated before they are refused.
+void drop_all_but_size(const json::Value& old, json::Value& spec) {
+  const auto keep_only = [](json::Value& object, std::initializer_list<std::string_view> names) {
+    if (!object.is_object()) return;
+    object.as_object().erase_if(
+        [&](const json::Member& member) { return std::ranges::count(names, member.first) == 0; });
+  };
+  keep_only(spec, {"resources", "initContainers", "containers"});
+  for (const char* list : {"initContainers", "containers"}) {
+    const json::Array& now = json::list_at(spec, list);
+    if (now.empty() || !std::ranges::equal(json::list_at_path(old, {"spec", list}), now, same_name)) continue;
+    for (json::Value& container : spec[list].as_array())
+      keep_only(container, {"name", "resources", "resizePolicy"});
+  }
+}
+
 bool validate_order(const json::Value& old_spec, const json::Value& spec, const std::string& list,
                     FieldErrors& errors) {
   const json::Array &old = json::list_at(old_spec, list), &now = json::list_at(spec, list);
@@ -83,7 +100,8 @@ void validate_init_container(const json::Value& old, const json::Value& now, con
 }  // namespace
 
 void keep_all_but_size(const json::Value& old, json::Value& pod) {
-  const json::Value wanted = std::move(pod["spec"]);
+  json::Value wanted = std::move(pod["spec"]);
+  drop_all_but_size(old, wanted);
   pod = old;
   json::Value& spec = pod["spec"];
   take_member(wanted, spec, "resources");

@@ -74,44 +74,6 @@ void validate_removed_gates(const json::Value& before, const json::Value& now, F
   }
 }
 
-// Returns the spec without its mutable fields and its containers.
-json::Value frozen(const json::Value& source, bool gated) {
-  static const std::set<std::string_view> kChanging = {
-      "activeDeadlineSeconds", "tolerations", "terminationGracePeriodSeconds",
-      "schedulingGates",       "containers",  "initContainers"};
-  json::Value spec = json::Value::object();
-  for (const json::Member& member : source.as_object()) {
-    if (kChanging.count(member.first) == 0) spec.as_object().append(member.first, member.second);
-  }
-  if (!gated) return spec;
-  spec.erase("nodeSelector");
-  if (json::Value* affinity = spec.find("affinity"); affinity != nullptr && affinity->is_object()) {
-    affinity->erase("nodeAffinity");
-    if (affinity->as_object().empty()) spec.erase("affinity");
-  }
-  return spec;
-}
-
-// Whether the containers are the same except for their images. Both lists have the same length. They are
-// compared in place, because containers are most of a pod and costly to copy.
-bool same_containers(const json::Value& before, const json::Value& now, const char* list) {
-  const auto same = [](const json::Value& a, const json::Value& b) {
-    if (!a.is_object() || !b.is_object()) return a == b;
-    const auto fixed = [](const json::Member& member) { return member.first != "image"; };
-    const json::Object& left = a.as_object();
-    const json::Object& right = b.as_object();
-    return std::count_if(left.begin(), left.end(), fixed) ==
-               std::count_if(right.begin(), right.end(), fixed) &&
-           std::all_of(left.begin(), left.end(), [&](const json::Member& member) {
-             const json::Value* other = right.find(member.first);
-             return !fixed(member) || (other != nullptr && *other == member.second);
-           });
-  };
-  const json::Array& old = list_at(before, list);
-  const json::Array& fresh = list_at(now, list);
-  return std::equal(old.begin(), old.end(), fresh.begin(), fresh.end(), same);
-}
-
 // Are all requirements of `before` still there?
 bool contains_all(const json::Array& now, const json::Array& before) {
   const auto identity = [](const json::Value& requirement) {
@@ -158,15 +120,24 @@ void validate_gated(const json::Value& before, const json::Value& now, FieldErro
   }
 }
 
+// Clients in Go leave out an empty `args` or `readOnly: false` when they send a pod again.
 bool same_but_for_what_may_change(const json::Value& before, const json::Value& now, bool gated) {
-  return same_containers(before, now, "containers") && same_containers(before, now, "initContainers") &&
-         frozen(before, gated) == frozen(now, gated);
-}
-
-json::Value without_zero_values(json::Value spec) {
-  static const api::schema::Type* const type = api::schema::find_type("io.k8s.api.core.v1.PodSpec");
-  remove_zero_values(*type, spec);
-  return spec;
+  using api::schema::Field, api::schema::Type;
+  static const Type* const spec = api::schema::find_type("io.k8s.api.core.v1.PodSpec");
+  static const Type* const container = api::schema::find_type("io.k8s.api.core.v1.Container");
+  static const Type* const affinity = api::schema::find_type("io.k8s.api.core.v1.Affinity");
+  const IgnoredField may_change = [gated](const Type& type, const Field& field) {
+    const std::string_view name = field.name;
+    if (&type == container) return name == "image";
+    if (&type == affinity) return gated && name == "nodeAffinity";
+    return &type == spec && (name == "activeDeadlineSeconds" || name == "tolerations" ||
+                             name == "terminationGracePeriodSeconds" || name == "schedulingGates" ||
+                             (gated && (name == "nodeSelector" || name == "affinity")));
+  };
+  // A gated pod may get its first nodeAffinity, so its affinity is compared as if both specs had one.
+  return same_but_for_zero_values(*spec, before, now, may_change) &&
+         same_but_for_zero_values(*affinity, part_of(before, "affinity"), part_of(now, "affinity"),
+                                  may_change);
 }
 
 std::string state_of(const json::Value& status) {
@@ -295,12 +266,7 @@ void validate_pod_update(const json::Value& old_spec, const json::Value& spec, F
   const std::int64_t grace = spec.get_int("terminationGracePeriodSeconds", 30);
   const std::int64_t old_grace = old_spec.get_int("terminationGracePeriodSeconds", 30);
   const bool grace_fits = grace == old_grace || (old_grace < 0 && grace == 1);
-  // Clients in Go leave out an empty `args` or `readOnly: false` when they send a pod again. The copies are
-  // only made when there is a difference.
-  const bool same =
-      same_but_for_what_may_change(old_spec, spec, gated) ||
-      same_but_for_what_may_change(without_zero_values(old_spec), without_zero_values(spec), gated);
-  if (grace_fits && same) return;
+  if (grace_fits && same_but_for_what_may_change(old_spec, spec, gated)) return;
   errors.forbidden("spec", kUpdatable);
 }
 

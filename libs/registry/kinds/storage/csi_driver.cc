@@ -23,16 +23,9 @@ void default_object(json::Value& object) {
   set_missing("seLinuxMount", false);
 }
 
-// Kubernetes has this member behind a feature gate that is off.
-void drop_gated(json::Value& object) {
-  if (json::Value* spec = object.find("spec")) spec->erase("preventPodSchedulingIfMissing");
-}
 void prepare_create(const Context&, json::Value& object) {
-  drop_gated(object);
   object["metadata"].erase("generation");  // Kubernetes sets the generation only on updates
 }
-
-void prepare_update(const Context&, const json::Value&, json::Value& object) { drop_gated(object); }
 
 void validate_tokens(const json::Value& spec, FieldErrors& errors) {
   TextSet audiences;
@@ -126,7 +119,6 @@ Kind storage_csi_driver() {
            .default_object = default_object,
            .prepare_create = prepare_create,
            .validate_create = validate_create,
-           .prepare_update = prepare_update,
            .validate_update = validate_update,
            .table_cell = table_cell}};
 }

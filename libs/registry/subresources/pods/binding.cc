@@ -83,7 +83,7 @@ api::ApiResult<void> decode(Attempt& attempt) {
   pod["spec"].set("nodeName", binding.get_string_path({"target", "name"}));
   merge_metadata(binding, pod);
   check_metadata(attempt.resource(), attempt.strategy(), pod, attempt.causes);
-  check_entry_limit(*attempt.resource().type, &attempt.old, pod, attempt.causes);
+  check_entry_limit(*attempt.resource().type, &attempt.old, pod, /*is_status_write=*/true, attempt.causes);
   if (!attempt.causes.empty()) return invalid_object(attempt, std::move(attempt.causes));
   set_scheduled(pod, attempt.call.now_unix_ms);
   return {};

@@ -13,7 +13,9 @@ namespace {
 
 void keep_all_others(const Context&, const json::Value& old, json::Value& object) {
   json::Value wanted;
-  if (json::Value* containers = object.find_path({"spec", "ephemeralContainers"})) wanted = *containers;
+  if (json::Value* containers = object.find_path({"spec", "ephemeralContainers"}))
+    wanted = std::move(*containers);
+  object = nullptr;  // otherwise the pod would be in memory three times
   object = old;
   json::Value& spec = object["spec"];
   if (wanted.is_null())
