@@ -201,7 +201,7 @@ def test_each_stored_object_can_be_converted(s):
         equal(s.call("DELETE", f"{V2}/{name}").status, 200, f"the deletion of {name}")
 
 
-EXPENSIVE = "[" + ",".join(['[[[[[[[["abcdefghijklmnopqrstuvwxyz"]]]]]]]]'] * 30_000) + "]"  # two conversions fit into a user's memory budget
+EXPENSIVE = "[" + ",".join(["100"] * 300_000) + "]"  # two conversions fit into a user's memory budget
 
 
 def test_a_converted_write_survives_a_conflict(s):
