@@ -155,22 +155,24 @@ Health of_conditions(const Value& object) {
   return {};
 }
 
-constexpr struct {
+struct HealthRule {
   std::string_view group, kind;
   Health (*judge)(const Value&);
-} kHealthRules[] = {{"", "Pod", of_pod},
-                    {"", "Node", of_node},
-                    {"", "Namespace", of_phase},
-                    {"", "PersistentVolume", of_phase},
-                    {"", "PersistentVolumeClaim", of_phase},
-                    {"", "ReplicationController", of_replicas},
-                    {"", "Service", of_service},
-                    {"apps", "DaemonSet", of_daemon_set},
-                    {"apps", "Deployment", of_replicas},
-                    {"apps", "ReplicaSet", of_replicas},
-                    {"apps", "StatefulSet", of_replicas},
-                    {"autoscaling", "HorizontalPodAutoscaler", of_autoscaler},
-                    {"batch", "Job", of_job}};
+};
+
+constexpr HealthRule kHealthRules[] = {{"", "Pod", of_pod},
+                                       {"", "Node", of_node},
+                                       {"", "Namespace", of_phase},
+                                       {"", "PersistentVolume", of_phase},
+                                       {"", "PersistentVolumeClaim", of_phase},
+                                       {"", "ReplicationController", of_replicas},
+                                       {"", "Service", of_service},
+                                       {"apps", "DaemonSet", of_daemon_set},
+                                       {"apps", "Deployment", of_replicas},
+                                       {"apps", "ReplicaSet", of_replicas},
+                                       {"apps", "StatefulSet", of_replicas},
+                                       {"autoscaling", "HorizontalPodAutoscaler", of_autoscaler},
+                                       {"batch", "Job", of_job}};
 
 }  // namespace
 
