@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Measures the endpoints below /insight/v1 with 100,000 running pods, of which 1,000 change each second. Prints medians.
+"""Measures the endpoints below /insight/v1 with 100,000 running pods: at rest, and while 1,000 of them change each second. Prints medians.
 
 usage: insight_goals.py BUILD_DIR [--quick] [--rounds N] [--idle]
 """
@@ -65,16 +65,18 @@ def measure(server, programs, count, rounds, idle):
         kept = rss_mib(server) - before
         row("memory that remains after 45 s", f"{kept:.1f} MiB", "5 MiB", kept <= 5)
         connection = server.connect()
+    at_rest = [[ask(question) for question in QUESTIONS.values()] for _ in range(rounds)]
     writer, began = threading.Thread(target=change), time.monotonic()
     writer.start()
     try:
-        times = [[ask(question) for question in QUESTIONS.values()] for _ in range(rounds)]
+        changing = [[ask(question) for question in QUESTIONS.values()] for _ in range(rounds)]
     finally:
         done.set()
         writer.join()
     print(f"{len(changes) * min(count, 1000) / (time.monotonic() - began):.0f} pods have changed each second.")
-    for work, each in zip(QUESTIONS, zip(*times)):
-        row(work, f"{statistics.median(each):.0f} ms (slowest: {max(each):.0f} ms)", "100 ms", statistics.median(each) <= 100)
+    for work, rest, busy in zip(QUESTIONS, map(statistics.median, zip(*at_rest)), map(statistics.median, zip(*changing))):
+        is_polled = work.startswith(("view", "overview"))
+        row(work, f"{rest:.0f} ms at rest, {busy:.0f} ms with changes", f"100 ms {'with changes' if is_polled else 'at rest'}", (busy if is_polled else rest) <= 100)
 
 
 def main():

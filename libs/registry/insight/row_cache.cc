@@ -97,9 +97,7 @@ class RowMaker {
     if (kind_.resource->namespaced) text.append(key.ns).push_back('/');
     text.append(key.name).append("\n").append(health.reason, 0, 64);
     row.text = text;
-    row.verdicts = {};
     row.level = health.level;
-    row.revision = entry.mod_revision;
   }
 
  private:
@@ -192,6 +190,7 @@ api::ApiResult<void> visit_rows(Reader& reader, const Kind& kind, std::string_vi
     std::uint32_t& verdict = row.verdicts[hash % row.verdicts.size()];
     const std::uint32_t mark = (static_cast<std::uint32_t>(hash >> 32) | 2) & ~1U;
     if ((verdict & ~1U) != mark) {
+      if (reader.is_out_of_time()) return false;
       verdict = mark | selection.selects(*kind.resource, *kind.strategy, entry);
       has_progress = true;
     }
@@ -211,18 +210,22 @@ api::ApiResult<void> visit_rows(Reader& reader, const Kind& kind, std::string_vi
       const std::string_view key = entry->key.substr(prefix);
       if (at == cache->rows.end() || at->first != key) at = cache->rows.try_emplace(std::string(key)).first;
       CachedRow& row = (at++)->second;
-      if (row.revision != entry->mod_revision) {
+      if (row.revision != entry->mod_revision) row = {.revision = entry->mod_revision};
+      row.used_ms = now_ms;
+      if (!is_selected(*entry, row)) continue;
+      if (row.text.empty()) {
         if (made == kRowsOfRun || reader.is_out_of_time()) return false;
         maker.fill(*entry, row);
         ++made;
         has_progress = true;
       }
-      row.used_ms = now_ms;
-      if (is_selected(*entry, row)) visit(entry, row);
+      visit(entry, row);
     }
     return true;
   };
-  reader.scan(kind, ns, visit_part, &selection);
+  // The store's index of labels does not help here: after many changes, renewing it takes longer than this
+  // scan.
+  reader.scan(kind, ns, visit_part);
   if (made == kRowsOfRun || (has_progress && reader.is_out_of_time())) reader.run_again();
   return {};
 }

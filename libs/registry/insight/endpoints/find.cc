@@ -54,7 +54,7 @@ void search_kind(Reader& reader, const Kind& kind, const std::string& ns, const 
                  BestObjects& best) {
   // To locate a word costs ten times as much as to notice it. After this many objects, only those with the
   // word as a whole value are examined, and after as many again only names are compared.
-  constexpr std::size_t kMostExamined = 2'000;
+  constexpr std::size_t kMostExamined = 1'000;
   constexpr std::size_t kLargeObject = 8
                                        << 10;  // after smaller ones, the scan looks at the clock often enough
   const int divisor = name_of_kind(kind) == "events" ? 4 : 1;  // events only talk about other objects
