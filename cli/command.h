@@ -30,6 +30,7 @@ enum class Offer : std::uint8_t {
   kUsers,
   kPlaces,  // CONTEXT, CONTEXT/NAMESPACE or /NAMESPACE
   kCommands,
+  kDaemons,
 };
 
 struct Rules {

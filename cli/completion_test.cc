@@ -16,6 +16,10 @@ coxctl() {
     "get pods -o name") printf 'pod/web\npod/db\n' ;;
     "get pods -n other -o name") printf 'pod/far\n' ;;
     "get namespaces -o name") printf 'namespace/default\n' ;;
+    "get namespaces --context=prod -o name") printf 'namespace/shop\n' ;;
+    "get pods --context prod -o name") printf 'pod/live\n' ;;
+    "config get-contexts -o name") printf 'prod\narn:aws:cluster/eks\nann@lab\n' ;;
+    "config get-users") printf 'NAME\nann\n' ;;
     "get events -o name") printf 'event/%s\n' '$(echo${IFS}1)' '`echo${IFS}2`' '$HOME' '{3,4}' '5;6' --all web.17f ;;
   esac
 }
@@ -71,12 +75,23 @@ TEST_CASE("the shell completes commands, flags and argument values") {
       {"coxctl get --kubeconfig corp", "corpus"},
       {"coxctl completion ''", "bash zsh fish"},
       {"coxctl version ''", ""},
+      {"coxctl --context pro", "prod"},
+      {"coxctl --context prod get pods ''", "live"},
+      {"coxctl config use-context ''", "prod arn:aws:cluster/eks ann@lab"},
+      {"coxctl config delete-user ''", "ann"},
+      {"coxctl use prod/", "prod/shop"},
+      {"coxctl help auth wh", "whoami"},
+      {"coxctl cluster logs sch", "scheduler"},
+      {"coxctl cluster-info ''", "dump"},
   };
   for (const Case& c : cases) {
     INFO(c.words);
     CHECK(offered("bash", c.words) == c.offered);
     CHECK(offered("fish", c.words) == c.offered);
   }
+  // bash splits words at these characters.
+  CHECK(offered("bash", "coxctl use arn : a") == "aws:cluster/eks");
+  CHECK(offered("bash", "coxctl --context = prod get pods ''") == "live");
 }
 
 }  // namespace coxswain::cli

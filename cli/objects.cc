@@ -7,6 +7,7 @@
 #include <iostream>
 #include <iterator>
 
+#include "cli/connection/access.h"
 #include "libs/api/yaml/yaml.h"
 #include "libs/common/base/strings.h"
 #include "libs/common/files/whole_file.h"
@@ -77,6 +78,7 @@ Result<std::string> download(std::string url) {
     http::ClientOptions options;
     options.base_url = url.substr(0, path);
     options.user_agent = "coxctl";
+    use_proxy_of_environment(options.base_url);
     COX_ASSIGN_OR_RETURN(const auto client, http::make_client(options));
     http::ClientRequest request;
     request.target = (url[path] == '/' ? "" : "/") + url.substr(path);

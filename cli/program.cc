@@ -24,8 +24,9 @@ flags::Flag flag_of(const Argument& argument) {
 }
 
 void add_common(flags::Syntax& syntax, GlobalOptions& global) {
-  syntax.flags.push_back(
-      {"-n,--namespace", &global.ns, "Namespace (default: the context's, else \"default\")"});
+  if (std::ranges::count(syntax.flags, "-n,--namespace", &flags::Flag::name) == 0)
+    syntax.flags.push_back(
+        {"-n,--namespace", &global.ns, "Namespace (default: the context's, else \"default\")"});
   syntax.flags.push_back(
       {"--context", &global.context, "Context of the kubeconfig (default: the current one)"});
   syntax.flags.push_back(

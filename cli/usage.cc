@@ -12,8 +12,8 @@ namespace {
 constexpr std::string_view kKubectlFlags =
     "--kuberc --log-flush-frequency --match-server-version --profile --profile-output --vmodule";
 constexpr std::string_view kKubectlCommands =
-    "annotate attach auth autoscale certificate cluster-info config cordon cp create debug diff "
-    "drain edit events exec expose kustomize label options patch plugin port-forward proxy replace "
+    "annotate attach autoscale certificate cordon cp create debug diff "
+    "drain edit events exec expose kustomize label patch port-forward proxy replace "
     "rollout run set taint uncordon wait ";
 
 bool has_word(std::string_view list, std::string_view word) {

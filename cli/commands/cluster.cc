@@ -97,17 +97,18 @@ std::vector<Command> cluster_life_commands(ClusterOptions& o) {
 }
 
 std::vector<Command> cluster_daily_commands(ClusterOptions& o) {
-  return {{.name = "status", .summary = "Show the daemons, nodes and pods, and why a daemon stopped"},
-          {.name = "logs",
-           .summary = "Show the log of a daemon",
-           .arguments = {{"daemon", &o.daemon, "For example api-server or kubelet"},
-                         {"-f,--follow", &o.follow, "Keep printing new lines"}}},
-          {.name = "kubeconfig",
-           .summary = "Print how to use the cluster in this shell",
-           .arguments = {{"--merge", &o.merge, "Add the cluster to ~/.kube/config instead; needs kubectl"}}},
-          {.name = "load",
-           .summary = "Copy images from this machine's Docker to the nodes that `up --nodes` has added",
-           .arguments = {{"image", &o.images, "The names of the images", {.required = true}}}}};
+  return {
+      {.name = "status", .summary = "Show the daemons, nodes and pods, and why a daemon stopped"},
+      {.name = "logs",
+       .summary = "Show the log of a daemon",
+       .arguments = {{"daemon", &o.daemon, "For example api-server or kubelet", {.offer = Offer::kDaemons}},
+                     {"-f,--follow", &o.follow, "Keep printing new lines"}}},
+      {.name = "kubeconfig",
+       .summary = "Print how to use the cluster in this shell",
+       .arguments = {{"--merge", &o.merge, "Add the cluster to ~/.kube/config instead; needs kubectl"}}},
+      {.name = "load",
+       .summary = "Copy images from this machine's Docker to the nodes that `up --nodes` has added",
+       .arguments = {{"image", &o.images, "The names of the images", {.required = true}}}}};
 }
 
 }  // namespace

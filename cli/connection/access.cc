@@ -58,6 +58,11 @@ std::string proxy_of_environment(const UrlParts& server) {
 
 }  // namespace
 
+void use_proxy_of_environment(const std::string& base_url) {
+  if (const Result<UrlParts> parts = split_url(base_url); parts.ok())
+    http::set_proxy(base_url, proxy_of_environment(*parts));
+}
+
 ClusterAccess::ClusterAccess(Endpoint endpoint, std::string ca_pem, ClientCredentials credentials,
                              GlobalOptions flags, std::int64_t timeout_ms)
     : endpoint_(std::move(endpoint)),

@@ -54,4 +54,7 @@ class ClusterAccess {
 std::shared_ptr<http::AsyncClient> make_cluster_transport(std::shared_ptr<ClusterAccess> access,
                                                           std::string url, std::int64_t connect_timeout_ms);
 
+// For a download that has nothing to do with the cluster: obeys HTTPS_PROXY, HTTP_PROXY and NO_PROXY.
+void use_proxy_of_environment(const std::string& base_url);
+
 }  // namespace coxswain::cli

@@ -64,7 +64,8 @@ bool may_change_cluster(const http::ClientRequest& request) {
       subresource == "attach" || subresource == "portforward")
     return true;
   if (request.method == "GET" || request.method == "HEAD" || request.method == "OPTIONS") return false;
-  if (resource.empty() || subresource == "proxy") return true;  // these servers may ignore dryRun
+  if (request.target.starts_with("/insight/v1/")) return false;  // these endpoints only read, also for a POST
+  if (resource.empty() || subresource == "proxy") return true;   // these servers may ignore dryRun
   if ((group == "authorization.k8s.io" || group == "authentication.k8s.io") && resource.ends_with("reviews"))
     return false;
   if (subresource == "eviction" &&

@@ -2,9 +2,13 @@
 #include "cli/connection/tracing.h"
 #include "cli/session.h"
 #include "cli/warnings.h"
+#include "libs/common/base/sleep.h"
+#include "libs/common/base/strings.h"
 
 namespace coxswain::cli {
 namespace {
+
+constexpr int kMostBusyTries = 10;
 
 using HttpAnswer = Result<http::ClientResponse>;
 
@@ -17,14 +21,32 @@ HttpAnswer answer_without_server(const Error& error) {
       json::write(api::Status(403, kProtectedContextReason, error.message).to_json())};
 }
 
+// A server that is too busy has not begun the request, and says when to try again. For an eviction, 429 is an
+// answer: a disruption budget forbids it.
+std::optional<std::int64_t> pause_when_busy(const http::ClientRequest& request, const HttpAnswer& answer) {
+  if (!answer.ok() || answer->status != 429 || request.target.find("/eviction") != std::string::npos)
+    return std::nullopt;
+  const std::int64_t seconds = parse_int64(http::find_header(answer->headers, "Retry-After")).value_or(-1);
+  return seconds >= 0 && seconds <= 60 ? std::optional(seconds * 1000) : std::nullopt;
+}
+
 class ClusterTransport final : public http::AsyncClient {
  public:
   ClusterTransport(std::shared_ptr<ClusterAccess> access, std::string url, std::int64_t connect_timeout_ms)
       : access_(std::move(access)), url_(std::move(url)), connect_timeout_ms_(connect_timeout_ms) {}
 
   HttpAnswer send(const http::ClientRequest& request, std::stop_token stop) override {
-    return perform(request, /*may_repeat=*/true,
-                   [&](const Attempt& attempt) { return attempt.client->send(attempt.request, stop); });
+    const std::int64_t until_ms =
+        system_clock().now_ms() + (request.timeout_ms > 0 ? request.timeout_ms : 30'000);
+    for (int tries = 1;; ++tries) {
+      HttpAnswer answer = perform(request, /*may_repeat=*/true, [&](const Attempt& attempt) {
+        return attempt.client->send(attempt.request, stop);
+      });
+      const std::optional<std::int64_t> pause_ms = pause_when_busy(request, answer);
+      if (!pause_ms || tries == kMostBusyTries || system_clock().now_ms() + *pause_ms >= until_ms)
+        return answer;
+      if (!sleep_for_ms(*pause_ms, stop)) return answer;
+    }
   }
 
   HttpAnswer stream(const http::ClientRequest& request, OnHeaders on_headers, OnData on_data,

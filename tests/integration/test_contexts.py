@@ -61,13 +61,12 @@ def on_terminal(s, arguments, question, answer, stdin=None):
 ADMIN = {"client-certificate": "data/pki/admin-client.crt", "client-key": "data/pki/admin-client.key"}
 
 
-def write_config(s, user=ADMIN, mode=None, **cluster):
+def write_config(s, user=ADMIN, **cluster):
     """Writes a kubeconfig with the context `prod`. Its paths are relative to the file."""
     cluster = {"server": f"https://127.0.0.1:{s.port}", "certificate-authority": "data/pki/ca.crt",
                **{key.replace("_", "-"): value for key, value in cluster.items()}}
-    marks = [{"name": "coxswain.io/protection", "extension": {"mode": mode}}] if mode else []
     (s.home / "config").write_text(json.dumps({
-        "current-context": "prod", "contexts": [{"name": "prod", "context": {"cluster": "c", "user": "u", "extensions": marks}}],
+        "current-context": "prod", "contexts": [{"name": "prod", "context": {"cluster": "c", "user": "u"}}],
         "clusters": [{"name": "c", "cluster": cluster}], "users": [{"name": "u", "user": user}]}))
 
 
@@ -117,6 +116,7 @@ def gateway(s, decide, tls=True):
             path = decide(self)
             answer = s.call("GET", path, headers={"Accept": self.headers["Accept"]}, context=admin) if isinstance(path, str) else None
             self.send_response_only(answer.status if answer else path)
+            self.send_header("Retry-After", "0")
             self.send_header("Warning", '299 - "this is old"')
             self.end_headers()
             self.wfile.write(answer.body if answer else b"")
@@ -211,6 +211,8 @@ def test_servers_behind_gateways_and_proxies(s):
 
     def below_prefix(request):
         seen.append(request.headers["Authorization"])
+        if len(seen) < 3:
+            return 429  # the server is busy at first
         return request.path.removeprefix("/k8s/c-1") if request.path.startswith("/k8s/c-1/") else 404
 
     with gateway(s, below_prefix, tls=False) as port:
@@ -236,6 +238,8 @@ def test_servers_behind_gateways_and_proxies(s):
         has(asked.pop(), "CONNECT hidden.invalid:1 ", "Proxy-Authorization: Basic YW5uOnB3")
         write_config(s, server="https://kubernetes.default")
         has(coxctl(s, "get", "ns", HTTPS_PROXY=f"127.0.0.1:{port}"), "kube-system")
+        coxctl(s, "apply", "-f", "https://files.invalid/a.yaml", code=1, HTTPS_PROXY=f"127.0.0.1:{port}")  # it has the wrong certificate
+        has(asked.pop(), "CONNECT files.invalid:443 ")
         asked.clear()
         write_config(s)
         coxctl(s, "get", "ns", HTTPS_PROXY=f"127.0.0.1:{port}")
@@ -262,7 +266,8 @@ def test_protected_contexts(s):
         return {item["metadata"]["name"] for item in s.call("GET", MAPS).json()["items"]} - {"kube-root-ca.crt"}
 
     s.put_map("old", {})
-    write_config(s, mode="protected")
+    write_config(s)
+    has(coxctl(s, "use", "--protect"), 'protected context "prod"')
     has(coxctl(s, "apply", "-f", "-", stdin=MAP % "a", code=1), "error: ", 'the context "prod" is protected', "--confirm-context=prod")
     for change in (["delete", "cm", "old"], ["label", "cm", "old", "a=b"], ["node", "token"]):
         has(coxctl(s, *change, code=1), "is protected")
@@ -275,10 +280,72 @@ def test_protected_contexts(s):
     code, shown = on_terminal(s, ["apply", "-f", "-"], "to continue: ", "prod", stdin=two)
     equal((code, shown.count("Type the name")), (0, 1), f"the exit code and the number of questions in: {shown}")
     coxctl(s, "delete", "cm", "old", "--confirm-context=prod")
-    write_config(s, mode="read-only")
+    coxctl(s, "use", "prod", "--read-only")
     has(coxctl(s, "delete", "cm", "a", "--confirm-context=prod", code=1), "is read-only")
-    has(coxctl(s, "get", "cm"), "NAME")
+    has(coxctl(s, "auth", "can-i", "delete", "cm") + coxctl(s, "auth", "whoami"), "yes", "kubernetes-admin")
     equal(names(), {"a", "b"}, "the ConfigMaps")
+    coxctl(s, "use", "--unprotect")
+    coxctl(s, "delete", "cm", "a")
+
+
+def test_use(s):
+    write_config(s)
+    coxctl(s, "config", "set-context", "arn:cluster/lab", "--cluster=c", "--user=u")
+    for place, context, ns in (("/kube-system", "prod", "kube-system"), ("-", "prod", "default"), ("-", "prod", "kube-system"),
+                               ("arn:cluster/lab", "arn:cluster/lab", "default"), ("arn:cluster/lab/kube-public", "arn:cluster/lab", "kube-public"),
+                               ("prod", "prod", "kube-system"), ("-", "arn:cluster/lab", "kube-public")):
+        has(coxctl(s, "use", place), f'context "{context}" with the namespace "{ns}"')
+    has(coxctl(s, "get", "pods"), "kube-public")
+    before = (s.home / "config").read_text()
+    for typo, meant in (("prd", "prod"), ("prd/default", "prod"), ("arn:cluster/lb", "arn:cluster/lab"), ("prod/kube-sytem", "kube-system")):
+        has(coxctl(s, "use", typo, code=1), f'did you mean "{meant}"?')
+    equal((s.home / "config").read_text(), before, "the file after the typos")
+    coxctl(s, "use", "prod/later", "--force")
+    equal(coxctl(s, "use").splitlines()[2].split(), ["*", "prod", "later", f"https://127.0.0.1:{s.port}"], "the row of the current context")
+
+
+@starts_itself
+def test_config_changes_files_safely(s):
+    first, second, real = s.home / "first", s.home / "second", s.home / "real"
+    first.write_text("# my comment\ncurrent-context: b\n")
+    real.write_text("future: 1\ncontexts: [{name: b, context: {cluster: c, colour: red}}]\n")
+    second.symlink_to(real)
+    both = {"KUBECONFIG": f"{s.home}/missing:{first}:{second}"}
+    coxctl(s, "config", "set-context", "--current", "-n", "123", **both)
+    has(real.read_text(), "future: 1", "colour: red", 'namespace: "123"')
+    equal((second.is_symlink(), real.stat().st_mode & 0o777, first.read_text()[:4]), (True, 0o600, "# my"), "the link, the mode and the other file")
+    with concurrent.futures.ThreadPoolExecutor(8) as pool:
+        list(pool.map(lambda i: coxctl(s, "config", "set-credentials", f"u{i}", "--token=t", **both), range(8)))
+    equal(first.read_text().count("token: t"), 8, "the users after parallel changes")
+    equal(sorted(path.name for path in s.home.iterdir()), ["first", "real", "second"], "the files")
+    (s.home / "second.lock").touch()
+    has(coxctl(s, "config", "delete-user", "u1", code=1, **both), f"remove {second}.lock")
+    has(coxctl(s, "config", "set-cluster", "c", code=1, KUBECONFIG="/dev/null"), "not a file that you may change")
+    coxctl(s, "config", "set-cluster", "c", KUBECONFIG="")
+    check((s.home / ".kube/config").is_file(), "the default file is created")
+
+
+def test_reconcile_keeps_a_binding_that_it_cannot_replace(s):
+    def binding(kind, role):
+        return json.dumps({"apiVersion": "rbac.authorization.k8s.io/v1", "kind": "RoleBinding", "metadata": {"name": "b"},
+                           "roleRef": {"kind": kind, "name": role}, "subjects": [{"kind": "User", "name": "ann"}]})
+
+    write_config(s)
+    has(coxctl(s, "auth", "reconcile", "-f", "-", stdin=binding("ClusterRole", "admin")), "required create")
+    check("required" not in coxctl(s, "auth", "reconcile", "-f", "-", stdin=binding("ClusterRole", "admin")), "the second run changes nothing")
+    coxctl(s, "auth", "reconcile", "-f", "-", "--as=ann", stdin=binding("ClusterRole", "cluster-admin"), code=1)
+    coxctl(s, "auth", "reconcile", "-f", "-", stdin=binding("Typo", "admin"), code=1)
+    has(coxctl(s, "get", "rolebinding", "b"), "ClusterRole/admin")
+
+
+def test_cluster_info_dump(s):
+    write_config(s)
+    token_of(s, "default")
+    s.call("POST", "/api/v1/namespaces/default/pods", {"metadata": {"name": "web"}, "spec": {"containers": [{"name": "c", "image": "i"}]}})
+    coxctl(s, "cluster-info", "dump", "-A", "--output-directory", s.home / "dump")
+    equal(json.loads((s.home / "dump/default/pods.json").read_text())["items"][0]["metadata"]["name"], "web", "the pod in the dump")
+    has((s.home / "dump/default/web/logs.txt").read_text(), "==== START logs for container c of pod default/web")
+    has(coxctl(s, "cluster-info", "dump", "-o", "yaml"), "kind: NodeList", "---\n", "==== END logs")
 
 
 @starts_itself
