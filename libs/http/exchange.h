@@ -16,6 +16,7 @@
 #include "libs/http/payer.h"
 #include "libs/http/places.h"
 #include "libs/http/server.h"
+#include "libs/http/status_text.h"
 #include "libs/http/stream_turns.h"
 #include "libs/http/upgrade.h"
 
@@ -168,7 +169,6 @@ void run_handler(const Handler& handler, std::shared_ptr<ExchangeImpl> exchange,
 Response error_response(int status, const std::string& message);
 constexpr bool has_body(int status) { return status >= 200 && status != 204 && status != 304; }
 const std::string& http_date();
-const char* reason_phrase(int status);
 std::string status_body(int status, const std::string& message);  // a Kubernetes Status object
 
 }  // namespace coxswain::http

@@ -14,15 +14,6 @@ constexpr std::size_t kMaxControlBytes = 125;
 
 bool is_control(Opcode opcode) { return static_cast<std::uint8_t>(opcode) >= 8; }
 
-Result<std::string> accept_key(std::string_view key) {
-  const std::string joined = std::string(key) + std::string(kKeySuffix);
-  unsigned char digest[EVP_MAX_MD_SIZE];
-  unsigned int length = 0;
-  if (EVP_Digest(joined.data(), joined.size(), digest, &length, EVP_sha1(), nullptr) != 1)
-    return make_error(ErrorCode::kInternal, "SHA-1 is not available");
-  return base64_encode({reinterpret_cast<const char*>(digest), length});
-}
-
 // "https://[::1]:6443" -> "[::1]:6443"
 std::string_view host_of_origin(std::string_view origin) {
   const std::size_t scheme = origin.find("://");
@@ -54,6 +45,15 @@ bool has_token(std::string_view list, std::string_view token) {
 }
 
 }  // namespace
+
+Result<std::string> accept_key(std::string_view key) {
+  const std::string joined = std::string(key) + std::string(kKeySuffix);
+  unsigned char digest[EVP_MAX_MD_SIZE];
+  unsigned int length = 0;
+  if (EVP_Digest(joined.data(), joined.size(), digest, &length, EVP_sha1(), nullptr) != 1)
+    return make_error(ErrorCode::kInternal, "SHA-1 is not available");
+  return base64_encode({reinterpret_cast<const char*>(digest), length});
+}
 
 bool is_foreign_page(const Request& request) {
   const std::string_view origin = find_header(request.headers, "Origin");
@@ -120,21 +120,40 @@ std::string close_frame(std::uint16_t code, std::string_view reason) {
   return frame.append(reason);
 }
 
+std::string masked_frame(Opcode opcode, std::string_view payload, std::uint32_t mask) {
+  std::string frame = frame_head(opcode, payload.size());
+  frame[1] |= static_cast<char>(0x80);
+  const std::size_t key = frame.size();
+  for (int shift = 24; shift >= 0; shift -= 8) frame += static_cast<char>(mask >> shift);
+  char* const bytes = frame.append(payload).data() + key;
+  for (std::size_t i = 0; i < payload.size(); ++i) bytes[4 + i] ^= bytes[i % 4];
+  return frame;
+}
+
+FrameReader FrameReader::for_client() {
+  FrameReader reader;
+  reader.is_masked_ = false;
+  return reader;
+}
+
 // Returns true once head_bytes_ holds the whole frame header, which is then parsed into head_.
 Result<bool> FrameReader::parse_head() {
   const auto byte = [&](std::size_t at) { return static_cast<std::uint8_t>(head_bytes_[at]); };
   if (head_bytes_.size() < 2) return false;
   if ((byte(0) & 0x70) != 0) return make_error(ErrorCode::kInvalidArgument, "reserved bits are set");
-  if ((byte(1) & 0x80) == 0) return make_error(ErrorCode::kInvalidArgument, "the frame is not masked");
+  if (((byte(1) & 0x80) != 0) != is_masked_)
+    return make_error(ErrorCode::kInvalidArgument,
+                      is_masked_ ? "the frame is not masked" : "the frame is masked");
+  const std::size_t mask_bytes = is_masked_ ? 4 : 0;
   const std::uint8_t length = byte(1) & 0x7f;
   const std::size_t length_bytes = length == 126 ? 2 : length == 127 ? 8 : 0;
-  if (head_bytes_.size() < 2 + length_bytes + 4) return false;
+  if (head_bytes_.size() < 2 + length_bytes + mask_bytes) return false;
   head_ = {};
   head_.final = (byte(0) & 0x80) != 0;
   head_.opcode = static_cast<Opcode>(byte(0) & 0x0f);
   head_.payload_bytes = length_bytes == 0 ? length : 0;
   for (std::size_t i = 0; i < length_bytes; ++i) head_.payload_bytes = head_.payload_bytes << 8 | byte(2 + i);
-  for (std::size_t i = 0; i < 4; ++i) head_.mask[i] = byte(2 + length_bytes + i);
+  for (std::size_t i = 0; i < mask_bytes; ++i) head_.mask[i] = byte(2 + length_bytes + i);
   COX_RETURN_IF_ERROR(check_head());
   return true;
 }
@@ -169,7 +188,7 @@ void FrameReader::finish_frame(const OnControl& on_control) {
 // Unmasks the next bytes of the payload.
 std::string FrameReader::unmask(std::string_view bytes) const {
   std::string out(bytes);
-  for (std::size_t i = 0; i < out.size(); ++i)
+  for (std::size_t i = 0; is_masked_ && i < out.size(); ++i)
     out[i] = static_cast<char>(static_cast<std::uint8_t>(out[i]) ^ head_.mask[(payload_seen_ + i) % 4]);
   return out;
 }

@@ -1,5 +1,5 @@
-// WebSocket (RFC 6455), the server's side, without a socket: the handshake's headers, and frames as bytes.
-// std-only header.
+// WebSocket (RFC 6455) without a socket: the handshake's headers, and frames as bytes. This is the server's
+// side, unless a comment says otherwise. std-only header.
 #pragma once
 
 #include <cstddef>
@@ -45,6 +45,10 @@ std::string frame_head(Opcode opcode, std::size_t payload_bytes);
 // A whole close frame; `code` as in RFC 6455, section 7.4.1.
 std::string close_frame(std::uint16_t code, std::string_view reason = {});
 
+// For clients: the value of Sec-WebSocket-Accept that answers `key`, and a whole message as one masked frame.
+Result<std::string> accept_key(std::string_view key);
+std::string masked_frame(Opcode opcode, std::string_view payload, std::uint32_t mask);
+
 // Reads what a client sends. Messages are passed on as they arrive, so a client cannot make the server keep
 // more than a control frame.
 class FrameReader {
@@ -53,6 +57,8 @@ class FrameReader {
   using OnControl = std::function<void(Opcode, std::string payload)>;
   // A piece of a message. `begins`: it is the first one.
   using OnMessage = std::function<void(std::string_view piece, bool begins)>;
+
+  static FrameReader for_client();  // reads what a server sends
 
   // After an error the connection ends, with close code 1002. Without `on_message`, messages are thrown away.
   Result<void> feed(std::string_view bytes, const OnControl& on_control,
@@ -73,6 +79,7 @@ class FrameReader {
   std::string head_bytes_;  // the incomplete header of the current frame
   Head head_;
   bool in_payload_ = false;
+  bool is_masked_ = true;
   std::uint64_t payload_seen_ = 0;
   std::string control_;      // payload of a control frame
   bool in_message_ = false;  // a message has begun, and its last frame has not ended
