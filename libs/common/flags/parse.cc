@@ -77,7 +77,7 @@ class Parser {
       if (flags_ended || !looks_like_flag(word))
         take_positional(word);
       else if (word == "--")
-        flags_ended = true;
+        flags_ended = !take_rest();
       else if (word[1] == '-')
         take_long_flag(word);
       else
@@ -129,6 +129,14 @@ class Parser {
       if (flag.is_positional() && (flag.is_list() || !given_.contains(&flag)))
         return set(flag, flag.name, word);
     report(Outcome::kUnknownWord, word);
+  }
+
+  // A list with the name "--" gets all words after "--". Returns false if the command has no such list.
+  bool take_rest() {
+    const auto rest = std::ranges::find(command().flags, "--", &Flag::name);
+    if (rest == command().flags.end()) return false;
+    while (next_ < words_.size()) set(*rest, rest->name, words_[next_++]);
+    return true;
   }
 
   void take_long_flag(const std::string& word) {

@@ -46,6 +46,8 @@ const std::pair<const char*, const char*> kLines[] = {
     {"get -L a pods -L b web", "p get: -L=a,b target=pods,web"},
     {"node add -f a b n1", "p node add: -f=a,b name=n1"},
     {"get node -- -A --help", "p get: target=node,-A,--help"},
+    {"run a -- b -A -- --help", "p run: pod=a --=b,-A,--,--help"},
+    {"run -- b", "p run: --=b"},
     {"-f --help", "p: -f=--help"},
     {"--id 18446744073709551615", "p: --id=18446744073709551615"},
     {"node add --bogus -h", "p node add: help"},

@@ -11,8 +11,8 @@ struct TestProgram {
   double seconds = 1.5;
   std::int64_t tail = 10;
   std::uint64_t id = 1;
-  std::string output, dry_run, name;
-  std::vector<std::string> files, labels, targets;
+  std::string output, dry_run, name, pod;
+  std::vector<std::string> files, labels, targets, command;
   std::vector<std::uint16_t> ports = {22};
   const Syntax syntax = {
       .name = "p",
@@ -30,6 +30,7 @@ struct TestProgram {
                 {.name = "--ports", .target = &ports, .delimiter = ','}},
       .commands = {
           {.name = "get", .flags = {{"target", &targets}}},
+          {.name = "run", .flags = {{"pod", &pod}, {"--", &command}}},
           {.name = "local", .inherits_flags = false},
           {.name = "node",
            .commands = {{.name = "add",
