@@ -56,7 +56,7 @@ TEST_CASE("the shell completes commands, flags and argument values") {
     const char* offered;
   };
   const Case cases[] = {
-      {"coxctl de", "delete describe"},
+      {"coxctl de", "debug delete describe"},
       {"coxctl store member re", "remove replace"},
       {"coxctl explain --r", "--recursive"},
       {"coxctl delete --no", "--now --no-wait"},

@@ -12,16 +12,10 @@ namespace {
 
 constexpr const char* kDefaultContainer = "kubectl.kubernetes.io/default-container";
 
-bool is_ready(const json::Value& pod) {
-  for (const json::Value& condition : json::list_at_path(pod, {"status", "conditions"})) {
-    if (condition.get_string("type") == "Ready") return condition.get_string("status") == "True";
-  }
-  return false;
-}
-
 auto rank(const json::Value& pod) {
   return std::make_tuple(pod.get_string_path({"spec", "nodeName"}).empty(),
-                         pod.get_string_path({"status", "phase"}) != "Running", !is_ready(pod),
+                         pod.get_string_path({"status", "phase"}) != "Running", !pod_is_ready(pod),
+                         pod.find_path({"metadata", "deletionTimestamp"}) != nullptr,
                          pod.get_string_path({"metadata", "creationTimestamp"}),
                          pod.get_string_path({"metadata", "name"}));
 }
@@ -33,6 +27,27 @@ std::vector<std::string> container_names(const json::Value& pod) {
       names.push_back(container.get_string("name"));
   }
   return names;
+}
+
+// "app, debugger (ephem), setup (init)", as kubectl lists them.
+std::string containers_in_words(const json::Value& pod) {
+  std::vector<std::string> names;
+  for (const auto& [list, note] :
+       {std::pair("containers", ""), {"ephemeralContainers", " (ephem)"}, {"initContainers", " (init)"}}) {
+    for (const json::Value& container : json::list_at_path(pod, {"spec", list}))
+      names.push_back(container.get_string("name") + note);
+  }
+  return join(names, ", ");
+}
+
+const json::Value& find_named(const json::Value& pod, std::string_view part,
+                              std::initializer_list<std::string_view> lists, const std::string& name) {
+  static const json::Value none;
+  for (const std::string_view list : lists) {
+    for (const json::Value& item : json::list_at_path(pod, {part, list}))
+      if (item.get_string("name") == name) return item;
+  }
+  return none;
 }
 
 }  // namespace
@@ -56,10 +71,24 @@ Result<std::string> pod_selector_of(const json::Value& object) {
   return text;
 }
 
-const json::Value* best_pod(const std::vector<json::Value>& pods) {
-  const auto best = std::min_element(pods.begin(), pods.end(),
-                                     [](const auto& a, const auto& b) { return rank(a) < rank(b); });
-  return best == pods.end() ? nullptr : &*best;
+void sort_best_first(std::vector<json::Value>& pods) {
+  std::sort(pods.begin(), pods.end(), [](const auto& a, const auto& b) { return rank(a) < rank(b); });
+}
+
+bool pod_is_ready(const json::Value& pod) {
+  for (const json::Value& condition : json::list_at_path(pod, {"status", "conditions"})) {
+    if (condition.get_string("type") == "Ready") return condition.get_string("status") == "True";
+  }
+  return false;
+}
+
+const json::Value& container_spec(const json::Value& pod, const std::string& name) {
+  return find_named(pod, "spec", {"containers", "initContainers", "ephemeralContainers"}, name);
+}
+
+const json::Value& container_status(const json::Value& pod, const std::string& name) {
+  return find_named(pod, "status",
+                    {"containerStatuses", "initContainerStatuses", "ephemeralContainerStatuses"}, name);
 }
 
 Result<ContainerChoice> choose_containers(const json::Value& pod, const std::string& wanted, bool all) {
@@ -72,7 +101,7 @@ Result<ContainerChoice> choose_containers(const json::Value& pod, const std::str
   if (!wanted.empty()) {
     if (exists(wanted)) return ContainerChoice{{wanted}, ""};
     return make_error(ErrorCode::kNotFound, "container " + wanted + " is not valid for pod " + pod_name +
-                                                " out of: " + join(names, ", "));
+                                                " out of: " + containers_in_words(pod));
   }
   const std::string annotated = pod.get_string_path({"metadata", "annotations", kDefaultContainer});
   if (!annotated.empty() && exists(annotated)) return ContainerChoice{{annotated}, ""};
@@ -81,7 +110,8 @@ Result<ContainerChoice> choose_containers(const json::Value& pod, const std::str
   const std::string first = containers.front().get_string("name");
   return ContainerChoice{
       {first},
-      names.size() > 1 ? "Defaulted container \"" + first + "\" out of: " + join(names, ", ") + "\n" : ""};
+      names.size() > 1 ? "Defaulted container \"" + first + "\" out of: " + containers_in_words(pod) + "\n"
+                       : ""};
 }
 
 }  // namespace coxswain::cli

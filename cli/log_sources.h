@@ -1,4 +1,4 @@
-// Chooses the pod of a workload and the containers of a pod for `coxctl logs`. Pure.
+// Chooses the pod of a workload and the containers of a pod for `coxctl logs`, `exec` and the like. Pure.
 #pragma once
 
 #include <string>
@@ -13,9 +13,14 @@ namespace coxswain::cli {
 // ("app=web,tier in (a,b)"). An object without a selector is an error.
 Result<std::string> pod_selector_of(const json::Value& object);
 
-// The pod whose log is most useful: a ready pod before others, and an older pod before a newer one. Null when
-// there is no pod.
-const json::Value* best_pod(const std::vector<json::Value>& pods);
+// Puts the most useful pod first: a ready pod before others, a pod that stays before one that is being
+// deleted, and an older pod before a newer one.
+void sort_best_first(std::vector<json::Value>& pods);
+bool pod_is_ready(const json::Value& pod);
+
+// The spec and the status of a container of any type. They are null if the pod has none.
+const json::Value& container_spec(const json::Value& pod, const std::string& name);
+const json::Value& container_status(const json::Value& pod, const std::string& name);
 
 struct ContainerChoice {
   std::vector<std::string> names;

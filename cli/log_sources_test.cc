@@ -36,10 +36,13 @@ TEST_CASE("the pod that runs and is ready comes first") {
       "spec":{"nodeName":"n"},"status":{"phase":")" +
                phase + R"(","conditions":[{"type":"Ready","status":")" + ready + R"("}]}})");
   };
-  const std::vector<json::Value> pods = {pod("a", "Pending", "False"), pod("b", "Running", "False"),
-                                         pod("d", "Running", "True"), pod("c", "Running", "True")};
-  CHECK(cli::best_pod(pods)->get_string_path({"metadata", "name"}) == "c");
-  CHECK(cli::best_pod({}) == nullptr);
+  std::vector<json::Value> pods = {pod("a", "Pending", "False"), pod("b", "Running", "False"),
+                                   pod("d", "Running", "True"), pod("c", "Running", "True")};
+  cli::sort_best_first(pods);
+  CHECK(pods[0].get_string_path({"metadata", "name"}) == "c");
+  pods[0]["metadata"].set("deletionTimestamp", "2026-01-02T00:00:00Z");
+  cli::sort_best_first(pods);
+  CHECK(pods[0].get_string_path({"metadata", "name"}) == "d");
 }
 
 TEST_CASE("containers of a pod") {
@@ -48,10 +51,10 @@ TEST_CASE("containers of a pod") {
   CHECK(cli::choose_containers(pod, "", true)->names == std::vector<std::string>{"i", "a", "b"});
   CHECK(cli::choose_containers(pod, "b", false)->names == std::vector<std::string>{"b"});
   CHECK(cli::choose_containers(pod, "x", false).error().message ==
-        "container x is not valid for pod p out of: i, a, b");
+        "container x is not valid for pod p out of: a, b, i (init)");
   const auto first = *cli::choose_containers(pod, "", false);
   CHECK(first.names == std::vector<std::string>{"a"});
-  CHECK(first.notice == "Defaulted container \"a\" out of: i, a, b\n");
+  CHECK(first.notice == "Defaulted container \"a\" out of: a, b, i (init)\n");
   pod["metadata"]["annotations"].set("kubectl.kubernetes.io/default-container", "b");
   CHECK(cli::choose_containers(pod, "", false)->names == std::vector<std::string>{"b"});
   CHECK_FALSE(cli::choose_containers(doc("{}"), "", false).ok());

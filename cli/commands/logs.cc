@@ -1,227 +1,219 @@
 #include <cstdio>
-#include <mutex>
+#include <limits>
 #include <thread>
 
-#include "cli/command.h"
-#include "cli/discovery.h"
+#include "cli/colour.h"
 #include "cli/log_sources.h"
+#include "cli/streams/arguments.h"
+#include "cli/streams/failure.h"
+#include "cli/streams/log_reader.h"
+#include "cli/streams/pod_search.h"
 #include "libs/client/core_kinds.h"
 #include "libs/common/base/strings.h"
-#include "libs/http/async_client.h"
 
 namespace coxswain::cli {
 namespace {
 
+using namespace streams;
+
+constexpr std::int64_t kTailNotGiven = std::numeric_limits<std::int64_t>::min();
+constexpr std::uint64_t kMostFixedLogs = 5;  // kubectl's default
+
 struct LogsOptions {
   std::vector<std::string> target;  // POD or TYPE/NAME, and the container if it is named there
-  std::string label_selector;
-  std::string container;
-  bool all_containers = false;
-  bool prefix = false;
-  bool follow = false;
-  bool previous = false;
-  bool timestamps = false;
-  std::int64_t tail = -1;
-  std::string since;
+  std::string label_selector, container, since, timeout = "20s";
+  std::string prefix, follow_pods;  // "true", "false", or "" if not given
+  bool all_containers = false, all_pods = false, ignore_errors = false;
+  std::uint64_t most_logs = 0;
+  LogQuery query = {.tail = kTailNotGiven};
 };
 
-// Each followed log keeps a connection open. kubectl has the same limit.
-constexpr std::size_t kMostFollowed = 5;
+Result<void> complete_logs_options(LogsOptions& o) {
+  if (o.target.empty() == o.label_selector.empty())
+    return refusal("name one pod or TYPE/NAME, or use -l SELECTOR");
+  if (o.target.size() > 2 || (o.target.size() == 2 && !o.container.empty()))
+    return refusal("name one pod or TYPE/NAME, and at most one container");
+  if (o.target.size() == 2) o.container = o.target[1];
+  if (o.all_containers && !o.container.empty())
+    return refusal("--all-containers=true should not be specified with container name " + o.container);
+  LogQuery& query = o.query;
+  if (query.tail == kTailNotGiven) query.tail = o.label_selector.empty() ? -1 : 10;
+  if (query.tail < -1) return refusal("--tail must be greater than or equal to -1");
+  if (query.limit_bytes < 0) return refusal("--limit-bytes must be greater than 0");
+  const auto since_ms = parse_duration_ms(o.since.empty() || o.since == "0" ? "0s" : o.since);
+  if (!since_ms) return refusal("--since must be a duration such as 30s, 5m or 2h");
+  query.since_seconds = (*since_ms + 999) / 1000;
+  if (std::int64_t ms = 0; !query.since_time.empty() && !parse_rfc3339(query.since_time, &ms))
+    return refusal("--since-time must be a time such as 2026-11-20T22:30:00Z");
+  if (!query.since_time.empty() && query.since_seconds > 0)
+    return refusal("at most one of `sinceTime` or `sinceSeconds` may be specified");
+  if (o.follow_pods == "true" && (query.previous || query.limit_bytes > 0))
+    return refusal("--follow-pods cannot be combined with --previous or --limit-bytes");
+  if (o.follow_pods == "true") query.follow = true;
+  return {};
+}
 
-// The log of one container.
-struct Source {
-  std::string pod;
-  std::string container;
-  std::string target;  // the path and the query of the request
-};
+// Scripts expect `logs -f` to end with its containers, and people expect that of a Job.
+bool follows_pods(const LogsOptions& o, const NamedObject& object) {
+  if (!o.follow_pods.empty()) return o.follow_pods == "true";
+  return o.query.follow && !o.query.previous && o.query.limit_bytes == 0 && stdout_is_terminal() &&
+         !object.is("Pod") && object.value.get_string("kind") != "Job";
+}
 
-Result<std::string> query_of(const LogsOptions& options) {
-  std::int64_t tail = options.tail;
-  if (tail < 0 && !options.label_selector.empty()) tail = 10;  // as in kubectl
-  std::string since;
-  if (!options.since.empty()) {
-    const auto ms = parse_duration_ms(options.since);
-    if (!ms || *ms <= 0)
-      return make_error(ErrorCode::kInvalidArgument, "--since must be a duration such as 30s, 5m or 2h");
-    since = std::to_string((*ms + 999) / 1000);
+Error follow_target(const Session& session, const LogsOptions& o, const NamedObject& object) {
+  FollowOptions follow{.ns = session.ns,
+                       .label_selector = o.label_selector,
+                       .container = o.container,
+                       .all_containers = o.all_containers,
+                       .prefix = o.prefix != "false",
+                       .query = o.query};
+  if (o.most_logs != 0) follow.most_logs = o.most_logs;
+  if (object.is("Pod")) {
+    follow.field_selector = "metadata.name=" + object.name();
+  } else if (o.label_selector.empty()) {
+    COX_ASSIGN_OR_RETURN(follow.label_selector, pod_selector_of(object.value));
   }
-  return client::make_query({{"follow", options.follow ? "true" : ""},
-                             {"previous", options.previous ? "true" : ""},
-                             {"timestamps", options.timestamps ? "true" : ""},
-                             {"tailLines", tail >= 0 ? std::to_string(tail) : ""},
-                             {"sinceSeconds", since}});
+  return follow_pods(session, follow);
 }
 
-// The functions find_pods... add what they find to `pods`. They print errors and return the exit code.
-int find_pods_by_labels(Session& session, const std::string& selector, std::vector<json::Value>& pods) {
-  client::ListOptions list;
-  list.label_selector = selector;
-  const auto listed = session.api->for_each(client::kPods, session.ns, list,
-                                            [&](json::Value pod) { pods.push_back(std::move(pod)); });
-  return listed.ok() ? 0 : fail(listed.error());
-}
-
-// Finds one pod of `deployment/web`, `service/web` and so on.
-int find_pod_of_workload(Session& session, const std::string& name, std::vector<json::Value>& pods) {
-  const auto discovery = Discovery::load(*session.api);
-  if (!discovery.ok()) return fail(discovery.error());
-  const auto targets = parse_targets(*discovery, session.ns, {name});
-  if (!targets.ok()) return fail(targets.error());
-  const ObjectReference& workload = targets->front();
-  auto object = session.api->get_json(workload.kind->info(), workload.ns, workload.name);
-  if (!object.ok()) return fail(object.error());
-  if (workload.kind->group.empty() && workload.kind->kind == "Pod") {
-    pods.push_back(*std::move(object));
-    return 0;
-  }
-  const auto selector = pod_selector_of(*object);
-  if (!selector.ok()) return fail(selector.error());
-  std::vector<json::Value> candidates;
-  if (const int code = find_pods_by_labels(session, *selector, candidates); code != 0) return code;
-  const json::Value* best = best_pod(candidates);
-  if (best == nullptr) return fail(make_error(ErrorCode::kNotFound, name + " has no pods yet"));
-  if (candidates.size() > 1) {
-    complain("Found " + std::to_string(candidates.size()) + " pods, using pod/" +
-             best->get_string_path({"metadata", "name"}) + "\n");
-  }
-  pods.push_back(*best);
-  return 0;
-}
-
-int find_pods(Session& session, const LogsOptions& options, std::vector<json::Value>& pods) {
-  if (!options.label_selector.empty()) return find_pods_by_labels(session, options.label_selector, pods);
-  const std::string& target = options.target[0];
-  if (target.find('/') != std::string::npos) return find_pod_of_workload(session, target, pods);
-  auto pod = session.api->get_json(client::kPods, session.ns, target);
-  if (!pod.ok()) return fail(pod.error());
-  pods.push_back(*std::move(pod));
-  return 0;
-}
-
-// Prints the log of one container. It prints whole lines if they get a prefix or if other logs are printed at
-// the same time. Otherwise it copies the bytes as they arrive.
-int copy_log(Session& session, const Source& source, const std::string& prefix, bool by_line,
-             std::mutex& printing) {
-  std::string pending;
-  const auto put_line = [&](std::string_view line) {
-    std::lock_guard lock(printing);
-    put(prefix);
-    put(line);
-    put("\n");
-    std::fflush(stdout);
-  };
-  const auto take = [&](std::string_view data) {
-    if (!by_line) {
-      put(data);
-      std::fflush(stdout);
-      return true;
-    }
-    pending += data;
-    std::size_t begin = 0;
-    for (std::size_t end; (end = pending.find('\n', begin)) != std::string::npos; begin = end + 1)
-      put_line(std::string_view(pending).substr(begin, end - begin));
-    pending.erase(0, begin);
-    return true;
-  };
-  http::ClientRequest request;
-  request.target = source.target;
-  request.headers.emplace_back("Accept", "*/*");
-  request.timeout_ms = 0;
-  const auto done = session.api->transport()->stream(
-      request, [](int, const http::Headers&) {}, take);
-  if (!pending.empty()) put_line(pending);
-  std::lock_guard lock(printing);
-  if (!done.ok()) return fail(done.error());
-  return done->status >= 200 && done->status < 300 ? 0 : fail(status_of(*done));
-}
-
-int copy_logs(Session& session, const std::vector<Source>& sources, const LogsOptions& options) {
-  std::mutex printing;
-  const auto copy = [&](const Source& source) {
-    const std::string prefix = options.prefix ? "[pod/" + source.pod + "/" + source.container + "] " : "";
-    return copy_log(session, source, prefix, options.prefix || sources.size() > 1, printing);
-  };
-  if (!options.follow || sources.size() < 2) {
-    int code = 0;
-    for (const Source& source : sources) code |= copy(source);
-    return code;
-  }
-  std::vector<int> codes(sources.size());
-  {
-    std::vector<std::jthread> following;
-    for (std::size_t i = 0; i < sources.size(); ++i)
-      following.emplace_back([&, i] { codes[i] = copy(sources[i]); });
-  }
-  int code = 0;
-  for (const int one : codes) code |= one;
-  return code;
-}
-
-int run_logs(const GlobalOptions& global, const LogsOptions& options) {
-  if (options.target.empty() == options.label_selector.empty())
-    return fail_usage("name one pod or TYPE/NAME, or use -l SELECTOR");
-  if (options.target.size() > 2 || (options.target.size() == 2 && !options.container.empty()))
-    return fail_usage("name one pod or TYPE/NAME, and at most one container");
-  const std::string container = options.target.size() == 2 ? options.target[1] : options.container;
-  if (options.all_containers && !container.empty())
-    return fail_usage("--all-containers cannot be combined with the name of a container");
-  const auto query = query_of(options);
-  if (!query.ok()) return fail_usage(query.error().message);
-  auto session = connect(global);
-  if (!session.ok()) return fail(session.error());
+Result<std::vector<json::Value>> pods_with_logs(const Session& session, const LogsOptions& o,
+                                                const NamedObject& object) {
+  COX_ASSIGN_OR_RETURN(const std::int64_t timeout_ms, parse_pod_timeout(o.timeout));
   std::vector<json::Value> pods;
-  if (const int code = find_pods(*session, options, pods); code != 0) return code;
-  if (pods.empty()) complain("No resources found in " + session->ns + " namespace.\n");
-  std::vector<Source> sources;
-  for (const json::Value& pod : pods) {
-    const std::string name = pod.get_string_path({"metadata", "name"});
-    const auto choice = choose_containers(pod, container, options.all_containers);
-    if (!choice.ok()) return fail(choice.error());
-    complain(choice->notice);
-    for (const std::string& one : choice->names) {
-      const std::string path = client::kPods.path(session->ns, name, "log") + *query;
-      sources.push_back({name, one, path + (query->empty() ? "?" : "&") + "container=" + url_encode(one)});
+  if (!o.label_selector.empty()) {
+    COX_RETURN_IF_ERROR(
+        or_error(session.api->for_each(client::kPods, session.ns, {.label_selector = o.label_selector},
+                                       [&](json::Value pod) { pods.push_back(std::move(pod)); })));
+    if (pods.empty()) complain("No resources found in " + session.ns + " namespace.\n");
+    return pods;
+  }
+  COX_ASSIGN_OR_RETURN(pods, pods_of(session, object, timeout_ms));
+  if (pods.size() > 1 && !o.all_pods) {
+    complain("Found " + std::to_string(pods.size()) + " pods, using pod/" +
+             pods[0].get_string_path({"metadata", "name"}) + "\n");
+    pods.resize(1);
+  }
+  return pods;
+}
+
+struct PrintedLog {
+  LogSource source;
+  std::string prefix;
+  json::Value waiting_pod;  // null unless the container has not started yet
+};
+
+// Prints whole lines if they get a prefix or if there are several logs. Otherwise it copies the bytes.
+int print_log(const Session& session, const LogsOptions& o, const PrintedLog& log, bool is_alone) {
+  LogLines lines;
+  const LogLines::OnLine on_line = [&](std::string_view line) { print_log_line(log.prefix, line); };
+  const auto take = [&](std::string_view bytes) {
+    if (is_alone && log.prefix.empty())
+      put(bytes);
+    else
+      lines.feed(bytes, on_line);
+    return std::fflush(stdout) == 0;
+  };
+  // If the container does not start in time, the server says why it has no log.
+  if (o.query.follow && !log.waiting_pod.is_null())
+    static_cast<void>(wait_for_start(session, log.waiting_pod, log.source.container, false,
+                                     parse_pod_timeout(o.timeout).value_or(1)));
+  const Result<void> outcome = read_log(session, log.source, o.query, take);
+  lines.finish(on_line);
+  if (outcome.ok()) return 0;
+  report(outcome.error());
+  return o.ignore_errors ? 0 : 1;
+}
+
+int print_logs(const Session& session, const LogsOptions& o, const std::vector<PrintedLog>& logs) {
+  std::vector<int> codes(logs.size());
+  std::vector<std::jthread> readers;
+  for (std::size_t i = 0; i < logs.size(); ++i) {
+    const auto print = [&, i] { codes[i] = print_log(session, o, logs[i], logs.size() == 1); };
+    if (o.query.follow)
+      readers.emplace_back(print);
+    else
+      print();
+  }
+  readers.clear();
+  return std::ranges::count(codes, 1) > 0 ? 1 : 0;
+}
+
+Result<int> run_logs(const GlobalOptions& global, LogsOptions o) {
+  COX_RETURN_IF_ERROR(complete_logs_options(o));
+  COX_ASSIGN_OR_RETURN(const Session session, connect(global));
+  COX_ASSIGN_OR_RETURN(const NamedObject object,
+                       o.target.empty() ? NamedObject() : get_named(session, o.target[0]));
+  if (follows_pods(o, object)) return follow_target(session, o, object);
+  COX_ASSIGN_OR_RETURN(const auto pods, pods_with_logs(session, o, object));
+  std::vector<PrintedLog> logs;
+  for (std::size_t i = 0; i < pods.size(); ++i) {
+    COX_ASSIGN_OR_RETURN(const ContainerChoice choice,
+                         choose_containers(pods[i], o.container, o.all_containers));
+    if (!o.all_pods) complain(choice.notice);
+    for (const std::string& container : choice.names) {
+      PrintedLog& log = logs.emplace_back();
+      log.source = {session.ns, pods[i].get_string_path({"metadata", "name"}), container};
+      if (o.prefix == "true" || o.all_pods) log.prefix = log_prefix(log.source, i);
+      if (pods[i].get_string_path({"status", "phase"}) == "Pending") log.waiting_pod = pods[i];
     }
   }
-  if (options.follow && sources.size() > kMostFollowed) {
-    return fail_usage("-f can follow " + std::to_string(kMostFollowed) +
-                      " containers at once, but this command selects " + std::to_string(sources.size()) +
-                      ": choose a narrower selector");
+  if (const std::uint64_t most = o.most_logs == 0 ? kMostFixedLogs : o.most_logs;
+      o.query.follow && logs.size() > most) {
+    return refusal("you are attempting to follow " + std::to_string(logs.size()) +
+                   " log streams, but maximum allowed concurrency is " + std::to_string(most) +
+                   ", use --max-log-requests to increase the limit");
   }
-  return copy_logs(*session, sources, options);
+  return print_logs(session, o, logs);
 }
 
 }  // namespace
 
 Command logs_command() {
   auto o = std::make_shared<LogsOptions>();
+  LogQuery& q = o->query;
+  const Rules yes_or_no = {.one_of = {"true", "false"}, .without_value = "true"};
   return {
       .name = "logs",
       .summary = "Show the logs of containers",
       .examples =
           "Examples:\n"
-          "  coxctl logs web-abc12 -f\n"
-          "  coxctl logs deployment/web --tail=20\n"
-          "  coxctl logs -l app=web --all-containers --prefix",
-      .arguments = {{"target",
-                     &o->target,
-                     "POD or TYPE/NAME, and the name of a container if there are several",
-                     {.offer = Offer::kPods}},
-                    {"-l,--selector", &o->label_selector, "Show the logs of all pods with these labels"},
-                    {"-c,--container", &o->container, "Container (default: the pod's first)"},
-                    {"--all-containers", &o->all_containers, "Show the logs of all containers of the pod"},
-                    {"--prefix", &o->prefix, "Put the names of the pod and the container before each line"},
-                    {"-f,--follow", &o->follow, "Keep running and show new lines"},
-                    {"-p,--previous", &o->previous,
-                     "Show the log from before the last restart of the container"},
-                    {"--timestamps", &o->timestamps, "Put the time before each line"},
-                    {"--tail", &o->tail, "Show only the last N lines (default: all lines; with -l, 10)"},
-                    {"--since", &o->since, "Show only lines that are newer than this: 30s, 5m, 2h"}},
-      .run = [o](const GlobalOptions& global) { return run_logs(global, *o); },
-      .kubectl_flags =
-          "--all-pods --ignore-errors --insecure-skip-tls-verify-backend --limit-bytes "
-          "--max-log-requests --pod-running-timeout --since-time",
-  };
+          "  coxctl logs web-abc12 --tail=20\n"
+          "  coxctl logs deployment/web -f\n"
+          "  coxctl logs -l app=web --all-containers --follow-pods | grep ERROR",
+      .arguments =
+          {{"target",
+            &o->target,
+            "POD or TYPE/NAME, and the name of a container if there are several",
+            {.offer = Offer::kPods}},
+           {"-l,--selector", &o->label_selector, "Show the logs of all pods with these labels"},
+           container_argument(o->container),
+           {"--all-containers", &o->all_containers, "Show the logs of all containers of the pod"},
+           {"--all-pods", &o->all_pods, "Show the logs of all pods of TYPE/NAME, with --prefix"},
+           {"--prefix", &o->prefix, "Put the names of the pod and the container before each line", yes_or_no},
+           {"-f,--follow", &q.follow, "Keep running and show new lines"},
+           {"--follow-pods", &o->follow_pods,
+            "Follow all pods, also new ones and restarted containers (default: with -f on a terminal, unless "
+            "the target is a pod or a Job)",
+            yes_or_no},
+           {"-p,--previous", &q.previous, "Show the log from before the last restart of the container"},
+           {"--timestamps", &q.timestamps, "Put the time before each line"},
+           {"--tail", &q.tail, "Show only the last N lines (default: all lines; with -l, 10)"},
+           {"--since", &o->since, "Show only lines that are newer than this: 30s, 5m, 2h"},
+           {"--since-time", &q.since_time, "Show only lines from this time on: 2026-11-20T22:30:00Z"},
+           {"--limit-bytes", &q.limit_bytes, "Show at most N bytes of each log"},
+           {"--ignore-errors", &o->ignore_errors, "Exit with 0 even if a log cannot be read"},
+           {"--max-log-requests",
+            &o->most_logs,
+            "Follow at most N logs at once (default: 5; with --follow-pods, 50)",
+            {.positive = true}},
+           {"--insecure-skip-tls-verify-backend", &q.skip_backend_check,
+            "Ask the api-server not to verify the kubelet's certificate"},
+           pod_timeout_argument(o->timeout),
+           colour_argument()},
+      .run = [o](const GlobalOptions& global) {
+        const Result<int> code = run_logs(global, *o);
+        return code.ok() ? *code : report(code.error());
+      }};
 }
 
 }  // namespace coxswain::cli

@@ -11,7 +11,7 @@ add_test(NAME e2e_containerd COMMAND ${run} --runtime containerd ${of_runtime})
 add_test(NAME e2e_containerd_rest COMMAND ${run} --runtime containerd --all-except ${of_runtime})
 add_test(NAME e2e_containerd_hidden COMMAND ${run} --runtime hidden g_any_runtime g_exec g_metrics)
 set(new_kubectl ${PROJECT_SOURCE_DIR}/tests/with-newer COXSWAIN_KUBECTL kubectl ${PROJECT_BINARY_DIR}/newer)
-add_test(NAME e2e_new_kubectl COMMAND ${new_kubectl} ${run} f19_jobs g_coxctl g_exec g_metrics g_kubectl)
+add_test(NAME e2e_new_kubectl COMMAND ${new_kubectl} ${run} f19_jobs g_coxctl g_coxctl_streams g_exec g_metrics g_kubectl)
 # CI always runs this short test of what `e2e` leaves out: containerd, and the WebSockets and commands of a current kubectl.
 add_test(NAME e2e_containerd_short COMMAND ${new_kubectl} ${run} --runtime containerd g_exec g_metrics g_claims g_policies)
 set_tests_properties(e2e_containerd_short PROPERTIES LABELS e2e SKIP_RETURN_CODE 77 TIMEOUT 600)
