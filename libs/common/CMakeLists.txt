@@ -1,6 +1,6 @@
 coxswain_library(base SRCS base/address_group.cc base/base.cc base/clock.cc base/crash.cc base/descriptors.cc base/ipv4.cc base/own_addresses.cc base/passed_sockets.cc base/run_program.cc base/signals.cc base/sleep.cc base/strings.cc base/text_map.cc base/version.cc)
 set_source_files_properties(base/version.cc PROPERTIES COMPILE_DEFINITIONS COXSWAIN_VERSION="v${PROJECT_VERSION}")
-coxswain_library(json SRCS json/identity.cc json/json.cc json/compact_text.cc json/compact_writer.cc json/members.cc json/object.cc json/projection.cc json/string_list.cc DEPS cox_base)
+coxswain_library(json SRCS json/identity.cc json/json.cc json/compact_text.cc json/compact_writer.cc json/members.cc json/object.cc json/projection.cc json/series_projection.cc json/string_list.cc DEPS cox_base)
 coxswain_folder(flags flags DEPS cox_base TEST flags_test)
 coxswain_library(metrics SRCS metrics/metrics.cc)
 coxswain_library(log SRCS log/log.cc log/contain.cc DEPS cox_base PRIVATE_DEPS fmt::fmt)
@@ -18,7 +18,7 @@ coxswain_test(memory_test SRCS memory/memory_test.cc DEPS cox_memory)
 coxswain_library(files SRCS files/control_groups.cc files/descriptor.cc files/disk_use.cc files/mounts.cc files/owner.cc files/remove_tree.cc files/whole_file.cc DEPS cox_base)
 coxswain_test(files_test SRCS files/files_test.cc DEPS cox_files)
 
-coxswain_test(common_test SRCS base/base_test.cc base/crash_test.cc base/own_addresses_test.cc base/passed_sockets_test.cc json/compact_text_test.cc json/json_test.cc json/projection_test.cc metrics/metrics_test.cc threads/byte_queue_test.cc threads/lanes_test.cc threads/stream_threads_test.cc
+coxswain_test(common_test SRCS base/base_test.cc base/crash_test.cc base/own_addresses_test.cc base/passed_sockets_test.cc json/compact_text_test.cc json/json_test.cc json/projection_test.cc json/series_projection_test.cc metrics/metrics_test.cc threads/byte_queue_test.cc threads/lanes_test.cc threads/stream_threads_test.cc
               DEPS cox_base cox_json cox_metrics cox_threads)
 
 add_subdirectory(pki)
