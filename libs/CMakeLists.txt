@@ -1,4 +1,4 @@
-foreach(dir IN ITEMS common grpc netfilter api store http registry daemon client controllers)
+foreach(dir IN ITEMS common grpc netfilter api scheduling why store http registry daemon client controllers)
   if(EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/${dir}/CMakeLists.txt)
     add_subdirectory(${dir})
   endif()

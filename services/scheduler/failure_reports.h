@@ -11,7 +11,7 @@
 
 #include "libs/common/base/text_map.h"
 #include "libs/common/base/turns.h"
-#include "services/scheduler/model.h"
+#include "libs/scheduling/model.h"
 
 namespace coxswain::scheduler {
 

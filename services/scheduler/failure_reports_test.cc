@@ -2,7 +2,7 @@
 
 #include <catch2/catch.hpp>
 
-#include "services/scheduler/test_objects.h"
+#include "libs/scheduling/test_objects.h"
 
 using namespace coxswain::scheduler;
 

@@ -19,8 +19,8 @@
 
 #include "libs/common/base/clock.h"
 #include "libs/common/base/text_map.h"
-#include "services/scheduler/cluster.h"
-#include "services/scheduler/cycle.h"
+#include "libs/scheduling/cluster.h"
+#include "libs/scheduling/cycle.h"
 #include "services/scheduler/queue.h"
 
 namespace coxswain::scheduler {

@@ -8,9 +8,9 @@
 
 #include <catch2/catch.hpp>
 
+#include "libs/scheduling/test_objects.h"
 #include "services/scheduler/framework.h"
 #include "services/scheduler/test_framework.h"
-#include "services/scheduler/test_objects.h"
 
 namespace coxswain::scheduler::framework_testing {
 

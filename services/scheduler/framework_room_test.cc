@@ -3,8 +3,8 @@
 
 #include <catch2/catch.hpp>
 
+#include "libs/scheduling/test_objects.h"
 #include "services/scheduler/test_framework.h"
-#include "services/scheduler/test_objects.h"
 
 namespace coxswain::scheduler::framework_testing {
 

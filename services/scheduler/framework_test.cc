@@ -1,8 +1,8 @@
 // Tests a pod's path from the queue to its node: reserve, permit, pre_bind and bind.
 #include <catch2/catch.hpp>
 
+#include "libs/scheduling/test_objects.h"
 #include "services/scheduler/test_framework.h"
-#include "services/scheduler/test_objects.h"
 
 namespace coxswain::scheduler::framework_testing {
 

@@ -14,9 +14,9 @@
 #include <vector>
 
 #include "libs/common/base/text_map.h"
+#include "libs/scheduling/plugin.h"
 #include "services/scheduler/active_pods.h"
 #include "services/scheduler/awaited_changes.h"
-#include "services/scheduler/plugin.h"
 
 namespace coxswain::scheduler {
 

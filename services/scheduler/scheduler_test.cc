@@ -2,9 +2,9 @@
 #include <catch2/catch.hpp>
 
 #include "libs/common/base/clock.h"
-#include "services/scheduler/cycle.h"
+#include "libs/scheduling/cycle.h"
+#include "libs/scheduling/test_objects.h"
 #include "services/scheduler/queue.h"
-#include "services/scheduler/test_objects.h"
 
 using namespace coxswain;
 using namespace coxswain::scheduler;

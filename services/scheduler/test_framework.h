@@ -4,8 +4,8 @@
 #include <deque>
 #include <string>
 
+#include "libs/scheduling/test_objects.h"
 #include "services/scheduler/framework.h"
-#include "services/scheduler/test_objects.h"
 
 namespace coxswain::scheduler::framework_testing {
 

@@ -11,8 +11,8 @@
 #include "libs/registry/documents/stored_object.h"
 #include "libs/registry/documents/table.h"
 #include "libs/registry/kinds/kinds.h"
+#include "libs/scheduling/model.h"
 #include "services/dns/names.h"
-#include "services/scheduler/model.h"
 #include "tests/cost/counters.h"
 #include "tests/cost/requests.h"
 

@@ -1,7 +1,7 @@
 // Measures the cost of objects in the daemons that read them, and the cost of scheduling pods.
 #include "api/types/apps_v1.h"
+#include "libs/scheduling/test_objects.h"
 #include "services/kubelet/core/env.h"
-#include "services/scheduler/test_objects.h"
 #include "tests/cost/requests.h"
 
 namespace coxswain::cost {

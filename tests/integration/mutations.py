@@ -21,7 +21,7 @@ METADATA = ("labels", "annotations", "finalizers")
 def words_of_the_daemons():
     """Returns the names of labels and annotations, and words such as `Ready`, that have a meaning for the daemons."""
     root = pathlib.Path(__file__).resolve().parents[2]
-    folders = ("services/controller-manager", "services/scheduler", "libs/controllers", "libs/api/rules")
+    folders = ("services/controller-manager", "services/scheduler", "libs/scheduling", "libs/controllers", "libs/api/rules")
     text = "".join(path.read_text() for folder in folders for path in (root / folder).rglob("*.[ch]*") if "test" not in path.name)
     keys = re.findall(r'"([a-z0-9.-]+\.io/[\w.-]+|[a-z-]+-hash)"', text)
     return sorted(set(keys)), sorted(set(re.findall(r'[=!]= "([A-Z]\w+)"', text)))
