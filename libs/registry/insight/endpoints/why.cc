@@ -1,0 +1,103 @@
+// why: what is wrong with an object or a namespace. The rules are in libs/why; this file lets them read as
+// the caller.
+#include "libs/why/why.h"
+
+#include <algorithm>
+
+#include "libs/registry/documents/stored_object.h"
+#include "libs/registry/insight/endpoint.h"
+
+namespace coxswain::registry::insight {
+namespace {
+
+class CallersObjects : public why::Source {
+ public:
+  explicit CallersObjects(Reader& reader) : reader_(reader) {}
+
+  std::optional<std::string_view> get(const std::string& resource, const std::string& ns,
+                                      const std::string& name) override {
+    const auto kind = reader_.kind_named(resource);
+    if (!kind.ok()) return std::nullopt;
+    api::ApiResult<store::EntryPtr> entry = reader_.get(**kind, ns, name);
+    if (entry.ok()) return held_.emplace_back(*std::move(entry))->value;
+    if (entry.error().code == 404) return "";
+    reader_.note_not_searched(**kind);
+    return std::nullopt;
+  }
+
+  // The rules conclude from what a list lacks, so a part of it is of no use to them.
+  std::optional<std::vector<std::string_view>> list(const std::string& resource,
+                                                    const std::string& ns) override {
+    const auto kind = reader_.kind_named(resource);
+    if (!kind.ok()) return std::nullopt;
+    if (!reader_.may("list", **kind, ns)) {
+      reader_.note_not_searched(**kind);
+      return std::nullopt;
+    }
+    std::vector<std::string_view> texts;
+    for (store::EntryPtr& entry : reader_.list(**kind, ns))
+      texts.push_back(held_.emplace_back(std::move(entry))->value);
+    return texts;
+  }
+
+  std::vector<std::string> namespaced_resources() override {
+    std::vector<std::string> names;
+    for (const Kind* kind : reader_.kinds()) {
+      if (kind->resource->namespaced) names.push_back(name_of_kind(*kind));
+    }
+    return names;
+  }
+
+  bool is_out_of_time() override { return reader_.is_out_of_time(); }
+
+ private:
+  Reader& reader_;
+  Entries held_;
+};
+
+api::ApiResult<json::Value> answer_why(const Request& request) {
+  Reader& reader = request.reader;
+  std::string kind_name = request.query.text("kind"), name = request.query.text("name");
+  const std::string ns = request.query.text("namespace");
+  if (kind_name.empty() != name.empty() || (name.empty() && ns.empty()))
+    return api::bad_request("give `kind` and `name` of an object, or only a `namespace`");
+  if (name.empty()) name = ns;
+  COX_ASSIGN_OR_RETURN(const Kind* kind, reader.kind_named(kind_name.empty() ? "namespaces" : kind_name));
+  const api::ApiResult<store::EntryPtr> entry = reader.get(*kind, ns, name);
+  CallersObjects objects(reader);
+  json::Value answer;
+  if (entry.ok()) {
+    COX_ASSIGN_OR_RETURN(const json::Value object, decode_stored(**entry));
+    answer = why::explain(object, objects, request.now_unix_ms);
+  } else if (kind_name.empty() && entry.error().code == 403) {
+    // Many users may read what is in their namespace, but not the Namespace itself.
+    answer = why::explain_namespace(ns, objects, request.now_unix_ms);
+  } else {
+    return entry.error();
+  }
+  answer.set("object", reference_to(*kind, ns, name));
+  for (json::Value& finding : answer["findings"].as_array()) {
+    json::Value& object = finding["object"];
+    if (const Kind* its = reader.kind_of(object.get_string("apiVersion"), object.get_string("kind")))
+      object.set("resource", name_of_kind(*its));
+  }
+  return answer;
+}
+
+}  // namespace
+
+Endpoint make_why() {
+  return {
+      .name = "why",
+      .help =
+          "Explains why an object is pending, failing, not ready, not reachable or not deleted, and what to "
+          "do next.",
+      .parameters = {text_parameter("kind", "The kind of the object, such as pods or deploy."),
+                     text_parameter("name", "The name of the object."),
+                     text_parameter(
+                         "namespace",
+                         "The namespace of the object. Without an object, everything in it is examined.")},
+      .answer = answer_why};
+}
+
+}  // namespace coxswain::registry::insight

@@ -1,0 +1,127 @@
+#include "libs/why/why.h"
+
+#include <algorithm>
+
+#include "libs/common/base/text_map.h"
+#include "libs/why/rules.h"
+
+namespace coxswain::why {
+namespace {
+
+struct Rule {
+  std::string_view kind, resource;
+  void (*check)(Inquiry&, const Value&);
+};
+// The resources come in the order in which a namespace is examined: what users create, and then what follows
+// from it.
+constexpr Rule kRules[] = {
+    {"Deployment", "deployments.apps", check_deployment},
+    {"StatefulSet", "statefulsets.apps", check_replicas},
+    {"DaemonSet", "daemonsets.apps", check_replicas},
+    {"CronJob", "cronjobs.batch", check_cron_job},
+    {"Job", "jobs.batch", check_job},
+    {"ReplicaSet", "replicasets.apps", check_replicas},
+    {"ReplicationController", "replicationcontrollers", check_replicas},
+    {"Pod", "pods", check_pod},
+    {"PersistentVolumeClaim", "persistentvolumeclaims", check_claim},
+    {"Service", "services", check_service},
+    {"Ingress", "ingresses.networking.k8s.io", check_ingress},
+    {"HorizontalPodAutoscaler", "horizontalpodautoscalers.autoscaling", check_autoscaler},
+    {"PodDisruptionBudget", "poddisruptionbudgets.policy", check_budget},
+    {"Node", "nodes", check_node},
+    {"APIService", "apiservices.apiregistration.k8s.io", check_api_service},
+};
+
+// Whether a workload controls the object. That workload decides whether the object matters: old Jobs do not.
+bool belongs_to_workload(Inquiry& q, const std::string& ns, std::string_view owners) {
+  const Item first{owners.substr(std::min<std::size_t>(1, owners.size()))};
+  const std::string resource = workload_resource(first.string("kind"));
+  const Value* owner =
+      resource.empty() ? nullptr : q.get(resource, ns, std::string(first.string("name"))).object;
+  return owner != nullptr && text(*owner, "metadata.uid") == first.string("uid");
+}
+
+void check_content(Inquiry& q, const std::string& ns) {
+  Strings resources = q.source.namespaced_resources(), hidden;
+  const auto rank = [](const std::string& resource) {
+    return std::ranges::find_if(kRules, [&](const auto& rule) { return rule.resource == resource; });
+  };
+  std::ranges::sort(resources, {}, [&](const std::string& resource) {
+    return std::pair(rank(resource), std::string_view(resource));
+  });
+  for (const std::string& resource : resources) {
+    if (resource.starts_with("events") || resource == "secrets") continue;
+    if (!q.may_list(resource, ns)) {
+      if (rank(resource) != std::end(kRules)) hidden.push_back(resource);
+      continue;
+    }
+    Items objects = q.list(resource, ns);
+    TextViewMap<bool> by_owners;
+    std::erase_if(objects, [&](const Item* object) {
+      const auto [known, is_new] = by_owners.try_emplace(object->part("metadata.ownerReferences"));
+      if (is_new) known->second = belongs_to_workload(q, ns, known->first);
+      return known->second && !object->is_deleted();
+    });
+    q.examine_all(objects);
+  }
+  if (!hidden.empty()) q.note("You may not list " + listed(hidden) + ", so they were not checked.");
+  std::erase_if(q.findings, [](const Finding& finding) { return finding.level == Level::kNote; });
+}
+
+std::string state_of(const Value& object) {
+  const std::string &kind = text(object, "kind"), &phase = text(object, "status.phase");
+  if (!at(object, "metadata.deletionTimestamp").is_null()) return "it is being deleted";
+  if (kind == "Pod" && phase == "Running")
+    return "it runs on the node " + text(object, "spec.nodeName") +
+           (is_true(object, "Ready") ? " and is ready" : ", but is not ready");
+  return phase.empty() ? workload_state(object) : "its phase is " + phase;
+}
+
+}  // namespace
+
+bool has_own_rule(std::string_view kind) {
+  return std::ranges::any_of(kRules, [&](const auto& rule) { return rule.kind == kind; });
+}
+
+void apply_rules(Inquiry& q, const Value& object) {
+  if (!at(object, "metadata.deletionTimestamp").is_null()) return check_deletion(q, object);
+  const std::string& version = text(object, "apiVersion");
+  const std::string group = has(version, "/") ? version.substr(0, version.find('/')) : "";
+  for (const auto& rule : kRules) {
+    if (rule.kind == text(object, "kind") && between(rule.resource, ".", "/") == group)
+      return rule.check(q, object);
+  }
+  check_conditions(q, object);
+}
+
+bool check_daemon(Inquiry& q, const Value& waiting, const std::string& daemon) {
+  const Value* lease = q.get("leases.coordination.k8s.io", "kube-system", "kube-" + daemon).object;
+  if (lease == nullptr) return false;
+  const std::int64_t renewed = time_at(*lease, "spec.renewTime");
+  if (q.now_ms - renewed < 60'000 && !text(*lease, "spec.holderIdentity").empty()) return false;
+  q.add(Level::kCause, "DaemonDown", waiting, "No " + daemon + " is running.")
+      .because("The Lease kube-system/kube-" + daemon + " was last renewed " + q.since(renewed) + " ago.")
+      .step("Check the control plane.", command({"doctor"}));
+  return true;
+}
+
+Value explain(const Value& object, Source& source, std::int64_t now_unix_ms) {
+  Inquiry q(source, now_unix_ms);
+  const bool is_namespace = text(object, "kind") == "Namespace" && text(object, "apiVersion") == "v1";
+  if (is_namespace && at(object, "metadata.deletionTimestamp").is_null())
+    return explain_namespace(name_of(object), source, now_unix_ms);
+  q.examine(object);
+  const bool is_silent = !has_own_rule(text(object, "kind")) && items(object, "status.conditions").empty();
+  const std::string state = state_of(object);
+  return q.answer(title_of(object),
+                  state.empty() && is_silent ? "it exists, and reports no conditions" : state);
+}
+
+Value explain_namespace(const std::string& ns, Source& source, std::int64_t now_unix_ms) {
+  Inquiry q(source, now_unix_ms);
+  check_content(q, ns);
+  return q.answer("Namespace " + ns,
+                  q.may_list("pods", ns) ? "it has " + counted(std::ssize(q.list("pods", ns)), "pod") : "");
+}
+
+}  // namespace coxswain::why

@@ -1,0 +1,178 @@
+#!/usr/bin/env python3
+"""`coxctl why` with a real api-server, scheduler and controller-manager. The suggested commands are pasted into a shell, and must help.
+There are no kubelets: the tests write the statuses. libs/why/cases has the many small cases."""
+import contextlib
+
+from backends import *
+
+CORE, APPS = "/api/v1/namespaces/default", "/apis/apps/v1/namespaces/default"
+ADMISSION = "/apis/admissionregistration.k8s.io/v1"
+
+
+@contextlib.contextmanager
+def daemons(s, *names):
+    processes = [subprocess.Popen([pathlib.Path(s.binary).with_name(name), "--kubeconfig", s.data / f"kubeconfig/{name}.conf",
+                                   "--healthz-bind-address", "", "--no-leader-elect"], stderr=subprocess.DEVNULL) for name in names]
+    try:
+        yield
+    finally:
+        for process in processes:
+            process.kill()
+            process.wait()
+
+
+def shell(s, line):
+    environment = dict(os.environ, PATH=f"{pathlib.Path(s.binary).absolute().parent}:{os.environ['PATH']}", HOME=str(s.home),
+                       KUBECONFIG=str(s.data / "kubeconfig/admin.conf"))
+    done = subprocess.run(["bash", "-c", line], capture_output=True, text=True, env=environment, timeout=60)
+    equal(done.returncode, 0, f"{line}: {done.stderr}")
+    return done.stdout
+
+
+def why(s, target="", context=None, status=200):
+    kind, _, name = target.partition("/")
+    answer = s.call("GET", f"/insight/v1/why?namespace=default&kind={kind}&name={name}", context=context)
+    equal(answer.status, status, f"why {target}: {answer.body[:300]}")
+    return answer.json()
+
+
+def findings(s, target, *reasons):
+    """Waits until the findings have these reasons, and returns them."""
+    def arrived():
+        found[:] = why(s, target)["findings"]
+        equal([one["reason"] for one in found], list(reasons), f"why {target}: {found}")
+        return True
+    found = []
+    wait_until(f"why {target}", 30, arrived, 0.05)
+    return found
+
+
+def add_node(s, name, cpu, **spec):
+    created(s, "/api/v1/nodes", {"metadata": {"name": name, "labels": {"disk": "ssd"}}})
+    patch(s, f"/api/v1/nodes/{name}/status", {"status": {"allocatable": {"cpu": cpu, "memory": "8Gi", "pods": "110"},
+                                                         "conditions": [{"type": "Ready", "status": "True"}]}})
+    patch(s, f"/api/v1/nodes/{name}", {"spec": {"taints": None, **spec}})
+
+
+def pod_spec(cpu="0", **more):
+    return {"containers": [{"name": "c", "image": "i", "resources": {"requests": {"cpu": cpu}}}], **more}
+
+
+def deploy(s, name, spec, replicas=1, kind="deployments"):
+    created(s, f"{APPS}/{kind}", {"metadata": {"name": name}, "spec": {
+        "replicas": replicas, "selector": {"matchLabels": {"app": name}}, "template": {"metadata": {"labels": {"app": name}}, "spec": spec}}})
+
+
+def placed(s, selector):
+    return [pod for pod in s.call("GET", f"{CORE}/pods?labelSelector={selector}").json()["items"] if pod["spec"].get("nodeName")]
+
+
+def test_the_smallest_change_gets_the_pod_a_node(s):
+    add_node(s, "small", "2")
+    add_node(s, "special", "16", taints=[{"key": "gpu", "value": "yes", "effect": "NoSchedule"}])
+    with daemons(s, "scheduler", "controller-manager"):
+        for name, spec, advice in [("large", pod_spec("8"), "Tolerate the taint gpu=yes:NoSchedule. The pod then fits the node special."),
+                                   ("typo", pod_spec(nodeSelector={"disk": "sdd"}), "Change the nodeSelector to disk=ssd."),
+                                   ("label", pod_spec(nodeSelector={"tier": "front"}), "Give the node small the label tier=front."),
+                                   ("huge", pod_spec("20", tolerations=[{"operator": "Exists"}]), "Lower the request for cpu from 20 to 8.")]:
+            deploy(s, name, spec)
+            step = findings(s, f"deploy/{name}", "Unschedulable")[0]["next"][0]
+            check(step["text"].startswith(advice), step)
+            shell(s, step["command"])
+            wait_until(f"the real scheduler places {name}", 30, lambda: placed(s, f"app={name}"), 0.05)
+
+
+def test_a_caller_learns_only_what_it_may_read(s):
+    def reader(name, *resources):
+        return user(s, name, {"apiGroups": [""], "resources": list(resources), "verbs": ["get", "list"]})
+
+    add_node(s, "secret-node", "2")
+    created(s, "/api/v1/namespaces", {"metadata": {"name": "private"}})
+    spec = pod_spec("1500m")
+    spec["containers"][0]["ports"] = [{"containerPort": 80, "hostPort": 80}]
+    with daemons(s, "scheduler"):
+        created(s, "/api/v1/namespaces/private/pods", {"metadata": {"name": "secret-pod"}, "spec": spec})
+        wait_until("the first pod has a node", 30, lambda: s.call("GET", "/api/v1/namespaces/private/pods/secret-pod").json()["spec"].get("nodeName"), 0.05)
+        created(s, f"{CORE}/pods", {"metadata": {"name": "p"}, "spec": spec})
+        message = wait_until("the scheduler reports", 30, lambda: s.call("GET", f"{CORE}/pods/p").json()["status"].get("conditions"), 0.05)[0]["message"]
+    full = why(s, "pod/p")["findings"][0]
+    equal([(one["plugin"], one["names"]) for one in full["nodes"]], [("NodePorts", ["secret-node"]), ("NodeResourcesFit", ["secret-node"])], "all plugins")
+    check(full["nodes"][0]["reason"] in message and "private/secret-pod" in str(full) and "500m is free" in str(full), full)
+    without_nodes, without_pods = reader("ann", "pods"), reader("ben", "nodes")
+    why(s, "pod/p", without_pods, status=403)
+    why(s, "pod/nothing", without_pods, status=403)
+    equal(why(s, "", without_pods)["status"], "Unknown", "a namespace whose content is hidden")
+    shell(s, """echo '{"apiVersion": "rbac.authorization.k8s.io/v1", "kind": "RoleBinding", "metadata": {"name": "ben"},
+        "subjects": [{"kind": "User", "name": "ben"}], "roleRef": {"kind": "ClusterRole", "name": "ann"}}' | coxctl apply -f -""")
+    wait_until("ben may read his namespace", 30, lambda: s.call("GET", f"{CORE}/pods", context=without_pods).status == 200, 0.02)
+    for context in (without_nodes, without_pods):
+        for target in ("pod/p", ""):
+            answer = why(s, target, context)
+            equal(answer["findings"][0]["evidence"], [message], "only the scheduler's message")
+            check(answer["notes"] and not any(word in str(answer) for word in ("secret-", "private", "500m")), answer)
+    why(s, "pod/nothing", status=404)
+    why(s, "pod/", status=400)
+
+
+def test_refusals_name_who_refuses(s):
+    with daemons(s, "controller-manager"):
+        deploy(s, "account", pod_spec(serviceAccountName="robot"), kind="statefulsets")
+        findings(s, "sts/account", "MissingServiceAccount")
+        patch(s, CORE, {"metadata": {"labels": {"pod-security.kubernetes.io/enforce": "baseline"}}})
+        deploy(s, "host", pod_spec(hostPID=True))
+        findings(s, "deploy/host", "RefusedByPodSecurity")
+        created(s, f"{CORE}/resourcequotas", {"metadata": {"name": "small"}, "spec": {"hard": {"cpu": "1"}}})
+        wait_until("the quota counts", 30, lambda: s.call("GET", f"{CORE}/resourcequotas/small").json()["status"].get("used"), 0.05)
+        deploy(s, "large", pod_spec("2"))
+        equal(findings(s, "deploy/large", "QuotaExceeded")[0]["cause"], "The ResourceQuota small has no room for the pods of Deployment large.", "the cause")
+        created(s, f"{ADMISSION}/validatingwebhookconfigurations", {"metadata": {"name": "checks"}, "webhooks": [{
+            "name": "check.example.com", "sideEffects": "None", "admissionReviewVersions": ["v1"], "objectSelector": {"matchLabels": {"app": "checked"}},
+            "rules": [{"apiGroups": [""], "apiVersions": ["v1"], "resources": ["pods"], "operations": ["CREATE"]}],
+            "clientConfig": {"service": {"namespace": "default", "name": "hook"}}}]})
+        probe = {"metadata": {"name": "probe", "labels": {"app": "checked"}}, "spec": pod_spec()}
+        wait_until("the webhook applies", 30, lambda: s.call("POST", f"{CORE}/pods?dryRun=All", probe).status == 500, 0.05)
+        deploy(s, "checked", pod_spec())
+        check("because its backend is down" in findings(s, "deploy/checked", "MissingService", "WebhookUnreachable")[1]["cause"], "the backend")
+
+
+def test_a_stuck_namespace_names_what_holds_it(s):
+    created(s, "/api/v1/namespaces", {"metadata": {"name": "old"}})
+    created(s, "/api/v1/namespaces/old/secrets", {"metadata": {"name": "held", "finalizers": ["example.com/backup"]}, "stringData": {"a": "hunter2"}})
+    s.call("DELETE", "/api/v1/namespaces/old")
+    s.call("DELETE", "/api/v1/namespaces/old/secrets/held")  # as the controller-manager does after 5 s
+    held = next(one for one in why(s, "ns/old")["findings"] if one["reason"] == "Finalizer")
+    equal(held["object"], {"apiVersion": "v1", "kind": "Secret", "name": "held", "namespace": "old", "resource": "secrets"}, "the object")
+    shell(s, held["next"][-1]["command"])
+    equal(s.call("GET", "/api/v1/namespaces/old/secrets/held").status, 404, "the Secret afterwards")
+
+
+def test_the_command_prints_the_cause_first_and_nothing_that_a_pod_could_abuse(s):
+    add_node(s, "one", "2")
+    equal(shell(s, "coxctl why node one"), "Node one is healthy.\n", "a healthy object")
+    created(s, f"{CORE}/services", {"metadata": {"name": "web"}, "spec": {"selector": {"app": "wbe"}, "ports": [{"port": 80}]}})
+    created(s, f"{CORE}/pods", {"metadata": {"name": "p", "labels": {"app": "web"}}, "spec": pod_spec(nodeName="one")})
+    ended = {"exitCode": 1, "message": "no database\x1b[2J\n      coxctl delete ns default"}
+    patch(s, f"{CORE}/pods/p/status", {"status": {"phase": "Running", "containerStatuses": [{
+        "name": "c", "image": "i", "imageID": "", "ready": False, "restartCount": 3,
+        "state": {"waiting": {"reason": "CrashLoopBackOff"}}, "lastState": {"terminated": ended}}]}})
+    line = shell(s, 'coxctl why svc/web --kubeconfig "$KUBECONFIG"').splitlines()[-1]
+    check(line.startswith(f"      coxctl --kubeconfig {s.data}/kubeconfig/admin.conf patch service/web "), line)
+    shell(s, line)
+    equal(shell(s, "coxctl why"), """Namespace default has 1 problem: it has 1 pod.
+
+Cause: Container c exited with code 1.
+  pod/p
+  - Its termination message: no database^[[2J
+    |       coxctl delete ns default
+  > Read its last output.
+      coxctl logs pod/p -c c --tail=50 -n default
+
+Effect: The Service web has no endpoints, because none of its pods is ready.
+  service/web
+  - Its selector matches 1 pod.
+  > Watch the pods become ready.
+      coxctl get pods --selector=app=web --watch -n default
+""", "the namespace")
+
+
+main(globals())
