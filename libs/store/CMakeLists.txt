@@ -55,6 +55,8 @@ coxswain_library(store_remains SRCS backup/gap_replay.cc backup/state_remains.cc
 coxswain_library(store_restore SRCS backup/force_alone.cc backup/rescue.cc backup/restore.cc backup/stopped_store.cc
   DEPS cox_store cox_store_backup cox_store_remains PRIVATE_DEPS cox_files)
 
+add_subdirectory(archive)
+
 # Shared by the tests: the model store, the disk with fault injection, and the list of stores.
 coxswain_library(store_faults SRCS env/fault_env.cc DEPS cox_base)
 coxswain_library(store_testing
