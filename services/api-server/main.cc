@@ -116,6 +116,21 @@ void add_audit_options(coxswain::CommandLine& line, coxswain::apiserver::AuditOp
                   "Kubeconfig of a server that also gets the audit events");
 }
 
+void add_history_options(coxswain::CommandLine& line, coxswain::apiserver::ServerOptions& options) {
+  line.add_option("--history-retention-seconds", options.compaction_interval_s,
+                  "How long lists and watches can use old revisions. They are compacted earlier if they use "
+                  "more than 1/16 of the disk")
+      .capture_default_str();
+  line.add_option("--history-max-hours", options.history_max_hours,
+                  "How long changes are kept for `coxctl history`; 0 turns that off, and deletes them")
+      .range(0, 87'600)
+      .capture_default_str();
+  line.add_option("--history-max-mib", options.history_max_mib,
+                  "Disk space for these changes, in the folder history of --data-dir; 0 turns them off, too")
+      .range(0, 16'384)
+      .capture_default_str();
+}
+
 void add_quota_options(coxswain::CommandLine& line, coxswain::apiserver::ServerOptions& options) {
   line.add_option("--store-memory-quota-bytes", options.store_memory_quota_bytes,
                   "Refuse new data when the store's objects take this much memory (default: a third of the "
@@ -161,10 +176,7 @@ int main(int argc, char** argv) {
                   "and the certificate is valid for it");
   add_cluster_options(line, options);
   add_store_options(line, options);
-  line.add_option("--history-retention-seconds", options.compaction_interval_s,
-                  "How long old revisions stay readable. They are compacted earlier if they use more than "
-                  "1/16 of the disk")
-      .capture_default_str();
+  add_history_options(line, options);
   line.add_option("--event-ttl-seconds", options.event_ttl_s, "How long events are kept")
       .positive()
       .capture_default_str();

@@ -23,6 +23,7 @@
 #include "libs/http/payer.h"
 #include "libs/http/server.h"
 #include "libs/registry/aggregation/extension_apis.h"
+#include "libs/registry/history/history.h"
 #include "libs/registry/registry.h"
 #include "libs/registry/request/backend_descriptors.h"
 #include "libs/registry/request/payer.h"
@@ -193,6 +194,20 @@ Result<registry::FrontProxy> front_proxy_of(const ServerCertificates& certificat
   return out;
 }
 
+http::ClientOptions kubelet_client_of(const ServerCertificates& certificates) {
+  http::ClientOptions client;
+  client.ca_pem_path = certificates.authorities.serving.certificate_path;
+  client.certificate_pem_path = certificates.kubelet_client.certificate_path;
+  client.key_pem_path = certificates.kubelet_client.key_path;
+  return client;
+}
+
+std::unique_ptr<registry::History> open_history(const ServerOptions& options, store::Store& store) {
+  return registry::History::open(
+      store, {options.data_dir + "/history", options.history_max_hours * 3'600'000,
+              static_cast<std::uint64_t>(options.history_max_mib) << 20, may_share_store(options)});
+}
+
 // `issue-cluster` writes this file, and the api-server deletes it when it next starts.
 constexpr const char* kNewClusterFile = "/NEW-CLUSTER";
 
@@ -266,9 +281,7 @@ Result<void> run(const ServerOptions& options, const std::function<void()>& wait
   registry_options.event_ttl_ms = options.event_ttl_s * 1000;
   registry_options.several_servers = may_share_store(options);
   registry_options.store_admin = store::admin_of(*store);
-  registry_options.kubelet_client.ca_pem_path = certificates.authorities.serving.certificate_path;
-  registry_options.kubelet_client.certificate_pem_path = certificates.kubelet_client.certificate_path;
-  registry_options.kubelet_client.key_pem_path = certificates.kubelet_client.key_path;
+  registry_options.kubelet_client = kubelet_client_of(certificates);
   COX_ASSIGN_OR_RETURN(const registry::FrontProxy front_proxy, front_proxy_of(certificates));
 
   // The kernel may choose the port, and objects and kubeconfigs must contain the real port. So the server
@@ -287,6 +300,7 @@ Result<void> run(const ServerOptions& options, const std::function<void()>& wait
                                                                  : ensure_users(users));
   store = with_sealing(std::move(store), options, certificates, advertise + ":" + std::to_string(real.port),
                        sealed);
+  const auto history = open_history(options, *store);
   registry = std::make_unique<registry::Registry>(*store, registry_options);
   registry->set_front_proxy(front_proxy);
   gate.store(registry.get(), std::memory_order_release);
@@ -302,6 +316,7 @@ Result<void> run(const ServerOptions& options, const std::function<void()>& wait
   server->shutdown(5'000);
   registry->end_shutdown();
   sieves = {};
+  if (history != nullptr) history->stop();
   notes = {};     // stopping the thread records the last revision
   store.reset();  // completes pending requests, so the registry and the server must still exist
   server.reset();

@@ -22,6 +22,7 @@ struct ServerOptions {
   std::string service_node_port_range = "30000-32767";
   std::string store_backend = "local";  // "local", "memory" or "etcd://HOST:PORT,..."
   std::int64_t compaction_interval_s = 300;
+  std::int64_t history_max_hours = 168, history_max_mib = 1024;  // 0: no history is kept
   std::int64_t event_ttl_s = 3600;
   std::string port_file;  // when set, the port is written there once ready
   int io_threads = 2;

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Measures authorization, tokens, the audit log, TLS handshakes and fairness, and prints the medians beside their goals.
+"""Measures authorization, tokens, the audit log, the history, TLS handshakes and fairness, and prints the medians beside their goals.
 
 usage: security_goals.py BUILD_DIR [--quick] [--rounds N] [--only REGEX]
 
@@ -10,6 +10,7 @@ The measuring client has the usual priority, and each p99 comes from about 3,000
 Three phases of 1.5 s alternate five times: an idle server, the onset of the lists, and their continuation.
 """
 import argparse
+import base64
 import contextlib
 import json
 import os
@@ -18,6 +19,7 @@ import re
 import resource
 import statistics
 import subprocess
+import time
 
 from api_goals import CORE, TURN, Bench, interval_of_median, named
 from processes import Server, check
@@ -31,8 +33,8 @@ def run(options, program, *arguments):
 
 
 @contextlib.contextmanager
-def started(options, audit_level=None):
-    server = Server(options.build / "bin/api-server")
+def started(options, audit_level=None, flags=()):
+    server = Server(options.build / "bin/api-server", flags=flags)
     try:
         if audit_level:
             policy = server.home / "policy.json"
@@ -67,6 +69,24 @@ def audit(options):
             yield "what audit adds to a request, us of CPU time", (extra_cpu() - before) / TURN * 1e6, ""
         check([b"\napiserver_audit_event_total 0\n" in b.server.call("GET", "/metrics").body for b in (plain, audited)] == [True, False],
               "only one of the servers records events")
+
+
+def history(options):
+    """Like audit(). The recorder works four times a second, also in the other server's turn, so each turn here is longer than that."""
+    with started(options, flags=["--history-max-mib", "0"]) as plain, started(options) as recording:
+        for number in range(1 if options.quick else 8):
+            results = {}
+            for b in (plain, recording)[::-1 if number % 2 else 1]:
+                before = b.cpu_seconds()
+                payload = base64.b64encode(os.urandom(768)).decode()
+                rate, _ = b.rate(15_000, "POST", f"{CORE}/configmaps", named(f"m{number}-@", data={"payload": payload}))
+                time.sleep(0.3)
+                results[b] = rate, (b.cpu_seconds() - before) / b.size(15_000) * 1e6
+            yield "history, % fewer ConfigMaps created", 100 * (1 - results[recording][0] / results[plain][0]), "at most 10"
+            yield "ConfigMaps created without history, per second", results[plain][0], ""
+            yield "a creation without history, us of CPU time", results[plain][1], ""
+            yield "what history adds to a creation, us of CPU time", results[recording][1] - results[plain][1], ""
+        check([b.server.call("GET", "/insight/v1/changes").status for b in (plain, recording)] == [501, 200], "only one server has a history")
 
 
 def handshakes(options):
@@ -152,7 +172,7 @@ def print_table(results):
 
 
 def main():
-    groups = (access, audit, handshakes, fairness)
+    groups = (access, audit, history, handshakes, fairness)
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("build", type=lambda path: pathlib.Path(path).resolve())
     parser.add_argument("--rounds", type=int, default=3)

@@ -18,6 +18,10 @@
 #include "libs/store/health.h"
 #include "libs/store/pipeline.h"
 
+namespace coxswain::registry {
+class History;  // history/history.h
+}
+
 namespace coxswain::registry::sealing {
 
 class SealedStore final : public store::Store,
@@ -30,6 +34,14 @@ class SealedStore final : public store::Store,
   ~SealedStore() override;
 
   KeyKeeper& keeper() { return keeper_; }
+
+  // The history follows the store below, so that it gets sealed values, and seals them again after a
+  // rotation.
+  store::Store& below() { return below_; }
+  Result<DataKeysPtr> data_keys() const { return keys_.get(); }
+  Result<SealedPrefixes> sealed_prefixes() const;
+  void set_history(History* history) { history_ = history; }  // call it before requests arrive
+  History* history() const { return history_; }
 
   Result<store::EntryPtr> get(std::string_view key, store::Revision revision = 0) const override;
   Result<store::RangeResult> range(const store::RangeRequest& request) const override;
@@ -47,7 +59,6 @@ class SealedStore final : public store::Store,
   void txn_after(store::Dependencies dependencies, store::Txn change, TxnDone done) override;
 
  private:
-  Result<SealedPrefixes> sealed_prefixes() const;
   bool may_seal(const store::Txn& txn) const;
   void seal_and_send(store::Txn txn, TxnDone done, const DataKeysPtr& keys);
   void decide(Result<void> without_ring);
@@ -57,6 +68,7 @@ class SealedStore final : public store::Store,
   const std::unique_ptr<KeyWrapper> wrapper_;
   const std::vector<std::string> requested_;  // SealingOptions::prefixes
   CurrentKeys keys_;
+  History* history_ = nullptr;
   std::mutex mutex_;
   // The decision for writes while there is no ring (KeyKeeper::Decided). Writes wait while it is unset.
   // Guarded by mutex_.

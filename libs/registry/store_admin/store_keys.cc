@@ -1,6 +1,7 @@
 #include "libs/registry/store_admin/store_keys.h"
 
 #include "libs/common/json/string_list.h"
+#include "libs/registry/history/history.h"
 #include "libs/registry/request/respond.h"
 #include "libs/registry/sealing/sealed_store.h"
 #include "libs/registry/store_admin/store_streams.h"
@@ -8,8 +9,13 @@
 namespace coxswain::registry {
 namespace {
 
-Result<json::Value> keys_json(sealing::KeyKeeper& keeper) {
+Result<json::Value> keys_json(const Core& core, sealing::KeyKeeper& keeper) {
   COX_ASSIGN_OR_RETURN(sealing::KeyStatus status, keeper.status());
+  const History* history = history_of(core.store);
+  if (history != nullptr && core.options.store_admin != nullptr && history->is_resealing()) {
+    const std::string self = std::to_string(core.options.store_admin->status().member);
+    if (std::ranges::count(status.erasing, self) == 0) status.erasing.push_back(self);
+  }
   json::Value keys = json::Value::array(), servers = json::Value::array();
   for (const sealing::WrappedKey& key : status.ring.keys) {
     keys.push_back(json::Value::object({{"number", key.number},
@@ -54,13 +60,15 @@ void run_keys_task(const CallPtr& call, KeysTask task) {
 }  // namespace
 
 void handle_keys_status(const CallPtr& call) {
-  run_keys_task(call, [](sealing::KeyKeeper& keeper, const std::stop_token&) { return keys_json(keeper); });
+  run_keys_task(call, [call](sealing::KeyKeeper& keeper, const std::stop_token&) {
+    return keys_json(call->core, keeper);
+  });
 }
 
 void handle_keys_rotate(const CallPtr& call) {
-  run_keys_task(call, [](sealing::KeyKeeper& keeper, const std::stop_token& stop) -> Result<json::Value> {
+  run_keys_task(call, [call](sealing::KeyKeeper& keeper, const std::stop_token& stop) -> Result<json::Value> {
     COX_RETURN_IF_ERROR(keeper.rotate(stop));
-    return keys_json(keeper);
+    return keys_json(call->core, keeper);
   });
 }
 

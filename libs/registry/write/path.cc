@@ -5,6 +5,8 @@
 
 #include "libs/common/log/contain.h"
 #include "libs/registry/audit/record.h"
+#include "libs/registry/history/author.h"
+#include "libs/registry/history/history.h"
 #include "libs/registry/request/definition.h"
 #include "libs/registry/request/fairness.h"
 #include "libs/registry/request/recent_access.h"
@@ -71,6 +73,8 @@ struct RunningWrite : std::enable_shared_from_this<RunningWrite> {
   std::shared_ptr<TimedTurn> object_turn;  // null unless writers compete for the object; taken before `turn`
   std::shared_ptr<Attempt> passing;        // the attempt whose steps are running, or null
   std::size_t next_step = 0;               // an index into kSteps
+  History* const history = history_of(call->core.store);
+  std::string author = history == nullptr ? std::string() : encode_author(*call);
 
   void run() {
     while (advance()) {
@@ -283,6 +287,7 @@ struct RunningWrite : std::enable_shared_from_this<RunningWrite> {
     if (!result.ok()) return write.done(status_of_store_error(result.error()));
     if (result->succeeded) {
       if (call->audit != nullptr) call->audit->mark_changed();
+      if (history != nullptr) history->note(result->revision, call->core.clock.unix_ms(), std::move(author));
       release_shared();
       object_turn.reset();
       return answer(attempt, committed(*attempt, *result));

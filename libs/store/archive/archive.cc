@@ -343,7 +343,9 @@ Result<Revision> Archive::edit_next(Revision after, const Edit& edit) {
   std::size_t at = 0;
   while (at < segments_.size() && segments_[at].summary.upto <= after) ++at;
   if (at == segments_.size()) return std::numeric_limits<Revision>::max();
-  if (at + 1 == segments_.size()) COX_RETURN_IF_ERROR(close_segment());
+  const bool is_open = at + 1 == segments_.size() && open_ != nullptr;
+  if (is_open && segments_[at].summary.changes == 0) return segments_[at].summary.upto;
+  if (is_open) COX_RETURN_IF_ERROR(close_segment());
   COX_RETURN_IF_ERROR(rewrite(at, at, edit));
   return segments_[at].summary.upto;
 }

@@ -39,7 +39,7 @@ struct World {
       };
       return Protection{{letter}, true, {[](std::string_view key) { return key.starts_with("/s/"); }, seal}};
     };
-    options.on_event = [](const std::string& text) { UNSCOPED_INFO(text); if (getenv("V")) puts(text.c_str()); };
+    options.on_event = [](const std::string& text) { UNSCOPED_INFO(text); };
     put("/noise", "first");
     restart();
     settle();
@@ -146,7 +146,8 @@ struct World {
     REQUIRE(next == got.size());
     if (!may_lose && !may_thin) REQUIRE(coverage->first == 1);
     if (!may_lose && !coverage->gaps.empty())
-      FAIL("a gap from " << coverage->gaps[0].after << " to " << coverage->gaps[0].upto << " " << coverage->problem);
+      FAIL("a gap from " << coverage->gaps[0].after << " to " << coverage->gaps[0].upto << " "
+                         << coverage->problem);
     compared += next;
   }
 

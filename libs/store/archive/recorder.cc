@@ -61,9 +61,7 @@ void Recorder::note(Note note) {
 
 std::int64_t Recorder::step() {
   const Result<std::int64_t> wait_ms = work();
-  if (wait_ms.ok()) return *wait_ms;
-  disconnect(wait_ms.error().message);
-  return kRetryMs;
+  return wait_ms.ok() ? *wait_ms : disconnect(wait_ms.error().message);
 }
 
 Result<std::int64_t> Recorder::work() {
@@ -72,7 +70,7 @@ Result<std::int64_t> Recorder::work() {
   COX_RETURN_IF_ERROR(archive_.make_room(0, options_.clock->unix_ms()));
   if (!identity_) {
     COX_ASSIGN_OR_RETURN(const bool may_check, is_fresh());
-    if (!may_check) return kStepMs / 10;
+    if (!may_check) return kStepMs / 4;
     COX_RETURN_IF_ERROR(check_identity());
   }
   if (watcher_ == nullptr) COX_RETURN_IF_ERROR(connect());
@@ -83,10 +81,10 @@ Result<std::int64_t> Recorder::work() {
     is_busy = collect();
     const std::optional<Error> error = watch_error_;
     lock.unlock();
+    if (error && error->code != ErrorCode::kCompacted) return *error;
     COX_ASSIGN_OR_RETURN(const bool has_written, flush(protection.edit, error.has_value()));
     is_busy |= has_written;
     if (!error || has_written) continue;
-    if (error->code != ErrorCode::kCompacted) return *error;
     lost_at_ = archive_.last();
     COX_RETURN_IF_ERROR(connect());
   }
@@ -214,7 +212,7 @@ Result<void> Recorder::connect() {
 }
 
 // The changes that were not written are read from the store again.
-void Recorder::disconnect(const std::string& problem) {
+std::int64_t Recorder::disconnect(const std::string& problem) {
   if (problem != problem_) options_.on_event("the history is not recorded: " + problem);
   is_loaded_ = false;
   editing_for_.clear();
@@ -228,6 +226,7 @@ void Recorder::disconnect(const std::string& problem) {
   pending_.clear();
   pending_bytes_ = 0;
   seen_ = written_;
+  return kRetryMs;
 }
 
 bool Recorder::apply_note(const Note& note) {
@@ -253,6 +252,8 @@ bool Recorder::collect() {
   const std::int64_t now_ms = options_.clock->now_ms(), unix_ms = options_.clock->unix_ms();
   bool has_more = true;
   for (int polls = 0; has_more && polls < kBlocksPerStep && pending_bytes_ < kMostPendingBytes; ++polls) {
+    // If an exception ends this loop, events are lost, so the watch must not continue.
+    watch_error_ = make_error(ErrorCode::kUnavailable, "out of memory");
     const Result<WatchBatch> batch = watcher_->poll(kEventsPerPoll);
     if (!batch.ok()) {
       watch_error_ = batch.error();
@@ -271,6 +272,7 @@ bool Recorder::collect() {
     }
     has_more = !batch->events.empty() || batch->progress > seen_;
     seen_ = std::max(seen_, batch->progress);
+    watch_error_.reset();
   }
   std::erase_if(early_notes_, [this](Note& note) {
     if (note.revision > seen_) return false;

@@ -1,7 +1,7 @@
 // Follows a store with a watch, and writes its changes to the archive (decision 0092). It is not on the path
 // of writes, and holds back neither commits nor compactions: what it misses becomes a gap.
 //
-// Threads: one thread calls step() and finish(). All other functions are for any thread.
+// Threads: one thread calls step(), disconnect() and finish(). All other functions are for any thread.
 #pragma once
 
 #include <atomic>
@@ -51,6 +51,8 @@ class Recorder {
 
   // Does a bounded amount of work, and returns the milliseconds until the next call.
   std::int64_t step();
+  // Makes the next step() read the files again, and continue after them. Returns the time until then.
+  std::int64_t disconnect(const std::string& problem);
   void finish();  // writes and syncs all changes that were seen
 
   // Includes the changes up to the store's current revision, unless the recorder lags (Coverage::last). Fails
@@ -82,7 +84,6 @@ class Recorder {
   Result<bool> contradicts_store(Revision restored_after);
   Result<void> write_identity(const Identity& identity);
   Result<void> connect();
-  void disconnect(const std::string& problem);
   bool collect();                     // needs mutex_; returns whether the watch may have more
   bool apply_note(const Note& note);  // needs mutex_; returns whether the revision is pending
   Result<bool> flush(const Edit& edit, bool all);

@@ -1,0 +1,106 @@
+#include "cli/past_versions.h"
+
+#include "cli/colour.h"
+#include "cli/object_format.h"
+#include "cli/terminal.h"
+#include "cli/text_diff.h"
+#include "libs/common/base/strings.h"
+#include "libs/common/json/members.h"
+#include "libs/common/json/string_list.h"
+
+namespace coxswain::cli {
+namespace {
+
+// Leaves out what changes with every write, and the copy of the object that `apply` keeps.
+std::string yaml_for_diff(const json::Value* version) {
+  if (version == nullptr) return {};
+  json::Value object = *version;
+  if (json::Value* metadata = object.find("metadata")) {
+    for (const char* member : {"resourceVersion", "generation"}) metadata->erase(member);
+    if (json::Value* annotations = metadata->find("annotations"))
+      annotations->erase("kubectl.kubernetes.io/last-applied-configuration");
+  }
+  return format_object(object, "yaml").value_or("");
+}
+
+}  // namespace
+
+Result<PastTarget> parse_past_target(const std::vector<std::string>& words) {
+  PastTarget target;
+  std::vector<std::string> rest;
+  for (const std::string& word : words) {
+    if (word.size() > 1 && word[0] == '@' && target.at.empty())
+      target.at = word.substr(1);
+    else
+      rest.push_back(word);
+  }
+  if (rest.size() == 1) rest = split(std::string(rest[0]), '/');
+  if (rest.size() > 2 ||
+      std::ranges::any_of(rest, [](const std::string& word) { return word.empty() || word[0] == '@'; }))
+    return make_error(ErrorCode::kInvalidArgument,
+                      "name one object and at most one time, for example deployment/web @2h");
+  rest.resize(2);
+  target.kind = rest[0];
+  target.name = rest[1];
+  return target;
+}
+
+InsightQuery query_of(const Session& session, const PastTarget& target) {
+  return {{"kind", target.kind}, {"namespace", session.ns}, {"name", target.name}, {"at", target.at}};
+}
+
+std::string user_of_change(const json::Value& change) {
+  const std::string user = change.get_string_path({"author", "user"});
+  const std::string sender = change.get_string_path({"author", "impersonator"});
+  return user.empty() ? "<unknown>" : sender.empty() ? user : sender + " as " + user;
+}
+
+std::string client_of_change(const json::Value& change) {
+  const std::string manager = change.get_string_path({"author", "fieldManager"});
+  const std::string agent = change.get_string_path({"author", "userAgent"});
+  return manager.empty() ? agent.substr(0, agent.find_first_of("/ ")) : manager;
+}
+
+std::string time_of_change(const json::Value& change) {
+  return change.get_string("time").substr(0, 19) + "Z";
+}
+
+void print_history_notes(const json::Value& answer) {
+  for (const json::Value& gap : json::list_at(answer, "gaps"))
+    complain("Warning: this api-server has no record of the changes between " + gap.get_string("from") +
+             " and " + gap.get_string("to") + ".\n");
+  if (const std::int64_t restored = answer.get_int("restoredAfter"); restored > 0)
+    complain("Warning: the store was restored after the revision " + std::to_string(restored) +
+             ", which may have undone earlier changes.\n");
+  if (const std::string problem = answer.get_string("problem"); !problem.empty())
+    complain("Warning: new changes are not recorded: " + problem + "\n");
+}
+
+api::ApiResult<std::string> diff_against_past(const Session& session, const PastTarget& target) {
+  COX_ASSIGN_OR_RETURN(const json::Value answer, ask_insight(session, "version", query_of(session, target)));
+  const json::Value *then = json::object_at(answer, "then"), *now = json::object_at(answer, "now");
+  const std::string label = target.kind + "/" + target.name;
+  if (then == nullptr && now == nullptr)
+    return api::Status(404, "NotFound",
+                       label + " exists neither now nor @" + target.at + ": `coxctl history " + label +
+                           "` lists its versions");
+  std::string after = yaml_for_diff(now);
+  for (const std::string& path : json::strings_in(json::list_at(answer, "hiddenChanges")))
+    after += "# The hidden value of " + printable_line(path) + " has changed.\n";
+  return unified_diff(yaml_for_diff(then), after,
+                      label + " @" + target.at + (then == nullptr ? " (absent)" : ""),
+                      label + (now == nullptr ? " (deleted)" : " (now)"));
+}
+
+void print_diff(std::string_view diff) {
+  for (const std::string& line : split(printable(diff), '\n')) {
+    if (line.empty()) continue;
+    const Colour colour = line[0] == '-'   ? Colour::kRed
+                          : line[0] == '+' ? Colour::kGreen
+                          : line[0] == '@' ? Colour::kCyan
+                                           : Colour::kNone;
+    put(painted(line, colour) + "\n");
+  }
+}
+
+}  // namespace coxswain::cli

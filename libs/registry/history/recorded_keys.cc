@@ -1,0 +1,49 @@
+#include "libs/registry/history/recorded_keys.h"
+
+#include <algorithm>
+
+#include "libs/common/json/compact_text.h"
+#include "libs/registry/documents/stored_managers.h"
+
+namespace coxswain::registry {
+namespace {
+
+// Returns the object without its resourceVersion and managedFields, and without the values of the members
+// `time` in its member `part`.
+std::string without_heartbeats(std::string_view stored, std::string_view part, std::string_view time) {
+  const std::string text = text_without(stored, managed_fields_text(stored));
+  const std::size_t revision =
+      json::find_member(text, json::find_member(text, 0, "metadata"), "resourceVersion");
+  const std::size_t begin = json::find_member(text, 0, part);
+  if (begin == text.npos || revision > begin) return std::string(stored);
+  std::string out = text.substr(0, revision);
+  std::size_t copied = json::behind_value(text, revision);
+  for (std::size_t at = text.find(time, begin); at != text.npos; at = text.find(time, copied)) {
+    out.append(text, copied, at - copied);
+    copied = json::behind_value(text, at + time.size());
+  }
+  return out.append(text, copied);
+}
+
+}  // namespace
+
+bool is_recorded(const store::Event& event) {
+  const std::string_view key = event.entry->key;
+  if (!key.starts_with("/registry/")) return key.starts_with("/claims/");
+  if (event.type == store::Event::Type::kDelete || event.previous == nullptr) return true;
+  const auto differs_beyond = [&event](std::string_view part, std::string_view time) {
+    return without_heartbeats(event.previous->value, part, time) !=
+           without_heartbeats(event.entry->value, part, time);
+  };
+  if (key.starts_with("/registry/coordination.k8s.io/leases/"))
+    return differs_beyond("spec", R"("renewTime":)");
+  return !key.starts_with("/registry/core/nodes/") || differs_beyond("status", R"("lastHeartbeatTime":)");
+}
+
+std::string_view owner_of_key(std::string_view key) {
+  if (!key.starts_with("/registry/")) return key.substr(0, key.find('/', 1));
+  const std::string_view folder = key.substr(0, key.rfind('/'));
+  return std::ranges::count(folder, '/') > 3 ? folder.substr(folder.rfind('/') + 1) : folder;
+}
+
+}  // namespace coxswain::registry

@@ -1,0 +1,113 @@
+// changes: the recent changes or deletions in a namespace or in the cluster.
+#include "libs/common/base/text_map.h"
+#include "libs/registry/documents/stored_object.h"
+#include "libs/registry/insight/past.h"
+
+namespace coxswain::registry::insight {
+namespace {
+
+// Decides which changes the caller may see, with one question for each kind and namespace.
+class ChangeFilter {
+ public:
+  ChangeFilter(Past& past, Reader& reader, const Kind* only, const std::string& ns)
+      : past_(past), reader_(reader), ns_(ns) {
+    for (const Kind* kind : reader.kinds()) {
+      if (only != nullptr ? kind == only : kind->resource->custom || kind->resource->kind != "Event")
+        kinds_.emplace(key_prefix(*kind->resource, ""), kind);
+    }
+  }
+
+  struct Folder {
+    const Kind* kind = nullptr;  // null: the changes in this folder of keys are not shown
+    store::Revision after = 0;
+  };
+  const Folder& folder_of(std::string_view key) {
+    const std::string_view path = key.substr(0, key.rfind('/') + 1), ns = split_key(key).ns;
+    if (const auto known = folders_.find(path); known != folders_.end()) return known->second;
+    Folder& folder = folders_[std::string(path)];
+    auto kind = kinds_.find(path);
+    const bool is_namespaced = kind == kinds_.end() && path.size() > ns.size();
+    if (is_namespaced) kind = kinds_.find(path.substr(0, path.size() - ns.size() - 1));
+    if (kind == kinds_.end() || kind->second->resource->namespaced != is_namespaced) return folder;
+    if (!ns_.empty() && (!is_namespaced || ns != ns_)) return folder;
+    if (const auto after = past_.visible_after(*kind->second, ns, "")) folder = {kind->second, *after};
+    return folder;
+  }
+
+  // The notes depend only on the caller's permissions, so they do not reveal where changes have happened.
+  void add_notes() {
+    for (const auto& [prefix, kind] : kinds_) {
+      if ((ns_.empty() || kind->resource->namespaced) && !reader_.may("list", *kind, ns_))
+        reader_.note_not_searched(*kind, ns_.empty() && kind->resource->namespaced);
+    }
+  }
+
+ private:
+  Past& past_;
+  Reader& reader_;
+  const std::string ns_;
+  TextMap<const Kind*> kinds_;  // by the prefix of their keys
+  TextMap<Folder> folders_;
+};
+
+api::ApiResult<json::Value> answer_changes(const Request& request) {
+  COX_ASSIGN_OR_RETURN(Past past, Past::open(request));
+  std::string ns = request.query.text("namespace");
+  archive::Query query{.prefix = "/registry/", .with_values = false};
+  const Kind* only = nullptr;
+  if (const std::string name = request.query.text("kind"); !name.empty()) {
+    COX_ASSIGN_OR_RETURN(only, request.reader.kind_named(name));
+    if (!only->resource->namespaced) ns.clear();
+    query.prefix = key_prefix(*only->resource, ns);
+  }
+  if (const std::string since = request.query.text("since"); !since.empty()) {
+    const std::optional<std::int64_t> unix_ms = parse_past_time(since, request.now_unix_ms);
+    if (!unix_ms) return api::bad_request("`since` must be an age such as 2h or 3d, or a time in RFC 3339");
+    query.since_ms = *unix_ms;
+  }
+  if (const std::int64_t upto = request.query.number("upto"); upto > 0) query.upto = upto;
+  ChangeFilter filter(past, request.reader, only, ns);
+  filter.add_notes();
+  query.wanted = [&, deleted = request.query.flag("deleted")](std::string_view key,
+                                                              archive::ChangeType type) {
+    return (!deleted || type == archive::ChangeType::kDeleted) && filter.folder_of(key).kind != nullptr;
+  };
+  json::Array items;
+  std::optional<store::Revision> next;
+  const auto add = [&](const archive::Change& change) {
+    const ChangeFilter::Folder& folder = filter.folder_of(change.key());
+    if (change.revision <= folder.after) return true;
+    // A page ends between two transactions, because the next page begins at a revision.
+    if (std::ssize(items) >= request.query.number("limit") &&
+        (items.empty() || items.back().get_int("revision") != change.revision)) {
+      next = change.revision;
+      return false;
+    }
+    const KeyParts key = split_key(change.key());
+    items.emplace_back(describe_change(change)).set("object", reference_to(*folder.kind, key.ns, key.name));
+    return true;
+  };
+  COX_ASSIGN_OR_RETURN(const archive::Coverage coverage, past.unfiltered_changes(query, add));
+  json::Value answer = json::Value::object({{"items", std::move(items)}});
+  if (next || coverage.stopped_at) answer.set("next", next ? *next : *coverage.stopped_at);
+  past.add_coverage(answer);
+  return answer;
+}
+
+}  // namespace
+
+Endpoint make_changes() {
+  return {
+      .name = "changes",
+      .help = "Lists the recent changes of all objects, the newest first, with their authors.",
+      .parameters = {text_parameter("namespace", "The namespace. Without it, the whole cluster is searched."),
+                     text_parameter("kind", "Only this kind. Without it, all kinds but Events are listed."),
+                     flag_parameter("deleted", "Only deletions."),
+                     text_parameter("since", "An age such as 2h or 3d, or a time in RFC 3339."),
+                     number_parameter("limit", "The number of changes.", 50, 1'000),
+                     number_parameter("upto", "The newest revision to show, such as `next` of an answer.", 0,
+                                      INT64_MAX)},
+      .answer = answer_changes};
+}
+
+}  // namespace coxswain::registry::insight

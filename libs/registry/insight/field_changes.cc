@@ -1,0 +1,96 @@
+#include "libs/registry/insight/field_changes.h"
+
+#include <algorithm>
+#include <set>
+
+#include "libs/common/base/strings.h"
+#include "libs/common/base/utf8.h"
+
+namespace coxswain::registry::insight {
+namespace {
+
+constexpr std::size_t kMostFields = 20'000, kMostPathBytes = 400;
+
+// A path that is too long ends with a hash, so that it stays unique.
+std::string longer_path(const std::string& path, const std::string& step) {
+  std::string out = path + step;
+  if (out.size() <= kMostPathBytes) return out;
+  return std::string(utf8_start(out, kMostPathBytes - 24)) + "..." + std::to_string(fnv1a_64(out));
+}
+
+std::string step_to_member(const std::string& name, bool is_first) {
+  if (!name.empty() && name.find_first_of(".[]\" ") == name.npos) return is_first ? name : "." + name;
+  return "[" + json::write(name) + "]";
+}
+
+// Returns the steps to the items of a list of objects.
+std::vector<std::string> steps_to_items(const json::Array& items) {
+  std::vector<std::string> steps;
+  for (const char* member : {"name", "type", "key", "mountPath", "ip", "containerPort", "port"}) {
+    steps.clear();
+    for (const json::Value& item : items) {
+      const json::Value* id = item.find(member);
+      if (id == nullptr || !(id->is_string() || id->is_integer())) break;
+      const bool is_word = id->is_string() && id->as_string().find_first_of("[]\"") == std::string::npos;
+      steps.push_back("[" + std::string(member) + "=" + (is_word ? id->as_string() : json::write(*id)) + "]");
+    }
+    if (std::set<std::string_view>(steps.begin(), steps.end()).size() == items.size()) return steps;
+  }
+  steps.clear();
+  while (steps.size() < items.size()) steps.push_back("[" + std::to_string(steps.size()) + "]");
+  return steps;
+}
+
+// Returns false if there are too many fields.
+bool add_fields(const json::Value& value, const std::string& path, int levels, Fields& fields) {
+  if (levels > 0 && value.is_object() && (!value.as_object().empty() || path.empty())) {
+    return std::ranges::all_of(value.as_object(), [&](const json::Member& member) {
+      return add_fields(member.second, longer_path(path, step_to_member(member.first, path.empty())),
+                        levels - 1, fields);
+    });
+  }
+  if (levels > 0 && value.is_array() && !value.as_array().empty() && value.as_array().size() <= kMostFields &&
+      std::ranges::all_of(value.as_array(), &json::Value::is_object)) {
+    const std::vector<std::string> steps = steps_to_items(value.as_array());
+    for (std::size_t i = 0; i < steps.size(); ++i) {
+      if (!add_fields(value.as_array()[i], longer_path(path, steps[i]), levels - 1, fields)) return false;
+    }
+    return true;
+  }
+  if (path != "metadata.resourceVersion") fields.emplace(path, &value);
+  return fields.size() <= kMostFields;
+}
+
+}  // namespace
+
+Fields fields_of(const json::Value& object) {
+  Fields fields;
+  for (const int levels : {json::kMaxDocumentDepth, 2, 1, 0}) {
+    fields.clear();
+    if (add_fields(object, "", levels, fields)) break;
+  }
+  return fields;
+}
+
+const json::Value* value_at(const Fields& fields, const std::string& path) {
+  const auto found = fields.find(path);
+  return found == fields.end() ? nullptr : found->second;
+}
+
+bool is_same_value(const json::Value* a, const json::Value* b) {
+  return a == nullptr || b == nullptr ? a == b : *a == *b;
+}
+
+std::vector<std::string> changed_paths(const Fields& before, const Fields& after) {
+  std::vector<std::string> paths;
+  for (const auto& [path, value] : after) {
+    if (!is_same_value(value_at(before, path), value)) paths.push_back(path);
+  }
+  for (const auto& [path, value] : before) {
+    if (!after.contains(path)) paths.push_back(path);
+  }
+  std::ranges::sort(paths);
+  return paths;
+}
+
+}  // namespace coxswain::registry::insight
