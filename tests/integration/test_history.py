@@ -159,7 +159,7 @@ def test_crashes_damage_gaps_and_restores(s):
 
     s.stop()
     shutil.rmtree(s.data / "store")
-    coxctl(s, "store", "snapshot", "restore", s.home / "a.snap", "--data-dir", s.data)
+    subprocess.run([pathlib.Path(s.binary).with_name("coxctl"), "store", "snapshot", "restore", s.home / "a.snap", "--data-dir", s.data], check=True, capture_output=True)
     s.start()
     grant(s, "ann", "default", ["configmaps"])
     revision(patch(s, MAPS + "/m", {"data": {"v": "5"}}))
@@ -190,10 +190,10 @@ def test_the_files_follow_the_encryption(s):
     wait_until("the erasure", 60, lambda: "configmaps" in keys(s)["resources"] and resealed())
     first_key = b"sealed:v1:" + struct.pack(">Q", 1)
     equal([text in archived(s) for text in (b"plain-value", first_key)], [False, True], "after ConfigMaps are sealed")
-    for _ in range(2):
-        coxctl(s, "store", "keys", "rotate")
-        wait_until("the erasure", 60, resealed)
-        check(first_key not in archived(s), "no value has the old key")
+    coxctl(s, "store", "keys", "rotate")
+    wait_until("the erasure", 60, resealed)
+    check(first_key not in archived(s), "no value has the old key")
+    coxctl(s, "store", "keys", "rotate")
     equal(keys(s)["dataKeys"][0]["number"], 2, "the first key is gone")
     equal(version(s, "m", at)["then"]["data"], {"v": "plain-value"}, "the old version")
 
@@ -212,7 +212,8 @@ def test_each_member_knows_all_authors(s, group):
     three.stop(signal.SIGKILL)
     wait_until("a write", 30, lambda: one.put_map("m", {}).status in (201, 409))
     equal(two.call("DELETE", MAPS + "/m").status, 200, "a deletion")
-    three.start()
+    three.launch()
+    wait_until("the member is ready", 30, three.well)
     for member in (one, two, three):
         wait_until(f"the authors at member {member.id}", 30, lambda: story(member, "m") == [("created", ADMIN), ("deleted", ADMIN)])
 

@@ -271,4 +271,5 @@ def test_coxctl_says_that_the_cluster_is_not_coxswain(s):
     check(code == 1 and "needs a Coxswain cluster" in error, error)
 
 
-main(globals())
+if __name__ == "__main__":
+    main(globals())

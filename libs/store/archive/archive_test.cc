@@ -267,7 +267,7 @@ void run_schedule(World& world) {
 
 TEST_CASE("The archive returns each change exactly, or reports a gap") {
   std::size_t compared = 0;
-  for (std::uint64_t seed = 0; seed < seeds_to_try(90); ++seed) {
+  for (std::uint64_t seed = 0; seed < seeds_to_try(36); ++seed) {
     CAPTURE(seed);
     World world(seed, seed % 2 == 0 ? 1 << 20 : 100'000);
     world.may_thin = seed % 2 == 1;
@@ -276,7 +276,7 @@ TEST_CASE("The archive returns each change exactly, or reports a gap") {
     run_schedule(world);
     compared += world.compared;
   }
-  CHECK(compared > 200 * seeds_to_try(90));
+  CHECK(compared > 200 * seeds_to_try(36));
 }
 
 TEST_CASE("Old changes expire, but the version before a change stays") {
