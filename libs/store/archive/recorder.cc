@@ -230,13 +230,14 @@ std::int64_t Recorder::disconnect(const std::string& problem) {
 }
 
 bool Recorder::apply_note(const Note& note) {
-  const auto found = std::ranges::equal_range(pending_, note.revision, {},
+  const auto first = std::ranges::lower_bound(pending_, note.revision, {},
                                               [](const Pending& one) { return one.change.revision; });
-  for (Pending& one : found) {
-    one.change.author = note.author;
-    one.change.unix_ms = note.unix_ms;
+  auto one = first;
+  for (; one != pending_.end() && one->change.revision == note.revision; ++one) {
+    one->change.author = note.author;
+    one->change.unix_ms = note.unix_ms;
   }
-  return !found.empty();
+  return one != first;
 }
 
 bool Recorder::collect() {
