@@ -45,7 +45,7 @@ Result<PastTarget> parse_past_target(const std::vector<std::string>& words) {
   return target;
 }
 
-InsightQuery query_of(const Session& session, const PastTarget& target) {
+InsightQuery query_of_target(const Session& session, const PastTarget& target) {
   return {{"kind", target.kind}, {"namespace", session.ns}, {"name", target.name}, {"at", target.at}};
 }
 
@@ -77,7 +77,8 @@ void print_history_notes(const json::Value& answer) {
 }
 
 api::ApiResult<std::string> diff_against_past(const Session& session, const PastTarget& target) {
-  COX_ASSIGN_OR_RETURN(const json::Value answer, ask_insight(session, "version", query_of(session, target)));
+  COX_ASSIGN_OR_RETURN(const json::Value answer,
+                       ask_insight(session, "version", query_of_target(session, target)));
   const json::Value *then = json::object_at(answer, "then"), *now = json::object_at(answer, "now");
   const std::string label = target.kind + "/" + target.name;
   if (then == nullptr && now == nullptr)

@@ -14,7 +14,7 @@ struct PastTarget {
   std::string at;  // a revision, an age or a time, without the @
 };
 Result<PastTarget> parse_past_target(const std::vector<std::string>& words);
-InsightQuery query_of(const Session& session, const PastTarget& target);
+InsightQuery query_of_target(const Session& session, const PastTarget& target);
 
 // "jane", "admin as jane" or "<unknown>", for a change in an answer.
 std::string user_of_change(const json::Value& change);

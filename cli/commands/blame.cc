@@ -41,7 +41,7 @@ int run_blame(const GlobalOptions& global, const BlameOptions& options) {
     return fail_usage("name one object, for example deployment/web");
   const Result<Session> session = connect(global);
   if (!session.ok()) return fail(session.error());
-  const auto answer = ask_insight(*session, "blame", query_of(*session, *target));
+  const auto answer = ask_insight(*session, "blame", query_of_target(*session, *target));
   if (!answer.ok()) return fail(answer.error());
   if (options.output == "json") {
     put(pretty_json(*answer) + "\n");

@@ -58,7 +58,7 @@ void print_changes(const json::Array& items, bool of_object, bool with_namespace
 }
 
 int print_past_version(const Session& session, const PastTarget& target, const std::string& format) {
-  const auto answer = ask_insight(session, "version", query_of(session, target));
+  const auto answer = ask_insight(session, "version", query_of_target(session, target));
   if (!answer.ok()) return fail(answer.error());
   const json::Value* then = json::object_at(*answer, "then");
   if (then == nullptr)
@@ -109,7 +109,7 @@ int run_history(const GlobalOptions& global, const HistoryOptions& options) {
   const Result<Session> session = connect(global);
   if (!session.ok()) return fail(session.error());
   if (!target->at.empty()) return print_past_version(*session, *target, options.output);
-  const InsightQuery query = of_object ? query_of(*session, *target)
+  const InsightQuery query = of_object ? query_of_target(*session, *target)
                                        : InsightQuery{{"kind", target->kind},
                                                       {"namespace", global.all_namespaces ? "" : session->ns},
                                                       {"since", options.since},

@@ -87,7 +87,7 @@ struct World {
     }
     std::vector<Op> list;
     for (const auto& [key, op] : ops) list.push_back(op);
-    write(list, "user" + std::to_string(random->below(3)));
+    write(list, random->below(4) == 0 ? "" : "user" + std::to_string(random->below(3)));
   }
 
   std::vector<Change> all(Query query = {}, Coverage* coverage = nullptr) {
@@ -136,7 +136,8 @@ struct World {
         continue;
       if (next == got.size()) FAIL("the revision " << wanted.revision << " is missing");
       const Change& change = got[next++];
-      const bool has_author = change.author == wanted.author && change.unix_ms == wanted.unix_ms;
+      const bool has_author =
+          change.author == wanted.author && (change.unix_ms == wanted.unix_ms || wanted.author.empty());
       if (change.revision != wanted.revision || !is_same(change.before, wanted.before, query.with_values) ||
           !is_same(change.after, wanted.after, query.with_values) ||
           !(has_author || (has_faults && change.author.empty())))
@@ -229,7 +230,7 @@ void run_schedule(World& world) {
     if (choice < 55) {
       world.write_something();
     } else if (choice < 75) {
-      world.run(1'000);
+      world.run(500 + 500 * static_cast<std::int64_t>(random.below(2)));
       if (random.below(20) == 0) world.clock.advance_ms(3'000'000);
     } else if (choice < 87) {
       random.below(2) == 0 ? world.check_scan() : world.check_state();
