@@ -9,6 +9,7 @@
 #include "cli/streams/failure.h"
 #include "libs/common/base/strings.h"
 #include "libs/common/files/whole_file.h"
+#include "libs/http/client.h"
 
 namespace coxswain::cli {
 namespace {
