@@ -8,6 +8,7 @@
 #include "cli/jsonpath.h"
 #include "cli/object_format.h"
 #include "cli/printer.h"
+#include "cli/template/go_template.h"
 #include "cli/terminal.h"
 #include "libs/common/base/strings.h"
 #include "libs/common/files/whole_file.h"
@@ -24,6 +25,12 @@ Result<Renderer> jsonpath_renderer(const std::string& text, bool allow_missing_k
   return Renderer([=](const json::Value& document) { return eval_jsonpath(text, document, options); });
 }
 
+Result<Renderer> go_template_renderer(const std::string& text, bool allow_missing_keys) {
+  COX_RETURN_IF_ERROR(check_go_template(text));
+  const TemplateOptions options{.allow_missing_keys = allow_missing_keys};
+  return Renderer([=](const json::Value& document) { return eval_go_template(text, document, options); });
+}
+
 // A format that takes a template: -o NAME=TEMPLATE, or -o NAME --template=TEMPLATE.
 struct TemplateFormat {
   std::string_view name;
@@ -33,9 +40,13 @@ struct TemplateFormat {
 constexpr TemplateFormat kTemplateFormats[] = {
     {"custom-columns", false, nullptr},
     {"custom-columns-file", true, nullptr},
+    {"go-template", false, &go_template_renderer},
+    {"go-template-file", true, &go_template_renderer},
     {"jsonpath", false, &jsonpath_renderer<false>},
     {"jsonpath-as-json", false, &jsonpath_renderer<true>},
     {"jsonpath-file", true, &jsonpath_renderer<false>},
+    {"template", false, &go_template_renderer},
+    {"templatefile", true, &go_template_renderer},
 };
 
 std::string format_names() {

@@ -2,6 +2,7 @@
 
 #include "cli/colour.h"
 #include "cli/errors.h"
+#include "cli/kustomize/kustomize.h"
 #include "cli/suggest.h"
 #include "libs/api/rules/selector.h"
 #include "libs/common/base/strings.h"
@@ -37,6 +38,16 @@ Result<ObjectReference> local_reference(Selected& selected, const json::Value& o
   kind.version = api_version.substr(slash + 1);
   return ObjectReference{&kind, object.get_string_path({"metadata", "namespace"}),
                          object.get_string_path({"metadata", "name"}), ""};
+}
+
+Result<std::vector<Manifest>> read_kustomization(const Selection& selection) {
+  if (!selection.files.empty() || selection.recursive)
+    return bad_selection("-k cannot be combined with -f or -R");
+  COX_ASSIGN_OR_RETURN(std::vector<json::Value> objects,
+                       kustomize::build(selection.kustomization, kustomize::files_on_disk()));
+  std::vector<Manifest> manifests;
+  for (json::Value& object : objects) manifests.push_back({std::move(object), selection.kustomization});
+  return manifests;
 }
 
 Result<void> add_from_files(Selected& selected, const Selection& selection) {
@@ -148,6 +159,11 @@ std::vector<Argument> selection_arguments(Selection& selection, unsigned flags) 
         "Take the objects from a file, folder or URL; - is standard input",
         {.one_value = true, .offer = Offer::kFiles}}},
       {kByFile, {"-R,--recursive", &selection.recursive, "With -f: read the folders in a folder, too"}},
+      {kByFile,
+       {"-k,--kustomize",
+        &selection.kustomization,
+        "Take the objects from the kustomization in this folder",
+        {.offer = Offer::kFiles}}},
       {kByLabel,
        {"-l,--selector", &selection.label_selector, "Label selector, for example app=web,tier!=cache"}},
       {kByField,
@@ -186,7 +202,9 @@ std::optional<Selected> select_objects(const GlobalOptions& global, const Select
 Result<std::vector<Manifest>> read_selected_files(const Selection& selection) {
   COX_ASSIGN_OR_RETURN(const api::LabelSelector selector,
                        api::LabelSelector::parse(selection.label_selector));
-  COX_ASSIGN_OR_RETURN(std::vector<Manifest> manifests, read_manifests(selection.files, selection.recursive));
+  COX_ASSIGN_OR_RETURN(std::vector<Manifest> manifests,
+                       selection.kustomization.empty() ? read_manifests(selection.files, selection.recursive)
+                                                       : read_kustomization(selection));
   std::erase_if(manifests, [&](const Manifest& manifest) {
     return !selector.matches(manifest.object.find_path({"metadata", "labels"}));
   });

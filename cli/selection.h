@@ -26,6 +26,7 @@ struct Selection {
   std::vector<std::string> words;  // TYPE NAME... or TYPE/NAME...
   std::vector<std::string> files;
   bool recursive = false;
+  std::string kustomization;  // -k; counts as a file
   std::string label_selector;
   std::string field_selector;
   bool all = false;    // a TYPE without a name means all its objects; for `get`, this is always so
@@ -36,13 +37,13 @@ struct Selection {
   bool has_all_flag = false;      // set by selection_arguments()
   std::string subresource;        // is read instead of a named object; has no flag here
 
-  bool has_files() const { return !files.empty(); }
+  bool has_files() const { return !files.empty() || !kustomization.empty(); }
   bool has_selector() const { return !label_selector.empty() || !field_selector.empty(); }
 };
 
 enum SelectionFlags : unsigned {
   kByName = 1,      // the positional arguments
-  kByFile = 2,      // -f, -R
+  kByFile = 2,      // -f, -R, -k
   kByLabel = 4,     // -l
   kByField = 8,     // --field-selector
   kByAll = 16,      // --all

@@ -13,7 +13,7 @@ constexpr std::string_view kKubectlFlags =
     "--kuberc --log-flush-frequency --match-server-version --profile --profile-output --vmodule";
 constexpr std::string_view kKubectlCommands =
     "annotate attach autoscale certificate cordon cp create debug diff "
-    "drain edit events exec expose kustomize label patch port-forward proxy replace "
+    "drain edit events exec expose label patch port-forward proxy replace "
     "rollout run set taint uncordon wait ";
 
 bool has_word(std::string_view list, std::string_view word) {

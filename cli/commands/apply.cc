@@ -1,15 +1,15 @@
 #include "cli/apply_patch.h"
 #include "cli/command.h"
-#include "cli/objects.h"
 #include "cli/openapi.h"
+#include "cli/selection.h"
 
 namespace coxswain::cli {
 namespace {
 
 struct ApplyOptions {
-  std::vector<std::string> files;  // paths, folders, "-"
-  std::string dry_run;             // "", none, client, server
-  std::string field_manager;       // "": coxctl
+  Selection selection;
+  std::string dry_run;        // "", none, client, server
+  std::string field_manager;  // "": coxctl
   bool server_side = false;
   bool force_conflicts = false;
 };
@@ -116,7 +116,9 @@ int run_apply(const GlobalOptions& global, const ApplyOptions& options) {
     return fail_usage("--force-conflicts only works with --server-side");
   if (options.server_side && *dry_run == DryRun::kClient)
     return fail_usage("--dry-run=client does not work with --server-side; use --dry-run=server");
-  auto objects = read_objects(options.files);
+  if (!options.selection.has_files())
+    return fail_usage("--filename is required, or -k with the folder of a kustomization");
+  auto objects = read_selected_files(options.selection);
   if (!objects.ok()) return fail(objects.error());
   auto connected = connect_and_discover(global);
   if (!connected) return 1;
@@ -126,7 +128,7 @@ int run_apply(const GlobalOptions& global, const ApplyOptions& options) {
                     : *dry_run == DryRun::kClient ? " (dry run)"
                                                   : "";
   int code = 0;
-  for (json::Value& object : *objects) {
+  for (auto& [object, source] : *objects) {
     auto reference = reference_to(session, object);
     if (!reference.ok()) {
       code |= fail(reference.error());
@@ -156,9 +158,13 @@ Command apply_command() {
       .examples = "Examples:\n  coxctl apply -f app.yaml\n  coxctl apply -f app.yaml --dry-run=server",
       .arguments =
           {{"-f,--filename",
-            &o->files,
+            &o->selection.files,
             "Read the objects from files or folders; - is standard input",
-            {.required = true, .offer = Offer::kFiles}},
+            {.offer = Offer::kFiles}},
+           {"-k,--kustomize",
+            &o->selection.kustomization,
+            "Take the objects from the kustomization in this folder",
+            {.offer = Offer::kFiles}},
            {"--dry-run",
             &o->dry_run,
             "Change nothing. server (default): the server checks the objects; client: they are not sent",
@@ -171,7 +177,7 @@ Command apply_command() {
       .run = [o](const GlobalOptions& global) { return run_apply(global, *o); },
       .kubectl_flags =
           "--all --allow-missing-template-keys --cascade --force "
-          "--grace-period --kustomize -k --openapi-patch --output -o --overwrite --prune "
+          "--grace-period --openapi-patch --output -o --overwrite --prune "
           "--prune-allowlist --recursive -R --selector -l --show-managed-fields "
           "--subresource --template --timeout --validate --wait",
   };

@@ -1,80 +1,90 @@
-#include "cli/describe.h"
+#include "cli/describe/describe.h"
 
-#include "cli/command.h"
-#include "cli/objects.h"
-#include "libs/client/core_kinds.h"
+#include "cli/selection.h"
 #include "libs/common/base/clock.h"
 
 namespace coxswain::cli {
 namespace {
 
 struct DescribeOptions {
-  std::vector<std::string> targets;
-  std::string label_selector;
+  Selection selection{.all = true};
+  bool show_events = true;
 };
 
-std::vector<json::Value> events_of(Session& session, const ServedKind& kind, const json::Value& object) {
-  client::ListOptions options;
-  options.field_selector = "involvedObject.kind=" + kind.kind +
-                           ",involvedObject.name=" + object.get_string_path({"metadata", "name"});
-  const std::string uid = object.get_string_path({"metadata", "uid"});
-  if (!uid.empty() && kind.kind != "Node") options.field_selector += ",involvedObject.uid=" + uid;
-  // A user of any namespace can write events that claim that a Node is in that namespace.
-  if (!kind.namespaced) options.field_selector += ",involvedObject.namespace=";
-  std::vector<json::Value> events;
-  // Without permission to read events, the object is shown without them.
-  (void)session.api->for_each(client::kEvents, object.get_string_path({"metadata", "namespace"}), options,
-                              [&](json::Value event) { events.push_back(std::move(event)); });
-  return events;
+Result<void> read_related(client::ApiClient& api, const describe::Query& query, std::int64_t chunk_size,
+                          const std::function<void(json::Value)>& take) {
+  const client::ResourceInfo resource{query.group, "v1", "", query.plural, true};
+  if (!query.name.empty()) {
+    auto object = api.get_json(resource, query.ns, query.name);
+    if (!object.ok()) return make_error(ErrorCode::kUnavailable, object.error().message);
+    take(*std::move(object));
+    return {};
+  }
+  const auto listed = api.for_each(
+      resource, query.ns,
+      {.label_selector = query.labels, .field_selector = query.fields, .limit = chunk_size}, take);
+  if (!listed.ok()) return make_error(ErrorCode::kUnavailable, listed.error().message);
+  return {};
 }
 
-std::string node_pods(Session& session, const json::Value& node) {
-  client::ListOptions options;
-  options.field_selector = "spec.nodeName=" + node.get_string_path({"metadata", "name"}) +
-                           ",status.phase!=Succeeded,status.phase!=Failed";
-  std::vector<json::Value> pods;
-  auto listed = session.api->for_each(client::kPods, "", options,
-                                      [&](json::Value pod) { pods.push_back(std::move(pod)); });
-  if (!listed.ok()) return "Non-terminated Pods: unknown: " + listed.error().message + "\n";
-  return describe_node_pods(node, pods, system_clock().unix_ms());
-}
+class Describer {
+ public:
+  Describer(client::ApiClient& api, const DescribeOptions& options) : api_(api), options_(options) {}
 
-void describe(Session& session, const ServedKind& kind, const json::Value& object) {
-  const std::int64_t now_ms = system_clock().unix_ms();
-  say(describe_object(kind, object, now_ms));
-  if (kind.group.empty() && kind.kind == "Node") say(node_pods(session, object));
-  say(describe_events(events_of(session, kind, object), now_ms));
-}
+  int show(const ObjectReference& target) {
+    if (target.name.empty()) return show_all(target, "");
+    const auto object = api_.get_json(target.kind->info(), target.ns, target.name);
+    if (object.ok()) {
+      show_one(*target.kind, *object, false);
+      return 0;
+    }
+    // In `describe TYPE NAME`, the name may also be the start of names.
+    const std::vector<std::string>& words = options_.selection.words;
+    if (client::is_not_found(object.error()) && words.size() == 2 && words[1] == target.name) {
+      const int code = show_all({target.kind, target.ns}, target.name);
+      if (code != 0 || has_shown) return code;
+    }
+    return fail_about(api_, target, object.error());
+  }
+
+  bool has_shown = false;
+
+ private:
+  void show_one(const ServedKind& kind, const json::Value& object, bool by_prefix) {
+    const describe::Cluster cluster{
+        .read =
+            [&](const describe::Query& query, const std::function<void(json::Value)>& take) {
+              return read_related(api_, query, options_.selection.chunk_size, take);
+            },
+        .now_unix_ms = system_clock().unix_ms(),
+        .show_events = options_.show_events};
+    if (std::exchange(has_shown, true) && !by_prefix) say("\n\n");
+    say(describe::describe_object(kind.info().api_version() + "/" + kind.kind, object, cluster) +
+        (by_prefix ? "\n" : ""));
+  }
+
+  int show_all(const ObjectReference& target, const std::string& prefix) {
+    const auto listed = list_chunks(api_, target, options_.selection, [&](json::Value chunk) {
+      for (const json::Value& object : items_of(*target.kind, std::move(chunk)))
+        if (object.get_string_path({"metadata", "name"}).starts_with(prefix))
+          show_one(*target.kind, object, !prefix.empty());
+    });
+    return listed.ok() ? 0 : fail(listed.error());
+  }
+
+  client::ApiClient& api_;
+  const DescribeOptions& options_;
+};
 
 int run_describe(const GlobalOptions& global, const DescribeOptions& options) {
-  auto session = connect_and_discover(global);
-  if (!session) return 1;
-  auto targets = parse_targets(session->discovery, global.all_namespaces ? "" : session->ns, options.targets);
-  if (!targets.ok()) return fail(targets.error());
-  int code = 0;
-  bool first = true;
-  const auto show = [&](const ServedKind& kind, const json::Value& object) {
-    if (!first) say("\n\n");
-    first = false;
-    describe(*session, kind, object);
-  };
-  for (const ObjectReference& target : *targets) {
-    if (!target.name.empty()) {
-      auto object = session->api->get_json(target.kind->info(), target.ns, target.name);
-      if (object.ok())
-        show(*target.kind, *object);
-      else
-        code |= fail(object.error());
-      continue;
-    }
-    client::ListOptions list;
-    list.label_selector = options.label_selector;
-    auto listed = session->api->for_each(target.kind->info(), target.ns, list,
-                                         [&](json::Value item) { show(*target.kind, item); });
-    if (!listed.ok()) code |= fail(listed.error());
-  }
-  if (first && code == 0) complain("No resources found\n");
-  return code;
+  auto selected = select_objects(global, options.selection, Want::kTargets);
+  if (!selected) return 1;
+  Describer describer(*selected->api, options);
+  for (const Item& target : selected->items) selected->code |= describer.show(target);
+  if (!describer.has_shown && selected->code == 0)
+    complain(global.all_namespaces ? "No resources found\n"
+                                   : "No resources found in " + selected->ns + " namespace.\n");
+  return selected->code;
 }
 
 }  // namespace
@@ -84,12 +94,13 @@ Command describe_command() {
   return {
       .name = "describe",
       .summary = "Show objects in full, with their events",
-      .examples = "Examples:\n  coxctl describe pod web-abc12\n  coxctl describe node n1",
-      .arguments = {{"target", &o->targets, "TYPE [NAME...] or TYPE/NAME...", {.offer = Offer::kObjects}},
-                    {"-l,--selector", &o->label_selector, "Label selector"}},
+      .examples =
+          "Examples:\n  coxctl describe pod web-abc12\n  coxctl describe node n1\n"
+          "  coxctl describe pods web-     # all pods whose names start like this",
+      .arguments = joined({selection_arguments(o->selection, kByName | kByFile | kByLabel | kChunkFlag),
+                           {{"--show-events", &o->show_events, "With =false, leave the events out"}}}),
       .run = [o](const GlobalOptions& global) { return run_describe(global, *o); },
       .all_namespaces = true,
-      .kubectl_flags = "--chunk-size --filename -f --kustomize -k --recursive -R --show-events",
   };
 }
 

@@ -195,13 +195,14 @@ def test_describe_shows_no_secret_and_obeys_no_escape(s):
     secret = "apiVersion: v1\nkind: Secret\nmetadata: {name: s}\nstringData: {password: hunter3}\n"
     coxctl(s, "apply", "-f", "-", stdin=secret)
     text = coxctl(s, "describe", "secret", "s")
-    check("password: 7 bytes" in text and "hunter3" not in text and "last-applied" not in text, text)
-    event = {"metadata": {"name": "e"}, "involvedObject": {"kind": "Secret", "name": "s", "namespace": "default"},
+    check("password:  7 bytes" in text and "hunter3" not in text and "last-applied" not in text, text)
+    s.put_map("s", {})
+    event = {"metadata": {"name": "e"}, "involvedObject": {"kind": "ConfigMap", "name": "s", "namespace": "default"},
              "type": "Normal", "reason": "Odd", "message": "\x1b]0;title\x07\x1b[2Jgone\rfake\x9b31m"}
     equal(s.call("POST", "/api/v1/namespaces/default/events", event).status, 201, "an event with escapes")
-    event["metadata"]["name"], event["involvedObject"]["uid"] = "f", s.call("GET", "/api/v1/namespaces/default/secrets/s").json()["metadata"]["uid"]
+    event["metadata"]["name"], event["involvedObject"]["uid"] = "f", s.call("GET", "/api/v1/namespaces/default/configmaps/s").json()["metadata"]["uid"]
     s.call("POST", "/api/v1/namespaces/default/events", event)
-    for command in (("get", "events"), ("describe", "secret", "s"), ("get", "events", "-o", "yaml"), ("get", "events", "-o", "json"),
+    for command in (("get", "events"), ("describe", "configmap", "s"), ("get", "events", "-o", "yaml"), ("get", "events", "-o", "json"),
                     ("get", "events", "-o", "custom-columns=M:.message")):
         shown = coxctl(s, *command)
         check("gone" in shown, f"{command}: the message is there: {shown}")

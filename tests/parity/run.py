@@ -5,7 +5,7 @@ usage: COXSWAIN_KUBECTL=PROGRAM run.py BUILD [SCRIPT...]      SCRIPT is a name s
 
 Each program has an api-server of its own, without controllers or nodes. A script calls the program as `k`. It starts in an empty
 folder, with a private copy of the kubeconfig, whose namespace is new and has the name of the script. Standard error is compared
-only where the script redirects it. `$FILES` is the folder tests/parity/files.
+only where the script redirects it. `$FILES` is the folder tests/parity/files. `$KUBECTL` is kubectl in both runs, for preparations.
 """
 import concurrent.futures
 import difflib
@@ -49,7 +49,7 @@ def transcript(server, program, script):
     (folder / "work").mkdir(parents=True)
     shutil.copy(server.data / "kubeconfig/admin.conf", folder / "config")
     environment = {"PATH": os.environ["PATH"], "LC_ALL": "C.UTF-8", "TZ": "UTC", "HOME": str(folder), "KUBECONFIG": str(folder / "config"),
-                   "PROGRAM": str(program), "FILES": str(HERE / "files")}
+                   "PROGRAM": str(program), "FILES": str(HERE / "files"), "KUBECTL": os.path.abspath(os.environ["COXSWAIN_KUBECTL"])}
     namespace = script.stem.replace("_", "-")
     server.call("POST", "/api/v1/namespaces", {"metadata": {"name": namespace}})
     subprocess.run([os.environ["COXSWAIN_KUBECTL"], "config", "set-context", "--current", "--namespace", namespace],

@@ -8,6 +8,7 @@
 #include <new>
 #include <utility>
 
+#include "libs/api/yaml/plain_words.h"
 #include "libs/api/yaml/repeated_keys.h"
 #include "libs/api/yaml/yaml.h"
 #include "libs/common/base/text_map.h"
@@ -26,8 +27,8 @@ std::string_view text_of(const yaml_char_t* text) {
 // Builds one document at a time. Its error messages have no position; parse_all() adds it.
 class Builder {
  public:
-  Builder(std::size_t text_bytes, const ParseOptions& options)
-      : options_(options), max_bytes_(kFreeBytes + 4 * text_bytes) {}
+  Builder(std::size_t text_bytes, const ParseOptions& options, bool plain_words)
+      : options_(options), plain_words_(plain_words), max_bytes_(kFreeBytes + 4 * text_bytes) {}
 
   Result<void> add(const yaml_event_t& event) {
     switch (event.type) {
@@ -145,6 +146,7 @@ class Builder {
       COX_ASSIGN_OR_RETURN(value, resolve_tagged(tag, text));
     } else {
       value = plain ? resolve_scalar(text) : json::Value(text);
+      if (plain_words_ && value.is_bool() && text.size() < std::string_view("true").size()) value = text;
     }
     if (at_key()) {
       if (!anchor.empty()) COX_RETURN_IF_ERROR(keep(anchor, json::write(value)));
@@ -209,6 +211,7 @@ class Builder {
   }
 
   const ParseOptions& options_;
+  const bool plain_words_;  // only true and false are booleans
   const std::size_t max_bytes_;
   std::size_t spent_ = 0;  // the bytes generated so far for all documents
   std::string out_;
@@ -279,14 +282,13 @@ Result<void> check_tag_lines(std::string_view text) {
   return {};
 }
 
-}  // namespace
-
-Result<std::vector<json::Value>> parse_all(std::string_view text, const ParseOptions& options) {
+Result<std::vector<json::Value>> documents_of(std::string_view text, const ParseOptions& options,
+                                              bool plain_words) {
   if (text.find('\0') != std::string_view::npos) return invalid("yaml: control characters are not allowed");
   COX_RETURN_IF_ERROR(check_tag_lines(text));
   std::vector<json::Value> documents;
   Parser parser(text);
-  Builder builder(text.size(), options);
+  Builder builder(text.size(), options, plain_words);
   while (true) {
     Event event;
     COX_RETURN_IF_ERROR(parser.next(event));
@@ -303,6 +305,16 @@ Result<std::vector<json::Value>> parse_all(std::string_view text, const ParseOpt
     if (!document.ok()) return invalid("yaml: " + document.error().message);
     if (!document->is_null()) documents.push_back(std::move(*document));
   }
+}
+
+}  // namespace
+
+Result<std::vector<json::Value>> parse_all(std::string_view text, const ParseOptions& options) {
+  return documents_of(text, options, false);
+}
+
+Result<std::vector<json::Value>> parse_all_with_plain_words(std::string_view text) {
+  return documents_of(text, {}, true);
 }
 
 std::vector<RepeatedKey> repeated_keys(std::string_view text) {

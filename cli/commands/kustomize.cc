@@ -1,0 +1,60 @@
+#include "cli/kustomize/kustomize.h"
+
+#include <fstream>
+
+#include "cli/command.h"
+#include "libs/api/yaml/yaml.h"
+
+namespace coxswain::cli {
+namespace {
+
+struct KustomizeOptions {
+  std::string folder = ".";
+  std::string output;
+  std::string load_restrictor = "LoadRestrictionsRootOnly";
+};
+
+int run_kustomize(const KustomizeOptions& options) {
+  kustomize::Files files = kustomize::files_on_disk();
+  files.restricted = options.load_restrictor != "LoadRestrictionsNone";
+  const auto objects = kustomize::build(options.folder, files);
+  if (!objects.ok()) return fail(objects.error());
+  std::string text;
+  for (const json::Value& object : *objects)
+    text += (text.empty() ? "" : "---\n") + yaml::write(object, true);
+  if (options.output.empty()) {
+    put(text);
+    return 0;
+  }
+  if (std::ofstream file(options.output); file << text << std::flush) return 0;
+  return fail(make_error(
+      ErrorCode::kIo, "cannot write " + options.output + ": name a file in a folder that you may write to"));
+}
+
+}  // namespace
+
+Command kustomize_command() {
+  auto o = std::make_shared<KustomizeOptions>();
+  return {
+      .name = "kustomize",
+      .summary = "Print the objects that a kustomization.yaml describes",
+      .examples = "Examples:\n  coxctl kustomize overlays/production\n  coxctl apply -k overlays/production",
+      .arguments = {{"folder",
+                     &o->folder,
+                     "The folder with the kustomization.yaml",
+                     {.show_default = true, .offer = Offer::kFiles}},
+                    {"-o,--output", &o->output, "Write to this file", {.offer = Offer::kFiles}},
+                    {"--load-restrictor",
+                     &o->load_restrictor,
+                     "Whether a kustomization may read files outside its folder",
+                     {.show_default = true, .one_of = {"LoadRestrictionsRootOnly", "LoadRestrictionsNone"}}}},
+      .run = [o](const GlobalOptions&) { return run_kustomize(*o); },
+      .connects = false,
+      .kubectl_flags =
+          "--as-current-user --enable-alpha-plugins --enable-helm --env -e --helm-api-versions "
+          "--helm-command "
+          "--helm-debug --helm-kube-version --mount --network --network-name",
+  };
+}
+
+}  // namespace coxswain::cli

@@ -1,0 +1,31 @@
+// Makes the objects that a folder with a kustomization.yaml describes, as kustomize does (decision 0090). It
+// does no I/O except through `Files`.
+#pragma once
+
+#include <functional>
+#include <string>
+#include <vector>
+
+#include "libs/common/base/result.h"
+#include "libs/common/json/json.h"
+
+namespace coxswain::cli::kustomize {
+
+struct Place {
+  std::string path;  // absolute, without "..", "." or symbolic links
+  bool is_folder = false;
+};
+
+struct Files {
+  std::function<Result<Place>(const std::string& path)> find;
+  std::function<Result<std::string>(const std::string& path)> read;
+  // A kustomization may read only files in or below its folder. Otherwise one from a stranger could send the
+  // user's keys to a cluster.
+  bool restricted = true;
+};
+
+Files files_on_disk();
+
+Result<std::vector<json::Value>> build(const std::string& folder, const Files& files);
+
+}  // namespace coxswain::cli::kustomize

@@ -1,0 +1,2 @@
+resources: [b, a]
+nameSuffix: -both
