@@ -33,7 +33,8 @@ std::string explain_unknown_word(const flags::Parsed& parsed, const Command& com
 
 int run_command(const Command& command, const flags::Parsed& parsed, const GlobalOptions& global) {
   // `coxctl --context other cluster down` must not stop the cluster of this machine.
-  if (!command.connects && global != GlobalOptions() && command.name != "help" && command.name != "options")
+  const bool is_for_this_machine = parsed.path[1]->name == "cluster" || parsed.path[1]->name == "node";
+  if (is_for_this_machine && !command.connects && global != GlobalOptions())
     return fail_usage("`" + parsed.command() + "` uses no kubeconfig: leave out the flags before `" +
                       parsed.path[1]->name + "`");
   const int code = command.run(global);
