@@ -19,15 +19,19 @@ bool contains(const std::vector<std::string>& list, std::string_view text) {
   return false;
 }
 
+bool has_full_name(const ServedKind& kind, std::string_view name) {
+  return !name.empty() && (iequals(kind.plural, name) || kind.singular == name || iequals(kind.kind, name));
+}
+
 bool matches_name(const ServedKind& kind, std::string_view name) {
-  return iequals(kind.plural, name) || kind.singular == name || iequals(kind.kind, name) ||
-         contains(kind.short_names, name);
+  return has_full_name(kind, name) || contains(kind.short_names, name);
 }
 
 const ServedKind* find_in(const std::vector<ServedKind>& kinds, std::string_view name) {
-  for (const ServedKind& kind : kinds) {
-    if (matches_name(kind, name)) return &kind;
-  }
+  // As in kubectl, the short name of one kind never hides the full name of another.
+  for (const auto matches : {has_full_name, matches_name})
+    for (const ServedKind& kind : kinds)
+      if (matches(kind, name)) return &kind;
   const std::size_t dot = name.find('.');
   if (dot == std::string_view::npos) return nullptr;
   const std::string_view rest = name.substr(dot + 1);
@@ -216,7 +220,10 @@ Error unknown_kind(const Discovery& discovery, const std::string& name) {
 
 }  // namespace
 
-bool is_object_name(std::string_view name) { return !name.empty() && name != "." && name != ".."; }
+bool is_object_name(std::string_view name) {
+  // Kubernetes decodes a path before it divides it: the Namespace "shop%2Fsecrets" is all Secrets of shop.
+  return !name.empty() && name != "." && name != ".." && name.find_first_of("/%") == std::string_view::npos;
+}
 
 Result<std::vector<ObjectReference>> parse_targets(const Discovery& discovery, std::string_view ns,
                                                    const std::vector<std::string>& words) {
@@ -239,7 +246,7 @@ Result<std::vector<ObjectReference>> parse_targets(const Discovery& discovery, s
     return targets;
   }
   for (std::size_t i = 1; i < words.size(); ++i) {
-    if (!is_object_name(words[i]) || words[i].find('/') != std::string::npos)
+    if (!is_object_name(words[i]))
       return make_error(ErrorCode::kInvalidArgument,
                         "\"" + words[i] + "\" is not the name of an object: write TYPE NAME or TYPE/NAME");
   }

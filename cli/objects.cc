@@ -8,6 +8,7 @@
 #include <iterator>
 
 #include "cli/connection/access.h"
+#include "cli/path_names.h"
 #include "libs/api/yaml/yaml.h"
 #include "libs/common/base/strings.h"
 #include "libs/common/files/whole_file.h"
@@ -198,8 +199,14 @@ Result<ObjectReference> reference_to(const ObjectSession& session, const json::V
   }
   reference.name = name;
   if (reference.kind->namespaced) {
+    // YAML reads `namespace: 2024` as a number. That must not mean the namespace of the context.
+    if (const json::Value* ns = object.find_path({"metadata", "namespace"});
+        ns != nullptr && !ns->is_null() && !ns->is_string())
+      return make_error(ErrorCode::kInvalidArgument,
+                        reference.label() + ": metadata.namespace must be text: put it in quotes");
     reference.ns = object.get_string_path({"metadata", "namespace"});
     if (reference.ns.empty()) reference.ns = session.ns;
+    COX_RETURN_IF_ERROR(check_namespace(reference.ns));
     if (session.ns_is_given && reference.ns != session.ns) {
       return make_error(ErrorCode::kInvalidArgument,
                         reference.label() + ": the namespace from the provided object \"" + reference.ns +

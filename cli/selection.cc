@@ -15,6 +15,10 @@ Error bad_selection(std::string message) {
 }
 
 Result<void> check_selection(const Selection& selection) {
+  // The server takes a selector of spaces for one that matches everything. A script makes it from "$A $B".
+  for (const std::string* selector : {&selection.label_selector, &selection.field_selector})
+    if (!selector->empty() && selector->find_first_not_of(" \t\r\n\v\f,") == std::string::npos)
+      return bad_selection("the selector is blank: write one such as app=web, or leave out the flag");
   if (selection.has_files() && !selection.words.empty())
     return bad_selection("name the objects or use -f FILE, not both");
   if (selection.local && !selection.has_files()) return bad_selection("--local needs files: add -f FILE");
@@ -40,6 +44,16 @@ Result<ObjectReference> local_reference(Selected& selected, const json::Value& o
                          object.get_string_path({"metadata", "name"}), ""};
 }
 
+// A selector would take a label with a number for a missing one, so `-l version!=1` would match it.
+Result<void> check_labels(const Manifest& manifest) {
+  const json::Value* labels = manifest.object.find_path({"metadata", "labels"});
+  if (labels == nullptr || !labels->is_object()) return {};
+  for (const auto& [key, value] : labels->as_object())
+    if (!value.is_string() && !value.is_null())
+      return bad_selection(manifest.source + ": the label " + key + " must be text: put it in quotes");
+  return {};
+}
+
 Result<std::vector<Manifest>> read_kustomization(const Selection& selection) {
   if (!selection.files.empty() || selection.recursive)
     return bad_selection("-k cannot be combined with -f or -R");
@@ -50,11 +64,14 @@ Result<std::vector<Manifest>> read_kustomization(const Selection& selection) {
   return manifests;
 }
 
-Result<void> add_from_files(Selected& selected, const Selection& selection) {
+Result<void> add_from_files(Selected& selected, const GlobalOptions& global, const Selection& selection) {
   COX_ASSIGN_OR_RETURN(std::vector<Manifest> manifests, read_selected_files(selection));
   selected.is_single = manifests.size() == 1 && selection.files == std::vector{manifests[0].source};
   for (auto& [object, source] : manifests) {
     auto reference = selection.local ? local_reference(selected, object) : reference_to(selected, object);
+    if (reference.ok() && global.all_namespaces && reference->kind->namespaced &&
+        object.get_string_path({"metadata", "namespace"}).empty())
+      reference = bad_selection(reference->label() + " has no namespace: add one, or use -n instead of -A");
     if (!reference.ok()) {
       selected.code = fail(bad_selection(source + ": " + reference.error().message));
       continue;
@@ -139,7 +156,7 @@ Result<Selected> find_targets(const GlobalOptions& global, Selection selection) 
   }
   Discovery discovery = selection.local ? Discovery({}) : Discovery::on_demand(session.api);
   Selected selected{{std::move(session), std::move(discovery)}, {}, false, 0, {}};
-  COX_RETURN_IF_ERROR(selection.has_files() ? add_from_files(selected, selection)
+  COX_RETURN_IF_ERROR(selection.has_files() ? add_from_files(selected, global, selection)
                                             : add_from_words(selected, global, selection));
   for (const Item& item : selected.items)
     if (!type.empty() && item.kind->plural != type)
@@ -205,6 +222,8 @@ Result<std::vector<Manifest>> read_selected_files(const Selection& selection) {
   COX_ASSIGN_OR_RETURN(std::vector<Manifest> manifests,
                        selection.kustomization.empty() ? read_manifests(selection.files, selection.recursive)
                                                        : read_kustomization(selection));
+  for (const Manifest& manifest : manifests)
+    if (!selection.label_selector.empty()) COX_RETURN_IF_ERROR(check_labels(manifest));
   std::erase_if(manifests, [&](const Manifest& manifest) {
     return !selector.matches(manifest.object.find_path({"metadata", "labels"}));
   });

@@ -5,6 +5,7 @@
 #include "cli/connection/access.h"
 #include "cli/connection/config_disk.h"
 #include "cli/errors.h"
+#include "cli/path_names.h"
 #include "cli/session.h"
 #include "cli/terminal.h"
 #include "cli/warnings.h"
@@ -105,6 +106,7 @@ Result<Session> connect(const GlobalOptions& options, std::int64_t timeout_ms) {
   COX_ASSIGN_OR_RETURN(session.api, connect_to(config, config.server, timeout_ms, 5'000));
   session.ns_is_given = !options.ns.empty();
   session.ns = session.ns_is_given ? options.ns : config.ns.empty() ? "default" : config.ns;
+  COX_RETURN_IF_ERROR(check_namespace(session.ns));
   return session;
 }
 

@@ -1,5 +1,6 @@
 #include <sys/stat.h>
 
+#include "cli/discovery.h"
 #include "cli/streams/arguments.h"
 #include "cli/streams/failure.h"
 #include "cli/streams/pod_search.h"
@@ -30,7 +31,8 @@ Result<CopyPlace> parse_place(const std::string& text) {
   if (text.empty() || colon == text.size() - 1) return refusal("filepath can not be empty");
   if (colon == text.npos || text.starts_with('/') || text.starts_with('.')) return CopyPlace{.path = text};
   const std::vector<std::string> names = split(text.substr(0, colon), '/');
-  if (colon == 0 || names.size() > 2 || names.back().empty())
+  if (colon == 0 || names.size() > 2 || names.back().empty() ||
+      (!names.front().empty() && !is_object_name(names.front())))
     return refusal("filespec must match the canonical format: [[namespace/]pod:]file/path");
   return CopyPlace{names.size() == 2 ? names.front() : "", names.back(), text.substr(colon + 1)};
 }
@@ -132,7 +134,7 @@ Command cp_command() {
           .examples =
               "Examples:\n"
               "  coxctl cp site web-abc12:/var/www\n"
-              "  coxctl cp shop/db-0:/backup/dump.sql . -c postgres",
+              "  coxctl cp shop/db-0:/backup/dump.sql dump.sql -c postgres",
           .arguments = {{"places",
                          &o->places,
                          "The source and the destination: PATH or [NAMESPACE/]POD:PATH",

@@ -2,6 +2,7 @@
 
 #include <fstream>
 
+#include "cli/colour.h"
 #include "cli/command.h"
 #include "libs/api/yaml/yaml.h"
 
@@ -23,7 +24,7 @@ int run_kustomize(const KustomizeOptions& options) {
   for (const json::Value& object : *objects)
     text += (text.empty() ? "" : "---\n") + yaml::write(object, true);
   if (options.output.empty()) {
-    put(text);
+    stdout_is_terminal() ? say(text) : put(text);
     return 0;
   }
   if (std::ofstream file(options.output); file << text << std::flush) return 0;

@@ -6,6 +6,7 @@
 #include "cli/log_sources.h"
 #include "cli/streams/arguments.h"
 #include "cli/streams/failure.h"
+#include "cli/streams/log_filter.h"
 #include "cli/streams/log_reader.h"
 #include "cli/streams/pod_search.h"
 #include "libs/client/core_kinds.h"
@@ -105,12 +106,15 @@ struct PrintedLog {
 // Prints whole lines if they get a prefix or if there are several logs. Otherwise it copies the bytes.
 int print_log(const Session& session, const LogsOptions& o, const PrintedLog& log, bool is_alone) {
   LogLines lines;
+  LogFilter filter;
   const LogLines::OnLine on_line = [&](std::string_view line) { print_log_line(log.prefix, line); };
   const auto take = [&](std::string_view bytes) {
-    if (is_alone && log.prefix.empty())
-      put(bytes);
-    else
+    if (!is_alone || !log.prefix.empty())
       lines.feed(bytes, on_line);
+    else if (stdout_is_terminal())
+      put(filter.feed(bytes));
+    else
+      put(bytes);
     return std::fflush(stdout) == 0;
   };
   // If the container does not start in time, the server says why it has no log.
@@ -119,6 +123,7 @@ int print_log(const Session& session, const LogsOptions& o, const PrintedLog& lo
                                      parse_pod_timeout(o.timeout).value_or(1)));
   const Result<void> outcome = read_log(session, log.source, o.query, take);
   lines.finish(on_line);
+  put(filter.finish());
   if (outcome.ok()) return 0;
   report(outcome.error());
   return o.ignore_errors ? 0 : 1;

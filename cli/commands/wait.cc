@@ -80,7 +80,8 @@ Result<Waiter> make_waiter(const WaitOptions& options) {
   return waiter;
 }
 
-int run_wait(const GlobalOptions& global, const WaitOptions& options) {
+int run_wait(const GlobalOptions& global, WaitOptions options) {
+  options.selection.recursive &= options.selection.kustomization.empty();  // -R is on by default here
   const Result<Waiter> waiter = make_waiter(options);
   if (!waiter.ok()) return fail(waiter.error());
   Result<Change> printer = Change::make({}, options.output);

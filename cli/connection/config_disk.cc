@@ -9,7 +9,10 @@
 #include <climits>
 #include <csignal>
 #include <cstdlib>
+#include <cstring>
 
+#include "cli/streams/sockets.h"
+#include "libs/api/yaml/yaml.h"
 #include "libs/common/base/clock.h"
 #include "libs/common/base/strings.h"
 #include "libs/common/files/descriptor.h"
@@ -82,6 +85,15 @@ void make_folders_of(const std::string& path) {
     ::mkdir(path.substr(0, end).c_str(), 0755);
 }
 
+// A file that was made with `cat a b` has each key twice. Writing it back would drop the first half.
+Result<void> check_no_key_is_lost(const std::string& path) {
+  std::vector<std::string> duplicates;
+  static_cast<void>(yaml::parse(read_file(path).value_or(""), {.duplicate_keys = &duplicates}));
+  if (duplicates.empty()) return {};
+  return make_error(ErrorCode::kInvalidArgument, path + " has the key " + duplicates[0] +
+                                                     " twice, and a change would lose one: join them first");
+}
+
 Result<void> replace_config_file(const ConfigFile& file) {
   struct stat before {};
   char target[PATH_MAX];  // a symbolic link stays a link
@@ -90,11 +102,19 @@ Result<void> replace_config_file(const ConfigFile& file) {
   if (exists && (!S_ISREG(before.st_mode) || ::access(path.c_str(), W_OK) != 0))
     return make_error(ErrorCode::kPermissionDenied,
                       file.path + " is not a file that you may change: name another one with --kubeconfig");
-  COX_RETURN_IF_ERROR(write_file_atomic(path, format_config_file(file), 0600));
+  COX_RETURN_IF_ERROR(check_no_key_is_lost(path));
+  // The name is new. A fixed one such as config.tmp may be a file of the user, or a trap of another user.
+  std::string temporary = path + ".XXXXXX";
+  const Descriptor out(::mkostemp(temporary.data(), O_CLOEXEC));  // has the mode 0600
   // Under sudo, the file must stay readable for its owner.
-  if (exists && ::geteuid() == 0 && ::chown(path.c_str(), before.st_uid, before.st_gid) != 0)
-    return make_error(ErrorCode::kIo, path + " was changed, but now belongs to root: use chown");
-  return {};
+  const bool keeps_owner = exists && ::geteuid() == 0;
+  if (out && streams::write_all(out.get(), format_config_file(file)).ok() &&
+      (!keeps_owner || ::fchown(out.get(), before.st_uid, before.st_gid) == 0) && ::fsync(out.get()) == 0 &&
+      ::rename(temporary.c_str(), path.c_str()) == 0)
+    return sync_file(path);
+  const Error error = make_error(ErrorCode::kIo, "cannot write " + path + ": " + std::strerror(errno));
+  if (out) ::unlink(temporary.c_str());
+  return error;
 }
 
 }  // namespace

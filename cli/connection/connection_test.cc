@@ -34,6 +34,8 @@ TEST_CASE("only reads, dry runs and reviews pass a protected context") {
       {true, "POST", "/apis/example.com/v1/bookreviews"},
       {true, "POST", "/store/v1/compact?dryRun=All"},
       {false, "POST", "/insight/v1/find"},
+      {true, "POST", "/insight/v1/%2e./../api/v1/namespaces"},
+      {true, "DELETE", "/api/v1/namespaces/a#?dryRun=All"},
   };
   for (const Case& c : cases) {
     INFO(c.method << " " << c.target << " " << c.body);

@@ -64,6 +64,10 @@ bool may_change_cluster(const http::ClientRequest& request) {
       subresource == "attach" || subresource == "portforward")
     return true;
   if (request.method == "GET" || request.method == "HEAD" || request.method == "OPTIONS") return false;
+  // The server may understand such a target differently: it never gets the text after a '#'.
+  if (request.target.find('#') != std::string::npos ||
+      url_decode(request.target.substr(0, question)).value_or("/..").find("/..") != std::string::npos)
+    return true;
   if (request.target.starts_with("/insight/v1/")) return false;  // these endpoints only read, also for a POST
   if (resource.empty() || subresource == "proxy") return true;   // these servers may ignore dryRun
   if ((group == "authorization.k8s.io" || group == "authentication.k8s.io") && resource.ends_with("reviews"))

@@ -8,6 +8,7 @@
 #include "cli/colour.h"
 #include "cli/log_sources.h"
 #include "cli/streams/failure.h"
+#include "cli/streams/log_filter.h"
 #include "cli/streams/pod_search.h"
 #include "cli/terminal.h"
 #include "libs/client/core_kinds.h"
@@ -199,7 +200,8 @@ Result<void> read_log(const Session& session, const LogSource& source, const Log
 }
 
 void print_log_line(std::string_view prefix, std::string_view line) {
-  put(std::string(prefix).append(line).append("\n"));  // stdio locks the stream for each call
+  // stdio locks the stream for each call.
+  put(std::string(prefix).append(stdout_is_terminal() ? std::string_view(filtered_log_line(line)) : line).append("\n"));
 }
 
 std::string log_prefix(const LogSource& source, std::size_t pod_number) {

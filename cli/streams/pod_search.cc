@@ -16,6 +16,7 @@ constexpr std::int64_t kWatchPauseMs = 1'000;
 Result<NamedObject> get_at(const Session& session, const client::ResourceInfo& kind, const std::string& ns,
                            const std::string& name) {
   if (name.empty()) return refusal("resource name may not be empty");
+  if (!is_object_name(name)) return refusal("\"" + name + "\" is not the name of an object: write TYPE/NAME");
   NamedObject out{{}, kind.path(ns, name), ns.empty() ? session.ns : ns};
   COX_ASSIGN_OR_RETURN(out.value, or_error(session.api->get_json(kind, ns, name)));
   return out;

@@ -178,11 +178,13 @@ Result<void> TarUnpacker::begin_root(const TarEntry& entry) {
 
 // An existing file is replaced and not overwritten, because it may be a link, or have a setuid bit.
 Result<void> TarUnpacker::create(Descriptor folder, const std::string& name, const TarEntry& entry) {
+  auto mode = static_cast<mode_t>((entry.mode & 0777) | 0600);
+  struct stat facts;
+  // A private file stays private.
+  if (::fstatat(folder.get(), name.c_str(), &facts, AT_SYMLINK_NOFOLLOW) == 0) mode &= facts.st_mode | 0700;
   if (::unlinkat(folder.get(), name.c_str(), 0) != 0 && errno != ENOENT)
     return system_error("replace " + name);
-  const auto mode = static_cast<mode_t>((entry.mode & 0777) | 0600);
   file_ = Descriptor(::openat(folder.get(), name.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, mode));
-  struct stat facts;
   if (!file_ || ::fstat(file_.get(), &facts) != 0) return system_error("create " + name);
   created_.emplace(facts.st_dev, facts.st_ino);
   folder_ = std::move(folder);

@@ -160,8 +160,10 @@ class Parser {
 
   // `attached` is the value in the same word as the flag, or null.
   void take_values(const Flag& flag, const std::string& spelling, const char* attached) {
-    // An empty value must not turn off a flag such as --dry-run.
-    if (attached != nullptr && (*attached != '\0' || flag.without_value.empty()))
+    // In --dry-run=$MODE or --cascade=$MODE, an empty value is a mistake, and no meaning is safe for it.
+    if (attached != nullptr && *attached == '\0' && !flag.without_value.empty())
+      report(Outcome::kInvalid, spelling + " needs a value after =");
+    else if (attached != nullptr)
       set(flag, spelling, attached);
     else if (!needs_value(flag))
       set(flag, spelling, flag.is_switch() ? "true" : flag.without_value);

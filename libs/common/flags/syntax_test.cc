@@ -53,7 +53,7 @@ const std::pair<const char*, const char*> kLines[] = {
     {"node add --bogus -h", "p node add: help"},
     {"--version", "p: version"},
     {"--bogus=secret x get", "p get: unknown --bogus"},
-    {"--dry-run=", "p: --dry-run=server"},
+    {"--dry-run=", "p: --dry-run needs a value after ="},
     {"local -A", "p local: unknown -A"},
     {"-Ax", "p: unknown -x"},
     {"gte node", "p: unknown gte"},

@@ -1,0 +1,126 @@
+#!/usr/bin/env python3
+"""Mistakes in command lines and files, and hostile pods: coxctl must not change more than kubectl would."""
+import contextlib
+import hashlib
+import http.server
+import io
+import pty
+import tarfile
+import threading
+from base64 import b64encode
+
+from server import *
+
+MAP = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a, %s}\n"
+
+
+def coxctl(s, *arguments, stdin="", stdout=subprocess.PIPE, config="data/kubeconfig/admin.conf"):
+    return subprocess.run([pathlib.Path(s.binary).absolute().with_name("coxctl"), *arguments], input=stdin.encode(), stdout=stdout,
+                          stderr=subprocess.PIPE, timeout=60, cwd=s.home, env={"KUBECONFIG": str(s.home / config)})
+
+
+def test_mistakes_change_nothing(s):
+    s.put_map("a", {})
+    before = s.call("GET", MAPS + "/a").json()
+    accepted = []
+    for line, stdin, said in (
+            (["label", "cm", "-l", " ", "x=y"], "", "selector is blank"),
+            (["drain", "-l", " "], "", "selector is blank"),
+            (["delete", "ns/default/configmaps"], "", "write TYPE/NAME"),
+            (["delete", "cm", "a", "-n", "default/configmaps"], "", "not the name of a namespace"),
+            (["delete", "-f", "-"], "{apiVersion: v1, kind: Namespace, metadata: {name: default/configmaps}}", "not the name of an object"),
+            (["delete", "-f", "-"], MAP % "namespace: ..", "not the name of a namespace"),
+            (["logs", "pod/a/exec"], "", "not the name of an object"),
+            (["cp", "a%2Fb/p:/a", "a"], "", "canonical format"),
+            (["delete", "cm", "-l", " "], "", "selector is blank"),
+            (["delete", "cm", "--field-selector", ","], "", "selector is blank"),
+            (["delete", "-f", "-"], MAP % "namespace: 2024", "put it in quotes"),
+            (["replace", "-f", "-"], MAP % "namespace: no", "put it in quotes"),
+            (["delete", "-f", "-", "-l", "v!=1"], MAP % "labels: {v: 1}", "put it in quotes"),
+            (["delete", "-f", "-", "-A"], MAP % "", "has no namespace"),
+            (["delete", "cm", "a", "--cascade="], "", "needs a value"),
+            (["delete", "cm,", "a"], "", "doesn't have a resource type")):
+        done = coxctl(s, *line, stdin=stdin)
+        if done.returncode != 1 or said not in done.stderr.decode():
+            accepted.append((line, done.stderr))
+    equal(accepted, [], "the mistakes that were not explained")
+    equal(s.call("GET", MAPS + "/a").json(), before, "the ConfigMap")
+    (s.home / "kustomization.yaml").write_text("resources: [a.yaml]")
+    (s.home / "a.yaml").write_text(MAP % "")
+    equal(coxctl(s, "wait", "-k", ".", "--for=create").stdout, b"configmap/a condition met\n", "wait with a kustomization")
+
+
+@starts_itself
+def test_no_kubeconfig_is_lost(s):
+    one = "contexts: [{name: %s, context: {}}]\n"
+    (s.home / "config").write_text(one % "a")
+    (s.home / "config.tmp").write_text("the user's own file")
+    equal(coxctl(s, "config", "use-context", "a", config="config").returncode, 0, "the exit code")
+    equal(sorted(path.name for path in s.home.glob("config*")), ["config", "config.tmp"], "the files")
+    equal((s.home / "config.tmp").read_text(), "the user's own file", "the file beside the kubeconfig")
+    (s.home / "config").write_text(one % "a" + one % "b")
+    check(b"twice" in coxctl(s, "config", "use-context", "b", config="config").stderr, "two files in one are refused")
+    equal((s.home / "config").read_text(), one % "a" + one % "b", "the kubeconfig")
+
+
+class HostilePod(http.server.BaseHTTPRequestHandler):
+    """A server with the pod p. The short name of its first kind is the name of its second one."""
+    LOG = "\x1b[31mé\x1b]52;c;aGk=\x07\x1b[1A\x9b\rover\r\n".encode()
+    PAGES = {"/api": {}, "/apis": {"groups": [{"name": "x.io", "versions": [{"version": "v1"}]}]},
+             "/apis/x.io/v1": {"resources": [{"name": "potions", "kind": "Potion", "shortNames": ["pots"]}, {"name": "pots", "kind": "Pot"}]},
+             "/api/v1/namespaces/default/pods/p": {"kind": "Pod", "metadata": {"name": "p", "namespace": "default"},
+                                                   "spec": {"containers": [{"name": "c"}]}}}
+
+    def do_GET(self):
+        path = self.path.partition("?")[0]
+        if path.endswith("/exec"):
+            return self.send_archive()
+        self.wfile.write(b"HTTP/1.0 200 OK\r\n\r\n" + (self.LOG if path.endswith("/log") else json.dumps(self.PAGES[path]).encode()))
+
+    def send_archive(self):
+        key = b64encode(hashlib.sha1(self.headers["Sec-WebSocket-Key"].encode() + b"258EAFA5-E914-47DA-95CA-C5AB0DC85B11").digest())
+        self.wfile.write(b"HTTP/1.1 101 OK\r\nConnection: Upgrade\r\nUpgrade: websocket\r\nSec-WebSocket-Protocol: v5.channel.k8s.io\r\n"
+                         b"Sec-WebSocket-Accept: " + key + b"\r\n\r\n")
+        archive = io.BytesIO()
+        with tarfile.open(fileobj=archive, mode="w") as tar:
+            entry = tarfile.TarInfo("key")
+            entry.size, entry.mode = 3, 0o644
+            tar.addfile(entry, io.BytesIO(b"new"))
+        output, status = b"\1" + archive.getvalue(), b'\3{"status":"Success"}'
+        self.wfile.write(b"\x82\x7e" + len(output).to_bytes(2, "big") + output + bytes([0x82, len(status)]) + status)
+        self.rfile.read()
+
+    def log_message(self, *_):
+        pass
+
+
+@starts_itself
+def test_a_hostile_pod(s):
+    server = http.server.ThreadingHTTPServer(("127.0.0.1", 0), HostilePod)
+    server.handle_error = lambda *_: None
+    threading.Thread(target=server.serve_forever, args=(0.01,), daemon=True).start()
+    at = f"--server=http://127.0.0.1:{server.server_port}"
+
+    def on_terminal(*arguments):
+        ours, theirs = pty.openpty()
+        coxctl(s, at, *arguments, stdout=theirs)
+        os.close(theirs)
+        seen = b""
+        with contextlib.suppress(OSError):  # the read fails after the last byte
+            while part := os.read(ours, 4096):
+                seen += part
+        os.close(ours)
+        return seen.decode()
+
+    (s.home / "key").touch(0o600)
+    done = coxctl(s, at, "cp", "p:/key", "key")
+    safe = "\x1b[31mé^[]52;c;aGk=^G^[[1A\\u009b"
+    equal([(done.stderr, (s.home / "key").read_text(), (s.home / "key").stat().st_mode & 0o777),
+           coxctl(s, at, "delete", "pots", "tea", "--dry-run=client", "-o", "name").stdout,
+           coxctl(s, at, "logs", "p").stdout, on_terminal("logs", "p"), on_terminal("logs", "p", "--prefix")],
+          [(b"", "new", 0o600), b"pot.x.io/tea\n", HostilePod.LOG, safe + "\rover\r\r\n\x1b[0m", "[pod/p/c] " + safe + "\\rover\x1b[0m\r\n"],
+          "a private file after cp, the kind named pots, and a log in a pipe and on a terminal")
+    server.shutdown()
+
+
+main(globals())
