@@ -1,5 +1,6 @@
 #include "cli/apply_patch.h"
 
+#include <algorithm>
 #include <string>
 #include <utility>
 #include <vector>
@@ -105,6 +106,19 @@ void add_keyed_list(const std::string& name, const json::Value& last_list, const
   if (!order.as_array().empty()) patch.set("$setElementOrder/" + name, std::move(order));
 }
 
+// The server adds the values of such a list to those that it has, so a removal needs a directive.
+void add_merged_values(const std::string& name, const json::Value& last, const json::Value& wanted,
+                       const json::Value& live, json::Value& patch) {
+  const auto has = [](const json::Value& list, const json::Value& value) {
+    return list.is_array() && std::ranges::count(list.as_array(), value) > 0;
+  };
+  for (const json::Value& value : wanted.as_array())
+    if (!has(live, value)) patch[name].push_back(value);
+  if (!last.is_array()) return;
+  for (const json::Value& value : last.as_array())
+    if (!has(wanted, value) && has(live, value)) patch["$deleteFromPrimitiveList/" + name].push_back(value);
+}
+
 // Returns the patch for one field, or null if the field is unchanged.
 json::Value diff_member(const json::Value& last, const json::Value& wanted, const json::Value& live,
                         const Shape& shape) {
@@ -137,6 +151,10 @@ json::Value diff(const json::Value& last, const json::Value& wanted, const json:
       add_keyed_list(name, before, value, *there, field, patch);
       continue;
     }
+    if (value.is_array() && there->is_array() && field.merges_values) {
+      add_merged_values(name, before, value, *there, patch);
+      continue;
+    }
     json::Value change = diff_member(before, value, *there, field);
     if (!change.is_null()) patch.set(name, std::move(change));
   }
@@ -162,6 +180,7 @@ Shape Shape::field(std::string_view name) const {
     if (strategy == "retainKeys") shape.retains_keys = true;
     if (strategy == "merge" && items != nullptr)
       shape.merge_key = field->get_string("x-kubernetes-patch-merge-key");
+    if (strategy == "merge" && items != nullptr) shape.merges_values = shape.merge_key.empty();
   }
   return shape;
 }

@@ -27,8 +27,9 @@ class Shape {
   // The shape of a field. A list and its elements have the same shape.
   Shape field(std::string_view name) const;
 
-  std::string merge_key;      // the field that identifies a list element; "": the list is not merged
-  bool retains_keys = false;  // fields are deleted unless the patch names them in `$retainKeys`
+  std::string merge_key;       // the field that identifies a list element; "": the list is not merged
+  bool merges_values = false;  // a list of plain values that is merged, such as the finalizers
+  bool retains_keys = false;   // fields are deleted unless the patch names them in `$retainKeys`
 
  private:
   const OpenApi* api_ = nullptr;

@@ -53,9 +53,12 @@ int run_program(const std::vector<std::string>& words) {
   const Command& command = chosen_command(program, parsed);
   using Outcome = flags::Parsed::Outcome;
   if (parsed.outcome == Outcome::kRun) return run_command(command, parsed, global);
-  if (parsed.outcome == Outcome::kUnknownWord) return fail_usage(explain_unknown_word(parsed, command));
+  const int wrong_use = command.name == "diff" ? 2 : 1;  // for diff, 1 means that there are differences
+  if (parsed.outcome == Outcome::kUnknownWord)
+    return wrong_use * fail_usage(explain_unknown_word(parsed, command));
   if (parsed.outcome == Outcome::kInvalid)
-    return fail_usage(parsed.problem + "\n`" + parsed.command() + " --help` explains its arguments");
+    return wrong_use *
+           fail_usage(parsed.problem + "\n`" + parsed.command() + " --help` explains its arguments");
   if (parsed.outcome == Outcome::kVersion) {
     put(syntax.version + "\n");
     return 0;

@@ -1,185 +1,123 @@
-#include "cli/apply_patch.h"
-#include "cli/command.h"
-#include "cli/openapi.h"
-#include "cli/selection.h"
+#include "cli/apply/commands.h"
+#include "cli/apply/plan.h"
 
 namespace coxswain::cli {
 namespace {
 
-struct ApplyOptions {
-  Selection selection;
-  std::string dry_run;        // "", none, client, server
-  std::string field_manager;  // "": coxctl
-  bool server_side = false;
-  bool force_conflicts = false;
+struct ApplyCommandOptions : ApplyOptions {
+  bool all = false;
 };
 
-enum class DryRun { kNone, kClient, kServer };
-
-Result<DryRun> parse_dry_run(const std::string& text) {
-  if (text.empty() || text == "none") return DryRun::kNone;
-  if (text == "client") return DryRun::kClient;
-  if (text == "server") return DryRun::kServer;
-  return make_error(ErrorCode::kInvalidArgument,
-                    "--dry-run must be client, server or none, not '" + text + "'");
+Result<void> check_apply_flags(const ApplyCommandOptions& o, DryRun dry_run) {
+  const bool has_selector = o.selection.has_selector(), is_planned = o.what_if || !o.set.empty();
+  const std::pair<bool, const char*> mistakes[] = {
+      {o.server_side && dry_run == DryRun::kClient,
+       "--dry-run=client does not work with --server-side; use --dry-run=server"},
+      {o.server_side && (o.force || o.prune || !o.overwrite),
+       "--force, --prune and --overwrite=false do not work with --server-side; --force-conflicts and --set "
+       "do"},
+      {o.force && (dry_run == DryRun::kServer || o.prune || is_planned),
+       "--force cannot be combined with --dry-run=server, --prune, --set or --what-if"},
+      {o.all && has_selector, "cannot set --all and --selector at the same time"},
+      {o.prune && !o.all && !has_selector,
+       "--prune needs a selector with -l, or --all to prune all applied objects"},
+      {!o.change.subresource.empty() && (!o.server_side || is_planned),
+       "--subresource needs --server-side, and cannot be combined with --set or --what-if"},
+      {is_planned && dry_run == DryRun::kClient,
+       "--set and --what-if need the server: leave out --dry-run=client"},
+      {o.what_if && o.output.format == "name", "--what-if prints a report: use -o yaml or -o json"}};
+  for (const auto& [is_made, message] : mistakes)
+    if (is_made) return make_error(ErrorCode::kInvalidArgument, message);
+  return {};
 }
 
-struct ApplySession : ObjectSession {
-  std::string field_manager;
-  OpenApiDocuments documents{*api};
-};
-
-std::string query_of(const ApplySession& session, DryRun dry_run) {
-  return client::make_query({{"fieldManager", session.field_manager},
-                             {"fieldValidation", "Strict"},
-                             {"dryRun", dry_run == DryRun::kServer ? "All" : ""}});
+void warn_about(const Item& item, const Applied& applied) {
+  if (!applied.before.is_null() &&
+      applied.before.find_path({"metadata", "annotations", kLastApplied}) == nullptr)
+    complain("Warning: " + item.label() +
+             " was not applied before, so fields that the file lacks are not removed\n");
+  if (applied.after.find_path({"metadata", "deletionTimestamp"}) != nullptr)
+    complain("Warning: " + item.label() + " is being deleted\n");
 }
 
-api::ApiResult<const char*> create(ApplySession& session, const ObjectReference& reference,
-                                   const json::Value& object, DryRun dry_run) {
-  if (dry_run == DryRun::kClient) return "created";
-  const std::string path = reference.kind->info().path(reference.ns) + query_of(session, dry_run);
-  auto created = session.api->raw("POST", path, json::write(with_last_applied(object)));
-  if (!created.ok()) return std::move(created).error();
-  return "created";
-}
-
-struct Patch {
-  json::Value body;  // null: there is nothing to change
-  const char* content_type = nullptr;
-};
-
-// The OpenAPI schema determines how objects are merged. A kind without a schema gets a JSON merge patch, as
-// with kubectl, and so does a kind that supports no strategic merge.
-api::ApiResult<Patch> make_patch(ApplySession& session, const ServedKind& kind, const json::Value& object,
-                                 const json::Value& live) {
-  const api::ApiResult<json::Value>& document = session.documents.get(kind);
-  if (!document.ok() && document.error().code != 404) return document.error();
-  if (document.ok()) {
-    const OpenApi api(*document);
-    if (api.takes_strategic_merge(kind))
-      return Patch{apply_patch(object, live, {api, api.find(kind)}),
-                   "application/strategic-merge-patch+json"};
+int prune_unlisted(Applier& applier, Change& change) {
+  const api::ApiResult<std::vector<Item>> items = find_pruned(applier);
+  if (!items.ok()) return fail(items.error());
+  for (const Item& item : *items) {
+    const api::ApiResult<bool> deleted = prune_object(applier, item, "", change.dry_run());
+    if (!deleted.ok()) return fail(deleted.error());
+    if (*deleted && change.report(item.object, "pruned") != 0) return 1;
   }
-  return Patch{apply_patch(object, live, {}), "application/merge-patch+json"};
+  return change.dry_run() == DryRun::kNone ? wait_for_pruned(applier, *items) : 0;
 }
 
-// Returns "created", "configured" or "unchanged". When another client changes the object at the same moment,
-// this tries again with the new state, unless the file has a resourceVersion.
-api::ApiResult<const char*> apply_one(ApplySession& session, const ObjectReference& reference,
-                                      const json::Value& object, DryRun dry_run) {
-  constexpr int kTries = 5;
-  const bool names_version = !object.get_string_path({"metadata", "resourceVersion"}).empty();
-  const std::string path = reference.kind->info().path(reference.ns, reference.name);
-  api::Status last_error;
-  for (int attempt = 0; attempt < kTries; ++attempt) {
-    auto live = session.api->raw("GET", path);
-    if (!live.ok() && client::is_not_found(live.error())) {
-      auto created = create(session, reference, object, dry_run);
-      if (created.ok() || !client::is_already_exists(created.error())) return created;
-      last_error = created.error();
+int apply_each(Applier& applier, Change& change) {
+  const bool prints_names = change.output().is_for_people() || applier.options.output.format == "name";
+  int code = applier.code;
+  std::vector<json::Value> objects;
+  for (const Item& item : applier.items) {
+    api::ApiResult<Applied> applied = applier.apply(item, change);
+    if (!applied.ok()) {
+      code = fail(applied.error());
       continue;
     }
-    if (!live.ok()) return std::move(live).error();
-    const api::ApiResult<Patch> patch = make_patch(session, *reference.kind, object, *live);
-    if (!patch.ok()) return patch.error();
-    if (patch->body.is_null()) return "unchanged";
-    if (dry_run == DryRun::kClient) return "configured";
-    auto patched = session.api->raw("PATCH", path + query_of(session, dry_run), json::write(patch->body),
-                                    patch->content_type);
-    if (patched.ok()) return "configured";
-    last_error = patched.error();
-    if (!client::is_conflict(last_error) || names_version) break;
+    warn_about(item, *applied);
+    if (prints_names)
+      code |= change.report(std::move(applied->after), applied->operation);
+    else
+      objects.push_back(std::move(applied->after));
   }
-  return last_error;
+  // After an error, an object may only seem to be missing from the files.
+  if (code != 0 || print_applied(change.output(), std::move(objects)) != 0) return 1;
+  return applier.options.prune ? prune_unlisted(applier, change) : 0;
 }
 
-api::ApiResult<const char*> apply_on_server(ApplySession& session, const ObjectReference& reference,
-                                            const json::Value& object, DryRun dry_run, bool force) {
-  const std::string target = reference.kind->info().path(reference.ns, reference.name) +
-                             query_of(session, dry_run) + (force ? "&force=true" : "");
-  auto applied = session.api->raw("PATCH", target, json::write(object), "application/apply-patch+yaml");
-  if (applied.ok()) return "serverside-applied";
-  api::Status error = std::move(applied).error();
-  if (!error.causes.empty() && error.causes.front().reason == "FieldManagerConflict") {
-    error.message +=
-        "\nOther managers own these fields. Remove them from the file, or take them over with "
-        "--force-conflicts.";
-  }
-  return error;
-}
-
-int run_apply(const GlobalOptions& global, const ApplyOptions& options) {
-  const auto dry_run = parse_dry_run(options.dry_run);
-  if (!dry_run.ok()) return fail_usage(dry_run.error().message);
-  if (options.force_conflicts && !options.server_side)
-    return fail_usage("--force-conflicts only works with --server-side");
-  if (options.server_side && *dry_run == DryRun::kClient)
-    return fail_usage("--dry-run=client does not work with --server-side; use --dry-run=server");
-  if (!options.selection.has_files())
-    return fail_usage("--filename is required, or -k with the folder of a kustomization");
-  auto objects = read_selected_files(options.selection);
-  if (!objects.ok()) return fail(objects.error());
-  auto connected = connect_and_discover(global);
-  if (!connected) return 1;
-  ApplySession session{*std::move(connected),
-                       options.field_manager.empty() ? "coxctl" : options.field_manager};
-  const char* how = *dry_run == DryRun::kServer   ? " (server dry run)"
-                    : *dry_run == DryRun::kClient ? " (dry run)"
-                                                  : "";
-  int code = 0;
-  for (auto& [object, source] : *objects) {
-    auto reference = reference_to(session, object);
-    if (!reference.ok()) {
-      code |= fail(reference.error());
-      continue;
-    }
-    if (reference->kind->namespaced) object["metadata"].set("namespace", reference->ns);
-    auto done = options.server_side
-                    ? apply_on_server(session, *reference, object, *dry_run, options.force_conflicts)
-                    : apply_one(session, *reference, object, *dry_run);
-    if (!done.ok()) {
-      complain(reference->label() + ": ");
-      code |= fail(done.error());
-      continue;
-    }
-    say(reference->label() + " " + *done + how + "\n");
-  }
-  return code;
+int run_apply(const GlobalOptions& global, ApplyCommandOptions& options) {
+  if (const Result<void> checked = complete_apply_options(options); !checked.ok())
+    return fail(checked.error());
+  Result<Change> change = Change::make(options.change, options.output);
+  if (!change.ok()) return fail(change.error());
+  if (const auto checked = check_apply_flags(options, change->dry_run()); !checked.ok())
+    return fail(checked.error());
+  options.removal.force = options.force && options.removal.grace_period == 0;
+  const std::unique_ptr<Applier> applier = Applier::open(global, options);
+  if (applier == nullptr) return 1;
+  if (options.what_if) return show_what_if(*applier);
+  return options.set.empty() ? apply_each(*applier, *change) : apply_as_set(*applier, *change);
 }
 
 }  // namespace
 
 Command apply_command() {
-  auto o = std::make_shared<ApplyOptions>();
+  auto o = std::make_shared<ApplyCommandOptions>();
   return {
       .name = "apply",
       .summary = "Create or update objects from files",
-      .examples = "Examples:\n  coxctl apply -f app.yaml\n  coxctl apply -f app.yaml --dry-run=server",
-      .arguments =
-          {{"-f,--filename",
-            &o->selection.files,
-            "Read the objects from files or folders; - is standard input",
-            {.offer = Offer::kFiles}},
-           {"-k,--kustomize",
-            &o->selection.kustomization,
-            "Take the objects from the kustomization in this folder",
-            {.offer = Offer::kFiles}},
-           {"--dry-run",
-            &o->dry_run,
-            "Change nothing. server (default): the server checks the objects; client: they are not sent",
-            {.without_value = "server"}},
-           {"--server-side", &o->server_side,
-            "Let the server merge the objects and check who owns their fields"},
-           {"--force-conflicts", &o->force_conflicts,
-            "With --server-side: take over the fields of other managers"},
-           {"--field-manager", &o->field_manager, "Name of the field manager (default: coxctl)"}},
+      .examples =
+          "Examples:\n"
+          "  coxctl apply -f app.yaml\n"
+          "  coxctl apply -f shop/ --set shop --what-if\n"
+          "  coxctl apply -f shop/ --set shop\n\n"
+          "--set first checks the objects with dry runs, and writes nothing if one is refused. Objects that "
+          "need a\n"
+          "new namespace, definition or ServiceAccount are checked again when that is written. After an "
+          "error or\n"
+          "Ctrl-C, it rolls its writes back. It is not a transaction: other clients see each write at once.",
+      .arguments = joined(
+          {apply_arguments(*o),
+           {{"--what-if", &o->what_if,
+             "Write nothing: show the changes, what admission does, and where new pods would run"},
+            {"--all", &o->all, "With --prune: take all applied objects instead of those that match -l"},
+            {"--overwrite", &o->overwrite,
+             "With =false, fail instead of undoing changes made since the last apply"},
+            {"--force", &o->force, "If an object cannot be changed, delete it and create it again"},
+            {"--wait", &o->removal.wait, "Wait until pruned objects are gone"}},
+           removal_arguments(o->removal),
+           change_arguments(o->change, kDryRunFlag | kValidateFlag | kSubresourceFlag),
+           output_arguments(o->output)}),
       .run = [o](const GlobalOptions& global) { return run_apply(global, *o); },
-      .kubectl_flags =
-          "--all --allow-missing-template-keys --cascade --force "
-          "--grace-period --openapi-patch --output -o --overwrite --prune "
-          "--prune-allowlist --recursive -R --selector -l --show-managed-fields "
-          "--subresource --template --timeout --validate --wait",
+      .commands = last_applied_commands(),
+      .kubectl_flags = "--applyset --openapi-patch --record",
   };
 }
 

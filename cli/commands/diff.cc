@@ -1,3 +1,4 @@
+#include "cli/apply/commands.h"
 #include "cli/colour.h"
 #include "cli/command.h"
 #include "cli/past_versions.h"
@@ -25,18 +26,28 @@ int run_diff(const GlobalOptions& global, const std::vector<std::string>& words)
 
 Command diff_command() {
   auto words = std::make_shared<std::vector<std::string>>();
+  auto files = std::make_shared<FileDiffOptions>();
+  const auto run = [words, files](const GlobalOptions& global) {
+    if (words->empty()) return diff_files(global, *files);
+    const ApplyOptions& apply = files->apply;
+    const Selection& selection = apply.selection;
+    if (selection.has_files() || selection.has_selector() || selection.recursive || apply.server_side ||
+        apply.force_conflicts || apply.prune || !apply.prune_allowlist.empty() || !apply.set.empty() ||
+        !apply.change.field_manager.empty() || files->show_managed_fields || files->show_secrets)
+      return kDiffFailed * fail_usage("TYPE/NAME @WHEN cannot be combined with -f or its flags");
+    return run_diff(global, *words);
+  };
   return {.name = "diff",
-          .summary = "Show how an object has changed since a time or a revision",
+          .summary = "Show what applying files would change, or how an object has changed",
           .examples =
-              "Example:\n  coxctl diff deployment/web @2h\n\n"
+              "Examples:\n  coxctl diff -f app.yaml\n  coxctl diff deployment/web @2h\n\n"
               "@ takes a revision, an age (90s, 2h, 3d) or a time (2026-12-30T09:15:00Z).\n"
+              "With -f, KUBECTL_EXTERNAL_DIFF may name a program that compares two folders.\n"
               "The exit code is 0 without differences, 1 with differences, and 2 after an error.",
-          .arguments = {{"target", words.get(), "TYPE/NAME and @WHEN", {.offer = Offer::kObjects}},
-                        colour_argument()},
-          .run = [words](const GlobalOptions& global) { return run_diff(global, *words); },
-          .kubectl_flags =
-              "--concurrency --field-manager --filename -f --force-conflicts --kustomize -k --prune "
-              "--prune-allowlist --recursive -R --selector -l --server-side --show-managed-fields"};
+          .arguments = joined({{{"target", words.get(), "TYPE/NAME and @WHEN", {.offer = Offer::kObjects}},
+                                colour_argument()},
+                               file_diff_arguments(*files)}),
+          .run = run};
 }
 
 }  // namespace coxswain::cli

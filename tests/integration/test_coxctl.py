@@ -103,7 +103,7 @@ def test_apply_on_the_server_stops_at_fields_of_others(s):
 
     check("configmap/m serverside-applied" in apply(a=1, b=1), "a new object")
     said = apply("--field-manager=other", a=2, code=1)
-    check('conflict with "coxctl": .data.a' in said and "--force-conflicts" in said, said)
+    check('conflict with "kubectl": .data.a' in said and "--force-conflicts" in said, said)
     apply("--field-manager=other", "--force-conflicts", a=2)
     apply(c=1)
     equal(data_of(s, "m"), {"a": "2", "c": "1"}, "the fields of both managers")

@@ -23,7 +23,7 @@ LAYERS = {
     "libs/scheduling": ["libs/common", "libs/api", "libs/scheduling"],
     "libs/why": ["libs/common", "libs/api", "libs/scheduling", "libs/why"],
     "libs/http": ["libs/common", "libs/http"],
-    "libs/registry": ["libs/common", "libs/store", "libs/api", "libs/grpc", "libs/http", "libs/why", "libs/registry"],
+    "libs/registry": ["libs/common", "libs/store", "libs/api", "libs/grpc", "libs/http", "libs/scheduling", "libs/why", "libs/registry"],
     "libs/daemon": ["libs/common", "libs/http", "libs/daemon"],
     "libs/client": ["libs/common", "libs/api", "libs/http", "libs/daemon", "libs/client"],
     "libs/controllers": ["libs/common", "libs/api", "libs/client", "libs/controllers"],
