@@ -60,6 +60,7 @@ class Change {
   // These send `item.object` or a patch, and return the object that results. With --dry-run=client nothing is
   // sent. Errors name `item.source`. create() needs no `item.name`.
   Answer create(client::ApiClient& api, const Item& item) const;
+  json::Value to_send(const Item& item) const;  // `item.object`, with the annotation of --save-config
   Answer replace(client::ApiClient& api, const Item& item) const;
   // With --dry-run=client or without `api` (--local), the patch is applied to `item.object`.
   Answer patch(client::ApiClient* api, const Item& item, client::PatchType type,
@@ -76,7 +77,6 @@ class Change {
 
  private:
   Change(ChangeOptions options, Output output) : options_(std::move(options)), output_(std::move(output)) {}
-  json::Value to_send(const Item& item) const;
 
   ChangeOptions options_;
   Output output_;

@@ -63,6 +63,9 @@ struct Command {
   // Flags that only kubectl's command of this name has: "--watch-only -R". The message about an unknown flag
   // then says to use kubectl.
   std::string_view kubectl_flags = {};
+  std::string_view alias = {};  // a second name, which the help does not list: "cm" for "configmap"
+
+  bool has_name(std::string_view word) const { return word == name || (!alias.empty() && word == alias); }
 };
 
 // All commands, in the order of their names.

@@ -13,10 +13,15 @@
 namespace coxswain::cli {
 namespace {
 
-const Command& chosen_command(const Command& program, const flags::Parsed& parsed) {
+// `names` gets the names of the command and of those above it, without aliases.
+const Command& chosen_command(const Command& program, const flags::Parsed& parsed,
+                              std::vector<std::string>& names) {
   const Command* command = &program;
-  for (std::size_t i = 1; i < parsed.path.size(); ++i)
-    command = &*std::ranges::find(command->commands, parsed.path[i]->name, &Command::name);
+  for (std::size_t i = 1; i < parsed.path.size(); ++i) {
+    command = &*std::ranges::find_if(
+        command->commands, [&](const Command& below) { return below.has_name(parsed.path[i]->name); });
+    names.push_back(command->name);
+  }
   return *command;
 }
 
@@ -50,7 +55,8 @@ int run_program(const std::vector<std::string>& words) {
   GlobalOptions global;
   const flags::Syntax syntax = program_syntax(program, global, words);
   const flags::Parsed parsed = parse(syntax, words);
-  const Command& command = chosen_command(program, parsed);
+  std::vector<std::string> names;
+  const Command& command = chosen_command(program, parsed, names);
   using Outcome = flags::Parsed::Outcome;
   if (parsed.outcome == Outcome::kRun) return run_command(command, parsed, global);
   const int wrong_use = command.name == "diff" ? 2 : 1;  // for diff, 1 means that there are differences
@@ -63,8 +69,6 @@ int run_program(const std::vector<std::string>& words) {
     put(syntax.version + "\n");
     return 0;
   }
-  std::vector<std::string> names;
-  for (std::size_t i = 1; i < parsed.path.size(); ++i) names.push_back(parsed.path[i]->name);
   return print_help(names);
 }
 

@@ -32,10 +32,10 @@ The keys, logs and volumes of a node that has joined a cluster.
 The command has succeeded.
 .TP
 .B 1
-The command has failed.
+The command has failed, or the command line is wrong.
 .TP
-.B 2
-The command line is wrong.
+.B other
+\fBexec\fR and an attached \fBrun\fR end with the exit code of the process in the container.
 )ROFF";
 
 // Returns a line that roff prints as it is. Without the escapes, it would print typographic hyphens and

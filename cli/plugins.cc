@@ -37,8 +37,9 @@ std::size_t least_plugin_words(const Command& program, const std::vector<std::st
   if (words.empty()) return 1;
   const auto command = std::ranges::find(program.commands, words[0], &Command::name);
   if (command == program.commands.end()) return 1;
-  const bool adds_to_create = words[0] == "create" && words.size() > 1 &&
-                              std::ranges::count(command->commands, words[1], &Command::name) == 0;
+  const bool adds_to_create =
+      words[0] == "create" && words.size() > 1 &&
+      std::ranges::none_of(command->commands, [&](const Command& below) { return below.has_name(words[1]); });
   return adds_to_create ? 2 : words.size() + 1;
 }
 

@@ -78,13 +78,18 @@ flags::Syntax syntax_of(const Command& command, GlobalOptions& global,
                         const std::vector<std::string>& words) {
   flags::Syntax syntax{command.name, command.summary, command.examples};
   for (const Argument& argument : command.arguments) syntax.flags.push_back(flag_of(argument));
-  for (const Command& below : command.commands) syntax.commands.push_back(syntax_of(below, global, words));
+  for (const Command& below : command.commands) {
+    syntax.commands.push_back(syntax_of(below, global, words));
+    if (!below.alias.empty() && std::ranges::count(words, below.alias) > 0)
+      syntax.commands.emplace_back(syntax.commands.back()).name = below.alias;
+  }
   syntax.needs_command = command.run == nullptr;
   syntax.inherits_flags = false;  // a local command must reject --context instead of ignoring it
   if (command.all_namespaces)
     syntax.flags.push_back(
         {"-A,--all-namespaces", &global.all_namespaces, "Show the objects of all namespaces"});
-  const bool is_named = std::ranges::find(words, command.name) != words.end();
+  const bool is_named =
+      std::ranges::any_of(words, [&](const std::string& word) { return command.has_name(word); });
   if (command.connects && (is_named || !syntax.needs_command)) add_common(syntax, global);
   if (command.connects && is_named) add_rare(syntax, global);
   return syntax;

@@ -39,6 +39,8 @@ VARYING = [
     (r"[A-Z][a-z]{2}, \d\d [A-Z][a-z]{2} \d{4} \d\d:\d\d:\d\d [+-]\d{4}", "TIME"),
     (r'(resourceVersion\\?"?: ?\\?)"\d+', r'\1"N'),
     (r"(?<= deleted) from \S+ namespace", ""),  # kubectl adds this since 1.34
+    (r"(?m)^( *metadata:)\n *creationTimestamp: null\n(?= *spec:)", r"\1 {}\n"),  # kubectl before 1.34 prints an empty time
+    (r"(?m)^ *creationTimestamp: null\n", ""),
     (r"127\.0\.0\.1:\d+", "SERVER"),
     (r"(?m)(?<=  )\d+s( {2,}|$)", "AGE  "),
 ]

@@ -4,6 +4,7 @@
 #include <cmath>
 #include <limits>
 
+#include "libs/api/rules/followed_config.h"
 #include "libs/api/rules/int_or_percent.h"
 #include "libs/client/codec.h"
 #include "libs/client/event_recorder.h"
@@ -176,7 +177,8 @@ void Round::sync_revision() {
   }
   for (const auto& [key, value] : d_.metadata.annotations) {  // the change-cause and user annotations
     if (key == "kubectl.kubernetes.io/last-applied-configuration" || key == kRevisionAnnotation ||
-        key == kRevisionHistoryAnnotation || key == kDesiredAnnotation || key == kMaxAnnotation) {
+        key == kRevisionHistoryAnnotation || key == kDesiredAnnotation || key == kMaxAnnotation ||
+        key == api::kFollowedConfig) {
       continue;
     }
     const auto it = annotations.find(key);
@@ -198,7 +200,9 @@ void Round::create_new() {
   set.metadata.labels = d_.spec.template_.metadata.labels;
   set.metadata.labels[std::string(kHashLabel)] = hash;
   for (const auto& [key, value] : d_.metadata.annotations) {
-    if (key != "kubectl.kubernetes.io/last-applied-configuration" && key != kRevisionHistoryAnnotation) {
+    // `kubectl rollout undo` copies these back. Old fingerprints would then start a second rollout.
+    if (key != "kubectl.kubernetes.io/last-applied-configuration" && key != kRevisionHistoryAnnotation &&
+        key != api::kFollowedConfig) {
       set.metadata.annotations[key] = value;
     }
   }

@@ -1,0 +1,193 @@
+// Starts a rollout when the data of a ConfigMap or Secret changes, for the workloads that ask for it
+// (decision 0097). It keeps no ConfigMaps or Secrets, and watches their metadata only while a workload
+// follows one.
+#include <mutex>
+#include <set>
+
+#include "api/types/apps_v1.h"
+#include "libs/api/rules/followed_config.h"
+#include "libs/client/api_client.h"
+#include "libs/client/event_recorder.h"
+#include "libs/common/base/strings.h"
+#include "libs/common/files/whole_file.h"
+#include "libs/common/log/log.h"
+#include "libs/common/pki/cipher.h"
+#include "services/controller-manager/context.h"
+#include "services/controller-manager/controllers/config_rollout_plan.h"
+
+namespace coxswain::controllers {
+namespace {
+
+// Changes of several sources that are applied together cause one rollout.
+constexpr std::int64_t kGatherChangesMs = 1'000;
+
+// The workloads that follow the objects of one kind. Only the controller's one worker calls set().
+class ConfigFollowers final : private client::ReflectorSink {
+ public:
+  ConfigFollowers(client::ApiClient& client, client::ResourceInfo of, Controller& controller)
+      : kind(of), prefix(to_lower(of.kind) + "/"), client_(client), controller_(controller) {}
+
+  void set(const std::string& workload, const std::string& ns, const ConfigSources& sources) {
+    {
+      const std::lock_guard lock(mutex_);
+      for (const std::string& old : followed_[workload]) followers_.erase({old, workload});
+      followed_.erase(workload);
+      for (const auto& [name, source] : sources) {
+        if (!name.starts_with(prefix)) continue;
+        const std::string object = client::object_key(ns, name.substr(prefix.size()));
+        followed_[workload].push_back(object);
+        followers_.emplace(object, workload);
+      }
+    }
+    if (followed_.empty()) return stop();
+    if (watch_ != nullptr) return;
+    client::ReflectorSink& sink = *this;
+    watch_ = std::make_unique<client::Reflector>(client_, kind,
+                                                 client::ReflectorOptions{.metadata_only = true}, sink);
+    watch_->start();
+  }
+  void stop() { watch_.reset(); }
+
+  const client::ResourceInfo kind;
+  const std::string prefix;  // of the names in ConfigSources
+
+ private:
+  void begin_replace() override {}
+  void end_replace() override {}
+  void erase(const json::Value&) override {}  // a deletion starts no rollout
+  void upsert(const json::Value& changed) override {
+    const std::string object = client::object_key(changed.get_string_path({"metadata", "namespace"}),
+                                                  changed.get_string_path({"metadata", "name"}));
+    const std::lock_guard lock(mutex_);
+    for (auto at = followers_.lower_bound({object, ""}); at != followers_.end() && at->first == object; ++at)
+      controller_.enqueue_after(at->second, kGatherChangesMs);
+  }
+
+  client::ApiClient& client_;
+  Controller& controller_;
+  std::map<std::string, std::vector<std::string>> followed_;  // by workload
+  std::mutex mutex_;
+  std::set<std::pair<std::string, std::string>> followers_;  // object and workload; guarded by mutex_
+  std::unique_ptr<client::Reflector> watch_;
+};
+
+class ConfigRollouts final : public Loop {
+ public:
+  explicit ConfigRollouts(Context& context)
+      : context_(context),
+        controller_({.name = "config-rollout"}, [this](const std::string& key) { return reconcile(key); }),
+        followers_{{context.client, {"", "v1", "ConfigMap", "configmaps"}, controller_},
+                   {context.client, {"", "v1", "Secret", "secrets"}, controller_}} {
+    watch<api::apps::v1::Deployment>();
+    watch<api::apps::v1::StatefulSet>();
+    watch<api::apps::v1::DaemonSet>();
+  }
+
+  void start() override { controller_.start(); }
+  void stop() override {
+    controller_.stop();
+    for (ConfigFollowers& followers : followers_) followers.stop();
+  }
+
+ private:
+  template <typename Workload>
+  void watch() {
+    kinds_[std::string(Workload::kKind)] = client::resource_of<Workload>();
+    context_.informers.get<Workload>().add_handler([this](const client::Change<Workload>& change) {
+      notice(Workload::kKind, change.old_object ? &change.old_object->metadata : nullptr,
+             change.object->metadata);
+    });
+  }
+
+  void notice(std::string_view kind, const api::meta::v1::ObjectMeta* old,
+              const api::meta::v1::ObjectMeta& now) {
+    const auto takes_part = [](const api::meta::v1::ObjectMeta& metadata) {
+      return std::ranges::any_of(metadata.annotations, [](const auto& annotation) {
+        return annotation.first == api::kFollowConfig || annotation.first == api::kFollowedConfig;
+      });
+    };
+    if (!takes_part(now) && (old == nullptr || !takes_part(*old))) return;
+    if (old != nullptr && old->uid == now.uid && old->generation == now.generation &&
+        old->annotations == now.annotations)
+      return;
+    controller_.enqueue(std::string(kind) + "/" + now.namespace_ + "/" + now.name);
+  }
+
+  // Users who may read a workload but not its Secrets must not be able to test guesses, so fingerprints are
+  // made with a key that only the control plane has. They differ for each workload.
+  api::ApiResult<std::string> fingerprint(const std::string& uid, const std::string& text) {
+    if (secret_.empty()) secret_ = read_file(context_.settings.signing_key_file).value_or("");
+    if (secret_.empty()) {
+      log_warning(
+          "without --cluster-signing-key-file, rollouts miss changes of ConfigMaps and Secrets during a "
+          "restart",
+          {});
+      secret_ = make_uuid(system_random()) + make_uuid(system_random());
+    }
+    const Result<pki::CipherKey> digest =
+        pki::derive_cipher_key(secret_, "followed config\n" + uid + "\n" + text);
+    if (!digest.ok()) return api::internal_error(digest.error().message);
+    return hex_encode(pki::bytes_of(*digest).substr(0, 12));
+  }
+
+  api::ApiResult<void> read_fingerprints(const std::string& ns, const std::string& uid,
+                                         ConfigSources& sources) {
+    for (auto& [name, source] : sources) {
+      const ConfigFollowers& of = followers_[name.starts_with(followers_[0].prefix) ? 0 : 1];
+      const auto object = context_.client.get_json(of.kind, ns, name.substr(of.prefix.size()));
+      if (!object.ok() && client::is_not_found(object.error())) continue;
+      if (!object.ok()) return object.error();
+      COX_ASSIGN_OR_RETURN(source.fingerprint, fingerprint(uid, name + "\n" + config_content(*object)));
+    }
+    return {};
+  }
+
+  ReconcileResult reconcile(const std::string& key) {
+    const std::vector<std::string> parts = split(key, '/');
+    const client::ResourceInfo& kind = kinds_.at(parts[0]);
+    const std::string &ns = parts[1], &name = parts[2];
+    const auto live = context_.client.get_json(kind, ns, name);
+    if (!live.ok() && !client::is_not_found(live.error())) return live.error();
+    const json::Value workload = live.value_or({});
+    const std::string uid = workload.get_string_path({"metadata", "uid"});
+    const auto tell = [&](client::EventType type, const char* reason, std::string message) {
+      context_.events.record_as("config-rollout-controller", {client::ref_to(kind, ns, name, uid, "", ""),
+                                                              type, reason, std::move(message)});
+    };
+    ConfigSources sources = follows_config(workload) ? config_sources(workload) : ConfigSources();
+    const bool has_too_many = sources.size() > kMostConfigSources;
+    if (has_too_many) sources.clear();
+    // This comes before the reads, so that no later change is missed.
+    for (ConfigFollowers& followers : followers_) followers.set(key, ns, sources);
+    if (has_too_many) {
+      tell(client::EventType::kWarning, "TooManySources",
+           "No ConfigMap or Secret is followed, because the pods use more than " +
+               std::to_string(kMostConfigSources) + ". Combine some of them.");
+      return Requeue::none();
+    }
+    COX_RETURN_IF_ERROR(read_fingerprints(ns, uid, sources));
+    COX_ASSIGN_OR_RETURN(const std::string key_id, fingerprint(uid, ""));
+    const ConfigRolloutPlan plan = plan_config_rollout(workload, sources, key_id, context_.clock.unix_ms());
+    if (plan.patch.is_null()) return Requeue::none();
+    const auto patched = context_.client.patch_json(kind, ns, name, client::PatchType::kMerge, plan.patch);
+    if (!patched.ok()) return ignore_not_found(patched.error());
+    if (!plan.changed.empty())
+      tell(client::EventType::kNormal, "ConfigChanged",
+           "Started a rollout, because the data of " + join(plan.changed, ", ") + " has changed");
+    return Requeue::none();
+  }
+
+  Context& context_;
+  std::map<std::string, client::ResourceInfo> kinds_;
+  std::string secret_;  // read at the first use
+  Controller controller_;
+  ConfigFollowers followers_[2];
+};
+
+}  // namespace
+
+std::unique_ptr<Loop> make_config_rollout(Context& context) {
+  return std::make_unique<ConfigRollouts>(context);
+}
+
+}  // namespace coxswain::controllers

@@ -1,0 +1,108 @@
+#!/usr/bin/env python3
+"""Tests rollouts that follow ConfigMaps and Secrets, and `coxctl rollout`, with a real controller-manager."""
+import contextlib
+import re
+
+from server import *
+
+APPS = "/apis/apps/v1/namespaces/default"
+SECRETS = "/api/v1/namespaces/default/secrets"
+MERGE = {"Content-Type": "application/merge-patch+json"}
+FOLLOW, RECORD, STAMP = (f"coxswain.io/{name}" for name in ("follow-config", "followed-config", "config-changed-at"))
+
+
+@contextlib.contextmanager
+def manager(s):
+    process = subprocess.Popen([str(word) for word in (
+        pathlib.Path(s.binary).parent / "controller-manager", "--kubeconfig", s.data / "kubeconfig/controller-manager.conf", "--no-leader-elect",
+        "--healthz-bind-address", "", "--cluster-signing-cert-file", s.data / "pki/ca.crt", "--cluster-signing-key-file", s.data / "pki/signing.key")],
+        stderr=subprocess.DEVNULL)
+    try:
+        yield
+        process.terminate()
+        equal(process.wait(60), 0, "the exit code of the controller-manager")
+    finally:
+        process.kill()
+        process.wait()
+
+
+def coxctl(s, *arguments, stdin=None, code=0):
+    done = subprocess.run([pathlib.Path(s.binary).parent / "coxctl", "--kubeconfig", s.data / "kubeconfig/admin.conf", *arguments],
+                          input=stdin, capture_output=True, text=True, timeout=90)
+    equal(done.returncode, code, f"coxctl {arguments}: {done.stderr}")
+    return done.stdout + done.stderr
+
+
+def workload(kind, name, annotations=None, volumes=(), **container):
+    return json.dumps({"apiVersion": "apps/v1", "kind": kind, "metadata": {"name": name, "annotations": annotations or {}}, "spec": {
+        **({} if kind == "DaemonSet" else {"replicas": 0}), "selector": {"matchLabels": {"app": name}}, "template": {
+            "metadata": {"labels": {"app": name}}, "spec": {"volumes": volumes, "containers": [{"name": "a", "image": "a", **container}]}}}})
+
+
+def record(s, path):
+    return s.call("GET", f"{APPS}/{path}").json()["metadata"].get("annotations", {}).get(RECORD)
+
+
+def stamp(s, path):
+    return s.call("GET", f"{APPS}/{path}").json()["spec"]["template"]["metadata"].get("annotations", {}).get(STAMP)
+
+
+def change(s, path, patch):
+    equal(s.call("PATCH", path, patch, MERGE).status, 200, path)
+
+
+def rolls(s, path, act):
+    old = stamp(s, path)
+    act()
+    wait_until(f"a rollout of {path}", 30, lambda: stamp(s, path) != old)
+
+
+def test_rollouts_follow_data(s):
+    web, db, agent = "deployments/web", "statefulsets/db", "daemonsets/agent"
+    manifest = workload("Deployment", "web", envFrom=[{"configMapRef": {"name": "web"}}])
+    coxctl(s, "create", "configmap", "web", "--from-literal=a=1", "--from-literal=b=2")
+    coxctl(s, "create", "secret", "generic", "db", "--from-literal=password=1")
+    coxctl(s, "apply", "-f", "-", stdin=manifest)
+    coxctl(s, "create", "-f", "-", stdin="".join([
+        workload("Deployment", "unasked", envFrom=[{"configMapRef": {"name": "web"}}]),
+        workload("StatefulSet", "db", {FOLLOW: "true"}, [{"name": "a", "secret": {"secretName": "db"}}]),
+        workload("DaemonSet", "agent", {FOLLOW: "true"}, [{"name": "a", "projected": {"sources": [{"configMap": {"name": "late", "optional": True}}]}}],
+                 env=[{"name": "A", "valueFrom": {"secretKeyRef": {"name": "db", "key": "password"}}}]),
+        workload("Deployment", "many", {FOLLOW: "true"}, envFrom=[{"secretRef": {"name": f"s{n}"}} for n in range(101)])]))
+    check("no controller" in coxctl(s, "rollout", "follow", "deploy/web", "--timeout=100ms", code=1), "a missing controller is reported")
+    with manager(s):
+        coxctl(s, "rollout", "follow", "deploy,sts,ds", "--dry-run=server")
+        coxctl(s, "rollout", "follow", "deploy/web", "sts/db", "ds/agent")
+        equal([stamp(s, path) for path in (web, db, agent)], [None] * 3, "opting in starts no rollout")
+        check(json.loads(record(s, db))["secret/db"] != json.loads(record(s, agent))["secret/db"], "fingerprints cannot be compared")
+
+        # The one worker takes the changes in their order, so a rollout for the last one proves that it has seen the others.
+        equal(s.call("DELETE", f"{MAPS}/web").status, 200, "delete")
+        s.put_map("web", {"b": "2", "a": "1"})
+        change(s, f"{SECRETS}/db", {"metadata": {"labels": {"a": "b"}}})
+        rolls(s, agent, lambda: s.put_map("late", {}))
+        equal([stamp(s, web), stamp(s, db)], [None, None], "the same data starts no rollout")
+
+        rolls(s, web, lambda: change(s, f"{MAPS}/web", {"data": {"a": "3"}}))
+        check("unchanged" in coxctl(s, "apply", "-f", "-", stdin=manifest), "apply leaves the annotations alone")
+        check("successfully rolled out" in coxctl(s, "rollout", "status", "deploy/web", "--timeout=30s"), "rollout status")
+        equal(re.findall(r"(?m)^\d+", coxctl(s, "rollout", "history", "deploy/web")), ["1", "2"], "the revisions")
+        check(RECORD not in s.call("GET", f"{APPS}/replicasets").body.decode(), "an undo with kubectl cannot bring back old fingerprints")
+        for words in (b"the data of configmap/web has changed", b"TooManySources"):
+            wait_until(f"the event {words}", 30, lambda: words in s.call("GET", "/api/v1/namespaces/default/events").body)
+        known = record(s, web)
+        coxctl(s, "rollout", "undo", "deploy/web")
+        equal((stamp(s, web), record(s, web)), (None, known), "undo restores the template, and keeps the record")
+        wait_until("two revisions of the DaemonSet", 30, lambda: "\n2 " in coxctl(s, "rollout", "history", "ds/agent"))
+        coxctl(s, "rollout", "undo", "ds/agent")
+        equal(stamp(s, agent), None, "undo of a DaemonSet")
+
+    change(s, f"{SECRETS}/db", {"stringData": {"password": "2"}})
+    with manager(s):
+        wait_until("rollouts for a change during a restart", 30, lambda: stamp(s, db) and stamp(s, agent))
+        coxctl(s, "rollout", "follow", "deploy/web", "sts/db", "--off")
+        wait_until("the records are removed", 30, lambda: not record(s, web) and not record(s, db))
+        equal([stamp(s, web), stamp(s, "deployments/unasked")], [None, None], "the other workloads have no rollout")
+
+
+main(globals())
