@@ -5,6 +5,7 @@
 #include "cli/terminal.h"
 #include "cli/text_diff.h"
 #include "libs/common/base/strings.h"
+#include "libs/common/base/utf8.h"
 #include "libs/common/json/members.h"
 #include "libs/common/json/string_list.h"
 
@@ -63,6 +64,25 @@ std::string client_of_change(const json::Value& change) {
 
 std::string time_of_change(const json::Value& change) {
   return change.get_string("time").substr(0, 19) + "Z";
+}
+
+std::vector<std::string> lines_of_change(const json::Value& change) {
+  const std::string type = change.get_string("type");
+  if (change.get_bool("unreadable")) return {type + " (the content is unreadable)"};
+  if (type != "updated") return {type};
+  std::vector<std::string> lines;
+  for (const json::Value& field : json::list_at(change, "fields")) {
+    const auto value = [&field](const char* member) {
+      const std::string text = field.get_string(member, "<none>");
+      return text.size() <= 60 ? text : std::string(utf8_start(text, 57)) + "...";
+    };
+    if (field.get_string("path") != "metadata.generation")
+      lines.push_back(field.get_string("path") + ": " + value("before") + " -> " + value("after"));
+  }
+  if (const std::int64_t omitted = change.get_int("omittedFields"); omitted > 0)
+    lines.push_back("and " + std::to_string(omitted) + " more fields");
+  if (lines.empty()) lines.emplace_back("no value (only an order, the field managers or the encryption)");
+  return lines;
 }
 
 void print_history_notes(const json::Value& answer) {

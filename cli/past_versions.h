@@ -20,6 +20,7 @@ InsightQuery query_of_target(const Session& session, const PastTarget& target);
 std::string user_of_change(const json::Value& change);
 std::string client_of_change(const json::Value& change);  // "kubectl-edit", or ""
 std::string time_of_change(const json::Value& change);
+std::vector<std::string> lines_of_change(const json::Value& change);  // one for each changed field
 
 // Tells on stderr which parts of the history are missing.
 void print_history_notes(const json::Value& answer);

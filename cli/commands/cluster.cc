@@ -5,6 +5,7 @@
 #include <cstring>
 
 #include "cli/command.h"
+#include "cli/store/store.h"
 
 namespace coxswain::cli {
 namespace {
@@ -125,6 +126,7 @@ Command cluster_command() {
       return become_cluster_script(name, cluster_words(arguments));
     };
   }
+  commands.push_back(snapshot_save_command("snapshot"));
   return {.name = "cluster",
           .summary = "Start, upgrade and stop a cluster on this machine",
           .examples =

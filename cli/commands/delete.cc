@@ -1,6 +1,7 @@
 #include <algorithm>
 #include <cstdio>
 
+#include "cli/deletion_preview.h"
 #include "cli/raw_request.h"
 #include "cli/removal.h"
 #include "libs/common/base/strings.h"
@@ -16,6 +17,8 @@ struct DeleteCommandOptions {
   std::string raw;
   bool now = false;
   bool interactive = false;
+  bool preview = false;
+  bool yes = false;
 };
 
 bool user_confirms_deletion(const std::vector<Item>& items) {
@@ -31,7 +34,7 @@ int delete_raw(const GlobalOptions& global, const DeleteCommandOptions& options,
   const Selection& selection = options.selection;
   const RemovalOptions& removal = options.removal;
   if (!selection.words.empty() || selection.has_selector() || selection.all || options.interactive ||
-      !options.output.empty() || change.dry_run() != DryRun::kNone || removal.force ||
+      options.preview || !options.output.empty() || change.dry_run() != DryRun::kNone || removal.force ||
       removal.grace_period >= 0 || removal.cascade != "background")
     return fail_usage("--raw sends the request as it is: it can only be combined with -f FILE, for the body");
   return send_raw_request(global, "DELETE", options.raw, selection.files);
@@ -47,13 +50,23 @@ int run_delete(const GlobalOptions& global, DeleteCommandOptions& options) {
   const Result<Change> change = Change::make(options.change);
   if (!change.ok()) return fail(change.error());
   if (!options.raw.empty()) return delete_raw(global, options, *change);
-  if (const auto checked = delete_options_of(removal, change->dry_run()); !checked.ok())
-    return fail(checked.error());
+  const Result<json::Value> body = delete_options_of(removal, change->dry_run());
+  if (!body.ok()) return fail(body.error());
+  if (options.preview &&
+      (options.interactive || !options.output.empty() || change->dry_run() != DryRun::kNone))
+    return fail_usage("--preview deletes nothing: leave out --interactive, --output and --dry-run");
   const auto selected = select_objects(global, options.selection, Want::kAsGiven);
   if (!selected) return 1;
   if (selected->items.empty()) {
     if (selected->code == 0) say("No resources found\n");
     return selected->code;
+  }
+  const std::string propagation = body->get_string("propagationPolicy");
+  if (options.preview) return preview_deletion(*selected, selected->items, propagation) | selected->code;
+  if (!options.yes && !options.interactive && change->dry_run() == DryRun::kNone &&
+      !user_accepts_cascade(*selected, selected->items, propagation)) {
+    complain("Nothing was deleted.\n");
+    return 1;
   }
   if (removal.force) {
     complain(
@@ -79,7 +92,7 @@ Command delete_command() {
       .summary = "Delete objects by name, selector or file",
       .examples =
           "Examples:\n  coxctl delete pod web-abc12\n  coxctl delete -f app.yaml\n  coxctl delete pods -l "
-          "app=web",
+          "app=web\n  coxctl delete namespace shop --preview",
       .arguments = joined(
           {selection_arguments(o->selection, kByName | kByFile | kByLabel | kByField | kByAll),
            removal_arguments(o->removal),
@@ -89,6 +102,8 @@ Command delete_command() {
             {"--ignore-not-found", &o->removal.ignore_not_found, "Do not treat missing objects as errors"},
             {"--wait,!--no-wait", &o->removal.wait, "Wait until the objects are gone (default)"},
             {"-i,--interactive", &o->interactive, "List the objects, and ask before deleting them"},
+            {"--preview", &o->preview, "Delete nothing, but show all that would be removed; needs Coxswain"},
+            {"--yes", &o->yes, "Do not ask on a terminal before a large cascade or the loss of a volume"},
             {"-o,--output", &o->output, "Print only TYPE/NAME of each object", {.one_of = {"name"}}},
             {"--raw", &o->raw, "Send DELETE to this path of the server"}}}),
       .run = [o](const GlobalOptions& global) { return run_delete(global, *o); },

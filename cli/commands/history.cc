@@ -3,7 +3,6 @@
 #include "cli/object_format.h"
 #include "cli/past_versions.h"
 #include "cli/printer.h"
-#include "libs/common/base/utf8.h"
 #include "libs/common/json/members.h"
 
 namespace coxswain::cli {
@@ -15,26 +14,6 @@ struct HistoryOptions {
   std::int64_t limit = 30, upto = 0;
   bool deleted = false;
 };
-
-// One line for each changed field.
-std::vector<std::string> lines_of_change(const json::Value& change) {
-  const std::string type = change.get_string("type");
-  if (change.get_bool("unreadable")) return {type + " (the content is unreadable)"};
-  if (type != "updated") return {type};
-  std::vector<std::string> lines;
-  for (const json::Value& field : json::list_at(change, "fields")) {
-    const auto value = [&field](const char* member) {
-      const std::string text = field.get_string(member, "<none>");
-      return text.size() <= 60 ? text : std::string(utf8_start(text, 57)) + "...";
-    };
-    if (field.get_string("path") != "metadata.generation")
-      lines.push_back(field.get_string("path") + ": " + value("before") + " -> " + value("after"));
-  }
-  if (const std::int64_t omitted = change.get_int("omittedFields"); omitted > 0)
-    lines.push_back("and " + std::to_string(omitted) + " more fields");
-  if (lines.empty()) lines.emplace_back("no value (only an order, the field managers or the encryption)");
-  return lines;
-}
 
 void print_changes(const json::Array& items, bool of_object, bool with_namespace) {
   std::vector<std::vector<std::string>> rows = {{"REVISION", "TIME", "USER", "CLIENT", "CHANGE"}};

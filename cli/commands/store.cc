@@ -129,14 +129,7 @@ Command snapshot_command(const Options& o) {
       .name = "snapshot",
       .summary = "Save, verify and restore backups",
       .commands = {
-          asks(o, "save", "Save all objects to a file while the cluster is running",
-               "Example:\n  coxctl store snapshot save /backup/cluster-$(date +%F).snap\n\n"
-               "The file does not contain pki/, with the certificates and with secrets.key, the key for its\n"
-               "Secrets. Back up that folder, too, and keep it in another place.",
-               {file_of(o),
-                {"--local", &o->local,
-                 "Save the local data of the contacted member, even when there is no quorum"}},
-               &run_snapshot_save),
+          snapshot_save_command("save"),
           works_alone(o, "rescue", "Save the objects of an api-server whose files are damaged",
                       "Example:\n  coxctl store snapshot rescue cluster.snap --data-dir /var/lib/coxswain\n\n"
                       "It reads the intact parts of the state and the log, and warns if it finds that\n"
@@ -184,6 +177,21 @@ Command snapshot_command(const Options& o) {
 }
 
 }  // namespace
+
+Command snapshot_save_command(std::string name) {
+  const auto o = std::make_shared<StoreOptions>();
+  return asks(
+      o, std::move(name), "Save all objects to a file, as they are now or as they were earlier",
+      "Examples:\n  coxctl store snapshot save /backup/cluster-$(date +%F).snap\n"
+      "  coxctl cluster snapshot before-the-accident.snap --at 2h\n\n"
+      "`coxctl store snapshot restore` reads the file.\n"
+      "The file does not contain pki/, with the certificates and with secrets.key, the key for its\n"
+      "Secrets. Back up that folder, too, and keep it in another place.",
+      {file_of(o),
+       {"--at", &o->at, "Save the objects as they were at this revision, age (2h, 3d) or time"},
+       {"--local", &o->local, "Save the local data of the contacted member, even when there is no quorum"}},
+      &run_snapshot_save);
+}
 
 Command store_command() {
   const auto o = std::make_shared<StoreOptions>();

@@ -50,9 +50,16 @@ class Progress {
   std::int64_t last_ms_ = 0;
 };
 
+// Returns "revision 90", or "revision 90, with the objects of the revision 50" for a snapshot of the past.
+std::string revision_of(const store::SnapshotHeader& header) {
+  const std::size_t past = header.created_by.find(", with the objects");
+  return "revision " + std::to_string(header.revision) +
+         (past == std::string::npos ? "" : header.created_by.substr(past));
+}
+
 std::string describe(const store::SnapshotSummary& summary) {
-  return "revision " + std::to_string(summary.header.revision) + ", " + std::to_string(summary.entries) +
-         " keys, " + human_bytes(static_cast<std::int64_t>(summary.bytes)) + ", taken " +
+  return revision_of(summary.header) + ", " + std::to_string(summary.entries) + " keys, " +
+         human_bytes(static_cast<std::int64_t>(summary.bytes)) + ", taken " +
          format_rfc3339(summary.header.created_unix_ms) + " from member " +
          std::to_string(summary.header.member) + " of cluster " +
          (summary.header.cluster_id.empty() ? "<none>" : summary.header.cluster_id) +
@@ -201,9 +208,9 @@ Result<void> make_durable_dir(const std::string& dir) {
 
 // Prints how to start the api-server with the restored data.
 void say_restored(const StoreOptions& options, const store::Restored& restored) {
-  sayf("restored %s/store: %llu keys as of revision %lld\n\n", options.data_dir.c_str(),
+  sayf("restored %s/store: %llu keys as of %s\n\n", options.data_dir.c_str(),
        static_cast<unsigned long long>(restored.snapshot.entries - restored.dropped),
-       static_cast<long long>(restored.snapshot.header.revision));
+       revision_of(restored.snapshot.header).c_str());
   std::error_code ignored;
   if (!fs::exists(fs::path(options.data_dir) / "pki/ca.key", ignored))
     sayf("Copy the old pki/ back, too: without it, clients and nodes do not trust the api-server. ");
@@ -236,7 +243,8 @@ int run_snapshot_save(const GlobalOptions& global, const StoreOptions& options) 
   Progress progress("saving");
   Result<void> outcome;
   http::ClientRequest request;
-  request.target = options.local ? "/store/v1/snapshot?local=true" : "/store/v1/snapshot";
+  request.target = (options.at.empty() ? "/store/v1/snapshot" : "/store/v1/past-snapshot") +
+                   client::make_query({{"at", options.at}, {"local", options.local ? "true" : ""}});
   request.timeout_ms = 0;
   const auto response = session->api->transport()->stream(
       request, [](int, const http::Headers&) {},

@@ -15,6 +15,7 @@ struct StoreOptions {
   std::uint64_t member = 0;   // id; 0: not given
   std::int64_t revision = 0;  // 0: now
   std::string file;           // a snapshot
+  std::string at;             // save the objects of this revision, age or time
   std::string backup;         // an earlier snapshot, for a rescue
   bool local = false;         // save the data of the member that is asked, without a quorum
   std::string data_dir;       // the --data-dir of the api-server
@@ -46,6 +47,10 @@ int run_snapshot_save(const GlobalOptions& global, const StoreOptions& options);
 int run_snapshot_rescue(const StoreOptions& options);
 int run_snapshot_verify(const StoreOptions& options);
 int run_snapshot_restore(const StoreOptions& options);
+
+// `store snapshot save`, which is also `cluster snapshot`. It is in commands/store.cc.
+struct Command;
+Command snapshot_save_command(std::string name);
 
 // Like fail(), and prints what to do next.
 int fail_store(const api::Status& status);

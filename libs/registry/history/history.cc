@@ -109,6 +109,47 @@ Result<archive::PastState> History::state_at(const archive::Query& keys, store::
   return state;
 }
 
+Result<History::Versions> History::replaced_versions(store::Revision after, store::Revision upto,
+                                                     const std::stop_token& stop) {
+  constexpr std::size_t kMostBytes = 512 << 20;
+  if (is_resealing())
+    return make_error(ErrorCode::kUnavailable,
+                      "the history is being encrypted with a new key: try again later");
+  Versions versions;
+  std::size_t bytes = 0;
+  std::string problem;
+  archive::Query query{.after = after, .upto = upto, .newest_first = false};
+  query.wanted = [&versions](std::string_view key, archive::ChangeType) { return !versions.contains(key); };
+  query.is_late = [&stop] { return stop.stop_requested(); };
+  const auto take = [&](const archive::Change& change) {
+    if (!versions.emplace(change.key(), change.before).second) return true;
+    store::EntryPtr plain = change.before;
+    unseal(plain);
+    if (plain != nullptr && plain->value.empty())
+      problem = "has lost the value of " + std::string(change.key());
+    if ((bytes += change.key().size() + 128 + (plain == nullptr ? 0 : plain->value.size())) > kMostBytes)
+      problem = "has more than 512 MiB of changed objects";
+    return problem.empty();
+  };
+  COX_ASSIGN_OR_RETURN(const archive::Coverage coverage, recorder_.scan(query, take));
+  if (after < coverage.first) problem = "begins later, at " + format_rfc3339(coverage.since_ms);
+  if (after <= coverage.restored_after) problem = "has a restore of the store";
+  if (!coverage.gaps.empty())
+    problem = "has a gap that ends at " + format_rfc3339(coverage.gaps.back().to_ms);
+  if (!problem.empty())
+    return make_error(ErrorCode::kCompacted,
+                      "since that time, the history " + problem +
+                          ": name a later time, ask another api-server, or use a backup");
+  if (coverage.stopped_at || coverage.last < upto)
+    return make_error(ErrorCode::kUnavailable, "the history lags behind the store: try again");
+  return versions;
+}
+
+Result<std::string> History::sealing_stamp() const {
+  COX_ASSIGN_OR_RETURN(const archive::Protection protection, protection_of(store_));
+  return protection.stamp;
+}
+
 bool History::is_resealing() const {
   const Result<archive::Protection> protection = protection_of(store_);
   return !protection.ok() || !recorder_.is_protected_by(protection->stamp);

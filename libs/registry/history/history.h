@@ -6,6 +6,7 @@
 // Thread-safe. Reads wait for the disk, so they belong on a worker.
 #pragma once
 
+#include <map>
 #include <memory>
 #include <string>
 #include <thread>
@@ -44,6 +45,14 @@ class History {
   Result<archive::PastState> state_at(const archive::Query& keys, store::Revision revision,
                                       std::size_t max_bytes);
   Result<store::Revision> revision_at(std::int64_t unix_ms) { return recorder_.revision_at(unix_ms); }
+
+  // For each key that has changed in the revisions (after, upto]: its version at `after` as the store had it,
+  // still sealed, or null if it was absent. kCompacted: the history cannot tell that for certain.
+  using Versions = std::map<std::string, store::EntryPtr, std::less<>>;
+  Result<Versions> replaced_versions(store::Revision after, store::Revision upto,
+                                     const std::stop_token& stop);
+  // A text that changes whenever the keys or the sealed kinds change.
+  Result<std::string> sealing_stamp() const;
 
   // Whether files may still have values that are plain but should be sealed, or that have an old key.
   bool is_resealing() const;

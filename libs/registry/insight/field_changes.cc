@@ -11,36 +11,6 @@ namespace {
 
 constexpr std::size_t kMostFields = 20'000, kMostPathBytes = 400;
 
-// A path that is too long ends with a hash, so that it stays unique.
-std::string longer_path(const std::string& path, const std::string& step) {
-  std::string out = path + step;
-  if (out.size() <= kMostPathBytes) return out;
-  return std::string(utf8_start(out, kMostPathBytes - 24)) + "..." + std::to_string(fnv1a_64(out));
-}
-
-std::string step_to_member(const std::string& name, bool is_first) {
-  if (!name.empty() && name.find_first_of(".[]\" ") == name.npos) return is_first ? name : "." + name;
-  return "[" + json::write(name) + "]";
-}
-
-// Returns the steps to the items of a list of objects.
-std::vector<std::string> steps_to_items(const json::Array& items) {
-  std::vector<std::string> steps;
-  for (const char* member : {"name", "type", "key", "mountPath", "ip", "containerPort", "port"}) {
-    steps.clear();
-    for (const json::Value& item : items) {
-      const json::Value* id = item.find(member);
-      if (id == nullptr || !(id->is_string() || id->is_integer())) break;
-      const bool is_word = id->is_string() && id->as_string().find_first_of("[]\"") == std::string::npos;
-      steps.push_back("[" + std::string(member) + "=" + (is_word ? id->as_string() : json::write(*id)) + "]");
-    }
-    if (std::set<std::string_view>(steps.begin(), steps.end()).size() == items.size()) return steps;
-  }
-  steps.clear();
-  while (steps.size() < items.size()) steps.push_back("[" + std::to_string(steps.size()) + "]");
-  return steps;
-}
-
 // Returns false if there are too many fields.
 bool add_fields(const json::Value& value, const std::string& path, int levels, Fields& fields) {
   if (levels > 0 && value.is_object() && (!value.as_object().empty() || path.empty())) {
@@ -62,6 +32,35 @@ bool add_fields(const json::Value& value, const std::string& path, int levels, F
 }
 
 }  // namespace
+
+// A path that is too long ends with a hash, so that it stays unique.
+std::string longer_path(const std::string& path, const std::string& step) {
+  std::string out = path + step;
+  if (out.size() <= kMostPathBytes) return out;
+  return std::string(utf8_start(out, kMostPathBytes - 24)) + "..." + std::to_string(fnv1a_64(out));
+}
+
+std::string step_to_member(const std::string& name, bool is_first) {
+  if (!name.empty() && name.find_first_of(".[]\" ") == name.npos) return is_first ? name : "." + name;
+  return "[" + json::write(name) + "]";
+}
+
+std::vector<std::string> steps_to_items(const json::Array& items) {
+  std::vector<std::string> steps;
+  for (const char* member : {"name", "type", "key", "mountPath", "ip", "containerPort", "port"}) {
+    steps.clear();
+    for (const json::Value& item : items) {
+      const json::Value* id = item.find(member);
+      if (id == nullptr || !(id->is_string() || id->is_integer())) break;
+      const bool is_word = id->is_string() && id->as_string().find_first_of("[]\"") == std::string::npos;
+      steps.push_back("[" + std::string(member) + "=" + (is_word ? id->as_string() : json::write(*id)) + "]");
+    }
+    if (std::set<std::string_view>(steps.begin(), steps.end()).size() == items.size()) return steps;
+  }
+  steps.clear();
+  while (steps.size() < items.size()) steps.push_back("[" + std::to_string(steps.size()) + "]");
+  return steps;
+}
 
 Fields fields_of(const json::Value& object) {
   Fields fields;

@@ -284,6 +284,7 @@ constexpr Route kRoutes[] = {
     {"POST", "compact", compact},
     {"GET", "hash", [](const Target& target) { handle_store_hash(target.call); }},
     {"GET", "snapshot", [](const Target& target) { handle_store_snapshot(target.call); }},
+    {"GET", "past-snapshot", [](const Target& target) { handle_store_past_snapshot(target.call); }},
     {"GET", "keys", nullptr, handle_keys_status},
     {"POST", "keys/rotate", nullptr, handle_keys_rotate},
     {"POST", "keys/reset", nullptr, reset_keys},

@@ -1,5 +1,6 @@
 #include "libs/registry/store_admin/store_streams.h"
 
+#include <deque>
 #include <future>
 #include <thread>
 
@@ -8,6 +9,7 @@
 #include "libs/common/log/contain.h"
 #include "libs/common/log/log.h"
 #include "libs/http/blocking_stream.h"
+#include "libs/registry/insight/past.h"
 #include "libs/registry/request/respond.h"
 #include "libs/registry/store_admin/store_admin.h"
 #include "libs/store/backup/live_entries.h"
@@ -107,21 +109,87 @@ store::SnapshotHeader header_of(const Task& task, const store::LiveEntries& live
   return header;
 }
 
+// Returns the next piece of a snapshot: `live` with its entries replaced by those in `past`, which are
+// removed there. The last piece is empty. `waiting` has the entries that were read, but not used yet.
+Result<std::vector<store::EntryPtr>> next_piece(store::LiveEntries& live,
+                                                std::deque<store::EntryPtr>& waiting,
+                                                History::Versions& past) {
+  std::vector<store::EntryPtr> piece;
+  for (std::size_t bytes = 0; bytes < kPieceBytes;) {
+    if (waiting.empty()) {
+      COX_ASSIGN_OR_RETURN(const std::vector<store::EntryPtr> read, live.next(kPieceBytes));
+      waiting.assign(read.begin(), read.end());
+      if (waiting.empty()) waiting.push_back(nullptr);  // marks the end
+    }
+    store::EntryPtr entry = waiting.front();
+    if (entry == nullptr && past.empty()) break;
+    const bool is_past = !past.empty() && (entry == nullptr || past.begin()->first <= entry->key);
+    if (entry != nullptr && (!is_past || past.begin()->first == entry->key)) waiting.pop_front();
+    if (is_past) entry = past.extract(past.begin()).mapped();
+    if (entry == nullptr) continue;
+    bytes += entry->key.size() + entry->value.size();
+    piece.push_back(std::move(entry));
+  }
+  return piece;
+}
+
 // A stream that fails half-way is dropped instead of ended. Its trailer is missing, so readers know that it
 // is not whole.
-void send_snapshot(const TaskPtr& task) {
-  const auto live = open_state(*task, 0);
-  if (!live.ok()) return respond_status(task->call, status_of_state_error(live.error()));
+void stream_snapshot(const TaskPtr& task, const store::SnapshotHeader& header, store::LiveEntries& live,
+                     History::Versions past) {
   store::SnapshotEncoder encoder;
+  std::deque<store::EntryPtr> waiting;
   begin_stream(task->call, "application/octet-stream");
-  bool wanted = task->push(encoder.begin(header_of(*task, **live)));
+  bool wanted = task->push(encoder.begin(header));
   while (wanted) {
-    const auto entries = (*live)->next(kPieceBytes);
+    const auto entries = next_piece(live, waiting, past);
     if (!entries.ok()) return log_error("a snapshot has failed", {{"error", entries.error().message}});
     if (entries->empty()) break;
     wanted = task->push(encoder.entries(*entries));
   }
   if (wanted && task->push(encoder.end())) end_stream(task->call);
+}
+
+void send_snapshot(const TaskPtr& task) {
+  const auto live = open_state(*task, 0);
+  if (!live.ok()) return respond_status(task->call, status_of_state_error(live.error()));
+  stream_snapshot(task, header_of(*task, **live), **live, {});
+}
+
+// The objects and their claims are those of the past. All other keys, such as the data keys, stay as they are
+// now. So the header has the present revision, and the old Secrets must be sealed with the present keys.
+Result<void> send_snapshot_at(const TaskPtr& task, History& history, store::Revision revision) {
+  COX_ASSIGN_OR_RETURN(const std::string stamp, history.sealing_stamp());
+  COX_ASSIGN_OR_RETURN(const std::unique_ptr<store::LiveEntries> live, open_state(*task, 0));
+  if (revision > live->revision())
+    return make_error(ErrorCode::kCompacted, "the store has not reached that revision: name an earlier one");
+  COX_ASSIGN_OR_RETURN(History::Versions past,
+                       history.replaced_versions(revision, live->revision(), task->token()));
+  if (history.sealing_stamp().value_or("") != stamp)
+    return make_error(ErrorCode::kUnavailable, "the encryption keys have just changed: try again");
+  store::SnapshotHeader header = header_of(*task, *live);
+  header.created_by += ", with the objects of the revision " + std::to_string(revision);
+  stream_snapshot(task, header, *live, std::move(past));
+  return {};
+}
+
+void send_past_snapshot(const TaskPtr& task) {
+  History* history = history_of(task->core().store);
+  if (history == nullptr)
+    return respond_status(
+        task->call, api::Status(501, "NotImplemented", "this api-server keeps no history: use a backup"));
+  const std::string at(task->call->request().query_value("at"));
+  const std::optional<std::int64_t> number = parse_int64(at);
+  const std::optional<std::int64_t> unix_ms = insight::parse_past_time(at, task->call->now_unix_ms);
+  if (number ? *number < 1 : !unix_ms)
+    return respond_status(
+        task->call,
+        api::bad_request("`at` must be a revision, an age such as 2h or 3d, or a time in RFC 3339"));
+  const Result<store::Revision> revision =
+      number ? Result<store::Revision>(*number) : history->revision_at(*unix_ms);
+  const Result<void> sent =
+      revision.ok() ? send_snapshot_at(task, *history, *revision) : Result<void>(revision.error());
+  if (!sent.ok()) respond_status(task->call, status_of_state_error(sent.error()));
 }
 
 api::ApiResult<store::Revision> asked_revision(const Call& call) {
@@ -181,6 +249,8 @@ void handle_store_compact(const CallPtr& call, std::int64_t revision) {
 }
 
 void handle_store_snapshot(const CallPtr& call) { run_task(call, send_snapshot); }
+
+void handle_store_past_snapshot(const CallPtr& call) { run_task(call, send_past_snapshot); }
 
 void handle_store_hash(const CallPtr& call) { run_task(call, send_hash); }
 

@@ -15,6 +15,7 @@ namespace coxswain::registry {
 void run_store_task(const CallPtr& call, std::function<void(const std::stop_token&)> body);
 
 void handle_store_snapshot(const CallPtr& call);
+void handle_store_past_snapshot(const CallPtr& call);
 void handle_store_hash(const CallPtr& call);
 void handle_store_compact(const CallPtr& call, std::int64_t revision);
 

@@ -1,0 +1,105 @@
+#include "cli/deletion_preview.h"
+
+#include <algorithm>
+
+#include "cli/insight.h"
+#include "cli/printer.h"
+#include "cli/question.h"
+#include "cli/terminal.h"
+#include "libs/common/json/members.h"
+#include "libs/common/json/string_list.h"
+
+namespace coxswain::cli {
+namespace {
+
+api::ApiResult<json::Value> ask_for_preview(const Session& session, const Item& item,
+                                            const std::string& propagation) {
+  const std::string kind = item.kind->plural + "." + item.kind->group;
+  return ask_insight(
+      session, "deletion-preview",
+      {{"kind", kind}, {"namespace", item.ns}, {"name", item.name}, {"propagation", propagation}});
+}
+
+std::string counted_objects(std::int64_t count, const std::string& noun) {
+  return std::to_string(count) + " " + noun + (count == 1 ? "" : "s");
+}
+
+void print_deletion_preview(const Item& item, const json::Value& preview) {
+  constexpr std::size_t kMostNames = 4;
+  say("Deleting " + printable_line(item.label()) + " would remove " +
+      counted_objects(preview.get_int("total"), "object") + ":\n");
+  std::vector<std::vector<std::string>> rows = {{"  KIND", "COUNT", "NAMES"}};
+  for (const json::Value& group : json::list_at(preview, "removed")) {
+    std::vector<std::string> names = json::strings_in(json::list_at(group, "names"));
+    names.resize(std::min(names.size(), kMostNames));
+    if (group.get_int("count") > std::ssize(names)) names.emplace_back("...");
+    rows.push_back(
+        {"  " + group.get_string("resource"), std::to_string(group.get_int("count")), join(names, ", ")});
+  }
+  say(align(rows));
+  if (const std::int64_t kept = preview.get_int("keptDependents"); kept > 0)
+    say("It would leave " + counted_objects(kept, "dependent") +
+        " in place, orphaned or with another owner.\n");
+  if (const std::int64_t running = preview.get_int("runningPods"); running > 0)
+    say("It would stop " + counted_objects(running, "running pod") +
+        ". Their memory, logs and temporary files cannot come back.\n");
+  for (const json::Value& volume : json::list_at(preview, "volumes")) {
+    const std::string data = volume.get_string("data");
+    const json::Value* object = volume.find("object");
+    say(printable_line("The data of " + label_of_reference(object == nullptr ? volume : *object) +
+                       (data == "retained" ? " would stay in the volume " + volume.get_string("volume") + "."
+                        : data == "deleted"
+                            ? " would be DELETED, and cannot come back."
+                            : " may be DELETED: you may not read the reclaim policy of its volume.")) +
+        "\n");
+  }
+  say(preview.get_bool("hasHistory")
+          ? "`coxctl undelete " + printable_line(item.label()) + "` can create the objects again.\n"
+          : "This api-server keeps no history, so nothing could be undeleted.\n");
+  std::fflush(stdout);
+  print_insight_notes(preview, "The deletion may remove more.");
+}
+
+}  // namespace
+
+int preview_deletion(const Session& session, const std::vector<Item>& items, const std::string& propagation) {
+  int code = 0;
+  for (const Item& item : items) {
+    const auto preview = ask_for_preview(session, item, propagation);
+    if (preview.ok())
+      print_deletion_preview(item, *preview);
+    else
+      code = fail(preview.error());
+  }
+  return code;
+}
+
+bool user_accepts_cascade(const Session& session, const std::vector<Item>& items,
+                          const std::string& propagation) {
+  constexpr std::int64_t kManyDependents = 20;
+  constexpr std::size_t kMostPreviews = 50;
+  if (!can_ask_user()) return true;
+  std::vector<std::pair<const Item*, json::Value>> previews;
+  std::int64_t dependents = 0;
+  bool is_drastic = false;
+  std::size_t asked = 0;
+  for (const Item& item : items) {
+    if (item.kind->plural == "pods" || ++asked > kMostPreviews) continue;
+    auto preview = ask_for_preview(session, item, propagation);
+    if (!preview.ok() && preview.error().message.starts_with("this command needs a Coxswain")) return true;
+    if (!preview.ok()) continue;
+    const std::int64_t total = std::clamp<std::int64_t>(preview->get_int("total"), 1, INT32_MAX);
+    const bool loses_data = std::ranges::any_of(
+        json::list_at(*preview, "volumes"),
+        [](const json::Value& volume) { return volume.get_string("data") != "retained"; });
+    dependents += total - 1;
+    is_drastic |= loses_data || preview->get_bool("cut");
+    if (total > 1 || loses_data) previews.emplace_back(&item, *std::move(preview));
+  }
+  if (!is_drastic && dependents < kManyDependents) return true;
+  for (const auto& [item, preview] : previews) print_deletion_preview(*item, preview);
+  if (asked > kMostPreviews) say("Only the first 50 objects were examined.\n");
+  return user_says_yes("Delete?");
+}
+
+}  // namespace coxswain::cli

@@ -1,0 +1,224 @@
+#include "cli/undo_steps.h"
+
+#include <algorithm>
+#include <map>
+
+#include "cli/errors.h"
+#include "cli/json_text.h"
+#include "cli/question.h"
+#include "cli/terminal.h"
+#include "cli/waiting.h"
+#include "libs/common/json/members.h"
+#include "libs/common/json/string_list.h"
+
+namespace coxswain::cli {
+namespace {
+
+const json::Value& plan_member(const json::Value& plan, std::string_view name) {
+  static const json::Value absent;
+  return plan.find(name) != nullptr ? *plan.find(name) : absent;
+}
+
+std::string label_in_plan(const json::Value& part) {
+  const json::Value& object = plan_member(part, "object");
+  const std::string ns = object.get_string("namespace");
+  return printable_line(label_of_reference(object) + (ns.empty() ? "" : " -n " + ns));
+}
+
+void print_undo_plan(const json::Value& plan) {
+  const auto line = [](const std::string& text) { say(printable_line(text) + "\n"); };
+  const bool undeletes = plan.get_string("action") == "undelete";
+  for (const json::Value& change : json::list_at(plan, "changes"))
+    line(label_in_plan(plan) + (undeletes ? " was deleted by " : " was changed by ") +
+         user_of_change(change) + " at " + time_of_change(change) + " (revision " +
+         std::to_string(change.get_int("revision")) + ").");
+  if (!json::list_at(plan, "steps").empty()) line("To take that back:");
+  if (!json::list_at(plan, "fields").empty()) {
+    json::Value update = plan;
+    update.set("type", "updated");
+    for (const std::string& field : lines_of_change(update)) line("  " + field);
+  }
+  for (const json::Value& step : json::list_at(plan, "steps")) {
+    if (undeletes)
+      line((step.get_string("method") == "POST" ? "  create " : "  link   ") + label_in_plan(step));
+  }
+  if (const std::int64_t left = plan.get_int("leftToControllers"); left > 0)
+    line("Objects that their controllers create again: " + std::to_string(left));
+  for (const json::Value& note : json::list_at(plan, "notes"))
+    line("Note: " + label_in_plan(note) + " " + note.get_string("text") + ".");
+  for (const std::string& path : json::strings_in(json::list_at(plan, "conflicts")))
+    line("Conflict: " + path + " was changed again later.");
+  std::fflush(stdout);
+  print_history_notes(plan);
+  print_insight_notes(plan, "If you carry it out, run the command again for the rest.");
+}
+
+// Asks for the same plan again: with the values of Secrets, and for the present version of the object.
+api::ApiResult<json::Value> renewed_plan(const Session& session, const json::Value& shown) {
+  const json::Value& object = plan_member(shown, "object");
+  const json::Array& changes = json::list_at(shown, "changes");
+  const bool undeletes = shown.get_string("action") == "undelete";
+  const std::string resource = object.get_string("resource");
+  InsightQuery query = {
+      {"kind", resource}, {"namespace", object.get_string("namespace")}, {"name", object.get_string("name")}};
+  if (std::ranges::any_of(json::list_at(shown, "steps"),
+                          [](const json::Value& step) { return step.get_bool("withheld"); }))
+    query.emplace_back("secretValues", "true");
+  if (const std::int64_t oldest = changes.empty() ? 0 : changes.back().get_int("revision");
+      !undeletes && oldest > 0)
+    query.emplace_back(changes.size() == 1 ? "revision" : "at",
+                       std::to_string(changes.size() == 1 ? oldest : oldest - 1));
+  COX_ASSIGN_OR_RETURN(json::Value plan, ask_insight(session, undeletes ? "undelete" : "undo", query));
+  const auto summary = [](const json::Value& one) {
+    json::Value parts = json::Value::array({plan_member(one, "fields"), plan_member(one, "conflicts")});
+    for (const json::Value& change : json::list_at(one, "changes"))
+      parts.push_back(change.get_int("revision"));
+    for (const json::Value& step : json::list_at(one, "steps")) parts.push_back(plan_member(step, "object"));
+    return parts;
+  };
+  if (summary(plan) != summary(shown))
+    return own_error("the plan has changed since it was shown, so nothing was done: run the command again");
+  return plan;
+}
+
+class StepSender {
+ public:
+  explicit StepSender(const Session& session) : session_(session) {}
+
+  api::ApiResult<json::Value> send(const json::Value& step) {
+    api::ApiResult<json::Value> answer = request(step, "body");
+    // A new definition is served a moment after its creation.
+    for (const Deadline deadline(30'000); awaits_kind_ && !answer.ok() &&
+                                          (answer.error().code == 404 || answer.error().code == 503) &&
+                                          deadline.pause(50);)
+      answer = request(step, "body");
+    if (!answer.ok() && answer.error().code == 422 && step.find("fallbackBody") != nullptr) {
+      answer = request(step, "fallbackBody");
+      if (answer.ok())
+        complain("Warning: " + label_in_plan(step) +
+                 " has new addresses and node ports, because the old ones were refused.\n");
+    }
+    if (!answer.ok() && client::is_already_exists(answer.error()) && step.get_bool("mergeIfExists"))
+      answer = session_.api->raw(
+          "PATCH",
+          step.get_string("path") + "/" + url_encode(step.get_string_path({"object", "name"})) + kManager,
+          json::write(plan_member(step, "body")), "application/merge-patch+json");
+    awaits_kind_ = answer.ok() && step.get_string_path({"object", "kind"}) == "CustomResourceDefinition";
+    if (const std::string old = step.get_string("oldUid"); !old.empty())
+      new_uids_[old] = answer.ok() ? answer->get_string_path({"metadata", "uid"}) : "";
+    return answer;
+  }
+
+ private:
+  static constexpr const char* kManager = "?fieldManager=coxctl-undo";
+
+  api::ApiResult<json::Value> request(const json::Value& step, std::string_view member) {
+    json::Value body = plan_member(step, member);
+    const auto renew = [this](json::Value& holder) {  // false: the object of this uid was not created
+      const auto found = new_uids_.find(holder.get_string("uid"));
+      if (found != new_uids_.end()) holder.set("uid", found->second);
+      return found == new_uids_.end() || !found->second.empty();
+    };
+    if (json::Value* metadata = body.find("metadata"); metadata != nullptr && !renew(*metadata))
+      return own_error("it was not created, so its owners are not set");
+    if (json::Value* owners = body.find_path({"metadata", "ownerReferences"});
+        owners != nullptr && owners->is_array()) {
+      // The garbage collector would delete an object whose owner is missing.
+      json::Array kept;
+      for (json::Value& owner : owners->as_array()) {
+        if (renew(owner)) kept.push_back(std::move(owner));
+      }
+      *owners = std::move(kept);
+    }
+    return session_.api->raw(step.get_string("method") == "POST" ? "POST" : "PATCH",
+                             step.get_string("path") + kManager, json::write(body),
+                             step.get_string("contentType"));
+  }
+
+  const Session& session_;
+  std::map<std::string, std::string> new_uids_;  // by the old uid; "": the creation has failed
+  bool awaits_kind_ = false;
+};
+
+int carry_out_undelete(const Session& session, const json::Value& plan) {
+  StepSender sender(session);
+  int code = 0;
+  for (const json::Value& step : json::list_at(plan, "steps")) {
+    const auto answer = sender.send(step);
+    const bool is_root = plan_member(step, "object") == plan_member(plan, "object");
+    if (answer.ok()) {
+      say(label_in_plan(step) + (step.get_string("method") == "POST" ? " created\n" : " linked\n"));
+    } else if (!is_root && client::is_already_exists(answer.error())) {
+      say(label_in_plan(step) + " exists again, and stays as it is\n");
+    } else {
+      complain(label_in_plan(step) + ": ");
+      code = fail(answer.error());
+      if (is_root) return code;
+    }
+  }
+  if (code != 0)
+    complain("Remove the cause, and run `coxctl undelete " + label_in_plan(plan) +
+             "` for the missing objects.\n");
+  return code;
+}
+
+// A status update between the plan and the patch makes the precondition fail, but leaves the plan as it is.
+int carry_out_undo(const Session& session, const json::Value& shown, json::Value plan) {
+  constexpr int kMostTries = 10;
+  for (int tries = 1; !json::list_at(plan, "steps").empty(); ++tries) {
+    const auto answer = StepSender(session).send(json::list_at(plan, "steps")[0]);
+    if (answer.ok()) break;
+    if (!client::is_conflict(answer.error()) || tries == kMostTries) return fail(answer.error());
+    auto renewed = renewed_plan(session, shown);
+    if (!renewed.ok()) return fail(renewed.error());
+    plan = *std::move(renewed);
+  }
+  say(label_in_plan(plan) + " reverted\n");
+  return 0;
+}
+
+}  // namespace
+
+std::vector<Argument> undo_arguments(UndoOptions& options, std::string target) {
+  return {
+      {"target", &options.target, std::move(target), {.offer = Offer::kObjects}},
+      {"--dry-run", &options.dry_run, "Only show the plan"},
+      {"-y,--yes", &options.yes, "Do not ask on a terminal"},
+      {"--partial", &options.partial, "Carry out the rest of a plan that has conflicts or may be incomplete"},
+      {"-o,--output", &options.output, "With --dry-run: print the plan as json", {.one_of = {"json"}}}};
+}
+
+int run_undo_plan(const Session& session, std::string_view endpoint, const InsightQuery& query,
+                  const UndoOptions& options) {
+  if (!options.output.empty() && !options.dry_run) return fail_usage("-o prints the plan: add --dry-run");
+  const auto shown = ask_insight(session, endpoint, query);
+  if (!shown.ok()) return fail(shown.error());
+  if (!shown->is_object())
+    return fail(own_error("the server has sent no plan: check that it is a Coxswain api-server"));
+  options.output.empty() ? print_undo_plan(*shown) : put(pretty_json(*shown) + "\n");
+  if (options.dry_run) return 0;
+  const json::Array& steps = json::list_at(*shown, "steps");
+  const bool has_conflicts = !json::list_at(*shown, "conflicts").empty();
+  if (steps.empty()) {
+    complain("Nothing was changed.\n");
+    return has_conflicts || !json::list_at(*shown, "notes").empty() ? 1 : 0;
+  }
+  if (!options.partial && (has_conflicts || shown->get_bool("cut") || !json::list_at(*shown, "gaps").empty()))
+    return fail(own_error(
+        "nothing was changed, because the plan is not complete. Add --partial to carry it out anyway"));
+  if (!options.yes && can_ask_user() && !user_says_yes("Continue?")) {
+    complain("Nothing was changed.\n");
+    return 1;
+  }
+  // Several people and scripts often share one user name.
+  if (!options.yes && !can_ask_user() && options.target.empty())
+    return fail_usage("without a terminal, name the object or add --yes");
+  const bool is_whole =
+      std::ranges::none_of(steps, [](const json::Value& step) { return step.get_bool("withheld"); });
+  const auto plan = is_whole ? shown : renewed_plan(session, *shown);
+  if (!plan.ok()) return fail(plan.error());
+  return plan->get_string("action") == "undelete" ? carry_out_undelete(session, *plan)
+                                                  : carry_out_undo(session, *shown, *plan);
+}
+
+}  // namespace coxswain::cli

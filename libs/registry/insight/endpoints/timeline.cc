@@ -1,0 +1,186 @@
+// timeline: the Events and the changes of an object and its dependents, also of those that are gone.
+#include <algorithm>
+
+#include "libs/common/base/utf8.h"
+#include "libs/common/json/compact_text.h"
+#include "libs/common/json/members.h"
+#include "libs/registry/history/author.h"
+#include "libs/registry/insight/change_filter.h"
+#include "libs/registry/insight/relations.h"
+
+namespace coxswain::registry::insight {
+namespace {
+
+constexpr std::size_t kMostTimelineObjects = 100'000, kMostTimelineFields = 5, kMostTimelineBytes = 4 << 20;
+
+// An object, its earlier namesakes, and all their present and deleted dependents.
+struct Family {
+  TextSet keys, uids;
+};
+
+api::ApiResult<Family> family_of(const Request& request, Past& past, const PastObject& root,
+                                 ChangeFilter& filter, std::int64_t since_ms) {
+  struct Member {
+    std::string key, uid;
+    const Kind* kind;
+  };
+  std::vector<Member> members;
+  std::multimap<std::string, Member, std::less<>> deleted;  // by the uid of an owner
+  if (const store::EntryPtr now = request.reader.unfiltered_get(*root.kind, root.ns, root.name))
+    members.push_back({root.query.prefix, std::string(uid_text(now->value)), root.kind});
+  const Dependents present(request.reader, root.ns);
+  archive::Query query{.prefix = "/registry/", .since_ms = since_ms};
+  query.wanted = [&](std::string_view key, archive::ChangeType type) {
+    return type == archive::ChangeType::kDeleted &&
+           (key == root.query.prefix || filter.folder_of(key).kind != nullptr);
+  };
+  COX_RETURN_IF_ERROR(past.unfiltered_changes(query, [&](const archive::Change& change) {
+    if (change.before->value.empty()) return true;
+    const ChangeFilter::Folder& folder = filter.folder_of(change.key());
+    const Member one{std::string(change.key()), std::string(uid_text(change.before->value)), folder.kind};
+    if (one.key == root.query.prefix) {
+      if (change.revision > root.query.after) members.push_back({one.key, one.uid, root.kind});
+    } else if (change.revision > folder.after) {
+      for (const std::string_view owner : owner_uids(change.before->value)) deleted.emplace(owner, one);
+    }
+    if (deleted.size() + members.size() < kMostTimelineObjects) return true;
+    request.reader.note_cut();
+    return false;
+  }));
+  Family family{.keys = {root.query.prefix}};
+  while (!members.empty() && !request.reader.is_out_of_time()) {
+    const Member owner = std::move(members.back());
+    members.pop_back();
+    if (!family.uids.insert(owner.uid).second) continue;
+    family.keys.insert(owner.key);
+    for (auto [one, end] = deleted.equal_range(owner.uid); one != end; ++one) members.push_back(one->second);
+    const store::EntryPtr stub =
+        store::make_entry(owner.key, R"({"metadata":{"uid":")" + owner.uid + "\"}}", 1, 1, 1);
+    for (const auto& [kind, entry] : present.of(*owner.kind, *stub))
+      members.push_back({std::string(entry->key), std::string(uid_text(entry->value)), kind});
+  }
+  return family;
+}
+
+// Returns null unless the Event is about the family.
+json::Value timeline_event(const archive::Change& change, const PastObject& root, const Family& family) {
+  const std::string_view text = change.after->value;
+  const std::size_t subject = json::find_member(text, 0, "involvedObject");
+  const auto part = [&](std::string_view name) {
+    const std::size_t at = json::find_member(text, subject, name);
+    return at == text.npos ? std::string_view() : json::string_at(text, at);
+  };
+  // Kubelets name their node without its uid.
+  const bool names_root = part("kind") == root.kind->resource->kind && part("name") == root.name &&
+                          (root.ns.empty() || part("namespace") == root.ns);
+  if (!names_root && !family.uids.contains(part("uid"))) return {};
+  const json::Value event = object_of(*change.after);
+  const auto shown = [&event](std::initializer_list<std::string_view> path) {
+    return std::string(utf8_start(event.get_string_path(path), 1'024));
+  };
+  json::Value object = json::Value::object();
+  for (const char* member : {"apiVersion", "kind", "namespace", "name"})
+    object.set(member, shown({"involvedObject", member}));
+  const json::Value* series = json::object_at(event, "series");
+  const std::string source = shown({"source", "component"});
+  return json::Value::object(
+      {{"revision", change.revision},
+       {"time", format_rfc3339_micro(change.unix_ms)},
+       {"type", "event"},
+       {"object", std::move(object)},
+       {"eventType", shown({"type"})},
+       {"reason", shown({"reason"})},
+       {"message", shown({"message"})},
+       {"count", std::max<std::int64_t>(1, (series != nullptr ? *series : event).get_int("count"))},
+       {"source", source.empty() ? shown({"reportingComponent"}) : source}});
+}
+
+// Returns null for an update that has changed only the status or bookkeeping.
+json::Value timeline_change(const archive::Change& change, const Kind& kind) {
+  json::Value item = describe_change(change);
+  item.set("object", reference_to(kind, *(change.after != nullptr ? change.after : change.before)));
+  if (change.type() != archive::ChangeType::kUpdated) return item;
+  if (decode_author(change.author).subresource == "status") return {};
+  const Version before(change.before), after(change.after);
+  std::vector<std::string> paths = changed_paths(before.fields(), after.fields());
+  std::erase_if(paths, [](const std::string& path) {
+    return path.starts_with("status") || path == "metadata.generation" ||
+           path == "metadata.deletionGracePeriodSeconds";
+  });
+  if (paths.empty()) return {};
+  const std::size_t count = std::min(paths.size(), kMostTimelineFields);
+  for (std::size_t i = 0; i < count; ++i) {
+    json::Value& field = item["fields"].push_back(json::Value::object({{"path", paths[i]}}));
+    before.show(paths[i], "before", field);
+    after.show(paths[i], "after", field);
+  }
+  item.set("omittedFields", paths.size() - count);
+  return item;
+}
+
+api::ApiResult<json::Value> answer_timeline(const Request& request) {
+  Reader& reader = request.reader;
+  COX_ASSIGN_OR_RETURN(Past past, Past::open(request));
+  COX_ASSIGN_OR_RETURN(const PastObject root, past.object());
+  const std::string since = request.query.text("since");
+  const std::optional<std::int64_t> since_ms =
+      parse_past_time(since.empty() ? "1d" : since, request.now_unix_ms);
+  if (!since_ms) return api::bad_request("`since` must be an age such as 2h or 3d, or a time in RFC 3339");
+  ChangeFilter objects(past, reader, nullptr, root.ns),
+      events(past, reader, reader.kind_of("v1", "Event"), root.ns);
+  events.add_notes();
+  COX_ASSIGN_OR_RETURN(const Family family, family_of(request, past, root, objects, *since_ms));
+  TextSet shown_events;  // a repeated Event is shown once, at its last time
+  archive::Query query{.prefix = "/registry/", .since_ms = *since_ms};
+  if (const std::int64_t upto = request.query.number("upto"); upto > 0) query.upto = upto;
+  query.wanted = [&](std::string_view key, archive::ChangeType type) {
+    return family.keys.contains(key) ||
+           (type != archive::ChangeType::kDeleted && events.folder_of(key).kind != nullptr &&
+            !shown_events.contains(key));
+  };
+  json::Array items;
+  std::size_t bytes = 0;
+  std::optional<store::Revision> next;
+  COX_ASSIGN_OR_RETURN(
+      const archive::Coverage coverage, past.unfiltered_changes(query, [&](const archive::Change& change) {
+        const std::string_view key = change.key(),
+                               text = (change.after != nullptr ? change.after : change.before)->value;
+        const bool is_event = !family.keys.contains(key), is_root = key == root.query.prefix;
+        const ChangeFilter::Folder folder = is_root ? ChangeFilter::Folder{root.kind, root.query.after}
+                                                    : (is_event ? events : objects).folder_of(key);
+        if (folder.kind == nullptr || change.revision <= folder.after || text.empty()) return true;
+        if (is_event ? shown_events.contains(key) : !is_root && !family.uids.contains(uid_text(text)))
+          return true;
+        json::Value item =
+            is_event ? timeline_event(change, root, family) : timeline_change(change, *folder.kind);
+        if (item.is_null()) return true;
+        if (std::ssize(items) >= request.query.number("limit") ||
+            (bytes += json::write(item).size()) > kMostTimelineBytes) {
+          next = change.revision;
+          return false;
+        }
+        if (is_event) shown_events.emplace(key);
+        items.push_back(std::move(item));
+        return true;
+      }));
+  json::Value answer = json::Value::object({{"object", reference_to(*root.kind, root.ns, root.name)}});
+  answer.set("items", std::move(items));
+  if (next || coverage.stopped_at) answer.set("next", next ? *next : *coverage.stopped_at);
+  past.add_coverage(answer);
+  return answer;
+}
+
+}  // namespace
+
+Endpoint make_timeline() {
+  return {.name = "timeline",
+          .help = "Lists the Events and changes of an object and its dependents, the newest first.",
+          .parameters = parameters_of_object(
+              {text_parameter("since", "An age such as 2h or 3d, or a time in RFC 3339. The default is 1d."),
+               number_parameter("limit", "The number of items.", 200, 2'000),
+               number_parameter("upto", "The newest revision to show, such as `next` of an answer.", 0,
+                                INT64_MAX)}),
+          .answer = answer_timeline};
+}
+
+}  // namespace coxswain::registry::insight

@@ -1,0 +1,241 @@
+// undo: the request that takes back changes of an object, or the caller's own last change.
+#include "libs/common/json/string_list.h"
+#include "libs/registry/documents/stored_object.h"
+#include "libs/registry/history/author.h"
+#include "libs/registry/insight/reversal.h"
+#include "libs/registry/insight/revival.h"
+#include "libs/registry/insight/undo_plans.h"
+
+namespace coxswain::registry::insight {
+namespace {
+
+constexpr std::size_t kMostUndoneChanges = 200, kMostUndoneFields = 200;
+
+api::Status nothing_to_undo(const std::string& why) { return api::Status(409, "Conflict", why); }
+
+bool is_by_user(const archive::Change& change) {
+  const Author author = decode_author(change.author);
+  return author.subresource != "status" && !is_controller_user(author.user);
+}
+
+// Takes back changes of one object, the newest first.
+class Undoing {
+ public:
+  Undoing(const Request& request, Past& past, const PastObject& object, store::EntryPtr current)
+      : object_(object), current_(std::move(current)), secrets_(request, past) {}
+
+  // Returns false if the change has touched nothing that undo changes.
+  api::ApiResult<bool> add(const archive::Change& change) {
+    const std::string label = name_of_kind(*object_.kind) + "/" + object_.name;
+    if (change.revision <= current_->create_revision && change.before != nullptr)
+      return nothing_to_undo(label + " was deleted and created again since then: `coxctl history " + label +
+                             "` shows the old versions");
+    if (change.before == nullptr)
+      return nothing_to_undo("there is no earlier version: " + label + " was created at the revision " +
+                             std::to_string(change.revision) + ". To remove it, use `coxctl delete " + label +
+                             "`");
+    if (change.after == nullptr || !is_by_user(change)) return false;
+    COX_RETURN_IF_ERROR(check_readable(change));
+    const json::Value before = editable_part(object_of(*change.before));
+    const json::Value after = editable_part(object_of(*change.after));
+    if (before == after) return false;
+    if (changes_.size() == kMostUndoneChanges)
+      return api::bad_request("that would take back more than 200 changes: name a later time");
+    wanted_ = take_back(before, after, wanted_, conflicts_);
+    changes_.push_back(describe_change(change));
+    return true;
+  }
+
+  api::ApiResult<json::Value> answer() {
+    for (const json::Value& change : changes_) {
+      if (name_of_kind(*object_.kind) != "secrets") break;
+      COX_ASSIGN_OR_RETURN(const bool may_read,
+                           secrets_.may_read(object_.ns, object_.name, change.get_int("revision")));
+      if (!may_read)
+        return api::Status(403, "Forbidden",
+                           "you could not read this Secret before that change: ask an administrator");
+    }
+    const Version now(archive::with_value(*current_, json::write(now_)));
+    const Version then(archive::with_value(*current_, json::write(wanted_)));
+    const std::vector<std::string> paths = changed_paths(now.fields(), then.fields());
+    json::Array fields, steps;
+    for (const std::string& path : paths) {
+      if (fields.size() == kMostUndoneFields) break;
+      json::Value& field = fields.emplace_back(json::Value::object({{"path", path}}));
+      now.show(path, "before", field);
+      then.show(path, "after", field);
+    }
+    if (wanted_ != now_) {
+      json::Value& step = steps.emplace_back(
+          step_for(object_of(*current_), std::string(object_.kind->resource->plural), "patch"));
+      json::Value& patch = step.set("body", patch_between(now_, wanted_));
+      patch["metadata"].set("resourceVersion", std::to_string(current_->mod_revision));
+      secrets_.withhold(step);
+    }
+    std::vector<std::string> conflicts(conflicts_.begin(), conflicts_.end());
+    conflicts.resize(std::min(conflicts.size(), kMostUndoneFields));
+    return json::Value::object({{"object", reference_to(*object_.kind, object_.ns, object_.name)},
+                                {"action", "undo"},
+                                {"changes", changes_},
+                                {"fields", fields},
+                                {"omittedFields", paths.size() - fields.size()},
+                                {"conflicts", json::list_of_strings(conflicts)},
+                                {"steps", steps}});
+  }
+
+  bool is_empty() const { return changes_.empty(); }
+
+ private:
+  const PastObject& object_;
+  const store::EntryPtr current_;
+  OldSecrets secrets_;
+  const json::Value now_ = editable_part(object_of(*current_));
+  json::Value wanted_ = now_;
+  std::set<std::string> conflicts_;
+  json::Array changes_;
+};
+
+// Takes back all changes by users that `query` selects, or only the last one. Returns null if there is none.
+api::ApiResult<json::Value> plan_undo(const Request& request, Past& past, const PastObject& object,
+                                      const archive::Query& query, bool only_last) {
+  const std::string label = name_of_kind(*object.kind) + "/" + object.name;
+  COX_ASSIGN_OR_RETURN(const store::EntryPtr current, past.unfiltered_current(object));
+  if (current == nullptr)
+    return nothing_to_undo(label + " does not exist. If it was deleted, use `coxctl undelete " + label + "`");
+  Undoing undoing(request, past, object, current);
+  api::ApiResult<bool> added = false;
+  archive::Query upto_current = query;
+  upto_current.upto = std::min(query.upto, current->mod_revision);
+  COX_ASSIGN_OR_RETURN(
+      const archive::Coverage coverage,
+      past.unfiltered_changes(upto_current, [&](const archive::Change& change) {
+        if (begins_deletion(change) && change.revision > current->create_revision)
+          added = nothing_to_undo(label + " is being deleted. When it is gone, use `coxctl undelete " +
+                                  label + "`");
+        else
+          added = undoing.add(change);
+        return added.ok() && !(only_last && *added);
+      }));
+  if (!added.ok()) return added.error();
+  if (coverage.stopped_at)
+    return api::timeout("the history took too long to read: name a later time, or try again");
+  if (!only_last && (past.has_gaps() || query.after < coverage.first))
+    return api::expired("the history does not reach back to that time without a gap: name a later time");
+  if (undoing.is_empty()) return json::Value();
+  COX_ASSIGN_OR_RETURN(json::Value answer, undoing.answer());
+  past.add_coverage(answer);
+  return answer;
+}
+
+api::ApiResult<json::Value> undo_named(const Request& request, Past& past) {
+  COX_ASSIGN_OR_RETURN(const PastObject object, past.object());
+  archive::Query query = object.query;
+  const std::string at = request.query.text("at");
+  const store::Revision only = request.query.number("revision");
+  if (!at.empty() && only != 0) return api::bad_request("give either `at` or `revision`");
+  if (!at.empty()) {
+    COX_ASSIGN_OR_RETURN(query.after, past.revision_named(at));
+    if (query.after <= object.query.after)
+      return api::expired("the namespace was created or restored later: name a later time");
+  } else if (only != 0) {
+    query.after = std::max(query.after, only - 1);
+    query.upto = only;
+  } else {
+    COX_ASSIGN_OR_RETURN(const store::EntryPtr current, past.unfiltered_current(object));
+    if (current == nullptr) return plan_undelete(request, past, object);
+  }
+  COX_ASSIGN_OR_RETURN(json::Value answer, plan_undo(request, past, object, query, at.empty()));
+  if (answer.is_null())
+    return nothing_to_undo("the history has no such change by a user: `coxctl history " +
+                           name_of_kind(*object.kind) + "/" + object.name + "` lists all changes");
+  return answer;
+}
+
+// Returns the caller's last write up to `upto`, without values. One write may have changed several objects.
+api::ApiResult<std::vector<archive::Change>> own_write(const Request& request, Past& past,
+                                                       store::Revision upto) {
+  const std::string ns = request.query.text("namespace");
+  archive::Query query{.prefix = "/registry/", .upto = upto, .with_values = false};
+  query.wanted = [&ns](std::string_view key, archive::ChangeType) {
+    if (key.starts_with("/registry/core/events/") || key.starts_with("/registry/coordination.k8s.io/"))
+      return false;
+    return ns.empty() || (std::ranges::count(key, '/') == 5 && split_key(key).ns == ns);
+  };
+  std::vector<archive::Change> found;
+  COX_RETURN_IF_ERROR(past.unfiltered_changes(query, [&](const archive::Change& change) {
+    if (!found.empty() && change.revision != found[0].revision) return false;
+    const Author author = decode_author(change.author);
+    if (author.user == request.reader.user().name && author.subresource != "status") found.push_back(change);
+    return true;
+  }));
+  return found;
+}
+
+api::ApiResult<PastObject> object_of_key(const Request& request, Past& past, std::string_view key) {
+  for (const Kind* kind : request.reader.kinds()) {
+    if (!key.starts_with(key_prefix(*kind->resource, ""))) continue;
+    PastObject object{kind, std::string(kind->resource->namespaced ? split_key(key).ns : ""),
+                      std::string(split_key(key).name)};
+    const std::optional<store::Revision> after = past.visible_after(*kind, object.ns, object.name);
+    if (!after) return request.reader.refusal("get", *kind, object.ns, object.name);
+    object.query = {.prefix = std::string(key), .is_key = true, .after = *after};
+    return object;
+  }
+  return nothing_to_undo(
+      "the kind of your last change is no longer defined: look at `coxctl history --deleted -A`");
+}
+
+api::ApiResult<json::Value> undo_own(const Request& request, Past& past) {
+  const Query& given = request.query;
+  if (!given.text("kind").empty() || !given.text("at").empty() || given.number("revision") != 0 ||
+      given.flag("secretValues"))
+    return api::bad_request("`kind`, `at`, `revision` and `secretValues` need the `name` of an object");
+  for (store::Revision upto = INT64_MAX; !request.reader.is_out_of_time();) {
+    COX_ASSIGN_OR_RETURN(std::vector<archive::Change> write, own_write(request, past, upto));
+    if (write.empty()) break;
+    upto = write[0].revision - 1;
+    // A write also counts its object in the quotas.
+    if (write.size() > 1)
+      std::erase_if(write, [](const archive::Change& one) {
+        return one.key().starts_with("/registry/core/resourcequotas/") &&
+               one.type() == archive::ChangeType::kUpdated;
+      });
+    for (const archive::Change& change : write) {
+      COX_ASSIGN_OR_RETURN(const PastObject object, object_of_key(request, past, change.key()));
+      if (change.revision <= object.query.after)
+        return api::expired(
+            "the namespace of your last change was created again or restored: ask an administrator");
+      if (change.after == nullptr || decode_author(change.author).verb.starts_with("delete"))
+        return plan_undelete(request, past, object);
+      archive::Query query = object.query;
+      query.after = upto;
+      query.upto = change.revision;
+      COX_ASSIGN_OR_RETURN(json::Value answer, plan_undo(request, past, object, query, true));
+      if (!answer.is_null()) return answer;
+    }
+  }
+  return nothing_to_undo("no recent change by " + request.reader.user().name +
+                         " was found: name an object, or look at `coxctl history`");
+}
+
+api::ApiResult<json::Value> answer_undo(const Request& request) {
+  COX_ASSIGN_OR_RETURN(Past past, Past::open(request));
+  return request.query.text("name").empty() ? undo_own(request, past) : undo_named(request, past);
+}
+
+}  // namespace
+
+Endpoint make_undo() {
+  return {
+      .name = "undo",
+      .help = "Plans the request that takes back the last change of an object by a user. It changes nothing.",
+      .parameters =
+          {text_parameter("kind", "The kind of the object."), text_parameter("namespace", "Its namespace."),
+           text_parameter("name", "Its name. Without it, the caller's own last change is chosen."),
+           text_parameter("at", "Takes back all changes by users after this revision, age or time."),
+           number_parameter("revision", "Takes back only the change with this revision.", 0, INT64_MAX),
+           secret_values_parameter()},
+      .answer = answer_undo};
+}
+
+}  // namespace coxswain::registry::insight

@@ -1,0 +1,351 @@
+#include "libs/registry/insight/undo_plans.h"
+
+#include <algorithm>
+
+#include "libs/common/base/strings.h"
+#include "libs/common/json/compact_text.h"
+#include "libs/common/json/members.h"
+#include "libs/registry/history/author.h"
+#include "libs/registry/insight/change_filter.h"
+#include "libs/registry/insight/relations.h"
+#include "libs/registry/insight/revival.h"
+#include "libs/registry/request/authorization.h"
+#include "libs/registry/request/call.h"
+
+namespace coxswain::registry::insight {
+namespace {
+
+constexpr std::int64_t kLongestCascadeMs = 3'600'000;
+// An answer has at most 8 MiB.
+constexpr std::size_t kMostCandidateBytes = 64 << 20, kMostRevivedBytes = 16 << 20, kMostStepBytes = 6 << 20;
+
+bool is_marked_for_deletion(const store::EntryPtr& version) {
+  const std::string_view text = version->value;
+  return json::find_member(text, json::find_member(text, 0, "metadata"), "deletionTimestamp") != text.npos;
+}
+
+// The changes that have begun and ended the last deletion of an object.
+struct LastDeletion {
+  archive::Change begin, end;
+};
+
+api::ApiResult<LastDeletion> last_deletion(const Request& request, Past& past, const PastObject& object) {
+  const std::string label = name_of_kind(*object.kind) + "/" + object.name;
+  COX_ASSIGN_OR_RETURN(const store::EntryPtr current, past.unfiltered_current(object));
+  if (current != nullptr && is_marked_for_deletion(current))
+    return api::Status(409, "Conflict",
+                       label +
+                           " is still being deleted, which cannot be stopped. Try again when it is gone; " +
+                           "`coxctl why " + label + "` says what it waits for");
+  LastDeletion found;
+  bool is_own_revival = false;
+  COX_RETURN_IF_ERROR(past.unfiltered_changes(object.query, [&](const archive::Change& change) {
+    if (current != nullptr && change.revision == current->create_revision) {
+      const Author author = decode_author(change.author);
+      is_own_revival = author.user == request.reader.user().name && author.field_manager == kUndoManager;
+      return is_own_revival;
+    }
+    if (found.end.revision == 0 && change.after != nullptr) return true;
+    if (found.end.revision == 0) found.end = change;
+    if (change.before == nullptr) return false;
+    found.begin = change;
+    return is_marked_for_deletion(change.before);
+  }));
+  // Only an interrupted undelete is continued. Another namespace of this name may belong to another tenant.
+  if (current != nullptr && !is_own_revival)
+    return api::Status(409, "AlreadyExists",
+                       label + " exists. To take back a change of it, use `coxctl undo " + label + "`");
+  if (found.end.revision == 0)
+    return api::Status(
+        404, "NotFound",
+        "the history has no deletion of " + label +
+            " that you may see: check the namespace, or look at `coxctl history --deleted -A`");
+  COX_RETURN_IF_ERROR(check_readable(found.begin));
+  return found;
+}
+
+// Finds the objects that a deletion took with it, as far as the caller may see them.
+class LostObjects {
+ public:
+  LostObjects(const Request& request, Past& past, const PastObject& root, const LastDeletion& deletion)
+      : reader_(request.reader), past_(past), root_(root), deletion_(deletion) {}
+
+  api::ApiResult<std::vector<Deleted>> find(json::Array& notes) {
+    COX_RETURN_IF_ERROR(read_deletions());
+    std::vector<Deleted> all = {
+        {object_of(*deletion_.begin.before), std::string(root_.kind->resource->plural)}};
+    const Entries taken = is_namespace_ || is_definition_ ? candidates_ : dependents();
+    COX_ASSIGN_OR_RETURN(const TextMap<store::EntryPtr> earlier, versions_before_marks(taken));
+    std::size_t bytes = 0;
+    for (store::EntryPtr entry : taken) {
+      if (const auto found = earlier.find(entry->key); found != earlier.end()) entry = found->second;
+      const std::vector<std::string> parts = split(entry->key, '/');  // "", "registry", group, plural, ...
+      const auto lose = [&](std::string_view why) {
+        const json::Value object = json::Value::object({{"kind", parts[3]}, {"name", parts.back()}});
+        notes.push_back(json::Value::object({{"object", object}, {"text", why}}));
+      };
+      if (entry->value.empty()) {
+        lose("cannot come back: the history has lost its content");
+      } else if (!is_definition_ && !kinds_.contains(parts[2] + "/" + parts[3])) {
+        lose("cannot come back before its kind: undelete crd/" + parts[3] + "." + parts[2] +
+             ", and then this again");
+      } else if (reader_.is_out_of_time() || bytes > kMostRevivedBytes) {
+        reader_.note_cut();
+        break;
+      } else if (json::Value object = object_of(*entry);
+                 parts[3] == "pods" && is_recreated_by_owner(object)) {
+        object.as_object().erase_if(
+            [](const json::Member& one) { return one.first == "spec" || one.first == "status"; });
+        object["metadata"].erase("deletionTimestamp");
+        all.push_back({std::move(object), parts[3]});
+      } else {
+        bytes += entry->value.size();
+        all.push_back({std::move(object), parts[3]});
+      }
+    }
+    return all;
+  }
+
+ private:
+  // The objects of a kind whose definition is gone need a permission for the whole cluster.
+  bool may_see_undefined(std::string_view key) {
+    const std::vector<std::string> parts = split(key, '/');
+    if (parts.size() < 5 || (kinds_.contains(parts[2] + "/" + parts[3]))) return false;
+    if (is_namespace_ && (parts.size() != 6 || parts[4] != root_.name)) return false;
+    return (is_namespace_ || is_definition_) &&
+           reader_.may({.verb = "list", .group = parts[2], .resource = parts[3]});
+  }
+
+  api::ApiResult<void> read_deletions() {
+    for (const Kind* kind : reader_.kinds()) {
+      const std::string_view group = kind->resource->group;
+      kinds_.insert(std::string(group.empty() ? "core" : group) + "/" + std::string(kind->resource->plural));
+    }
+    archive::Query query{
+        .prefix = "/registry/", .after = deletion_.begin.revision - 1, .newest_first = false};
+    if (is_namespace_ || is_definition_)
+      query.upto = deletion_.end.revision;
+    else
+      query.until_ms = deletion_.end.unix_ms + kLongestCascadeMs;
+    ChangeFilter filter(past_, reader_, nullptr, is_namespace_ ? root_.name : root_.ns);
+    if (const std::size_t dot = root_.name.find('.'); is_definition_) {
+      const std::string group = root_.name.substr(dot + 1), plural = root_.name.substr(0, dot);
+      query.prefix += group + "/" + plural + "/";
+      if (!reader_.may({.verb = "list", .group = group, .resource = plural}))
+        return api::Status(403, "Forbidden",
+                           "to restore its objects, you must be allowed to list " + root_.name +
+                               " in all namespaces: ask an administrator");
+    } else {
+      filter.add_notes();
+    }
+    query.wanted = [&](std::string_view key, archive::ChangeType type) {
+      return type == archive::ChangeType::kDeleted && key != root_.query.prefix &&
+             (filter.folder_of(key).kind != nullptr || may_see_undefined(key));
+    };
+    std::size_t bytes = 0;
+    COX_RETURN_IF_ERROR(past_.unfiltered_changes(query, [&](const archive::Change& change) {
+      if (change.revision <= filter.folder_of(change.key()).after) return true;
+      const store::EntryPtr& entry = change.before;
+      if (!is_namespace_ && !is_definition_ && owner_uids(entry->value).empty()) return true;
+      // Controllers create some objects again while their namespace is emptied.
+      if (entry->create_revision > deletion_.begin.revision) return true;
+      candidates_.push_back(entry);
+      if ((bytes += entry->value.size()) > kMostCandidateBytes) reader_.note_cut();
+      return bytes <= kMostCandidateBytes;
+    }));
+    return {};
+  }
+
+  Entries dependents() const {
+    std::multimap<std::string_view, store::EntryPtr> by_owner;
+    for (const store::EntryPtr& entry : candidates_) {
+      for (const std::string_view uid : owner_uids(entry->value)) by_owner.emplace(uid, entry);
+    }
+    Entries found = {deletion_.begin.before};
+    TextViewSet seen;
+    for (std::size_t i = 0; i < found.size(); ++i) {
+      for (auto [one, end] = by_owner.equal_range(uid_text(found[i]->value)); one != end; ++one) {
+        if (seen.insert(one->second->key).second) found.push_back(one->second);
+      }
+    }
+    found.erase(found.begin());
+    return found;
+  }
+
+  // The last version of an object that was deleted in several steps has lost its finalizers and its status.
+  api::ApiResult<TextMap<store::EntryPtr>> versions_before_marks(const Entries& taken) {
+    TextViewSet open;
+    for (const store::EntryPtr& entry : taken) {
+      const bool is_owned_pod = entry->key.starts_with("/registry/core/pods/") &&
+                                entry->value.find(R"("controller":true)") != std::string_view::npos;
+      if (is_marked_for_deletion(entry) && !is_owned_pod) open.insert(entry->key);
+    }
+    TextMap<store::EntryPtr> versions;
+    if (open.empty()) return versions;
+    archive::Query query{
+        .prefix = "/registry/", .after = deletion_.begin.revision - 1, .newest_first = false};
+    query.wanted = [&open](std::string_view key, archive::ChangeType) { return open.contains(key); };
+    COX_RETURN_IF_ERROR(past_.unfiltered_changes(query, [&](const archive::Change& change) {
+      if (change.before != nullptr && open.erase(change.key()) != 0)
+        versions.emplace(change.key(), change.before);
+      return !open.empty();
+    }));
+    return versions;
+  }
+
+  Reader& reader_;
+  Past& past_;
+  const PastObject& root_;
+  const LastDeletion& deletion_;
+  const bool is_namespace_ = name_of_kind(*root_.kind) == "namespaces";
+  const bool is_definition_ = name_of_kind(*root_.kind) == "customresourcedefinitions.apiextensions.k8s.io";
+  TextSet kinds_;  // "GROUP/PLURAL", as in keys
+  Entries candidates_;
+};
+
+LiveObject live_objects(Reader& reader) {
+  return [&reader](const std::string& api_version, const std::string& kind_name, const std::string& ns,
+                   const std::string& name) -> std::optional<json::Value> {
+    const Kind* kind = reader.kind_of(api_version, kind_name);
+    if (kind == nullptr) return json::Value();
+    // A plan uses a volume only if that names the uid of the deleted claim.
+    const bool is_for_claim = name_of_kind(*kind) == "persistentvolumes" && ns.empty();
+    if (!is_for_claim && !reader.may_read(*kind, ns, name)) return std::nullopt;
+    const store::EntryPtr entry = reader.unfiltered_get(*kind, kind->resource->namespaced ? ns : "", name);
+    return entry == nullptr ? json::Value() : object_of(*entry);
+  };
+}
+
+bool is_subject(const json::Value& subject, const std::string& home, const UserInfo& user) {
+  const std::string kind = subject.get_string("kind"), name = subject.get_string("name");
+  if (kind == "Group") return std::ranges::count(user.groups, name) != 0;
+  if (kind == "User") return user.name == name;
+  const std::string ns = subject.get_string("namespace");
+  return kind == "ServiceAccount" &&
+         user.name == "system:serviceaccount:" + (ns.empty() ? home : ns) + ":" + name;
+}
+
+}  // namespace
+
+api::ApiResult<json::Value> plan_undelete(const Request& request, Past& past, const PastObject& object) {
+  COX_ASSIGN_OR_RETURN(const LastDeletion deletion, last_deletion(request, past, object));
+  json::Array notes;
+  COX_ASSIGN_OR_RETURN(std::vector<Deleted> found, LostObjects(request, past, object, deletion).find(notes));
+  OldSecrets secrets(request, past);
+  std::vector<Deleted> all;
+  for (Deleted& one : found) {
+    if (one.plural == "secrets" && one.object.get_string("apiVersion") == "v1") {
+      COX_ASSIGN_OR_RETURN(
+          const bool may_read,
+          secrets.may_read(one.object.get_string_path({"metadata", "namespace"}),
+                           one.object.get_string_path({"metadata", "name"}), deletion.begin.revision));
+      const std::string why = "you could not read this Secret when it was deleted: ask an administrator";
+      if (!may_read && all.empty()) return api::Status(403, "Forbidden", why);
+      if (!may_read) {
+        const json::Value secret = *step_for(one.object, one.plural, "create").find("object");
+        notes.push_back(
+            json::Value::object({{"object", secret}, {"text", "does not come back, because " + why}}));
+        continue;
+      }
+    }
+    all.push_back(std::move(one));
+  }
+  Revival revival = plan_revival(all, live_objects(request.reader));
+  std::ranges::move(revival.notes, std::back_inserter(notes));
+  json::Array steps;
+  std::size_t bytes = 0;
+  for (json::Value& step : revival.steps) {
+    if ((bytes += json::write(step).size()) > kMostStepBytes) {
+      request.reader.note_cut();
+      break;
+    }
+    secrets.withhold(steps.emplace_back(std::move(step)));
+  }
+  if (constexpr std::size_t kMostNotes = 1'000; notes.size() > kMostNotes) {
+    notes.resize(kMostNotes);
+    request.reader.note_cut();
+  }
+  json::Value answer =
+      json::Value::object({{"object", reference_to(*object.kind, object.ns, object.name)},
+                           {"action", "undelete"},
+                           {"changes", json::Value::array({describe_change(deletion.begin)})},
+                           {"leftToControllers", revival.recreated}});
+  answer.set("steps", std::move(steps));
+  answer.set("notes", std::move(notes));
+  past.add_coverage(answer);
+  return answer;
+}
+
+bool begins_deletion(const archive::Change& change) {
+  if (change.before == nullptr || is_marked_for_deletion(change.before)) return false;
+  return change.after == nullptr || is_marked_for_deletion(change.after);
+}
+
+api::ApiResult<void> check_readable(const archive::Change& change) {
+  for (const store::EntryPtr& version : {change.before, change.after}) {
+    if (version != nullptr && version->value.empty())
+      return api::expired(
+          "the change " + std::to_string(change.revision) +
+          " is unreadable: its encryption key is gone, or its namespace wrote too much. Use a backup");
+  }
+  return {};
+}
+
+api::ApiResult<std::vector<PolicyRule>> OldSecrets::rules_at(const std::string& ns,
+                                                             store::Revision revision) {
+  const std::string rbac = "/registry/rbac.authorization.k8s.io/";
+  const std::string prefixes[] = {rbac + "clusterrolebindings/", rbac + "rolebindings/" + ns + "/",
+                                  rbac + "clusterroles/", rbac + "roles/" + ns + "/"};
+  archive::Query query{.prefix = rbac};
+  query.wanted = [&prefixes](std::string_view key, archive::ChangeType) {
+    return std::ranges::any_of(prefixes,
+                               [key](const std::string& prefix) { return key.starts_with(prefix); });
+  };
+  COX_ASSIGN_OR_RETURN(const Entries state, past_.unfiltered_state(query, revision, kMostCandidateBytes));
+  std::vector<PolicyRule> rules;
+  for (const store::EntryPtr& entry : state) {
+    // After a gap, the state may have versions from a later time.
+    const bool is_binding = entry->key.starts_with(prefixes[0]) || entry->key.starts_with(prefixes[1]);
+    if (!is_binding || entry->mod_revision > revision || request_.reader.is_out_of_time()) continue;
+    const json::Value binding = object_of(*entry);
+    const auto is_caller = [&](const json::Value& subject) {
+      return is_subject(subject, ns, request_.reader.user());
+    };
+    if (std::ranges::none_of(json::list_at(binding, "subjects"), is_caller)) continue;
+    const std::string key = prefixes[binding.get_string_path({"roleRef", "kind"}) == "Role" ? 3 : 2] +
+                            binding.get_string_path({"roleRef", "name"});
+    const auto role =
+        std::ranges::lower_bound(state, key, {}, [](const store::EntryPtr& one) { return one->key; });
+    if (role != state.end() && (*role)->key == key && (*role)->mod_revision <= revision)
+      std::ranges::move(rules_of_role(object_of(**role)), std::back_inserter(rules));
+  }
+  return rules;
+}
+
+api::ApiResult<bool> OldSecrets::may_read(const std::string& ns, const std::string& name,
+                                          store::Revision revision) {
+  Reader& reader = request_.reader;
+  if (!reader.may_read(*reader.kind_of("v1", "Secret"), ns, name)) return false;
+  if (is_administrator(reader.user()) || !reader.unfiltered_call().core.options.authorize) return true;
+  const auto [known, is_new] = rules_.try_emplace({ns, revision});
+  if (is_new) {
+    COX_ASSIGN_OR_RETURN(known->second, rules_at(ns, revision - 1));
+  }
+  return std::ranges::any_of(known->second, [&](const PolicyRule& rule) {
+    return allows(rule, {.verb = "get", .resource = "secrets", .ns = ns, .name = name}) ||
+           allows(rule, {.verb = "list", .resource = "secrets", .ns = ns, .name = name});
+  });
+}
+
+void OldSecrets::withhold(json::Value& step) const {
+  if (request_.query.flag("secretValues") || step.get_string_path({"object", "resource"}) != "secrets")
+    return;
+  step.erase("body");
+  step.set("withheld", true);
+}
+
+Parameter secret_values_parameter() {
+  return flag_parameter("secretValues", "Includes the bodies of the steps for Secrets. It needs `name`.");
+}
+
+}  // namespace coxswain::registry::insight

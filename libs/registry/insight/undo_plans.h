@@ -1,0 +1,39 @@
+// Reads the history, and returns the answers of the endpoints undo and undelete (decision 0098).
+#pragma once
+
+#include "libs/registry/insight/past.h"
+
+namespace coxswain::registry::insight {
+
+// The field manager of the requests that carry out a plan.
+inline constexpr std::string_view kUndoManager = "coxctl-undo";
+
+// Plans to take back the last deletion of the object, with all that went with it.
+api::ApiResult<json::Value> plan_undelete(const Request& request, Past& past, const PastObject& object);
+
+// Whether this change has removed the object, or marked it for deletion.
+bool begins_deletion(const archive::Change& change);
+
+// Fails with 410 if a version of the change has lost its value.
+api::ApiResult<void> check_readable(const archive::Change& change);
+
+// Keeps the old values of Secrets from callers who could not read them at the time.
+class OldSecrets {
+ public:
+  OldSecrets(const Request& request, Past& past) : request_(request), past_(past) {}
+  // Whether the caller may read the Secret now, and its roles allowed that just before `revision`, too.
+  api::ApiResult<bool> may_read(const std::string& ns, const std::string& name, store::Revision revision);
+  // Without the parameter `secretValues`, removes the body of a step that has such values.
+  void withhold(json::Value& step) const;
+
+ private:
+  api::ApiResult<std::vector<PolicyRule>> rules_at(const std::string& ns, store::Revision revision);
+
+  const Request& request_;
+  Past& past_;
+  std::map<std::pair<std::string, store::Revision>, std::vector<PolicyRule>> rules_;
+};
+
+Parameter secret_values_parameter();
+
+}  // namespace coxswain::registry::insight

@@ -1,0 +1,228 @@
+#!/usr/bin/env python3
+"""delete --preview, undo, undelete, timelines and snapshots of the past, with a real controller-manager and without kubelets."""
+import pty
+import re
+import shutil
+
+from backends import *
+from test_history import history
+from test_insight import ask, grant, make
+from test_sealing import encoded
+from test_store_admin import coxctl
+from test_why import daemons
+
+APPS, DEFINITIONS = "/apis/apps/v1", "/apis/apiextensions.k8s.io/v1/customresourcedefinitions"
+CORE, WEB = "/api/v1/namespaces/default", APPS + "/namespaces/default/deployments/web"
+POD = {"containers": [{"name": "c", "image": "web:1"}]}
+
+
+def get(s, path):
+    answer = s.call("GET", path)
+    return answer.json() if answer.status == 200 else None
+
+
+def until(what, condition):
+    wait_until(what, 60, condition, 0.03)
+
+
+def deploy(s, ns, replicas):
+    make(s, "deployments", ns, "web", APPS,
+         spec={"replicas": replicas, "selector": {"matchLabels": {"a": "b"}}, "template": {"metadata": {"labels": {"a": "b"}}, "spec": POD}})
+    until("the pods exist", lambda: len(get(s, f"/api/v1/namespaces/{ns}/pods?labelSelector=a")["items"]) == replicas)
+
+
+def owned_by(*owners):
+    return {"ownerReferences": [{"apiVersion": one["apiVersion"], "kind": one["kind"], "name": one["metadata"]["name"], "uid": one["metadata"]["uid"]}
+                                for one in owners]}
+
+
+def on_terminal(s, answer, *arguments):
+    """Returns the exit code and the output."""
+    master, slave = pty.openpty()
+    os.write(master, answer.encode() + b"\n")
+    process = subprocess.Popen([pathlib.Path(s.binary).with_name("coxctl"), "--kubeconfig", s.data / "kubeconfig/admin.conf", *arguments],
+                               stdin=slave, stdout=slave, stderr=slave)
+    os.close(slave)
+    out = b""
+    try:
+        while part := os.read(master, 4096):
+            out += part
+    except OSError:
+        pass
+    os.close(master)
+    return process.wait(60), out.decode()
+
+
+def test_undo_leaves_later_changes_alone(s):
+    def state():
+        spec = get(s, WEB)["spec"]
+        return spec["replicas"], spec["template"]["spec"]["containers"][0]["image"]
+
+    def release(image, replicas, *flags):
+        coxctl(s, "patch", "deploy/web", "-p", json.dumps({"spec": {"replicas": replicas, "template": {"spec": {"containers": [{"name": "c", "image": image}]}}}}), *flags)
+    history(s, "web")
+    grant(s, "jane", "default", ["deployments"], ["get", "patch"])
+    grant(s, "reader", "default", ["deployments"], ["get"])
+    with daemons(s, "controller-manager"):
+        deploy(s, "default", 1)
+        first = "@" + get(s, WEB)["metadata"]["resourceVersion"]
+        check("no earlier version" in coxctl(s, "undo", "deploy/web", code=1), "a creation is not undone")
+        release("web:2", 1, "--as=jane")
+        coxctl(s, "scale", "deploy/web", "--replicas=2")
+        until("the controller has written", lambda: get(s, WEB)["status"].get("observedGeneration") == 3)
+        check('image: "web:2" -> "web:1"' in coxctl(s, "undo", "--as=jane", "--dry-run"), "the plan")
+        check("--yes" in coxctl(s, "undo", "--as=jane", code=1), "a script must confirm")
+        equal(on_terminal(s, "n", "undo", "--as=jane")[0], 1, "a refusal on the terminal")
+        check("cannot patch" in coxctl(s, "undo", "deploy/web", "--as=reader", code=1), "the plan gives no permission")
+        ask(s, "undo", "eve", 403, kind="deploy", namespace="default", name="web")
+        equal(state(), (2, "web:2"), "nothing has changed so far")
+        equal(on_terminal(s, "y", "undo", "--as=jane")[0], 0, "a confirmation")
+        equal(state(), (2, "web:1"), "only jane's change is gone")
+
+        release("web:3", 3, "--as=jane")
+        coxctl(s, "scale", "deploy/web", "--replicas=4")
+        check("--partial" in coxctl(s, "undo", "-y", "--as=jane", code=1), "a conflict stops the command")
+        check("Conflict: spec.replicas" in coxctl(s, "undo", "-y", "--as=jane", "--partial"), "the conflict is named")
+        equal(state(), (4, "web:1"), "the later value stays")
+        stale = ask(s, "undo", kind="deploy", namespace="default", name="web")["steps"][0]
+        coxctl(s, "label", "deploy/web", "new=yes")
+        equal(s.call("PATCH", stale["path"], json.dumps(stale["body"]), {"Content-Type": stale["contentType"]}).status, 409, "an old plan")
+        coxctl(s, "undo", "deploy/web", first)
+        equal((state(), get(s, WEB)["metadata"].get("labels")), ((1, "web:1"), None), "all changes since a revision")
+
+
+def test_an_owner_and_its_timeline(s):
+    history(s, "web")
+    with daemons(s, "controller-manager"):
+        deploy(s, "default", 21)
+        pod = get(s, CORE + "/pods")["items"][0]["metadata"]
+        other = make(s, "configmaps", "default", "other")
+        make(s, "configmaps", "default", "own", metadata=owned_by(get(s, WEB)))
+        make(s, "configmaps", "default", "shared", metadata=owned_by(get(s, WEB), other))
+        for name, uid in (("ours", pod["uid"]), ("foreign", "x")):
+            make(s, "events", "default", name, involvedObject={"kind": "Pod", "namespace": "default", "name": pod["name"], "uid": uid}, reason=name)
+            s.call("DELETE", f"{CORE}/events/{name}")
+        query = {"kind": "deploy", "namespace": "default", "name": "web"}
+        for propagation, wanted in (("Background", (24, 1)), ("Orphan", (1, 3))):
+            preview = ask(s, "deletion-preview", propagation=propagation, **query)
+            equal((preview["total"], preview["keptDependents"]), wanted, propagation)
+        grant(s, "jane", "default", ["deployments"], ["get"])
+        equal(ask(s, "deletion-preview", "jane", **query)["total"], 1, "hidden objects are not counted")
+        code, text = on_terminal(s, "n", "delete", "deploy/web")
+        check(code == 1 and "would remove 24 objects" in text and get(s, WEB), f"a large cascade asks: {text}")
+
+        coxctl(s, "delete", "deploy/web", "--cascade=foreground")
+        until("the cascade has ended", lambda: not get(s, CORE + "/configmaps/own") and not get(s, CORE + "/pods")["items"])
+        timeline = coxctl(s, "events", "deploy/web", "--since", "2d")
+        check(re.search(rf"pod/{pod['name']} .* ours:", timeline) and re.search(rf"pod/{pod['name']} .* deleted", timeline)
+              and "foreign" not in timeline and "configmap/other" not in timeline, timeline)
+        equal({item["object"]["kind"] for item in ask(s, "timeline", "jane", **query)["items"]}, {"Deployment"}, "jane's timeline")
+        equal([line for line in coxctl(s, "undo", "-y").splitlines() if line.endswith(" created")],
+              ["configmap/own -n default created", "deployment.apps/web -n default created"], "the last deletion is taken back")
+        equal(get(s, CORE + "/configmaps/own")["metadata"]["ownerReferences"], owned_by(get(s, WEB))["ownerReferences"], "the new owner")
+        until("the pods are back", lambda: len(get(s, CORE + "/pods")["items"]) == 21)
+
+
+def test_a_namespace_and_a_definition(s):
+    shop, widgets = "/api/v1/namespaces/shop", "/apis/a.io/v1/namespaces/shop/widgets"
+    history(s, "web")
+    with daemons(s, "controller-manager"):
+        make(s, "namespaces", "", "shop")
+        created(s, DEFINITIONS, {"metadata": {"name": "widgets.a.io"}, "spec": {
+            "group": "a.io", "scope": "Namespaced", "names": {"plural": "widgets", "kind": "Widget"},
+            "versions": [{"name": "v1", "served": True, "storage": True, "schema": {"openAPIV3Schema": {"type": "object"}}}]}})
+        deploy(s, "shop", 1)
+        until("widgets are served", lambda: get(s, widgets))
+        make(s, "widgets", "shop", "w", "/apis/a.io/v1", apiVersion="a.io/v1", kind="Widget")
+        coxctl(s, "delete", "crd/widgets.a.io")
+        coxctl(s, "undelete", "crd/widgets.a.io")
+        make(s, "secrets", "shop", "password", metadata=owned_by(get(s, widgets + "/w")), data={"p": encoded("hunter2")})
+        coxctl(s, "patch", "sa/default", "-n", "shop", "-p", '{"imagePullSecrets":[{"name":"registry"}]}')
+        addresses = {name: make(s, "services", "shop", name, spec={"ports": [{"port": 80}]})["spec"]["clusterIP"] for name in ("kept", "taken")}
+        make(s, "jobs", "shop", "job", "/apis/batch/v1", spec={"template": {"spec": {**POD, "restartPolicy": "Never"}}})
+        make(s, "pods", "shop", "bare", spec=POD)
+        make(s, "configmaps", "shop", "earlier")
+        s.call("DELETE", shop + "/configmaps/earlier")
+        for policy in ("Retain", "Delete"):
+            name, common = policy.lower(), {"accessModes": ["ReadWriteOnce"], "storageClassName": ""}
+            make(s, "persistentvolumes", "", name, spec={**common, "capacity": {"storage": "1Gi"}, "hostPath": {"path": "/tmp/" + name},
+                                                        "persistentVolumeReclaimPolicy": policy})
+            make(s, "persistentvolumeclaims", "shop", name, spec={**common, "volumeName": name, "resources": {"requests": {"storage": "1Gi"}}})
+            until("the claim is bound", lambda: get(s, f"{shop}/persistentvolumeclaims/{name}")["status"]["phase"] == "Bound")
+        preview = coxctl(s, "delete", "ns/shop", "--preview")
+        check("persistentvolumeclaim/delete would be DELETED" in preview and "stay in the volume retain" in preview and "widgets.a.io" in preview, preview)
+
+        coxctl(s, "delete", "ns/shop", timeout=120)
+        make(s, "services", "default", "thief", spec={"ports": [{"port": 80}], "clusterIP": addresses["taken"]})
+        check("hunter2" not in (plan := coxctl(s, "undelete", "ns/shop", "--dry-run", "-o", "json")) and encoded("hunter2") not in plan, "no values")
+        check("persistentvolumeclaim/delete -n shop comes back WITHOUT ITS DATA" in coxctl(s, "undelete", "ns/shop"), "the loss is named")
+        secret = get(s, shop + "/secrets/password")
+        equal((secret["data"], secret["metadata"]["ownerReferences"][0]["uid"]), ({"p": encoded("hunter2")}, get(s, widgets + "/w")["metadata"]["uid"]), "the Secret")
+        equal([get(s, f"{shop}/services/{name}")["spec"]["clusterIP"] == address for name, address in addresses.items()], [True, False], "the addresses")
+        equal(get(s, shop + "/serviceaccounts/default")["imagePullSecrets"], [{"name": "registry"}], "the default account")
+        equal(get(s, shop + "/configmaps/earlier"), None, "an earlier deletion")
+        until("the three pods are back", lambda: len(get(s, shop + "/pods")["items"]) == 3)
+        until("the volume is bound again", lambda: get(s, shop + "/persistentvolumeclaims/retain")["status"]["phase"] == "Bound")
+
+        s.call("DELETE", shop + "/services/kept")
+        equal([step["object"]["name"] for step in ask(s, "undelete", kind="ns", name="shop")["steps"]], ["kept"], "an undelete can be continued")
+        grant(s, "jane", "", ["*"], ["list"])
+        ask(s, "undelete", "jane", 409, kind="ns", name="shop")
+        grant(s, "tenant", "shop", ["*"], ["get", "list"])
+        ask(s, "undelete", "tenant", 404, kind="cm", namespace="shop", name="earlier")
+
+
+def test_old_secrets_are_only_for_those_who_could_read_them(s):
+    query = {"kind": "secret", "namespace": "default", "name": "db"}
+    history(s, "db")
+    grant(s, "early", "default", ["secrets"], ["get", "patch", "create"])
+    make(s, "secrets", "default", "db", data={"p": encoded("old password")})
+    coxctl(s, "patch", "secret/db", "-p", '{"stringData":{"p":"new password"}}')
+    grant(s, "late", "default", ["secrets"], ["get", "patch", "create"])
+    ask(s, "undo", "late", 403, secretValues="true", **query)
+    ask(s, "undo", "early", 400, secretValues="true")
+    plan = json.dumps(ask(s, "undo", "early", **query))
+    check("withheld" in plan and encoded("old password") not in plan and encoded("new password") not in plan, plan)
+    coxctl(s, "undo", "secret/db", "--as=early")
+    equal(get(s, CORE + "/secrets/db")["data"], {"p": encoded("old password")}, "the old value")
+    check(any("name=db" in one["requestURI"] and "secretValues=true" in one["requestURI"] for one in get(s, "/audit/v1/events?reads&user=early")["items"]), "the audit log")
+    s.call("DELETE", CORE + "/secrets/db")
+    grant(s, "later", "default", ["secrets"], ["get", "create"])
+    ask(s, "undelete", "later", 403, secretValues="true", **query)
+    coxctl(s, "undelete", "secret/db", "--as=late")
+    equal(get(s, CORE + "/secrets/db")["data"], {"p": encoded("old password")}, "the deleted value")
+
+
+def test_a_restore_to_a_point_in_time(s):
+    def restore(file):
+        s.stop()
+        shutil.rmtree(s.data / "store")
+        coxctl_alone = [pathlib.Path(s.binary).with_name("coxctl"), "store", "snapshot", "restore", file, "--data-dir", s.data]
+        subprocess.run(coxctl_alone, check=True, capture_output=True)
+        s.start()
+    history(s, "m")
+    make(s, "secrets", "default", "db", data={"p": encoded("old password")})
+    make(s, "configmaps", "default", "changed", data={"v": "1"})
+    service = make(s, "services", "default", "old", spec={"ports": [{"port": 80}]})
+    at, file = service["metadata"]["resourceVersion"], s.home / "past.snap"
+    coxctl(s, "delete", "secret/db", "svc/old")
+    coxctl(s, "patch", "cm/changed", "-p", '{"data":{"v":"2"}}')
+    new = make(s, "services", "default", "new", spec={"ports": [{"port": 80}]})
+    coxctl(s, "store", "compact", new["metadata"]["resourceVersion"])
+    coxctl(s, "store", "keys", "rotate")
+    grant(s, "jane", "", ["*"], ["get", "list"])
+    equal(s.call("GET", f"/store/v1/past-snapshot?at={at}", headers={"Impersonate-User": "jane"}).status, 403, "a reader")
+    equal([s.call("GET", f"/store/v1/past-snapshot?at={wrong}").status for wrong in ("3d", "soon", "")], [410, 400, 400], "wrong times")
+    until("the history has the new key", lambda: s.call("GET", f"/store/v1/past-snapshot?at={at}").status == 200)
+    check(f"with the objects of the revision {at}" in coxctl(s, "cluster", "snapshot", file, "--at", at), "the summary")
+    check(encoded("old password").encode() not in file.read_bytes(), "Secrets stay sealed")
+    restore(file)
+    equal((get(s, CORE + "/secrets/db")["data"], get(s, CORE + "/configmaps/changed")["data"], get(s, CORE + "/services/new"), get(s, CORE + "/services/old")),
+          ({"p": encoded("old password")}, {"v": "1"}, None, service), "the old objects")
+    equal([s.call("POST", CORE + "/services", {"metadata": {"name": "again"}, "spec": {"ports": [{"port": 80}], "clusterIP": one["spec"]["clusterIP"]}}).status
+           for one in (service, new)], [422, 201], "the addresses are claimed as they were")
+    until("a time before a restore is refused", lambda: s.call("GET", f"/store/v1/past-snapshot?at={at}").status == 410)
+
+
+if __name__ == "__main__":
+    main(globals())
