@@ -7,6 +7,7 @@
 
 #include "cli/plugins.h"
 #include "cli/program.h"
+#include "cli/ui/child.h"
 #include "cli/usage.h"
 #include "cli/warnings.h"
 
@@ -57,6 +58,7 @@ int run_program(const std::vector<std::string>& words) {
   const flags::Parsed parsed = parse(syntax, words);
   std::vector<std::string> names;
   const Command& command = chosen_command(program, parsed, names);
+  ui::take_secrets_from_parent(global);
   using Outcome = flags::Parsed::Outcome;
   if (parsed.outcome == Outcome::kRun) return run_command(command, parsed, global);
   const int wrong_use = command.name == "diff" ? 2 : 1;  // for diff, 1 means that there are differences

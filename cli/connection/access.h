@@ -32,6 +32,7 @@ class ClusterAccess {
   // credentials have expired earlier than they said.
   bool note_status(std::uint64_t login, int status);
 
+  const Endpoint& endpoint() const { return endpoint_; }
   std::int64_t verbosity() const { return flags_.verbosity; }
 
  private:

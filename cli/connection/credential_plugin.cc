@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <atomic>
 #include <cerrno>
 #include <csignal>
 #include <cstring>
@@ -19,6 +20,7 @@ namespace coxswain::cli {
 namespace {
 
 constexpr std::size_t kMostPluginOutput = 1 << 20;
+std::atomic<bool> login_may_use_terminal = true;
 
 Error login_failure(std::string message) {
   return make_error(ErrorCode::kUnauthenticated, std::move(message));
@@ -90,11 +92,14 @@ Result<ClientCredentials> parse_plugin_output(std::string_view output, std::stri
   return out;
 }
 
+void allow_interactive_login(bool is_allowed) { login_may_use_terminal = is_allowed; }
+
 Result<ClientCredentials> run_credential_plugin(const CredentialPlugin& plugin, const std::string& ca_pem) {
   const auto failure = [&](const std::string& what, const std::string& advice) {
     return login_failure("the credential plugin " + plugin.command[0] + " " + what + ". " + advice);
   };
-  const bool is_interactive = plugin.interactive_mode != "Never" && ::isatty(STDIN_FILENO) == 1;
+  const bool is_interactive =
+      login_may_use_terminal && plugin.interactive_mode != "Never" && ::isatty(STDIN_FILENO) == 1;
   if (plugin.interactive_mode == "Always" && !is_interactive)
     return failure("needs a terminal as its standard input", "Run the command in a terminal");
   int ends[2] = {-1, -1};

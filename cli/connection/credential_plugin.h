@@ -21,4 +21,7 @@ Result<ClientCredentials> parse_plugin_output(std::string_view output, std::stri
 // Waits without a time limit, because the plugin may wait for a person who logs in.
 Result<ClientCredentials> run_credential_plugin(const CredentialPlugin& plugin, const std::string& ca_pem);
 
+// While a full-screen view reads the keys, a plugin must not read them, too.
+void allow_interactive_login(bool is_allowed);
+
 }  // namespace coxswain::cli

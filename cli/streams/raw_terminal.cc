@@ -7,6 +7,7 @@
 
 #include <cerrno>
 #include <csignal>
+#include <cstring>
 
 namespace coxswain::cli::streams {
 namespace {
@@ -19,10 +20,21 @@ constexpr int kHandledSignals[] = {SIGHUP,  SIGINT,  SIGQUIT, SIGILL,  SIGTRAP, 
 termios old_mode, raw_mode;
 struct sigaction old_actions[NSIG];
 int resize_event = -1;
+const char *enter_text = "", *leave_text = "";
+volatile std::sig_atomic_t has_entered = 0;
+
+void set_entered(bool entered) {
+  if (has_entered == entered) return;
+  has_entered = entered;
+  const char* text = entered ? enter_text : leave_text;
+  if (*text != '\0') [[maybe_unused]]
+    const ssize_t ignored = ::write(STDOUT_FILENO, text, std::strlen(text));
+}
 
 void on_terminal_signal(int number) {
   const int old_errno = errno;
   if (number != SIGWINCH && number != SIGCONT) {
+    set_entered(false);
     ::tcsetattr(STDIN_FILENO, TCSANOW, &old_mode);
     struct sigaction ours;
     ::sigaction(number, &old_actions[number], &ours);
@@ -30,13 +42,16 @@ void on_terminal_signal(int number) {
     ::sigaction(number, &ours, nullptr);
   }
   if (number != SIGWINCH) ::tcsetattr(STDIN_FILENO, TCSANOW, &raw_mode);
+  if (number != SIGWINCH) set_entered(true);
   ::eventfd_write(resize_event, 1);
   errno = old_errno;
 }
 
 }  // namespace
 
-RawTerminal::RawTerminal() {
+RawTerminal::RawTerminal(const char* enter, const char* leave) {
+  enter_text = enter;
+  leave_text = leave;
   ::tcgetattr(STDIN_FILENO, &old_mode);
   raw_mode = old_mode;
   ::cfmakeraw(&raw_mode);
@@ -46,12 +61,16 @@ RawTerminal::RawTerminal() {
   action.sa_flags = SA_RESTART | SA_NODEFER | SA_ONSTACK;
   for (const int number : kHandledSignals) ::sigaction(number, &action, &old_actions[number]);
   ::tcsetattr(STDIN_FILENO, TCSANOW, &raw_mode);
+  set_entered(true);
 }
 
 RawTerminal::~RawTerminal() {
+  enter_text = "";
+  set_entered(false);
   raw_mode = old_mode;  // a signal in the next moment must not make the terminal raw again
   ::tcsetattr(STDIN_FILENO, TCSANOW, &old_mode);
   for (const int number : kHandledSignals) ::sigaction(number, &old_actions[number], nullptr);
+  has_entered = 0;
   ::close(resize_event);
 }
 

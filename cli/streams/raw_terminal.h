@@ -13,7 +13,8 @@ struct TerminalSize {
 
 class RawTerminal {
  public:
-  RawTerminal();
+  // `enter` and `leave` are written to stdout whenever the terminal becomes raw, or gets its old mode back.
+  explicit RawTerminal(const char* enter = "", const char* leave = "");
   ~RawTerminal();
   RawTerminal(const RawTerminal&) = delete;
   RawTerminal& operator=(const RawTerminal&) = delete;
