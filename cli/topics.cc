@@ -12,7 +12,7 @@ struct HelpTopic {
   std::string_view commands;
 };
 constexpr HelpTopic kHelpTopics[] = {
-    {"Look at objects", "get describe find tree events top ui explain api-resources api-versions"},
+    {"Look at objects", "get describe find tree events top ui console explain api-resources api-versions"},
     {"Create, change and delete",
      "apply diff create run expose edit set patch replace label annotate delete kustomize"},
     {"Operate workloads", "rollout scale autoscale wait"},

@@ -1,4 +1,4 @@
-foreach(dir IN ITEMS cost simulation integration parity conformance manifests chaos dev e2e compose packages bench fuzz)
+foreach(dir IN ITEMS cost simulation integration console parity conformance manifests chaos dev e2e compose packages bench fuzz)
   if(EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/${dir}/CMakeLists.txt)
     add_subdirectory(${dir})
   endif()

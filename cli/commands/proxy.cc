@@ -83,6 +83,9 @@ struct ProxyRouter {
       if (impersonates && to_lower(name).starts_with("impersonate-"))
         return text_response(403, "Forbidden: this proxy acts as another user already");
     }
+    // Without this header, the api-server would put the pages of pods into a sandbox (decision 0095).
+    if (http::find_header(request.headers, "X-Forwarded-For").empty())
+      request.headers.emplace_back("X-Forwarded-For", "unknown");
     return std::nullopt;
   }
 };

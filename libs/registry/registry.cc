@@ -6,6 +6,7 @@
 #include "libs/common/log/contain.h"
 #include "libs/common/log/log.h"
 #include "libs/common/log/throttle.h"
+#include "libs/http/protocol_token.h"
 #include "libs/registry/aggregation/api_service_watch.h"
 #include "libs/registry/aggregation/authentication_map.h"
 #include "libs/registry/aggregation/extension_apis.h"
@@ -115,6 +116,7 @@ void Registry::end_shutdown() {
 }
 
 http::GateDecision Registry::gate(http::Request& head) {
+  http::move_protocol_token(head);
   auto call = std::make_shared<Call>(*core_);
   if (const api::ApiResult<void> passed = pass_head(*call, head); !passed.ok())
     return {response_of(*call, passed.error())};

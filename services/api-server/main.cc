@@ -11,6 +11,7 @@
 #include "libs/common/flags/command_line.h"
 #include "libs/common/log/log.h"
 #include "libs/daemon/capabilities.h"
+#include "libs/registry/console/serve.h"
 #include "services/api-server/server.h"
 
 namespace {
@@ -29,6 +30,13 @@ void use_and_drop_privileges(const coxswain::apiserver::ServerOptions& options) 
   if (options.store_backend == "local") prefer_own_disk_requests();
   // The port may be 443. CAP_FOWNER lets root make the data directory of another user private.
   coxswain::keep_only_capabilities({CAP_NET_BIND_SERVICE, CAP_FOWNER});
+}
+
+void choose_console_audience(const std::string& flag) {
+  using enum coxswain::registry::ConsoleAudience;
+  coxswain::registry::set_console_audience(flag == "off"      ? kNone
+                                           : flag == "public" ? kEveryone
+                                                              : kAuthenticated);
 }
 
 void add_store_options(coxswain::CommandLine& line, coxswain::apiserver::ServerOptions& options) {
@@ -158,7 +166,7 @@ void add_log_options(coxswain::CommandLine& line, coxswain::apiserver::ServerOpt
 int main(int argc, char** argv) {
   coxswain::install_crash_report("api-server");
   coxswain::apiserver::ServerOptions options;
-  std::string log_level = "info";
+  std::string log_level = "info", console = "authenticated";
   std::string node_name;
   std::vector<std::string> node_ips;
   coxswain::CommandLine line("The Coxswain API server: the cluster's REST API and its store.");
@@ -188,6 +196,10 @@ int main(int argc, char** argv) {
   line.add_option("--shared-port", options.shared_port,
                   "One more HTTPS port, which kubeconfigs contain. One api-server of this machine serves it; "
                   "when that one stops, another one takes over");
+  line.add_option("--console", console,
+                  "Who may load the web console at /console/. With public, users can sign in with a token")
+      .one_of({"authenticated", "public", "off"})
+      .capture_default_str();
   add_group_options(line, options);
   add_log_options(line, options);
   add_quota_options(line, options);
@@ -207,6 +219,7 @@ int main(int argc, char** argv) {
     return 1;
   }
   coxswain::set_log_level(level);
+  choose_console_audience(console);
   use_and_drop_privileges(options);
   const sigset_t signals = coxswain::block_stop_signals();
   const auto act = [&] {

@@ -71,6 +71,10 @@ class RelayedAnswer {
     refusal_ = refusal_of(status, headers, may_redirect_);
     if (refusal_) return;
     headers_ = headers_for_client(headers, false);
+    // A browser would give a pod's page the origin of the API, and with it the client certificate and the
+    // console's token. Behind a proxy such as `kubectl proxy`, pages keep their origin: dashboards need it.
+    if (http::find_header(call_->request().headers, "X-Forwarded-For").empty())
+      headers_.emplace_back("Content-Security-Policy", "sandbox allow-scripts allow-forms allow-downloads");
     for (auto& [name, value] : headers_) {
       if (iequals(name, "Location")) value = rewrite_link(value, places_);
     }

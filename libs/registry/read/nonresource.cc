@@ -12,6 +12,7 @@
 #include "libs/registry/aggregation/extension_apis.h"
 #include "libs/registry/audit/auditor.h"
 #include "libs/registry/audit/search.h"
+#include "libs/registry/console/serve.h"
 #include "libs/registry/custom/definition.h"
 #include "libs/registry/custom/published_schema.h"
 #include "libs/registry/flow/flow_control.h"
@@ -365,6 +366,7 @@ void respond_public_keys(const CallPtr& call) {
 bool is_public_path(std::string_view path) {
   // Joining nodes verify the CA certificate against a hash before they send their token.
   if (path == "/cacerts") return true;
+  if (is_console_path(path)) return console_audience() == ConsoleAudience::kEveryone;
   for (const std::string_view open : {"/healthz", "/livez", "/readyz", "/version"}) {
     if (path == open || (path.size() > open.size() && path.rfind(open, 0) == 0 && path[open.size()] == '/'))
       return true;

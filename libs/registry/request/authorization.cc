@@ -9,6 +9,7 @@
 #include "libs/registry/audit/record.h"
 #include "libs/registry/authorization/node_access.h"
 #include "libs/registry/authorization/node_relations.h"
+#include "libs/registry/console/serve.h"
 #include "libs/registry/insight/serve.h"
 #include "libs/registry/read/list_options.h"
 #include "libs/registry/read/nonresource.h"
@@ -48,8 +49,10 @@ Permission permission(const Call& call, const UserInfo& user, const Access& acce
   if (is_store_admin_path(access.path) && !(core.options.authorize && core.roles.allows(user, access)))
     return Permission::kRefused;
   if (!core.options.authorize) return Permission::kAllowed;
-  // These endpoints authorize each object that they read (insight/reader.h).
-  if (is_insight_path(access.path) && std::ranges::count(user.groups, "system:authenticated") != 0)
+  // These endpoints authorize each object that they read (insight/reader.h). The console's files have no
+  // data.
+  if ((is_insight_path(access.path) || is_console_path(access.path)) &&
+      std::ranges::count(user.groups, "system:authenticated") != 0)
     return Permission::kAllowed;
   if (is_beyond_controllers(user, access)) return Permission::kRefused;
   const std::optional<std::string_view> node = node_of(user);

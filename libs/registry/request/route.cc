@@ -4,6 +4,7 @@
 #include <span>
 
 #include "libs/registry/aggregation/extension_server.h"
+#include "libs/registry/console/serve.h"
 #include "libs/registry/custom/definition.h"
 #include "libs/registry/insight/serve.h"
 #include "libs/registry/read/nonresource.h"
@@ -70,6 +71,8 @@ api::ApiResult<void> find_route(Call& call, const http::Request& head) {
   if (!call.info.is_resource) {
     if (is_insight_path(head.path))
       call.handler = handle_insight;
+    else if (is_console_path(head.path))
+      call.handler = handle_console;
     else if (!route_to_extension(call, head))
       call.handler = handle_nonresource;
     return {};

@@ -1,0 +1,62 @@
+// The events and the versions of an object, the newest first.
+import {absent, insight, request} from '../api.js';
+import {diffLine, diffView} from '../diff.js';
+import {h, put, update} from '../dom.js';
+import {authorOf, count} from '../format.js';
+import {queryOf} from '../kinds.js';
+import {poll} from '../poll.js';
+import {alertBox, dialog, empty, toast, toggle, when} from '../widgets.js';
+import {toYaml} from '../yaml.js';
+
+const MOST_ENTRIES = 200;
+
+async function loadEvents({kind, namespace, name}, signal) {
+  const fieldSelector = `involvedObject.kind=${kind.name},involvedObject.name=${name.replace(/[\\,=]/g, '\\$&')}`;
+  const path = `/api/v1/namespaces/${encodeURIComponent(namespace || 'default')}/events`;
+  return (await request(path, {query: {fieldSelector, limit: 500}, signal})).items;
+}
+
+function eventEntry(event) {
+  const time = event.series?.lastObservedTime ?? event.lastTimestamp ?? event.eventTime ?? event.metadata.creationTimestamp;
+  const times = event.series?.count ?? event.count, isWarning = event.type === 'Warning';
+  return {time, element: h('li', {class: isWarning ? 'warning' : 'event'},
+    h('.line', h('strong', {class: isWarning && 'words progressing'}, isWarning && 'Warning: ', event.reason),
+      h('span.muted.grow', [event.reportingComponent || event.source?.component, times > 1 && `${count(times)} times`].filter(Boolean).join(' · ')), when(time)),
+    h('p', event.message))};
+}
+
+async function compare(target, revision) {
+  const {then, now, hiddenChanges} = await insight('version', {...queryOf(target), at: revision});
+  const text = version => version ? toYaml(version) : '';
+  dialog({title: `From revision ${revision} to now`, wide: true, content: [diffView(text(then), text(now)),
+    hiddenChanges?.length > 0 && h('p.note', 'These hidden values have changed: ', hiddenChanges.join(', '))]});
+}
+
+function changeEntry(target, change) {
+  const {type, author, revision, fields = []} = change, shown = fields.slice(0, 12), omitted = fields.length - shown.length + (change.omittedFields ?? 0);
+  const onclick = () => compare(target, revision).catch(error => toast(error.message));
+  return {time: change.time, element: h('li', {class: type},
+    h('.line', h('strong', `${type[0].toUpperCase()}${type.slice(1)} by ${authorOf(change)}`),
+      h('span.muted.grow', [author?.impersonator && `impersonated by ${author.impersonator}`, author?.subresource, author?.fieldManager].filter(Boolean).join(' · ')),
+      type !== 'deleted' && !change.unreadable && h('button.quiet', {type: 'button', 'aria-label': `Compare with now: revision ${revision}`, onclick}, 'Compare with now'),
+      when(change.time)),
+    change.unreadable && h('p.note', 'This version can no longer be read.'),
+    shown.length > 0 && h('pre.diff', shown.map(field => [h('span.gap', field.path),
+      'before' in field && diffLine('-', field.before), 'after' in field && diffLine('+', field.after)]), omitted > 0 && h('span.gap', `and ${omitted} more fields`)))};
+}
+
+export default function (place, {target, signal, changes}) {
+  const alert = alertBox(), list = h('section.card'), notes = h('p.muted.grow');
+  let showsStatus = false;
+  const timeline = poll(signal, 3000, async signal => {
+    const [history, events] = await Promise.all([insight('history', {...queryOf(target), limit: 100}, signal).catch(absent), loadEvents(target, signal).catch(absent)]);
+    const versions = (history?.items ?? []).filter(change => showsStatus || change.author?.subresource !== 'status');
+    const entries = [...versions.map(change => changeEntry(target, change)), ...(events ?? []).map(eventEntry)]
+      .sort((a, b) => Date.parse(b.time) - Date.parse(a.time)).slice(0, MOST_ENTRIES);
+    update(list, entries.length ? h('ol.timeline', entries.map(entry => entry.element)) : empty('Nothing is recorded'));
+    update(notes, [!events && 'You may not read the events.', !history && 'The versions are not available to you.', history?.problem,
+      history?.next && 'Only the newest changes are shown; "coxctl history" has all.', history?.gaps?.length && 'The history has gaps.'].filter(Boolean).join(' '));
+  }, alert.show);
+  changes.addEventListener('acted', timeline.now);
+  put(place, h('.tools', notes, toggle('Changes of the status', false, pressed => (showsStatus = pressed, timeline.now()))), alert, list);
+}

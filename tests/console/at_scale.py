@@ -1,0 +1,122 @@
+#!/usr/bin/env python3
+"""Uses the console with 100,000 pods, of which 1,000 change each second. Measures each interaction in the browser, from the input event to
+the frame that has the result, and the memory of the page.
+
+The goal of 100 ms is reported, but does not fail the test: the load, the api-server, the proxy and Chromium share the machine's cores. The test
+fails if an interaction takes 2 s, or if the page grows.
+
+usage: at_scale.py BUILD_DIR [PODS]
+"""
+import json
+import pathlib
+import statistics
+import subprocess
+import sys
+import threading
+import time
+
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "bench"))
+from browser import Browser, check, console, has_chromium  # noqa: E402
+from insight_goals import POD, PODS, Server, row, status  # noqa: E402
+
+ROUNDS = 7
+# Resolves `took` after the next input event, when a frame shows the condition.
+STOPWATCH = """void (window.took = new Promise(done => {
+  const listening = new AbortController(), $ = selector => document.querySelector(selector);
+  for (const type of ['keydown', 'mousedown']) addEventListener(type, event => {
+    listening.abort();
+    const look = () => requestAnimationFrame(() => (%s) ? setTimeout(() => done(performance.now() - event.timeStamp)) : look());
+    look();
+  }, {capture: true, signal: listening.signal});
+}))"""
+LOADED = "$('.table')?.ariaBusy === 'false'"
+
+
+def one_round(page, count, turn, times):
+    def timed(name, condition, act):
+        page.run(STOPWATCH % condition)
+        act()
+        times.setdefault(name, []).append(page.run("took"))
+
+    timed("open the table", "$('.body .row')", lambda: page.click("Pods", "nav a"))
+    page.shows(f"{count:,} in all namespaces")
+    timed("sort", LOADED, lambda: page.click("Name", ".head button"))
+    page.press("g")
+    timed("next row", "$('#row-1[aria-selected=true]')", lambda: page.press("j"))
+    timed("next page", "$('#row-16[aria-selected=true]')", lambda: page.press("PageDown"))
+    timed("jump to the end", f"$('#row-{count - 1}')", lambda: page.press("G"))
+    page.press("/")
+    page.paste(f"node-{turn + 1}23")
+    page.wait("document.querySelector('.table').ariaBusy === 'false'")
+    timed("filter", f"{LOADED} && $('.row a')?.innerText.includes('{turn + 1}234')", lambda: page.press("4"))
+    page.press("Enter")
+    timed("open a pod", "$('.facts')", lambda: page.press("Enter"))
+    page.press("/")
+    page.paste(f"id-{turn}77-")
+    page.shows("found", ".results")
+    timed("search", "$('.results mark')?.innerText.endsWith('x')", lambda: page.press("x"))
+    page.press("Escape")
+    timed("open the overview", "$('.tile')", lambda: page.click("Overview", "nav a"))
+
+
+def page_size(page):
+    page.call("HeapProfiler.collectGarbage")
+    return page.call("Runtime.getHeapUsage")["usedSize"] / 2**20, page.call("Memory.getDOMCounters")["nodes"]
+
+
+def measure(server, programs, count):
+    kubeconfig, done, changes, at_rest, changing = server.data / "kubeconfig/admin.conf", threading.Event(), [], {}, {}
+
+    def repeat(method, path, body, times, connections=32):
+        subprocess.check_output([programs / "repeat_request", "--kubeconfig", kubeconfig, "--count", str(times), "--connections", str(connections),
+                                 "--method", method, "--path", path, "--body", json.dumps(body),
+                                 "--type", "application/json" if method == "POST" else "application/merge-patch+json"])
+
+    def change():
+        while not done.is_set():
+            began = time.monotonic()
+            repeat("PATCH", f"{PODS}/web-@/status", status(began), 1000, 2)
+            changes.append(began)
+            done.wait(began + 1 - time.monotonic())
+
+    repeat("POST", PODS, POD, count)
+    repeat("PATCH", f"{PODS}/web-@/status", status(0), count)
+    with Browser() as browser, console(programs / "coxctl", kubeconfig) as link, browser.page(link) as page:
+        page.shows(f"{count:,}", ".tile")
+        page.call("Network.disable")
+        for turn in range(3):
+            one_round(page, count, turn, at_rest)
+        before, writer, began = page_size(page), threading.Thread(target=change), time.monotonic()
+        writer.start()
+        try:
+            for turn in range(ROUNDS):
+                one_round(page, count, turn, changing)
+            rate = 1000 * len(changes) / (time.monotonic() - began)
+            page.click("Pods", "nav a")
+            for _ in range(100):  # scrolls through the table, while its rows change
+                page.run("new Promise(done => {document.querySelector('.table')?.scrollBy(0, 3000); setTimeout(done, 80)})")
+        finally:
+            done.set()
+            writer.join()
+        page.click("Overview", "nav a")
+        page.shows(f"{count:,}", ".tile")
+        after = page_size(page)
+    print(f"{rate:.0f} of {count:,} pods have changed each second. The times are medians.")
+    medians = {name: statistics.median(times) for name, times in changing.items()}
+    for name, median in medians.items():
+        row(name, f"{statistics.median(at_rest[name]):.0f} ms at rest, {median:.0f} ms with changes", "100 ms", median <= 100)
+    print(f"The page had {before[0]:.1f} MiB of objects and {before[1]} nodes before the changes, and {after[0]:.1f} MiB and {after[1]} nodes after them.")
+    check(max(medians.values()) < 2000, "an interaction takes seconds")
+    check(after[0] < before[0] + 2 and after[1] < before[1] + 2000, "the page grows")
+
+
+if __name__ == "__main__":
+    if not has_chromium():
+        print("Chromium is not installed: apt-get install chromium")
+        sys.exit(77)
+    folder = pathlib.Path(sys.argv[1]).resolve() / "bin"
+    api_server = Server(folder / "api-server")
+    try:
+        measure(api_server.start(), folder, int(sys.argv[2]) if sys.argv[2:] else 100_000)
+    finally:
+        api_server.remove()
