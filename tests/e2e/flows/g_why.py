@@ -50,6 +50,7 @@ def test_each_broken_pod_gets_its_cause(c):
 
 
 def test_a_repaired_pod_is_healthy(c):
-    c.kubectl("create", "configmap", "settings", "-n", NS)
-    wait_until("the pod is healthy", 60, lambda: "is healthy" in coxctl(c, "why", "pod/config", "-n", NS))
+    # The kubelet notices another image at once, but a new ConfigMap only after up to 10 s.
+    c.kubectl("set", "image", "pod/image", "c=coxswain/e2e:1", "-n", NS)
+    wait_until("the pod is healthy", 60, lambda: "is healthy" in coxctl(c, "why", "pod/image", "-n", NS))
     c.kubectl("delete", "namespace", NS, "--wait=false")
