@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <set>
 
+#include "libs/common/base/utf8.h"
+
 namespace coxswain::scheduler {
 namespace {
 
@@ -271,6 +273,9 @@ std::vector<NodeVerdict> judge_nodes(const PodInfo& pod, const Cluster& cluster,
       const std::set<const NodeInfo*> chosen(search.chosen.begin(), search.chosen.end());
       std::erase_if(verdicts, [&](const NodeVerdict& verdict) { return !chosen.contains(verdict.node); });
     }
+    // Each node gets a copy of this reason, which may quote a name of any length from the pod.
+    constexpr std::size_t kMostReasonBytes = 512;
+    decision.fits_nowhere.resize(utf8_start(decision.fits_nowhere, kMostReasonBytes).size());
     Refusal refusal;
     for (auto& [node, objections] : verdicts) {
       if (!decision.fits_nowhere.empty()) {

@@ -104,7 +104,9 @@ void check_finalizer(Inquiry& q, const Value& object, std::size_t index, Level l
   if (finalizer == "foregroundDeletion") {
     finding.reason = "WaitsForDependents";
     check_dependents(q, object, finding);
-  } else if (finalizer == "customresourcecleanup.apiextensions.k8s.io") {
+  } else if (finalizer == "customresourcecleanup.apiextensions.k8s.io" &&
+             text(object, "apiVersion").starts_with("apiextensions.k8s.io/")) {
+    // The name of another kind of object, such as a Role, could be a flag of the suggested command.
     Strings names;
     if (follow(q, q.list(name_of(object), ""), names)) finding.level = Level::kEffect;
     finding.cause = "The CustomResourceDefinition stays until all its objects are gone.";

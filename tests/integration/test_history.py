@@ -129,6 +129,22 @@ def test_a_tenant_sees_neither_other_namespaces_nor_an_earlier_one_nor_secret_va
     equal(([field["path"] for field in answers[0]["items"][0]["fields"]], answers[2]["hiddenChanges"]), (["data.v"], ["data.v"]), "the changed key")
 
 
+def test_the_history_is_refused_whenever_the_object_is(s):
+    for ns in ("default", "kube-system"):
+        make(s, "configmaps", ns, "m")
+    grant(s, "ann", "", ["configmaps"], ["get"])
+    grant(s, "ben", "default", ["namespaces"], ["list"])
+    start_authorizer(s, lambda asked: {"denied": asked.get("namespace") == "kube-system"}, "--authorization-mode=Node,Webhook,RBAC")
+    equal(len(story(s, "m", user="ann")), 1, "a namespace that the webhook does not protect")
+    allowed = []
+    for user, path, kind, name in (("ann", "kube-system/configmaps/m", "cm", "m"), ("ben", "default", "ns", "default")):
+        equal(s.call("GET", f"/api/v1/namespaces/{path}", headers={"Impersonate-User": user}).status, 403, "the object")
+        for endpoint in ("history?", "blame?", "version?at=0s&"):
+            if s.call("GET", f"/insight/v1/{endpoint}kind={kind}&namespace=kube-system&name={name}", headers={"Impersonate-User": user}).status != 403:
+                allowed.append((user, endpoint))
+    equal(allowed, [], "the requests that were not refused")
+
+
 def test_crashes_damage_gaps_and_restores(s):
     made = revision(s.put_map("m", {"v": "recorded-1"}))
     wait_until("the change is in a file", 30, lambda: b"recorded-1" in archived(s))

@@ -38,6 +38,9 @@ def test_requests_are_authenticated_checked_and_audited(s):
     equal([s.call("POST", path, {}).status, s.call("GET", "/insight/v1/nothing").status], [405, 404], "a wrong method and a wrong name")
     for query in ({"verb": "get"}, {"verb": "get", "kind": "nothings"}, {"verb": "get", "kind": "pods", "other": "1"}):
         ask(s, "who-can", status=400, **query)
+    # The audit log keeps only the start of a long query, so padding would hide the rest.
+    for padding in ("pretty=" + "x" * 5000, "pretty&" * 700):
+        equal(s.call("GET", path.replace("?", f"?{padding}&")).status, 400, "a query that the audit log cannot hold")
     answer = s.call("GET", path, headers={"Impersonate-User": "eve"})
     events = s.call("GET", "/audit/v1/events?reads&user=eve").json()["items"]
     equal([event["requestURI"] for event in events if event["auditID"] == answer.headers["Audit-Id"]], [path], "the audit log")

@@ -65,19 +65,14 @@ api::ApiResult<Past> Past::open(const Request& request) {
 std::optional<store::Revision> Past::visible_after(const Kind& kind, std::string_view ns,
                                                    std::string_view name) {
   Reader& reader = request_.reader;
-  const auto may_read = [&](std::string_view where) {
-    Access access{.verb = "list",
-                  .group = kind.resource->group,
-                  .resource = kind.resource->plural,
-                  .ns = where,
-                  .name = name};
-    if (reader.may(access)) return true;
-    access.verb = "get";
-    return !name.empty() && reader.may(access);
-  };
-  if (may_read("")) return 0;
+  if (reader.may("list", kind, "", name)) return 0;
+  if (!(name.empty() ? reader.may("list", kind, ns) : reader.may_read(kind, ns, name))) return std::nullopt;
+  // No real request gets an object outside of its namespace, and a webhook may deny only that namespace. So
+  // this question decides how far back the caller sees, but not whether it sees anything.
+  const Access anywhere{
+      .verb = "get", .group = kind.resource->group, .resource = kind.resource->plural, .name = name};
+  if (!name.empty() && reader.may(anywhere)) return 0;
   if (!kind.resource->namespaced) ns = name_of_kind(kind) == "namespaces" ? name : "";
-  if (ns.empty() || !may_read(ns)) return std::nullopt;
   const store::EntryPtr home = reader.unfiltered_get(*reader.kind_of("v1", "Namespace"), "", ns);
   if (home == nullptr) return std::nullopt;
   return std::max(home->create_revision - 1, coverage_.restored_after);

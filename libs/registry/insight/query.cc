@@ -45,6 +45,12 @@ json::Value describe_parameter(const Parameter& parameter) {
 
 api::ApiResult<Query> Query::parse(const std::vector<Parameter>& known,
                                    const std::vector<std::pair<std::string, std::string>>& given) {
+  // The audit log keeps 4 KiB of a URI. A longer query could hide its meaning behind padding.
+  constexpr std::size_t kMostEncodedBytes = 4'000;
+  std::size_t bytes = 0;
+  for (const auto& [name, text] : given) bytes += url_encode(name).size() + url_encode(text).size() + 2;
+  if (bytes > kMostEncodedBytes)
+    return api::bad_request("the query is longer than 4,000 bytes: use fewer or shorter parameters");
   Query query;
   for (const auto& [name, text] : given) {
     if (name == "pretty" || name == "timeout") continue;  // the request chain reads these

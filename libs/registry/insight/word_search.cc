@@ -60,6 +60,17 @@ std::string text_around(std::string_view value, std::size_t at, std::size_t size
          (at + rest.size() < value.size() ? "..." : "");
 }
 
+// Slower than find_in_blocks() for ordinary texts, but linear for every text.
+std::size_t find_in_lowered_parts(std::string_view text, std::string_view lower, std::size_t at) {
+  constexpr std::size_t kPart = 4'096;
+  for (; at < text.size(); at += kPart) {
+    const std::string part = to_lower(text.substr(at, kPart + lower.size()));
+    if (const void* found = ::memmem(part.data(), part.size(), lower.data(), lower.size()))
+      return at + static_cast<std::size_t>(static_cast<const char*>(found) - part.data());
+  }
+  return kAbsent;
+}
+
 // Compares the first, middle and last byte of the word with a block of positions at once. The text has at
 // least one block of positions.
 constexpr std::size_t kSearchBlock = 64;
@@ -73,6 +84,7 @@ template <std::size_t kVector>
   const Bytes first_byte = Bytes{} + static_cast<char>(lower[0] | 0x20),
               middle_byte = Bytes{} + static_cast<char>(lower[middle] | 0x20),
               last_byte = Bytes{} + static_cast<char>(lower[last] | 0x20);
+  std::size_t compared = 0;  // at most this many bytes were compared for candidates that failed
   for (std::size_t at = 0;; at = std::min(at + kSearchBlock, last_block)) {
     __builtin_prefetch(reinterpret_cast<const void*>(reinterpret_cast<std::uintptr_t>(next) + at), 0, 2);
     Bytes hits[kSearchBlock / kVector], any{};
@@ -94,8 +106,11 @@ template <std::size_t kVector>
         for (std::uint64_t bits = words[i] & 0x0101010101010101; bits != 0; bits &= bits - 1) {
           const std::size_t candidate = at + i * 8 + static_cast<std::size_t>(std::countr_zero(bits)) / 8;
           if (begins_with_lower(text.data() + candidate, lower)) return candidate;
+          compared += lower.size();
         }
       }
+      // A client can choose a word and a text so that nearly every position is a candidate.
+      if (compared > 4 * at + 8'192) return find_in_lowered_parts(text, lower, at);
     }
     if (at == last_block) return kAbsent;
   }

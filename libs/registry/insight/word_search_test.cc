@@ -17,6 +17,15 @@ TEST_CASE("a word is found at every position, in any case") {
         std::string::npos);  // they differ only in the bit of the case
 }
 
+TEST_CASE("a word is found behind many positions that almost match") {
+  const std::string word = std::string(100, 'a') + "ba";
+  for (std::size_t at = 0; at < 9'000; at += 7) {
+    const std::string start(at + 100, 'A');
+    CHECK(find_ignoring_case(start + "Ba" + std::string(at % 90, 'a'), word) == at);
+    CHECK(find_ignoring_case(start + "b", word) == std::string::npos);
+  }
+}
+
 TEST_CASE("a match names its field") {
   const std::string pod =
       R"({"kind":"Pod","metadata":{"name":"web-1","namespace":"shop","uid":"u","managedFields":[{"manager":"helm"}],)"

@@ -96,8 +96,10 @@ api::ApiResult<json::Value> answer_find(const Request& request) {
   json::Array results;
   std::size_t bytes = 0;
   for (const FoundObject& found : best.keep_best()) {
-    constexpr std::size_t kMostBytes = 32 << 20;
-    if ((bytes += found.entry->value.size()) > kMostBytes) break;
+    // A search that has used up its time still shows its best results.
+    constexpr std::size_t kBytesWhenLate = 2 << 20;
+    if (bytes > kBytesWhenLate && reader.is_out_of_time()) break;
+    bytes += found.entry->value.size();
     json::Value& result = results.emplace_back(reference_to(*found.kind, *found.entry));
     result.set("score", found.score);
     json::Value& matches = result.set("matches", json::Value::array());

@@ -10,7 +10,8 @@
 namespace coxswain::registry::insight {
 namespace {
 
-constexpr std::size_t kMostGrants = 2'000, kMostGrantedNames = 20;
+constexpr std::size_t kMostGrants = 2'000, kMostGrantedNames = 20, kMostGrantBytes = 4 << 20;
+constexpr std::size_t kLongestName = 1'024;  // of an object; a role may contain longer ones
 constexpr std::string_view kRbacVersion = "rbac.authorization.k8s.io/v1";
 
 struct Granted {
@@ -27,7 +28,8 @@ Granted granted_by(const json::Value& role, const Access& access) {
     named.name = rule.names[0];
     if (!allows(rule, named)) continue;
     for (const std::string& name : rule.names) {
-      if (granted.names.size() < kMostGrantedNames) granted.names.push_back(name);
+      if (granted.names.size() < kMostGrantedNames && name.size() <= kLongestName)
+        granted.names.push_back(name);
     }
   }
   return granted;
@@ -48,7 +50,7 @@ class GrantSearch {
       const Granted& granted = of_role(*role_kind, role_kind->resource->namespaced ? home : "", role);
       if (!granted.is_whole && granted.names.empty()) continue;
       for (json::Value subject : json::list_at(binding, "subjects")) {
-        if (grants.size() == kMostGrants) return reader_.note_cut();
+        if (grants.size() == kMostGrants || bytes_ > kMostGrantBytes) return reader_.note_cut();
         subject.erase("apiGroup");
         if (subject.get_string("kind") == "ServiceAccount" && subject.get_string("namespace").empty())
           subject.set("namespace", home);
@@ -56,6 +58,7 @@ class GrantSearch {
                                               {"binding", reference_to(kind, *entry)},
                                               {"role", reference_to(*role_kind, home, role)}}));
         if (!granted.is_whole) grants.back().set("onlyNames", json::list_of_strings(granted.names));
+        bytes_ += json::write(grants.back()).size();
       }
     }
   }
@@ -77,6 +80,7 @@ class GrantSearch {
   Reader& reader_;
   const Access& access_;
   TextMap<Granted> roles_;
+  std::size_t bytes_ = 0;
 };
 
 api::ApiResult<json::Value> answer_who_can(const Request& request) {

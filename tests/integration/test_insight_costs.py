@@ -1,0 +1,57 @@
+"""A tenant's hostile objects must not make the endpoints below /insight/v1 take much memory or processor time."""
+import contextlib
+import re
+
+from backends import *
+from test_insight import RBAC, ask, make, pod
+
+MEGABYTE = 1_000_000
+
+
+@contextlib.contextmanager
+def at_most(s, what, mebibytes=100, seconds=2):
+    def size(name):
+        return int(re.search(name + r":\s*(\d+)", pathlib.Path(f"/proc/{s.process.pid}/status").read_text())[1]) >> 10
+
+    memory, processor = size("VmHWM"), s.processor_seconds()
+    yield
+    memory, processor = size("VmHWM") - memory, s.processor_seconds() - processor
+    # Sanitizers keep freed memory, and are much slower. They reserve terabytes of addresses.
+    is_sanitized = size("VmSize") > 1 << 20
+    check(is_sanitized or (memory <= mebibytes and processor <= seconds), f"{what} took {memory} MiB and {processor:.1f} s")
+
+
+def test_who_can_does_not_repeat_long_names_for_each_subject(s):
+    def bind(role, names, subjects):
+        make(s, "roles", "default", role, RBAC, rules=[{"apiGroups": [""], "resources": [role], "verbs": ["get"], "resourceNames": names}])
+        make(s, "rolebindings", "default", role, RBAC, roleRef={"kind": "Role", "name": role},
+             subjects=[{"kind": "User", "name": f"u{i}"} for i in range(subjects)])
+
+    bind("pods", ["x" * MEGABYTE, "web"], 300)
+    bind("services", [f"{i}" + "x" * 1000 for i in range(20)], 1000)
+    with at_most(s, "who-can"):
+        answers = [ask(s, "who-can", verb="get", kind=kind) for kind in ("pods", "services")]
+    equal([one["onlyNames"] for one in answers[0]["grants"] if one["subject"]["name"] == "u0"], [["web"]], "the names that an object can have")
+    equal([answer["cut"] for answer in answers], [False, True], "an answer that would be too large is cut")
+
+
+def test_find_is_linear_for_a_word_that_almost_matches_everywhere(s):
+    word = "a" * 240 + "ba"
+    for i in range(30):
+        make(s, "configmaps", "default", f"{word}{i}", data={"k": "a" * MEGABYTE})
+    with at_most(s, "find"):
+        equal(ask(s, "find", q=word, kinds="cm")["found"], 30, "the objects")
+
+
+def test_why_does_not_copy_a_long_name_for_each_node(s):
+    connection = s.connect()
+    for i in range(200):
+        equal(s.call("POST", "/api/v1/nodes", {"metadata": {"name": f"n{i}"}}, connection=connection).status, 201, "a node")
+    pod(s, "default", "p", volumes=[{"name": "v", "persistentVolumeClaim": {"claimName": "x" * MEGABYTE}}])
+    with at_most(s, "why"):
+        answer = ask(s, "why", kind="pod", namespace="default", name="p")
+    equal(([one["reason"] for one in answer["findings"]], len(json.dumps(answer)) < 20_000), (["MissingClaim", "Unschedulable"], True), "the answer")
+
+
+if __name__ == "__main__":
+    main(globals())
