@@ -2,10 +2,10 @@
 
 #include "cli/colour.h"
 #include "cli/command.h"
-#include "cli/doctor/findings.h"
 #include "cli/insight.h"
 #include "cli/json_text.h"
 #include "cli/terminal.h"
+#include "libs/common/base/shell_word.h"
 #include "libs/common/base/strings.h"
 #include "libs/common/json/members.h"
 #include "libs/common/json/string_list.h"
@@ -26,7 +26,7 @@ std::string cluster_flags(const GlobalOptions& global) {
                                     {" --cluster ", &global.cluster},
                                     {" --server ", &global.server},
                                     {" --user ", &global.user}}) {
-    if (!value->empty()) flags += flag + doctor::shell_word(*value);
+    if (!value->empty()) flags += flag + shell_word(*value);
   }
   return flags;
 }

@@ -3,6 +3,7 @@
 #include "cli/doctor/cluster.h"
 #include "cli/doctor/machine.h"
 #include "libs/api/yaml/yaml.h"
+#include "libs/common/base/shell_word.h"
 
 namespace coxswain::cli::doctor {
 namespace {

@@ -111,12 +111,4 @@ std::string plain_name(std::string_view name) {
   return is_usual ? std::string(name) : "UNUSUAL-NAME";
 }
 
-std::string shell_word(std::string_view word) {
-  if (!word.empty() && std::ranges::all_of(word, is_plain)) return std::string(word);
-  std::string out = "'";
-  // In fish, a backslash is special even between single quotes.
-  for (const char c : word) out += c == '\'' || c == '\\' ? std::string("'\\") + c + "'" : std::string(1, c);
-  return out + "'";
-}
-
 }  // namespace coxswain::cli::doctor

@@ -64,7 +64,4 @@ class Findings {
 // choose the names in objects, so each one must pass this function before it appears in `what` or `next`.
 std::string plain_name(std::string_view name);
 
-// Quotes a path if necessary, so that a suggested command is safe to paste into a shell.
-std::string shell_word(std::string_view word);
-
 }  // namespace coxswain::cli::doctor

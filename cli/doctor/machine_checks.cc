@@ -10,6 +10,7 @@
 #include "cli/node/node_plan.h"
 #include "cli/store/members_table.h"
 #include "libs/common/base/ipv4.h"
+#include "libs/common/base/shell_word.h"
 #include "libs/common/base/strings.h"
 
 namespace coxswain::cli::doctor {

@@ -4,22 +4,13 @@
 #include <cstring>
 
 #include "libs/common/base/clock.h"
+#include "libs/common/base/shell_word.h"
 #include "libs/common/base/strings.h"
 
 namespace coxswain::why {
 namespace {
 
 const Value kNothing;
-
-// Returns the word in a form that bash, zsh and fish all read as this word.
-std::string shell_word(const std::string& word) {
-  constexpr std::string_view kSafe = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_./=:,";
-  if (!word.empty() && word[0] != '=' && word.find_first_not_of(kSafe) == std::string::npos) return word;
-  std::string out = "'";
-  for (const char c : word)
-    out += c == '\'' || c == '\\' ? std::string{'\'', '\\', c, '\''} : std::string(1, c);
-  return out + "'";
-}
 
 std::string pointer_step(std::string_view key) {
   std::string out = "/";
