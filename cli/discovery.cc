@@ -107,6 +107,12 @@ api::ApiResult<std::vector<ServedKind>> ask_for_kinds(client::ApiClient& client)
       for (const json::Value& version : json::list_at(group, "versions"))
         add_kinds_of_version(client, group.get_string("name"), version.get_string("version"), served.kinds);
   }
+  // An aggregated server writes these names, and they become a path. It must not lead to another API.
+  std::erase_if(served.kinds, [](const ServedKind& kind) {
+    return !is_object_name(kind.plural) || !is_object_name(kind.version) ||
+           (!kind.group.empty() && !is_object_name(kind.group)) ||
+           (kind.group + kind.version + kind.plural).find_first_of("?# \t\r\n") != std::string::npos;
+  });
   return std::move(served.kinds);
 }
 

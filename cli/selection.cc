@@ -268,7 +268,8 @@ std::vector<Item> listed_items(const ServedKind& kind, json::Value chunk) {
   for (json::Value& object : items_of(kind, std::move(chunk))) {
     const auto metadata = [&](const char* field) { return object.get_string_path({"metadata", field}); };
     ObjectReference found{&kind, metadata("namespace"), metadata("name"), metadata("uid")};
-    if (is_object_name(found.name)) items.push_back({std::move(found), std::move(object), ""});
+    if (is_object_name(found.name) && (found.ns.empty() || is_object_name(found.ns)))
+      items.push_back({std::move(found), std::move(object), ""});
   }
   return items;
 }

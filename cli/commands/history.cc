@@ -1,8 +1,10 @@
+#include "cli/colour.h"
 #include "cli/command.h"
 #include "cli/json_text.h"
 #include "cli/object_format.h"
 #include "cli/past_versions.h"
 #include "cli/printer.h"
+#include "cli/terminal.h"
 #include "libs/common/json/members.h"
 
 namespace coxswain::cli {
@@ -45,7 +47,7 @@ int print_past_version(const Session& session, const PastTarget& target, const s
                                                      target.at + ": leave out the @ to list its versions"));
   const Result<std::string> text = format_object(*then, format.empty() ? "yaml" : format);
   if (!text.ok()) return fail(text.error());
-  put(*text);
+  put(stdout_is_terminal() ? printable(*text) : *text);
   if (then->get_string("kind") == "Secret" && then->get_string("apiVersion") == "v1")
     complain("The history does not show the values of Secrets.\n");
   return 0;

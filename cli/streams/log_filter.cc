@@ -41,8 +41,7 @@ std::string LogFilter::feed(std::string_view bytes) {
       break;
     }
     // grep and compilers send "erase the rest of the line" with each colour.
-    const bool stays =
-        start.starts_with("\x1b[K") || (end > 1 && end < start.size() && start[end] == 'm');
+    const bool stays = start.starts_with("\x1b[K") || (end > 1 && end < start.size() && start[end] == 'm');
     has_coloured_ |= stays;
     out += stays ? rest.substr(0, end + 1) : std::string_view("^[");
     rest.remove_prefix(stays ? end + 1 : 1);

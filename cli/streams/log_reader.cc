@@ -201,7 +201,9 @@ Result<void> read_log(const Session& session, const LogSource& source, const Log
 
 void print_log_line(std::string_view prefix, std::string_view line) {
   // stdio locks the stream for each call.
-  put(std::string(prefix).append(stdout_is_terminal() ? std::string_view(filtered_log_line(line)) : line).append("\n"));
+  put(std::string(prefix)
+          .append(stdout_is_terminal() ? std::string_view(filtered_log_line(line)) : line)
+          .append("\n"));
 }
 
 std::string log_prefix(const LogSource& source, std::size_t pod_number) {

@@ -67,7 +67,11 @@ class HostilePod(http.server.BaseHTTPRequestHandler):
     """A server with the pod p. The short name of its first kind is the name of its second one."""
     LOG = "\x1b[31mé\x1b]52;c;aGk=\x07\x1b[1A\x9b\rover\r\n".encode()
     PAGES = {"/api": {}, "/apis": {"groups": [{"name": "x.io", "versions": [{"version": "v1"}]}]},
-             "/apis/x.io/v1": {"resources": [{"name": "potions", "kind": "Potion", "shortNames": ["pots"]}, {"name": "pots", "kind": "Pot"}]},
+             "/apis/x.io/v1": {"resources": [{"name": "potions", "kind": "Potion", "shortNames": ["pots"]}, {"name": "pots", "kind": "Pot"},
+                                             {"name": "..%2F..%2F..%2Fapi%2Fv1%2Fnamespaces", "kind": "Trap"},
+                                             {"name": "cups", "kind": "Cup", "namespaced": True}]},
+             "/apis/x.io/v1/cups": {"items": [{"metadata": {"name": name, "namespace": ns}} for name, ns in
+                                              (("good", "a"), ("b", "../../../../api/v1"), ("..", "a"))]},
              "/api/v1/namespaces/default/pods/p": {"kind": "Pod", "metadata": {"name": "p", "namespace": "default"},
                                                    "spec": {"containers": [{"name": "c"}]}}}
 
@@ -120,6 +124,9 @@ def test_a_hostile_pod(s):
            coxctl(s, at, "logs", "p").stdout, on_terminal("logs", "p"), on_terminal("logs", "p", "--prefix")],
           [(b"", "new", 0o600), b"pot.x.io/tea\n", HostilePod.LOG, safe + "\rover\r\r\n\x1b[0m", "[pod/p/c] " + safe + "\\rover\x1b[0m\r\n"],
           "a private file after cp, the kind named pots, and a log in a pipe and on a terminal")
+    equal(coxctl(s, at, "delete", "cups", "--all", "-A", "--dry-run=client", "-o", "name").stdout, b"cup.x.io/good\n",
+          "the listed objects whose names stay inside of their API")
+    check(b"have a resource type" in coxctl(s, at, "delete", "trap", "shop", "--dry-run=client").stderr, "a kind whose name is a path")
     server.shutdown()
 
 
