@@ -5,6 +5,8 @@
 #include <unistd.h>
 
 #include <cerrno>
+#include <cstdio>
+#include <cstdlib>
 
 #include "cli/connection/access.h"
 #include "cli/connection/config_disk.h"
@@ -72,6 +74,20 @@ class UiLoop {
     return {};
   }
 
+  // Gives the terminal back. A change that the user has confirmed is completed first, and its result printed.
+  void finish() {
+    leave_screen();
+    if (!changes_.are_busy()) return;
+    complain("Waiting for the server to answer the last change. Ctrl-C stops waiting.\n");
+    for (bool is_busy = true; is_busy;) {
+      is_busy = changes_.are_busy();
+      pollfd letters{mailbox_->fd(), POLLIN, 0};
+      ::poll(&letters, 1, kFrameMs);
+      mailbox_->deliver(state_);
+      if (!state_.notice.text.empty()) complain(std::exchange(state_.notice, {}).text + "\n");
+    }
+  }
+
  private:
   Result<void> use(GlobalOptions global, const std::string& kind) {
     COX_ASSIGN_OR_RETURN(const Session session, connect(global));
@@ -102,7 +118,10 @@ class UiLoop {
                         .all_namespaces = given_.all_namespaces,
                         .confirm_context = given_.confirm_context,
                         .request_timeout = given_.request_timeout,
-                        .verbosity = given_.verbosity};
+                        .cache_dir = given_.cache_dir,
+                        .verbosity = given_.verbosity,
+                        .warnings_as_errors = given_.warnings_as_errors,
+                        .disable_compression = given_.disable_compression};
     if (plain != given_)  // a token must not go to another cluster, and --as must not get lost
       return streams::refusal(
           "Flags such as --server, --token and --as hold for one context. Start again without them.");
@@ -126,7 +145,7 @@ class UiLoop {
 
   void follow_page() {
     const Page& page = state_.page();
-    if (!feed_ || feed_->source() != page.source) feed_.emplace(link_, page.source, page.window);
+    if (!feed_ || feed_->source() != page.source) feed_.emplace(readers_, link_, page.source, page.window);
     feed_->show(page.window);
   }
 
@@ -178,10 +197,12 @@ class UiLoop {
       say("coxctl " + effect.words[0] + ": " + effect.subject.label() + "\n");
       std::fflush(stdout);
       COX_ASSIGN_OR_RETURN(const int code, run_on_terminal(link.global, effect.words));
-      if (code == 1) complain("Press Enter to return.\n");  // the view would cover the error
-      for (char c = 0; code == 1 && c != '\n' && c != '\r' && ::read(STDIN_FILENO, &c, 1) == 1;) continue;
+      // The view would cover the error. 126 to 128 mean that the container has no shell.
+      const bool has_failed = code == 1 || (code >= 126 && code <= 128);
+      if (has_failed) complain("Press Enter to return.\n");
+      for (char c = 0; has_failed && c != '\n' && c != '\r' && ::read(STDIN_FILENO, &c, 1) == 1;) continue;
     } else {
-      start_in_background(link, effect);
+      start_in_background(effect.type == Effect::Type::kListKinds ? readers_ : changes_, link, effect);
     }
     return {};
   }
@@ -190,6 +211,7 @@ class UiLoop {
   const UiOptions options_;
   const std::shared_ptr<Mailbox> mailbox_ = std::make_shared<Mailbox>();
   Descriptor messages_, new_messages_;
+  Workers readers_, changes_;
   Link link_;
   State state_;
   KeyReader keys_;
@@ -204,8 +226,12 @@ int run_ui(const GlobalOptions& global, const UiOptions& options) {
     return fail_usage("ui needs a terminal. In a script, use `coxctl get --watch`");
   if (global.verbosity > 0 && stderr_is_terminal())
     return fail_usage("the trace of -v would cover the view: add 2>FILE");
-  const Result<void> ended = UiLoop(global, options).run();
-  return ended.ok() ? 0 : fail(ended.error());
+  UiLoop loop(global, options);
+  const Result<void> ended = loop.run();
+  loop.finish();
+  const int code = ended.ok() ? 0 : fail(ended.error());
+  std::fflush(nullptr);
+  std::_Exit(code);  // the destructor would wait for readers whose server does not answer
 }
 
 }  // namespace

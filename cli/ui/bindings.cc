@@ -67,7 +67,6 @@ void move_sideways(State& state, KeyName key) {
 void go_to_previous(State& state, KeyName) {
   if (!state.previous) return;
   state.place.ns = state.previous->ns;
-  ++state.previous->reloads;
   open_first_page(state, *state.previous);
 }
 
@@ -104,8 +103,8 @@ void drill_down(State& state, KeyName) {
     return open_page(state, {.word = subject.name, .ns = state.place.ns});
   if (subject.type != "namespaces")
     return open_page(state, {.view = View::kReport, .word = "describe", .subject = subject});
-  use_namespace(state, subject.name);
   open_kind(state, "pods");
+  use_namespace(state, subject.name);
 }
 
 void pick_namespace(State& state, KeyName key) {
@@ -135,10 +134,13 @@ void sort_table(State& state, KeyName key) {
 void next_match(State& state, KeyName key) {
   Page& page = state.page();
   const std::size_t count = page.text.rows.size();
+  // The last screen of a text cannot scroll, so its top row does not tell which match was the last one.
+  const bool sees_match = page.cursor >= page.top && page.cursor < page.top + state.body_height();
+  const std::size_t from = sees_match ? page.cursor : page.top;
   for (std::size_t step = 1; step <= count; ++step) {
-    const std::size_t row = (page.top + (key == "n" ? step : count - step)) % count;
+    const std::size_t row = (from + (key == "n" ? step : count - step)) % count;
     if (to_lower(page.text.row(row)).find(to_lower(page.window.words)) == std::string::npos) continue;
-    page.top = row;
+    page.top = page.cursor = row;
     return;
   }
 }
@@ -268,5 +270,19 @@ constexpr Binding kBindings[] = {
 }  // namespace
 
 std::span<const Binding> bindings() { return kBindings; }
+
+void run_binding(State& state, const std::string& key) {
+  for (const Binding& binding : kBindings) {
+    if (std::ranges::count(split(binding.keys, ' '), key) == 0 || !binding.applies(state)) continue;
+    const bool uses_row = binding.applies != anywhere && binding.applies != in_table;
+    if (binding.changes && state.place.protection == Protection::kReadOnly)
+      state.notice = {"This view is read-only, so nothing was changed.", Colour::kRed};
+    else if (uses_row && state.page().is_outdated())  // a fast typist means a row that is not here yet
+      state.notice = {"The table is still loading. Press the key again.", Colour::kYellow};
+    else
+      binding.act(state, key);
+    return;
+  }
+}
 
 }  // namespace coxswain::cli::ui

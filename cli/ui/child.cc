@@ -3,6 +3,7 @@
 #include <fcntl.h>
 #include <sys/prctl.h>
 #include <sys/wait.h>
+#include <termios.h>
 #include <unistd.h>
 
 #include <cerrno>
@@ -64,9 +65,9 @@ pid_t start_child(const GlobalOptions& global, const std::vector<std::string>& w
   for (int number = 1; pid == 0 && number < NSIG; ++number) ::signal(number, SIG_DFL);
   ::pthread_sigmask(SIG_SETMASK, &before, nullptr);
   if (pid != 0) return pid;
+  ::prctl(PR_SET_PDEATHSIG, output >= 0 ? SIGKILL : SIGTERM);  // SIGTERM lets it restore the terminal
   if (output >= 0) {
     ::setsid();
-    ::prctl(PR_SET_PDEATHSIG, SIGKILL);
     ::dup2(::open("/dev/null", O_RDONLY | O_CLOEXEC), STDIN_FILENO);
     ::dup2(output, STDOUT_FILENO);
     ::dup2(output, STDERR_FILENO);
@@ -105,10 +106,13 @@ Result<int> run_captured(const GlobalOptions& global, const std::vector<std::str
 }
 
 Result<int> run_on_terminal(const GlobalOptions& global, const std::vector<std::string>& words) {
+  termios mode;
+  const bool has_mode = ::tcgetattr(STDIN_FILENO, &mode) == 0;
   const auto interrupt = ::signal(SIGINT, SIG_IGN), quit = ::signal(SIGQUIT, SIG_IGN);
   const pid_t pid = start_child(global, words, -1);
   const Result<int> code = pid < 0 ? Result<int>(streams::system_error("start coxctl " + words[0]))
                                    : Result<int>(exit_code_of(pid));
+  if (has_mode) ::tcsetattr(STDIN_FILENO, TCSANOW, &mode);  // a killed editor or shell leaves it raw
   ::signal(SIGINT, interrupt);
   ::signal(SIGQUIT, quit);
   return code;

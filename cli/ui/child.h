@@ -16,7 +16,7 @@ namespace coxswain::cli::ui {
 // when coxctl ends. Returns the exit code.
 Result<int> run_captured(const GlobalOptions& global, const std::vector<std::string>& words,
                          const std::function<void(std::string_view)>& take, std::stop_token stop = {});
-// Ctrl-C goes only to the command.
+// Ctrl-C goes only to the command. Afterwards the terminal has its old mode, however the command has ended.
 Result<int> run_on_terminal(const GlobalOptions& global, const std::vector<std::string>& words);
 
 // For the command's own process. Other users can read the arguments of a process, so --token and --password

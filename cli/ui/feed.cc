@@ -56,7 +56,8 @@ Result<Table> table_of_contexts(const GlobalOptions& global) {
 Result<std::string> delete_object(const GlobalOptions& global, const Subject& subject) {
   COX_ASSIGN_OR_RETURN(const Session session, connect(global));
   COX_ASSIGN_OR_RETURN(const ServedKind kind, kind_named(session, subject.type));
-  if (!is_object_name(subject.name)) return streams::refusal("this row has no valid name");
+  if (!is_object_name(subject.name) || (kind.namespaced && !is_object_name(subject.ns)))
+    return streams::refusal("Nothing was deleted: the server has sent an invalid name for this row.");
   // The UID protects a new object of the same name, which the user has not seen.
   const auto removed =
       session.api->remove_json(kind.info(), subject.ns, subject.name,
@@ -95,6 +96,18 @@ void Mailbox::deliver(State& state) {
   for (const auto& [letter, stop] : letters) {
     if (!stop.stop_requested()) letter(state);
   }
+}
+
+void Workers::start(std::function<void()> work) {
+  are_busy();
+  running_.push_back(std::async(std::launch::async, std::move(work)));
+}
+
+bool Workers::are_busy() {
+  std::erase_if(running_, [](const std::future<void>& work) {
+    return work.wait_for(std::chrono::seconds(0)) == std::future_status::ready;
+  });
+  return !running_.empty();
 }
 
 class Feed::Loader {
@@ -368,9 +381,9 @@ class Feed::Loader {
   bool is_woken_ = false;
 };
 
-Feed::Feed(const Link& link, const Source& source, const Window& window)
+Feed::Feed(Workers& workers, const Link& link, const Source& source, const Window& window)
     : loader_(std::make_shared<Loader>(link, source, window)) {
-  std::thread([loader = loader_] { loader->run(); }).detach();
+  workers.start([loader = loader_] { loader->run(); });
 }
 
 Feed::~Feed() { loader_->stop.request_stop(); }
@@ -379,8 +392,8 @@ const Source& Feed::source() const { return loader_->source; }
 
 void Feed::show(const Window& window) { loader_->show(window); }
 
-void start_in_background(const Link& link, const Effect& effect) {
-  std::thread([link, effect] {
+void start_in_background(Workers& workers, const Link& link, const Effect& effect) {
+  workers.start([link, effect] {
     if (effect.type == Effect::Type::kListKinds) {
       const auto discovery = Discovery::load(*link.session.api);
       if (!discovery.ok()) return;  // the next prompt tries again
@@ -395,7 +408,7 @@ void start_in_background(const Link& link, const Effect& effect) {
                                          : output_of(link.global, effect.words);
     const Span notice = done.ok() ? Span{*done, Colour::kGreen} : Span{done.error().message, Colour::kRed};
     link.mailbox->post([notice](State& state) { state.notice = notice; });
-  }).detach();
+  });
 }
 
 }  // namespace coxswain::cli::ui

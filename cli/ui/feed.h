@@ -3,6 +3,7 @@
 
 #include <condition_variable>
 #include <functional>
+#include <future>
 #include <memory>
 #include <mutex>
 #include <stop_token>
@@ -30,6 +31,16 @@ class Mailbox {
   std::vector<std::pair<Letter, std::stop_token>> letters_;
 };
 
+// Threads that are joined when they have ended. Its destructor waits for the others.
+class Workers {
+ public:
+  void start(std::function<void()> work);
+  bool are_busy();
+
+ private:
+  std::vector<std::future<void>> running_;
+};
+
 struct Link {
   GlobalOptions global;  // names the context, even if the user has not
   Session session;
@@ -39,7 +50,7 @@ struct Link {
 // Keeps the data of one page up to date, and tries again after errors. The destructor does not wait.
 class Feed {
  public:
-  Feed(const Link& link, const Source& source, const Window& window);
+  Feed(Workers& workers, const Link& link, const Source& source, const Window& window);
   ~Feed();
   Feed(const Feed&) = delete;
   Feed& operator=(const Feed&) = delete;
@@ -53,6 +64,6 @@ class Feed {
 };
 
 // Starts kListKinds, kDelete or kRun. The result arrives in the mailbox.
-void start_in_background(const Link& link, const Effect& effect);
+void start_in_background(Workers& workers, const Link& link, const Effect& effect);
 
 }  // namespace coxswain::cli::ui

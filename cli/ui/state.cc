@@ -49,14 +49,15 @@ void settle(State& state) {
   page.window.limit = std::min<std::size_t>(height + 3 * kStep, 1000);
 }
 
-// The cursor stays on its object when rows come and go, so that a key never acts on another one.
+Window order_of(Window window) {
+  window.offset = window.limit = 0;
+  return window;
+}
+
+// The cursor stays on its object when other rows come and go.
 void take_table(Page& page, Table table) {
-  const auto order = [](Window window) {
-    window.offset = window.limit = 0;
-    return window;
-  };
   const Row* selected = page.row_at(page.cursor);
-  if (selected != nullptr && order(page.table->window) == order(table.window)) {
+  if (selected != nullptr && order_of(page.table->window) == order_of(table.window)) {
     const auto found = std::ranges::find(table.rows, selected->subject, &Row::subject);
     if (found != table.rows.end())
       page.cursor = table.window.offset + static_cast<std::size_t>(found - table.rows.begin());
@@ -82,9 +83,9 @@ void run_typed_command(State& state, const std::string& text) {
     state.notice = {"Type :KIND, :KIND NAMESPACE or :find WORD.", Colour::kRed};
     return;
   }
+  if (!is({"ns", "namespace", "namespaces"}) || argument.empty())
+    open_kind(state, is({"dp"}) ? "deployments" : is({"sec"}) ? "secrets" : words[0]);  // the names of k9s
   if (!argument.empty()) use_namespace(state, argument == "all" ? "" : argument);
-  if (is({"ns", "namespace", "namespaces"}) && !argument.empty()) return;
-  open_kind(state, is({"dp"}) ? "deployments" : is({"sec"}) ? "secrets" : words[0]);  // the names of k9s
 }
 
 void submit(State& state, Prompt prompt) {
@@ -138,17 +139,6 @@ void type_into_prompt(State& state, const Key& key) {
   if (is_filter) set_filter(state, is_selector ? "" : text);
 }
 
-void run_binding(State& state, const std::string& key) {
-  for (const Binding& binding : bindings()) {
-    if (std::ranges::count(split(binding.keys, ' '), key) == 0 || !binding.applies(state)) continue;
-    if (binding.changes && state.place.protection == Protection::kReadOnly)
-      state.notice = {"This view is read-only, so nothing was changed.", Colour::kRed};
-    else
-      binding.act(state, key);
-    return;
-  }
-}
-
 std::vector<std::string> help_lines() {
   std::vector<std::string> lines;
   for (const Binding& binding : bindings()) {
@@ -174,12 +164,16 @@ const Row* Page::row_at(std::size_t index) const {
   return index < table->rows.size() ? &table->rows[index] : nullptr;
 }
 
+bool Page::is_outdated() const { return table && order_of(table->window) != order_of(window); }
+
 std::size_t State::body_height() const {
   const std::size_t frame = page().source.is_table() ? 5 : 4;
   return std::max(height, frame + 1) - frame;
 }
 
 void open_page(State& state, Source source) {
+  // The new page needs its data even if it equals the page below it.
+  if (!state.pages.empty()) source.reloads = state.page().source.reloads + 1;
   if (state.pages.size() == kMostPages) state.pages.erase(state.pages.begin());
   const View view = source.view;
   const bool is_prose = view == View::kHelp || (view == View::kReport && source.word == "why");
@@ -189,13 +183,12 @@ void open_page(State& state, Source source) {
 
 void open_first_page(State& state, Source source) {
   if (state.pages.front().is_loaded) state.previous = state.pages.front().source;
-  state.pages.clear();
   open_page(state, std::move(source));
+  state.pages.erase(state.pages.begin(), state.pages.end() - 1);
 }
 
 void open_kind(State& state, const std::string& kind) {
-  // A new number makes the edge load the table again, even if it is the one on the screen.
-  open_first_page(state, {.word = kind, .ns = state.place.ns, .reloads = state.page().source.reloads + 1});
+  open_first_page(state, {.word = kind, .ns = state.place.ns});
 }
 
 void forget_data(Page& page) {
@@ -236,7 +229,7 @@ void set_filter(State& state, const std::string& words) {
   if (page.source.is_table() || page.source.view == View::kLogs || words.empty()) return;
   for (std::size_t i = 0; i < page.text.rows.size(); ++i) {
     if (to_lower(page.text.row(i)).find(to_lower(words)) == std::string::npos) continue;
-    page.top = i;
+    page.top = page.cursor = i;
     return;
   }
 }

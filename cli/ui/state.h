@@ -25,7 +25,7 @@ struct Source {
   std::string labels, fields;
   Subject subject;  // for a table of pods: the object that selects them, if any
   bool reveal = false, previous = false, timestamps = false;
-  int reloads = 0;
+  int reloads = 0;  // a new number makes the edge load the page again
 
   bool is_table() const { return view <= View::kFind; }
   bool operator==(const Source&) const = default;
@@ -59,10 +59,11 @@ struct Page {
   Text text;
   bool is_loaded = false, wraps = false, follows = false;
   std::string problem;
-  std::size_t cursor = 0, top = 0;  // rows of the whole table or text
+  std::size_t cursor = 0, top = 0;  // rows of the whole table or text; in a text, the cursor is the match
   std::size_t left = 0;             // the steps that the page is scrolled to the right
 
   const Row* row_at(std::size_t index) const;  // null if it is not loaded
+  bool is_outdated() const;                    // the table still has an earlier filter or order
 };
 
 // Something that the edge does once.
@@ -128,6 +129,7 @@ struct Binding {
   bool changes = false;  // a read-only context refuses it
 };
 std::span<const Binding> bindings();
+void run_binding(State& state, const std::string& key);
 
 // The steps that the keys share (state.cc).
 void open_page(State& state, Source source);

@@ -1,15 +1,12 @@
-"""Uses coxctl exec, attach, cp, port-forward, proxy, debug and logs as a person would, and compares them with kubectl."""
+"""Uses coxctl exec, attach, cp, port-forward, proxy, debug, logs and ui as a person would, and compares them with kubectl."""
 import contextlib
-import fcntl
 import json
 import os
-import pty
 import re
 import select
 import signal
 import socket
 import socketserver
-import struct
 import subprocess
 import termios
 import threading
@@ -17,6 +14,7 @@ import threading
 from cluster import IMAGE, NODE, check, wait_until
 from control_plane import PORT
 from flows.manifests import deployment, namespace, pod, service
+from terminals import OnTerminal
 
 NS = "streams"
 BOX = f"""  terminationGracePeriodSeconds: 1
@@ -52,41 +50,9 @@ def output(c, *arguments, **options):
     return out
 
 
-class Running:
-    """coxctl on a terminal of its own. It is killed at the end of `with`."""
-
+class Running(OnTerminal):
     def __init__(self, c, *arguments, **environment):
-        self.keys, self.terminal = pty.openpty()
-        self.resize(24, 80)
-        self.mode, self.text = termios.tcgetattr(self.terminal), ""
-        self.process = subprocess.Popen(["setsid", "--ctty", c.bin / "coxctl", "-n", NS, *arguments], stdin=self.terminal, stdout=self.terminal,
-                                        stderr=self.terminal, env=dict(c.environment(), TERM="xterm", NO_COLOR="", **environment))
-
-    def __enter__(self):
-        return self
-
-    def __exit__(self, *_):
-        self.process.kill()
-        self.process.wait()
-        os.close(self.keys)
-        os.close(self.terminal)
-
-    def resize(self, rows, columns):
-        fcntl.ioctl(self.keys, termios.TIOCSWINSZ, struct.pack("HHHH", rows, columns, 0, 0))
-
-    def shows(self, pattern, typed=b""):
-        """Types until the pattern appears, because a resize or a new shell may come after the first keys."""
-        def look():
-            os.write(self.keys, typed)
-            while select.select([self.keys], [], [], 0.05)[0]:
-                self.text += os.read(self.keys, 65536).decode(errors="replace")
-            check(re.search(pattern, self.text), self.text[-450:])
-            return re.search(pattern, self.text)
-        return wait_until(f"the terminal shows {pattern}", 60, look, interval=0.02)
-
-    def ends_with(self, code):
-        check(self.process.wait(30) == code, f"exit code {self.process.returncode}: {self.text[-500:]}")
-        check(termios.tcgetattr(self.terminal) == self.mode, "the terminal has its old mode")
+        super().__init__([c.bin / "coxctl", "-n", NS, *arguments], dict(c.environment(), **environment))
 
 
 def test_exec_and_logs_equal_kubectls(c):
@@ -137,6 +103,23 @@ def test_terminals(c):
             shell.shows(rf"\n{answer}\r", typed)
             os.write(shell.keys, b"\x10\x11")
             shell.ends_with(0)
+
+
+def test_ui_shows_logs_and_opens_a_shell(c):
+    with Running(c, "ui") as ui:
+        ui.press("", r"box +2/2 +Running")
+        ui.press("l", r"(?s)logs\(pods streams/box\).*\n 20\n")
+        output(c, "exec", "box", "--", "sh", "-c", r"printf 'new\033]0;title\007\n' >/proc/1/fd/1")
+        ui.press("", r"new\^\[\]0;title\^G")
+        ui.press("/19\r", r"\n 19\n", without=r"\n 20\n")
+        ui.press("c", r"(?s)containers.*main +main +true.*shell")
+        os.write(ui.keys, b"s")
+        ui.shows(r"\nin box 24 80\r", b"echo in $(hostname) $(stty size)\n")
+        ui.press("exit 0\n", "containers")
+        ui.press(":deploy\r", r"web +1/1")
+        ui.press("l", r"\[pod/web-\S+/web\] starting web-")
+        os.write(ui.keys, b"\x03")
+        ui.ends_with(0)
 
 
 class BreakingRelay(socketserver.BaseRequestHandler):
