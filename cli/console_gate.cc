@@ -2,9 +2,11 @@
 
 #include <algorithm>
 
+#include "cli/connection/protection.h"
 #include "cli/streams/proxy_rules.h"
 #include "libs/common/base/strings.h"
 #include "libs/common/json/json.h"
+#include "libs/http/client.h"
 #include "libs/http/protocol_token.h"
 
 namespace coxswain::cli {
@@ -45,14 +47,17 @@ std::optional<http::Response> ConsoleGate::check(http::Request& head) {
   const bool has_token = constant_time_equal(shown, "Bearer " + token);
   if (head.method == "POST" && head.path == "/console/session" &&
       (has_token || (constant_time_equal(shown, "Bearer " + code) && !code_is_used.exchange(true)))) {
-    const json::Value session =
-        json::Value::object({{"token", token}, {"context", context}, {"namespace", ns}});
+    const json::Value session = json::Value::object(
+        {{"token", token}, {"context", context}, {"namespace", ns}, {"whyReadOnly", why_read_only}});
     return http::Response{200,
                           {{"Content-Type", "application/json"}, {"Cache-Control", "no-store"}},
                           {http::Chunk::of(json::write(session))}};
   }
   if (!has_token)
     return streams::text_response(401, "Unauthorized: run `coxctl console` again, and open its new link");
+  // The query is left out, so dry runs are refused, too: the body of a DELETE could overrule its query.
+  if (!why_read_only.empty() && may_change_cluster({head.method, head.path, head.headers}))
+    return streams::text_response(403, why_read_only);
   keep_only_headers(head,
                     "accept accept-encoding connection content-length content-type sec-websocket-key "
                     "sec-websocket-protocol sec-websocket-version transfer-encoding upgrade user-agent");

@@ -18,6 +18,7 @@ struct ConsoleGate {
   std::string code;     // the secret in the link; the first browser exchanges it for the token
   std::string token;    // the secret of all later requests
   std::string context, ns;
+  std::string why_read_only;  // empty if changes are allowed
   std::atomic<bool> code_is_used = false;
 };
 

@@ -8,6 +8,7 @@
 #include <thread>
 
 #include "cli/command.h"
+#include "cli/connection/access.h"
 #include "cli/console_gate.h"
 #include "cli/streams/failure.h"
 #include "cli/streams/proxy.h"
@@ -19,8 +20,21 @@ namespace {
 
 struct ConsoleFlags {
   std::int64_t port = 0;
-  bool open = true;
+  bool open = true, read_only = false;
 };
+
+// A question on the terminal would stay hidden behind the browser, so a protected context needs the flag.
+std::string why_console_is_read_only(const Endpoint& endpoint, const GlobalOptions& global,
+                                     const ConsoleFlags& flags) {
+  if (flags.read_only) return "To change objects, run `coxctl console` without --read-only.";
+  if (endpoint.protection == Protection::kReadOnly)
+    return "The context is read-only. `coxctl use " + endpoint.context +
+           " --protect` allows confirmed changes.";
+  if (endpoint.protection == Protection::kConfirm && global.confirm_context != endpoint.context)
+    return "The context is protected. To change objects, run `coxctl console --confirm-context=" +
+           endpoint.context + "`.";
+  return {};
+}
 
 // All users can read the arguments of a process. So the browser gets the path of a private file, which leads
 // it to the link. Returns that path, or "" if no browser was started.
@@ -63,10 +77,15 @@ Result<int> run_console(const GlobalOptions& global, const ConsoleFlags& flags) 
   if (page->status != 200) return fail(status_of(*page));
   COX_ASSIGN_OR_RETURN(const streams::Listening listening,
                        streams::listen_on_port("127.0.0.1", static_cast<std::uint16_t>(flags.port)));
-  ConsoleGate gate{listening.address, make_uuid(system_random()), make_uuid(system_random()),
-                   session.config.context, session.ns};
+  ConsoleGate gate{listening.address,
+                   make_uuid(system_random()),
+                   make_uuid(system_random()),
+                   session.config.context,
+                   session.ns,
+                   why_console_is_read_only(session.config.access->endpoint(), global, flags)};
   const std::string link = "http://" + gate.address + "/console/#code=" + gate.code;
   say("The console is at " + link + "\nThis link works once. Press Ctrl-C to stop.\n");
+  if (!gate.why_read_only.empty()) say(gate.why_read_only + "\n");
   std::fflush(stdout);
   const std::string page_file = flags.open ? open_in_browser(link) : "";
   std::atomic<bool> has_file = !page_file.empty();
@@ -90,7 +109,8 @@ Command console_command() {
               "  coxctl console\n"
               "  coxctl console --port 8002 --no-open   # for ssh -L 8002:127.0.0.1:8002",
           .arguments = {{"-p,--port", &o->port, "The local port (default: a free one)"},
-                        {"--open,!--no-open", &o->open, "Start $BROWSER, or the browser of the desktop"}},
+                        {"--open,!--no-open", &o->open, "Start $BROWSER, or the browser of the desktop"},
+                        {"--read-only", &o->read_only, "Refuse all changes, and shells"}},
           .run = [o](const GlobalOptions& global) { return streams::report(run_console(global, *o)); }};
 }
 

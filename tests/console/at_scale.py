@@ -17,7 +17,7 @@ import time
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "bench"))
 from browser import Browser, check, console, has_chromium  # noqa: E402
-from insight_goals import POD, PODS, Server, row, status  # noqa: E402
+from insight_goals import POD, PODS, Server, row, rss_mib, status  # noqa: E402
 
 ROUNDS = 7
 # Resolves `took` after the next input event, when a frame shows the condition.
@@ -81,11 +81,22 @@ def measure(server, programs, count):
 
     repeat("POST", PODS, POD, count)
     repeat("PATCH", f"{PODS}/web-@/status", status(0), count)
-    with Browser() as browser, console(programs / "coxctl", kubeconfig) as link, browser.page(link) as page:
+    with Browser() as browser, console(programs / "coxctl", kubeconfig) as link, browser.page() as page:
+        unused, began = rss_mib(server), time.monotonic()
+        page.open(link)
         page.shows(f"{count:,}", ".tile")
+        row("the first page, with its data", f"{page.received / 1000:.0f} KB in {time.monotonic() - began:.1f} s", "100 KB", page.received < 100_000)
         page.call("Network.disable")
         for turn in range(3):
             one_round(page, count, turn, at_rest)
+        in_use = rss_mib(server) - unused
+        page.set_hidden(True)
+        deadline = time.monotonic() + 50  # the api-server drops its cache of rows after 30 to 40 s
+        while (idle := rss_mib(server) - unused) > 5 and time.monotonic() < deadline:
+            time.sleep(1)
+        row("the api-server's growth", f"{in_use:.1f} MiB in use, {idle:.1f} MiB when idle", "5 MiB when idle", idle <= 5)
+        page.set_hidden(False)
+        one_round(page, count, 0, {})
         before, writer, began = page_size(page), threading.Thread(target=change), time.monotonic()
         writer.start()
         try:
@@ -104,7 +115,7 @@ def measure(server, programs, count):
     print(f"{rate:.0f} of {count:,} pods have changed each second. The times are medians.")
     medians = {name: statistics.median(times) for name, times in changing.items()}
     for name, median in medians.items():
-        row(name, f"{statistics.median(at_rest[name]):.0f} ms at rest, {median:.0f} ms with changes", "100 ms", median <= 100)
+        row(name, f"{statistics.median(at_rest[name]):.0f} ms at rest, {median:.0f} ms with changes (at most {max(changing[name]):.0f})", "100 ms", median <= 100)
     print(f"The page had {before[0]:.1f} MiB of objects and {before[1]} nodes before the changes, and {after[0]:.1f} MiB and {after[1]} nodes after them.")
     check(max(medians.values()) < 2000, "an interaction takes seconds")
     check(after[0] < before[0] + 2 and after[1] < before[1] + 2000, "the page grows")

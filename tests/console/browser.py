@@ -147,6 +147,10 @@ class Page:
     def resize(self, width, height, scale=1):
         self.call("Emulation.setDeviceMetricsOverride", width=width, height=height, deviceScaleFactor=scale, mobile=width < 600)
 
+    def set_hidden(self, is_hidden):
+        self.run(f"Object.defineProperty(document, 'hidden', {{value: {json.dumps(is_hidden)}, configurable: true}}), "
+                 "document.dispatchEvent(new Event('visibilitychange'))")
+
     def text(self, selector="body"):
         return self.run(f"[...document.querySelectorAll({json.dumps(selector)})].map(one => one.innerText).join('\\n')")
 

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Takes pictures of the console with the sample cluster of shop.py. The documents use those that are named console-*.png.
+"""Takes pictures of the console with the sample cluster of shop.py. The documents use those that are named console*.png.
 
 usage: screenshots.py BUILD_DIR FOLDER
 """
@@ -13,7 +13,7 @@ def take(page, folder):
         page.screenshot(folder / f"{name}.png")
 
     page.shows("Recent changes")
-    shot("console-overview", "CrashLoopBackOff")
+    shot("console", "CrashLoopBackOff")
     page.type("/checkout")
     shot("search", "found", ".results")
     page.press("Escape")
@@ -25,7 +25,7 @@ def take(page, folder):
     page.type("512Mi")
     shot("editor", "memory", ".help")
     page.click("Review changes")
-    shot("review", "512Mi", "dialog")
+    shot("console-review", "512Mi", "dialog")
     page.click("Save", "dialog button")
     page.click("Timeline")
     shot("timeline", "512Mi", ".timeline")
@@ -37,7 +37,7 @@ def take(page, folder):
     shot("console-pods", "storefront")
     page.resize(390, 800)
     page.press("Enter")
-    shot("phone", "Details")
+    shot("console-phone", "Details")
 
 
 if __name__ == "__main__":

@@ -19,6 +19,12 @@ def open_console(t, *flags, **environment):
     return console(t.bin / "coxctl", t.s.data / "kubeconfig/admin.conf", *flags, **environment)
 
 
+def ask_proxy(address, method, path, secret=None, headers=None):
+    connection = http.client.HTTPConnection(address, timeout=30)
+    connection.request(method, path, headers={**(headers or {}), **({"Authorization": "Bearer " + secret} if secret else {})})
+    return connection.getresponse()
+
+
 def rows(page):
     return page.text(".body .row a").split("\n")
 
@@ -49,9 +55,7 @@ def test_the_proxy_serves_only_the_browser_that_has_opened_its_link(t):
         address, code = urllib.parse.urlparse(link).netloc, link.partition("=")[2]
 
         def ask(path, method="GET", secret=None, **headers):
-            connection = http.client.HTTPConnection(address, timeout=30)
-            connection.request(method, path, headers={**headers, **({"Authorization": "Bearer " + secret} if secret else {})})
-            return connection.getresponse().status
+            return ask_proxy(address, method, path, secret, headers).status
 
         file = pathlib.Path(wait_until("the browser starts", 30, lambda: (t.s.home / "opener.out").read_text().strip()))
         equal(file.stat().st_mode & 0o777, 0o600, "the mode of the file with the link")
@@ -73,6 +77,10 @@ def test_the_proxy_serves_only_the_browser_that_has_opened_its_link(t):
             page.wait("location.hash === '#/'")
             page.shows("Needs attention")
             equal(page.run((pathlib.Path(__file__).parent / "modules.js").read_text()), [], "the cases of modules.js")
+            page.go("#/object/deployments.apps/shop/search/shell")  # a link alone does not start a shell
+            page.shows('Press "Connect"')
+            page.click("Connect")
+            page.shows("could not be opened")  # there is no kubelet
         with t.browser.page(link) as page:
             page.shows("works only once")
 
@@ -117,11 +125,11 @@ def test_tables_are_filtered_sorted_and_live(t):
     check(len(rows(page)) < 40, "only the visible rows are in the page")
     t.shop.write("DELETE", "/api/v1/namespaces/default/configmaps/many-148", None)
     page.lacks("many-148")
-    page.run("Object.defineProperty(document, 'hidden', {value: true, configurable: true}), document.dispatchEvent(new Event('visibilitychange'))")
+    page.set_hidden(True)
     page.requests.clear()
     page.run("new Promise(done => setTimeout(done, 1300))")
     equal(page.requests, [], "the requests of a hidden tab")
-    page.run("delete document.hidden, document.dispatchEvent(new Event('visibilitychange'))")
+    page.set_hidden(False)
 
 
 def test_the_editor_reviews_and_merges(t):
@@ -165,7 +173,7 @@ def test_the_editor_reviews_and_merges(t):
     page.shows("fresh", "h1")
 
 
-def test_scale_restart_and_delete(t):
+def test_scale_restart_delete_and_undo(t):
     page, path = t.page, f"{APPS}/deployments/payments"
     page.go("#/object/deployments.apps/shop/payments")
     page.click("Scale")
@@ -184,6 +192,19 @@ def test_scale_restart_and_delete(t):
     page.click("Changes", "nav a")
     page.click("Only deletions")
     page.shows("Deployment payments", ".rows:has(.deleted):not(:has(.updated))")
+    page.click("Deployment payments", ".rows a")
+    page.click("Bring back", ".timeline button")
+    page.click("Bring back", "dialog button")
+    page.shows("is back", ".toast")
+    equal(t.s.call("GET", path).json()["spec"]["replicas"], 5, "it is back as it was")
+    t.shop.write("PATCH", path, {"spec": {"replicas": 0}}, "ben")
+    page.shows("Updated by ben", ".timeline")
+    page.click("Undo", ".timeline button")
+    page.shows("+ 5", "dialog ins")
+    t.shop.write("PATCH", path + "/status", {"status": {"observedGeneration": 2}})
+    page.click("Undo", "dialog button")
+    page.shows("is taken back", ".toast")
+    equal(t.s.call("GET", path).json()["spec"]["replicas"], 5, "the change is taken back")
     page.go("#/object/namespaces/-/shop")
     page.click("Delete", ".actions button")
     page.shows("Everything in this namespace", "dialog")
@@ -214,8 +235,50 @@ def test_secrets_are_hidden_and_names_are_only_text(t):
     page.click("Delete", ".actions button")
     page.click("Delete", "dialog button")
     page.shows("No Roles")
-    page.go("#/object/configmaps/shop/..")
-    page.shows("No object can have this name")
+    for name in ("..", "settings%2Fstatus"):
+        page.go("#/object/configmaps/shop/" + name)
+        page.shows("No object can have this name")
+    page.go("#/list/%")
+    page.shows('no kind "%"')
+
+
+def test_hostile_custom_objects_are_only_text(t):
+    """In a custom object, any field can be an object that looks like the attributes of an element."""
+    schema, attributes = {"type": "object", "x-kubernetes-preserve-unknown-fields": True}, {"data-hostile": HOSTILE}
+    t.shop.make("/apis/apiextensions.k8s.io/v1/customresourcedefinitions", "pods.example.com", spec={
+        "group": "example.com", "scope": "Namespaced", "names": {"plural": "pods", "kind": "Pod"}, "versions": [{
+            "name": "v1", "served": True, "storage": True, "schema": {"openAPIV3Schema": {**schema, "description": HOSTILE}},
+            "additionalPrinterColumns": [{"name": HOSTILE, "type": "string", "jsonPath": ".spec"}]}]})
+    conditions = [None, 5, dict.fromkeys(("type", "status", "reason", "message", "lastTransitionTime"), attributes),
+                  {"type": {"toString": 1}}, {"type": "Ready", "status": "False", "reason": HOSTILE, "message": HOSTILE}]
+    body = {"apiVersion": "example.com/v1", "kind": "Pod", "metadata": {"name": "evil"}, "spec": attributes, "status": {"conditions": conditions}}
+    wait_until("the kind is served", 30, lambda: t.shop.write("POST", "/apis/example.com/v1/namespaces/shop/pods", body))
+    for route, selector in (("list/pods.example.com", ".head"), ("object/pods.example.com/shop/evil", ".rows"), ("object/pods.example.com/shop/evil/yaml", ".sheet")):
+        t.page.go("#/" + route)
+        t.page.shows("<img src=x", selector)
+        equal(t.page.run("document.querySelectorAll('main img, [data-hostile]').length"), 0, f"the elements from the object in {route}")
+    t.shop.write("DELETE", "/apis/example.com/v1/namespaces/shop/pods/evil", None)
+
+
+def test_the_proxy_keeps_the_identity_and_the_protection_of_the_context(t):
+    kubeconfig = t.s.home / "protected.conf"
+    kubeconfig.write_bytes((t.s.data / "kubeconfig/admin.conf").read_bytes())
+    context = subprocess.check_output([t.bin / "coxctl", "config", "current-context", "--kubeconfig", kubeconfig], text=True).strip()
+    subprocess.run([t.bin / "coxctl", "use", context, "--protect", "--kubeconfig", kubeconfig], check=True, capture_output=True)
+    delete = ("DELETE", f"{CORE}/configmaps/absent", {})
+    with console(t.bin / "coxctl", kubeconfig) as link, t.browser.page(link) as page:
+        page.go("#/object/deployments.apps/shop/search")
+        page.wait("Boolean(document.querySelector('.actions[data-ready]'))")
+        equal([page.text(".actions button"), page.text(".tabs a").split()], ["", ["Summary", "Timeline", "Logs", "YAML"]], "what is offered")
+        page.click("Read-only")
+        page.shows("--confirm-context=" + context, "dialog")
+    for config, flags, request, status in ((kubeconfig, [], delete, 403), (kubeconfig, ["--confirm-context", context], delete, 404),
+                                           (t.s.data / "kubeconfig/admin.conf", ["--read-only"], delete, 403),
+                                           (kubeconfig, ["--as=eve"], ("GET", f"{CORE}/secrets", {"Impersonate-Group": "system:masters"}), 403)):
+        with console(t.bin / "coxctl", config, *flags) as link:
+            address = urllib.parse.urlparse(link).netloc
+            token = json.loads(ask_proxy(address, "POST", "/console/session", link.partition("=")[2]).read())["token"]
+            equal(ask_proxy(address, request[0], request[1], token, request[2]).status, status, f"with {flags}")
 
 
 def test_a_phone_and_the_dark_theme(t):

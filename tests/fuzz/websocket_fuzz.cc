@@ -6,6 +6,7 @@
 #include <string_view>
 
 #include "libs/common/base/check.h"
+#include "libs/http/protocol_token.h"
 #include "libs/http/websocket.h"
 
 namespace {
@@ -31,11 +32,24 @@ std::string transcript(std::string_view bytes, std::size_t piece) {
   return seen;
 }
 
+// A token among the protocols must never replace the header Authorization.
+void check_protocol_token(std::string_view protocols) {
+  namespace http = coxswain::http;
+  http::Request head{
+      .headers = {{"Connection", "Upgrade"}, {"Upgrade", "websocket"}, {"Authorization", "own"}}};
+  head.headers.emplace_back("Sec-WebSocket-Protocol",
+                            "base64url.bearer.authorization.k8s.io." + std::string(protocols));
+  http::move_protocol_token(head);
+  COX_CHECK(head.headers.size() == 4 && head.headers[2].second == "own");
+  COX_CHECK(!head.headers[3].second.starts_with("base64url.bearer.authorization.k8s.io."));
+}
+
 }  // namespace
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   if (size == 0) return 0;
   const std::string_view bytes(reinterpret_cast<const char*>(data + 1), size - 1);
   COX_CHECK(transcript(bytes, size) == transcript(bytes, 1u + data[0]));
+  check_protocol_token(bytes);
   return 0;
 }

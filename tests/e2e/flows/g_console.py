@@ -44,6 +44,7 @@ TALKER_PAGE = f"#/object/deployments.apps/{NS}/talker"
 
 def use_shell_and_logs(c, page):
     page.go(TALKER_PAGE + "/shell")
+    page.click("Connect")
     page.shows("#", ".terminal .lines")
     page.type("printf '\\033[31m%s\\n' $((6 * 7)) | tee -a /tmp/log; stty size\n")
     page.shows("42", ".terminal span[style*=color]")
@@ -76,6 +77,7 @@ def use_token(c, page):
     # With this header, the browser has an identity for every request, as it has with a client certificate.
     page.call("Network.setExtraHTTPHeaders", headers={"Authorization": "Bearer " + token})
     page.open(f"{server}/console/{TALKER_PAGE}/shell")
+    page.click("Connect")
     page.shows("Connected")
     page.run("sessionStorage.token = 'the token'")
     name = c.get("pods", "-n", NS)["items"][0]["metadata"]["name"]

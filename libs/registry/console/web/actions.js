@@ -3,6 +3,7 @@ import {insight, may, request} from './api.js';
 import {h} from './dom.js';
 import {pathOf, queryOf} from './kinds.js';
 import {listHref} from './routes.js';
+import {undo} from './undo.js';
 import {button, dialog, toast} from './widgets.js';
 
 const patch = (path, body) => request(path, {method: 'PATCH', type: 'application/merge-patch+json', query: {fieldManager: 'console'}, body});
@@ -49,7 +50,7 @@ async function remove(target, load) {
     if (typed && typed.value !== target.name) throw new Error(`Type "${target.name}" to delete it.`);
     // The uid protects an object that has taken the name while the dialog was open.
     await request(pathOf(target), {method: 'DELETE', body: {preconditions: {uid}, propagationPolicy: 'Background'}});
-    toast(`${titleOf(target)} is being deleted.`);
+    toast(`${titleOf(target)} is being deleted.`, button('Bring back', () => undo(target).catch(error => toast(error.message))));
     location.hash = listHref(target.kind.id);
   }});
 }

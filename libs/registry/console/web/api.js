@@ -1,7 +1,7 @@
 // Requests to the api-server, with the user's identity. There are no cookies (decision 0095).
 
 // `token` is that of `coxctl console`, or one that the user has pasted. With a client certificate, there is none.
-export const session = {token: '', user: '', context: '', namespace: ''};
+export const session = {token: '', user: '', context: '', namespace: '', whyReadOnly: ''};
 
 const root = new URL('..', location.href);
 
@@ -14,7 +14,7 @@ export class ApiError extends Error {
 
 function urlOf(path, query = {}) {
   // A link could otherwise make a button of one object act on its parent, such as the namespace.
-  if (path.split('/').some(part => /^(\.|%2e){1,2}$/i.test(part))) throw new ApiError(400, 'No object can have this name.');
+  if (path.split('/').some(part => /^(\.|%2e){1,2}$|%2f/i.test(part))) throw new ApiError(400, 'No object can have this name.');
   const url = new URL('.' + path, root);
   for (const [name, value] of Object.entries(query))
     for (const one of [value].flat()) if (one || one === 0) url.searchParams.append(name, one);
@@ -66,6 +66,7 @@ export function openSocket(path, query, protocol) {
 
 // Whether the user may do this. It decides only which buttons are shown; the server checks every request.
 export async function may(verb, {kind, namespace, name}, subresource) {
+  if (session.whyReadOnly && verb !== 'get') return false;
   const resourceAttributes = {verb, group: kind.group, resource: kind.plural, subresource, namespace, name};
   const review = await request('/apis/authorization.k8s.io/v1/selfsubjectaccessreviews', {
     method: 'POST', body: {apiVersion: 'authorization.k8s.io/v1', kind: 'SelfSubjectAccessReview', spec: {resourceAttributes}},

@@ -41,7 +41,9 @@ function showFrame() {
   menu.classList.add('menu');
   side.element.addEventListener('click', () => showMenu(false));
   put(app, button('Skip to the content', () => main.focus(), 'skip'), side.element,
-    h('header.top', menu, search.element, side.picker, h('span.user', {title: 'You are signed in as ' + session.user}, session.user),
+    h('header.top', menu, search.element, side.picker,
+      session.whyReadOnly && button('Read-only', () => dialog({title: 'This console changes nothing', content: h('p', session.whyReadOnly)}), 'quiet'),
+      h('span.user', {title: 'You are signed in as ' + session.user}, session.user),
       sessionStorage.getItem('token') && button('Sign out', signOut, 'quiet'),
       icon('Switch between light and dark', '◐', switchTheme), icon('Keys', '?', showHelp)),
     main);

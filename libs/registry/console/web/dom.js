@@ -1,4 +1,5 @@
 // Builds and updates elements. A string always becomes a text node, so data never turns into markup.
+// Only code may give properties, so pass data of an unknown type through textOf() of format.js.
 
 const withListeners = new WeakSet();
 

@@ -25,6 +25,9 @@ export function amount(resource, value) {
   return value < 2 ** 30 ? `${rounded(value / 2 ** 20)} MiB` : `${rounded(value / 2 ** 30)} GiB`;
 }
 
+// A value of any type, such as a cell or a field of a custom object.
+export const textOf = value => (value ?? '<none>') === '<none>' ? '' : (typeof value === 'string' ? value : JSON.stringify(value)).slice(0, 1000);
+
 export const shortUser = name => name.replace(/^system:(serviceaccount:kube-system:)?/, '');
 
 export const authorOf = ({author}) => author?.user ? shortUser(author.user) : 'the api-server';

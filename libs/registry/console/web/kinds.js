@@ -14,7 +14,7 @@ export async function loadKinds() {
       for (const one of resources) {
         const id = group ? `${one.resource}.${group}` : one.resource;
         if (kinds.has(id) || !one.verbs?.includes('watch')) continue;
-        const name = one.responseKind.kind;
+        const name = one.responseKind?.kind ?? one.resource;
         kinds.set(id, {
           id, group, name, plural: one.resource, title: titleOf(name, one.resource), shortNames: one.shortNames ?? [],
           apiVersion: group ? `${group}/${version}` : version, namespaced: one.scope === 'Namespaced',

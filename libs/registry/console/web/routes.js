@@ -5,9 +5,17 @@ export function href(parts, query = {}) {
   return '#/' + parts.filter(Boolean).map(encodeURIComponent).join('/') + (search && '?' + search);
 }
 
+function decoded(part) {
+  try {
+    return decodeURIComponent(part);
+  } catch {
+    return part;
+  }
+}
+
 export function currentRoute() {
   const [path, search] = location.hash.slice(2).split(/\?(.*)/);
-  const [view, ...parts] = path.split('/').map(decodeURIComponent);
+  const [view, ...parts] = path.split('/').map(decoded);
   return {view: view || 'overview', parts, query: Object.fromEntries(new URLSearchParams(search))};
 }
 

@@ -62,9 +62,11 @@ export function toast(...content) {
   return element;
 }
 
-export const copyButton = text =>
+const copyButton = text =>
   h('button.quiet', {type: 'button', 'aria-label': 'Copy ' + text, onclick: () =>
     navigator.clipboard.writeText(text).then(() => toast('Copied.'), () => toast('The browser did not allow it. Select the text and copy it.'))}, 'Copy');
+
+export const commandBox = command => h('.command', h('code', command), copyButton(command));
 
 // A modal dialog. It runs `act` when the user confirms, and stays open if that fails. Resolves to true after success.
 export function dialog({title, content, confirm, danger, act, wide}) {

@@ -53,6 +53,8 @@ export default async function (place, {target, load, signal}) {
   }
 
   signal.addEventListener('abort', disconnect);
-  put(place, h('.tools', object.kind !== 'Pod' && pod, container, button('Start again', connect), h('.grow'), state), view.element);
-  connect();
+  put(place, h('.tools', object.kind !== 'Pod' && pod, container, button('Connect', connect), h('.grow'), state), view.element);
+  // A link on another site must not be enough to run a command in a container.
+  if (navigator.userActivation?.hasBeenActive) connect();
+  else put(state, 'Press "Connect" to start the shell.');
 }

@@ -1,11 +1,11 @@
 // What is wrong and what to do next, the facts, the usage, and the related objects.
 import {absent, insight, request} from '../api.js';
 import {h, put, update} from '../dom.js';
-import {count, counted, quantity} from '../format.js';
+import {count, counted, quantity, textOf} from '../format.js';
 import {hasPods, pathOf, podSpecOf, queryOf, selectorOf} from '../kinds.js';
 import {poll} from '../poll.js';
 import {href, objectHref} from '../routes.js';
-import {alertBox, button, card, copyButton, empty, mark, meter, objectLink, when} from '../widgets.js';
+import {alertBox, button, card, commandBox, empty, mark, meter, objectLink, when} from '../widgets.js';
 
 const MOST_MEASURED_PODS = 200;
 const APPLIED = 'kubectl.kubernetes.io/last-applied-configuration';  // it repeats the whole object, with the values of a Secret
@@ -18,7 +18,7 @@ function whyCard(finding) {
     h('p.muted', objectLink(finding.object), finding.count > 1 && ` and ${count(finding.count - 1)} more`),
     finding.evidence?.length > 0 && h('ul.evidence', finding.evidence.map(line => h('li', line))),
     finding.next?.map((step, i) => h('.step', h('p', h('strong', i ? 'Or: ' : 'Next step: '), step.text),
-      step.command && h('.command', h('code', step.command), copyButton(step.command)))));
+      step.command && commandBox(step.command))));
 }
 
 function treeItem(node, current) {
@@ -34,8 +34,8 @@ function treeCard({owners, root}) {
 }
 
 function factsCard(object, table, kind) {
-  const cells = table.columnDefinitions.map((column, i) => [column.name, String(table.rows[0].cells[i] ?? '')])
-    .filter(([name, value]) => !['Name', 'Age'].includes(name) && !['', '<none>'].includes(value));
+  const cells = table.columnDefinitions.map((column, i) => [column.name, textOf(table.rows[0].cells[i])])
+    .filter(([name, value]) => !['Name', 'Age'].includes(name) && value);
   const {labels = {}, annotations = {}, creationTimestamp, namespace} = object.metadata;
   const notes = Object.entries(annotations).filter(([key]) => key !== APPLIED);
   const chips = Object.entries(labels).map(pair => h('a.chip', {href: href(['list', kind.id], {namespace, filter: pair.join('=')})}, pair.join('=')));
@@ -45,7 +45,7 @@ function factsCard(object, table, kind) {
 
 function conditionsCard({status}) {
   return Array.isArray(status?.conditions) && status.conditions.length > 0 && card('Conditions', h('ul.rows', status.conditions.slice(0, 50).map(one =>
-    h('li', h('.grow', h('span.name', String(one?.type)), ' ', h('span.badge', String(one?.status)), h('p', String(one?.message || one?.reason || ''))),
+    h('li', h('.grow', h('span.name', textOf(one?.type)), ' ', h('span.badge', textOf(one?.status)), h('p', textOf(one?.message || one?.reason))),
       typeof one?.lastTransitionTime === 'string' && when(one.lastTransitionTime)))));
 }
 
@@ -130,7 +130,7 @@ export default function (place, {target, load, changes, signal}) {
     why.hidden = columns.hidden = error?.code === 404 || error?.code === 403;
     alert.show(columns.hidden ? null : error);
     update(gone, error?.code === 404 && empty('This object does not exist',
-      ['If it was deleted, ', h('a', {href: objectHref({resource: kind.id, ...target}, 'timeline')}, 'its timeline'), ' says who did it.']));
+      ['If it was deleted, ', h('a', {href: objectHref({resource: kind.id, ...target}, 'timeline')}, 'its timeline'), ' says who did it, and can bring it back.']));
   });
 
   const causes = poll(signal, 3000, async signal => {

@@ -1,10 +1,11 @@
 // The events and the versions of an object, the newest first.
-import {absent, insight, request} from '../api.js';
-import {diffLine, diffView} from '../diff.js';
+import {absent, insight, may, request} from '../api.js';
+import {diffView, fieldsView} from '../diff.js';
 import {h, put, update} from '../dom.js';
 import {authorOf, count} from '../format.js';
 import {queryOf} from '../kinds.js';
 import {poll} from '../poll.js';
+import {undo} from '../undo.js';
 import {alertBox, dialog, empty, toast, toggle, when} from '../widgets.js';
 import {toYaml} from '../yaml.js';
 
@@ -32,26 +33,37 @@ async function compare(target, revision) {
     hiddenChanges?.length > 0 && h('p.note', 'These hidden values have changed: ', hiddenChanges.join(', '))]});
 }
 
-function changeEntry(target, change) {
-  const {type, author, revision, fields = []} = change, shown = fields.slice(0, 12), omitted = fields.length - shown.length + (change.omittedFields ?? 0);
-  const onclick = () => compare(target, revision).catch(error => toast(error.message));
+// What controllers write, they would write again.
+const isByUser = ({author}) => author?.user && author.subresource !== 'status' && !/^system:(kube-|node:|serviceaccount:kube-system:)/.test(author.user);
+
+// `takeBack` is left out if the change cannot be taken back.
+function changeEntry(target, change, takeBack) {
+  const {type, author, revision} = change;
+  const action = (label, run) => h('button.quiet', {type: 'button', 'aria-label': `${label}: revision ${revision}`, onclick: () => run().catch(error => toast(error.message))}, label);
   return {time: change.time, element: h('li', {class: type},
     h('.line', h('strong', `${type[0].toUpperCase()}${type.slice(1)} by ${authorOf(change)}`),
       h('span.muted.grow', [author?.impersonator && `impersonated by ${author.impersonator}`, author?.subresource, author?.fieldManager].filter(Boolean).join(' · ')),
-      type !== 'deleted' && !change.unreadable && h('button.quiet', {type: 'button', 'aria-label': `Compare with now: revision ${revision}`, onclick}, 'Compare with now'),
-      when(change.time)),
-    change.unreadable && h('p.note', 'This version can no longer be read.'),
-    shown.length > 0 && h('pre.diff', shown.map(field => [h('span.gap', field.path),
-      'before' in field && diffLine('-', field.before), 'after' in field && diffLine('+', field.after)]), omitted > 0 && h('span.gap', `and ${omitted} more fields`)))};
+      takeBack && action(type === 'deleted' ? 'Bring back' : 'Undo', takeBack),
+      type !== 'deleted' && !change.unreadable && action('Compare with now', () => compare(target, revision)), when(change.time)),
+    change.unreadable && h('p.note', 'This version can no longer be read.'), fieldsView(change, 12))};
 }
 
-export default function (place, {target, signal, changes}) {
+export default async function (place, {target, signal, changes}) {
   const alert = alertBox(), list = h('section.card'), notes = h('p.muted.grow');
+  const [mayPatch, mayCreate] = await Promise.all([may('patch', target), may('create', {...target, name: ''})]);
   let showsStatus = false;
+
+  function reversalOf(change, newest) {
+    const fits = newest.type === 'deleted' ? mayCreate && change === newest : mayPatch && change.type === 'updated' && isByUser(change);
+    return fits && !change.unreadable && (async () => {
+      if (await undo(target, change.type === 'updated' ? change.revision : undefined)) changes.dispatchEvent(new Event('acted'));
+    });
+  }
+
   const timeline = poll(signal, 3000, async signal => {
     const [history, events] = await Promise.all([insight('history', {...queryOf(target), limit: 100}, signal).catch(absent), loadEvents(target, signal).catch(absent)]);
     const versions = (history?.items ?? []).filter(change => showsStatus || change.author?.subresource !== 'status');
-    const entries = [...versions.map(change => changeEntry(target, change)), ...(events ?? []).map(eventEntry)]
+    const entries = [...versions.map(change => changeEntry(target, change, reversalOf(change, history.items[0]))), ...(events ?? []).map(eventEntry)]
       .sort((a, b) => Date.parse(b.time) - Date.parse(a.time)).slice(0, MOST_ENTRIES);
     update(list, entries.length ? h('ol.timeline', entries.map(entry => entry.element)) : empty('Nothing is recorded'));
     update(notes, [!events && 'You may not read the events.', !history && 'The versions are not available to you.', history?.problem,

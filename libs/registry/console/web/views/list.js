@@ -1,7 +1,7 @@
 // The table of any kind. The server sorts, filters and counts; the page holds only the rows around the visible ones.
 import {insight, may} from '../api.js';
 import {h, onKeys, put, update} from '../dom.js';
-import {count} from '../format.js';
+import {count, textOf} from '../format.js';
 import {hasPods, kindNamed} from '../kinds.js';
 import {poll} from '../poll.js';
 import {listHref, objectHref, scope, scopedHref} from '../routes.js';
@@ -21,8 +21,6 @@ function columnsOf(answer, wide) {
   if (answer.namespaced && !scope.namespace) columns.splice(1, 0, {name: 'Namespace', cell: row => row.namespace});
   return columns;
 }
-
-const textOf = value => value === '<none>' || value === null || value === undefined ? '' : typeof value === 'object' ? JSON.stringify(value) : String(value).slice(0, 300);
 
 class Table {
   constructor(kind, state, change) {
