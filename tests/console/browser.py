@@ -25,7 +25,7 @@ SECONDS = int(os.environ.get("COXSWAIN_CONSOLE_WAIT", 60))  # a shorter wait sho
 KEY_CODES = {"Enter": 13, "Escape": 27, "Tab": 9, "Backspace": 8, "ArrowUp": 38, "ArrowDown": 40, "End": 35}
 FLAGS = """--headless --remote-debugging-pipe --no-sandbox --no-first-run --disable-gpu --disable-dev-shm-usage --disable-extensions --no-proxy-server
     --disable-background-networking --disable-component-update --disable-crash-reporter --disable-sync --ignore-certificate-errors --no-startup-window
-    --disable-smooth-scrolling --enable-precise-memory-info""".split()
+    --hide-scrollbars --disable-smooth-scrolling --enable-precise-memory-info""".split()
 # The first visible element that matches the selector, and has the text in its label or content.
 FIND = """((selector, text) => [...document.querySelectorAll(selector)].find(one =>
     one.checkVisibility() && (one.ariaLabel + ' ' + one.innerText).includes(text)))"""

@@ -55,6 +55,7 @@ class Shop:
         for node in NODES:
             self.make("/api/v1/nodes", node, {"allocatable": {"cpu": "8", "memory": "32Gi", "pods": "110"}, "conditions": [{"type": "Ready", "status": "True"}]})
         self.make(f"{CORE}/configmaps", "settings", data={"colour": "blue", "currency": "EUR", "region": "north", "size": "small"}, user="ann")
+        self.make(f"{CORE}/configmaps", "kube-root-ca.crt")
         self.make(f"{CORE}/secrets", "database", stringData={"password": "correct-horse"}, user="ann")
         for name, replicas in WORKLOADS.items():
             self.workload(name, replicas, failing=2 * (name == "checkout"))

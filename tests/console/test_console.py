@@ -135,7 +135,8 @@ def test_tables_are_filtered_sorted_and_live(t):
 def test_the_editor_reviews_and_merges(t):
     page, path = t.page, f"{CORE}/configmaps/settings"
     page.go("#/object/configmaps/shop/settings/yaml")
-    page.select_in_editor("data:")
+    page.select_in_editor("\ndata:")
+    page.paste("\n")
     page.type("imm")
     page.shows("immutable", ".help button")
     page.type("x: 1\ndata:")

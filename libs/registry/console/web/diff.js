@@ -55,7 +55,7 @@ const diffLine = (sign, text) => h({'+': 'ins', '-': 'del'}[sign] ?? 'span', `${
 
 // The changed fields of a change or a plan of /insight/v1.
 export function fieldsView({fields = [], omittedFields = 0}, most = 200) {
-  const shown = fields.slice(0, most), omitted = fields.length - shown.length + omittedFields;
+  const all = fields.filter(field => field.path !== 'metadata.generation'), shown = all.slice(0, most), omitted = all.length - shown.length + omittedFields;
   return shown.length > 0 && h('pre.diff', shown.map(field => [h('span.gap', field.path),
     'before' in field && diffLine('-', field.before), 'after' in field && diffLine('+', field.after)]), omitted > 0 && h('span.gap', `and ${omitted} more fields`));
 }

@@ -71,7 +71,7 @@ export function editor(kind, signal, onSave) {
     const {path, typed} = pathAt(field.value, field.selectionStart), found = schema.at(path), {properties = {}, required = []} = schema.inner(found) ?? {};
     const names = Object.keys(properties).filter(name => name.startsWith(typed ?? ''));
     suggestions = typed === null || field.readOnly ? [] : names;
-    update(help, h('h2', path.join('.') || kind.name), found ? [
+    update(help, h('h2', path.length ? path.map((name, i) => [i > 0 && [h('wbr'), '.'], name]) : kind.name), found ? [
       h('p.muted', schema.typeOf(found), found.enum && `: ${found.enum.join(', ')}`), found.description && h('p', found.description),
       suggestions.length > 0 && h('p.note', h('kbd', 'Ctrl'), h('kbd', 'Space'), ' inserts the first field.'),
       h('ul', names.map(name => h('li', suggestions.length ? h('button.quiet', {type: 'button', onclick: () => complete(name)}, name) : h('code', name),

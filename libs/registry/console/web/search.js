@@ -74,7 +74,7 @@ export function searchField() {
   }
 
   async function search() {
-    const word = input.value.trim();
+    const word = input.value.trim(), isTyping = Boolean(pending);
     pending?.abort();
     pending = null;
     wantsFirst = false;
@@ -82,7 +82,7 @@ export function searchField() {
     if (word[0] === ':') return show(commandOptions(word.slice(1).trim().toLowerCase()), 'Type a kind, or "ns NAME" for a namespace.');
     const {signal} = pending = new AbortController();
     try {
-      await new Promise(resolve => setTimeout(resolve, 30));  // a search reads all objects, so fast typing starts only one
+      if (isTyping) await new Promise(resolve => setTimeout(resolve, 60));  // a search reads all objects, so fast typing starts few of them
       const {results, found, cut} = await insight('find', {q: word, limit: 30}, signal);
       const lists = word.length > 2 ? kindOptions(word.toLowerCase(), 2) : [];
       const total = found ? `${count(found)}${cut ? ' or more' : ''} found in all namespaces.` : 'No object that you may read contains this.';

@@ -70,5 +70,5 @@ export default async function (place, {target, signal, changes}) {
       history?.next && 'Only the newest changes are shown; "coxctl history" has all.', history?.gaps?.length && 'The history has gaps.'].filter(Boolean).join(' '));
   }, alert.show);
   changes.addEventListener('acted', timeline.now);
-  put(place, h('.tools', notes, toggle('Changes of the status', false, pressed => (showsStatus = pressed, timeline.now()))), alert, list);
+  put(place, h('.tools', notes, toggle('Show changes of the status', false, pressed => (showsStatus = pressed, timeline.now()))), alert, list);
 }

@@ -18,6 +18,8 @@ const problemRow = problem => h('li', mark(problem.health.level),
   h('.grow', objectLink(problem), h('p', h('span.words', {class: problem.health.level}, problem.health.reason), ' ', problem.health.message)),
   h('span.muted', problem.namespace));
 
+const isRoutine = ({author, object}) => author?.subresource === 'status' || ['IPAddress', 'Endpoints', 'EndpointSlice', 'Lease'].includes(object.kind);
+
 const changeRow = change => h('li',
   h('.grow', h('a.object', {href: objectHref(change.object, 'timeline')}, h('span.kind', change.object.kind), ' ', h('span.name', change.object.name)),
     h('p', `${change.type} by ${authorOf(change)}`)), when(change.time));
@@ -69,7 +71,8 @@ export default function (place, {signal, setTitle}) {
   poll(signal, 5000, async signal => {
     const answer = await insight('changes', {namespace, limit: 40}, signal).catch(absent);
     const seen = new Set(), isNew = ({object}) => !seen.has(objectHref(object)) && seen.add(objectHref(object));
-    update(changes, answer?.items.length > 0 && card(['Recent changes', h('a', {href: scopedHref(['changes'])}, 'Show all')],
-      h('ul.rows', answer.items.filter(isNew).slice(0, 4).map(changeRow))));
+    const shown = answer?.items.filter(change => !isRoutine(change)).filter(isNew).slice(0, 4) ?? [];
+    update(changes, shown.length > 0 && card(['Recent changes', h('a', {href: scopedHref(['changes'])}, 'Show all')],
+      h('ul.rows', shown.map(changeRow))));
   });
 }
