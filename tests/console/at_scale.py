@@ -52,7 +52,7 @@ def one_round(page, count, turn, times):
     page.press("Enter")
     timed("open a pod", "$('.facts')", lambda: page.press("Enter"))
     page.press("/")
-    page.paste(f"id-{turn}77-")
+    page.paste(f"id-{turn + 1}77-")
     page.shows("found", ".results")
     timed("search", "$('.results mark')?.innerText.endsWith('x')", lambda: page.press("x"))
     page.press("Escape")

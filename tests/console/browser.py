@@ -36,14 +36,15 @@ def has_chromium():
 
 
 class Browser:
-    def __init__(self):
+    def __init__(self, other_host="127.0.0.1"):
+        """The browser can reach only 127.0.0.1 and `other_host`."""
         self.home = tempfile.mkdtemp(prefix="coxswain-browser-")
         commands, self.commands = os.pipe()
         self.answers, answers = os.pipe()
         moved = [fcntl.fcntl(one, fcntl.F_DUPFD, 100) for one in (commands, answers)]  # Chromium wants them as 3 and 4
         self.process = subprocess.Popen(
             ["bash", "-c", f'exec "$@" 3<&{moved[0]} 4>&{moved[1]}', "bash", "chromium", *FLAGS, f"--user-data-dir={self.home}",
-             "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1"], pass_fds=moved, stdin=subprocess.DEVNULL,
+             f"--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1, EXCLUDE {other_host}"], pass_fds=moved, stdin=subprocess.DEVNULL,
             stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL, env=dict(os.environ, HOME=self.home))
         for one in (commands, answers, *moved):
             os.close(one)

@@ -3,6 +3,7 @@ import json
 import pathlib
 import sys
 import unittest
+import urllib.parse
 
 from cluster import IMAGE, check, wait_until
 from flows.manifests import namespace
@@ -69,21 +70,21 @@ def use_shell_and_logs(c, page):
     page.shows("of 16 MiB requested")
 
 
-def use_token(c, page):
+def use_token(c, page, server):
     path = f"/api/v1/namespaces/{NS}/serviceaccounts/default/token"
     request = {"apiVersion": "authentication.k8s.io/v1", "kind": "TokenRequest", "spec": {}}
     token = json.loads(c.kubectl("create", "--raw", path, "-f", "-", stdin=json.dumps(request)))["status"]["token"]
-    server = c.kubectl("config", "view", "-o", "jsonpath={.clusters[0].cluster.server}")
     # With this header, the browser has an identity for every request, as it has with a client certificate.
     page.call("Network.setExtraHTTPHeaders", headers={"Authorization": "Bearer " + token})
     page.open(f"{server}/console/{TALKER_PAGE}/shell")
+    page.shows('Press "Connect"')
+    page.run(f"import('/console/api.js').then(api => api.session.token = sessionStorage.token = '{token}')")
     page.click("Connect")
     page.shows("Connected")
-    page.run("sessionStorage.token = 'the token'")
     name = c.get("pods", "-n", NS)["items"][0]["metadata"]["name"]
     page.open(f"{server}/api/v1/namespaces/{NS}/pods/{name}:8000/proxy/")
     title = page.wait("document.title.includes('access') && document.title")
-    check(title == "no token, no access", f"the page of a pod has {title}")
+    check(title == "no token, no access", f"the page of a pod has {title[-60:]}")
     page.errors.clear()
 
 
@@ -91,11 +92,12 @@ def test_logs_shell_usage_and_the_pages_of_pods(c):
     if not has_chromium():
         raise unittest.SkipTest("Chromium is not installed")
     c.apply("---\n".join([namespace(NS), TALKER]))
-    with Browser() as browser, console(c.bin / "coxctl", c.environment()["KUBECONFIG"]) as link:
+    server = c.kubectl("config", "view", "-o", "jsonpath={.clusters[0].cluster.server}")
+    with Browser(urllib.parse.urlparse(server).hostname) as browser, console(c.bin / "coxctl", c.environment()["KUBECONFIG"]) as link:
         c.wait_ready(NS, None, 1)
         with browser.page(link) as page:
             use_shell_and_logs(c, page)
         c.wait_ready(NS, None, 2)
         with browser.page() as page:
-            use_token(c, page)
+            use_token(c, page, server)
     c.kubectl("delete", "namespace", NS, "--wait=false")
