@@ -106,7 +106,7 @@ std::vector<Command> cluster_daily_commands(ClusterOptions& o) {
                      {"-f,--follow", &o.follow, "Keep printing new lines"}}},
       {.name = "kubeconfig",
        .summary = "Print how to use the cluster in this shell",
-       .arguments = {{"--merge", &o.merge, "Add the cluster to ~/.kube/config instead; needs kubectl"}}},
+       .arguments = {{"--merge", &o.merge, "Add the cluster to ~/.kube/config instead"}}},
       {.name = "load",
        .summary = "Copy images from this machine's Docker to the nodes that `up --nodes` has added",
        .arguments = {{"image", &o.images, "The names of the images", {.required = true}}}}};

@@ -1,6 +1,6 @@
 # Tests of ./dev without a cluster. tests/e2e/dev_up.py tests it with one.
 add_test(NAME dev_shell COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/shell_test.py)
-set_tests_properties(dev_shell PROPERTIES LABELS unit TIMEOUT 300)
+set_tests_properties(dev_shell PROPERTIES LABELS unit TIMEOUT 300 ENVIRONMENT COXSWAIN_COXCTL=${PROJECT_BINARY_DIR}/bin/coxctl)
 add_test(NAME dev_purge COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/purge_test.py)
 set_tests_properties(dev_purge PROPERTIES LABELS integration TIMEOUT 300 SKIP_RETURN_CODE 77)
 add_test(NAME dev_network_rules COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/nodes_network_test.py)

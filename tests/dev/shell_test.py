@@ -49,6 +49,17 @@ class Machine:
         file.write_text(f"#!/bin/bash\n{text}\n")
         file.chmod(0o755)
 
+    def add_coxctl(self):
+        """Puts the real coxctl into the build folder, and breaks kubectl. Returns false if coxctl is not built."""
+        program = pathlib.Path(os.environ.get("COXSWAIN_COXCTL", ROOT / "build/bin/coxctl"))
+        if not program.exists():
+            print(f"        without {program}, nothing can be merged")
+            return False
+        (self.dir / "build/bin").mkdir(parents=True)
+        (self.dir / "build/bin/coxctl").symlink_to(program)
+        self.program("kubectl", "exit 1")
+        return True
+
     def run(self, script, *arguments, home=None, stdin=None, **environment):
         """Runs a shell script that can call all functions of ./dev."""
         text = f"set -euo pipefail; cd {ROOT}; for part in {PARTS}; do source tools/dev/$part.sh; done; {script}"
@@ -924,7 +935,7 @@ def test_a_kubeconfig_of_the_user_is_never_replaced(m):
         file.write("another key\n")  # `kubectl config set-credentials`
     check(m.output(script, SUDO_USER="visitor") == f"{folder}/coxswain-2.conf", "nor is a copy replaced that the user has changed")
     check("another key" in (folder / "coxswain-1.conf").read_text(), "it is there")
-    if shutil.which("kubectl"):
+    if m.add_coxctl():
         (m.dir / "admin.conf").write_text(kubeconfig("coxswain", "kubernetes-admin", "first"))
         m.output('merge_kubeconfig "$(id -un)" "$1" "$2"', m.dir / "admin.conf", folder)
     check({name: (folder / name).read_text() for name in files} == files, "what was there is there")
@@ -947,8 +958,7 @@ def kubeconfig(cluster, user, token):
 
 def test_merging_keeps_the_entries_of_other_clusters(m):
     """Clusters made by kubeadm have a user `kubernetes-admin`, too, and another Coxswain cluster has all names in common."""
-    if not shutil.which("kubectl"):
-        print("        without kubectl, nothing can be merged")
+    if not m.add_coxctl():
         return
     ours, folder = m.dir / "admin.conf", m.dir / ".kube"
     folder.mkdir()
@@ -975,8 +985,7 @@ def test_merging_keeps_the_entries_of_other_clusters(m):
 
 def test_merging_does_not_read_the_files_of_other_clusters(m):
     """minikube's entries name files. A key must not be copied into the kubeconfig, and the files of a deleted cluster are gone."""
-    if not shutil.which("kubectl"):
-        print("        without kubectl, nothing can be merged")
+    if not m.add_coxctl():
         return
     ours, config = m.dir / "admin.conf", m.dir / "config"
     ours.write_text(kubeconfig("coxswain", "kubernetes-admin", "ours"))
@@ -1013,7 +1022,6 @@ def test_an_api_server_leaves_only_when_its_removal_is_confirmed(m):
 def test_merging_uses_the_kubeconfig_that_kubectl_reads(m):
     """kubectl looks in $HOME, which is not always the folder in /etc/passwd."""
     make_cluster(m.home)
-    m.program("kubectl", "")
     merge = 'merge_kubeconfig() { printf "%s %s" "$1" "$3"; exit; }; home_of() { echo /home/$1; }; cluster_kubeconfig --merge'
     check(m.output(merge).endswith(f" {m.dir}/.kube"), m.output(merge))
     said = m.output("id() { echo 0; }; kubeconfig_for_caller() { :; }; " + merge, SUDO_USER="visitor")

@@ -321,7 +321,7 @@ $(example_commands "$kubectl" | sed 's/^/  /')
 
 For an Ingress, a database with storage and a scheduled job, see examples/shop and "What can I try next?" in README.md.
 TEXT
-  [ "$kubectl" = kubectl ] || say "(kubectl is not installed. coxctl has get, describe, apply, delete, logs, scale and top.)"
+  [ "$kubectl" = kubectl ] || say "(kubectl is not installed. coxctl takes the same commands and flags.)"
 }
 
 cluster_down() {

@@ -211,7 +211,6 @@ cluster_kubeconfig() {
   case "${1:-}" in
     '') say "export KUBECONFIG=$(quoted "$conf")" ;;
     --merge)
-      command -v kubectl >/dev/null || fail "--merge needs kubectl. Install it, or run: export KUBECONFIG=$(quoted "$conf")"
       if user=$(caller); then
         conf=$(kubeconfig_for_caller)
         dir=$(home_of "$user")/.kube
@@ -220,7 +219,7 @@ cluster_kubeconfig() {
         dir=$HOME/.kube
       fi
       merge_kubeconfig "$user" "$conf" "$dir"
-      say "kubectl now uses this cluster (context $MERGED_NAME)"
+      say "kubectl and coxctl now use this cluster (context $MERGED_NAME)"
       [ ! -s "$dir/config.before-coxswain" ] || say "your earlier kubeconfig is saved as $dir/config.before-coxswain"
       ;;
     *) fail "unknown option '$1'; usage: $SELF kubeconfig [--merge]" ;;
@@ -236,8 +235,8 @@ merge_kubeconfig() {
   local script='umask 077; set -e; mkdir -p "$2"; cd "$2"; touch config
     ours=$(mktemp .coxswain.XXXXXX); new=$(mktemp .coxswain.XXXXXX)
     trap "rm -f $ours $new" EXIT
-    KUBECONFIG=$1 kubectl config view --raw --minify --flatten -o jsonpath="$3" >$ours
-    KUBECONFIG=$ours:config kubectl config view --raw >$new
+    KUBECONFIG=$1 /proc/self/fd/3 config view --raw --minify --flatten -o jsonpath="$3" >$ours
+    KUBECONFIG=$ours:config /proc/self/fd/3 config view --raw >$new
     if cmp -s $new config; then exit; fi
     cp -p --backup=numbered config config.before-coxswain; mv $new "$(readlink -f config)"'
   local entries="apiVersion: v1
@@ -255,5 +254,8 @@ contexts:
     cluster: $MERGED_NAME
     user: $MERGED_NAME
 "
-  if [ "$(id -un)" = "$1" ]; then sh -c "$script" sh "$2" "$3" "$entries"; else as "$1" sh -c "$script" sh "$2" "$3" "$entries"; fi
+  [ -x "$BUILD_DIR/bin/coxctl" ] || fail "$BUILD_DIR/bin/coxctl is missing: run $SELF up"
+  # The script gets coxctl as an open file, because the user may not be allowed to enter the folder of the build.
+  if [ "$(id -un)" = "$1" ]; then sh -c "$script" sh "$2" "$3" "$entries"; else as "$1" sh -c "$script" sh "$2" "$3" "$entries"; fi \
+    3<"$BUILD_DIR/bin/coxctl"
 }
