@@ -128,7 +128,8 @@ api::ApiResult<Applied> Applier::apply(const Item& item, const Change& change) {
     if (patched.ok()) return patched;
     const bool is_conflict = client::is_conflict(patched.error());
     if (is_conflict && !names_version && tries < kApplyTries) continue;
-    if (options.force && (is_conflict || patched.error().reason == "Invalid"))
+    const bool may_delete = options.force && change.dry_run() == DryRun::kNone;
+    if (may_delete && (is_conflict || patched.error().reason == "Invalid"))
       return create_again(item, *std::move(live), change);
     return patched;
   }

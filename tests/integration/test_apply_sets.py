@@ -98,6 +98,12 @@ def test_a_set_brings_its_namespace_and_its_kinds(s):
     check("deletionTimestamp" not in metadata and PART_OF not in metadata["labels"], f"the namespace stays: {metadata}")
 
 
+def test_a_dry_run_with_force_deletes_nothing(s):
+    finish(apply(s, [{**settings("a", x="1"), "immutable": True}]), 0)
+    finish(apply(s, [{**settings("a", x="2"), "immutable": True}], "--force", "--overwrite=false", "--dry-run=client"), 1, "immutable")
+    equal(maps(s), {"a": {"x": "1"}}, "the ConfigMaps")
+
+
 def intercept_last(s, action):
     """Calls `action` during the real write of the ConfigMap `last`. It returns whether that write is allowed."""
     def answer(request):
