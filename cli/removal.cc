@@ -73,6 +73,16 @@ Result<json::Value> delete_options_of(const RemovalOptions& options, DryRun dry_
   return body;
 }
 
+int wait_until_removed(client::ApiClient& api, const std::vector<ObjectReference>& objects,
+                       const RemovalOptions& options) {
+  if (!options.wait) return 0;
+  const std::int64_t timeout_ms = *parse_timeout("--timeout", options.timeout);
+  const Deadline deadline(timeout_ms == 0 ? kWeekMs : timeout_ms);
+  int code = 0;
+  for (const ObjectReference& object : objects) code |= wait_until_gone(api, object, deadline);
+  return code;
+}
+
 int remove_items(client::ApiClient& api, const std::vector<Item>& items, const RemovalOptions& options,
                  const Change& change) {
   const Result<json::Value> body = delete_options_of(options, change.dry_run());
@@ -97,14 +107,11 @@ int remove_items(client::ApiClient& api, const std::vector<Item>& items, const R
                                  (item.ns.empty() ? "" : " from " + item.ns + " namespace") +
                                  change.dry_run_suffix() + "\n");
     std::fflush(stdout);
-    if (!answer.ok() || !options.wait || change.dry_run() != DryRun::kNone) continue;
+    if (!answer.ok() || change.dry_run() != DryRun::kNone) continue;
     const char* holder = answer->get_string("kind") == "Status" ? "details" : "metadata";
     leaving.push_back({item.kind, item.ns, item.name, answer->get_string_path({holder, "uid"})});
   }
-  const std::int64_t timeout_ms = *parse_timeout("--timeout", options.timeout);
-  const Deadline deadline(timeout_ms == 0 ? kWeekMs : timeout_ms);
-  for (const ObjectReference& object : leaving) code |= wait_until_gone(api, object, deadline);
-  return code;
+  return code | wait_until_removed(api, leaving, options);
 }
 
 }  // namespace coxswain::cli

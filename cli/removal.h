@@ -25,6 +25,10 @@ std::vector<Argument> removal_arguments(RemovalOptions& options);
 // The DeleteOptions for the server, or what is wrong with the flags. Pure.
 Result<json::Value> delete_options_of(const RemovalOptions& options, DryRun dry_run);
 
+// With `options.wait`, waits until the deleted objects are gone. Returns the exit code.
+int wait_until_removed(client::ApiClient& api, const std::vector<ObjectReference>& objects,
+                       const RemovalOptions& options);
+
 // Deletes the items, prints a line for each, and waits until they are gone. Returns the exit code.
 int remove_items(client::ApiClient& api, const std::vector<Item>& items, const RemovalOptions& options,
                  const Change& change);

@@ -11,10 +11,6 @@ namespace {
 // The flags that all commands of kubectl 1.36 have, and coxctl does not.
 constexpr std::string_view kKubectlFlags =
     "--kuberc --log-flush-frequency --match-server-version --profile --profile-output --vmodule";
-constexpr std::string_view kKubectlCommands =
-    "annotate attach autoscale certificate cordon cp create debug diff "
-    "drain edit events exec expose label patch port-forward proxy replace "
-    "rollout run set taint uncordon wait ";
 
 bool has_word(std::string_view list, std::string_view word) {
   const std::vector<std::string> words = split(list, ' ');
@@ -28,10 +24,6 @@ std::string did_you_mean(const std::string& word) {
 }  // namespace
 
 std::string explain_unknown_command(std::string_view word, const std::vector<std::string>& commands) {
-  if (has_word(kKubectlCommands, word)) {
-    return "kubectl has the command \"" + std::string(word) +
-           "\", coxctl does not: use kubectl with the same kubeconfig";
-  }
   return "unknown command \"" + std::string(word) + "\"" + did_you_mean(suggest(word, commands)) +
          "\n`coxctl --help` lists the commands";
 }

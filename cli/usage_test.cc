@@ -11,8 +11,6 @@ bool has(const std::string& text, std::string_view part) { return text.find(part
 TEST_CASE("unknown commands") {
   const std::vector<std::string> commands = {"get", "describe", "apply"};
   CHECK(has(cli::explain_unknown_command("gte", commands), "did you mean \"get\"?"));
-  CHECK(has(cli::explain_unknown_command("rollout", commands),
-            "kubectl has the command \"rollout\", coxctl does not"));
   CHECK_FALSE(has(cli::explain_unknown_command("zzzz", commands), "did you mean"));
   CHECK(has(cli::explain_unknown_command("", commands), "unknown command"));
 }

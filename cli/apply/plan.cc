@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "cli/waiting.h"
 #include "libs/common/base/strings.h"
 
 namespace coxswain::cli {
@@ -222,18 +221,7 @@ api::ApiResult<bool> prune_object(Applier& applier, const Item& item, const std:
 }
 
 int wait_for_pruned(Applier& applier, const std::vector<Item>& items) {
-  if (!applier.options.removal.wait) return 0;
-  const std::int64_t timeout_ms = *parse_timeout("--timeout", applier.options.removal.timeout);
-  const Deadline deadline(timeout_ms == 0 ? kWeekMs : timeout_ms);
-  for (const Item& item : items) {
-    const auto gone = wait_for(applier.api(), item, deadline, [&](const json::Value* live) {
-      return live == nullptr || live->get_string_path({"metadata", "uid"}) != item.uid;
-    });
-    if (!gone.ok()) return fail(gone.error());
-    if (!*gone)
-      return fail_usage(item.label() + " is still being deleted: `coxctl why` tells what it waits for");
-  }
-  return 0;
+  return wait_until_removed(applier.api(), {items.begin(), items.end()}, applier.options.removal);
 }
 
 Change::Answer write_parent(client::ApiClient& api, const Item& parent, const SetScope& scope,

@@ -4,13 +4,13 @@
 #include "cli/generate/edits.h"
 #include "cli/generate/exposure.h"
 #include "cli/log_sources.h"
+#include "cli/removal.h"
 #include "cli/streams/arguments.h"
 #include "cli/streams/failure.h"
 #include "cli/streams/log_reader.h"
 #include "cli/streams/pod_search.h"
 #include "cli/waiting.h"
 #include "libs/api/rules/image_name.h"
-#include "libs/client/core_kinds.h"
 #include "libs/common/base/strings.h"
 #include "libs/common/json/members.h"
 #include "libs/common/json/string_list.h"
@@ -23,6 +23,7 @@ struct RunOptions {
   OutputOptions output;
   generate::Overrides overrides;
   streams::ShellOptions shell;
+  RemovalOptions removal{.wait = false};
   std::string name, image, pull_policy, port, labels, restart = "Always", timeout = "1m";
   std::string attach;  // "true", "false", or "" if not given
   std::vector<std::string> words, rest, env, annotations;
@@ -37,6 +38,7 @@ Result<json::Value> pod_to_run(RunOptions o) {
   if (o.shell.terminal && !o.shell.input) return generate::mistake("-t needs -i");
   if (o.exposes && o.port.empty()) return generate::mistake("--expose needs --port");
   if (o.removes && !o.attaches()) return generate::mistake("--rm needs -i or --attach");
+  COX_RETURN_IF_ERROR(delete_options_of(o.removal, DryRun::kNone));
   COX_ASSIGN_OR_RETURN(const json::Value labels,
                        generate::map_of("--labels", generate::comma_separated(
                                                         {o.labels.empty() ? "run=" + o.name : o.labels})));
@@ -119,14 +121,18 @@ int exit_code_of_run(const Session& session, const std::string& name, std::int64
   return code;
 }
 
-int remove_after_run(const Session& session, const client::ResourceInfo& kind, const json::Value& object,
-                     bool quiet) {
-  const std::string name = object.get_string_path({"metadata", "name"});
-  const auto removed = session.api->remove_json(
-      kind, session.ns, name, {.precondition_uid = object.get_string_path({"metadata", "uid"})});
+// The uid protects an object that has meanwhile got the same name.
+int remove_after_run(const Session& session, const json::Value& object, const RunOptions& o) {
+  const std::string singular = to_lower(object.get_string("kind"));
+  const ServedKind kind{.version = "v1", .kind = object.get_string("kind"), .plural = singular + "s"};
+  const ObjectReference made{&kind, session.ns, object.get_string_path({"metadata", "name"}),
+                             object.get_string_path({"metadata", "uid"})};
+  json::Value how = delete_options_of(o.removal, DryRun::kNone).value();
+  how["preconditions"].set("uid", made.uid);
+  const auto removed = session.api->raw("DELETE", kind.info().path(made.ns, made.name), json::write(how));
   if (!removed.ok()) return client::is_not_found(removed.error()) ? 0 : fail(removed.error());
-  if (!quiet) say(to_lower(kind.kind) + " \"" + name + "\" deleted from " + session.ns + " namespace\n");
-  return 0;
+  if (!o.shell.quiet) say(singular + " \"" + made.name + "\" deleted from " + session.ns + " namespace\n");
+  return wait_until_removed(*session.api, {made}, o.removal);
 }
 
 int run_pod(const GlobalOptions& global, const RunOptions& o) {
@@ -160,10 +166,8 @@ int run_pod(const GlobalOptions& global, const RunOptions& o) {
     code =
         std::max(code, exit_code_of_run(*session, pod->get_string_path({"metadata", "name"}), *timeout_ms));
   }
-  if (o.removes) code = std::max(code, remove_after_run(*session, client::kPods, *pod, o.shell.quiet));
-  if (o.removes && o.exposes && service.ok())
-    code = std::max(code,
-                    remove_after_run(*session, {"", "v1", "Service", "services"}, *service, o.shell.quiet));
+  if (o.removes) code = std::max(code, remove_after_run(*session, *pod, o));
+  if (o.removes && o.exposes && service.ok()) code = std::max(code, remove_after_run(*session, *service, o));
   return code;
 }
 
@@ -204,16 +208,19 @@ Command run_command() {
              "Show the output of the container (default: with -i)",
              {.one_of = {"true", "false"}, .without_value = "true"}},
             {"--rm", &o->removes, "Delete the pod when the attached session ends"},
+            {"--force", &o->removal.force, "With --rm: give the container no time to stop"},
+            {"--wait", &o->removal.wait, "With --rm: wait until the pod is gone"},
             {"--leave-stdin-open", &o->leaves_stdin_open,
              "Keep the container's input open after the first session"},
             {"--detach-keys", &o->shell.detach_keys, "The keys that end the session", {.show_default = true}},
             streams::pod_timeout_argument(o->timeout)},
            streams::shell_arguments(o->shell),
+           removal_arguments(o->removal),
            o->overrides.arguments(),
            change_arguments(o->change, kDryRunFlag | kFieldManagerFlag | kSaveConfigFlag),
            output_arguments(o->output)}),
       .run = [o](const GlobalOptions& global) { return run_pod(global, *o); },
-      .kubectl_flags = "--cascade --force --grace-period --record --timeout --wait"};
+      .kubectl_flags = "--record"};
 }
 
 }  // namespace coxswain::cli

@@ -341,7 +341,7 @@ def test_logs_of_a_workload(s):
 
 @starts_itself
 def test_wrong_use_is_explained(s):
-    rows = [(["gte", "pods"], 'did you mean "get"?'), (["rollout", "status"], 'kubectl has the command "rollout"'),
+    rows = [(["gte", "pods"], 'did you mean "get"?'), (["rollout", "stauts"], 'did you mean "status"?'),
             (["get", "pods", "--namspace=x"], 'did you mean "--namespace"?'),
             (["get", "pods", "-o", "xml"], "no output format"),
             (["--bogus", "x", "get", "pods"], "unknown flag --bogus"), (["--profile=x"], "kubectl has the flag --profile"),

@@ -97,9 +97,12 @@ def test_rollouts_follow_data(s):
         coxctl(s, "rollout", "undo", "ds/agent")
         equal(stamp(s, agent), None, "undo of a DaemonSet")
 
-    change(s, f"{SECRETS}/db", {"stringData": {"password": "2"}})
+    change(s, f"{SECRETS}/db", {"stringData": {"password": "hunter2"}})
     with manager(s):
         wait_until("rollouts for a change during a restart", 30, lambda: stamp(s, db) and stamp(s, agent))
+        wait_until("the event about the Secret", 30, lambda: "secret/db has changed" in coxctl(s, "get", "events"))
+        visible = coxctl(s, "get", "sts,ds,controllerrevisions,events", "-o", "json")
+        check("hunter2" not in visible and "aHVudGVyMg" not in visible, "the value of the Secret appears nowhere")
         coxctl(s, "rollout", "follow", "deploy/web", "sts/db", "--off")
         wait_until("the records are removed", 30, lambda: not record(s, web) and not record(s, db))
         equal([stamp(s, web), stamp(s, "deployments/unasked")], [None, None], "the other workloads have no rollout")

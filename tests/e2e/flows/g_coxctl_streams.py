@@ -136,6 +136,14 @@ class BreakingRelay(socketserver.BaseRequestHandler):
                 left -= len(data) if source is server else 0
 
 
+def test_run(c):
+    once = [f"--image={IMAGE}", "--rm", "--wait", "--restart=Never", "--command", "--", "sh", "-c"]
+    code, out, said = run(c, "run", "piped", "-i", *once, "echo early; cat; exit 3", stdin=b"typed\n")
+    check(code == 3 and out.endswith(f'typed\npod "piped" deleted from {NS} namespace\n'), f"with input: {code} {out!r} {said}")
+    check(output(c, "run", "short", "--attach", "--quiet", *once, "echo done") == "done\n", "the output of a command that ends at once")
+    check(output(c, "get", "pods", "-l", "run", "-o", "name") == "", "both pods are gone")
+
+
 def test_cp(c):
     home = c.home / "streams"
     (home / "tree" / ("d" * 120) / "empty").mkdir(parents=True)
