@@ -92,7 +92,7 @@ void add_unowned(const std::string& path, const json::Value& sent, const json::V
   }
   const json::Value parts = parts_of_value(result), sent_parts = parts_of_value(sent);
   if (parts.is_null()) {
-    if (sent.is_null() && owned.is_null() && !is_empty_value(result))
+    if (sent.is_null() && owned.is_null() && !is_empty_value(result) && result != "")
       out.push_back({path.substr(1), {}, result});
     return;
   }
@@ -119,6 +119,7 @@ constexpr std::string_view kUsualAdditions[] = {"[kube-api-access-",
                                                 ".nodePort=",
                                                 "controller-uid",
                                                 "job-name",
+                                                "deprecated.daemonset.template.generation",
                                                 "spec.finalizers=",
                                                 "kubernetes.io/metadata.name",
                                                 "-protection\"]"};

@@ -17,7 +17,8 @@ namespace {
 
 constexpr std::size_t kMostShownFields = 20, kMostShownNodes = 8, kMostShownValueBytes = 100;
 
-void add_field_list(json::Value& entry, const char* list, const std::vector<FieldChange>& changes) {
+void add_field_list(json::Value& entry, const char* list, std::vector<FieldChange> changes) {
+  std::ranges::sort(changes, {}, &FieldChange::path);
   const bool is_secret = entry.get_string("kind") == "Secret";
   for (const FieldChange& change : changes) {
     if (change.path.starts_with("status") || change.path.find(kPartOfSet) != std::string::npos) continue;

@@ -220,7 +220,7 @@ Command run_command() {
            change_arguments(o->change, kDryRunFlag | kFieldManagerFlag | kSaveConfigFlag),
            output_arguments(o->output)}),
       .run = [o](const GlobalOptions& global) { return run_pod(global, *o); },
-      .kubectl_flags = "--record"};
+      .kubectl_flags = "--filename -f --kustomize -k --record --recursive -R"};
 }
 
 }  // namespace coxswain::cli

@@ -221,6 +221,7 @@ def test_edit_loses_no_text(s):
                    f'grep -q "^# The ConfigMap.*invalid" $1 && sed -i "s/a b:/a:/" $1 && {other({"b": "theirs"})}')
     finish(start(s, "edit", "cm", "m", editor=steps), 0, "configmap/m edited")
     equal((maps(s)["m"], list(s.home.glob("coxctl-edit-*"))), ({"a": "two", "b": "theirs"}, []), "both changes, and no file")
+    finish(start(s, "edit", "cm", "m", editor="truncate -s0"), 0, "saved file was empty")
     mine = 'sed -i "s/a: .*/a: mine/" $1; '
     for steps, said in [([mine + other({"a": "theirs"})], "another client has meanwhile changed data.a"), ([mine + "exit 3"], "exit code 3"),
                         ([mine + 'sed -i "s/name: m/name: z/" $1', "true"], "no valid changes were saved")]:

@@ -7,6 +7,7 @@ from server import *
 
 APPS = "/apis/apps/v1/namespaces/default"
 SECRETS = "/api/v1/namespaces/default/secrets"
+EVENTS = "/api/v1/namespaces/default/events"
 MERGE = {"Content-Type": "application/merge-patch+json"}
 FOLLOW, RECORD, STAMP = (f"coxswain.io/{name}" for name in ("follow-config", "followed-config", "config-changed-at"))
 
@@ -84,12 +85,14 @@ def test_rollouts_follow_data(s):
         equal([stamp(s, web), stamp(s, db)], [None, None], "the same data starts no rollout")
 
         rolls(s, web, lambda: change(s, f"{MAPS}/web", {"data": {"a": "3"}}))
-        check("unchanged" in coxctl(s, "apply", "-f", "-", stdin=manifest), "apply leaves the annotations alone")
+        written = (stamp(s, web), record(s, web))
+        coxctl(s, "apply", "-f", "-", stdin=manifest)
+        equal((stamp(s, web), record(s, web)), written, "apply leaves the annotations alone")
         check("successfully rolled out" in coxctl(s, "rollout", "status", "deploy/web", "--timeout=30s"), "rollout status")
         equal(re.findall(r"(?m)^\d+", coxctl(s, "rollout", "history", "deploy/web")), ["1", "2"], "the revisions")
         check(RECORD not in s.call("GET", f"{APPS}/replicasets").body.decode(), "an undo with kubectl cannot bring back old fingerprints")
         for words in (b"the data of configmap/web has changed", b"TooManySources"):
-            wait_until(f"the event {words}", 30, lambda: words in s.call("GET", "/api/v1/namespaces/default/events").body)
+            wait_until(f"the event {words}", 30, lambda: words in s.call("GET", EVENTS).body)
         known = record(s, web)
         coxctl(s, "rollout", "undo", "deploy/web")
         equal((stamp(s, web), record(s, web)), (None, known), "undo restores the template, and keeps the record")
@@ -100,7 +103,7 @@ def test_rollouts_follow_data(s):
     change(s, f"{SECRETS}/db", {"stringData": {"password": "hunter2"}})
     with manager(s):
         wait_until("rollouts for a change during a restart", 30, lambda: stamp(s, db) and stamp(s, agent))
-        wait_until("the event about the Secret", 30, lambda: "secret/db has changed" in coxctl(s, "get", "events"))
+        wait_until("the event about the Secret", 30, lambda: b"secret/db has changed" in s.call("GET", EVENTS).body)
         visible = coxctl(s, "get", "sts,ds,controllerrevisions,events", "-o", "json")
         check("hunter2" not in visible and "aHVudGVyMg" not in visible, "the value of the Secret appears nowhere")
         coxctl(s, "rollout", "follow", "deploy/web", "sts/db", "--off")

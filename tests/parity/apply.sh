@@ -55,7 +55,6 @@ k apply -f odd.yaml 2>&1
 k apply -f odd.yaml --validate=warn 2>&1
 
 KUBE_EDITOR=true k edit cm ssa 2>&1
-KUBE_EDITOR='truncate -s0' k edit cm ssa 2>&1
 EDITOR='sed -i s/app:.c/app:\ d/' k edit cm ssa three --output-patch
 KUBE_EDITOR='sed -i /^..-.a.io/d' k edit cm one -o 'yaml' | grep -c '^  finalizers'
 TMPDIR=. KUBE_EDITOR='sed -i s/app:.d/app:\ _/' k edit cm ssa 2>&1 | tail -1

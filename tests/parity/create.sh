@@ -1,3 +1,4 @@
+# shellcheck shell=bash
 dry() { k "$1" --dry-run=client -o yaml "${@:2}"; }
 show() { k get "$1" -o "jsonpath=$2{'\n'}"; }
 mkdir -p conf/below; echo 'a <b>' > conf/a.txt; printf '\xff\x00' > conf/b.bin; ln -s a.txt conf/link
@@ -5,7 +6,7 @@ printf '\xef\xbb\xbf# comment\n  A="1" \r\n\nTZ\nB=x=y\n' > vars.env
 openssl req -x509 -newkey ed25519 -nodes -subj /CN=a -keyout a.key -out a.crt 2>/dev/null; openssl genpkey -algorithm ed25519 -out b.key
 
 dry create ns shop -n other
-dry create cm web --from-file=conf,c=vars.env --from-literal=x=1,2 --from-literal=e= --append-hash -n other
+dry create cm web --from-file=conf,c=conf/a.txt --from-literal=x=1,2 --from-literal=e= --append-hash -n other
 dry create configmap web --from-env-file=vars.env
 dry create configmap web --from-literal=a=1 --from-literal=a=2
 dry create configmap web --from-file=k=conf

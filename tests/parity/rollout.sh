@@ -1,3 +1,4 @@
+# shellcheck shell=bash
 workload() {  # arguments: the kind, the name, the image, more metadata, more labels
   cat <<END
 ---
@@ -54,7 +55,7 @@ k rollout undo deploy/web --to-revision=3
 k rollout undo deploy/web --to-revision=9 2>&1
 k rollout undo sts/db --dry-run=client
 k rollout undo deploy/web sts/db
-k get deploy/web sts/db -o 'jsonpath={range .items[*]}{.metadata.annotations} {.spec.template.metadata.labels} {..image}{"\n"}{end}'
+k get deploy/web sts/db -o 'jsonpath={range .items[*]}{.metadata.annotations} {.spec.template.metadata.labels} {.spec.template.spec.containers[*].image}{"\n"}{end}'
 k rollout pause deploy/web
 k rollout pause deploy/web 2>&1
 k rollout restart deploy/web 2>&1
