@@ -44,6 +44,9 @@ api::ApiResult<scheduler::NewWorkload> read_new_workload(const Kind& pods, const
     return api::bad_request("`replicas` must be between 1 and 1000000");
   COX_ASSIGN_OR_RETURN(workload.pod, valid_pod(pods, *pod));
   if (const json::Value* selector = given.find("replaces")) {
+    if (!selector->is_object())
+      return api::bad_request(
+          "`replaces` must be a label selector, such as {\"matchLabels\": {\"app\": \"web\"}}");
     Result<api::LabelSelector> replaces = api::LabelSelector::from_json(*selector);
     if (!replaces.ok())
       return api::bad_request("`replaces` is not a label selector: " + replaces.error().message);
