@@ -127,14 +127,16 @@ Command cluster_command() {
     };
   }
   commands.push_back(snapshot_save_command("snapshot"));
+  commands.push_back(cluster_clone_command());
   return {.name = "cluster",
-          .summary = "Start, upgrade and stop a cluster on this machine",
+          .summary = "Start, upgrade and stop a cluster on this machine; save or clone a cluster",
           .examples =
               "Examples:\n"
               "  sudo coxctl cluster up\n"
               "  sudo coxctl cluster status\n"
               "  sudo apt install ./*.deb && sudo coxctl cluster upgrade\n"
-              "  sudo coxctl cluster rollback",
+              "  sudo coxctl cluster rollback\n"
+              "  coxctl cluster clone --at 2h",
           .connects = false,
           .commands = std::move(commands)};
 }

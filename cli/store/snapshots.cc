@@ -82,20 +82,6 @@ json::Value document_of(const store::SnapshotSummary& summary) {
                               {"hash", "sha256:" + summary.state_hash}});
 }
 
-// Reads a file piece by piece.
-Result<void> read_pieces(const std::string& path, const std::function<Result<void>(std::string_view)>& take) {
-  std::ifstream file(path, std::ios::binary);
-  if (!file || fs::is_directory(path))
-    return make_error(ErrorCode::kNotFound, "cannot read " + path + ": check the path");
-  std::string piece(kReadBytes, '\0');
-  while (file) {
-    file.read(piece.data(), static_cast<std::streamsize>(piece.size()));
-    if (file.bad()) return make_error(ErrorCode::kIo, "cannot read " + path + ": the disk reports an error");
-    COX_RETURN_IF_ERROR(take(std::string_view(piece).substr(0, static_cast<std::size_t>(file.gcount()))));
-  }
-  return {};
-}
-
 Result<std::vector<store::EntryPtr>> read_entries(const std::string& path) {
   std::vector<store::EntryPtr> entries;
   const auto take = [&](store::EntryPtr entry) {
@@ -232,26 +218,32 @@ void say_restored(const StoreOptions& options, const store::Restored& restored) 
 
 }  // namespace
 
-int run_snapshot_save(const GlobalOptions& global, const StoreOptions& options) {
-  const auto session = connect(global);
-  if (!session.ok()) return fail(session.error());
-  const auto part = PartFile::create(options.file);
-  if (!part.ok()) return fail(part.error());
-  json::Value status;
-  if (options.local) status = session->api->raw("GET", "/store/v1/status").value_or(json::Value());
-  store::SnapshotDecoder decoder({});
+Result<void> read_pieces(const std::string& path, const TakeBytes& take) {
+  std::ifstream file(path, std::ios::binary);
+  if (!file || fs::is_directory(path))
+    return make_error(ErrorCode::kNotFound, "cannot read " + path + ": check the path");
+  std::string piece(kReadBytes, '\0');
+  while (file) {
+    file.read(piece.data(), static_cast<std::streamsize>(piece.size()));
+    if (file.bad()) return make_error(ErrorCode::kIo, "cannot read " + path + ": the disk reports an error");
+    COX_RETURN_IF_ERROR(take(std::string_view(piece).substr(0, static_cast<std::size_t>(file.gcount()))));
+  }
+  return {};
+}
+
+int download_snapshot(const Session& session, const StoreOptions& options, const TakeBytes& take) {
   Progress progress("saving");
   Result<void> outcome;
+  std::uint64_t received = 0;
   http::ClientRequest request;
   request.target = (options.at.empty() ? "/store/v1/snapshot" : "/store/v1/past-snapshot") +
                    client::make_query({{"at", options.at}, {"local", options.local ? "true" : ""}});
   request.timeout_ms = 0;
-  const auto response = session->api->transport()->stream(
+  const auto response = session.api->transport()->stream(
       request, [](int, const http::Headers&) {},
       [&](std::string_view bytes) {
-        outcome = decoder.feed(bytes);
-        if (outcome.ok()) outcome = (*part)->append(bytes);
-        progress.at(decoder.bytes(), decoder.entries());
+        outcome = take(bytes);
+        progress.at(received += bytes.size(), 0);
         return outcome.ok();
       });
   progress.clear();
@@ -261,7 +253,22 @@ int run_snapshot_save(const GlobalOptions& global, const StoreOptions& options) 
                                                       "; look for an alarm in `coxctl store status`, then "
                                                       "try again, or ask another member with --kubeconfig"));
   }
-  if (response->status != 200) return fail_store(status_of(*response));
+  return response->status == 200 ? 0 : fail_store(status_of(*response));
+}
+
+int run_snapshot_save(const GlobalOptions& global, const StoreOptions& options) {
+  const auto session = connect(global);
+  if (!session.ok()) return fail(session.error());
+  const auto part = PartFile::create(options.file);
+  if (!part.ok()) return fail(part.error());
+  json::Value status;
+  if (options.local) status = session->api->raw("GET", "/store/v1/status").value_or(json::Value());
+  store::SnapshotDecoder decoder({});
+  const auto save = [&](std::string_view bytes) -> Result<void> {
+    COX_RETURN_IF_ERROR(decoder.feed(bytes));
+    return (*part)->append(bytes);
+  };
+  if (const int code = download_snapshot(*session, options, save); code != 0) return code;
   const auto summary = finish_saving(decoder, **part, options.file);
   if (!summary.ok()) return fail(summary.error());
   if (status.is_object()) warn_of_missing_writes(status, summary->header);

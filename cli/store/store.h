@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <string>
 
 #include "cli/session.h"
@@ -48,9 +49,17 @@ int run_snapshot_rescue(const StoreOptions& options);
 int run_snapshot_verify(const StoreOptions& options);
 int run_snapshot_restore(const StoreOptions& options);
 
+using TakeBytes = std::function<Result<void>(std::string_view)>;
+// Reads a file piece by piece.
+Result<void> read_pieces(const std::string& path, const TakeBytes& take);
+// Reads the snapshot that `at` and `local` choose from the server. Prints any error, and returns the exit
+// code.
+int download_snapshot(const Session& session, const StoreOptions& options, const TakeBytes& take);
+
 // `store snapshot save`, which is also `cluster snapshot`. It is in commands/store.cc.
 struct Command;
 Command snapshot_save_command(std::string name);
+Command cluster_clone_command();  // clone.cc
 
 // Like fail(), and prints what to do next.
 int fail_store(const api::Status& status);

@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
-"""delete --preview, undo, undelete, timelines and snapshots of the past, with a real controller-manager and without kubelets."""
+"""delete --preview, undo, undelete, timelines, snapshots of the past and clones, with a real controller-manager and without kubelets."""
+import contextlib
 import pty
 import re
 import shutil
@@ -9,7 +10,7 @@ from test_history import history
 from test_insight import ask, grant, make
 from test_sealing import encoded
 from test_store_admin import coxctl
-from test_why import daemons
+from test_why import add_node, daemons
 
 APPS, DEFINITIONS = "/apis/apps/v1", "/apis/apiextensions.k8s.io/v1/customresourcedefinitions"
 CORE, WEB = "/api/v1/namespaces/default", APPS + "/namespaces/default/deployments/web"
@@ -191,6 +192,93 @@ def test_old_secrets_are_only_for_those_who_could_read_them(s):
     ask(s, "undelete", "later", 403, secretValues="true", **query)
     coxctl(s, "undelete", "secret/db", "--as=late")
     equal(get(s, CORE + "/secrets/db")["data"], {"p": encoded("old password")}, "the deleted value")
+
+
+def test_a_plan_passes_rbac_and_admission(s):
+    rbac = "/apis/rbac.authorization.k8s.io/v1"
+    history(s, "web")
+    grant(s, "jane", "default", ["pods", "rolebindings"], ["get", "create"])
+    make(s, "rolebindings", "default", "boss", rbac, subjects=[{"kind": "User", "name": "jane"}], roleRef={"kind": "ClusterRole", "name": "cluster-admin"})
+    coxctl(s, "delete", "rolebinding/boss")
+    check("not currently held" in coxctl(s, "undelete", "rolebinding/boss", "--as=jane", code=1), "a revoked role does not come back")
+    s.call("POST", CORE + "/serviceaccounts", {"metadata": {"name": "default"}})
+    make(s, "pods", "default", "host", spec={**POD, "hostPID": True})
+    coxctl(s, "delete", "pod/host")
+    coxctl(s, "label", "ns/default", "pod-security.kubernetes.io/enforce=baseline")
+    check("violates PodSecurity" in coxctl(s, "undelete", "pod/host", "--as=jane", code=1), "the present policies apply")
+
+
+@contextlib.contextmanager
+def clone(s, *arguments):
+    """Yields the process and the kubeconfig of a clone."""
+    process = subprocess.Popen([pathlib.Path(s.binary).with_name("coxctl"), "cluster", "clone", *arguments], stdout=subprocess.PIPE,
+                               stderr=subprocess.STDOUT, text=True, env=dict(os.environ, TMPDIR=str(s.home)))
+    try:
+        said = ""
+        while "KUBECONFIG=" not in said and (line := process.stdout.readline()):
+            said += line
+        if "cannot create a network namespace" in said:
+            raise Skipped(said)
+        check("KUBECONFIG=" in said, said)
+        yield process, pathlib.Path(said.split("KUBECONFIG=")[1].strip())
+    finally:
+        process.kill()
+        process.wait()
+
+
+def daemons_in(home):
+    def runs_there(command):
+        with contextlib.suppress(OSError):
+            return str(home).encode() in command.read_bytes()
+    return [one.parent for one in pathlib.Path("/proc").glob("[0-9]*/cmdline") if runs_there(one)]
+
+
+def test_a_rehearsal_in_a_clone(s):
+    history(s, "web")
+    node = Backend(lambda request: request.reply({}))
+    for name in ("n1", "n2"):
+        add_node(s, name, "4")
+    patch(s, "/api/v1/nodes/n1/status", {"status": {"addresses": [{"type": "InternalIP", "address": "127.0.0.1"}],
+                                                    "daemonEndpoints": {"kubeletEndpoint": {"Port": node.port}}}})
+    make(s, "secrets", "default", "db", data={"p": encoded("hunter2")})
+    make(s, "validatingwebhookconfigurations", "", "hook", "/apis/admissionregistration.k8s.io/v1", webhooks=[{
+        "name": "a.b.io", "clientConfig": {"url": f"https://127.0.0.1:{node.port}"}, "sideEffects": "None", "admissionReviewVersions": ["v1"],
+        "rules": [{"apiGroups": [""], "apiVersions": ["v1"], "resources": ["pods"], "operations": ["CREATE"]}]}])
+    make(s, "serviceaccounts", "default", "robot")
+    at = make(s, "deployments", "default", "web", APPS, spec={
+        "replicas": 2, "selector": {"matchLabels": {"a": "b"}}, "template": {"metadata": {"labels": {"a": "b"}}, "spec": POD}})["metadata"]["resourceVersion"]
+    coxctl(s, "delete", "deploy/web")
+    until("the past can be saved", lambda: s.call("GET", f"/store/v1/past-snapshot?at={at}").status == 200)
+    grant(s, "jane", "", ["*"], ["get", "list"])
+    check("Forbidden" in coxctl(s, "cluster", "clone", "--as=jane", code=1), "a clone needs the permission for a snapshot")
+
+    with clone(s, "--kubeconfig", s.data / "kubeconfig/admin.conf", "--at", at) as (process, config):
+        def there(*arguments, **more):
+            return coxctl(s, *arguments, kubeconfig=config, **more)
+        there("wait", "deploy/web", "--for=jsonpath={.status.readyReplicas}=2", "--timeout=50s")
+        there("drain", "n1", "--timeout=50s")
+        until("the pods have moved", lambda: there("get", "pods", "-o", "jsonpath={.items[*].spec.nodeName} {.items[*].status.phase}") == "n2 n2 Running Running")
+        equal(there("get", "secrets", "-o", "name"), "", "the Secrets of the clone")
+        there("get", "--raw", "/api/v1/nodes/n1/proxy/pods", code=1)
+        equal(node.connections, 0, "the connections to the node and the webhook")
+        s.call("GET", "/api/v1/nodes/n1/proxy/pods")
+        check(node.connections > 0, "the original reaches that node")
+        networks = [os.readlink(one / "ns/net") for one in daemons_in(config.parent)]
+        check(len(networks) >= 3 and os.readlink("/proc/self/ns/net") not in networks, f"the daemons have their own network: {networks}")
+
+        token = there("create", "token", "robot").strip()
+        equal(s.call("GET", "/api", headers={"Authorization": "Bearer " + token}, context=s.tls(None)).status, 401, "a token of the clone")
+        for name in ("ca.crt", "client-ca.crt"):
+            check((config.parent / "pki" / name).read_bytes() != (s.data / "pki" / name).read_bytes(), f"the clone has its own {name}")
+        equal((get(s, WEB), get(s, "/api/v1/nodes/n1")["spec"].get("unschedulable")), (None, None), "the original")
+        process.terminate()
+        equal((process.wait(60), config.parent.exists()), (0, False), "the end of the clone")
+        until("its daemons have ended", lambda: not daemons_in(config.parent))
+
+    coxctl(s, "cluster", "snapshot", s.home / "now.snap")
+    with clone(s, "--from", s.home / "now.snap") as (process, config):
+        equal(coxctl(s, "get", "deploy,nodes", "-o", "name", kubeconfig=config).split(), ["node/n1", "node/n2"], "the objects of the file")
+    until("the daemons of a killed clone have ended", lambda: not daemons_in(config.parent))
 
 
 def test_a_restore_to_a_point_in_time(s):

@@ -112,6 +112,10 @@ TEST_CASE("A claim gets its volume back only if that was retained for it") {
     CHECK(plan.steps[0].get_string_path({"body", "spec", "volumeName"}) ==
           (plan.steps.size() == 2 ? "v" : ""));
   }
+  const Revival hidden = plan_revival({claim}, [](const auto&...) { return std::optional<json::Value>(); });
+  CHECK(names_in(hidden.steps) == "data");
+  CHECK(hidden.steps[0].get_string_path({"body", "spec", "volumeName"}) == "v");
+  CHECK(hidden.notes.at(0).get_string("text").starts_with("stays Pending"));
 }
 
 TEST_CASE("An owner that is gone is dropped, and a living controller replaces its pod itself") {

@@ -215,7 +215,14 @@ class RevivalPlanner {
                    "volume.beta.kubernetes.io/storage-provisioner"});
     if (claim.object.get_string_path({"status", "phase"}) != "Bound") return {};
     const std::string name = body.get_string_path({"spec", "volumeName"}), uid = meta_of(claim.object, "uid");
-    const json::Value volume = live_("v1", "PersistentVolume", "", name).value_or(json::Value());
+    const std::optional<json::Value> known = live_("v1", "PersistentVolume", "", name);
+    // An empty volume in its place would look like a success, although the old data may still exist.
+    if (!known) {
+      note(claim, "stays Pending, because you may not read its volume " + name +
+                      ": ask an administrator to free that volume, or create the claim without it");
+      return {};
+    }
+    const json::Value& volume = *known;
     if (volume.get_string_path({"spec", "claimRef", "uid"}) != uid ||
         volume.get_string_path({"spec", "persistentVolumeReclaimPolicy"}) != "Retain" ||
         !meta_of(volume, "deletionTimestamp").empty()) {

@@ -208,10 +208,9 @@ LiveObject live_objects(Reader& reader) {
                    const std::string& name) -> std::optional<json::Value> {
     const Kind* kind = reader.kind_of(api_version, kind_name);
     if (kind == nullptr) return json::Value();
-    // A plan uses a volume only if that names the uid of the deleted claim.
-    const bool is_for_claim = name_of_kind(*kind) == "persistentvolumes" && ns.empty();
-    if (!is_for_claim && !reader.may_read(*kind, ns, name)) return std::nullopt;
-    const store::EntryPtr entry = reader.unfiltered_get(*kind, kind->resource->namespaced ? ns : "", name);
+    const std::string home = kind->resource->namespaced ? ns : "";
+    if (!reader.may_read(*kind, home, name)) return std::nullopt;
+    const store::EntryPtr entry = reader.unfiltered_get(*kind, home, name);
     return entry == nullptr ? json::Value() : object_of(*entry);
   };
 }
