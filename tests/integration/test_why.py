@@ -175,4 +175,5 @@ Effect: The Service web has no endpoints, because none of its pods is ready.
 """, "the namespace")
 
 
-main(globals())
+if __name__ == "__main__":
+    main(globals())
