@@ -202,6 +202,7 @@ int show_timeline(const GlobalOptions& global, const EventsOptions& options) {
 }
 
 int run_events(const GlobalOptions& global, EventsOptions& options) {
+  if (!options.types.empty()) options.types = split(join(options.types, ","), ',');
   for (const std::string& type : options.types) {
     if (!iequals(type, "Normal") && !iequals(type, "Warning"))
       return fail_usage("valid --types are Normal or Warning");
@@ -224,7 +225,7 @@ Command events_command() {
       .arguments = joined(
           {{{"target", &o->target, "TYPE/NAME: show the timeline of this object", {.offer = Offer::kObjects}},
             {"--for", &o->subject, "List only the events about this TYPE/NAME"},
-            {"--types", &o->types, "List only these types: Normal, Warning"},
+            {"--types", &o->types, "List only these types: Normal, Warning", {.one_value = true}},
             {"-w,--watch", &o->watch, "Keep running and show new events"},
             {"--no-headers", &o->output.no_headers, "Leave out the line with the names of the columns"},
             {"--since", &o->since, "The beginning of a timeline: an age or a time (default: 1d)"},

@@ -186,7 +186,7 @@ Result<void> serve_clone(const CloneOptions& options, const std::string& program
     flags = {"--kubeconfig=" + home + "/kubeconfig/" + name + ".conf", "--no-leader-elect",
              "--healthz-bind-address", ""};
     // No node sends heartbeats to a clone, so all pods would be evicted after the usual time.
-    if (name == "controller-manager") flags.emplace_back("--node-monitor-grace-period=87600h");
+    if (name == "controller-manager") flags.emplace_back("--node-monitor-grace-period=8760h");
     COX_RETURN_IF_ERROR(start(name, flags));
   }
   COX_ASSIGN_OR_RETURN(kubeconfig::Config config, kubeconfig::load(home + "/kubeconfig/admin.conf"));

@@ -127,7 +127,7 @@ def test_an_owner_and_its_timeline(s):
 def test_a_namespace_and_a_definition(s):
     shop, widgets = "/api/v1/namespaces/shop", "/apis/a.io/v1/namespaces/shop/widgets"
     history(s, "web")
-    with daemons(s, "controller-manager"):
+    with daemons(s, "controller-manager", flags=["--namespace-deletion-delay=0s"]):
         make(s, "namespaces", "", "shop")
         created(s, DEFINITIONS, {"metadata": {"name": "widgets.a.io"}, "spec": {
             "group": "a.io", "scope": "Namespaced", "names": {"plural": "widgets", "kind": "Widget"},

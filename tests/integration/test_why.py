@@ -10,9 +10,9 @@ ADMISSION = "/apis/admissionregistration.k8s.io/v1"
 
 
 @contextlib.contextmanager
-def daemons(s, *names):
+def daemons(s, *names, flags=()):
     processes = [subprocess.Popen([pathlib.Path(s.binary).with_name(name), "--kubeconfig", s.data / f"kubeconfig/{name}.conf",
-                                   "--healthz-bind-address", "", "--no-leader-elect"], stderr=subprocess.DEVNULL) for name in names]
+                                   "--healthz-bind-address", "", "--no-leader-elect", *flags], stderr=subprocess.DEVNULL) for name in names]
     try:
         yield
     finally:
