@@ -13,7 +13,7 @@ k replace --force -f events.yaml >/dev/null
 k events
 k events -A --for deploy/one --no-headers
 k events --types=warning --chunk-size 1
-k events --types=normal,Warning --for pod/two -o yaml
+k events --types=normal,Warning --for pod/two -o 'jsonpath={.apiVersion} {.items[*].kind} {.items[*].involvedObject}'
 k events -o 'jsonpath={.kind} {.items[*].metadata.name}'
 k events --types=Other 2>&1
 k events --for pod 2>&1
