@@ -58,9 +58,10 @@ std::optional<http::Response> ConsoleGate::check(http::Request& head) {
   // The query is left out, so dry runs are refused, too: the body of a DELETE could overrule its query.
   if (!why_read_only.empty() && may_change_cluster({head.method, head.path, head.headers}))
     return streams::text_response(403, why_read_only);
-  keep_only_headers(head,
-                    "accept accept-encoding connection content-length content-type sec-websocket-key "
-                    "sec-websocket-protocol sec-websocket-version transfer-encoding upgrade user-agent");
+  keep_only_headers(
+      head,
+      "accept accept-encoding connection content-length content-type sec-fetch-mode sec-websocket-key "
+      "sec-websocket-protocol sec-websocket-version transfer-encoding upgrade user-agent");
   return std::nullopt;
 }
 

@@ -1,11 +1,9 @@
 #include <fcntl.h>
 #include <spawn.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
 #include <cstdio>
 #include <cstdlib>
-#include <thread>
 
 #include "cli/command.h"
 #include "cli/connection/access.h"
@@ -60,8 +58,7 @@ std::string open_in_browser(const std::string& link) {
     ::unlink(path.c_str());
     return {};
   }
-  std::thread([child] { ::waitpid(child, nullptr, 0); }).detach();
-  return path;
+  return path;  // the child is not waited for: it may be the browser itself, which outlives this command
 }
 
 Result<int> run_console(const GlobalOptions& global, const ConsoleFlags& flags) {

@@ -32,6 +32,13 @@ void use_and_drop_privileges(const coxswain::apiserver::ServerOptions& options) 
   coxswain::keep_only_capabilities({CAP_NET_BIND_SERVICE, CAP_FOWNER});
 }
 
+void add_console_option(coxswain::CommandLine& line, std::string& flag) {
+  line.add_option("--console", flag,
+                  "Who may load the web console at /console/. With public, users can sign in with a token")
+      .one_of({"authenticated", "public", "off"})
+      .capture_default_str();
+}
+
 void choose_console_audience(const std::string& flag) {
   using enum coxswain::registry::ConsoleAudience;
   coxswain::registry::set_console_audience(flag == "off"      ? kNone
@@ -196,10 +203,7 @@ int main(int argc, char** argv) {
   line.add_option("--shared-port", options.shared_port,
                   "One more HTTPS port, which kubeconfigs contain. One api-server of this machine serves it; "
                   "when that one stops, another one takes over");
-  line.add_option("--console", console,
-                  "Who may load the web console at /console/. With public, users can sign in with a token")
-      .one_of({"authenticated", "public", "off"})
-      .capture_default_str();
+  add_console_option(line, console);
   add_group_options(line, options);
   add_log_options(line, options);
   add_quota_options(line, options);

@@ -23,7 +23,7 @@ ROUNDS = 7
 # Resolves `took` after the next input event, when a frame shows the condition.
 STOPWATCH = """void (window.took = new Promise(done => {
   const listening = new AbortController(), $ = selector => document.querySelector(selector);
-  for (const type of ['keydown', 'mousedown']) addEventListener(type, event => {
+  for (const type of ['keydown', 'click']) addEventListener(type, event => {
     listening.abort();
     const look = () => requestAnimationFrame(() => (%s) ? setTimeout(() => done(performance.now() - event.timeStamp)) : look());
     look();

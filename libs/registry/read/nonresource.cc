@@ -9,6 +9,7 @@
 #include "libs/common/base/strings.h"
 #include "libs/common/base/version.h"
 #include "libs/common/metrics/metrics.h"
+#include "libs/http/gzip.h"
 #include "libs/registry/aggregation/extension_apis.h"
 #include "libs/registry/audit/auditor.h"
 #include "libs/registry/audit/search.h"
@@ -170,6 +171,13 @@ DocumentCache::Document cached_groups(const CallPtr& call, const std::string& ke
   });
 }
 
+// Other clients get only large answers compressed, as in Kubernetes. But discovery would be much of the
+// console's first page.
+bool is_packed_for_browser(const http::Request& request, std::size_t bytes) {
+  return bytes < 128 * 1024 && !http::find_header(request.headers, "Sec-Fetch-Mode").empty() &&
+         http::find_header(request.headers, "Accept-Encoding").find("gzip") != std::string_view::npos;
+}
+
 void respond_document(const CallPtr& call, const DocumentCache::Document& document,
                       std::string content_type) {
   if (document.bytes == nullptr) return respond_status(call, api::page_not_found());
@@ -180,6 +188,10 @@ void respond_document(const CallPtr& call, const DocumentCache::Document& docume
   const std::string_view known = http::find_header(call->request().headers, "If-None-Match");
   if (!known.empty() && known.find(document.etag) != std::string_view::npos) {
     response.status = 304;
+  } else if (is_packed_for_browser(call->request(), document.bytes->size())) {
+    response.headers.emplace_back("Content-Encoding", "gzip");
+    response.headers.emplace_back("Vary", "Accept-Encoding");
+    response.body.push_back(http::Chunk::of(http::gzip(*document.bytes)));
   } else {
     response.body.push_back(http::Chunk{document.bytes, *document.bytes});
   }
