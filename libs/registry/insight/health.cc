@@ -84,8 +84,11 @@ Health of_replicas(const Value& object) {
   const bool rolls =
       kind == "Deployment" || (kind == "StatefulSet" && strategy.get_string("type") != "OnDelete");
   const std::int64_t kept = part_of(strategy, "rollingUpdate").get_int("partition");
+  const std::int64_t updated = status.get_int("updatedReplicas");
+  // The old pods of a Deployment stay ready while its new ones do not start.
+  const bool has_old_pods = kind == "Deployment" && status.get_int("replicas") > updated;
   return of_workload(object, wanted, status.get_int("readyReplicas"),
-                     !rolls || status.get_int("updatedReplicas") >= wanted - kept);
+                     !rolls || (updated >= wanted - kept && !has_old_pods));
 }
 
 Health of_daemon_set(const Value& object) {
