@@ -118,6 +118,30 @@ TEST_CASE("A claim gets its volume back only if that was retained for it") {
   CHECK(hidden.notes.at(0).get_string("text").starts_with("stays Pending"));
 }
 
+TEST_CASE("A second run frees the volume for a claim that the first run has created") {
+  const Deleted claim = deleted_object("v1:PersistentVolumeClaim", "data",
+                                       "{'spec':{'volumeName':'v'},'status':{'phase':'Bound'}}");
+  // The uid and the volume of the present claim, the uid in the volume's claimRef, and the steps.
+  const std::array<std::string, 4> cases[] = {{"new", "v", "data", "~v"},
+                                              {"new", "v", "new", ""},
+                                              {"new", "other", "data", ""},
+                                              {"data", "v", "data", ""}};
+  for (const auto& [uid, wanted, reserved, steps] : cases) {
+    CAPTURE(uid, wanted, reserved);
+    const json::Value now =
+        quoted_json("{'metadata':{'uid':'" + uid + "'},'spec':{'volumeName':'" + wanted + "'}}");
+    const json::Value volume =
+        deleted_object(
+            "v1:PersistentVolume", "v",
+            "{'spec':{'persistentVolumeReclaimPolicy':'Retain','claimRef':{'uid':'" + reserved + "'}}}")
+            .object;
+    const Revival plan = plan_revival({claim}, [&](const auto&, const std::string& kind, const auto&...) {
+      return std::optional<json::Value>(kind == "PersistentVolume" ? volume : now);
+    });
+    CHECK(names_in(plan.steps) == steps);
+  }
+}
+
 TEST_CASE("An owner that is gone is dropped, and a living controller replaces its pod itself") {
   const Deleted set = deleted_object("apps/v1:ReplicaSet", "set"),
                 pod = deleted_object("v1:Pod", "pod", "{'spec':{'nodeName':'n'}}", &set);

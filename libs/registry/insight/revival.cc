@@ -22,6 +22,8 @@ std::string type_of(const json::Value& object) {
   return object.get_string("kind") + (group.empty() ? "" : "." + group);
 }
 
+std::string volume_of(const json::Value& claim) { return claim.get_string_path({"spec", "volumeName"}); }
+
 const json::Array& owner_references(const json::Value& object) {
   return json::list_at_path(object, {"metadata", "ownerReferences"});
 }
@@ -171,6 +173,7 @@ class RevivalPlanner {
     if (const std::optional<json::Value> now = live(object, one, meta_of(object, "name")); exists(now)) {
       successors_[meta_of(object, "uid")] = meta_of(*now, "uid");
       if (!is_root) note(one, "exists again, and stays as it is");
+      if (type_of(object) == "PersistentVolumeClaim") finish_rebinding(one, *now);
     } else if (!is_root && has_finished(object)) {
       note(one, "had finished, and is not run again");
     } else if (is_root && is_recreated_by_owner(object) &&
@@ -214,22 +217,37 @@ class RevivalPlanner {
                    "volume.kubernetes.io/selected-node", "volume.kubernetes.io/storage-provisioner",
                    "volume.beta.kubernetes.io/storage-provisioner"});
     if (claim.object.get_string_path({"status", "phase"}) != "Bound") return {};
-    const std::string name = body.get_string_path({"spec", "volumeName"}), uid = meta_of(claim.object, "uid");
-    const std::optional<json::Value> known = live_("v1", "PersistentVolume", "", name);
     // An empty volume in its place would look like a success, although the old data may still exist.
-    if (!known) {
-      note(claim, "stays Pending, because you may not read its volume " + name +
+    if (!live_("v1", "PersistentVolume", "", volume_of(claim.object))) {
+      note(claim, "stays Pending, because you may not read its volume " + volume_of(claim.object) +
                       ": ask an administrator to free that volume, or create the claim without it");
       return {};
     }
-    const json::Value& volume = *known;
+    json::Value step = release_of_volume(claim);
+    if (step.is_null()) {
+      erase_members(body.find("spec"), {"volumeName"});
+      note(claim,
+           "comes back WITHOUT ITS DATA: its volume " + volume_of(claim.object) + " was not retained for it");
+    }
+    return step;
+  }
+
+  // An earlier run may have created the claim, and then failed to patch the volume.
+  void finish_rebinding(const Deleted& claim, const json::Value& now) {
+    if (volume_of(now).empty() || volume_of(now) != volume_of(claim.object) ||
+        meta_of(now, "uid") == meta_of(claim.object, "uid"))
+      return;
+    if (json::Value step = release_of_volume(claim); !step.is_null()) links_.push_back(std::move(step));
+  }
+
+  // Returns null unless the volume is retained, and still reserved for the deleted claim.
+  json::Value release_of_volume(const Deleted& claim) {
+    const std::string name = volume_of(claim.object), uid = meta_of(claim.object, "uid");
+    const json::Value volume = live_("v1", "PersistentVolume", "", name).value_or(json::Value());
     if (volume.get_string_path({"spec", "claimRef", "uid"}) != uid ||
         volume.get_string_path({"spec", "persistentVolumeReclaimPolicy"}) != "Retain" ||
-        !meta_of(volume, "deletionTimestamp").empty()) {
-      erase_members(body.find("spec"), {"volumeName"});
-      note(claim, "comes back WITHOUT ITS DATA: its volume " + name + " was not retained for it");
+        !meta_of(volume, "deletionTimestamp").empty())
       return {};
-    }
     note(claim,
          "gets its retained volume " + name + " back, which needs the permission to patch that volume");
     json::Value step = step_for(volume, "persistentvolumes", "patch");
