@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <map>
 
+#include "libs/api/meta/controller_reference.h"
 #include "libs/common/base/strings.h"
 #include "libs/common/json/members.h"
 
@@ -16,12 +17,6 @@ std::string reasons_text(const PodsByReason& reasons, const std::string& prefix)
   std::vector<std::string> parts;
   for (const auto& [reason, pods] : reasons) parts.push_back(prefix + reason + ": " + join(pods, ", "));
   return join(parts, "; ");
-}
-
-const json::Value* controller_of_pod(const json::Value& pod) {
-  for (const json::Value& owner : json::list_at_path(pod, {"metadata", "ownerReferences"}))
-    if (owner.get_bool("controller")) return &owner;
-  return nullptr;
 }
 
 bool has_empty_dir(const json::Value& pod) {
@@ -49,7 +44,7 @@ DrainPlan plan_drain(std::vector<Item> pods, const DrainRules& rules, const Daem
     if (is_mirror || rules.skips(pod, now_unix_ms)) continue;
     const std::string phase = pod.get_string_path({"status", "phase"}), name = item.ns + "/" + item.name;
     const bool is_alive = phase != "Succeeded" && phase != "Failed";
-    const json::Value* owner = controller_of_pod(pod);
+    const json::Value* owner = api::controller_reference(pod);
     const bool of_daemon_set = is_alive && owner != nullptr && owner->get_string("kind") == "DaemonSet" &&
                                owner->get_string("apiVersion") == "apps/v1";
     if (of_daemon_set && exists(item.ns, owner->get_string("name"))) {

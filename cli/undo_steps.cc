@@ -9,18 +9,16 @@
 #include "cli/terminal.h"
 #include "cli/waiting.h"
 #include "libs/common/json/members.h"
+#include "libs/common/json/paths.h"
 #include "libs/common/json/string_list.h"
 
 namespace coxswain::cli {
 namespace {
 
-const json::Value& plan_member(const json::Value& plan, std::string_view name) {
-  static const json::Value absent;
-  return plan.find(name) != nullptr ? *plan.find(name) : absent;
-}
+using json::member_or_null;
 
 std::string label_in_plan(const json::Value& part) {
-  const json::Value& object = plan_member(part, "object");
+  const json::Value& object = member_or_null(part, "object");
   const std::string ns = object.get_string("namespace");
   return printable_line(label_of_reference(object) + (ns.empty() ? "" : " -n " + ns));
 }
@@ -55,7 +53,7 @@ void print_undo_plan(const json::Value& plan) {
 
 // Asks for the same plan again: with the values of Secrets, and for the present version of the object.
 api::ApiResult<json::Value> renewed_plan(const Session& session, const json::Value& shown) {
-  const json::Value& object = plan_member(shown, "object");
+  const json::Value& object = member_or_null(shown, "object");
   const json::Array& changes = json::list_at(shown, "changes");
   const bool undeletes = shown.get_string("action") == "undelete";
   const std::string resource = object.get_string("resource");
@@ -70,10 +68,11 @@ api::ApiResult<json::Value> renewed_plan(const Session& session, const json::Val
                        std::to_string(changes.size() == 1 ? oldest : oldest - 1));
   COX_ASSIGN_OR_RETURN(json::Value plan, ask_insight(session, undeletes ? "undelete" : "undo", query));
   const auto summary = [](const json::Value& one) {
-    json::Value parts = json::Value::array({plan_member(one, "fields"), plan_member(one, "conflicts")});
+    json::Value parts = json::Value::array({member_or_null(one, "fields"), member_or_null(one, "conflicts")});
     for (const json::Value& change : json::list_at(one, "changes"))
       parts.push_back(change.get_int("revision"));
-    for (const json::Value& step : json::list_at(one, "steps")) parts.push_back(plan_member(step, "object"));
+    for (const json::Value& step : json::list_at(one, "steps"))
+      parts.push_back(member_or_null(step, "object"));
     return parts;
   };
   if (summary(plan) != summary(shown))
@@ -102,7 +101,7 @@ class StepSender {
       answer = session_.api->raw(
           "PATCH",
           step.get_string("path") + "/" + url_encode(step.get_string_path({"object", "name"})) + kManager,
-          json::write(plan_member(step, "body")), "application/merge-patch+json");
+          json::write(member_or_null(step, "body")), "application/merge-patch+json");
     awaits_kind_ = answer.ok() && step.get_string_path({"object", "kind"}) == "CustomResourceDefinition";
     if (const std::string old = step.get_string("oldUid"); !old.empty())
       new_uids_[old] = answer.ok() ? answer->get_string_path({"metadata", "uid"}) : "";
@@ -113,7 +112,7 @@ class StepSender {
   static constexpr const char* kManager = "?fieldManager=coxctl-undo";
 
   api::ApiResult<json::Value> request(const json::Value& step, std::string_view member) {
-    json::Value body = plan_member(step, member);
+    json::Value body = member_or_null(step, member);
     const auto renew = [this](json::Value& holder) {  // false: the object of this uid was not created
       const auto found = new_uids_.find(holder.get_string("uid"));
       if (found != new_uids_.end()) holder.set("uid", found->second);
@@ -145,7 +144,7 @@ int carry_out_undelete(const Session& session, const json::Value& plan) {
   int code = 0;
   for (const json::Value& step : json::list_at(plan, "steps")) {
     const auto answer = sender.send(step);
-    const bool is_root = plan_member(step, "object") == plan_member(plan, "object");
+    const bool is_root = member_or_null(step, "object") == member_or_null(plan, "object");
     if (answer.ok()) {
       say(label_in_plan(step) + (step.get_string("method") == "POST" ? " created\n" : " linked\n"));
     } else if (!is_root && client::is_already_exists(answer.error())) {

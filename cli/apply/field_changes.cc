@@ -7,17 +7,13 @@
 #include "cli/change.h"
 #include "libs/api/meta/quantity.h"
 #include "libs/common/json/members.h"
+#include "libs/common/json/paths.h"
 
 namespace coxswain::cli {
 namespace {
 
 using FieldChanges = std::vector<FieldChange>;
-
-const json::Value& member_or_null(const json::Value& object, std::string_view name) {
-  static const json::Value absent;
-  const json::Value* found = object.find(name);
-  return found == nullptr ? absent : *found;
-}
+using json::member_or_null;
 
 std::string path_step(const std::string& name) {
   const auto is_plain = [](unsigned char c) { return std::isalnum(c) != 0 || c == '-' || c == '_'; };

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "cli/apply/applier.h"
+#include "libs/api/meta/controller_reference.h"
 #include "libs/common/base/strings.h"
 #include "libs/common/base/version.h"
 #include "libs/common/json/members.h"
@@ -91,10 +92,7 @@ bool is_member_of_set(const json::Value& live, const std::string& id) {
   const auto has_label = [&](const json::Value& object) {
     return object.get_string_path({"metadata", "labels", kPartOfSet}) == id;
   };
-  const auto is_controller = [](const json::Value& owner) { return owner.get_bool("controller"); };
-  if (!has_label(live) ||
-      std::ranges::any_of(json::list_at_path(live, {"metadata", "ownerReferences"}), is_controller))
-    return false;
+  if (!has_label(live) || api::controller_reference(live) != nullptr) return false;
   const json::Value applied = last_applied_of(live);
   const auto name_of = [](const json::Value& object) {
     return object.get_string("kind") + "/" + object.get_string_path({"metadata", "namespace"}) + "/" +

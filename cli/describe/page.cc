@@ -19,14 +19,6 @@ std::string_view cut(std::string_view& text, char separator) {
 
 }  // namespace
 
-const Value& at(const Value& value, std::string_view path) {
-  static const Value kNull;
-  if (path.empty()) return value;
-  const std::string_view rest = cut(path, '.');
-  const Value* member = value.find(path);
-  return member == nullptr ? kNull : at(*member, rest);
-}
-
 std::string text_at(const Value& value, std::string_view path) {
   const Value& field = at(value, path);
   return field.is_null() ? "" : printable_line(go_text(field));

@@ -13,13 +13,14 @@
 #include <vector>
 
 #include "cli/describe/describe.h"
+#include "libs/common/json/paths.h"
 
 namespace coxswain::cli::describe {
 
 using json::Value;
 
 // Tolerant reads of a path such as "spec.nodeName". What is missing is null, "" or an empty list.
-const Value& at(const Value& value, std::string_view path);
+using json::at;
 std::string text_at(const Value& value, std::string_view path);  // control characters are made visible
 const json::Array& items_at(const Value& value, std::string_view path);
 bool has(const Value& value, std::string_view path);  // is not null, "" or []

@@ -5,6 +5,7 @@
 #include "cli/describe/page.h"
 #include "cli/template/go_format.h"
 #include "cli/terminal.h"
+#include "libs/api/meta/controller_reference.h"
 #include "libs/api/meta/human_duration.h"
 #include "libs/api/rules/selector.h"
 #include "libs/common/base/clock.h"
@@ -74,9 +75,8 @@ std::string selector(const Value& value) {
 }
 
 std::string controller(const Value& owners) {
-  for (const Value& owner : items_at(owners, ""))
-    if (owner.get_bool("controller")) return filled("{kind}/{name}", owner);
-  return "";
+  const Value* owner = api::controller_among(items_at(owners, ""));
+  return owner == nullptr ? "" : filled("{kind}/{name}", *owner);
 }
 
 std::string toleration(const Value& value) {

@@ -1,5 +1,6 @@
 // The kinds that make pods, and those that scale and protect them.
 #include "cli/describe/page.h"
+#include "libs/api/meta/controller_reference.h"
 #include "libs/common/base/clock.h"
 #include "libs/common/base/strings.h"
 
@@ -13,9 +14,8 @@ Result<json::Array> controlled(const Page& page, std::string_view group, std::st
   std::string labels = filled("{spec.selector:selector}", page.object);
   if (labels.starts_with('<')) labels.clear();
   return page.read({.group = group, .plural = plural, .labels = labels}, [&](const Value& item) {
-    for (const Value& owner : items_at(item, "metadata.ownerReferences"))
-      if (owner.get_bool("controller")) return at(owner, "uid") == at(page.object, "metadata.uid");
-    return false;
+    const Value* owner = api::controller_reference(item);
+    return owner != nullptr && at(*owner, "uid") == at(page.object, "metadata.uid");
   });
 }
 

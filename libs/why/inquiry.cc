@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "libs/api/meta/controller_reference.h"
 #include "libs/api/meta/human_duration.h"
 #include "libs/common/base/clock.h"
 #include "libs/common/base/prefetch.h"
@@ -290,10 +291,8 @@ const Value& Inquiry::warning(const Value& object, std::string_view reason, std:
 const Value& Inquiry::workload_of(const Value& object) {
   const Value* top = &object;
   for (int level = 0; level < 2; ++level) {
-    const json::Array& owners = items(*top, "metadata.ownerReferences");
-    const auto owner =
-        std::ranges::find_if(owners, [](const Value& one) { return one.get_bool("controller"); });
-    if (owner == owners.end()) break;
+    const Value* owner = api::controller_reference(*top);
+    if (owner == nullptr) break;
     const std::string resource = workload_resource(text(*owner, "kind"));
     const Value* found =
         resource.empty() ? nullptr : get(resource, ns_of(object), text(*owner, "name")).object;

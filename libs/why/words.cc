@@ -6,6 +6,7 @@
 #include "libs/common/base/clock.h"
 #include "libs/common/base/shell_word.h"
 #include "libs/common/base/strings.h"
+#include "libs/common/base/typos.h"
 
 namespace coxswain::why {
 namespace {
@@ -46,31 +47,7 @@ void differences(const Value& from, const Value& to, const std::string& path, Va
   }
 }
 
-// Whether at most `edits` insertions, deletions, replacements or swaps turn `a` into `b`.
-bool is_within(std::string_view a, std::string_view b, int edits) {
-  const auto same = static_cast<std::size_t>(std::ranges::mismatch(a, b).in1 - a.begin());
-  a.remove_prefix(same);
-  b.remove_prefix(same);
-  if (a.empty() || b.empty()) return a.size() + b.size() <= static_cast<std::size_t>(edits);
-  if (edits-- == 0) return false;
-  if (a.size() > 1 && b.size() > 1 && a[0] == b[1] && a[1] == b[0] &&
-      is_within(a.substr(2), b.substr(2), edits))
-    return true;
-  return is_within(a.substr(1), b.substr(1), edits) || is_within(a.substr(1), b, edits) ||
-         is_within(a, b.substr(1), edits);
-}
-
 }  // namespace
-
-const Value& at(const Value& object, std::string_view path) {
-  const Value* value = &object;
-  while (value != nullptr && !path.empty()) {
-    const std::size_t dot = std::min(path.find('.'), path.size());
-    value = value->find(path.substr(0, dot));
-    path.remove_prefix(std::min(dot + 1, path.size()));
-  }
-  return value == nullptr ? kNothing : *value;
-}
 
 const std::string& text(const Value& object, std::string_view path) {
   static const std::string none;
@@ -168,7 +145,7 @@ std::string labels_text(const json::Object& labels) {
 
 bool is_similar(std::string_view a, std::string_view b) {
   const std::size_t size = std::max(a.size(), b.size());
-  return size < 256 && (iequals(a, b) || (size >= 3 && is_within(a, b, size >= 8 ? 2 : 1)));
+  return size < 256 && (iequals(a, b) || (size >= 3 && is_within_edits(a, b, size >= 8 ? 2 : 1)));
 }
 
 std::string similar_among(std::string_view word, const Strings& candidates) {

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "libs/common/json/json.h"
+#include "libs/common/json/paths.h"
 
 namespace coxswain::why {
 
@@ -14,7 +15,7 @@ using json::Value;
 using Strings = std::vector<std::string>;
 
 // These read the field at a path such as "spec.nodeName". A missing field, or one of another type, is empty.
-const Value& at(const Value& object, std::string_view path);
+using json::at;
 const std::string& text(const Value& object, std::string_view path);
 std::int64_t number(const Value& object, std::string_view path, std::int64_t fallback = 0);
 std::int64_t time_at(const Value& object, std::string_view path);

@@ -3,18 +3,14 @@
 #include "libs/api/meta/group_version.h"
 #include "libs/common/base/utf8.h"
 #include "libs/common/json/members.h"
+#include "libs/common/json/paths.h"
 
 namespace coxswain::registry::insight {
 namespace {
 
 using enum Level;
+using json::member_or_null;
 using json::Value;
-
-const Value& part_of(const Value& object, std::string_view name) {
-  static const Value absent;
-  const Value* part = object.find(name);
-  return part == nullptr ? absent : *part;
-}
 
 // Returns null unless the condition has this status.
 const Value* condition_with(const Value& object, std::string_view type, std::string_view status) {
@@ -32,11 +28,11 @@ Health explained_by(Level level, const Value& source, std::string_view fallback)
 }
 
 Health of_container(const Value& status) {
-  const Value& state = part_of(status, "state");
+  const Value& state = member_or_null(status, "state");
   const std::string waiting = state.get_string_path({"waiting", "reason"});
   if (!waiting.empty() && waiting != "ContainerCreating" && waiting != "PodInitializing")
-    return explained_by(kFailing, part_of(state, "waiting"), "");
-  const Value& ended = part_of(state, "terminated");
+    return explained_by(kFailing, member_or_null(state, "waiting"), "");
+  const Value& ended = member_or_null(state, "terminated");
   if (ended.get_int("exitCode") == 0) return {};
   return {
       kFailing, ended.get_string("reason", "Error"),
@@ -44,7 +40,7 @@ Health of_container(const Value& status) {
 }
 
 Health of_pod(const Value& pod) {
-  const Value& status = part_of(pod, "status");
+  const Value& status = member_or_null(pod, "status");
   const std::string phase = status.get_string("phase");
   if (phase == "Succeeded") return {kHealthy, "Completed"};
   if (phase == "Failed" && !status.get_string("reason").empty()) return explained_by(kFailing, status, "");
@@ -69,21 +65,21 @@ Health of_workload(const Value& object, std::int64_t wanted, std::int64_t ready,
   if (failure != nullptr) return explained_by(kFailing, *failure, "Failed");
   const std::string count = std::to_string(ready) + " of " + std::to_string(wanted) + " pods are ready";
   if (ready < wanted) return {kProgressing, "NotReady", count};
-  const bool is_seen = part_of(object, "status").get_int("observedGeneration") >=
-                       part_of(object, "metadata").get_int("generation");
+  const bool is_seen = member_or_null(object, "status").get_int("observedGeneration") >=
+                       member_or_null(object, "metadata").get_int("generation");
   if (!is_seen || !is_updated) return {kProgressing, "Updating", count};
   return wanted == 0 ? Health{kHealthy, "ScaledToZero"} : Health{kHealthy, "Ready", count};
 }
 
 Health of_replicas(const Value& object) {
-  const Value &spec = part_of(object, "spec"), &status = part_of(object, "status");
+  const Value &spec = member_or_null(object, "spec"), &status = member_or_null(object, "status");
   const std::string kind = object.get_string("kind");
   const std::int64_t wanted = spec.get_int("replicas", 1);
   // A StatefulSet may keep old pods on purpose.
-  const Value& strategy = part_of(spec, "updateStrategy");
+  const Value& strategy = member_or_null(spec, "updateStrategy");
   const bool rolls =
       kind == "Deployment" || (kind == "StatefulSet" && strategy.get_string("type") != "OnDelete");
-  const std::int64_t kept = part_of(strategy, "rollingUpdate").get_int("partition");
+  const std::int64_t kept = member_or_null(strategy, "rollingUpdate").get_int("partition");
   const std::int64_t updated = status.get_int("updatedReplicas");
   // The old pods of a Deployment stay ready while its new ones do not start.
   const bool has_old_pods = kind == "Deployment" && status.get_int("replicas") > updated;
@@ -92,7 +88,7 @@ Health of_replicas(const Value& object) {
 }
 
 Health of_daemon_set(const Value& object) {
-  const Value& status = part_of(object, "status");
+  const Value& status = member_or_null(object, "status");
   const std::int64_t wanted = status.get_int("desiredNumberScheduled");
   return of_workload(object, wanted, status.get_int("numberReady"),
                      status.get_int("updatedNumberScheduled") >= wanted ||
@@ -103,8 +99,8 @@ Health of_job(const Value& job) {
   if (const Value* failed = condition_with(job, "Failed", "True"))
     return explained_by(kFailing, *failed, "Failed");
   if (condition_with(job, "Complete", "True") != nullptr) return {kHealthy, "Complete"};
-  return part_of(job, "spec").get_bool("suspend") ? Health{kHealthy, "Suspended"}
-                                                  : Health{kProgressing, "Running"};
+  return member_or_null(job, "spec").get_bool("suspend") ? Health{kHealthy, "Suspended"}
+                                                         : Health{kProgressing, "Running"};
 }
 
 Health of_node(const Value& node) {
@@ -117,11 +113,11 @@ Health of_node(const Value& node) {
       return {kFailing, type, trouble->get_string("message")};
   }
   if (condition_with(node, "Ready", "True") == nullptr) return {kProgressing, "NotReady"};
-  return {kHealthy, part_of(node, "spec").get_bool("unschedulable") ? "Cordoned" : "Ready"};
+  return {kHealthy, member_or_null(node, "spec").get_bool("unschedulable") ? "Cordoned" : "Ready"};
 }
 
 Health of_phase(const Value& object) {
-  const Value& status = part_of(object, "status");
+  const Value& status = member_or_null(object, "status");
   const std::string phase = status.get_string("phase", "Pending");
   const Level level = phase == "Lost" || phase == "Failed" ? kFailing
                       : phase == "Pending"                 ? kProgressing

@@ -5,6 +5,7 @@
 
 #include "libs/common/json/compact_text.h"
 #include "libs/common/json/members.h"
+#include "libs/common/json/paths.h"
 #include "libs/registry/authorization/pod_references.h"
 #include "libs/registry/documents/selection.h"
 #include "libs/registry/insight/word_search.h"
@@ -158,8 +159,7 @@ std::vector<Related> owners_of(Reader& reader, const json::Value& object) {
 
 std::vector<Related> used_by(Reader& reader, const Kind& kind, const json::Value& object) {
   if (kind.resource->custom) return {};
-  static const json::Value absent;
-  const json::Value& spec = object.find("spec") != nullptr ? *object.find("spec") : absent;
+  const json::Value& spec = json::member_or_null(object, "spec");
   const std::string_view plural = kind.resource->plural;
   Links links(reader, object);
   if (plural == "pods") link_pod(object, links);
