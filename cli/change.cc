@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "cli/apply_patch.h"
+#include "libs/api/patch/difference.h"
 #include "libs/api/patch/patch.h"
 #include "libs/common/base/strings.h"
 
@@ -151,7 +152,7 @@ int Change::edit(client::ApiClient* api, Item item, const Edit& edit) {
     Item edited = item;
     const Result<std::string> operation = edit(edited);
     if (!operation.ok()) return fail(operation.error());
-    json::Value body = merge_patch_between(item.object, edited.object);
+    json::Value body = api::merge_patch_between(item.object, edited.object);
     std::string version = options_.resource_version;
     if (body.as_object().empty() && version.empty()) return report(std::move(item.object), *operation);
     const bool may_repeat = version.empty() && replaces_a_list(body);
@@ -188,19 +189,6 @@ json::Value& member_at(json::Value& document, std::initializer_list<std::string_
     if (!at->is_object()) *at = json::Value::object();
   }
   return *at;
-}
-
-json::Value merge_patch_between(const json::Value& before, const json::Value& after) {
-  if (!before.is_object() || !after.is_object()) return after;
-  json::Value patch = json::Value::object();
-  for (const auto& [name, value] : before.as_object())
-    if (after.find(name) == nullptr) patch.set(name, nullptr);
-  for (const auto& [name, value] : after.as_object()) {
-    const json::Value* old = before.find(name);
-    if (old == nullptr || *old != value)
-      patch.set(name, old == nullptr ? value : merge_patch_between(*old, value));
-  }
-  return patch;
 }
 
 }  // namespace coxswain::cli

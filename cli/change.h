@@ -92,7 +92,4 @@ int edit_objects(const GlobalOptions& global, Selection selection, const ChangeO
 // operator[], this is safe for documents from files and servers. Pure.
 json::Value& member_at(json::Value& document, std::initializer_list<std::string_view> path);
 
-// The JSON merge patch (RFC 7386) that makes `after` from `before`; {} when they are equal. Pure.
-json::Value merge_patch_between(const json::Value& before, const json::Value& after);
-
 }  // namespace coxswain::cli

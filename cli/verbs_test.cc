@@ -7,6 +7,7 @@
 #include "cli/wait_condition.h"
 #include "cli/waiting.h"
 #include "cli/warnings.h"
+#include "libs/api/patch/difference.h"
 
 namespace coxswain::cli {
 namespace {
@@ -19,7 +20,7 @@ TEST_CASE("a merge patch has only the difference") {
                            {R"({"a":1})", R"({"a":{"b":1}})", R"({"a":{"b":1}})"},
                            {R"({"a":{"b":1}})", R"({"a":{"b":1}})", "{}"}};
   for (const auto& row : rows)
-    CHECK(json::write(merge_patch_between(verb_json(row[0]), verb_json(row[1]))) == row[2]);
+    CHECK(json::write(api::merge_patch_between(verb_json(row[0]), verb_json(row[1]))) == row[2]);
   json::Value odd = verb_json(R"({"metadata":"text"})");
   member_at(odd, {"metadata", "labels"}).set("a", "b");
   CHECK(json::write(odd) == R"({"metadata":{"labels":{"a":"b"}}})");

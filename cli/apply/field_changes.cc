@@ -6,6 +6,8 @@
 #include "cli/apply_patch.h"
 #include "cli/change.h"
 #include "libs/api/meta/quantity.h"
+#include "libs/api/patch/difference.h"
+#include "libs/api/rules/field_paths.h"
 #include "libs/common/json/members.h"
 #include "libs/common/json/paths.h"
 
@@ -15,24 +17,14 @@ namespace {
 using FieldChanges = std::vector<FieldChange>;
 using json::member_or_null;
 
-std::string path_step(const std::string& name) {
-  const auto is_plain = [](unsigned char c) { return std::isalnum(c) != 0 || c == '-' || c == '_'; };
-  return std::ranges::all_of(name, is_plain) ? "." + name : "[" + json::write(name) + "]";
-}
-
 // An object with the members or elements of `value`, under their steps of a path. Null for a plain value.
 json::Value parts_of_value(const json::Value& value) {
   json::Value parts;
   if (value.is_object())
-    for (const auto& [name, member] : value.as_object()) parts.set(path_step(name), member);
+    for (const auto& [name, member] : value.as_object()) parts.set(api::step_to_member(name, false), member);
   if (!value.is_array() || !std::ranges::all_of(value.as_array(), &json::Value::is_object)) return parts;
-  std::size_t position = 0;
-  for (const json::Value& element : value.as_array()) {
-    const std::string named = "[" + element.get_string("name") + "]";
-    const bool has_name = named != "[]" && parts.find(named) == nullptr;
-    parts.set(has_name ? named : "[#" + std::to_string(position) + "]", element);
-    ++position;
-  }
+  const std::vector<std::string> steps = api::steps_to_items(value.as_array());
+  for (std::size_t i = 0; i < steps.size(); ++i) parts.set(steps[i], value.as_array()[i]);
   return parts;
 }
 
@@ -82,7 +74,7 @@ void add_unowned(const std::string& path, const json::Value& sent, const json::V
                  const json::Value& owned, FieldChanges& out) {
   if (result.is_object()) {
     for (const auto& [name, value] : result.as_object())
-      add_unowned(path + path_step(name), member_or_null(sent, name), value,
+      add_unowned(path + api::step_to_member(name, false), member_or_null(sent, name), value,
                   member_or_null(owned, "f:" + name), out);
     return;
   }
@@ -103,7 +95,7 @@ void add_unowned(const std::string& path, const json::Value& sent, const json::V
 }
 
 // Each text is a part of PATH=VALUE.
-constexpr std::string_view kUsualAdditions[] = {"[kube-api-access-",
+constexpr std::string_view kUsualAdditions[] = {"kube-api-access-",
                                                 "node.kubernetes.io/not-ready",
                                                 "node.kubernetes.io/unreachable",
                                                 "spec.priority=0",
@@ -138,7 +130,7 @@ bool drop_reverted_fields(json::Value& patch, const json::Value& after, const js
     const json::Value &written = member_or_null(after, name), &now = member_or_null(live, name);
     // Others may have added members to an object that the write has made.
     if (wanted.is_null() && written.is_object() && now.is_object() && written != now)
-      wanted = merge_patch_between(written, json::Value::object());
+      wanted = api::merge_patch_between(written, json::Value::object());
     if (wanted.is_object() && now.is_object() && (written.is_object() || wanted != now)) {
       is_untouched &= drop_reverted_fields(wanted, written, now);
       if (wanted.as_object().empty()) done.push_back(name);
@@ -232,7 +224,7 @@ Result<json::Value> reverting_patch(const json::Value& before, const json::Value
       member_at(object, {"metadata"}).erase(field);
     return object;
   };
-  json::Value patch = merge_patch_between(writable(after), writable(before));
+  json::Value patch = api::merge_patch_between(writable(after), writable(before));
   if (drop_reverted_fields(patch, after, live)) return patch;
   return make_error(ErrorCode::kConflict, "another client has changed the same fields meanwhile");
 }

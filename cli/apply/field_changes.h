@@ -9,7 +9,7 @@
 namespace coxswain::cli {
 
 struct FieldChange {
-  std::string path;           // spec.containers[web].image; list elements have their name, or their position
+  std::string path;           // spec.containers[name=web].image
   json::Value before, after;  // null: the field is absent
 };
 

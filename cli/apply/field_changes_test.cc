@@ -18,8 +18,9 @@ std::string paths_of(const std::vector<FieldChange>& changes) {
 TEST_CASE("changed fields are named by their paths") {
   const char* rows[][3] = {
       {R"({"a":{"b":1,"c.d":1}})", R"({"a":{"b":2},"e":{"f":[1]}})", R"(a.b a["c.d"] e.f )"},
-      {R"({"l":[{"name":"x","v":1}]})", R"({"l":[{"name":"y"},{"name":"x","v":2}]})", "l[x].v l[y].name "},
-      {R"({"l":[{"v":1}],"m":{"a":1}})", R"({"l":[{"v":2}],"m":3})", "l[#0].v m "},
+      {R"({"l":[{"name":"x","v":1}]})", R"({"l":[{"name":"y"},{"name":"x","v":2}]})",
+       "l[name=x].v l[name=y].name "},
+      {R"({"l":[{"v":1}],"m":{"a":1}})", R"({"l":[{"v":2}],"m":3})", "l[0].v m "},
       {R"({"metadata":{"name":"a","uid":"1"}})", R"({"metadata":{"name":"a","generation":2}})", ""}};
   for (const auto& row : rows)
     CHECK(paths_of(field_changes(fields_json(row[0]), fields_json(row[1]))) == row[2]);

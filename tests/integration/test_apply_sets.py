@@ -169,10 +169,10 @@ def test_what_if(s):
     said = finish(apply(s, files, "--set", "shop", "--what-if"), 1,
                   "daemonset.apps/agent would be created\n  new pods: one on each suitable node\n"
                   '    admission changes metadata.annotations["kubernetes.io/limit-ranger"]',
-                  'spec.containers[c].resources.requests.cpu: <none> -> "100m"\n    2 would run on cordoned (1), one (1)\n',
+                  'spec.containers[name=c].resources.requests.cpu: <none> -> "100m"\n    2 would run on cordoned (1), one (1)\n',
                   "statefulset.apps/db would be created\n  new pods: 1\n    1 would run on one (1)\n",
                   "deployment.apps/web would be changed\n  spec.replicas: 1 -> 3\n"
-                  '  spec.template.spec.containers[c].resources.requests.cpu: "1500m" -> "800m"\n  new pods: 3\n    2 would run on one (2)\n'
+                  '  spec.template.spec.containers[name=c].resources.requests.cpu: "1500m" -> "800m"\n  new pods: 3\n    2 would run on one (2)\n'
                   "    1 would stay pending: 0/3 nodes are available: 1 Insufficient cpu",
                   'serviceaccount "nobody" not found', "configmap/bad would be refused", 'data.password: "***" -> "***"',
                   "configmap/old would be pruned", "3 objects have problems")

@@ -1,8 +1,8 @@
 #include "libs/registry/insight/field_changes.h"
 
 #include <algorithm>
-#include <set>
 
+#include "libs/api/rules/field_paths.h"
 #include "libs/common/base/strings.h"
 #include "libs/common/base/utf8.h"
 
@@ -15,13 +15,13 @@ constexpr std::size_t kMostFields = 20'000, kMostPathBytes = 400;
 bool add_fields(const json::Value& value, const std::string& path, int levels, Fields& fields) {
   if (levels > 0 && value.is_object() && (!value.as_object().empty() || path.empty())) {
     return std::ranges::all_of(value.as_object(), [&](const json::Member& member) {
-      return add_fields(member.second, longer_path(path, step_to_member(member.first, path.empty())),
+      return add_fields(member.second, longer_path(path, api::step_to_member(member.first, path.empty())),
                         levels - 1, fields);
     });
   }
   if (levels > 0 && value.is_array() && !value.as_array().empty() && value.as_array().size() <= kMostFields &&
       std::ranges::all_of(value.as_array(), &json::Value::is_object)) {
-    const std::vector<std::string> steps = steps_to_items(value.as_array());
+    const std::vector<std::string> steps = api::steps_to_items(value.as_array());
     for (std::size_t i = 0; i < steps.size(); ++i) {
       if (!add_fields(value.as_array()[i], longer_path(path, steps[i]), levels - 1, fields)) return false;
     }
@@ -38,28 +38,6 @@ std::string longer_path(const std::string& path, const std::string& step) {
   std::string out = path + step;
   if (out.size() <= kMostPathBytes) return out;
   return std::string(utf8_start(out, kMostPathBytes - 24)) + "..." + std::to_string(fnv1a_64(out));
-}
-
-std::string step_to_member(const std::string& name, bool is_first) {
-  if (!name.empty() && name.find_first_of(".[]\" ") == name.npos) return is_first ? name : "." + name;
-  return "[" + json::write(name) + "]";
-}
-
-std::vector<std::string> steps_to_items(const json::Array& items) {
-  std::vector<std::string> steps;
-  for (const char* member : {"name", "type", "key", "mountPath", "ip", "containerPort", "port"}) {
-    steps.clear();
-    for (const json::Value& item : items) {
-      const json::Value* id = item.find(member);
-      if (id == nullptr || !(id->is_string() || id->is_integer())) break;
-      const bool is_word = id->is_string() && id->as_string().find_first_of("[]\"") == std::string::npos;
-      steps.push_back("[" + std::string(member) + "=" + (is_word ? id->as_string() : json::write(*id)) + "]");
-    }
-    if (std::set<std::string_view>(steps.begin(), steps.end()).size() == items.size()) return steps;
-  }
-  steps.clear();
-  while (steps.size() < items.size()) steps.push_back("[" + std::to_string(steps.size()) + "]");
-  return steps;
 }
 
 Fields fields_of(const json::Value& object) {

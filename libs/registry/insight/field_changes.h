@@ -15,9 +15,7 @@ namespace coxswain::registry::insight {
 using Fields = std::map<std::string, const json::Value*>;
 Fields fields_of(const json::Value& object);
 
-// The parts of such paths. The items must be objects; their steps are `[name=web]`, or else `[0]`.
-std::string step_to_member(const std::string& name, bool is_first);
-std::vector<std::string> steps_to_items(const json::Array& items);
+// Appends a step (libs/api/rules/field_paths.h).
 std::string longer_path(const std::string& path, const std::string& step);
 
 const json::Value* value_at(const Fields& fields, const std::string& path);  // null: there is no such field

@@ -4,6 +4,7 @@
 #include <map>
 #include <optional>
 
+#include "libs/api/rules/field_paths.h"
 #include "libs/registry/insight/field_changes.h"
 
 namespace coxswain::registry::insight {
@@ -47,7 +48,7 @@ class Reversal {
     const auto add = [&](const std::string& name) {
       const auto in = [&name](const json::Value* map) { return map == nullptr ? nullptr : map->find(name); };
       if (std::optional<json::Value> value = of({in(field.before), in(field.after), in(field.now)},
-                                                longer_path(path, step_to_member(name, path.empty()))))
+                                                longer_path(path, api::step_to_member(name, path.empty()))))
         out.set(name, *std::move(value));
     };
     for (const json::Member& member : field.now->as_object()) add(member.first);
@@ -70,7 +71,7 @@ class Reversal {
       static const json::Array none;
       const json::Array& list = field.*version == nullptr ? none : (field.*version)->as_array();
       if (list.size() > kMostItems || !std::ranges::all_of(list, &json::Value::is_object)) return {};
-      *own = steps_to_items(list);
+      *own = api::steps_to_items(list);
       for (std::size_t i = 0; i < list.size(); ++i) items[(*own)[i]].*version = &list[i];
       if (!list.empty()) naming.insert(own->front().substr(0, own->front().find('=') + 1));
       ++own;
@@ -117,20 +118,6 @@ json::Value editable_part(json::Value object) {
 json::Value take_back(const json::Value& before, const json::Value& after, const json::Value& now,
                       std::set<std::string>& conflicts) {
   return Reversal(conflicts).of({&before, &after, &now}, "").value_or(now);
-}
-
-json::Value patch_between(const json::Value& from, const json::Value& to) {
-  json::Value patch = json::Value::object();
-  for (const auto& [name, value] : to.as_object()) {
-    const json::Value* old = from.find(name);
-    if (is_same_value(old, &value)) continue;
-    const bool are_maps = old != nullptr && old->is_object() && value.is_object();
-    patch.set(name, are_maps ? patch_between(*old, value) : value);
-  }
-  for (const json::Member& member : from.as_object()) {
-    if (to.find(member.first) == nullptr) patch.set(member.first, nullptr);
-  }
-  return patch;
 }
 
 bool is_controller_user(std::string_view user) {

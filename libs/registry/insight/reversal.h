@@ -18,9 +18,6 @@ json::Value editable_part(json::Value object);
 json::Value take_back(const json::Value& before, const json::Value& after, const json::Value& now,
                       std::set<std::string>& conflicts);
 
-// Returns the JSON merge patch that makes `to` from `from`. Both are objects.
-json::Value patch_between(const json::Value& from, const json::Value& to);
-
 // Whether a user name is that of a part of the cluster. Other ServiceAccounts count as users.
 bool is_controller_user(std::string_view user);
 

@@ -1,4 +1,5 @@
 // undo: the request that takes back changes of an object, or the caller's own last change.
+#include "libs/api/patch/difference.h"
 #include "libs/common/json/string_list.h"
 #include "libs/registry/documents/stored_object.h"
 #include "libs/registry/history/author.h"
@@ -68,7 +69,7 @@ class Undoing {
     if (wanted_ != now_) {
       json::Value& step = steps.emplace_back(
           step_for(object_of(*current_), std::string(object_.kind->resource->plural), "patch"));
-      json::Value& patch = step.set("body", patch_between(now_, wanted_));
+      json::Value& patch = step.set("body", api::merge_patch_between(now_, wanted_));
       patch["metadata"].set("resourceVersion", std::to_string(current_->mod_revision));
       secrets_.withhold(step);
     }
