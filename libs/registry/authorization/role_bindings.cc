@@ -6,7 +6,7 @@
 
 #include "libs/common/base/strings.h"
 #include "libs/common/json/members.h"
-#include "libs/registry/authentication/account_user.h"
+#include "libs/registry/authorization/bound_subject.h"
 #include "libs/registry/authorization/rule_cost.h"
 #include "libs/store/backup/sha256.h"
 
@@ -92,21 +92,10 @@ struct BindingScope {
   RolesBySubject users, groups;
 };
 
-struct BoundSubject {
-  bool is_group = false;
-  std::string name;
-};
-
 struct IndexedBinding {
   IndexedRole* role = nullptr;
   std::vector<BoundSubject> subjects;
 };
-
-BoundSubject subject_of(const json::Value& subject, std::string_view ns) {
-  const std::string kind = subject.get_string("kind"), name = subject.get_string("name");
-  if (kind == "User" || kind == "Group") return {kind == "Group", name};
-  return {false, account_user_name(subject.get_string("namespace", std::string(ns)), name)};
-}
 
 // How a user has a role.
 struct RoleGrant {
@@ -240,7 +229,7 @@ void RoleBindings::set(std::string_view resource, std::string_view ns, std::stri
     const bool of_namespace = object->get_string_path({"roleRef", "kind"}) == "Role";
     role = role_key(of_namespace ? ns : "", object->get_string_path({"roleRef", "name"}));
     for (const json::Value& subject : json::list_at_path(*object, {"subjects"}))
-      subjects.push_back(subject_of(subject, ns));
+      subjects.push_back(bound_subject(subject, ns));
   }
   const std::lock_guard lock(mutex_);
   index_->remove_binding(std::string(ns), key);

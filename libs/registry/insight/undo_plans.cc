@@ -5,6 +5,7 @@
 #include "libs/common/base/strings.h"
 #include "libs/common/json/compact_text.h"
 #include "libs/common/json/members.h"
+#include "libs/registry/authorization/bound_subject.h"
 #include "libs/registry/history/author.h"
 #include "libs/registry/insight/change_filter.h"
 #include "libs/registry/insight/relations.h"
@@ -215,15 +216,6 @@ LiveObject live_objects(Reader& reader) {
   };
 }
 
-bool is_subject(const json::Value& subject, const std::string& home, const UserInfo& user) {
-  const std::string kind = subject.get_string("kind"), name = subject.get_string("name");
-  if (kind == "Group") return std::ranges::count(user.groups, name) != 0;
-  if (kind == "User") return user.name == name;
-  const std::string ns = subject.get_string("namespace");
-  return kind == "ServiceAccount" &&
-         user.name == "system:serviceaccount:" + (ns.empty() ? home : ns) + ":" + name;
-}
-
 }  // namespace
 
 api::ApiResult<json::Value> plan_undelete(const Request& request, Past& past, const PastObject& object) {
@@ -308,7 +300,8 @@ api::ApiResult<std::vector<PolicyRule>> OldSecrets::rules_at(const std::string& 
     if (!is_binding || entry->mod_revision > revision || request_.reader.is_out_of_time()) continue;
     const json::Value binding = object_of(*entry);
     const auto is_caller = [&](const json::Value& subject) {
-      return is_subject(subject, ns, request_.reader.user());
+      return bound_subject(subject, binding.get_string_path({"metadata", "namespace"}))
+          .includes(request_.reader.user());
     };
     if (std::ranges::none_of(json::list_at(binding, "subjects"), is_caller)) continue;
     const std::string key = prefixes[binding.get_string_path({"roleRef", "kind"}) == "Role" ? 3 : 2] +
