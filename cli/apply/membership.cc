@@ -17,20 +17,6 @@ constexpr const char* kSetTooling = "applyset.kubernetes.io/tooling";
 constexpr const char* kSetKinds = "applyset.kubernetes.io/contains-group-kinds";
 constexpr const char* kSetNamespaces = "applyset.kubernetes.io/additional-namespaces";
 
-constexpr std::pair<Stage, std::string_view> kStagesOfKinds[] = {
-    {Stage::kContainer, " Namespace CustomResourceDefinition.apiextensions.k8s.io "},
-    {Stage::kPrerequisite,
-     " ServiceAccount PriorityClass.scheduling.k8s.io RuntimeClass.node.k8s.io "
-     "Role.rbac.authorization.k8s.io "
-     "ClusterRole.rbac.authorization.k8s.io "},
-    {Stage::kSetting,
-     " ConfigMap Secret Service LimitRange ResourceQuota StorageClass.storage.k8s.io "
-     "IngressClass.networking.k8s.io NetworkPolicy.networking.k8s.io RoleBinding.rbac.authorization.k8s.io "
-     "ClusterRoleBinding.rbac.authorization.k8s.io "},
-    {Stage::kInterceptor,
-     " APIService.apiregistration.k8s.io MutatingWebhookConfiguration.admissionregistration.k8s.io "
-     "ValidatingWebhookConfiguration.admissionregistration.k8s.io "}};
-
 }  // namespace
 
 void SetScope::add(const ObjectReference& member) {
@@ -106,10 +92,6 @@ bool is_member_of_set(const json::Value& live, const std::string& id) {
   });
 }
 
-Stage stage_of(const ServedKind& kind) {
-  for (const auto& [stage, kinds] : kStagesOfKinds)
-    if (kinds.find(" " + group_kind_of(kind) + " ") != kinds.npos) return stage;
-  return Stage::kOrdinary;
-}
+Stage stage_of(const ServedKind& kind) { return api::stage_in_apply(group_kind_of(kind)); }
 
 }  // namespace coxswain::cli

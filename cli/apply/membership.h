@@ -6,6 +6,7 @@
 #include <string>
 
 #include "cli/selection.h"
+#include "libs/api/rules/creation_order.h"
 
 namespace coxswain::cli {
 
@@ -32,14 +33,7 @@ json::Value parent_with_scope(const Item& parent, SetScope scope);
 // people copy labels from one object to another.
 bool is_member_of_set(const json::Value& live, const std::string& id);
 
-// Objects are written in the order of these stages.
-enum class Stage : std::uint8_t {
-  kContainer,     // Namespaces and CustomResourceDefinitions
-  kPrerequisite,  // what admission looks up for other objects, such as ServiceAccounts
-  kSetting,       // what pods use, such as ConfigMaps
-  kOrdinary,
-  kInterceptor,  // what intercepts requests, and may need the pods of the set
-};
+using api::Stage;
 Stage stage_of(const ServedKind& kind);
 
 }  // namespace coxswain::cli

@@ -4,6 +4,7 @@
 #include <set>
 
 #include "libs/api/meta/group_version.h"
+#include "libs/api/rules/creation_order.h"
 #include "libs/common/base/strings.h"
 #include "libs/common/base/text_map.h"
 #include "libs/common/json/members.h"
@@ -42,25 +43,6 @@ json::Value reference_of(const json::Value& object, const std::string& plural) {
                                          {"name", meta_of(object, "name")}});
   if (!ns.empty()) out.set("namespace", ns);
   return out;
-}
-
-// What others need comes first, so policies hold before any pod starts. An operator finds its old passwords
-// and claims, because they come before its own objects. A new quota refuses everything until it is counted.
-int rank_of(const json::Value& object) {
-  static const std::vector<std::vector<std::string_view>> ranks = {
-      {"Namespace", "CustomResourceDefinition.apiextensions.k8s.io"},
-      {"ServiceAccount", "ConfigMap", "LimitRange", "NetworkPolicy.networking.k8s.io",
-       "Role.rbac.authorization.k8s.io", "ClusterRole.rbac.authorization.k8s.io"},
-      {"Secret", "PersistentVolumeClaim", "Service", "RoleBinding.rbac.authorization.k8s.io",
-       "ClusterRoleBinding.rbac.authorization.k8s.io"},
-      {},
-      {"Pod"},
-      {"ResourceQuota"}};
-  const std::string type = type_of(object);
-  for (std::size_t rank = 0; rank < ranks.size(); ++rank) {
-    if (std::ranges::count(ranks[rank], type) != 0) return static_cast<int>(rank);
-  }
-  return 3;
 }
 
 bool has_finished(const json::Value& object) {
@@ -130,7 +112,8 @@ class RevivalPlanner {
     }
     // Within a rank, objects without owners come first, which saves most of the later links.
     std::ranges::stable_sort(chosen, {}, [](const Deleted* one) {
-      return rank_of(one->object) * 2 + (owner_references(one->object).empty() ? 0 : 1);
+      return api::rank_in_undelete(type_of(one->object)) * 2 +
+             (owner_references(one->object).empty() ? 0 : 1);
     });
     for (const Deleted* one : chosen) is_created_[meta_of(one->object, "uid")] = false;
     for (const Deleted* one : chosen) add_creation(*one);
