@@ -7,11 +7,11 @@
 #include "cli/object_format.h"
 #include "cli/terminal.h"
 #include "libs/api/meta/human_duration.h"
+#include "libs/api/rules/row_order.h"
 #include "libs/common/base/clock.h"
 #include "libs/common/base/strings.h"
 #include "libs/common/base/utf8.h"
 #include "libs/common/json/members.h"
-#include "libs/registry/insight/row_order.h"
 
 namespace coxswain::cli::ui {
 namespace {
@@ -174,8 +174,8 @@ Table select_window(const Table& head, const std::vector<const Row*>& rows, cons
                                              : std::to_string(matched.size()));
   }
   out.matched = matched.size();
-  for (const std::size_t index : registry::insight::sorted_window(
-           {keys.begin(), keys.end()}, window.descending, window.offset, window.limit))
+  for (const std::size_t index :
+       api::sorted_window({keys.begin(), keys.end()}, window.descending, window.offset, window.limit))
     out.rows.push_back(*matched[index]);
   return out;
 }

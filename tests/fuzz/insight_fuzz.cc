@@ -3,11 +3,11 @@
 #include <cstdint>
 #include <string>
 
+#include "libs/api/rules/row_order.h"
 #include "libs/common/base/check.h"
 #include "libs/common/base/strings.h"
 #include "libs/registry/insight/health.h"
 #include "libs/registry/insight/relations.h"
-#include "libs/registry/insight/row_order.h"
 #include "libs/registry/insight/secret_values.h"
 #include "libs/registry/insight/word_search.h"
 
@@ -20,7 +20,8 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   const std::string text = input.substr(word.size());
   COX_CHECK(find_ignoring_case(text, word) == to_lower(text).find(word));
   const std::vector<std::string> cells = split(text, '"');
-  COX_CHECK(sorted_window({cells.begin(), cells.end()}, false, 0, cells.size()).size() == cells.size());
+  COX_CHECK(coxswain::api::sorted_window({cells.begin(), cells.end()}, false, 0, cells.size()).size() ==
+            cells.size());
   const Result<json::Value> object = json::parse(text);
   if (!object.ok()) return 0;
   const std::string stored = json::write(*object);

@@ -27,6 +27,8 @@ LAYERS = {
     "libs/daemon": ["libs/common", "libs/http", "libs/daemon"],
     "libs/client": ["libs/common", "libs/api", "libs/http", "libs/daemon", "libs/client"],
     "libs/controllers": ["libs/common", "libs/api", "libs/client", "libs/controllers"],
+    # `coxctl store` reads snapshots and their key files itself.
+    "cli": ["libs/common", "libs/api", "libs/http", "libs/daemon", "libs/client", "libs/netfilter", "libs/store", "libs/registry/sealing"],
 }
 
 # Folders whose headers only a few other files may include.

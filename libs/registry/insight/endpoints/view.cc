@@ -1,12 +1,12 @@
 // view: a window of the Table of a kind, which the server has filtered and sorted.
 #include <algorithm>
 
+#include "libs/api/rules/row_order.h"
 #include "libs/common/base/strings.h"
 #include "libs/registry/documents/stored_object.h"
 #include "libs/registry/documents/table.h"
 #include "libs/registry/insight/endpoint.h"
 #include "libs/registry/insight/row_cache.h"
-#include "libs/registry/insight/row_order.h"
 #include "libs/registry/insight/word_search.h"
 
 namespace coxswain::registry::insight {
@@ -80,7 +80,7 @@ struct MatchedRows {
     if (options.column || options.by_health) {
       std::vector<std::string_view> column(cells.size());
       for (std::size_t i = 0; i < column.size(); ++i) column[i] = cells.at(i);
-      return sorted_window(column, options.descending, options.offset, options.limit);
+      return api::sorted_window(column, options.descending, options.offset, options.limit);
     }
     std::vector<std::size_t> indexes;
     for (std::size_t i = options.offset; i < keys.size() && indexes.size() < options.limit; ++i)

@@ -1,23 +1,23 @@
-#include "libs/registry/insight/row_order.h"
+#include "libs/api/rules/row_order.h"
 
 #include <algorithm>
 #include <charconv>
 #include <cmath>
 
-namespace coxswain::registry::insight {
+namespace coxswain::api {
 namespace {
 
-bool is_decimal(char c) { return c >= '0' && c <= '9'; }
+bool is_digit_of_cell(char c) { return c >= '0' && c <= '9'; }
 
 // The value of a number or a quantity. Other texts sort after all numbers.
-double number_in(std::string_view cell) {
+double number_in_cell(std::string_view cell) {
   constexpr struct {
     std::string_view suffix;
     double factor;
   } kUnits[] = {{"", 1},     {"m", 1e-3},    {"k", 1e3},     {"M", 1e6},     {"G", 1e9},     {"T", 1e12},
                 {"P", 1e15}, {"Ki", 0x1p10}, {"Mi", 0x1p20}, {"Gi", 0x1p30}, {"Ti", 0x1p40}, {"Pi", 0x1p50}};
   const std::size_t first = cell.starts_with('-') ? 1 : 0;
-  if (cell.size() <= first || !is_decimal(cell[first])) return HUGE_VAL;
+  if (cell.size() <= first || !is_digit_of_cell(cell[first])) return HUGE_VAL;
   double number = 0;
   const std::from_chars_result read = std::from_chars(cell.data(), cell.data() + cell.size(), number);
   cell.remove_prefix(static_cast<std::size_t>(read.ptr - cell.data()));
@@ -33,14 +33,14 @@ int compare_naturally(std::string_view a, std::string_view b) {
   std::size_t at = 0;
   while (at < common && a[at] == b[at]) ++at;
   std::size_t start = at;
-  while (start > 0 && is_decimal(a[start - 1])) --start;
+  while (start > 0 && is_digit_of_cell(a[start - 1])) --start;
   const auto begins_number = [start](std::string_view text) {
-    return start < text.size() && is_decimal(text[start]) && text[start] != '0';
+    return start < text.size() && is_digit_of_cell(text[start]) && text[start] != '0';
   };
   if (begins_number(a) && begins_number(b)) {
     const auto end_of_run = [at](std::string_view text) {
       std::size_t end = at;
-      while (end < text.size() && is_decimal(text[end])) ++end;
+      while (end < text.size() && is_digit_of_cell(text[end])) ++end;
       return end;
     };
     if (const std::size_t end_a = end_of_run(a), end_b = end_of_run(b); end_a != end_b)
@@ -63,7 +63,7 @@ std::vector<std::size_t> sorted_window(const std::vector<std::string_view>& cell
   std::vector<Item> items;
   items.reserve(cells.size());
   for (const std::string_view cell : cells) {
-    const double number = number_in(cell);
+    const double number = number_in_cell(cell);
     items.push_back({number, number == HUGE_VAL ? cell : "", items.size()});
   }
   const auto before = [descending](const Item& a, const Item& b) {
@@ -81,4 +81,4 @@ std::vector<std::size_t> sorted_window(const std::vector<std::string_view>& cell
   return window;
 }
 
-}  // namespace coxswain::registry::insight
+}  // namespace coxswain::api

@@ -5,11 +5,11 @@
 #include <string_view>
 #include <vector>
 
-namespace coxswain::registry::insight {
+namespace coxswain::api {
 
 // Returns the indexes of the cells that have the places `offset` to `offset + limit` in the sorted column.
 // Equal cells keep their order.
 std::vector<std::size_t> sorted_window(const std::vector<std::string_view>& cells, bool descending,
                                        std::size_t offset, std::size_t limit);
 
-}  // namespace coxswain::registry::insight
+}  // namespace coxswain::api

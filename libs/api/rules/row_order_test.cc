@@ -1,8 +1,8 @@
-#include "libs/registry/insight/row_order.h"
+#include "libs/api/rules/row_order.h"
 
 #include <catch2/catch.hpp>
 
-namespace coxswain::registry::insight {
+namespace coxswain::api {
 
 using Places = std::vector<std::size_t>;
 
@@ -27,4 +27,4 @@ TEST_CASE("a window keeps the order of equal cells") {
   CHECK(sorted_window(cells, false, 2, 0).empty());
 }
 
-}  // namespace coxswain::registry::insight
+}  // namespace coxswain::api
