@@ -211,7 +211,7 @@ Command rollout_command() {
            changing}));
   add("history", "List the revisions", rollout_history,
       joined({{{"--revision", &o->revision, "Show the pod template of this revision"}}, printing}));
-  add("pause", "Let changes of a Deployment wait until `resume`", rollout_pause, changing);
+  add("pause", "Pause the rollout of a Deployment until `resume`", rollout_pause, changing);
   add("restart", "Replace all pods, as in an update", rollout_restart, changing);
   add("resume", "Continue a paused Deployment", rollout_resume, changing);
   add("status", "Wait until the rollout is complete", rollout_status,

@@ -18,7 +18,7 @@ int run_undelete(const GlobalOptions& global, const UndoOptions& options) {
 Command undelete_command() {
   auto o = std::make_shared<UndoOptions>();
   return {.name = "undelete",
-          .summary = "Create a deleted object again, with all that its deletion took",
+          .summary = "Create a deleted object again, and the objects that were deleted with it",
           .examples =
               "Examples:\n  coxctl undelete deployment/web\n  coxctl undelete namespace/shop --dry-run\n\n"
               "The objects get new uids. Deleted volumes and the state of containers do not come back.",
