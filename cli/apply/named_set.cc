@@ -169,7 +169,8 @@ class SetRun {
         return {};
       }
       const api::Status& error = checked.error();
-      if ((error.code != 404 && !error.message.ends_with("found")) || !deadline.pause(100)) return error;
+      // Admission answers 403 when it misses a ServiceAccount, a class or a role.
+      if ((error.code != 404 && error.code != 403) || !deadline.pause(100)) return error;
     }
   }
 
