@@ -7,6 +7,7 @@
 #include "cli/question.h"
 #include "cli/terminal.h"
 #include "libs/common/json/members.h"
+#include "libs/common/json/paths.h"
 #include "libs/common/json/string_list.h"
 
 namespace coxswain::cli {
@@ -22,6 +23,25 @@ api::ApiResult<json::Value> ask_for_preview(const Session& session, const Item& 
 
 std::string counted_objects(std::int64_t count, const std::string& noun) {
   return std::to_string(count) + " " + noun + (count == 1 ? "" : "s");
+}
+
+// The cluster has no previews, the object is gone, or the user may not read it. Any other error says nothing
+// about what the deletion would destroy.
+bool has_no_preview(const api::Status& error) { return error.code == 403 || error.code == 404; }
+
+bool loses_data(const json::Value& volume) { return volume.get_string("data") != "retained"; }
+
+std::string fate_of_volume(const json::Value& volume) {
+  const std::string data = volume.get_string("data");
+  return printable_line("The data of " + label_of_reference(json::member_or_null(volume, "object")) +
+                        (data == "retained" ? " would stay in the volume " + volume.get_string("volume") + "."
+                         : data == "deleted"
+                             ? " would be DELETED, and cannot come back."
+                             : " may be DELETED: you may not read the reclaim policy of its volume."));
+}
+
+std::string failure_of_preview(const api::Status& error) {
+  return "The deletion may destroy data, but its preview has failed (" + printable_line(error.message) + ").";
 }
 
 void print_deletion_preview(const Item& item, const json::Value& preview) {
@@ -43,16 +63,7 @@ void print_deletion_preview(const Item& item, const json::Value& preview) {
   if (const std::int64_t running = preview.get_int("runningPods"); running > 0)
     say("It would stop " + counted_objects(running, "running pod") +
         ". Their memory, logs and temporary files cannot come back.\n");
-  for (const json::Value& volume : json::list_at(preview, "volumes")) {
-    const std::string data = volume.get_string("data");
-    const json::Value* object = volume.find("object");
-    say(printable_line("The data of " + label_of_reference(object == nullptr ? volume : *object) +
-                       (data == "retained" ? " would stay in the volume " + volume.get_string("volume") + "."
-                        : data == "deleted"
-                            ? " would be DELETED, and cannot come back."
-                            : " may be DELETED: you may not read the reclaim policy of its volume.")) +
-        "\n");
-  }
+  for (const json::Value& volume : json::list_at(preview, "volumes")) say(fate_of_volume(volume) + "\n");
   say(preview.get_bool("hasHistory")
           ? "`coxctl undelete " + printable_line(item.label()) + "` can create the objects again.\n"
           : "This api-server keeps no history, so nothing could be undeleted.\n");
@@ -83,23 +94,47 @@ bool user_accepts_cascade(const Session& session, const std::vector<Item>& items
   std::int64_t dependents = 0;
   bool is_drastic = false;
   std::size_t asked = 0;
+  std::string doubt;  // why some objects were not examined
   for (const Item& item : items) {
-    if (item.kind->plural == "pods" || ++asked > kMostPreviews) continue;
+    if (item.kind->plural == "pods") continue;
+    if (++asked > kMostPreviews) {
+      doubt = "Only the first 50 objects were examined. Deleting the others may destroy data.";
+      break;
+    }
     auto preview = ask_for_preview(session, item, propagation);
-    if (!preview.ok() && preview.error().message.starts_with("this command needs a Coxswain")) return true;
+    if (!preview.ok() && !has_no_preview(preview.error())) {
+      doubt = failure_of_preview(preview.error());
+      break;
+    }
+    if (!preview.ok() && asked == 1 && version_of_other_kubernetes(session)) return true;
     if (!preview.ok()) continue;
     const std::int64_t total = std::clamp<std::int64_t>(preview->get_int("total"), 1, INT32_MAX);
-    const bool loses_data = std::ranges::any_of(
-        json::list_at(*preview, "volumes"),
-        [](const json::Value& volume) { return volume.get_string("data") != "retained"; });
+    const bool destroys = std::ranges::any_of(json::list_at(*preview, "volumes"), loses_data);
     dependents += total - 1;
-    is_drastic |= loses_data || preview->get_bool("cut");
-    if (total > 1 || loses_data) previews.emplace_back(&item, *std::move(preview));
+    is_drastic |= destroys || preview->get_bool("cut");
+    if (total > 1 || destroys) previews.emplace_back(&item, *std::move(preview));
   }
-  if (!is_drastic && dependents < kManyDependents) return true;
+  if (!is_drastic && doubt.empty() && dependents < kManyDependents) return true;
   for (const auto& [item, preview] : previews) print_deletion_preview(*item, preview);
-  if (asked > kMostPreviews) say("Only the first 50 objects were examined.\n");
+  if (!doubt.empty()) say(doubt + "\n");
   return user_says_yes("Delete?");
+}
+
+std::string warning_before_deletion(const Session& session, const std::string& kind, const std::string& ns,
+                                    const std::string& name) {
+  const auto preview =
+      ask_insight(session, "deletion-preview", {{"kind", kind}, {"namespace", ns}, {"name", name}});
+  if (!preview.ok()) return has_no_preview(preview.error()) ? "" : failure_of_preview(preview.error());
+  std::vector<std::string> sentences;
+  const json::Array& volumes = json::list_at(*preview, "volumes");
+  if (const auto first = std::ranges::find_if(volumes, loses_data); first != volumes.end())
+    sentences.push_back(fate_of_volume(*first));
+  if (const std::int64_t lost = std::ranges::count_if(volumes, loses_data); lost > 1)
+    sentences.push_back("The data of " + counted_objects(lost - 1, "other volume") + " may be lost, too.");
+  if (const std::int64_t total = preview->get_int("total"); total > 1)
+    sentences.push_back(counted_objects(total - 1, "other object") + " would be deleted with it.");
+  if (preview->get_bool("cut")) sentences.emplace_back("The deletion may remove more.");
+  return join(sentences, " ");
 }
 
 }  // namespace coxswain::cli

@@ -22,6 +22,13 @@ void print_skipped_kinds(const json::Value& answer, const char* member, const st
 
 }  // namespace
 
+std::optional<std::string> version_of_other_kubernetes(const Session& session) {
+  const api::ApiResult<json::Value> server = session.api->raw("GET", "/version");
+  if (!server.ok()) return std::nullopt;
+  const std::string version = server->get_string("gitVersion");
+  return version.find("+coxswain") == version.npos ? std::optional(version) : std::nullopt;
+}
+
 api::ApiResult<json::Value> ask_insight(const Session& session, std::string_view endpoint,
                                         const InsightQuery& query, const std::string& body) {
   std::string target = "/insight/v1/" + std::string(endpoint);
@@ -31,12 +38,10 @@ api::ApiResult<json::Value> ask_insight(const Session& session, std::string_view
   }
   api::ApiResult<json::Value> answer = session.api->raw(body.empty() ? "GET" : "POST", target, body);
   if (answer.ok() || (answer.error().code != 403 && answer.error().code != 404)) return answer;
-  const api::ApiResult<json::Value> server = session.api->raw("GET", "/version");
-  if (!server.ok()) return answer;
-  const std::string version = server->get_string("gitVersion");
-  if (version.find("+coxswain") != version.npos) return answer;
+  const std::optional<std::string> version = version_of_other_kubernetes(session);
+  if (!version) return answer;
   return api::Status(404, "NotFound",
-                     "this command needs a Coxswain cluster, but this one is Kubernetes " + version +
+                     "this command needs a Coxswain cluster, but this one is Kubernetes " + *version +
                          ". Use get, describe or auth can-i, or choose another cluster with --context");
 }
 

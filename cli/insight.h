@@ -1,6 +1,7 @@
 // What the commands for the endpoints below /insight/v1 share (docs/insight.md).
 #pragma once
 
+#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -11,6 +12,9 @@
 namespace coxswain::cli {
 
 using InsightQuery = std::vector<std::pair<std::string_view, std::string>>;  // empty values are left out
+
+// Returns nothing if the cluster is Coxswain, or does not tell its version.
+std::optional<std::string> version_of_other_kubernetes(const Session& session);
 
 // Sends GET, or POST if there is a body. If the cluster is not Coxswain, the error says so.
 api::ApiResult<json::Value> ask_insight(const Session& session, std::string_view endpoint,

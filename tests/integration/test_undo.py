@@ -124,6 +124,24 @@ def test_an_owner_and_its_timeline(s):
         until("the pods are back", lambda: len(get(s, CORE + "/pods")["items"]) == 21)
 
 
+def test_delete_asks_when_it_cannot_tell_what_is_lost(s):
+    for i in range(51):
+        make(s, "configmaps", "default", f"many-{i}", metadata={"labels": {"many": "yes"}})
+    code, text = on_terminal(s, "n", "delete", "cm", "-l", "many")
+    check(code == 1 and "Only the first 50" in text and get(s, CORE + "/configmaps/many-0"), f"too many objects: {text}")
+
+    def forward(request):
+        if request.path.startswith("/insight/"):
+            return request.reply({"kind": "Status", "apiVersion": "v1", "status": "Failure", "code": status, "message": "busy"}, status)
+        answer = s.call(request.command, request.path)
+        request.reply(answer.json(), answer.status)
+    proxy = Backend(forward)
+    for status, asks in ((500, True), (403, False), (404, False)):
+        code, text = on_terminal(s, "n", "delete", "cm", "many-0" if status != 404 else "many-1", "--wait=false", f"--server=http://127.0.0.1:{proxy.port}")
+        equal((code, "its preview has failed (busy)" in text), (int(asks), asks), f"the preview answers {status}: {text}")
+    proxy.shutdown()
+
+
 def test_a_namespace_and_a_definition(s):
     shop, widgets = "/api/v1/namespaces/shop", "/apis/a.io/v1/namespaces/shop/widgets"
     history(s, "web")
