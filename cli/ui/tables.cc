@@ -5,6 +5,7 @@
 #include "cli/colour.h"
 #include "cli/log_sources.h"
 #include "cli/object_format.h"
+#include "cli/output.h"
 #include "cli/terminal.h"
 #include "libs/api/meta/human_duration.h"
 #include "libs/api/rules/row_order.h"
@@ -193,19 +194,11 @@ std::string yaml_of(json::Value object, bool is_secret, bool reveal) {
   // This annotation repeats the object, with the values of a Secret.
   if (json::Value* annotations = object.find_path({"metadata", "annotations"}))
     annotations->erase("kubectl.kubernetes.io/last-applied-configuration");
-  json::Value* data = is_secret ? object.find("data") : nullptr;
-  if (data != nullptr && data->is_object()) {
-    json::Value texts;
-    for (json::Member& member : data->as_object()) {
-      const auto bytes = base64_decode(member.second.is_string() ? member.second.as_string() : "?");
-      if (!reveal)
-        member.second = "<hidden>";
-      else if (bytes && json::is_utf8(*bytes))
-        texts.set(member.first, *bytes);
-    }
-    data->as_object().erase_if([&](const json::Member& member) { return texts.find(member.first); });
-    if (data->as_object().empty()) object.erase("data");
-    if (texts.is_object()) object.set("stringData", std::move(texts));
+  if (is_secret && reveal) decode_secret(object);
+  // Other tools also copy the values into annotations, in any form.
+  for (json::Value* map : {object.find("data"), object.find_path({"metadata", "annotations"})}) {
+    if (!is_secret || reveal || map == nullptr || !map->is_object()) continue;
+    for (json::Member& member : map->as_object()) member.second = "<hidden>";
   }
   return format_object(object, "yaml").value_or("");
 }

@@ -65,7 +65,7 @@ Table table_of_find(const json::Value& answer);
 Table select_window(const Table& head, const std::vector<const Row*>& rows, const Window& window);
 void update_ages(Table& table, std::int64_t now_unix_ms);
 
-// The YAML of an object. The values of a Secret are hidden, or decoded if `reveal` is set.
+// The YAML of an object. A Secret's values and annotations are hidden. With `reveal`, the values are decoded.
 std::string yaml_of(json::Value object, bool is_secret, bool reveal);
 
 }  // namespace coxswain::cli::ui
