@@ -223,7 +223,10 @@ void ask_to_restart(State& s, KeyName) {
 }
 
 void ask_to_delete(State& s, KeyName) {
-  propose(s, "Delete " + chosen(s).label(), {Effect::Type::kDelete, chosen(s)}, true);
+  if (on_pod(s)) return propose(s, "Delete " + chosen(s).label(), {Effect::Type::kDelete, chosen(s)}, true);
+  s.effects.push_back({Effect::Type::kPreviewDeletion, chosen(s)});
+  s.prompt = {Prompt::Type::kWaiting, "Checking what would be lost. Press Esc to cancel.", "",
+              s.effects.back()};
 }
 
 constexpr Binding kBindings[] = {

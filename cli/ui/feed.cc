@@ -7,6 +7,7 @@
 #include <thread>
 
 #include "cli/connection/config_disk.h"
+#include "cli/deletion_preview.h"
 #include "cli/discovery.h"
 #include "cli/insight.h"
 #include "cli/log_sources.h"
@@ -402,6 +403,12 @@ void start_in_background(Workers& workers, const Link& link, const Effect& effec
         if (kind->has_verb("list")) names.push_back(printable_line(kind->plural));
       }
       return link.mailbox->post([names](State& state) { state.kinds = names; });
+    }
+    if (const Subject& subject = effect.subject; effect.type == Effect::Type::kPreviewDeletion) {
+      const std::string warning =
+          warning_before_deletion(link.session, subject.type, subject.ns, subject.name);
+      return link.mailbox->post(
+          [subject, warning](State& state) { receive_warning(state, subject, warning); });
     }
     const Result<std::string> done = effect.type == Effect::Type::kDelete
                                          ? delete_object(link.global, effect.subject)

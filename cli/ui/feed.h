@@ -63,7 +63,7 @@ class Feed {
   const std::shared_ptr<Loader> loader_;
 };
 
-// Starts kListKinds, kDelete or kRun. The result arrives in the mailbox.
+// Starts kListKinds, kPreviewDeletion, kDelete or kRun. The result arrives in the mailbox.
 void start_in_background(Workers& workers, const Link& link, const Effect& effect);
 
 }  // namespace coxswain::cli::ui

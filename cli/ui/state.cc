@@ -113,8 +113,9 @@ void submit(State& state, Prompt prompt) {
 void type_into_prompt(State& state, const Key& key) {
   Prompt& prompt = *state.prompt;
   const bool is_filter = prompt.type == Prompt::Type::kFilter;
-  if (prompt.type == Prompt::Type::kYesOrNo) {
-    if (key.is_pasted) return;
+  if (prompt.type == Prompt::Type::kYesOrNo || prompt.type == Prompt::Type::kWaiting) {
+    // The user cannot confirm what the screen has not shown yet.
+    if (key.is_pasted || (key.name == "y" && prompt.type == Prompt::Type::kWaiting)) return;
     if (key.name == "y")
       state.effects.push_back(prompt.effect);
     else
@@ -306,6 +307,14 @@ void receive(State& state, Data data) {
   if (data.replaces_lines) page.text = {};
   for (std::string& line : data.lines) add_line(page, std::move(line), state.width);
   settle(state);
+}
+
+void receive_warning(State& state, const Subject& subject, const std::string& warning) {
+  if (!state.prompt || state.prompt->type != Prompt::Type::kWaiting ||
+      state.prompt->effect.subject != subject)
+    return;
+  propose(state, (warning.empty() ? "" : warning + " ") + "Delete " + subject.label(),
+          {Effect::Type::kDelete, subject}, true);
 }
 
 void resize(State& state, std::size_t width, std::size_t height) {

@@ -68,7 +68,15 @@ struct Page {
 
 // Something that the edge does once.
 struct Effect {
-  enum class Type : std::uint8_t { kQuit, kListKinds, kUseContext, kDelete, kRun, kRunOnTerminal };
+  enum class Type : std::uint8_t {
+    kQuit,
+    kListKinds,
+    kUseContext,
+    kPreviewDeletion,
+    kDelete,
+    kRun,
+    kRunOnTerminal
+  };
   Type type = Type::kQuit;
   Subject subject;
   std::vector<std::string> words;  // a command of coxctl
@@ -76,7 +84,7 @@ struct Effect {
 };
 
 struct Prompt {
-  enum class Type : std::uint8_t { kCommand, kFilter, kReplicas, kYesOrNo, kContextName };
+  enum class Type : std::uint8_t { kCommand, kFilter, kReplicas, kWaiting, kYesOrNo, kContextName };
   Type type = Type::kCommand;
   std::string question, text;
   Effect effect;  // what the question is about
@@ -110,6 +118,8 @@ void enter(State& state, Place place, const std::string& kind);
 // Returns what the edge has to do.
 std::vector<Effect> press(State& state, const Key& key);
 void receive(State& state, Data data);
+// Answers kPreviewDeletion: asks the question, unless the user has cancelled meanwhile.
+void receive_warning(State& state, const Subject& subject, const std::string& warning);
 void resize(State& state, std::size_t width, std::size_t height);
 // Returns `height` lines.
 std::vector<Line> render(const State& state);
