@@ -185,6 +185,9 @@ def test_scale_restart_delete_and_undo(t):
     page.shows("is restarting", ".toast")
     spec = t.s.call("GET", path).json()["spec"]
     equal([spec["replicas"], *spec["template"]["metadata"]["annotations"]], [5, "kubectl.kubernetes.io/restartedAt"], "the Deployment")
+    t.shop.write("PATCH", path, {"spec": {"paused": True}})
+    page.click("Restart", ".actions button")
+    page.shows("is paused", ".toast")
     page.click("Delete", ".actions button")
     page.shows("ReplicaSet payments-7d9f8b6c5", "dialog")
     page.click("Delete", "dialog button")
@@ -211,6 +214,20 @@ def test_scale_restart_delete_and_undo(t):
     page.shows("Everything in this namespace", "dialog")
     page.type("shoe\n")
     page.shows('Type "shop"', "dialog .alert")
+    page.press("Escape")
+
+
+def test_a_deletion_names_the_data_that_is_lost(t):
+    page = t.page
+    t.shop.make("/api/v1/persistentvolumes", "disk", spec={"accessModes": ["ReadWriteOnce"], "capacity": {"storage": "1Gi"}, "hostPath": {"path": "/tmp/disk"},
+                                                           "persistentVolumeReclaimPolicy": "Delete"})
+    t.shop.make("/api/v1/namespaces", "store")
+    t.shop.make("/api/v1/namespaces/store/persistentvolumeclaims", "orders", status={"phase": "Bound"},
+                spec={"accessModes": ["ReadWriteOnce"], "volumeName": "disk", "resources": {"requests": {"storage": "1Gi"}}})
+    page.go("#/object/namespaces/-/store")
+    page.shows("store", "h1")
+    page.click("Delete", ".actions button")
+    page.shows("The data of PersistentVolumeClaim orders is DELETED", "dialog")
     page.press("Escape")
 
 

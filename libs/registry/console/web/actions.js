@@ -1,5 +1,5 @@
 // The buttons that change an object. Each one asks first, and is shown only if the user may use it.
-import {insight, may, request} from './api.js';
+import {absent, insight, may, request} from './api.js';
 import {h} from './dom.js';
 import {pathOf, queryOf} from './kinds.js';
 import {listHref} from './routes.js';
@@ -19,7 +19,8 @@ async function scale(target) {
   }});
 }
 
-function restart(target) {
+async function restart(target, load) {
+  if ((await load()).spec.paused) throw new Error(`${titleOf(target)} is paused, so it cannot restart. Run \`coxctl rollout resume\` first.`);
   const content = h('p', 'Its pods are replaced, as in a rollout of a new version.');
   return dialog({title: `Restart ${titleOf(target)}?`, content, confirm: 'Restart', async act() {
     await patch(pathOf(target), {spec: {template: {metadata: {annotations: {'kubectl.kubernetes.io/restartedAt': new Date().toISOString()}}}}});
@@ -32,18 +33,26 @@ const GRAVE = {
   'namespaces': 'Everything in this namespace is deleted, too.',
   'customresourcedefinitions.apiextensions.k8s.io': 'All objects of this kind are deleted, too.',
   'nodes': 'Its pods are deleted, too.',
-  'persistentvolumeclaims': 'The data of its volume may be lost for good.',
-  'persistentvolumes': 'Its data may be lost for good.',
 };
 
-const ownedBy = node => (node.children ?? []).filter(child => child.relation === 'owned').flatMap(child => [child, ...ownedBy(child)]);
+function fateOf({object, volume, data}) {
+  if (data === 'retained') return `The data of ${object.kind} ${object.name} stays in the volume ${volume}.`;
+  return `The data of ${object.kind} ${object.name} ${data === 'deleted' ? 'is DELETED, and cannot come back' : 'may be DELETED: you may not read the reclaim policy of its volume'}.`;
+}
 
 async function remove(target, load) {
-  const [{metadata: {uid}}, {root}] = await Promise.all([load(), insight('tree', queryOf(target))]);
-  const owned = ownedBy(root), warning = GRAVE[target.kind.id], typed = warning && h('input', {required: true, autocomplete: 'off', spellcheck: 'false'});
+  const [{metadata: {uid}}, preview] = await Promise.all([load(), insight('deletion-preview', queryOf(target)).catch(absent).catch(failure => ({failure}))]);
+  const {removed = [], volumes = [], total = 1, cut, failure} = preview ?? {};
+  const others = removed.flatMap(({kind, names}) => names.map(name => ({kind, name}))).slice(1);  // the first one is the target
+  const lost = volumes.filter(one => one.data !== 'retained'), warning = GRAVE[target.kind.id];
+  const typed = (warning || lost.length > 0 || cut || failure) && h('input', {required: true, autocomplete: 'off', spellcheck: 'false'});
   const content = [
-    h('p', warning ?? (owned.length ? 'The objects that it owns are deleted, too, among them:' : 'The object is removed from the cluster.')),
-    owned.length > 0 && h('ul.doomed', owned.slice(0, 12).map(one => h('li', h('span.kind', one.kind), ' ', one.name))),
+    h('p', warning ?? (total > 1 ? 'The objects that it owns are deleted, too, among them:' : 'The object is removed from the cluster.')),
+    total > 1 && h('ul.doomed', others.slice(0, 12).map(one => h('li', h('span.kind', one.kind), ' ', one.name))),
+    (lost.length ? lost : volumes).slice(0, 5).map(one => h('p', h('strong', fateOf(one)))),
+    lost.length > 5 && h('p', `The data of ${lost.length - 5} more may be lost, too.`),
+    cut && h('p', 'The deletion may remove more.'),
+    failure && h('p', `The deletion may destroy data, but its preview has failed (${failure.message}).`),
     typed && h('label', 'Type its name to confirm', typed),
   ];
   return dialog({title: `Delete ${titleOf(target)}?`, content, confirm: 'Delete', danger: true, async act() {
