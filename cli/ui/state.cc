@@ -113,9 +113,10 @@ void submit(State& state, Prompt prompt) {
 void type_into_prompt(State& state, const Key& key) {
   Prompt& prompt = *state.prompt;
   const bool is_filter = prompt.type == Prompt::Type::kFilter;
-  if (prompt.type == Prompt::Type::kYesOrNo || prompt.type == Prompt::Type::kWaiting) {
-    // The user cannot confirm what the screen has not shown yet.
-    if (key.is_pasted || (key.name == "y" && prompt.type == Prompt::Type::kWaiting)) return;
+  // The user cannot confirm what the screen has not shown yet, and an early answer must not act as commands.
+  if (prompt.type == Prompt::Type::kWaiting && key.name != "esc" && key.name != "ctrl-c") return;
+  if (prompt.type == Prompt::Type::kYesOrNo) {
+    if (key.is_pasted) return;
     if (key.name == "y")
       state.effects.push_back(prompt.effect);
     else

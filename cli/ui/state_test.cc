@@ -30,9 +30,12 @@ struct UiUser {
     for (const Key& key : reader.flush()) keys.push_back(key);
     std::string done;
     for (const Key& key : keys) {
-      for (const Effect& effect : press(state, key))
+      for (const Effect& effect : press(state, key)) {
+        if (effect.type == Effect::Type::kPreviewDeletion && has_previews)
+          receive_warning(state, effect.subject, "");
         done +=
             effect.type == Effect::Type::kDelete ? "delete " + effect.subject.uid : join(effect.words, " ");
+      }
     }
     return done;
   }
@@ -49,6 +52,7 @@ struct UiUser {
   std::string selected() const { return state.page().row_at(state.page().cursor)->subject.name; }
 
   State state;
+  bool has_previews = true;  // false: the test answers them itself
 };
 
 TEST_CASE("ui: a change needs the answer that its context requires") {
@@ -73,6 +77,21 @@ TEST_CASE("ui: a change needs the answer that its context requires") {
     INFO(c.keys);
     CHECK(UiUser("deployments.apps", c.protection).type(c.keys) == c.done);
   }
+}
+
+TEST_CASE("ui: a deletion cannot be confirmed before its warning is on the screen") {
+  UiUser user("persistentvolumeclaims");
+  user.has_previews = false;
+  CHECK(user.type("\x04y").empty());
+  const Subject claim = user.state.prompt.value().effect.subject;
+  receive_warning(user.state, {.name = "other"}, "");
+  CHECK(user.type("y").empty());
+  receive_warning(user.state, claim, "Data is lost.");
+  CHECK_THAT(user.screen(), Catch::Contains("Data is lost. Delete persistentvolumeclaims shop/db?"));
+  CHECK(user.type("y") == "delete uid-db");
+  user.type("\x04\x1b");
+  receive_warning(user.state, claim, "");
+  CHECK(!user.state.prompt);
 }
 
 TEST_CASE("ui: a key acts on the object that the user has chosen") {
@@ -157,8 +176,9 @@ TEST_CASE("ui: a search in a text passes its last screen and begins again") {
 }
 
 TEST_CASE("ui: the YAML of a Secret hides its values until they are asked for") {
-  const json::Value secret = *json::parse(R"({"data": {"text": "aGk=", "bytes": "/w=="}, "metadata":
-      {"annotations": {"kubectl.kubernetes.io/last-applied-configuration": "aGk="}}})");
+  const json::Value secret =
+      *json::parse(R"({"kind": "Secret", "data": {"text": "aGk=", "bytes": "/w=="}, "metadata":
+      {"annotations": {"copy": "aGk=", "kubectl.kubernetes.io/last-applied-configuration": "aGk="}}})");
   CHECK_THAT(yaml_of(secret, true, false), Catch::Contains("text: <hidden>") && !Catch::Contains("aGk="));
   CHECK_THAT(yaml_of(secret, true, true),
              Catch::Contains("stringData:\n  text: hi") && Catch::Contains("/w=="));

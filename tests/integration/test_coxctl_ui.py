@@ -47,7 +47,7 @@ def add_web(s):
 
 def test_browsing(s):
     add_web(s)
-    create(s, "/api/v1/namespaces/default/secrets", {"metadata": {"name": "key"}, "stringData": {"password": "sesame"}})
+    create(s, "/api/v1/namespaces/default/secrets", {"metadata": {"name": "key", "annotations": {"copy": "sesame"}}, "stringData": {"password": "sesame"}})
     with start(s) as ui:
         ui.press("", r"(?s)pods\(default\)\[3\].*NAME +READY +STATUS.* db +0/1 +Pending")
         s.call("PATCH", PODS + "/db/status", {"status": {"phase": "Failed", "reason": HOSTILE, "message": HOSTILE}}, MERGE)
@@ -102,6 +102,16 @@ def test_changes(s):
         equal(s.call("GET", PODS + "/web-9").status, 404, "a deletion that was confirmed just before the end")
 
 
+def test_a_deletion_names_the_data_that_is_lost(s):
+    create(s, "/api/v1/persistentvolumes", {"metadata": {"name": "disk"}, "spec": {
+        "accessModes": ["ReadWriteOnce"], "capacity": {"storage": "1Gi"}, "hostPath": {"path": "/tmp/disk"}, "persistentVolumeReclaimPolicy": "Delete"}})
+    with start(s, "pv") as ui:
+        ui.press("", "disk +1Gi")
+        ui.press(CTRL_D, "The data of persistentvolume/disk would be DELETED")
+        ui.press("y", "Deleted persistentvolumes disk")
+        leave(ui)
+
+
 def test_contexts_and_permissions(s):
     s.put_map("a", {})
     config = json.loads(subprocess.check_output([coxctl(s), "config", "view", "--raw", "-o", "json"], env=environment(s)))
@@ -115,9 +125,11 @@ def test_contexts_and_permissions(s):
         ui.press(":ctx\r", r"viewer \(\*\)")
         ui.press("/guarded\r", r"contexts\[1\]")
         ui.press("\r:cm\r", r"(?s)PROTECTED +guarded.*\n a ")
-        ui.press(CTRL_D + "y\r", "not the name of the context")
+        ui.press(CTRL_D, "Type guarded")
+        ui.press("y\r", "not the name of the context")
         equal(s.call("GET", MAPS + "/a").status, 200, "the ConfigMap")
-        ui.press(CTRL_D + "guarded\r", "Deleted configmaps default/a", without=r"\n a ")
+        ui.press(CTRL_D, "Type guarded", without="not the name")
+        ui.press("guarded\r", "Deleted configmaps default/a", without=r"\n a ")
         leave(ui)
     equal(json.loads((s.home / "config").read_text()), config, "the kubeconfig")
     with start(s, "--as=stranger") as ui:
