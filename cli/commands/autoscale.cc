@@ -36,9 +36,9 @@ Result<void> add_goal(json::Value& metrics, const std::string& resource, std::st
 
 Result<json::Value> autoscaler_spec(const AutoscaleOptions& o) {
   if (o.most < 1 || o.most < o.least)
-    return generate::mistake("--max must be at least 1, and at least --min");
+    return generate::invalid_input("--max must be at least 1, and at least --min");
   if (o.cpu_percent > 0 && !o.cpu.empty())
-    return generate::mistake("--cpu-percent and --cpu are mutually exclusive");
+    return generate::invalid_input("--cpu-percent and --cpu are mutually exclusive");
   json::Value metrics;
   COX_RETURN_IF_ERROR(
       add_goal(metrics, "cpu", o.cpu_percent > 0 ? std::to_string(o.cpu_percent) + "%" : o.cpu, "m"));

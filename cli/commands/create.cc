@@ -22,7 +22,7 @@ struct CreateOptions {
   ChangeOptions change{.field_manager = "kubectl-create"};
   OutputOptions output;
   std::string raw;
-  generate::Wishes wishes;
+  generate::Inputs inputs;
   std::vector<std::string> audiences;
   std::string duration = "0", bound_kind, bound_name, bound_uid;
 
@@ -39,7 +39,7 @@ class RealSources final : public generate::Sources {
   Result<std::optional<generate::Words>> files_in(const std::string& path) override {
     DIR* const folder = ::opendir(path.c_str());
     if (folder == nullptr && errno != ENOTDIR)
-      return generate::mistake("error reading " + path + ": " + std::strerror(errno));
+      return generate::invalid_input("error reading " + path + ": " + std::strerror(errno));
     std::optional<generate::Words> names;
     if (folder == nullptr) return names;
     names.emplace();
@@ -68,9 +68,10 @@ class RealSources final : public generate::Sources {
     COX_RETURN_IF_ERROR(open());
     COX_ASSIGN_OR_RETURN(const auto targets,
                          parse_targets(session_->discovery, session_->ns, {type_and_name}));
-    if (targets.size() != 1 || targets[0].name.empty()) return generate::mistake("--from must be TYPE/NAME");
+    if (targets.size() != 1 || targets[0].name.empty())
+      return generate::invalid_input("--from must be TYPE/NAME");
     Change::Answer object = session_->api->get_json(targets[0].kind->info(), targets[0].ns, targets[0].name);
-    if (!object.ok()) return generate::mistake(object.error().message);
+    if (!object.ok()) return generate::invalid_input(object.error().message);
     return *std::move(object);
   }
   std::string random_suffix() override { return make_name_suffix(system_random()); }
@@ -96,7 +97,7 @@ Result<Item> item_to_create(const ObjectSession& session, Manifest manifest) {
       metadata.get_string("name").empty() && !metadata.get_string("generateName").empty();
   if (is_nameless) metadata.set("name", metadata.get_string("generateName"));  // reference_to() needs a name
   const Result<ObjectReference> reference = reference_to(session, manifest.object);
-  if (!reference.ok()) return generate::mistake(manifest.source + ": " + reference.error().message);
+  if (!reference.ok()) return generate::invalid_input(manifest.source + ": " + reference.error().message);
   if (is_nameless) metadata.erase("name");
   metadata.erase("namespace");
   if (reference->kind->namespaced) metadata.set("namespace", reference->ns);
@@ -137,9 +138,9 @@ int create_from_flags(const GlobalOptions& global, const CreateOptions& o,
   if (o.names_files()) return fail_usage("use either a subcommand of `create`, or files");
   Result<Change> change = Change::make(o.change, o.output);
   if (!change.ok()) return fail(change.error());
-  if (o.wishes.name.empty()) return fail_usage("name must be specified");
+  if (o.inputs.name.empty()) return fail_usage("name must be specified");
   RealSources sources(global);
-  Result<json::Value> object = generator.make(o.wishes, sources);
+  Result<json::Value> object = generator.make(o.inputs, sources);
   if (!object.ok()) return fail(object.error());
   if (change->dry_run() != DryRun::kClient) {
     if (const Result<void> opened = sources.open(); !opened.ok()) return fail(opened.error());
@@ -154,7 +155,7 @@ int create_from_flags(const GlobalOptions& global, const CreateOptions& o,
 int create_token(const GlobalOptions& global, const CreateOptions& o) {
   if (o.names_files() || o.change.dry_run != "none" || o.change.save_config)
     return fail_usage("`create token` takes no files and has no dry run");
-  if (!is_object_name(o.wishes.name)) return fail_usage("name a ServiceAccount");
+  if (!is_object_name(o.inputs.name)) return fail_usage("name a ServiceAccount");
   const Result<std::int64_t> ms = parse_timeout("--duration", o.duration);
   if (!ms.ok()) return fail(ms.error());
   if (o.duration.starts_with('-') || *ms % 1000 != 0)
@@ -175,7 +176,7 @@ int create_token(const GlobalOptions& global, const CreateOptions& o) {
        o.bound_kind.empty() ? json::Value() : bound});
   constexpr client::ResourceInfo kAccounts{"", "v1", "ServiceAccount", "serviceaccounts"};
   const Change::Answer answer =
-      session->api->raw("POST", kAccounts.path(session->ns, o.wishes.name, "token"), json::write(request));
+      session->api->raw("POST", kAccounts.path(session->ns, o.inputs.name, "token"), json::write(request));
   if (!answer.ok()) return fail_to_create("token: ", answer.error());
   const std::string token = answer->get_string_path({"status", "token"});
   if (token.empty()) return fail_usage("failed to create token: no token in server response");
@@ -188,53 +189,53 @@ int create_token(const GlobalOptions& global, const CreateOptions& o) {
 }
 
 // Each subcommand takes some of these: see Generator::flags.
-std::vector<Argument> generator_arguments(generate::Wishes& w) {
+std::vector<Argument> generator_arguments(generate::Inputs& in) {
   const std::tuple<const char*, Target, const char*> rows[] = {
-      {"--", &w.command, "The command of the container"},
-      {"--image", &w.images, "The image of the container; a Deployment may have several"},
-      {"--port", &w.port, "The port of the container"},
-      {"-r,--replicas", &w.replicas, "The number of pods"},
-      {"--from", &w.from, "Copy the Job from cronjob/NAME"},
-      {"--schedule", &w.schedule, "When the Jobs start, in the format of cron"},
-      {"--restart", &w.restart, "The restart policy: OnFailure or Never"},
-      {"--from-file", &w.files, "FILE, KEY=FILE, or a folder, whose files each become a key"},
-      {"--from-literal", &w.literals, "KEY=VALUE"},
-      {"--from-env-file", &w.env_files, "A file with lines of KEY=VALUE"},
-      {"--append-hash", &w.append_hash, "Add a hash of the content to the name"},
-      {"--type", &w.type, "The type of the Secret (default: Opaque)"},
-      {"--cert", &w.certificate, "A file with the certificate, in PEM"},
-      {"--key", &w.key, "A file with the private key, in PEM"},
-      {"--docker-server", &w.registry, "The registry"},
-      {"--docker-username", &w.username, "The user at the registry"},
-      {"--docker-password", &w.password, "The password of that user"},
-      {"--docker-email", &w.email, "The email address of that user"},
-      {"--tcp", &w.tcp, "PORT or PORT:TARGET"},
-      {"--clusterip", &w.cluster_ip, "The address of the Service; None makes it headless"},
-      {"--node-port", &w.node_port, "The port on the nodes (default: a free one)"},
-      {"--external-name", &w.external_name, "The DNS name that the Service stands for"},
-      {"--verb", &w.verbs, "The allowed verbs, for example get,list"},
-      {"--resource", &w.resources, "TYPE[.GROUP][/SUBRESOURCE]"},
-      {"--resource-name", &w.resource_names, "Allow only the object with this name"},
-      {"--non-resource-url", &w.urls, "A path of the server, for example /metrics"},
-      {"--aggregation-rule", &w.aggregation, "Take the rules of all ClusterRoles with the label KEY=VALUE"},
-      {"--role", &w.role, "The Role to grant"},
-      {"--clusterrole", &w.cluster_role, "The ClusterRole to grant"},
-      {"--user", &w.subjects.users, "A user who gets the role"},
-      {"--group", &w.subjects.groups, "A group that gets the role"},
-      {"--serviceaccount", &w.subjects.accounts, "NAMESPACE:NAME of a ServiceAccount that gets the role"},
-      {"--hard", &w.hard, "The limits, for example cpu=8,pods=50"},
-      {"--scopes", &w.scopes, "Count only the objects in these scopes, for example BestEffort"},
-      {"--value", &w.value, "The priority"},
-      {"--global-default", &w.global_default, "Give this priority to pods that name no class"},
-      {"--description", &w.description, "When this class should be used"},
-      {"--preemption-policy", &w.preemption, "PreemptLowerPriority or Never"},
-      {"--selector", &w.selector, "The labels of the pods, for example app=web"},
-      {"--min-available", &w.min_available, "How many pods must stay: a number or a percentage"},
-      {"--max-unavailable", &w.max_unavailable, "How many pods may be missing: a number or a percentage"},
-      {"--rule", &w.rules, "HOST/PATH=SERVICE:PORT[,tls[=SECRET]]; a path that ends with * is a prefix"},
-      {"--default-backend", &w.default_backend, "SERVICE:PORT for requests that match no rule"},
-      {"--class", &w.ingress_class, "The IngressClass"},
-      {"--annotation", &w.annotations, "KEY=VALUE"}};
+      {"--", &in.command, "The command of the container"},
+      {"--image", &in.images, "The image of the container; a Deployment may have several"},
+      {"--port", &in.port, "The port of the container"},
+      {"-r,--replicas", &in.replicas, "The number of pods"},
+      {"--from", &in.from, "Copy the Job from cronjob/NAME"},
+      {"--schedule", &in.schedule, "When the Jobs start, in the format of cron"},
+      {"--restart", &in.restart, "The restart policy: OnFailure or Never"},
+      {"--from-file", &in.files, "FILE, KEY=FILE, or a folder, whose files each become a key"},
+      {"--from-literal", &in.literals, "KEY=VALUE"},
+      {"--from-env-file", &in.env_files, "A file with lines of KEY=VALUE"},
+      {"--append-hash", &in.append_hash, "Add a hash of the content to the name"},
+      {"--type", &in.type, "The type of the Secret (default: Opaque)"},
+      {"--cert", &in.certificate, "A file with the certificate, in PEM"},
+      {"--key", &in.key, "A file with the private key, in PEM"},
+      {"--docker-server", &in.registry, "The registry"},
+      {"--docker-username", &in.username, "The user at the registry"},
+      {"--docker-password", &in.password, "The password of that user"},
+      {"--docker-email", &in.email, "The email address of that user"},
+      {"--tcp", &in.tcp, "PORT or PORT:TARGET"},
+      {"--clusterip", &in.cluster_ip, "The address of the Service; None makes it headless"},
+      {"--node-port", &in.node_port, "The port on the nodes (default: a free one)"},
+      {"--external-name", &in.external_name, "The DNS name that the Service stands for"},
+      {"--verb", &in.verbs, "The allowed verbs, for example get,list"},
+      {"--resource", &in.resources, "TYPE[.GROUP][/SUBRESOURCE]"},
+      {"--resource-name", &in.resource_names, "Allow only the object with this name"},
+      {"--non-resource-url", &in.urls, "A path of the server, for example /metrics"},
+      {"--aggregation-rule", &in.aggregation, "Take the rules of all ClusterRoles with the label KEY=VALUE"},
+      {"--role", &in.role, "The Role to grant"},
+      {"--clusterrole", &in.cluster_role, "The ClusterRole to grant"},
+      {"--user", &in.subjects.users, "A user who gets the role"},
+      {"--group", &in.subjects.groups, "A group that gets the role"},
+      {"--serviceaccount", &in.subjects.accounts, "NAMESPACE:NAME of a ServiceAccount that gets the role"},
+      {"--hard", &in.hard, "The limits, for example cpu=8,pods=50"},
+      {"--scopes", &in.scopes, "Count only the objects in these scopes, for example BestEffort"},
+      {"--value", &in.value, "The priority"},
+      {"--global-default", &in.global_default, "Give this priority to pods that name no class"},
+      {"--description", &in.description, "When this class should be used"},
+      {"--preemption-policy", &in.preemption, "PreemptLowerPriority or Never"},
+      {"--selector", &in.selector, "The labels of the pods, for example app=web"},
+      {"--min-available", &in.min_available, "How many pods must stay: a number or a percentage"},
+      {"--max-unavailable", &in.max_unavailable, "How many pods may be missing: a number or a percentage"},
+      {"--rule", &in.rules, "HOST/PATH=SERVICE:PORT[,tls[=SECRET]]; a path that ends with * is a prefix"},
+      {"--default-backend", &in.default_backend, "SERVICE:PORT for requests that match no rule"},
+      {"--class", &in.ingress_class, "The IngressClass"},
+      {"--annotation", &in.annotations, "KEY=VALUE"}};
   std::vector<Argument> arguments;
   for (const auto& [name, target, help] : rows) {
     Rules& rules = arguments.emplace_back(Argument{name, target, help}).rules;
@@ -252,7 +253,7 @@ Command token_command(const std::shared_ptr<CreateOptions>& o) {
           .summary = "Print a new token of a ServiceAccount",
           .examples = "Example:\n  coxctl create token builder --duration=10m",
           .arguments = joined(
-              {{{"name", &o->wishes.name, "The ServiceAccount", {.required = true}},
+              {{{"name", &o->inputs.name, "The ServiceAccount", {.required = true}},
                 {"--audience",
                  &o->audiences,
                  "A service that should accept the token (default: the api-server)",
@@ -273,7 +274,7 @@ Command token_command(const std::shared_ptr<CreateOptions>& o) {
 
 Command create_command() {
   auto o = std::make_shared<CreateOptions>();
-  const std::vector<Argument> own = generator_arguments(o->wishes);
+  const std::vector<Argument> own = generator_arguments(o->inputs);
   const std::vector<Argument> common =
       joined({change_arguments(o->change, kDryRunFlag | kFieldManagerFlag | kValidateFlag | kSaveConfigFlag),
               output_arguments(o->output)});
@@ -294,7 +295,7 @@ Command create_command() {
         .name = path.back(),
         .summary = std::string(generator.summary),
         .examples = "Example:\n  coxctl create " + join(path, " ") + " " + std::string(generator.example),
-        .arguments = {{"name", &o->wishes.name, "The name of the new object", {.required = true}}},
+        .arguments = {{"name", &o->inputs.name, "The name of the new object", {.required = true}}},
         .run = [o,
                 &generator](const GlobalOptions& global) { return create_from_flags(global, *o, generator); },
         .alias = generator.alias};

@@ -34,10 +34,10 @@ struct RunOptions {
 
 Result<json::Value> pod_to_run(RunOptions o) {
   if (const char* problem = api::image_name_problem(o.image))
-    return generate::mistake("Invalid image name \"" + o.image + "\": " + problem);
-  if (o.shell.terminal && !o.shell.input) return generate::mistake("-t needs -i");
-  if (o.exposes && o.port.empty()) return generate::mistake("--expose needs --port");
-  if (o.removes && !o.attaches()) return generate::mistake("--rm needs -i or --attach");
+    return generate::invalid_input("Invalid image name \"" + o.image + "\": " + problem);
+  if (o.shell.terminal && !o.shell.input) return generate::invalid_input("-t needs -i");
+  if (o.exposes && o.port.empty()) return generate::invalid_input("--expose needs --port");
+  if (o.removes && !o.attaches()) return generate::invalid_input("--rm needs -i or --attach");
   COX_RETURN_IF_ERROR(delete_options_of(o.removal, DryRun::kNone));
   COX_ASSIGN_OR_RETURN(const json::Value labels,
                        generate::map_of("--labels", generate::comma_separated(
@@ -46,7 +46,7 @@ Result<json::Value> pod_to_run(RunOptions o) {
   COX_ASSIGN_OR_RETURN(const json::Value port, generate::port_of("--port", o.port));
   generate::EnvChange env;
   for (const std::string& word : o.env) COX_RETURN_IF_ERROR(env.add(word));
-  if (!env.removed.empty()) return generate::mistake("--env must be NAME=VALUE");
+  if (!env.removed.empty()) return generate::invalid_input("--env must be NAME=VALUE");
   json::Value container = generate::shaped(
       "{name: $0, image: $1, imagePullPolicy: $2, env: $3, stdin: $4, stdinOnce: $5, tty: $6, resources: {}}",
       {o.name, o.image, o.pull_policy, env.variables, o.shell.input, o.shell.input && !o.leaves_stdin_open,

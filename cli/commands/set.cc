@@ -100,13 +100,13 @@ Result<std::string> resolved_value(client::ApiClient* api, const Item& item, con
   const json::Value* key = secret != nullptr ? secret : from.find("configMapKeyRef");
   if (key == nullptr) return generate::value_of_field(from, item.object, container);
   if (api == nullptr || !is_object_name(key->get_string("name")))
-    return generate::mistake("it needs a server and a name");
+    return generate::invalid_input("it needs a server and a name");
   const auto source = api->get_json({"", "v1", "", secret != nullptr ? "secrets" : "configmaps"}, item.ns,
                                     key->get_string("name"));
-  if (!source.ok()) return generate::mistake(source.error().message);
+  if (!source.ok()) return generate::invalid_input(source.error().message);
   const json::Value* value = source->find_path({"data", key->get_string("key")});
   if (value == nullptr || !value->is_string())
-    return generate::mistake("there is no " + generate::reference_text(from));
+    return generate::invalid_input("there is no " + generate::reference_text(from));
   return secret != nullptr ? base64_decode(value->as_string()).value_or("") : value->as_string();
 }
 
@@ -146,7 +146,7 @@ int list_env(const GlobalOptions& global, const SetOptions& o, const generate::E
 Result<void> add_env_word(generate::EnvChange& env, const std::string& word, const SetOptions& o) {
   if (word != "-") return env.add(word);
   if (std::ranges::count(o.selection.files, "-") > 0)
-    return generate::mistake("standard input cannot have both variables and objects");
+    return generate::invalid_input("standard input cannot have both variables and objects");
   COX_ASSIGN_OR_RETURN(const std::string text, read_input("-"));
   return env.add_lines(text);
 }

@@ -40,14 +40,15 @@ std::vector<Argument> Overrides::arguments() {
 Result<Value> Overrides::applied_to(Value object) const {
   if (patch.empty()) return object;
   const Result<Value> body = yaml::parse(patch);
-  if (!body.ok()) return mistake("--overrides is neither JSON nor YAML: " + body.error().message);
+  if (!body.ok()) return invalid_input("--overrides is neither JSON nor YAML: " + body.error().message);
   const std::string kind = object.get_string("kind");
   const client::PatchType format = type == "json"    ? client::PatchType::kJson
                                    : type == "merge" ? client::PatchType::kMerge
                                                      : client::PatchType::kStrategicMerge;
   Change::Answer patched = Change::make({})->patch(nullptr, {{}, std::move(object), ""}, format, *body);
-  if (!patched.ok()) return mistake("--overrides: " + patched.error().message);
-  if (patched->get_string("kind") != kind) return mistake("--overrides must leave the object a " + kind);
+  if (!patched.ok()) return invalid_input("--overrides: " + patched.error().message);
+  if (patched->get_string("kind") != kind)
+    return invalid_input("--overrides must leave the object a " + kind);
   return *std::move(patched);
 }
 

@@ -14,11 +14,11 @@ namespace coxswain::cli::generate {
 namespace {
 
 Error has_no_pods(const Value& object) {
-  return mistake(object_label(object) + " is not a pod and has no pod template");
+  return invalid_input(object_label(object) + " is not a pod and has no pod template");
 }
 
 Error no_container(const Value& object, const std::string& name) {
-  return mistake("unable to find container named \"" + name + "\" in " + object_label(object));
+  return invalid_input("unable to find container named \"" + name + "\" in " + object_label(object));
 }
 
 }  // namespace
@@ -66,10 +66,10 @@ Result<void> set_account(Value& object, const std::string& name) {
 
 Result<void> set_selector(Value& object, const std::string& selector) {
   if (object.get_string("kind") != "Service")
-    return mistake("setting a selector is only supported for Services");
+    return invalid_input("setting a selector is only supported for Services");
   COX_ASSIGN_OR_RETURN(Value parsed, selector_of(selector));
   if (parsed.find("matchExpressions") != nullptr)
-    return mistake("the selector of a Service is KEY=VALUE[,KEY=VALUE...]");
+    return invalid_input("the selector of a Service is KEY=VALUE[,KEY=VALUE...]");
   member_at(object, {"spec"}).set("selector", member_at(parsed, {"matchLabels"}));
   return {};
 }
@@ -77,7 +77,7 @@ Result<void> set_selector(Value& object, const std::string& selector) {
 Result<void> add_subjects(Value& object, Subjects subjects, const std::string& default_ns) {
   const std::string kind = object.get_string("kind");
   if (kind != "RoleBinding" && kind != "ClusterRoleBinding")
-    return mistake("setting subjects is only supported for RoleBinding/ClusterRoleBinding");
+    return invalid_input("setting subjects is only supported for RoleBinding/ClusterRoleBinding");
   for (Words* names : {&subjects.users, &subjects.groups, &subjects.accounts}) std::ranges::sort(*names);
   COX_ASSIGN_OR_RETURN(const json::Array added,
                        subjects_of(subjects, kind == "RoleBinding" ? default_ns : ""));
@@ -95,7 +95,7 @@ Result<void> EnvChange::add(const std::string& word) {
   }
   COX_ASSIGN_OR_RETURN(const Assignment pair, assignment("a variable", word));
   if (!api::check_env_var_name(pair.key).empty())
-    return mistake("\"" + pair.key + "\" is not a valid name of a variable");
+    return invalid_input("\"" + pair.key + "\" is not a valid name of a variable");
   variables.push_back(shaped("{name: $0, value: $1}", {pair.key, pair.value}));
   return {};
 }
@@ -111,7 +111,8 @@ Result<void> EnvChange::add_lines(const std::string& text) {
 
 Result<Words> EnvChange::add_keys_of(const Value& source, const Words& keys) {
   const std::string kind = source.get_string("kind");
-  if (kind != "Secret" && kind != "ConfigMap") return mistake("--from must be configmap/NAME or secret/NAME");
+  if (kind != "Secret" && kind != "ConfigMap")
+    return invalid_input("--from must be configmap/NAME or secret/NAME");
   Words chosen, warnings;
   if (const Value* data = json::object_at(source, "data")) {
     for (const auto& [key, value] : data->as_object())
@@ -139,14 +140,14 @@ Result<void> EnvChange::apply_to(Value& container) const {
   for (const Value& variable : variables) {
     const std::string name = name_of(variable);
     if (std::ranges::count(removed, name) > 0)
-      return mistake("cannot both set and remove the variable " + name);
+      return invalid_input("cannot both set and remove the variable " + name);
     if (std::ranges::count(done, name) > 0) continue;  // as in kubectl, the first value wins
     done.push_back(name);
     if (std::ranges::count(env, name, name_of) == 0) env.push_back(variable);
     for (Value& old : env) {
       if (name_of(old) != name) continue;
       if (!overwrite && old != variable)
-        return mistake("'" + name + "' already has a value, and --overwrite is false");
+        return invalid_input("'" + name + "' already has a value, and --overwrite is false");
       old = variable;
     }
   }
@@ -169,7 +170,7 @@ std::string reference_text(const Value& from) {
 }
 
 Result<std::string> value_of_field(const Value& from, const Value& object, const Value& container) {
-  const Error unknown = mistake("only a running pod has a value for the " + reference_text(from));
+  const Error unknown = invalid_input("only a running pod has a value for the " + reference_text(from));
   if (const std::string path = from.get_string_path({"fieldRef", "fieldPath"});
       path.starts_with("metadata.")) {
     const Words parts = split(path.substr(9), '\'');  // name, or labels['app']

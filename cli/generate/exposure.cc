@@ -39,7 +39,7 @@ Result<Value> service_ports(Value& object, const Exposure& e) {
     wanted.push_back(known == offered.end() ? OfferedPort{number.as_int(), {"TCP"}} : *known);
   }
   if (wanted.empty() && e.cluster_ip != "None")
-    return mistake("couldn't find port via --port flag or introspection");
+    return invalid_input("couldn't find port via --port flag or introspection");
   COX_ASSIGN_OR_RETURN(const Value target,
                        e.target_port.empty() ? Value() : port_or_name("--target-port", e.target_port));
   Value ports;
@@ -66,7 +66,8 @@ Result<Value> pods_selected_by(const Value& object, const std::string& kind) {
   if (labels != nullptr && labels->is_object() && !labels->as_object().empty() &&
       json::list_at_path(object, {"spec", "selector", "matchExpressions"}).empty())
     return *labels;
-  return mistake("this " + kind + " has no labels by which a Service could select its pods: add --selector");
+  return invalid_input("this " + kind +
+                       " has no labels by which a Service could select its pods: add --selector");
 }
 
 }  // namespace
@@ -74,9 +75,9 @@ Result<Value> pods_selected_by(const Value& object, const std::string& kind) {
 Result<Value> service_for(Value object, const Exposure& e) {
   const std::string kind = object.get_string("kind");
   if (std::ranges::count(split("Pod Service ReplicationController Deployment ReplicaSet", ' '), kind) == 0)
-    return mistake("cannot expose a " + kind + ": use `coxctl create service`");
+    return invalid_input("cannot expose a " + kind + ": use `coxctl create service`");
   if (!e.balancer_ip.empty() && e.type != "LoadBalancer")
-    return mistake("--load-balancer-ip needs --type=LoadBalancer");
+    return invalid_input("--load-balancer-ip needs --type=LoadBalancer");
   COX_ASSIGN_OR_RETURN(const Value selector, e.selector.empty()
                                                  ? pods_selected_by(object, kind)
                                                  : map_of("--selector", comma_separated({e.selector})));

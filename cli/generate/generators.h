@@ -11,7 +11,7 @@
 namespace coxswain::cli::generate {
 
 // The arguments of all subcommands. commands/create.cc says which flag sets which field.
-struct Wishes {
+struct Inputs {
   std::string name;
   Words command, images;
   std::string port, replicas = "1", from, schedule, restart = "OnFailure";
@@ -54,7 +54,7 @@ struct Generator {
   std::string_view flags;    // separated by spaces; those with "!" are required
   // What kubectl prints between "failed to create " and the error of the server; "": only that error.
   std::string_view failure;
-  Result<Value> (*make)(const Wishes& wishes, Sources& sources);
+  Result<Value> (*make)(const Inputs& inputs, Sources& sources);
 };
 std::span<const Generator> all_generators();
 

@@ -31,7 +31,9 @@ bool fill_places(Value& place, const Value* values, std::size_t count) {
 
 }  // namespace
 
-Error mistake(std::string message) { return make_error(ErrorCode::kInvalidArgument, std::move(message)); }
+Error invalid_input(std::string message) {
+  return make_error(ErrorCode::kInvalidArgument, std::move(message));
+}
 
 Value shaped(std::string_view layout, std::initializer_list<Value> values) {
   Value document = yaml::parse(layout).value();
@@ -49,7 +51,8 @@ Words comma_separated(const Words& values) {
 
 Result<Assignment> assignment(std::string_view flag, const std::string& text) {
   const std::size_t equals = text.find('=');
-  if (equals == 0 || equals == std::string::npos) return mistake(std::string(flag) + " must be KEY=VALUE");
+  if (equals == 0 || equals == std::string::npos)
+    return invalid_input(std::string(flag) + " must be KEY=VALUE");
   return Assignment{text.substr(0, equals), text.substr(equals + 1)};
 }
 
@@ -67,7 +70,7 @@ Result<Value> amounts_of(std::string_view flag, const std::string& text) {
   for (auto& [name, amount] : amounts.as_object()) {
     const Result<api::Quantity> quantity = api::Quantity::parse(amount.as_string());
     if (!quantity.ok())
-      return mistake(std::string(flag) + ": " + name + " needs a quantity such as 2, 500m or 1Gi");
+      return invalid_input(std::string(flag) + ": " + name + " needs a quantity such as 2, 500m or 1Gi");
     amount = quantity->to_string();
   }
   return amounts;
@@ -77,8 +80,8 @@ Result<Value> number_of(std::string_view flag, const std::string& text, std::int
                         std::int64_t most) {
   const std::optional<std::int64_t> number = parse_int64(text);
   if (number && *number >= least && *number <= most) return Value(*number);
-  return mistake(std::string(flag) + " needs a number from " + std::to_string(least) + " to " +
-                 std::to_string(most) + ", not \"" + text + "\"");
+  return invalid_input(std::string(flag) + " needs a number from " + std::to_string(least) + " to " +
+                       std::to_string(most) + ", not \"" + text + "\"");
 }
 
 Result<Value> port_of(std::string_view flag, const std::string& text) {
@@ -94,7 +97,8 @@ Result<Value> selector_of(const std::string& text) {
   COX_ASSIGN_OR_RETURN(const api::LabelSelector selector, api::LabelSelector::parse(text));
   Value labels, expressions;
   for (const auto& [key, op, values] : selector.requirements()) {
-    if (op == Op::kGreater || op == Op::kLess) return mistake("the selector of an object cannot have < or >");
+    if (op == Op::kGreater || op == Op::kLess)
+      return invalid_input("the selector of an object cannot have < or >");
     const char* name = op == Op::kExists      ? "Exists"
                        : op == Op::kNotExists ? "DoesNotExist"
                        : op == Op::kIn        ? "In"
@@ -117,7 +121,7 @@ Result<json::Array> subjects_of(const Subjects& subjects, const std::string& def
     Words parts = split(account, ':');
     if (parts[0].empty()) parts[0] = default_ns;
     if (parts.size() != 2 || parts[0].empty() || parts[1].empty())
-      return mistake("serviceaccount must be <namespace>:<name>");
+      return invalid_input("serviceaccount must be <namespace>:<name>");
     list.push_back(shaped("{kind: ServiceAccount, namespace: $0, name: $1}", {parts[0], parts[1]}));
   }
   return list;

@@ -13,7 +13,7 @@ namespace coxswain::cli::generate {
 using json::Value;
 using Words = std::vector<std::string>;
 
-Error mistake(std::string message);
+Error invalid_input(std::string message);
 
 // Parses `layout`, which is YAML, and puts the values in the places $0 to $9. As in the API, a field is left
 // out if its value is null, false, "", [] or {}.

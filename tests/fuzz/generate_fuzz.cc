@@ -60,7 +60,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   sources.object = json::parse(lines[2]).value_or({});
   const std::string &a = lines[0], &b = lines[1];
   const Words first = a.empty() ? Words() : Words{a}, second = b.empty() ? Words() : Words{b};
-  const generate::Wishes wishes{.name = "a",
+  const generate::Inputs inputs{.name = "a",
                                 .images = first,
                                 .from = b,
                                 .files = first,
@@ -77,7 +77,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
                                 .rules = first,
                                 .default_backend = b};
   const auto generators = generate::all_generators();
-  const Result<json::Value> made = generators[data[0] % generators.size()].make(wishes, sources);
+  const Result<json::Value> made = generators[data[0] % generators.size()].make(inputs, sources);
   COX_CHECK(!made.ok() || made->get_string_path({"metadata", "name"}).starts_with("a"));
   change_fuzzed_object(sources.object, a, b);
   return 0;
