@@ -58,6 +58,8 @@ std::vector<Argument> apply_arguments(ApplyOptions& o) {
          "The name that owns the fields (default: kubectl-client-side-apply; with --server-side: kubectl)"},
         {"--set", &o.set,
          "The files are the whole set of this name: members that they no longer have are deleted"},
+        {"--prune-namespace", &o.prune_namespaces,
+         "With --set: also delete members in this namespace, which the files do not name; may be repeated"},
         {"--prune", &o.prune,
          "Delete applied objects that match -l and are not in the files; --set is safer"},
         {"--prune-allowlist",
@@ -71,6 +73,7 @@ Result<void> complete_apply_options(ApplyOptions& o) {
       {!o.selection.has_files(), "--filename is required, or -k with the folder of a kustomization"},
       {o.force_conflicts && !o.server_side, "--force-conflicts only works with --server-side"},
       {!o.prune_allowlist.empty() && !o.prune, "--prune-allowlist needs --prune"},
+      {!o.prune_namespaces.empty() && o.set.empty(), "--prune-namespace needs --set"},
       {!o.set.empty() && (o.prune || o.selection.has_selector()),
        "--set takes all objects of the files, and deletes its own members: leave out --prune and -l"}};
   for (const auto& [is_made, message] : mistakes)

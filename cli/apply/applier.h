@@ -23,6 +23,7 @@ struct ApplyOptions {
   bool prune = false;
   std::vector<std::string> prune_allowlist;
   std::string set;
+  std::vector<std::string> prune_namespaces;
   bool what_if = false;
   bool is_diff = false;  // the annotation last-applied-configuration is left as it is
 };

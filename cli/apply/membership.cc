@@ -16,6 +16,8 @@ constexpr const char* kSetIdLabel = "applyset.kubernetes.io/id";
 constexpr const char* kSetTooling = "applyset.kubernetes.io/tooling";
 constexpr const char* kSetKinds = "applyset.kubernetes.io/contains-group-kinds";
 constexpr const char* kSetNamespaces = "applyset.kubernetes.io/additional-namespaces";
+constexpr const char* kSetMembers =
+    "members";  // in the data, which may be four times as large as the annotations
 
 }  // namespace
 
@@ -57,6 +59,10 @@ Result<SetScope> scope_of_set(const Item& parent) {
     if (!kind.empty()) scope.kinds.insert(kind);
   for (const std::string& ns : split(annotation(kSetNamespaces), ','))
     if (!ns.empty()) scope.namespaces.insert(ns);
+  std::string members = parent.object.get_string_path({"data", kSetMembers});
+  if (parent.kind->kind == "Secret") members = base64_decode(members).value_or("");
+  for (const std::string& member : split(members, '\n'))
+    if (!member.empty()) scope.members.insert(member);
   return scope;
 }
 
@@ -71,6 +77,9 @@ json::Value parent_with_scope(const Item& parent, SetScope scope) {
   annotations.set(kSetTooling, std::string("coxctl/") + kVersion);
   annotations.set(kSetKinds, join({scope.kinds.begin(), scope.kinds.end()}, ","));
   annotations.set(kSetNamespaces, join({scope.namespaces.begin(), scope.namespaces.end()}, ","));
+  const std::string members = join({scope.members.begin(), scope.members.end()}, "\n");
+  member_at(object, {"data"})
+      .set(kSetMembers, parent.kind->kind == "Secret" ? base64_encode(members) : members);
   return object;
 }
 

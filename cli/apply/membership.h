@@ -12,10 +12,12 @@ namespace coxswain::cli {
 
 inline constexpr const char* kPartOfSet = "applyset.kubernetes.io/part-of";
 
-// Where the members of a set may be.
+// The members of a set, and where they may be.
 struct SetScope {
   std::set<std::string> kinds;  // "Deployment.apps", "Service"
   std::set<std::string> namespaces;
+  // The uids of the members. An object that a run is about to write is listed by identity_of().
+  std::set<std::string> members;
 
   void add(const ObjectReference& member);
 };

@@ -56,7 +56,11 @@ class SetRun {
     if (has_new_home()) COX_RETURN_IF_ERROR(write(*step++));
     // The parent lists the old and the new members first, so the next run finds all of them after a crash.
     SetScope both = set_.recorded;
-    for (const Item& item : applier_.items) both.add(item);
+    for (const ApplyStep& one : plan_.steps) {
+      both.add(one.item);
+      if (!both.members.contains(one.applied.before.get_string_path({"metadata", "uid"})))
+        both.members.insert(identity_of(one.item));
+    }
     COX_ASSIGN_OR_RETURN(json::Value parent, write_parent(api_, set_.parent, both, DryRun::kNone));
     written_.push_back({set_.parent, {set_.parent.object, parent}});
     set_.parent.object = std::move(parent);
@@ -155,6 +159,7 @@ class SetRun {
       return std::move(applied).error();
     }
     report(applied->after, applied->operation);
+    set_.wanted.members.insert(applied->after.get_string_path({"metadata", "uid"}));
     if (applied->before != applied->after) written_.push_back({step.item, *std::move(applied)});
     return {};
   }

@@ -88,12 +88,28 @@ api::ApiResult<std::vector<Item>> find_former_members(Applier& applier, NamedSet
     complain("Warning: the server does not serve " + name + " now, so such members are not pruned\n");
     set.wanted.kinds.insert(name);
     set.wanted.namespaces.insert(set.recorded.namespaces.begin(), set.recorded.namespaces.end());
+    set.wanted.members = set.recorded.members;
   }
   std::erase_if(found, [&](const Item& item) {
-    return !is_member_of_set(item.object, set.id) || item.object.find_path({"metadata", "deletionTimestamp"});
+    if (!is_member_of_set(item.object, set.id) || item.object.find_path({"metadata", "deletionTimestamp"}))
+      return true;
+    // A user who may only patch an object can give it the label, and must not get it deleted that way.
+    if (set.recorded.members.contains(item.uid) || set.recorded.members.contains(identity_of(item)))
+      return false;
+    complain("Warning: " + item.label() + (item.ns.empty() ? "" : " in the namespace " + item.ns) +
+             " has the label of the set, but the set has not written it, so it is not pruned. Remove the "
+             "label, or delete it\n");
+    return true;
   });
   std::ranges::stable_sort(found, std::greater(), [](const Item& item) { return stage_of(*item.kind); });
   return found;
+}
+
+// A user who may patch the parent can add any namespace to it, so only the command decides where it deletes.
+bool may_prune_in(const Applier& applier, const std::string& ns) {
+  return ns.empty() || ns == applier.session.ns ||
+         std::ranges::count(applier.options.prune_namespaces, ns) != 0 ||
+         std::ranges::any_of(applier.items, [&](const Item& item) { return item.ns == ns; });
 }
 
 // Whether the object is wrong in any namespace.
@@ -173,6 +189,10 @@ api::ApiResult<ApplyPlan> plan_apply(Applier& applier) {
     const auto checked = prune_object(applier, item, "", DryRun::kServer);
     plan.pruned.push_back({item, {item.object, {}, "pruned"}});
     if (!checked.ok()) plan.pruned.back().refusal = checked.error();
+    if (plan.set && !may_prune_in(applier, item.ns))
+      plan.pruned.back().refusal =
+          own_error(item.label() + " would be pruned in a namespace that neither the files nor -n name. " +
+                    "If that is intended, add --prune-namespace=" + item.ns);
   }
   return plan;
 }

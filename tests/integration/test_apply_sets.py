@@ -78,6 +78,24 @@ def test_a_set_prunes_only_its_members(s):
     equal(kinds, "ConfigMap", "the kinds in the parent")
 
 
+def test_the_permission_to_patch_does_not_get_an_object_pruned(s):
+    created(s, "/api/v1/namespaces", {"metadata": {"name": "other"}})
+    other = "/api/v1/namespaces/other/configmaps"
+    finish(apply(s, [settings("a")], "--set", "configmap/app"), 0)
+    labels, uids = s.call("GET", MAPS + "/a").json()["metadata"]["labels"], []
+    for path, ns in ((MAPS, "default"), (other, "other")):
+        forged = thing("ConfigMap", "victim", metadata={"namespace": ns, "labels": labels})
+        forged["metadata"]["annotations"] = {"kubectl.kubernetes.io/last-applied-configuration": json.dumps(forged)}
+        uids.append(created(s, path, forged)["metadata"]["uid"])
+    finish(apply(s, [settings("a")], "--set", "configmap/app"), 0, "configmap/victim in the namespace default has the label of the set")
+    patch(s, MAPS + "/app", {"metadata": {"annotations": {"applyset.kubernetes.io/additional-namespaces": "other",
+                                                          "applyset.kubernetes.io/contains-group-kinds": "ConfigMap,Unserved"}}, "data": {"members": uids[1]}})
+    finish(apply(s, [settings("a")], "--set", "configmap/app"), 1, "add --prune-namespace=other", "nothing was written")
+    equal([s.call("GET", path + "/victim").status for path in (MAPS, other)], [200, 200], "both objects")
+    finish(apply(s, [settings("a")], "--set", "configmap/app", "--prune-namespace=other"), 0, "configmap/victim pruned")
+    equal([s.call("GET", path + "/victim").status for path in (MAPS, other)], [200, 404], "the objects after the flag")
+
+
 def test_a_set_brings_its_namespace_and_its_kinds(s):
     def files(size, key="k"):
         return [thing("Widget", "w", "a.io/v1", size=size), thing("Pod", "p", spec=pod_spec("1", serviceAccountName="robot")),
