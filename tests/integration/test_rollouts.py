@@ -111,4 +111,23 @@ def test_rollouts_follow_data(s):
         equal([stamp(s, web), stamp(s, "deployments/unasked")], [None, None], "the other workloads have no rollout")
 
 
+def test_a_source_is_read_once_for_all_its_followers(s):
+    def reads():
+        return sum(map(int, re.findall(r'(?mi)^apiserver_request_total\{verb="get".* (\d+)$', s.call("GET", "/metrics").body.decode())))
+
+    def all_have(annotation):
+        return s.call("GET", f"{APPS}/deployments").body.decode().count(f'"{annotation}"') == 10
+
+    sources = [{"secretRef": {"name": f"s{n}"}} for n in range(40)]
+    for source in sources:
+        equal(s.call("POST", SECRETS, {"metadata": source["secretRef"]}).status, 201, "a Secret")
+    coxctl(s, "create", "-f", "-", stdin="".join(workload("Deployment", f"d{n}", {FOLLOW: "true"}, envFrom=sources) for n in range(10)))
+    with manager(s):
+        wait_until("all records", 30, lambda: all_have(RECORD))
+        before = reads()
+        change(s, f"{SECRETS}/s0", {"stringData": {"a": "b"}})
+        wait_until("all rollouts", 30, lambda: all_have(STAMP))
+        check(1 <= reads() - before < 200, f"one change has caused {reads() - before} reads")
+
+
 main(globals())

@@ -1,7 +1,9 @@
 // Starts a rollout when the data of a ConfigMap or Secret changes, for the workloads that ask for it
-// (decision 0097). It keeps no ConfigMaps or Secrets, and watches their metadata only while a workload
-// follows one.
+// (decision 0097). It keeps only digests of ConfigMaps and Secrets, and watches their metadata only while a
+// workload follows one.
+#include <functional>
 #include <mutex>
+#include <optional>
 #include <set>
 
 #include "api/types/apps_v1.h"
@@ -21,7 +23,8 @@ namespace {
 // Changes of several sources that are applied together cause one rollout.
 constexpr std::int64_t kGatherChangesMs = 1'000;
 
-// The workloads that follow the objects of one kind. Only the controller's one worker calls set().
+// The workloads that follow the objects of one kind. Only the controller's one worker calls set() and
+// digest().
 class ConfigFollowers final : private client::ReflectorSink {
  public:
   ConfigFollowers(client::ApiClient& client, client::ResourceInfo of, Controller& controller)
@@ -30,13 +33,18 @@ class ConfigFollowers final : private client::ReflectorSink {
   void set(const std::string& workload, const std::string& ns, const ConfigSources& sources) {
     {
       const std::lock_guard lock(mutex_);
-      for (const std::string& old : followed_[workload]) followers_.erase({old, workload});
+      const std::vector<std::string> before = std::move(followed_[workload]);
+      for (const std::string& old : before) followers_.erase({old, workload});
       followed_.erase(workload);
       for (const auto& [name, source] : sources) {
         if (!name.starts_with(prefix)) continue;
         const std::string object = client::object_key(ns, name.substr(prefix.size()));
         followed_[workload].push_back(object);
         followers_.emplace(object, workload);
+      }
+      for (const std::string& old : before) {
+        const auto other = followers_.lower_bound({old, ""});
+        if (other == followers_.end() || other->first != old) digests_.erase(old);
       }
     }
     if (followed_.empty()) return stop();
@@ -48,17 +56,63 @@ class ConfigFollowers final : private client::ReflectorSink {
   }
   void stop() { watch_.reset(); }
 
+  // Returns the digest of a followed object's data, or "" if the object is absent. Each version is read only
+  // once, however many workloads follow it.
+  using Hash = std::function<api::ApiResult<std::string>(const std::string& content)>;
+  api::ApiResult<std::string> digest(const std::string& ns, const std::string& name, const Hash& hash) {
+    const std::string key = client::object_key(ns, name);
+    {
+      const std::lock_guard lock(mutex_);
+      if (const auto known = digests_.find(key); known != digests_.end()) return known->second.text;
+      reading_ = key;
+      version_while_reading_.reset();
+    }
+    const auto object = client_.get_json(kind, ns, name);
+    if (!object.ok() && !client::is_not_found(object.error())) return object.error();
+    Digest read;
+    if (object.ok()) {
+      read.version = version_of(*object);
+      COX_ASSIGN_OR_RETURN(read.text, hash(config_content(*object)));
+    }
+    const std::lock_guard lock(mutex_);
+    if (version_while_reading_.value_or(read.version) == read.version) digests_[key] = read;
+    return read.text;
+  }
+
   const client::ResourceInfo kind;
   const std::string prefix;  // of the names in ConfigSources
 
  private:
+  struct Digest {
+    std::string version, text;  // both are empty for an absent object
+  };
+
+  static std::string version_of(const json::Value& object) {
+    return object.get_string_path({"metadata", "uid"}) + " " +
+           object.get_string_path({"metadata", "resourceVersion"});
+  }
+  static std::string key_of(const json::Value& object) {
+    return client::object_key(object.get_string_path({"metadata", "namespace"}),
+                              object.get_string_path({"metadata", "name"}));
+  }
+
+  // The caller holds mutex_.
+  void forget_other_versions(const std::string& object, const std::string& version) {
+    if (object == reading_) version_while_reading_ = version;
+    if (const auto known = digests_.find(object); known != digests_.end() && known->second.version != version)
+      digests_.erase(known);
+  }
+
   void begin_replace() override {}
   void end_replace() override {}
-  void erase(const json::Value&) override {}  // a deletion starts no rollout
-  void upsert(const json::Value& changed) override {
-    const std::string object = client::object_key(changed.get_string_path({"metadata", "namespace"}),
-                                                  changed.get_string_path({"metadata", "name"}));
+  void erase(const json::Value& deleted) override {  // a deletion starts no rollout
     const std::lock_guard lock(mutex_);
+    forget_other_versions(key_of(deleted), "");
+  }
+  void upsert(const json::Value& changed) override {
+    const std::string object = key_of(changed);
+    const std::lock_guard lock(mutex_);
+    forget_other_versions(object, version_of(changed));
     for (auto at = followers_.lower_bound({object, ""}); at != followers_.end() && at->first == object; ++at)
       controller_.enqueue_after(at->second, kGatherChangesMs);
   }
@@ -66,8 +120,11 @@ class ConfigFollowers final : private client::ReflectorSink {
   client::ApiClient& client_;
   Controller& controller_;
   std::map<std::string, std::vector<std::string>> followed_;  // by workload
-  std::mutex mutex_;
-  std::set<std::pair<std::string, std::string>> followers_;  // object and workload; guarded by mutex_
+  std::mutex mutex_;                                          // guards the next four members
+  std::map<std::string, Digest> digests_;                     // by object
+  std::string reading_;                                       // the object that digest() has read last
+  std::optional<std::string> version_while_reading_;
+  std::set<std::pair<std::string, std::string>> followers_;  // object and workload
   std::unique_ptr<client::Reflector> watch_;
 };
 
@@ -132,12 +189,14 @@ class ConfigRollouts final : public Loop {
 
   api::ApiResult<void> read_fingerprints(const std::string& ns, const std::string& uid,
                                          ConfigSources& sources) {
+    const ConfigFollowers::Hash hash = [this](const std::string& content) {
+      return fingerprint("", content);
+    };
     for (auto& [name, source] : sources) {
-      const ConfigFollowers& of = followers_[name.starts_with(followers_[0].prefix) ? 0 : 1];
-      const auto object = context_.client.get_json(of.kind, ns, name.substr(of.prefix.size()));
-      if (!object.ok() && client::is_not_found(object.error())) continue;
-      if (!object.ok()) return object.error();
-      COX_ASSIGN_OR_RETURN(source.fingerprint, fingerprint(uid, name + "\n" + config_content(*object)));
+      ConfigFollowers& of = followers_[name.starts_with(followers_[0].prefix) ? 0 : 1];
+      COX_ASSIGN_OR_RETURN(const std::string digest, of.digest(ns, name.substr(of.prefix.size()), hash));
+      if (digest.empty()) continue;
+      COX_ASSIGN_OR_RETURN(source.fingerprint, fingerprint(uid, name + "\n" + digest));
     }
     return {};
   }
