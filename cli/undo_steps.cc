@@ -37,8 +37,11 @@ void print_undo_plan(const json::Value& plan) {
     for (const std::string& field : lines_of_change(update)) line("  " + field);
   }
   for (const json::Value& step : json::list_at(plan, "steps")) {
-    if (undeletes)
-      line((step.get_string("method") == "POST" ? "  create " : "  link   ") + label_in_plan(step));
+    if (undeletes && step.get_string("method") == "POST")
+      line("  create " + label_in_plan(step) + ", last written by " +
+           step.get_string("writer", "an unknown user"));
+    else if (undeletes)
+      line("  link   " + label_in_plan(step));
   }
   if (const std::int64_t left = plan.get_int("leftToControllers"); left > 0)
     line("Objects that their controllers create again: " + std::to_string(left));
@@ -62,6 +65,7 @@ api::ApiResult<json::Value> renewed_plan(const Session& session, const json::Val
   if (std::ranges::any_of(json::list_at(shown, "steps"),
                           [](const json::Value& step) { return step.get_bool("withheld"); }))
     query.emplace_back("secretValues", "true");
+  if (shown.get_bool("intoRecreated")) query.emplace_back("intoRecreated", "true");
   if (const std::int64_t oldest = changes.empty() ? 0 : changes.back().get_int("revision");
       !undeletes && oldest > 0)
     query.emplace_back(changes.size() == 1 ? "revision" : "at",
@@ -105,7 +109,19 @@ class StepSender {
     awaits_kind_ = answer.ok() && step.get_string_path({"object", "kind"}) == "CustomResourceDefinition";
     if (const std::string old = step.get_string("oldUid"); !old.empty())
       new_uids_[old] = answer.ok() ? answer->get_string_path({"metadata", "uid"}) : "";
+    lacks_prerequisite_ |=
+        !answer.ok() && !client::is_already_exists(answer.error()) && step.get_bool("prerequisite");
     return answer;
+  }
+
+  // Returns why the step must not be sent after the failure of an earlier one, or "".
+  std::string skip_if_unsafe(const json::Value& step) {
+    if (const std::string needed = step.get_string("needs"); !needed.empty() && new_uids_[needed].empty())
+      return "this command has not created the claim for it";
+    if (!lacks_prerequisite_ || step.get_bool("prerequisite") || step.get_string("method") != "POST")
+      return {};
+    new_uids_[step.get_string("oldUid")] = "";
+    return "it may need a policy or a setting that was not created";
   }
 
  private:
@@ -136,13 +152,18 @@ class StepSender {
 
   const Session& session_;
   std::map<std::string, std::string> new_uids_;  // by the old uid; "": the creation has failed
-  bool awaits_kind_ = false;
+  bool awaits_kind_ = false, lacks_prerequisite_ = false;
 };
 
 int carry_out_undelete(const Session& session, const json::Value& plan) {
   StepSender sender(session);
   int code = 0;
   for (const json::Value& step : json::list_at(plan, "steps")) {
+    if (const std::string why = sender.skip_if_unsafe(step); !why.empty()) {
+      complain(label_in_plan(step) + " is skipped, because " + why + "\n");
+      code = 1;
+      continue;
+    }
     const auto answer = sender.send(step);
     const bool is_root = member_or_null(step, "object") == member_or_null(plan, "object");
     if (answer.ok()) {

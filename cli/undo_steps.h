@@ -9,7 +9,7 @@ namespace coxswain::cli {
 struct UndoOptions {
   std::vector<std::string> target;
   std::string output;
-  bool dry_run = false, yes = false, partial = false;
+  bool dry_run = false, yes = false, partial = false, into_recreated = false;
 };
 
 // `target` describes the positional argument.

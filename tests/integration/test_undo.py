@@ -37,14 +37,18 @@ def owned_by(*owners):
                                 for one in owners]}
 
 
-def on_terminal(s, answer, *arguments):
-    """Returns the exit code and the output."""
+def on_terminal(s, answer, *arguments, meanwhile=None):
+    """Returns the exit code and the output. `meanwhile` is called while the command waits for the answer."""
     master, slave = pty.openpty()
-    os.write(master, answer.encode() + b"\n")
     process = subprocess.Popen([pathlib.Path(s.binary).with_name("coxctl"), "--kubeconfig", s.data / "kubeconfig/admin.conf", *arguments],
                                stdin=slave, stdout=slave, stderr=slave)
     os.close(slave)
     out = b""
+    if meanwhile:
+        while b"Continue?" not in out:
+            out += os.read(master, 4096)
+        meanwhile()
+    os.write(master, answer.encode() + b"\n")
     try:
         while part := os.read(master, 4096):
             out += part

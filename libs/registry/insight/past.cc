@@ -117,7 +117,7 @@ api::ApiResult<store::Revision> Past::revision_named(const std::string& text) {
 
 api::ApiResult<archive::Coverage> Past::unfiltered_changes(archive::Query query,
                                                            const archive::Visit& visit) {
-  query.is_late = [this] { return request_.reader.is_out_of_time(); };
+  if (!query.is_late) query.is_late = [this] { return request_.reader.is_out_of_time(); };
   Result<archive::Coverage> coverage = history_.changes(query, visit);
   if (!coverage.ok()) return status_of_history_error(coverage.error());
   coverage_.gaps.insert(coverage_.gaps.end(), coverage->gaps.begin(), coverage->gaps.end());

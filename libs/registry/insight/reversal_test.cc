@@ -142,6 +142,22 @@ TEST_CASE("A second run frees the volume for a claim that the first run has crea
   }
 }
 
+TEST_CASE("An owner is looked up once, and a plan ends when its time is over") {
+  const Deleted owner = deleted_object("v1:ConfigMap", "owner");
+  Deleted map = deleted_object("v1:ConfigMap", "map", "{}", &owner);
+  json::Array& owners = map.object["metadata"]["ownerReferences"].as_array();
+  owners.resize(100, json::Value(owners[0]));
+  int lookups = 0;
+  const LiveObject live = [&](const auto&...) {
+    return ++lookups, std::optional<json::Value>(json::Value());
+  };
+  CHECK_FALSE(plan_revival({map}, live).is_unfinished);
+  CHECK(lookups == 2);
+  for (std::size_t i = 0; i < owners.size(); ++i) owners[i].set("name", std::to_string(i));
+  CHECK(plan_revival({map}, live, [&] { return lookups >= 10; }).is_unfinished);
+  CHECK(lookups == 10);
+}
+
 TEST_CASE("An owner that is gone is dropped, and a living controller replaces its pod itself") {
   const Deleted set = deleted_object("apps/v1:ReplicaSet", "set"),
                 pod = deleted_object("v1:Pod", "pod", "{'spec':{'nodeName':'n'}}", &set);

@@ -1,10 +1,12 @@
 #include "libs/registry/insight/revival.h"
 
 #include <algorithm>
+#include <map>
 #include <set>
 
 #include "libs/api/meta/group_version.h"
 #include "libs/api/rules/creation_order.h"
+#include "libs/common/base/shell_word.h"
 #include "libs/common/base/strings.h"
 #include "libs/common/base/text_map.h"
 #include "libs/common/json/members.h"
@@ -56,6 +58,13 @@ bool has_finished(const json::Value& object) {
              });
 }
 
+// The server or a webhook writes the sender's identity into these, and a certificate is then issued for it.
+bool records_its_creator(const json::Value& object) {
+  const std::string type = type_of(object);
+  return type == "CertificateSigningRequest.certificates.k8s.io" ||
+         type == "CertificateRequest.cert-manager.io";
+}
+
 // Removes what the server and the controllers have assigned.
 json::Value fresh_body(json::Value body) {
   const std::string type = type_of(body);
@@ -95,7 +104,9 @@ json::Value without_addresses(json::Value service) {
 
 class RevivalPlanner {
  public:
-  RevivalPlanner(const std::vector<Deleted>& all, const LiveObject& live) : all_(all), live_(live) {
+  RevivalPlanner(const std::vector<Deleted>& all, const LiveObject& live,
+                 const std::function<bool()>& is_late)
+      : all_(all), live_(live), is_late_(is_late) {
     for (const Deleted& one : all) {
       if (&one != &all[0] && is_recreated_by_owner(one.object))
         left_to_controllers_.insert(meta_of(one.object, "uid"));
@@ -105,18 +116,20 @@ class RevivalPlanner {
   }
 
   Revival plan() && {
-    std::vector<const Deleted*> chosen;
+    // Within a rank, objects without owners come first, which saves most of the later links.
+    std::multimap<std::pair<int, bool>, const Deleted*> chosen;
     for (const Deleted& one : all_) {
-      if (is_wanted(one)) chosen.push_back(&one);
+      if (is_late()) return std::move(out_);
+      if (is_wanted(one))
+        chosen.emplace(
+            std::pair(api::rank_in_undelete(type_of(one.object)), !owner_references(one.object).empty()),
+            &one);
       if (chosen.empty() && successors_.empty()) return std::move(out_);  // the first one cannot come back
     }
-    // Within a rank, objects without owners come first, which saves most of the later links.
-    std::ranges::stable_sort(chosen, {}, [](const Deleted* one) {
-      return api::rank_in_undelete(type_of(one->object)) * 2 +
-             (owner_references(one->object).empty() ? 0 : 1);
-    });
-    for (const Deleted* one : chosen) is_created_[meta_of(one->object, "uid")] = false;
-    for (const Deleted* one : chosen) add_creation(*one);
+    for (const auto& [place, one] : chosen) is_created_[meta_of(one->object, "uid")] = false;
+    for (const auto& [place, one] : chosen) {
+      if (!is_late()) add_creation(*one);
+    }
     std::ranges::move(links_, std::back_inserter(out_.steps));
     return std::move(out_);
   }
@@ -131,6 +144,27 @@ class RevivalPlanner {
                                   const std::string& name) const {
     return live_(type.get_string("apiVersion"), type.get_string("kind"), meta_of(beside.object, "namespace"),
                  name);
+  }
+
+  bool is_late() { return out_.is_unfinished = out_.is_unfinished || (is_late_ && is_late_()); }
+
+  // Returns the uid of the object that has the owner's name now, "" if there is none, or nothing if that is
+  // unknown.
+  std::optional<std::string> live_uid(const json::Value& owner, const Deleted& beside) {
+    if (is_late()) return {};
+    const std::string name = owner.get_string("name");
+    const auto [known, is_new] =
+        live_uids_.try_emplace(join({type_of(owner), meta_of(beside.object, "namespace"), name}, "\n"));
+    if (const auto now = is_new ? live(owner, beside, name) : std::nullopt)
+      known->second = meta_of(*now, "uid");
+    return known->second;
+  }
+
+  // A user of any namespace can name a cluster-wide object as an owner, and so join its cascade.
+  bool is_outside_of_root(const json::Value& object) const {
+    const std::string root = type_of(all_[0].object);
+    return !meta_of(object, "namespace").empty() && meta_of(all_[0].object, "namespace").empty() &&
+           root != "Namespace" && root != "CustomResourceDefinition.apiextensions.k8s.io";
   }
 
   bool comes_back_by_itself(const json::Value& object) const {
@@ -151,12 +185,23 @@ class RevivalPlanner {
     const auto exists = [](const std::optional<json::Value>& now) { return now && !now->is_null(); };
     const std::string ns = meta_of(object, "namespace");
     const auto has_live_controller = [&](const json::Value& owner) {
-      return owner.get_bool("controller") && exists(live(owner, one, owner.get_string("name")));
+      return owner.get_bool("controller") && !live_uid(owner, one).value_or("").empty();
     };
     if (const std::optional<json::Value> now = live(object, one, meta_of(object, "name")); exists(now)) {
       successors_[meta_of(object, "uid")] = meta_of(*now, "uid");
       if (!is_root) note(one, "exists again, and stays as it is");
       if (type_of(object) == "PersistentVolumeClaim") finish_rebinding(one, *now);
+    } else if (records_its_creator(object)) {
+      note(one,
+           "is not created, because it would ask for a certificate in your name: its sender must send it "
+           "again");
+    } else if (is_outside_of_root(object)) {
+      const std::string label =
+          reference_of(object, one.plural).get_string("resource") + "/" + meta_of(object, "name");
+      note(one,
+           "is left out, because any user of a namespace can name a cluster-wide owner. If you trust it, run "
+           "`coxctl undelete " +
+               shell_word(label) + " -n " + ns + "`");
     } else if (!is_root && has_finished(object)) {
       note(one, "had finished, and is not run again");
     } else if (is_root && is_recreated_by_owner(object) &&
@@ -182,8 +227,7 @@ class RevivalPlanner {
         has_later_owner |= !planned->second;
       } else if (const auto successor = successors_.find(uid); successor != successors_.end()) {
         owner.set("uid", successor->second);
-      } else if (const auto now = live(owner, one, owner.get_string("name"));
-                 now && meta_of(*now, "uid") != uid) {
+      } else if (const auto now = live_uid(owner, one); now && *now != uid) {
         note(one, "comes back without its owner " + owner.get_string("kind") + " " +
                       owner.get_string("name") + ", which was deleted");
         continue;
@@ -267,6 +311,9 @@ class RevivalPlanner {
     if (type == "ServiceAccount" && meta_of(body, "name") == "default") step.set("mergeIfExists", true);
     json::Value release = type == "PersistentVolumeClaim" ? rebind(one, body) : json::Value();
     step.set("oldUid", uid);
+    if (api::rank_in_undelete(type) < api::rank_in_undelete("Deployment.apps"))
+      step.set("prerequisite", true);
+    if (!release.is_null()) release.set("needs", uid);
     step.set("body", std::move(body));
     out_.steps.push_back(std::move(step));
     if (!release.is_null()) out_.steps.push_back(std::move(release));
@@ -275,6 +322,8 @@ class RevivalPlanner {
 
   const std::vector<Deleted>& all_;
   const LiveObject& live_;
+  const std::function<bool()>& is_late_;
+  TextMap<std::optional<std::string>> live_uids_;
   TextSet left_to_controllers_, selecting_services_;
   TextMap<bool> is_created_;         // by the old uid; false: a later step creates it
   TextMap<std::string> successors_;  // by the old uid: the uid of the object that has its name now
@@ -284,8 +333,9 @@ class RevivalPlanner {
 
 }  // namespace
 
-Revival plan_revival(const std::vector<Deleted>& all, const LiveObject& live) {
-  return RevivalPlanner(all, live).plan();
+Revival plan_revival(const std::vector<Deleted>& all, const LiveObject& live,
+                     const std::function<bool()>& is_late) {
+  return RevivalPlanner(all, live, is_late).plan();
 }
 
 bool is_recreated_by_owner(const json::Value& object) {

@@ -16,18 +16,20 @@ struct Deleted {
 };
 
 // Returns an object as it is now, null if it is absent, or nothing if the caller may not know. `ns` is
-// ignored for a kind without namespaces.
+// ignored for a kind without namespaces. Of other kinds than volumes and claims, only the uid is used.
 using LiveObject = std::function<std::optional<json::Value>(
     const std::string& api_version, const std::string& kind, const std::string& ns, const std::string& name)>;
 
 struct Revival {
-  json::Array steps;          // in the order of their execution; docs/insight.md has the members
-  json::Array notes;          // {object, text}: what does not come back, or comes back changed
-  std::size_t recreated = 0;  // the objects that are left to their controllers
+  json::Array steps;           // in the order of their execution; docs/insight.md has the members
+  json::Array notes;           // {object, text}: what does not come back, or comes back changed
+  std::size_t recreated = 0;   // the objects that are left to their controllers
+  bool is_unfinished = false;  // the time ran out, so the plan must not be used
 };
 
 // `all[0]` is the object that the user has deleted. The others went with it.
-Revival plan_revival(const std::vector<Deleted>& all, const LiveObject& live);
+Revival plan_revival(const std::vector<Deleted>& all, const LiveObject& live,
+                     const std::function<bool()>& is_late = {});
 
 // Whether the controller of this object makes a new one by itself.
 bool is_recreated_by_owner(const json::Value& object);

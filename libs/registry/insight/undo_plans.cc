@@ -2,13 +2,18 @@
 
 #include <algorithm>
 
+#include "libs/common/base/cpu_time.h"
 #include "libs/common/base/strings.h"
+#include "libs/common/base/utf8.h"
 #include "libs/common/json/compact_text.h"
 #include "libs/common/json/members.h"
+#include "libs/registry/authentication/account_user.h"
 #include "libs/registry/authorization/bound_subject.h"
+#include "libs/registry/documents/selectable.h"
 #include "libs/registry/history/author.h"
 #include "libs/registry/insight/change_filter.h"
 #include "libs/registry/insight/relations.h"
+#include "libs/registry/insight/reversal.h"
 #include "libs/registry/insight/revival.h"
 #include "libs/registry/request/authorization.h"
 #include "libs/registry/request/call.h"
@@ -23,6 +28,20 @@ constexpr std::size_t kMostCandidateBytes = 64 << 20, kMostRevivedBytes = 16 << 
 bool is_marked_for_deletion(const store::EntryPtr& version) {
   const std::string_view text = version->value;
   return json::find_member(text, json::find_member(text, 0, "metadata"), "deletionTimestamp") != text.npos;
+}
+
+api::Status plan_is_late() {
+  return api::timeout("the plan took too long to make: try again, or take the objects back one by one");
+}
+
+bool is_revival_by(const UserInfo& user, const archive::Change& creation) {
+  const Author author = decode_author(creation.author);
+  return author.user == user.name && author.field_manager == kUndoManager;
+}
+
+json::Value note_about(const Deleted& one, const std::string& text) {
+  return json::Value::object(
+      {{"object", *step_for(one.object, one.plural, "create").find("object")}, {"text", text}});
 }
 
 // The changes that have begun and ended the last deletion of an object.
@@ -42,8 +61,7 @@ api::ApiResult<LastDeletion> last_deletion(const Request& request, Past& past, c
   bool is_own_revival = false;
   COX_RETURN_IF_ERROR(past.unfiltered_changes(object.query, [&](const archive::Change& change) {
     if (current != nullptr && change.revision == current->create_revision) {
-      const Author author = decode_author(change.author);
-      is_own_revival = author.user == request.reader.user().name && author.field_manager == kUndoManager;
+      is_own_revival = is_revival_by(request.reader.user(), change);
       return is_own_revival;
     }
     if (found.end.revision == 0 && change.after != nullptr) return true;
@@ -52,6 +70,7 @@ api::ApiResult<LastDeletion> last_deletion(const Request& request, Past& past, c
     found.begin = change;
     return is_marked_for_deletion(change.before);
   }));
+  if (request.reader.is_out_of_time()) return plan_is_late();
   // Only an interrupted undelete is continued. Another namespace of this name may belong to another tenant.
   if (current != nullptr && !is_own_revival)
     return api::Status(409, "AlreadyExists",
@@ -78,7 +97,9 @@ class LostObjects {
     const Entries taken = is_namespace_ || is_definition_ ? candidates_ : dependents();
     COX_ASSIGN_OR_RETURN(const TextMap<store::EntryPtr> earlier, versions_before_marks(taken));
     std::size_t bytes = 0;
+    versions_ = {deletion_.begin.before};
     for (store::EntryPtr entry : taken) {
+      if (reader_.is_out_of_time()) break;
       if (const auto found = earlier.find(entry->key); found != earlier.end()) entry = found->second;
       const std::vector<std::string> parts = split(entry->key, '/');  // "", "registry", group, plural, ...
       const auto lose = [&](std::string_view why) {
@@ -90,7 +111,7 @@ class LostObjects {
       } else if (!is_definition_ && !kinds_.contains(parts[2] + "/" + parts[3])) {
         lose("cannot come back before its kind: undelete crd/" + parts[3] + "." + parts[2] +
              ", and then this again");
-      } else if (reader_.is_out_of_time() || bytes > kMostRevivedBytes) {
+      } else if (bytes > kMostRevivedBytes) {
         reader_.note_cut();
         break;
       } else if (json::Value object = object_of(*entry);
@@ -101,10 +122,47 @@ class LostObjects {
         all.push_back({std::move(object), parts[3]});
       } else {
         bytes += entry->value.size();
+        versions_.push_back(entry);
         all.push_back({std::move(object), parts[3]});
       }
     }
     return all;
+  }
+
+  // Sets `writer` in each step that creates an object: its last writer that is not a controller, or else its
+  // creator. Old objects need a long search, so it has its own time limit, after which writers stay unknown.
+  api::ApiResult<void> name_writers(json::Array& steps) {
+    constexpr std::int64_t kMostSearchUs = 200'000;
+    TextMap<json::Value*> by_uid;
+    for (json::Value& step : steps) by_uid[step.get_string("oldUid")] = &step;
+    TextViewMap<store::EntryPtr> open;
+    archive::Query query{.prefix = "/registry/", .after = INT64_MAX, .upto = 0, .with_values = false};
+    for (const store::EntryPtr& version : versions_) {
+      if (!by_uid.contains(uid_text(version->value))) continue;
+      open.emplace(version->key, version);
+      query.after = std::min(query.after, version->create_revision - 1);
+      query.upto = std::max(query.upto, version->mod_revision);
+    }
+    if (open.empty()) return {};
+    query.wanted = [&open](std::string_view key, archive::ChangeType) { return open.contains(key); };
+    query.is_late = [end_us = thread_cpu_us() + kMostSearchUs, calls = 0]() mutable {
+      return ++calls % 16 == 0 && thread_cpu_us() > end_us;
+    };
+    Past earlier = past_;  // a gap before the deletion does not make the plan incomplete
+    ChangeFilter filter(past_, reader_, nullptr, "");
+    COX_RETURN_IF_ERROR(earlier.unfiltered_changes(query, [&](const archive::Change& change) {
+      const auto found = open.find(change.key());
+      if (found == open.end() || change.revision > found->second->mod_revision) return true;
+      const Author author = decode_author(change.author);
+      if (change.before != nullptr && (author.subresource == "status" || is_controller_user(author.user)))
+        return true;
+      if (!author.user.empty() && change.revision >= found->second->create_revision &&
+          change.revision > filter.folder_of(change.key()).after)
+        by_uid.find(uid_text(found->second->value))->second->set("writer", utf8_repaired(author.user));
+      open.erase(found);
+      return !open.empty();
+    }));
+    return {};
   }
 
  private:
@@ -160,11 +218,12 @@ class LostObjects {
   Entries dependents() const {
     std::multimap<std::string_view, store::EntryPtr> by_owner;
     for (const store::EntryPtr& entry : candidates_) {
+      if (reader_.is_out_of_time()) break;
       for (const std::string_view uid : owner_uids(entry->value)) by_owner.emplace(uid, entry);
     }
     Entries found = {deletion_.begin.before};
     TextViewSet seen;
-    for (std::size_t i = 0; i < found.size(); ++i) {
+    for (std::size_t i = 0; i < found.size() && !reader_.is_out_of_time(); ++i) {
       for (auto [one, end] = by_owner.equal_range(uid_text(found[i]->value)); one != end; ++one) {
         if (seen.insert(one->second->key).second) found.push_back(one->second);
       }
@@ -202,7 +261,87 @@ class LostObjects {
   const bool is_definition_ = name_of_kind(*root_.kind) == "customresourcedefinitions.apiextensions.k8s.io";
   TextSet kinds_;  // "GROUP/PLURAL", as in keys
   Entries candidates_;
+  Entries versions_;  // of the objects that find() has returned, without the pods of controllers
 };
+
+// An object that was created after a deletion may have the old name, but belong to another tenant.
+class Replacements {
+ public:
+  Replacements(Reader& reader, const Past& past, store::Revision deletion)
+      : reader_(reader), past_(past), deletion_(deletion) {}
+
+  // Whether the object is newer than the deletion, unless only the caller's undeletes have created it since.
+  bool is_replaced(const Kind& kind, const std::string& ns, const std::string& name) {
+    const std::string key = object_key(*kind.resource, ns, name);
+    const auto [known, is_new] = known_.try_emplace(key, false);
+    if (!is_new) return known->second;
+    const store::EntryPtr live = reader_.unfiltered_get(kind, ns, name);
+    if (live == nullptr || live->create_revision <= deletion_) return false;
+    archive::Query query{.prefix = key,
+                         .is_key = true,
+                         .after = deletion_,
+                         .upto = live->create_revision,
+                         .with_values = false};
+    query.wanted = [](std::string_view, archive::ChangeType type) {
+      return type == archive::ChangeType::kCreated;
+    };
+    bool has_live = false, are_own = true;
+    const auto coverage = past_.unfiltered_changes(query, [&](const archive::Change& change) {
+      has_live |= change.revision == live->create_revision;
+      return are_own = is_revival_by(reader_.user(), change);
+    });
+    return known->second =
+               !coverage.ok() || coverage->stopped_at || !coverage->gaps.empty() || !has_live || !are_own;
+  }
+
+  bool is_replaced_claim(const Deleted& one) {
+    return one.plural == "persistentvolumeclaims" && one.object.get_string("apiVersion") == "v1" &&
+           is_replaced(*reader_.kind_of("v1", "PersistentVolumeClaim"),
+                       one.object.get_string_path({"metadata", "namespace"}),
+                       one.object.get_string_path({"metadata", "name"}));
+  }
+
+  // Returns why the object must not come back into its present namespace or definition, or "".
+  std::string objection_to(const Deleted& one) {
+    const std::string ns = one.object.get_string_path({"metadata", "namespace"});
+    const Kind* kind = reader_.kind_of(one.object.get_string("apiVersion"), one.object.get_string("kind"));
+    const Kind* definitions = reader_.kind_of("apiextensions.k8s.io/v1", "CustomResourceDefinition");
+    std::string home;
+    if (!ns.empty() && is_replaced(*reader_.kind_of("v1", "Namespace"), "", ns))
+      home = "the namespace " + ns;
+    else if (kind != nullptr && kind->resource->custom && is_replaced(*definitions, "", name_of_kind(*kind)))
+      home = "the definition " + name_of_kind(*kind);
+    if (home.empty()) return {};
+    return home +
+           " was created again after the deletion, and may belong to another tenant. If its users may have "
+           "the old "
+           "objects, add --into-recreated to `coxctl undelete`";
+  }
+
+ private:
+  Reader& reader_;
+  Past past_;  // a copy, because its gaps are not those of the plan
+  const store::Revision deletion_;
+  TextMap<bool> known_;  // by key
+};
+
+// Removes the objects that must not come back, with a note for each. For the first one, it fails instead.
+api::ApiResult<std::vector<Deleted>> permitted(
+    std::vector<Deleted> found, const std::function<bool()>& is_late,
+    const std::function<api::ApiResult<std::optional<api::Status>>(const Deleted&)>& refusal_of,
+    json::Array& notes) {
+  std::vector<Deleted> all;
+  for (Deleted& one : found) {
+    if (is_late()) return plan_is_late();
+    COX_ASSIGN_OR_RETURN(const std::optional<api::Status> refusal, refusal_of(one));
+    if (refusal && all.empty()) return *refusal;
+    if (refusal)
+      notes.push_back(note_about(one, "does not come back, because " + refusal->message));
+    else
+      all.push_back(std::move(one));
+  }
+  return all;
+}
 
 LiveObject live_objects(Reader& reader) {
   return [&reader](const std::string& api_version, const std::string& kind_name, const std::string& ns,
@@ -212,36 +351,50 @@ LiveObject live_objects(Reader& reader) {
     const std::string home = kind->resource->namespaced ? ns : "";
     if (!reader.may_read(*kind, home, name)) return std::nullopt;
     const store::EntryPtr entry = reader.unfiltered_get(*kind, home, name);
-    return entry == nullptr ? json::Value() : object_of(*entry);
+    if (entry == nullptr) return json::Value();
+    if (name_of_kind(*kind) == "persistentvolumes" || name_of_kind(*kind) == "persistentvolumeclaims")
+      return object_of(*entry);
+    return json::Value::object({{"metadata", json::Value::object({{"uid", uid_text(entry->value)}})}});
   };
 }
 
 }  // namespace
 
-api::ApiResult<json::Value> plan_undelete(const Request& request, Past& past, const PastObject& object) {
+api::ApiResult<json::Value> plan_undelete(const Request& request, Past& past, const PastObject& object,
+                                          bool into_recreated) {
   COX_ASSIGN_OR_RETURN(const LastDeletion deletion, last_deletion(request, past, object));
   json::Array notes;
-  COX_ASSIGN_OR_RETURN(std::vector<Deleted> found, LostObjects(request, past, object, deletion).find(notes));
+  LostObjects lost(request, past, object, deletion);
+  COX_ASSIGN_OR_RETURN(std::vector<Deleted> found, lost.find(notes));
+  // If the search for dependents has used all the time, a few more steps still give a cut plan for the object
+  // itself.
+  int free_steps = 8;
+  const std::function<bool()> is_late = [&] { return --free_steps < 0 && request.reader.is_out_of_time(); };
   OldSecrets secrets(request, past);
-  std::vector<Deleted> all;
-  for (Deleted& one : found) {
-    if (one.plural == "secrets" && one.object.get_string("apiVersion") == "v1") {
-      COX_ASSIGN_OR_RETURN(
-          const bool may_read,
-          secrets.may_read(one.object.get_string_path({"metadata", "namespace"}),
-                           one.object.get_string_path({"metadata", "name"}), deletion.begin.revision));
-      const std::string why = "you could not read this Secret when it was deleted: ask an administrator";
-      if (!may_read && all.empty()) return api::Status(403, "Forbidden", why);
-      if (!may_read) {
-        const json::Value secret = *step_for(one.object, one.plural, "create").find("object");
-        notes.push_back(
-            json::Value::object({{"object", secret}, {"text", "does not come back, because " + why}}));
-        continue;
-      }
-    }
-    all.push_back(std::move(one));
-  }
-  Revival revival = plan_revival(all, live_objects(request.reader));
+  Replacements replacements(request.reader, past, deletion.begin.revision);
+  using Refusal = std::optional<api::Status>;
+  const auto refusal_of = [&](const Deleted& one) -> api::ApiResult<Refusal> {
+    if (const std::string why = into_recreated ? "" : replacements.objection_to(one); !why.empty())
+      return Refusal(api::Status(409, "Conflict", why));
+    // Such a claim must not get the retained volume.
+    if (replacements.is_replaced_claim(one))
+      return Refusal(api::Status(
+          409, "Conflict",
+          "another claim has taken its name: `coxctl get pv` shows whether the old volume still exists"));
+    if (one.plural != "secrets" || one.object.get_string("apiVersion") != "v1") return Refusal();
+    COX_ASSIGN_OR_RETURN(
+        const bool may_read,
+        secrets.may_read(one.object.get_string_path({"metadata", "namespace"}),
+                         one.object.get_string_path({"metadata", "name"}), deletion.begin.revision));
+    if (may_read) return Refusal();
+    return Refusal(api::Status(
+        403, "Forbidden",
+        "you may not write this Secret, or could not read it when it was deleted: ask an administrator"));
+  };
+  COX_ASSIGN_OR_RETURN(const std::vector<Deleted> all,
+                       permitted(std::move(found), is_late, refusal_of, notes));
+  Revival revival = plan_revival(all, live_objects(request.reader), is_late);
+  if (revival.is_unfinished) return plan_is_late();
   std::ranges::move(revival.notes, std::back_inserter(notes));
   json::Array steps;
   std::size_t bytes = 0;
@@ -261,6 +414,8 @@ api::ApiResult<json::Value> plan_undelete(const Request& request, Past& past, co
                            {"action", "undelete"},
                            {"changes", json::Value::array({describe_change(deletion.begin)})},
                            {"leftToControllers", revival.recreated}});
+  COX_RETURN_IF_ERROR(lost.name_writers(steps));
+  if (into_recreated) answer.set("intoRecreated", true);
   answer.set("steps", std::move(steps));
   answer.set("notes", std::move(notes));
   past.add_coverage(answer);
@@ -294,10 +449,12 @@ api::ApiResult<std::vector<PolicyRule>> OldSecrets::rules_at(const std::string& 
   };
   COX_ASSIGN_OR_RETURN(const Entries state, past_.unfiltered_state(query, revision, kMostCandidateBytes));
   std::vector<PolicyRule> rules;
+  TextSet taken_roles;
   for (const store::EntryPtr& entry : state) {
     // After a gap, the state may have versions from a later time.
     const bool is_binding = entry->key.starts_with(prefixes[0]) || entry->key.starts_with(prefixes[1]);
-    if (!is_binding || entry->mod_revision > revision || request_.reader.is_out_of_time()) continue;
+    if (!is_binding || entry->mod_revision > revision) continue;
+    if (request_.reader.is_out_of_time()) return plan_is_late();
     const json::Value binding = object_of(*entry);
     const auto is_caller = [&](const json::Value& subject) {
       return bound_subject(subject, binding.get_string_path({"metadata", "namespace"}))
@@ -308,17 +465,33 @@ api::ApiResult<std::vector<PolicyRule>> OldSecrets::rules_at(const std::string& 
                             binding.get_string_path({"roleRef", "name"});
     const auto role =
         std::ranges::lower_bound(state, key, {}, [](const store::EntryPtr& one) { return one->key; });
-    if (role != state.end() && (*role)->key == key && (*role)->mod_revision <= revision)
+    if (role != state.end() && (*role)->key == key && (*role)->mod_revision <= revision &&
+        taken_roles.insert(key).second)
       std::ranges::move(rules_of_role(object_of(**role)), std::back_inserter(rules));
   }
   return rules;
 }
 
+// Old bindings name a ServiceAccount only by its name, which a later account may have taken.
+bool OldSecrets::is_later_account(store::Revision revision) const {
+  Reader& reader = request_.reader;
+  if (!reader.user().name.starts_with(kAccountUserPrefix)) return false;
+  const std::vector<std::string> parts = split(reader.user().name.substr(kAccountUserPrefix.size()), ':');
+  const store::EntryPtr account =
+      parts.size() == 2 ? reader.unfiltered_get(*reader.kind_of("v1", "ServiceAccount"), parts[0], parts[1])
+                        : nullptr;
+  return account == nullptr || account->create_revision >= revision;
+}
+
 api::ApiResult<bool> OldSecrets::may_read(const std::string& ns, const std::string& name,
                                           store::Revision revision) {
   Reader& reader = request_.reader;
-  if (!reader.may_read(*reader.kind_of("v1", "Secret"), ns, name)) return false;
+  const Kind& secrets = *reader.kind_of("v1", "Secret");
+  if (!reader.may_read(secrets, ns, name)) return false;
+  // Only a caller that can carry out the plan needs the old values.
+  if (!reader.may("patch", secrets, ns, name) && !reader.may("create", secrets, ns)) return false;
   if (is_administrator(reader.user()) || !reader.unfiltered_call().core.options.authorize) return true;
+  if (is_later_account(revision)) return false;
   const auto [known, is_new] = rules_.try_emplace({ns, revision});
   if (is_new) {
     COX_ASSIGN_OR_RETURN(known->second, rules_at(ns, revision - 1));

@@ -8,8 +8,10 @@ namespace coxswain::registry::insight {
 // The field manager of the requests that carry out a plan.
 inline constexpr std::string_view kUndoManager = "coxctl-undo";
 
-// Plans to take back the last deletion of the object, with all that went with it.
-api::ApiResult<json::Value> plan_undelete(const Request& request, Past& past, const PastObject& object);
+// Plans to take back the last deletion of the object, with all that went with it. `into_recreated` also
+// allows a namespace or a definition that was created again since then.
+api::ApiResult<json::Value> plan_undelete(const Request& request, Past& past, const PastObject& object,
+                                          bool into_recreated = false);
 
 // Whether this change has removed the object, or marked it for deletion.
 bool begins_deletion(const archive::Change& change);
@@ -21,13 +23,16 @@ api::ApiResult<void> check_readable(const archive::Change& change);
 class OldSecrets {
  public:
   OldSecrets(const Request& request, Past& past) : request_(request), past_(past) {}
-  // Whether the caller may read the Secret now, and its roles allowed that just before `revision`, too.
+  // Whether the caller may read and write the Secret now, and its roles let it read that just before
+  // `revision`, too.
   api::ApiResult<bool> may_read(const std::string& ns, const std::string& name, store::Revision revision);
   // Without the parameter `secretValues`, removes the body of a step that has such values.
   void withhold(json::Value& step) const;
 
  private:
   api::ApiResult<std::vector<PolicyRule>> rules_at(const std::string& ns, store::Revision revision);
+
+  bool is_later_account(store::Revision revision) const;
 
   const Request& request_;
   Past& past_;

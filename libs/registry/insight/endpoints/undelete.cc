@@ -7,16 +7,20 @@ namespace {
 api::ApiResult<json::Value> answer_undelete(const Request& request) {
   COX_ASSIGN_OR_RETURN(Past past, Past::open(request));
   COX_ASSIGN_OR_RETURN(const PastObject object, past.object());
-  return plan_undelete(request, past, object);
+  return plan_undelete(request, past, object, request.query.flag("intoRecreated"));
 }
 
 }  // namespace
 
 Endpoint make_undelete() {
-  return {.name = "undelete",
-          .help = "Plans the requests that bring back a deleted object and its cascade. It changes nothing.",
-          .parameters = parameters_of_object({secret_values_parameter()}),
-          .answer = answer_undelete};
+  return {
+      .name = "undelete",
+      .help = "Plans the requests that bring back a deleted object and its cascade. It changes nothing.",
+      .parameters = parameters_of_object(
+          {secret_values_parameter(),
+           flag_parameter("intoRecreated",
+                          "Allows a namespace or a definition that was created again after the deletion.")}),
+      .answer = answer_undelete};
 }
 
 }  // namespace coxswain::registry::insight

@@ -53,8 +53,9 @@ class Undoing {
       COX_ASSIGN_OR_RETURN(const bool may_read,
                            secrets_.may_read(object_.ns, object_.name, change.get_int("revision")));
       if (!may_read)
-        return api::Status(403, "Forbidden",
-                           "you could not read this Secret before that change: ask an administrator");
+        return api::Status(
+            403, "Forbidden",
+            "you may not write this Secret, or could not read it before that change: ask an administrator");
     }
     const Version now(archive::with_value(*current_, json::write(now_)));
     const Version then(archive::with_value(*current_, json::write(wanted_)));
@@ -202,6 +203,7 @@ api::ApiResult<json::Value> undo_own(const Request& request, Past& past) {
                one.type() == archive::ChangeType::kUpdated;
       });
     for (const archive::Change& change : write) {
+      if (request.reader.is_out_of_time()) break;
       COX_ASSIGN_OR_RETURN(const PastObject object, object_of_key(request, past, change.key()));
       if (change.revision <= object.query.after)
         return api::expired(

@@ -1,0 +1,141 @@
+#!/usr/bin/env python3
+"""Other users must not make undo and undelete slow, act with the caller's permissions, or get old Secrets."""
+from backends import *
+from test_history import history
+from test_insight import ask, grant, make
+from test_insight_costs import at_most
+from test_sealing import encoded
+from test_store_admin import coxctl
+from test_undo import APPS, CORE, DEFINITIONS, POD, get, on_terminal, owned_by, until
+from test_why import daemons
+
+REQUESTS = "/apis/certificates.k8s.io/v1/certificatesigningrequests"
+
+
+def remove(s, *paths):
+    for path in paths:
+        check(s.call("DELETE", path).status < 300, f"the deletion of {path}")
+
+
+def remove_namespace(s, name):
+    remove(s, f"/api/v1/namespaces/{name}")
+    s.call("PUT", f"/api/v1/namespaces/{name}/finalize", {**get(s, f"/api/v1/namespaces/{name}"), "spec": {}})
+    s.call("DELETE", f"/api/v1/namespaces/{name}")
+    until("the namespace is gone", lambda: not get(s, f"/api/v1/namespaces/{name}"))
+
+
+def test_many_large_owners_cost_little(s):
+    def deleted_with_owners(name, kind, names):
+        owners = [{"apiVersion": "v1", "kind": kind, "name": one, "uid": f"u{i}"} for i, one in enumerate(names)]
+        make(s, "configmaps", "default", name, metadata={"ownerReferences": owners})
+        remove(s, f"{MAPS}/{name}")
+    history(s, "m")
+    data = {f"k{i}": "" for i in range(40_000)}
+    make(s, "configmaps", "default", "large", data=data)
+    deleted_with_owners("small", "ConfigMap", ["large"] * 500)
+    with at_most(s, "undelete"):
+        equal(len(ask(s, "undelete", kind="cm", namespace="default", name="small")["steps"]), 1, "the steps")
+
+
+def test_a_stranger_cannot_join_the_cascade_of_a_node(s):
+    def as_eve(path, body):
+        answer = s.call("POST", path, body, {"Impersonate-User": "eve"})
+        equal(answer.status, 201, answer.body[:300])
+    history(s, "m")
+    grant(s, "creator", "", ["certificatesigningrequests", "configmaps", "clusterroles"], ["create"], user="eve")
+    owned = owned_by(make(s, "nodes", "", "n1"))
+    pem = subprocess.run(["openssl", "req", "-new", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-keyout", s.home / "eve.key",
+                          "-subj", "/CN=eve"], capture_output=True, text=True, check=True).stdout
+    roles = "/apis/rbac.authorization.k8s.io/v1/clusterroles"
+    as_eve(REQUESTS, {"metadata": {"name": "eve", **owned}, "spec": {"request": encoded(pem), "signerName": "a.io/b", "usages": ["client auth"]}})
+    as_eve(MAPS, {"metadata": {"name": "eve", **owned}})
+    as_eve(roles, {"metadata": {"name": "eve", **owned}})
+    remove(s, "/api/v1/nodes/n1", REQUESTS + "/eve", MAPS + "/eve", roles + "/eve")
+    said = coxctl(s, "undelete", "node/n1")
+    equal([bool(get(s, path + "/eve")) for path in (REQUESTS, MAPS, roles)], [False, False, True], f"the objects after: {said}")
+    for part in ("/eve, last written by eve\n", "node/n1, last written by kubernetes-admin\n", "run `coxctl undelete configmaps/eve -n default`"):
+        check(part in said, f"{part!r} in: {said}")
+    check("a certificate in your name" in coxctl(s, "undelete", "csr/eve", "--dry-run"), "a request does not come back by its name")
+    check("last written by eve" in coxctl(s, "undelete", "configmaps/eve", "-n", "default"), "the suggested command")
+
+
+def test_a_new_tenant_does_not_get_the_old_objects(s):
+    query = {"kind": "secret", "namespace": "shop", "name": "db"}
+    history(s, "m")
+    make(s, "namespaces", "", "shop")
+    make(s, "secrets", "shop", "db", data={"p": encoded("hunter2")})
+    remove(s, "/api/v1/namespaces/shop/secrets/db")
+    remove_namespace(s, "shop")
+    coxctl(s, "undelete", "ns/shop")
+    equal(len(ask(s, "undelete", **query)["steps"]), 1, "the caller has brought this namespace back")
+    remove_namespace(s, "shop")
+    make(s, "namespaces", "", "shop")
+    ask(s, "undelete", status=409, **query)
+    remove_namespace(s, "shop")
+    coxctl(s, "undelete", "ns/shop")  # that of the new tenant
+    check("--into-recreated" in coxctl(s, "undelete", "secret/db", "-n", "shop", code=1), "the way out is named")
+    check("secret/db -n shop created" in coxctl(s, "undelete", "secret/db", "-n", "shop", "--into-recreated"), "the flag")
+
+
+def test_a_new_definition_does_not_get_the_old_objects(s):
+    def define():
+        created(s, DEFINITIONS, {"metadata": {"name": "widgets.a.io"}, "spec": {
+            "group": "a.io", "scope": "Cluster", "names": {"plural": "widgets", "kind": "Widget"},
+            "versions": [{"name": "v1", "served": True, "storage": True, "schema": {"openAPIV3Schema": {"type": "object"}}}]}})
+        until("widgets are served", lambda: get(s, "/apis/a.io/v1/widgets"))
+    history(s, "m")
+    define()
+    make(s, "widgets", "", "w", "/apis/a.io/v1", apiVersion="a.io/v1", kind="Widget")
+    with daemons(s, "controller-manager"):
+        coxctl(s, "delete", "crd/widgets.a.io")
+    define()
+    check("the definition widgets.a.io" in ask(s, "undelete", status=409, kind="widgets", name="w")["message"], "the conflict")
+
+
+def test_old_secrets_need_a_writer_that_existed_then(s):
+    query, robot = {"kind": "secret", "namespace": "default", "name": "db", "secretValues": "true"}, "system:serviceaccount:default:robot"
+    history(s, "m")
+    make(s, "serviceaccounts", "default", "robot")
+    grant(s, "robot", "default", ["secrets"], ["get", "patch"], user=robot)
+    grant(s, "reader", "default", ["secrets"], ["get"])
+    make(s, "secrets", "default", "db", data={"p": encoded("old password")})
+    patch(s, CORE + "/secrets/db", {"stringData": {"p": "new password"}})
+    check(encoded("old password") in json.dumps(ask(s, "undo", robot, **query)), "the old account")
+    remove(s, CORE + "/serviceaccounts/robot")
+    make(s, "serviceaccounts", "default", "robot")
+    ask(s, "undo", robot, 403, **query)
+    ask(s, "undo", "reader", 403, **query)
+
+
+def test_a_failed_step_stops_the_steps_that_need_it(s):
+    policies, web = "/apis/networking.k8s.io/v1", APPS + "/namespaces/default/deployments/web"
+    history(s, "m")
+    owned = owned_by(make(s, "deployments", "default", "web", APPS, spec={
+        "selector": {"matchLabels": {"a": "b"}}, "template": {"metadata": {"labels": {"a": "b"}}, "spec": POD}}))
+    make(s, "networkpolicies", "default", "closed", policies, metadata=owned, spec={"podSelector": {}})
+    remove(s, web, policies + "/namespaces/default/networkpolicies/closed")
+    grant(s, "jane", "default", ["*"], ["get", "list"])
+    grant(s, "jane-deploys", "default", ["deployments"], ["create"], user="jane")
+    said = coxctl(s, "undelete", "deploy/web", "--as=jane", code=1)
+    check(not get(s, web) and "deployment.apps/web -n default is skipped" in said, said)
+
+
+def test_a_retained_volume_is_not_freed_for_the_claim_of_another_user(s):
+    claim, common = CORE + "/persistentvolumeclaims/data", {"accessModes": ["ReadWriteOnce"], "storageClassName": ""}
+    spec = {**common, "volumeName": "v", "resources": {"requests": {"storage": "1Gi"}}}
+    history(s, "m")
+    owned = owned_by(make(s, "configmaps", "default", "root"))
+    uid = make(s, "persistentvolumeclaims", "default", "data", metadata=owned, spec=spec)["metadata"]["uid"]
+    make(s, "persistentvolumes", "", "v", spec={**common, "capacity": {"storage": "1Gi"}, "hostPath": {"path": "/tmp/v"},
+                                                "claimRef": {"namespace": "default", "name": "data", "uid": uid}})
+    patch(s, claim + "/status", {"status": {"phase": "Bound"}})
+    patch(s, claim, {"metadata": {"finalizers": None}})
+    remove(s, MAPS + "/root", claim)
+    code, said = on_terminal(s, "y", "undelete", "cm/root", meanwhile=lambda: make(s, "persistentvolumeclaims", "default", "data", spec=spec))
+    check(code == 1 and "persistentvolume/v is skipped" in said, said)
+    equal(ask(s, "undelete", kind="cm", namespace="default", name="root")["steps"], [], "the steps of a second run")
+    equal(get(s, "/api/v1/persistentvolumes/v")["spec"]["claimRef"].get("uid"), uid, "the claim of the volume")
+
+
+if __name__ == "__main__":
+    main(globals())
