@@ -14,7 +14,7 @@ struct HistoryOptions {
   std::vector<std::string> target;
   std::string since, output;
   std::int64_t limit = 30, upto = 0;
-  bool deleted = false;
+  bool deleted = false, status = false;
 };
 
 void print_changes(const json::Array& items, bool of_object, bool with_namespace) {
@@ -53,9 +53,16 @@ int print_past_version(const Session& session, const PastTarget& target, const s
   return 0;
 }
 
-// The server ends a search after a while, so one list may need several requests.
+// Controllers write a status many times for each change by a user, and would bury that change in the table.
+bool is_hidden(const json::Value& change, const HistoryOptions& options) {
+  return !options.status && options.output.empty() &&
+         change.get_string_path({"author", "subresource"}) == "status";
+}
+
+// The server ends a search after a while, so one list may need several requests. `hidden` counts the changes
+// that are left out.
 api::ApiResult<json::Value> ask_for_changes(const Session& session, bool of_object, const InsightQuery& query,
-                                            const HistoryOptions& options) {
+                                            const HistoryOptions& options, std::int64_t& hidden) {
   constexpr int kMostRequests = 50;
   json::Array items, gaps;
   std::int64_t upto = options.upto;
@@ -65,7 +72,12 @@ api::ApiResult<json::Value> ask_for_changes(const Session& session, bool of_obje
                       std::to_string(std::min<std::int64_t>(options.limit - std::ssize(items), 1'000)));
     page.emplace_back("upto", std::to_string(upto));
     COX_ASSIGN_OR_RETURN(json::Value answer, ask_insight(session, of_object ? "history" : "changes", page));
-    std::ranges::copy(json::list_at(answer, "items"), std::back_inserter(items));
+    for (const json::Value& change : json::list_at(answer, "items")) {
+      if (is_hidden(change, options))
+        ++hidden;
+      else
+        items.push_back(change);
+    }
     std::ranges::copy(json::list_at(answer, "gaps"), std::back_inserter(gaps));
     upto = answer.get_int("next");
     if (upto > 0 && std::ssize(items) < options.limit && request < kMostRequests) continue;
@@ -95,19 +107,22 @@ int run_history(const GlobalOptions& global, const HistoryOptions& options) {
                                                       {"namespace", global.all_namespaces ? "" : session->ns},
                                                       {"since", options.since},
                                                       {"deleted", options.deleted ? "true" : ""}};
-  const auto answer = ask_for_changes(*session, of_object, query, options);
+  std::int64_t hidden = 0;
+  const auto answer = ask_for_changes(*session, of_object, query, options, hidden);
   if (!answer.ok()) return fail(answer.error());
   if (options.output == "json") {
     put(pretty_json(*answer) + "\n");
     return 0;
   }
   const json::Array& items = json::list_at(*answer, "items");
-  const bool is_unknown = of_object && items.empty() && !answer->get_bool("exists");
+  const bool is_unknown = of_object && items.empty() && hidden == 0 && !answer->get_bool("exists");
   if (!items.empty())
     print_changes(items, of_object, global.all_namespaces);
-  else
+  else if (hidden == 0)
     complain(std::string(is_unknown ? "There is no such object, and no" : "No") +
              " such change was found since " + answer->get_string("since") + ", when the history begins.\n");
+  if (hidden > 0)
+    complain("Updates of the status are left out (" + std::to_string(hidden) + "). --status shows them.\n");
   print_history_notes(*answer);
   if (answer->get_int("next") > 0)
     complain("For older changes, add --upto " + std::to_string(answer->get_int("next")) +
@@ -133,6 +148,7 @@ Command history_command() {
                 "TYPE/NAME and an optional @WHEN, or TYPE (default: all but Events)",
                 {.offer = Offer::kObjects}},
                {"--deleted", &o->deleted, "List only deletions"},
+               {"--status", &o->status, "Also list the updates of the status"},
                {"--since", &o->since, "List only the changes since this age or time"},
                {"--upto", &o->upto, "List only the changes up to this revision", {.positive = true}},
                {"--limit", &o->limit, "How many changes to list", {.positive = true, .show_default = true}},

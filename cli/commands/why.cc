@@ -4,6 +4,7 @@
 #include "cli/command.h"
 #include "cli/insight.h"
 #include "cli/json_text.h"
+#include "cli/selection.h"
 #include "cli/terminal.h"
 #include "libs/common/base/shell_word.h"
 #include "libs/common/base/strings.h"
@@ -102,6 +103,16 @@ std::string card_of(const json::Value& finding, const std::string& ns, const std
   return out;
 }
 
+// As in `get`, a mistyped name or a wrong namespace gets a suggestion.
+int fail_with_hint(const Session& session, const std::string& type, const std::string& name,
+                   const api::Status& status) {
+  if (status.code != 404 || name.empty()) return fail(status);
+  const Discovery discovery = Discovery::on_demand(session.api);
+  const ServedKind* kind = discovery.find(type);
+  if (kind == nullptr) return fail(status);
+  return fail_about(*session.api, {kind, kind->namespaced ? session.ns : "", name, ""}, status);
+}
+
 int run_why(const GlobalOptions& global, const WhyOptions& options) {
   std::vector<std::string> words =
       options.target.size() == 1 ? split(options.target[0], '/') : options.target;
@@ -112,7 +123,7 @@ int run_why(const GlobalOptions& global, const WhyOptions& options) {
   if (!session.ok()) return fail(session.error());
   const auto answer =
       ask_insight(*session, "why", {{"kind", words[0]}, {"name", words[1]}, {"namespace", session->ns}});
-  if (!answer.ok()) return fail(answer.error());
+  if (!answer.ok()) return fail_with_hint(*session, words[0], words[1], answer.error());
   if (options.output == "json") {
     put(pretty_json(*answer) + "\n");
     return 0;

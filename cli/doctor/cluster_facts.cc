@@ -48,7 +48,8 @@ class Examination {
     const auto served = client::discover_deletable(api_);
     if (!served.ok()) return note("other kinds", served.error());
     for (const client::ServedKind& kind : served->kinds) {
-      if (done.contains(plural_of(kind.info()))) continue;
+      // A list of Endpoints would begin each report with the server's warning that they are deprecated.
+      if (done.contains(plural_of(kind.info())) || plural_of(kind.info()) == "endpoints") continue;
       list(kind.info(), {.metadata_only = true},
            [&](const json::Value& object) { check_deletion(object, kind.info(), facts_, out_); });
     }

@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "libs/api/rules/selector.h"
+#include "libs/common/base/strings.h"
 #include "libs/why/rules.h"
 
 namespace coxswain::why {
@@ -285,6 +286,22 @@ bool check_class(Inquiry& q, const Value& ingress) {
   return true;
 }
 
+// The rules get Secrets without their values, so "healthy" must not pass for "the certificate is valid".
+void note_unread_certificate(Inquiry& q, const Value& ingress, const std::string& secret) {
+  q.add(Level::kNote, "CertificateNotChecked", ingress,
+        "It was not checked whether the certificate in the Secret " + secret + " has expired.")
+      .step("To see when it expires, pipe this command into `openssl x509 -noout -enddate`.",
+            command({"get", "secret/" + secret, R"(--template={{index .data "tls.crt" | base64decode}})"},
+                    ns_of(ingress)));
+}
+
+// check_route() knows whether a Service is still missing. An event stays after the Service is back.
+bool is_only_about_missing_services(const Value& event) {
+  return std::ranges::all_of(split(text(event, "message"), ';'), [](const std::string& problem) {
+    return has(problem, "the Service ") && problem.ends_with(" does not exist in this namespace: create it");
+  });
+}
+
 }  // namespace
 
 void check_service(Inquiry& q, const Value& service) {
@@ -346,10 +363,13 @@ void check_ingress(Inquiry& q, const Value& ingress) {
                     ? ""
                     : command({"create", "secret", "tls", name, "--cert=tls.crt", "--key=tls.key"},
                               ns_of(ingress)));
+    else if (secret.object != nullptr)
+      note_unread_certificate(q, ingress, name);
   }
   if (lacks_class) return;
   if (const Value& event = q.warning(ingress, "NotRouted");
-      !event.is_null() && q.now_ms - time_at(event, "lastTimestamp") < kRecentMs)
+      !event.is_null() && !is_only_about_missing_services(event) &&
+      q.now_ms - time_at(event, "lastTimestamp") < kRecentMs)
     q.add(Level::kWarning, "NotRouted", ingress,
           "The ingress controller has recently reported rules that it cannot serve.")
         .because(q.event_text(event))

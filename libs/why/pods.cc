@@ -40,7 +40,7 @@ void check_image(Inquiry& q, const Container& c, const Value& waiting) {
     why = "is not a valid name of an image";
   } else if (reason == "ErrImageNeverPull") {
     why = "is not on the node, and imagePullPolicy is Never";
-    advice = "Load the image on the node, or change imagePullPolicy.";
+    advice = "Correct the name of the image, load it on the node, or change imagePullPolicy.";
   } else if (says({"toomanyrequests", "rate limit"})) {
     why = "cannot be pulled, because the registry limits the number of pulls";
     advice = "Wait, or log in to the registry with imagePullSecrets.";

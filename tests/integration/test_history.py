@@ -80,6 +80,13 @@ def test_history_diff_and_blame(s):
     equal((done.returncode, [line[0] + line[1:].strip() for line in done.stdout.splitlines()[2:] if line[0] in "+-"]),
           (1, ["-replicas: 1", "+replicas: 3", "-- image: web:1", "+- image: web:2"]), "the diff")
 
+    for count in range(1, 4):
+        revision(s.call("PATCH", web + "/status", json.dumps({"status": {"replicas": count}}), {"Content-Type": "application/merge-patch+json"}))
+    table = coxctl(s, "history", "deploy/web", "--limit=1")
+    check("spec.replicas: 1 -> 3" in table and "status.replicas" not in table, f"the status hides no change: {table}")
+    check("left out (3)" in coxctl(s, "history", "deploy/web", warns=True), "coxctl says what it has left out")
+    check("status.replicas: 2 -> 3" in coxctl(s, "history", "deploy/web", "--status"), "--status")
+
     s.call("DELETE", web)
     equal([line.split()[2:3] + line.split()[-2:] for line in coxctl(s, "history", "--deleted").splitlines()[1:]],
           [[ADMIN, "deleted", "deployment.apps/web"]], "the deletions")

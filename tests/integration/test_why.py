@@ -158,7 +158,7 @@ def test_the_command_prints_the_cause_first_and_nothing_that_a_pod_could_abuse(s
     line = shell(s, 'coxctl why svc/web --kubeconfig "$KUBECONFIG"').splitlines()[-1]
     check(line.startswith(f"      coxctl --kubeconfig {s.data}/kubeconfig/admin.conf patch service/web "), line)
     shell(s, line)
-    equal(shell(s, "coxctl why"), """Namespace default has 1 problem: it has 1 pod.
+    equal(shell(s, "coxctl why"), """Namespace default has 1 problem.
 
 Cause: Container c exited with code 1.
   pod/p
