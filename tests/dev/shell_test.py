@@ -148,7 +148,7 @@ def test_without_a_network_one_line_says_so(m):
 def make_cluster(home, *more, marked=True):
     """Creates the files of a cluster, and the files `more`. `marked` adds the marker file of ./dev."""
     home.mkdir(mode=0o700, parents=True, exist_ok=True)
-    for file in ("pki/ca.key", "kubeconfig/admin.conf", "store/LOG", "store.replaced-2/LOG", "api-server-2/store/LOG", "logs/kubelet.log", *more):
+    for file in ("pki/ca.key", "kubeconfig/admin.conf", "store/LOG", "history/ID", "store.replaced-2/LOG", "api-server-2/store/LOG", "logs/kubelet.log", *more):
         (home / file).parent.mkdir(parents=True, exist_ok=True)
         (home / file).write_text("x")
     if marked:

@@ -4,7 +4,7 @@
 HOME_MARKER=.coxswain-home
 
 # Patterns for the files of a cluster.
-HOME_ENTRIES=(pki kubeconfig audit store store.lock STORE STORE.tmp NEW-CLUSTER 'store.replaced-*' 'store.before-force-alone*'
+HOME_ENTRIES=(pki kubeconfig audit history store store.lock STORE STORE.tmp NEW-CLUSTER 'store.replaced-*' 'store.before-force-alone*'
   'store.before-rollback-*' kubelet logs run docker LOCK 'api-server-[2-9]' 'node-[2-9]' node-name example-applied example-guestbook
   settings settings.new api-server.flags releases)
 
