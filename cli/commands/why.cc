@@ -8,6 +8,7 @@
 #include "cli/terminal.h"
 #include "libs/common/base/shell_word.h"
 #include "libs/common/base/strings.h"
+#include "libs/common/base/utf8.h"
 #include "libs/common/json/members.h"
 #include "libs/common/json/string_list.h"
 
@@ -47,7 +48,7 @@ std::string pasteable(std::string_view line, const std::string& flags) {
     }
     const bool is_escape = !is_quoted && (line.starts_with("\\'") || line.starts_with("\\\\"));
     const bool is_plain = std::isalnum(static_cast<unsigned char>(c)) != 0 ||
-                          std::string_view("' -_./=:,").find(c) != std::string_view::npos;
+                          std::string_view("' -_./=:,@").find(c) != std::string_view::npos;
     if (is_quoted ? c == '\\' : !is_plain && !is_escape) return "";
     if (c == '\'') is_quoted = !is_quoted;
     out += line.substr(0, is_escape ? 2 : 1);
@@ -64,7 +65,30 @@ std::string with_margin(const std::string& text, const std::string& first, const
   return out;
 }
 
-std::string card_of(const json::Value& finding, const std::string& ns, const std::string& flags) {
+// Returns the end of a failed container's log, or "". The answer is useful without it, so errors are ignored.
+std::string last_output(client::ApiClient& api, const json::Value& finding) {
+  constexpr std::size_t kLines = 5, kMostLineBytes = 300;
+  constexpr std::int64_t kTimeoutMs = 1'000;
+  const std::string ns = finding.get_string_path({"object", "namespace"}),
+                    pod = finding.get_string_path({"object", "name"});
+  if (!is_object_name(ns) || !is_object_name(pod)) return "";
+  const json::Value& log = *finding.find("log");
+  std::vector<std::string> lines;
+  static_cast<void>(api.stream_lines("/api/v1/namespaces/" + url_encode(ns) + "/pods/" + url_encode(pod) +
+                                         "/log?limitBytes=65536&tailLines=" + std::to_string(kLines) +
+                                         "&container=" + url_encode(log.get_string("container")) +
+                                         (log.get_bool("previous") ? "&previous=true" : ""),
+                                     "*/*", kTimeoutMs,
+                                     [&lines](std::string_view line) {
+                                       lines.push_back(utf8_repaired(line.substr(0, kMostLineBytes)));
+                                       return lines.size() < kLines;
+                                     },
+                                     {}));
+  return join(lines, "\n");
+}
+
+std::string card_of(const json::Value& finding, const std::string& output, const std::string& ns,
+                    const std::string& flags) {
   const std::string severity = finding.get_string("severity"),
                     home = finding.get_string_path({"object", "namespace"});
   const json::Value* object = json::object_at(finding, "object");
@@ -84,6 +108,7 @@ std::string card_of(const json::Value& finding, const std::string& ns, const std
                     painted(printable_line(subject), Colour::kFaint) + "\n";
   for (const std::string& fact : json::strings_in(json::list_at(finding, "evidence")))
     out += with_margin(fact, "  - ", "    | ");
+  if (!output.empty()) out += with_margin("Its log ends with:\n" + output, "  - ", "    | ");
   for (const json::Value& group : json::list_at(finding, "nodes")) {
     const std::vector<std::string> names = json::strings_in(json::list_at(group, "names"));
     const std::int64_t count = group.get_int("count");
@@ -131,8 +156,12 @@ int run_why(const GlobalOptions& global, const WhyOptions& options) {
   std::string out = painted(printable_line(answer->get_string("summary")),
                             answer->get_string("status") == "Healthy" ? Colour::kGreen : Colour::kBold) +
                     "\n";
-  for (const json::Value& finding : json::list_at(*answer, "findings"))
-    out += card_of(finding, session->ns, cluster_flags(global));
+  int logs_left = 3;
+  for (const json::Value& finding : json::list_at(*answer, "findings")) {
+    const bool shows_log = json::object_at(finding, "log") != nullptr && logs_left-- > 0;
+    out += card_of(finding, shows_log ? last_output(*session->api, finding) : "", session->ns,
+                   cluster_flags(global));
+  }
   const std::vector<std::string> notes = json::strings_in(json::list_at(*answer, "notes"));
   if (!notes.empty()) out += "\n";
   for (const std::string& note : notes) out += painted(printable_line(note), Colour::kFaint) + "\n";

@@ -70,6 +70,7 @@ Value to_value(const Finding& finding) {
                              {"evidence", finding.evidence},
                              {"next", finding.next}});
   if (finding.level == Level::kEffect) out.set("effect", true);
+  if (!finding.log.is_null()) out.set("log", finding.log);
   if (!finding.nodes.is_null()) out.set("nodes", finding.nodes);
   return out;
 }

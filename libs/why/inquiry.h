@@ -27,6 +27,7 @@ struct Finding {
   // One sentence. It does not name a pod, so that the findings about the pods of a workload can be merged.
   std::string cause;
   Value evidence = Value::array(), next = Value::array();
+  Value log = {};    // for a failed container: the parameters with which a client gets its last output
   Value nodes = {};  // for a pending pod: the refused nodes by plugin and reason
 
   Finding& because(std::string_view fact);  // ignores ""

@@ -286,12 +286,28 @@ bool check_class(Inquiry& q, const Value& ingress) {
   return true;
 }
 
-// The rules get Secrets without their values, so "healthy" must not pass for "the certificate is valid".
-void note_unread_certificate(Inquiry& q, const Value& ingress, const std::string& secret) {
+// The rules get Secrets without their values, so only the events of coxswain-ingress can tell about the
+// expiry.
+void check_expiry(Inquiry& q, const Value& ingress, const Value& secret) {
+  const std::string& name = name_of(secret);
+  const std::string version =
+      "the Secret " + name + " (version " + text(secret, "metadata.resourceVersion") + ")";
+  for (const bool has_expired : {true, false}) {
+    const char* reason = has_expired ? "CertificateExpired" : "CertificateExpiresSoon";
+    const Value& event = q.warning(ingress, reason, version);
+    if (event.is_null()) continue;
+    q.add(has_expired ? Level::kCause : Level::kWarning, reason, ingress,
+          "The certificate in the Secret " + name + (has_expired ? " has expired." : " expires soon."))
+        .because(q.event_text(event))
+        .step(
+            "Put a new certificate and its key into the Secret. If a tool renews it, find out why that has "
+            "failed.");
+    return;
+  }
   q.add(Level::kNote, "CertificateNotChecked", ingress,
-        "It was not checked whether the certificate in the Secret " + secret + " has expired.")
+        "The certificate in the Secret " + name + " was not read, and no event says that it expires.")
       .step("To see when it expires, pipe this command into `openssl x509 -noout -enddate`.",
-            command({"get", "secret/" + secret, R"(--template={{index .data "tls.crt" | base64decode}})"},
+            command({"get", "secret/" + name, R"(--template={{index .data "tls.crt" | base64decode}})"},
                     ns_of(ingress)));
 }
 
@@ -364,7 +380,7 @@ void check_ingress(Inquiry& q, const Value& ingress) {
                     : command({"create", "secret", "tls", name, "--cert=tls.crt", "--key=tls.key"},
                               ns_of(ingress)));
     else if (secret.object != nullptr)
-      note_unread_certificate(q, ingress, name);
+      check_expiry(q, ingress, *secret.object);
   }
   if (lacks_class) return;
   if (const Value& event = q.warning(ingress, "NotRouted");

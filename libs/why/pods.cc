@@ -20,11 +20,10 @@ struct Container {
   bool runs_once() const { return list[0] == 'i' && text(spec, "restartPolicy") != "Always"; }
   std::string title() const { return (runs_once() ? "Init container " : "Container ") + name(); }
   std::string logs() const { return command_on(pod, "logs", {"-c", name(), "--tail=50"}); }
+  bool is_running() const { return !at(status, "state.running").is_null(); }
   // While a container waits for its restart, its log is that of the run that has failed.
   std::string logs_of_failure() const {
-    return at(status, "state.running").is_null()
-               ? logs()
-               : command_on(pod, "logs", {"-c", name(), "--previous", "--tail=50"});
+    return is_running() ? command_on(pod, "logs", {"-c", name(), "--previous", "--tail=50"}) : logs();
   }
 };
 
@@ -160,6 +159,7 @@ void check_exit(Inquiry& q, const Container& c, const Value& ended, Level level)
   }
   finding.because(q.event_text(q.warning(c.pod, "FailedPostStartHook", "", c.name())));
   finding.step("Read its last output.", c.logs_of_failure());
+  finding.log = Value::object({{"container", c.name()}, {"previous", c.is_running()}});
   if (code != 0) return;
   finding.cause = c.title() + " exits without an error, but is expected to keep running.";
   advise_change(finding, q.workload_of(c.pod), "Keep its program in the foreground, or run it as a Job.");

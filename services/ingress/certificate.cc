@@ -3,6 +3,8 @@
 #include <openssl/core_names.h>
 #include <openssl/ssl.h>
 
+#include <algorithm>
+#include <ctime>
 #include <vector>
 
 #include "libs/common/pki/openssl_parts.h"
@@ -99,6 +101,22 @@ Result<CertificatePtr> read_certificate(const std::string& chain_pem, const std:
     return unusable("has the key of another certificate: tls.key must belong to the first one in tls.crt");
   ERR_clear_error();
   return CertificatePtr(std::move(out));
+}
+
+Validity validity_of(const Certificate& certificate) {
+  // Clients refuse a certificate with a malformed time, so it counts as expired.
+  const auto unix_ms = [](const ASN1_TIME* time) -> std::int64_t {
+    std::tm parts{};
+    return ASN1_TIME_to_tm(time, &parts) == 1 ? std::int64_t{::timegm(&parts)} * 1000 : 0;
+  };
+  const X509* leaf = certificate.chain[0].get();
+  return {unix_ms(X509_get0_notBefore(leaf)), unix_ms(X509_get0_notAfter(leaf))};
+}
+
+bool is_due_for_renewal(const Validity& validity, std::int64_t now_unix_ms) {
+  constexpr std::int64_t kMostMs = 14 * 86'400'000;
+  const std::int64_t lifetime_ms = validity.end_unix_ms - validity.begin_unix_ms;
+  return validity.end_unix_ms - now_unix_ms <= std::clamp<std::int64_t>(lifetime_ms / 6, 0, kMostMs);
 }
 
 bool show_certificate(const Certificate& certificate, SSL* connection) {

@@ -124,6 +124,7 @@ class Ingresses {
     writes.begin_round();
     retry_ = false;
     requests_ = 0;
+    warned_before_ = std::exchange(warned_, {});
     keep_class();
     warn_of_missing_classes();
     look_at_nodes();
@@ -150,6 +151,7 @@ class Ingresses {
           report.problems.push_back(closed[door]);
       }
       if (is_recorded || own.ports.empty()) publish(report.ingress, own);
+      warn_of_expiry(*report.ingress);
       tell(report, before[client::key_of(*report.ingress)]);
     }
     // These Ingresses have another class now. Their new controller may write the same address, so the address
@@ -160,7 +162,7 @@ class Ingresses {
     }
     if (requests_ == kMostWrites) return Requeue::after(0);
     if (retry_) return Requeue::after(kRetryMs);
-    return plan.reports.empty() && without_class_.empty() ? Requeue::none() : Requeue::after(kRemindMs);
+    return plan.reports.empty() && warned_.empty() ? Requeue::none() : Requeue::after(kRemindMs);
   }
 
   struct Told {
@@ -193,24 +195,48 @@ class Ingresses {
     succeeded(context_.client.create(own), "the IngressClass");
   }
 
+  // Writes a warning when its message is new, and repeats it before the event expires.
+  void remind(const Ingress& ingress, const char* reason, const std::string& message) {
+    const std::string key = ingress.metadata.uid + "/" + message;
+    const std::int64_t now_ms = context_.clock.now_ms();
+    const auto warned = warned_before_.find(key);
+    const bool is_due = warned == warned_before_.end() || now_ms - warned->second >= kRemindMs;
+    warned_[key] = is_due ? now_ms : warned->second;
+    if (is_due) context_.events.warning(ingress, reason, message);
+  }
+
   // Users often copy manifests that name the IngressClass of a controller that is not installed in this
   // cluster.
   void warn_of_missing_classes() {
-    const auto before = std::exchange(without_class_, {});
-    const std::int64_t now_ms = context_.clock.now_ms();
     for (const IngressPtr& ingress : ingresses_.list()) {
       const std::string name = ingress->spec.ingressClassName.value_or(kClass);
       if (name == kClass || classes_.get(name) != nullptr) continue;
-      const std::string key = ingress->metadata.uid + "/" + name;
-      const auto warned = before.find(key);
-      const bool is_due = warned == before.end() || now_ms - warned->second >= kRemindMs;
-      without_class_[key] = is_due ? now_ms : warned->second;
-      if (!is_due) continue;
-      context_.events.warning(*ingress, "NotRouted",
-                              "the IngressClass " + name +
-                                  " does not exist: install its controller, or set ingressClassName to " +
-                                  kClass);
+      remind(*ingress, "NotRouted",
+             "the IngressClass " + name +
+                 " does not exist: install its controller, or set ingressClassName to " + kClass);
     }
+  }
+
+  // Names only the certificate that ends first, so that an Ingress causes one event. `coxctl why` compares
+  // the version with that of the Secret, because the event stays after a renewal.
+  void warn_of_expiry(const Ingress& ingress) {
+    const std::int64_t now_ms = context_.clock.unix_ms();
+    std::shared_ptr<const TlsSecret> first;
+    std::int64_t end_ms = 0;
+    for (const auto& tls : ingress.spec.tls) {
+      const auto secret = secrets_.get(ingress.metadata.namespace_, tls.secretName);
+      if (!secret || !secret->read || !secret->read->ok()) continue;
+      const Validity validity = validity_of(***secret->read);
+      if (!is_due_for_renewal(validity, now_ms) || (first && end_ms <= validity.end_unix_ms)) continue;
+      first = secret;
+      end_ms = validity.end_unix_ms;
+    }
+    if (!first) return;
+    const bool has_expired = end_ms <= now_ms;
+    remind(ingress, has_expired ? "CertificateExpired" : "CertificateExpiresSoon",
+           "the certificate in the Secret " + first->metadata.name + " (version " +
+               first->metadata.resourceVersion + ") " + (has_expired ? "expired" : "expires") + " at " +
+               format_rfc3339(end_ms) + ": put a new one into that Secret");
   }
 
   void look_at_nodes() {
@@ -355,8 +381,9 @@ class Ingresses {
   const client::Lister<NodeAddress>& nodes_;
   Doors doors_;
   std::vector<InterfaceAddress> docker_bridges_;
-  std::map<std::string, std::int64_t> without_class_;  // the time of the last warning, by UID/CLASS
-  std::map<std::string, Told> told_;                   // by the key of each Ingress of this controller
+  // When remind() last wrote each warning, by UID/MESSAGE: those of this round, and of the previous one.
+  std::map<std::string, std::int64_t> warned_, warned_before_;
+  std::map<std::string, Told> told_;  // by the key of each Ingress of this controller
   LogThrottle throttle_{60'000};
   // The state of the current round.
   std::string own_address_;

@@ -189,7 +189,7 @@ def test_the_everyday_commands_of_the_readme_work(dev):
     for line in block.splitlines():
         needed = re.search(r"needs kubectl 1\.(\d+)", line)
         if not needed or minor >= int(needed[1]):
-            shell(f"cd {shlex.quote(str(ROOT))}; export KUBECONFIG={shlex.quote(str(dev.home))}/kubeconfig/admin.conf; exec </dev/null; {line}")
+            shell(f"cd {shlex.quote(str(ROOT))}; export KUBECONFIG={shlex.quote(str(dev.home))}/kubeconfig/admin.conf; exec <<<exit; {line}")
     wait_until("the policy keeps it out", 30, lambda: not db_answers("guestbook", "deployment/frontend"))
     wait_until("the front end still reaches it", 30, lambda: db_answers("shop", "deployment/web"))
     check((dev.home.parent / "shop-orders").is_dir(), "the data was copied")

@@ -208,6 +208,21 @@ def test_tls_follows_its_secret(c):
     check(fails("https://web.test/", "-k", "--resolve", f"web.test:443:{NODE_IP}") == 35, "a host without a certificate gets no handshake")
 
 
+def test_why_reports_an_expired_certificate(c):
+    def reasons():
+        answer = json.loads(c.api("GET", f"/insight/v1/why?kind=ingress&name=echo&namespace={NS}")[1])
+        return [finding["reason"] for finding in answer["findings"]]
+
+    # `openssl req` refuses to make a certificate that has ended already.
+    expired = subprocess.run(["openssl", "x509", "-in", c.home / "ingress.crt", "-signkey", c.home / "ingress.key", "-days", "-1"],
+                             check=True, capture_output=True, text=True).stdout
+    check("CertificateExpired" not in reasons(), "a valid certificate")
+    create(c, NS, "v1", "Secret", "tls", type="kubernetes.io/tls", stringData={"tls.crt": expired, "tls.key": (c.home / "ingress.key").read_text()})
+    wait_until("why names the expiry", 40, lambda: "CertificateExpired" in reasons())
+    new_certificate(c, "ec", "-pkeyopt", "ec_paramgen_curve:P-256")
+    check("CertificateExpired" not in reasons(), "the old event does not count after the renewal")
+
+
 def test_the_paths_of_a_host_lead_to_different_services(c):
     ingress(c, NS, "paths", [("paths.test", "Prefix", "/", "echo"), ("paths.test", "Prefix", "/cgi-bin", "web")])
 

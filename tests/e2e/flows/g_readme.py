@@ -25,8 +25,8 @@ def test_a_mistake_is_found_and_taken_back(c):
     c.apply(namespace(NS) + "---" + deployment("web", NS, replicas=1, extra_container="\n        imagePullPolicy: Never") + "---" + service("web", NS))
     c.wait_ready(NS, "app=web", 1, 90)
     address = c.get("service", "web", "-n", NS)["spec"]["clusterIP"]
-    block = re.search(r"Break the shop, and then ask:\n\n(.*?)\n\n", README.read_text(), re.S)[1]
-    use, break_it, why, history, undo, preview, undelete = block.splitlines()
+    block = re.search(r"Break the shop, and then ask[^\n]*\n\n(.*?)\n\n", README.read_text(), re.S)[1]
+    use, break_it, why, history, undo, preview, undelete, leave = block.splitlines()
     shell(use)
     shell(break_it)
     wait_until("why names the image", 90, lambda: "coxswain/typo:1" in shell(why))
@@ -37,4 +37,5 @@ def test_a_mistake_is_found_and_taken_back(c):
     check("endpointslice" in shell(preview).lower(), "the preview shows what belongs to the Service")
     shell(undelete)
     check(c.get("service", "web", "-n", NS)["spec"]["clusterIP"] == address, "the Service has its address again")
+    shell(leave)
     c.kubectl("delete", "namespace", NS, "--wait=false")

@@ -46,6 +46,7 @@ def test_each_broken_pod_gets_its_cause(c):
     for name, (_, reason, words) in BROKEN.items():
         wait_until(f"why pod/{name}", 90, lambda: explained(name, reason, words))
     wait_until("the suggested command shows the log", 60, lambda: "last words" in coxctl(c, *first_finding(c, "crash")["next"][0]["command"].split()[1:]))
+    wait_until("why itself shows the end of the log", 60, lambda: "| last words\n" in coxctl(c, "why", "pod/crash", "-n", NS))
     wait_until("the namespace has one problem for each pod", 60, all_are_errors)
 
 
