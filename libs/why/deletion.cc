@@ -93,8 +93,12 @@ void check_finalizer(Inquiry& q, const Value& object, std::size_t index, Level l
   const std::int64_t deleted = time_at(object, "metadata.deletionTimestamp") -
                                1000 * number(object, "metadata.deletionGracePeriodSeconds");
   finding.because("It was deleted " + q.since(deleted) + " ago.");
-  if (finalizer == api::kClaimProtection) return check_claim_in_use(q, object, finding);
-  if (finalizer == api::kVolumeProtection && text(object, "status.phase") == "Bound") {
+  // Any object can have these finalizers, and a custom one could name the claim of another tenant.
+  const bool is_core = text(object, "apiVersion") == "v1";
+  if (finalizer == api::kClaimProtection && is_core && kind == "PersistentVolumeClaim")
+    return check_claim_in_use(q, object, finding);
+  if (finalizer == api::kVolumeProtection && is_core && kind == "PersistentVolume" &&
+      text(object, "status.phase") == "Bound") {
     const std::string &ns = text(object, "spec.claimRef.namespace"),
                       &claim = text(object, "spec.claimRef.name");
     finding.cause = "The PersistentVolume stays until its claim " + ns + "/" + claim + " is gone.";

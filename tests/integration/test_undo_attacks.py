@@ -107,6 +107,32 @@ def test_old_secrets_need_a_writer_that_existed_then(s):
     ask(s, "undo", "reader", 403, **query)
 
 
+def test_a_slow_deletion_does_not_open_later_secrets(s):
+    history(s, "m")
+    grant(s, "before", "default", ["*"], ["get", "list", "create"], user="eve")
+    bait = make(s, "configmaps", "default", "bait", metadata={"finalizers": ["a.io/b"]})
+    make(s, "secrets", "default", "db", metadata=owned_by(bait), data={"p": encoded("old password")})
+    remove(s, MAPS + "/bait", "/apis/rbac.authorization.k8s.io/v1/namespaces/default/rolebindings/before")
+    patch(s, CORE + "/secrets/db", {"stringData": {"p": "new password"}})
+    remove(s, CORE + "/secrets/db")
+    grant(s, "after", "default", ["*"], ["get", "list", "create"], user="eve")
+    patch(s, MAPS + "/bait", {"metadata": {"finalizers": None}})
+    query = {"kind": "cm", "namespace": "default", "name": "bait", "secretValues": "true"}
+    equal([encoded("new password") in json.dumps(ask(s, "undelete", user, **query)) for user in (None, "eve")], [True, False], "who gets the value")
+
+
+def test_a_plan_with_a_lost_object_is_incomplete(s):
+    history(s, "m")
+    make(s, "secrets", "default", "db", metadata=owned_by(make(s, "configmaps", "default", "root")), data={"p": encoded("x")})
+    remove(s, MAPS + "/root", CORE + "/secrets/db")
+    check(not ask(s, "undelete", kind="cm", namespace="default", name="root").get("cut"), "the plan is complete at first")
+    s.stop()
+    (s.data / "pki/secrets.key").write_text(encoded("x" * 32))  # the quickest way to lose a value of the history
+    s.start()
+    history(s, "m")
+    check("--partial" in coxctl(s, "undelete", "cm/root", code=1), "the plan is refused")
+
+
 def test_a_failed_step_stops_the_steps_that_need_it(s):
     policies, web = "/apis/networking.k8s.io/v1", APPS + "/namespaces/default/deployments/web"
     history(s, "m")

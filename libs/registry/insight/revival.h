@@ -13,6 +13,7 @@ namespace coxswain::registry::insight {
 struct Deleted {
   json::Value object;  // as it was when the deletion began
   std::string plural;
+  std::int64_t revision = 0;  // when this version was written; 0 if its content is not used
 };
 
 // Returns an object as it is now, null if it is absent, or nothing if the caller may not know. `ns` is

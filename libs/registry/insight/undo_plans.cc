@@ -92,8 +92,9 @@ class LostObjects {
 
   api::ApiResult<std::vector<Deleted>> find(json::Array& notes) {
     COX_RETURN_IF_ERROR(read_deletions());
-    std::vector<Deleted> all = {
-        {object_of(*deletion_.begin.before), std::string(root_.kind->resource->plural)}};
+    std::vector<Deleted> all = {{object_of(*deletion_.begin.before),
+                                 std::string(root_.kind->resource->plural),
+                                 deletion_.begin.before->mod_revision}};
     const Entries taken = is_namespace_ || is_definition_ ? candidates_ : dependents();
     COX_ASSIGN_OR_RETURN(const TextMap<store::EntryPtr> earlier, versions_before_marks(taken));
     std::size_t bytes = 0;
@@ -123,7 +124,7 @@ class LostObjects {
       } else {
         bytes += entry->value.size();
         versions_.push_back(entry);
-        all.push_back({std::move(object), parts[3]});
+        all.push_back({std::move(object), parts[3], entry->mod_revision});
       }
     }
     return all;
@@ -205,6 +206,8 @@ class LostObjects {
     COX_RETURN_IF_ERROR(past_.unfiltered_changes(query, [&](const archive::Change& change) {
       if (change.revision <= filter.folder_of(change.key()).after) return true;
       const store::EntryPtr& entry = change.before;
+      // The lost object may be a dependent, such as the NetworkPolicy that protects a workload.
+      if (entry->value.empty()) reader_.note_cut();
       if (!is_namespace_ && !is_definition_ && owner_uids(entry->value).empty()) return true;
       // Controllers create some objects again while their namespace is emptied.
       if (entry->create_revision > deletion_.begin.revision) return true;
@@ -382,10 +385,11 @@ api::ApiResult<json::Value> plan_undelete(const Request& request, Past& past, co
           409, "Conflict",
           "another claim has taken its name: `coxctl get pv` shows whether the old volume still exists"));
     if (one.plural != "secrets" || one.object.get_string("apiVersion") != "v1") return Refusal();
-    COX_ASSIGN_OR_RETURN(
-        const bool may_read,
-        secrets.may_read(one.object.get_string_path({"metadata", "namespace"}),
-                         one.object.get_string_path({"metadata", "name"}), deletion.begin.revision));
+    // A dependent can get new values while a finalizer delays the deletion of its owner.
+    const store::Revision revision = std::max<store::Revision>(deletion.begin.revision, one.revision + 1);
+    COX_ASSIGN_OR_RETURN(const bool may_read,
+                         secrets.may_read(one.object.get_string_path({"metadata", "namespace"}),
+                                          one.object.get_string_path({"metadata", "name"}), revision));
     if (may_read) return Refusal();
     return Refusal(api::Status(
         403, "Forbidden",
