@@ -10,3 +10,4 @@ set_tests_properties(compose_sources PROPERTIES LABELS integration TIMEOUT 300)
 set_tests_properties(compose_ha compose_ha_short compose_cluster compose_plugin PROPERTIES LABELS e2e TIMEOUT 900 SKIP_RETURN_CODE 77)
 # CI always runs compose_cluster and compose_ha_short, which mostly wait. So other tests may run beside them.
 set_tests_properties(compose_ha compose_plugin PROPERTIES RUN_SERIAL TRUE)
+set_tests_properties(compose_cluster PROPERTIES COST 290)  # starts it early, so that it does not run alone at the end
