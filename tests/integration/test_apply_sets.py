@@ -182,7 +182,7 @@ def test_what_if(s):
     revision = s.call("GET", "/apis/apps/v1/deployments").json()["items"]
     claims = [{"metadata": {"name": "d"}, "spec": {"accessModes": ["ReadWriteOnce"], "resources": {"requests": {"storage": "1Gi"}}}}]
     files = [workload("agent", pod_spec(None), "DaemonSet"), workload("db", pod_spec("0.1"), "StatefulSet", volumeClaimTemplates=claims),
-             workload("web", pod_spec("800m"), replicas=3), workload("lost", pod_spec("1", serviceAccountName="nobody")),
+             workload("web", pod_spec("800m"), replicas=3), workload("lost", pod_spec("1", serviceAccountName="missing")),
              settings("bad", **{"a b": ""}), {**secret, "stringData": {"password": "hunter3"}}]
     said = finish(apply(s, files, "--set", "shop", "--what-if"), 1,
                   "daemonset.apps/agent would be created\n  new pods: one on each suitable node\n"
@@ -192,7 +192,7 @@ def test_what_if(s):
                   "deployment.apps/web would be changed\n  spec.replicas: 1 -> 3\n"
                   '  spec.template.spec.containers[name=c].resources.requests.cpu: "1500m" -> "800m"\n  new pods: 3\n    2 would run on one (2)\n'
                   "    1 would stay pending: 0/3 nodes are available: 1 Insufficient cpu",
-                  'serviceaccount "nobody" not found', "configmap/bad would be refused", 'data.password: "***" -> "***"',
+                  'serviceaccount "missing" not found', "configmap/bad would be refused", 'data.password: "***" -> "***"',
                   "configmap/old would be pruned", "3 objects have problems")
     check("hunter" not in said and "aHVudGVy" not in said, said)
     equal((s.call("GET", "/apis/apps/v1/deployments").json()["items"], list(maps(s))), (revision, ["old"]), "nothing was written")
