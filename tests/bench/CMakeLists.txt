@@ -5,8 +5,8 @@ coxswain_executable(proxy_bench SRCS proxy_bench.cc DEPS cox_flags cox_proxy)
 coxswain_executable(sealing_bench SRCS sealing_bench.cc DEPS cox_registry)
 coxswain_executable(access_bench SRCS access_bench.cc DEPS cox_flags cox_memory cox_registry)
 coxswain_executable(fairness_bench SRCS fairness_bench.cc connection.cc
-  DEPS cox_kubeconfig cox_base cox_flags cox_http_client OpenSSL::SSL OpenSSL::Crypto)
-foreach(name IN ITEMS delivery_bench repeat_request watch_bench write_load)
+  DEPS cox_kubeconfig cox_base cox_flags cox_http_client cox_json OpenSSL::SSL OpenSSL::Crypto)
+foreach(name IN ITEMS delivery_bench repeat_request resume_bench watch_bench write_load)
   coxswain_executable(${name} SRCS ${name}.cc connection.cc readers.cc
     DEPS cox_kubeconfig cox_base cox_flags OpenSSL::SSL OpenSSL::Crypto)
 endforeach()

@@ -33,6 +33,7 @@ class Connection {
   // The second half of request(), for callers that send() on many connections and poll their descriptors.
   int read_answer(std::string* body = nullptr, std::size_t* size = nullptr);
   int descriptor() const { return fd_; }
+  const SSL_SESSION* session() const { return SSL_get0_session(ssl_); }
   // Sends the request of a watch and hands over raw bytes until `on_data` returns false.
   void stream(std::string_view bytes, const std::function<bool(std::string_view)>& on_data);
 

@@ -1,5 +1,6 @@
-// One user lists all ConfigMaps on many connections, while another user gets one of them and a node renews
-// its Lease. Prints the latencies in milliseconds as JSON. security_goals.py creates the users and objects.
+// One user lists all ConfigMaps on many connections, while another user gets one of them, and a node and a
+// leader renew their Leases. Prints the latencies in milliseconds as JSON. security_goals.py creates the
+// users and objects.
 #include <sched.h>
 #include <sys/epoll.h>
 #include <unistd.h>
@@ -13,6 +14,7 @@
 #include <vector>
 
 #include "libs/common/flags/command_line.h"
+#include "libs/common/json/json.h"
 #include "libs/http/http2_client_session.h"
 #include "tests/bench/connection.h"
 
@@ -111,22 +113,36 @@ class Flood {
   std::string bytes_;
 };
 
-std::string get_map() { return prepare("GET", "/api/v1/namespaces/default/configmaps/m-0"); }
+// These three return the status of the last answer.
+int get_map(Connection& connection) {
+  return connection.request(prepare("GET", "/api/v1/namespaces/default/configmaps/m-0"));
+}
 
-std::string renew_lease() {
-  return prepare(
-      "PATCH", "/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases/bench",
-      R"({"spec":{"holderIdentity":")" + std::to_string(Time::now().time_since_epoch().count()) + "\"}}",
-      "application/merge-patch+json");
+std::string new_holder() { return std::to_string(Time::now().time_since_epoch().count()); }
+
+int renew_node_lease(Connection& connection) {
+  return connection.request(
+      prepare("PATCH", "/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases/bench",
+              R"({"spec":{"holderIdentity":")" + new_holder() + "\"}}", "application/merge-patch+json"));
+}
+
+int renew_leader_lease(Connection& connection) {
+  constexpr std::string_view kPath =
+      "/apis/coordination.k8s.io/v1/namespaces/kube-system/leases/kube-scheduler";
+  std::string text;
+  if (const int status = connection.request(prepare("GET", kPath), &text); status != 200) return status;
+  coxswain::json::Value lease = *coxswain::json::parse(text);
+  lease["spec"].set("holderIdentity", new_holder());
+  return connection.request(prepare("PUT", kPath, coxswain::json::write(lease)));
 }
 
 struct Probe {
   // Repeats a request with pauses.
-  void run(Connection& connection, std::string (*request)(), int pause_ms, int ms) {
+  void run(Connection& connection, int (*request)(Connection&), int pause_ms, int ms) {
     for (const auto start = Time::now(); took.empty() || ms_since(start) < ms;) {
       std::this_thread::sleep_for(std::chrono::milliseconds(pause_ms));
       const auto began = Time::now();
-      if (connection.request(request()) != 200) ++failed;
+      if (request(connection) != 200) ++failed;
       took.push_back(ms_since(began));
     }
   }
@@ -141,27 +157,28 @@ struct Probe {
 };
 
 struct ProbeConnections {
-  Connection get, lease, greedy_get;
+  Connection get, lease, leader, greedy_get;
 };
 
 // Collects the latencies of one phase over all cycles.
 struct Phase {
   void measure(ProbeConnections& on, int ms) {
-    const std::jthread leases([&] { lease.run(on.lease, renew_lease, 100, ms); });
+    const std::jthread leases([&] { lease.run(on.lease, renew_node_lease, 100, ms); });
+    const std::jthread leads([&] { leader.run(on.leader, renew_leader_lease, 100, ms); });
     const std::jthread own([&] { greedy_get.run(on.greedy_get, get_map, 100, ms); });
     get.run(on.get, get_map, 2, ms);
   }
   std::string json() {
-    return "{\"get\":" + get.json() + ",\"lease\":" + lease.json() + ",\"greedy_get\":" + greedy_get.json() +
-           "}";
+    return "{\"get\":" + get.json() + ",\"lease\":" + lease.json() + ",\"leader\":" + leader.json() +
+           ",\"greedy_get\":" + greedy_get.json() + "}";
   }
-  Probe get, lease, greedy_get;
+  Probe get, lease, leader, greedy_get;
 };
 
 }  // namespace
 
 int main(int argc, char** argv) {
-  std::string greedy_config, other_config, node_config;
+  std::string greedy_config, other_config, node_config, leader_config;
   Lists lists;
   int ms = 1'500, cycles = 1;
   bool is_remote = false;
@@ -169,6 +186,7 @@ int main(int argc, char** argv) {
   line.add_option("--greedy", greedy_config, "Kubeconfig of the user who lists").required();
   line.add_option("--other", other_config, "Kubeconfig of the other user").required();
   line.add_option("--node", node_config, "Kubeconfig of the node \"bench\"").required();
+  line.add_option("--leader", leader_config, "Kubeconfig of the scheduler").required();
   line.add_option("--path", lists.path, "Path and query of the list").capture_default_str();
   line.add_option("--connections", lists.connections, "Number of connections that list").positive();
   line.add_option("--ms", ms, "Duration of each phase: idle, onset of the lists, and busy").positive();
@@ -185,7 +203,8 @@ int main(int argc, char** argv) {
   if (lists.uses_http2) SSL_CTX_set_alpn_protos(flooder.context, kHttp2, sizeof(kHttp2));
   // The phases alternate, so that other work on the machine disturbs all of them alike.
   Phase idle, onset, busy;
-  ProbeConnections probes{Connection(other), Connection(node), Connection(greedy)};
+  ProbeConnections probes{Connection(other), Connection(node), Connection(target_of(leader_config)),
+                          Connection(greedy)};
   double flood_ms = 0;
   for (int cycle = 0; cycle < cycles; ++cycle) {
     // The server needs this time to notice that the previous flood has left.

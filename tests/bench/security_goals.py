@@ -25,7 +25,8 @@ from api_goals import CORE, TURN, Bench, interval_of_median, named
 from processes import Server, check
 from backends import issue, user
 
-LEASES = "/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases"
+LEASES = "/apis/coordination.k8s.io/v1/namespaces/{}/leases"
+LATE_LEASE_MS = 2_000  # a leader renews its Lease this often
 
 
 def run(options, program, *arguments):
@@ -90,18 +91,23 @@ def history(options):
 
 
 def handshakes(options):
+    """The goal is for the server's two cores. A client in Go takes 40 % of them, and resume_bench half as much."""
     with started(options) as b:
+        count, before = 40 if options.quick else 8_000, b.cpu_seconds()
+        seconds = run(options, "resume_bench", "--kubeconfig", b.kubeconfig, "--count", count)
+        yield "a resumed TLS handshake with one request, per second", count / seconds, "at least 1500"
+        yield "a resumed TLS handshake with one request, us of CPU time", (b.cpu_seconds() - before) / count * 1e6, ""
         client, pki = b.server.home / "handshakes", b.server.data / "pki"
         subprocess.run(["go", "build", "-o", client, pathlib.Path(__file__).with_name("handshakes.go")], check=True,
                        env={**os.environ, "GOCACHE": str(b.server.home / "go")})
-        for kind, count, flags, goal in (("resumed TLS handshake", 6_000, ["-resume"], "at least 1500"),
-                                         ("resumed TLS handshake from one address", 3_000, ["-resume", "-addresses=1"], ""),
-                                         ("full TLS handshake", 500, [], "")):
+        for kind, count, flags in (("resumed TLS handshake of a Go client", 6_000, ["-resume"]),
+                                   ("resumed TLS handshake of Go clients at one address", 3_000, ["-resume", "-addresses=1"]),
+                                   ("full TLS handshake of a Go client", 500, [])):
             count = 40 if options.quick else count
             before = b.cpu_seconds()
             seconds = float(subprocess.check_output([client, f"-server=127.0.0.1:{b.server.port}", f"-ca={pki}/ca.crt", f"-client={pki}/jane",
                                                      f"-count={count}", *flags], timeout=200))
-            yield f"a {kind} with one request, per second", count / seconds, goal
+            yield f"a {kind} with one request, per second", count / seconds, ""
             yield f"a {kind} with one request, us of CPU time", (b.cpu_seconds() - before) / count * 1e6, ""
 
 
@@ -114,20 +120,22 @@ def kubeconfig_of(b, name, subject):
 
 
 def add_other_clients(b):
-    """Returns the flags for a second user, and for a node that has a Lease."""
-    b.create(LEASES, named("bench"))
+    """Returns the flags for a second user, and for a node and a leader that have Leases."""
+    b.create(LEASES.format("kube-node-lease"), named("bench"))
+    b.create(LEASES.format("kube-system"), named("kube-scheduler"))
     user(b.server, "bob", {"apiGroups": [""], "verbs": ["get"], "resources": ["configmaps"]})
-    return ["--other", kubeconfig_of(b, "bob", "/CN=bob"), "--node", kubeconfig_of(b, "node", "/O=system:nodes/CN=system:node:bench")]
+    return ["--other", kubeconfig_of(b, "bob", "/CN=bob"), "--node", kubeconfig_of(b, "node", "/O=system:nodes/CN=system:node:bench"),
+            "--leader", kubeconfig_of(b, "leader", "/CN=system:kube-scheduler")]
 
 
 def check_fairness(result, phase):
     """A server without fairness delays both users alike, and so does a busy machine. So this compares the two users."""
     busy = result[phase]
-    check(busy["get"]["failed"] == busy["lease"]["failed"] == 0, f"no request of the other user or the node fails: {result}")
+    check(busy["get"]["failed"] == busy["lease"]["failed"] == busy["leader"]["failed"] == 0, f"no request of the other clients fails: {result}")
     list_ms = result["ms"] * 1_000 / max(result["listed"], 1_000)  # the mean time of a list on 1,000 connections
     check(busy["get"]["p50"] < max(list_ms / 5, 30),  # a fast machine delays neither user
           f"the other user does not wait behind the lists: {result}")
-    check(busy["lease"]["max"] < 4_000, f"a node renews its Lease in time: {result}")
+    check(max(busy["lease"]["max"], busy["leader"]["max"]) < LATE_LEASE_MS, f"a node and a leader renew their Leases in time: {result}")
 
 
 def fairness(options):
@@ -152,7 +160,9 @@ def fairness(options):
             yield f"GET {during}, p99 as a factor", busy["get"]["p99"] / idle["get"]["p99"], "at most 2"
             yield f"GET {during}, p99 of the onset as a factor", result["onset"]["get"]["p99"] / idle["get"]["p99"], "at most 2"
             yield f"GET of the listing user {during}, p50 in ms", busy["greedy_get"]["p50"], ""
-            yield f"the slowest renewal of a node's Lease {during}, ms", max(busy["lease"]["max"], result["onset"]["lease"]["max"]), "at most 2000"
+            for holder, probe in (("node", "lease"), ("leader", "leader")):
+                slowest = max(busy[probe]["max"], result["onset"][probe]["max"])
+                yield f"the slowest renewal of a {holder}'s Lease {during}, ms", slowest, f"at most {LATE_LEASE_MS}"
             yield f"{lists} that were completed, per second", result["listed"] / result["ms"] * 1000, ""
 
 
