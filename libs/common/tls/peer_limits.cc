@@ -5,6 +5,7 @@
 #include <openssl/ssl.h>
 
 #include <cstdint>
+#include <mutex>
 #include <string_view>
 
 #include "libs/common/tls/certificate_list.h"
@@ -29,19 +30,31 @@ std::intptr_t records(const SSL* ssl) {
 }
 
 // Trusts no certificate, and has no algorithms, so that OpenSSL does not decode the keys of certificates.
-SSL_CTX* refusing_context() {
-  static SSL_CTX* const made = []() -> SSL_CTX* {
-    OSSL_LIB_CTX* const library = OSSL_LIB_CTX_new();
-    if (library == nullptr || OSSL_PROVIDER_load(library, "null") == nullptr) return nullptr;
+SSL_CTX* make_refusing_context() {
+  OSSL_LIB_CTX* const library = OSSL_LIB_CTX_new();
+  SSL_CTX* context = nullptr;
+  if (library != nullptr && OSSL_PROVIDER_load(library, "null") != nullptr) {
     OSSL_PROVIDER* const algorithms = OSSL_PROVIDER_load(library, "default");  // needed to create a context
-    SSL_CTX* const context = SSL_CTX_new_ex(library, nullptr, TLS_method());
+    context = SSL_CTX_new_ex(library, nullptr, TLS_method());
     if (algorithms != nullptr) OSSL_PROVIDER_unload(algorithms);
-    if (context != nullptr)
-      SSL_CTX_set_cert_verify_callback(
-          context, [](X509_STORE_CTX*, void*) { return 0; }, nullptr);
-    return context;
-  }();
-  return made;
+  }
+  if (context == nullptr) {
+    OSSL_LIB_CTX_free(library);
+    return nullptr;
+  }
+  SSL_CTX_set_cert_verify_callback(
+      context, [](X509_STORE_CTX*, void*) { return 0; }, nullptr);
+  return context;
+}
+
+// It is made at the first attack, because that takes milliseconds, which each run of coxctl would pay.
+// Returns null if there is no memory. The next call then tries again.
+SSL_CTX* refusing_context() {
+  static std::mutex mutex;
+  static SSL_CTX* context = nullptr;
+  const std::lock_guard lock(mutex);
+  if (context == nullptr) context = make_refusing_context();
+  return context;
 }
 
 // OpenSSL calls these two functions before and after each socket operation. When reads fail, it gives up.
@@ -62,8 +75,9 @@ void on_message(int written, int, int kind, const void* data, std::size_t size, 
   const std::string_view bytes(static_cast<const char*>(data), size);
   if (kind == SSL3_RT_HANDSHAKE) {
     if (bytes.front() == SSL3_MT_CERTIFICATE &&
-        !may_read_certificates(bytes, SSL_version(ssl) >= TLS1_3_VERSION))
-      SSL_set_SSL_CTX(ssl, refusing_context());
+        !may_read_certificates(bytes, SSL_version(ssl) >= TLS1_3_VERSION)) {
+      if (SSL_CTX* const refusing = refusing_context()) SSL_set_SSL_CTX(ssl, refusing);
+    }
   } else if ((kind == SSL3_RT_HEADER || kind == SSL3_RT_INNER_CONTENT_TYPE) &&
              bytes.front() != SSL3_RT_APPLICATION_DATA) {
     // With TLS 1.2, the other side wants a new handshake. OpenSSL would refuse it only after its first
@@ -103,7 +117,7 @@ int on_hello(SSL* ssl, int* alert, void*) {
 }  // namespace
 
 bool limit_peers(SSL_CTX* context) {
-  if (refusing_context() == nullptr || records_index() < 0) return false;
+  if (records_index() < 0) return false;
   SSL_CTX_set_max_cert_list(context, kMostCertificateBytes);
   SSL_CTX_set_client_hello_cb(context, on_hello, nullptr);
   SSL_CTX_set_msg_callback(context, on_message);
