@@ -93,6 +93,10 @@ TEST_CASE("the cost of custom resources grows linearly") { check_growth(custom_r
 TEST_CASE("the cost of binary protocols grows linearly") { check_growth(frame_rows()); }
 TEST_CASE("the cost of the answers of other servers grows linearly") { check_growth(answer_rows()); }
 
+TEST_CASE("a patch holds at most two parsed copies of a dense object") {
+  for (const Row& row : dense_object_rows()) measure_row(row, kLargestBody);
+}
+
 TEST_CASE("searches do not make a small pattern large") {
   std::string text;
   for (std::uint64_t state = 1; text.size() < 20'000;) {

@@ -24,6 +24,7 @@ struct Row {
 
 std::vector<Row> rows();
 std::vector<Row> custom_resource_rows();
+std::vector<Row> dense_object_rows();
 std::vector<Row> frame_rows();
 std::vector<Row> answer_rows();
 void add_whole_requests(std::vector<Row>& rows);

@@ -288,6 +288,49 @@ void add_whole_requests(std::vector<Row>& rows) {
   add_applies(rows);
 }
 
+// The same rule as in add_dense_pods(), for the kinds whose validation compares or completes large parts.
+std::vector<Row> dense_object_rows() {
+  constexpr std::size_t kMostDense = 770'000;
+  std::vector<Row> rows;
+  const auto add = [&](std::string_view name, const std::string& collection, const std::string& head,
+                       const std::string& tail, const std::string& patch) {
+    rows.push_back(request_row(name, [=](std::size_t bytes) {
+      const std::string object = fill(
+          std::min(bytes, kMostDense), R"({"metadata":{"name":"x"},)" + head,
+          [](std::size_t) { return R"("")"; }, tail);
+      return Scene{{{"POST", collection, object}},
+                   {"PATCH", collection + "/x", patch, "application/merge-patch+json"}};
+    }));
+  };
+  const std::string apps = "/apis/apps/v1/namespaces/default/", batch = "/apis/batch/v1/namespaces/default/";
+  const std::string container = R"("containers":[{"name":"c","image":"i","args":[)";
+  const std::string lasting =
+      R"("selector":{"matchLabels":{"a":"b"}},"template":{"metadata":{"labels":{"a":"b"}},"spec":{)" +
+      container;
+  const std::string job = R"("suspend":true,"template":{"spec":{"restartPolicy":"Never",)" + container;
+  const std::string claim = R"("accessModes":["ReadWriteOnce"],"resources":{"requests":{"storage":"1"}})";
+  const std::string label = R"({"metadata":{"labels":{"c":""}}})";
+  const std::string placement = R"({"spec":{"template":{"spec":{"nodeSelector":{"a":"b"}}}}})";
+  add("Deployment", apps + "deployments", R"("spec":{)" + lasting, "]}]}}}}", placement);
+  add("DaemonSet", apps + "daemonsets", R"("spec":{)" + lasting, "]}]}}}}", placement);
+  add("StatefulSet", apps + "statefulsets",
+      R"("spec":{"volumeClaimTemplates":[{"metadata":{"name":"v"},"spec":{)" + claim + "}}]," + lasting,
+      "]}]}}}}", placement);
+  add("Job: placement", batch + "jobs", R"("spec":{)" + job, "]}]}}}}", placement);
+  add("Job: immutable field", batch + "jobs", R"("spec":{)" + job, "]}]}}}}",
+      R"({"spec":{"template":{"spec":{"hostname":"a"}}}})");
+  add("CronJob", batch + "cronjobs", R"("spec":{"schedule":"@daily","jobTemplate":{"spec":{)" + job,
+      "]}]}}}}}}", R"({"spec":{"jobTemplate":)" + placement + "}}");
+  add("PersistentVolume", "/api/v1/persistentvolumes",
+      R"("spec":{"accessModes":["ReadWriteOnce"],"capacity":{"storage":"1"},"hostPath":{"path":"/a"},)"
+      R"("mountOptions":[)",
+      "]}}", label);
+  add("PersistentVolumeClaim", kCore + "persistentvolumeclaims",
+      R"("spec":{)" + claim + R"(,"selector":{"matchExpressions":[{"key":"a","operator":"In","values":[)",
+      "]}]}}}", label);
+  return rows;
+}
+
 // A pod's owner controls its size and the objects that the kubelet requests, but the cost is charged to the
 // node.
 TEST_CASE("the cost of a node's request does not depend on the size of its pods") {

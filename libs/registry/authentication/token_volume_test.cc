@@ -23,7 +23,7 @@ TEST_CASE("a volume that only resembles the token volume is checked") {
   SECTION("another mode") { volume["projected"].set("defaultMode", 04755); }
   api::StatusCauses causes;
   FieldErrors errors(causes);
-  validate_volumes(json::Value::object({{"volumes", json::Value::array({volume})}}), "spec", "pod", errors);
+  validate_volumes({&volume}, "spec", "pod", errors);
   CHECK_FALSE(causes.empty());
 }
 

@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <string_view>
+#include <vector>
 
 #include "libs/common/json/json.h"
 #include "libs/registry/catalogue/strategy.h"
@@ -16,6 +17,10 @@ inline const json::Value& spec_of(const json::Value& object) { return part_of(ob
 inline const json::Value& status_of(const json::Value& object) { return part_of(object, "status"); }
 // A number in `section` ("spec", "status").
 std::int64_t number_in(const json::Value& object, const char* section, const char* key);
+
+// Compares two objects, except for the members `ignored`. It makes no copy, which could be large (decision
+// 0086).
+bool same_but_for(const json::Value& a, const json::Value& b, const std::vector<std::string_view>& ignored);
 
 // The member `key` of `object`. A missing member is created as `{}`, so that its fields can get their
 // defaults.

@@ -40,10 +40,11 @@ void default_workload(json::Value& object) {
   if (spec.is_object() && spec.find("replicas") == nullptr) spec.set("replicas", 1);
 }
 
-void validate_template(const json::Value& spec, const WorkloadNames& names, FieldErrors& errors) {
+void validate_template(const json::Value& spec, const WorkloadNames& names, FieldErrors& errors,
+                       const ControllerFields& added) {
   const json::Value& pod = part_of(spec, "template");
   if (const auto selector = validate_selector(spec, names, errors)) validate_match(*selector, pod, errors);
-  validate_lasting_pods(pod, names.of_template, errors);
+  validate_lasting_pods(pod, names.of_template, errors, added);
 }
 
 void validate_match(const api::LabelSelector& selector, const json::Value& pod, FieldErrors& errors) {
@@ -54,9 +55,10 @@ void validate_match(const api::LabelSelector& selector, const json::Value& pod, 
                  "`selector` does not match template `labels`");
 }
 
-void validate_lasting_pods(const json::Value& pod, const char* kind, FieldErrors& errors) {
+void validate_lasting_pods(const json::Value& pod, const char* kind, FieldErrors& errors,
+                           const ControllerFields& added) {
   const std::string path = "spec.template";
-  validate_pod_template(pod, path, errors);
+  validate_pod_template(pod, path, errors, added);
   const json::Value& pod_spec = spec_of(pod);
   const std::string restart = pod_spec.get_string("restartPolicy");
   if (restart != "Always") errors.not_supported(path + ".spec.restartPolicy", restart, {"Always"});

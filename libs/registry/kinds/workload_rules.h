@@ -19,9 +19,11 @@ struct WorkloadNames {
   bool says_required = true;  // a missing selector is reported as "Required"
 };
 // Validates spec.selector and spec.template, and that the selector matches the template's labels.
-void validate_template(const json::Value& spec, const WorkloadNames& names, FieldErrors& errors);
+void validate_template(const json::Value& spec, const WorkloadNames& names, FieldErrors& errors,
+                       const ControllerFields& added = {});
 // A pod template at spec.template. Its pods run until they are deleted.
-void validate_lasting_pods(const json::Value& pod, const char* kind, FieldErrors& errors);
+void validate_lasting_pods(const json::Value& pod, const char* kind, FieldErrors& errors,
+                           const ControllerFields& added = {});
 void validate_match(const api::LabelSelector& selector, const json::Value& pod, FieldErrors& errors);
 
 using Members = std::initializer_list<const char*>;

@@ -30,8 +30,10 @@ struct PodScope {
 };
 
 // --- volumes.cc, volume_sources.cc ---------------------------------------------------------------
+using VolumeList = std::vector<const json::Value*>;
+VolumeList volumes_of(const json::Value& spec, const ControllerFields& added = {});
 // `pod_name` is empty for a pod template.
-Volumes validate_volumes(const json::Value& spec, const std::string& path, const std::string& pod_name,
+Volumes validate_volumes(const VolumeList& volumes, const std::string& path, const std::string& pod_name,
                          FieldErrors& errors);
 void validate_volume_source(std::string_view kind, const json::Value& source, const std::string& path,
                             FieldErrors& errors);

@@ -183,7 +183,8 @@ void validate_claims(const json::Value& spec, const std::string& path, FieldErro
   }
 }
 
-void validate_rest(const json::Value& spec, const std::string& path, FieldErrors& errors) {
+void validate_rest(const json::Value& spec, const std::string& path, const ControllerFields& added,
+                   FieldErrors& errors) {
   validate_host_users(spec, path, errors);
   validate_names(
       spec, path, errors,
@@ -193,8 +194,9 @@ void validate_rest(const json::Value& spec, const std::string& path, FieldErrors
     errors.invalid(path + ".activeDeadlineSeconds", static_cast<long>(*deadline),
                    "must be between 1 and 2147483647, inclusive");
   }
-  validate_names(spec, path, errors,
-                 {{"hostname", api::check_dns1123_label}, {"subdomain", api::check_dns1123_label}});
+  if (!added.sets_host_name)
+    validate_names(spec, path, errors,
+                   {{"hostname", api::check_dns1123_label}, {"subdomain", api::check_dns1123_label}});
   std::size_t index = 0;
   for (const json::Value& secret : list_at(spec, "imagePullSecrets")) {
     const std::string at = indexed(path + ".imagePullSecrets", index++) + ".name";
@@ -221,7 +223,7 @@ void validate_rest(const json::Value& spec, const std::string& path, FieldErrors
 }
 
 void validate_spec(const json::Value& spec, const std::string& path, const std::string& pod_name, bool is_pod,
-                   FieldErrors& errors) {
+                   const ControllerFields& added, FieldErrors& errors) {
   PodScope scope;
   scope.is_pod = is_pod;
   scope.grace_period_seconds = int_at(spec, "terminationGracePeriodSeconds");
@@ -229,7 +231,7 @@ void validate_spec(const json::Value& spec, const std::string& path, const std::
   const json::Value* users = spec.find("hostUsers");
   scope.host_users = users == nullptr || !(*users == json::Value(false));
   if (!scope.grace_period_seconds) errors.required(path + ".terminationGracePeriodSeconds");
-  scope.volumes = validate_volumes(spec, path, pod_name, errors);
+  scope.volumes = validate_volumes(volumes_of(spec, added), path, pod_name, errors);
   for (const json::Value& claim : list_at(spec, "resourceClaims")) {
     if (!claim.get_string("name").empty()) scope.claims.insert(claim.get_string("name"));
   }
@@ -247,7 +249,7 @@ void validate_spec(const json::Value& spec, const std::string& path, const std::
   validate_pod_dns(spec, path, errors);
   validate_gates(spec, path, errors);
   validate_topology_spread(spec, path, errors);
-  validate_rest(spec, path, errors);
+  validate_rest(spec, path, added, errors);
 }
 
 void validate_hostname_override(const json::Value& spec, const std::string& path, FieldErrors& errors) {
@@ -262,7 +264,8 @@ void validate_hostname_override(const json::Value& spec, const std::string& path
 }
 
 // The volumes are indexed only for the few pods that have a fileKeyRef.
-void validate_env_file_volumes(const json::Value& spec, const std::string& path, FieldErrors& errors) {
+void validate_env_file_volumes(const json::Value& spec, const std::string& path,
+                               const ControllerFields& added, FieldErrors& errors) {
   TextMap<bool> is_empty_dir;
   for (const char* list : {"containers", "initContainers"}) {
     const json::Array& containers = list_at(spec, list);
@@ -272,8 +275,8 @@ void validate_env_file_volumes(const json::Value& spec, const std::string& path,
         const std::string name = variables[j].get_string_path({"valueFrom", "fileKeyRef", "volumeName"});
         if (name.empty()) continue;
         if (is_empty_dir.empty())
-          for (const json::Value& volume : list_at(spec, "volumes"))
-            is_empty_dir[volume.get_string("name")] = volume.find("emptyDir") != nullptr;
+          for (const json::Value* volume : volumes_of(spec, added))
+            is_empty_dir[volume->get_string("name")] = volume->find("emptyDir") != nullptr;
         const std::string at =
             indexed(indexed(path + "." + list, i) + ".env", j) + ".valueFrom.fileKeyRef.volumeName";
         if (!is_empty_dir.contains(name))
@@ -286,10 +289,11 @@ void validate_env_file_volumes(const json::Value& spec, const std::string& path,
 }
 
 // Earlier releases have stored pods that break these rules. Their updates must still pass.
-void validate_new_spec(const json::Value& spec, const std::string& path, FieldErrors& errors) {
+void validate_new_spec(const json::Value& spec, const std::string& path, const ControllerFields& added,
+                       FieldErrors& errors) {
   validate_pod_resources(spec, path, errors);
   validate_hostname_override(spec, path, errors);
-  validate_env_file_volumes(spec, path, errors);
+  validate_env_file_volumes(spec, path, added, errors);
   for (const char* list : {"containers", "initContainers"}) {
     std::size_t index = 0;
     for (const json::Value& container : list_at(spec, list))
@@ -307,7 +311,7 @@ const json::Value& spec_of(const json::Value& object) {
 
 void validate_pod(const json::Value& pod, FieldErrors& errors) {
   const json::Value& spec = spec_of(pod);
-  validate_spec(spec, "spec", pod.get_string_path({"metadata", "name"}), true, errors);
+  validate_spec(spec, "spec", pod.get_string_path({"metadata", "name"}), true, {}, errors);
   for (const char* list : {"containers", "initContainers"}) {
     std::size_t index = 0;
     for (const json::Value& container : list_at(spec, list)) {
@@ -322,21 +326,22 @@ void validate_pod(const json::Value& pod, FieldErrors& errors) {
 void validate_new_pod(const json::Value& pod, FieldErrors& errors) {
   validate_pod(pod, errors);
   const json::Value& spec = spec_of(pod);
-  validate_new_spec(spec, "spec", errors);
+  validate_new_spec(spec, "spec", {}, errors);
   if (!list_at(spec, "ephemeralContainers").empty())
     errors.forbidden("spec.ephemeralContainers", "cannot be set on create");
   if (!spec.get_string("nodeName").empty() && !list_at(spec, "schedulingGates").empty())
     errors.forbidden("spec.nodeName", "cannot be set until all schedulingGates have been cleared");
 }
 
-void validate_pod_template(const json::Value& pod_template, const std::string& path, FieldErrors& errors) {
+void validate_pod_template(const json::Value& pod_template, const std::string& path, FieldErrors& errors,
+                           const ControllerFields& added) {
   if (const json::Value* metadata = object_at(pod_template, "metadata")) {
     validate_labels(metadata->find("labels"), path + ".labels", errors);
     validate_annotations(metadata->find("annotations"), path + ".annotations", errors);
   }
   const json::Value& spec = spec_of(pod_template);
-  validate_spec(spec, path + ".spec", {}, false, errors);
-  validate_new_spec(spec, path + ".spec", errors);
+  validate_spec(spec, path + ".spec", {}, false, added, errors);
+  validate_new_spec(spec, path + ".spec", added, errors);
   if (!list_at(spec, "ephemeralContainers").empty())
     errors.forbidden(path + ".spec.ephemeralContainers", "ephemeral containers not allowed in pod template");
 }

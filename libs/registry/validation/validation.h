@@ -27,10 +27,18 @@ void validate_label_selector(const json::Value& selector, const std::string& pat
 // metadata of a new or changed object.
 void validate_object_meta(const json::Value& metadata, NameCheck name, bool namespaced, FieldErrors& errors);
 
+// What a controller sets in the pods that it makes from a template. The template is validated with these
+// fields.
+struct ControllerFields {
+  json::Array volumes = {};     // they come first, and replace the template's volumes of the same names
+  bool sets_host_name = false;  // the template's hostname and subdomain have no effect
+};
+
 // Validate a whole pod, the additional rules for a new pod, and a pod template.
 void validate_pod(const json::Value& pod, FieldErrors& errors);
 void validate_new_pod(const json::Value& pod, FieldErrors& errors);
-void validate_pod_template(const json::Value& pod_template, const std::string& path, FieldErrors& errors);
+void validate_pod_template(const json::Value& pod_template, const std::string& path, FieldErrors& errors,
+                           const ControllerFields& added = {});
 // The names of a pod's sidecars: init containers that keep running.
 std::set<std::string> sidecars_of(const json::Value& pod);
 

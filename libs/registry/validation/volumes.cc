@@ -74,19 +74,33 @@ void validate_ephemeral_claim(const json::Value& volume, const std::string& path
 
 }  // namespace
 
-Volumes validate_volumes(const json::Value& spec, const std::string& path, const std::string& name_of_pod,
+VolumeList volumes_of(const json::Value& spec, const ControllerFields& added) {
+  VolumeList volumes;
+  std::set<std::string> replaced;
+  for (const json::Value& volume : added.volumes) {
+    volumes.push_back(&volume);
+    replaced.insert(volume.get_string("name"));
+  }
+  for (const json::Value& volume : list_at(spec, "volumes")) {
+    if (replaced.empty() || !replaced.contains(volume.get_string("name"))) volumes.push_back(&volume);
+  }
+  return volumes;
+}
+
+Volumes validate_volumes(const VolumeList& volumes, const std::string& path, const std::string& name_of_pod,
                          FieldErrors& errors) {
   // A pod name that is too long is reported once elsewhere, and not again for every volume.
   constexpr std::size_t kMaxNameBytes = 253;
   const std::string pod_name = name_of_pod.size() > kMaxNameBytes ? std::string() : name_of_pod;
   Volumes good;
   std::set<std::string> created_claims;
-  for (const json::Value& volume : list_at(spec, "volumes")) {
-    if (volume.find("ephemeral") != nullptr && !pod_name.empty())
-      created_claims.insert(pod_name + "-" + volume.get_string("name"));
+  for (const json::Value* volume : volumes) {
+    if (volume->find("ephemeral") != nullptr && !pod_name.empty())
+      created_claims.insert(pod_name + "-" + volume->get_string("name"));
   }
   std::size_t index = 0;
-  for (const json::Value& volume : list_at(spec, "volumes")) {
+  for (const json::Value* each : volumes) {
+    const json::Value& volume = *each;
     const std::string at = indexed(path + ".volumes", index++);
     const std::string name = volume.get_string("name");
     const std::size_t before = errors.count();

@@ -91,29 +91,17 @@ void validate_policies(const json::Value& spec, FieldErrors& errors) {
   }
 }
 
-// Returns the spec to validate. Its pod template gets a volume for each claim, and loses hostname and
-// subdomain, which the controller sets.
-json::Value with_claims(const json::Value& spec) {
-  json::Value out = spec;
-  json::Value* pod = out.find_path({"template", "spec"});
-  if (pod == nullptr || !pod->is_object()) return out;
-  pod->erase("subdomain");
-  pod->erase("hostname");
-  const json::Array& claims = list_at(spec, "volumeClaimTemplates");
-  if (claims.empty()) return out;
+// The controller gives each pod a volume for each claim, a hostname and a subdomain.
+ControllerFields controller_fields(const json::Array& claims) {
+  ControllerFields fields{.sets_host_name = true};
   TextSet names;
-  json::Array volumes;
   for (const json::Value& claim : claims) {
     const std::string name = claim.get_string_path({"metadata", "name"});
     if (!names.insert(name).second) continue;
-    volumes.push_back(json::Value::object(
+    fields.volumes.push_back(json::Value::object(
         {{"name", name}, {"persistentVolumeClaim", json::Value::object({{"claimName", name}})}}));
   }
-  for (const json::Value& volume : list_at(*pod, "volumes")) {
-    if (names.count(volume.get_string("name")) == 0) volumes.push_back(volume);
-  }
-  pod->set("volumes", std::move(volumes));
-  return out;
+  return fields;
 }
 
 void validate_spec(const json::Value& spec, bool is_new, FieldErrors& errors) {
@@ -135,7 +123,7 @@ void validate_spec(const json::Value& spec, bool is_new, FieldErrors& errors) {
     errors.non_negative("spec.ordinals.start", ordinals->get_int("start"));
   if (const std::string service = spec.get_string("serviceName"); is_new && !service.empty())
     errors.invalid_each("spec.serviceName", service, api::check_dns1123_label(service));
-  validate_template(with_claims(spec), {"statefulset", "StatefulSet"}, errors);
+  validate_template(spec, {"statefulset", "StatefulSet"}, errors, controller_fields(claims));
 }
 
 void warn(const Context& context, const json::Value* old, const json::Value& object) {
@@ -153,21 +141,14 @@ void validate_create(const Context& context, const json::Value& object, Causes& 
   validate_spec(spec_of(object), true, errors);
 }
 
-// The immutable part of the spec.
-json::Value fixed_part(const json::Value& object) {
-  json::Value spec = spec_of(object);
-  for (const char* member : {"replicas", "template", "updateStrategy", "minReadySeconds", "ordinals",
-                             "revisionHistoryLimit", "persistentVolumeClaimRetentionPolicy"}) {
-    spec.erase(member);
-  }
-  return spec;
-}
-
 void validate_update(const Context& context, const json::Value& old, const json::Value& object, Causes& out) {
   warn(context, &old, object);
   FieldErrors errors(out);
   validate_spec(spec_of(object), false, errors);
-  if (fixed_part(old) == fixed_part(object)) return;
+  if (same_but_for(spec_of(old), spec_of(object),
+                   {"replicas", "template", "updateStrategy", "minReadySeconds", "ordinals",
+                    "revisionHistoryLimit", "persistentVolumeClaimRetentionPolicy"}))
+    return;
   errors.forbidden("spec",
                    "updates to statefulset spec for fields other than 'replicas', 'ordinals', 'template', "
                    "'updateStrategy', 'revisionHistoryLimit', 'persistentVolumeClaimRetentionPolicy' and "

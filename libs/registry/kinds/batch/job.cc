@@ -1,4 +1,6 @@
 // Jobs. The server generates the selector, unless the user sets `manualSelector`.
+#include <algorithm>
+
 #include "libs/api/meta/human_duration.h"
 #include "libs/common/base/clock.h"
 #include "libs/registry/kinds/batch/job_rules.h"
@@ -146,15 +148,6 @@ void validate_create(const Context& context, const json::Value& object, Causes& 
 
 // --- updates ---------------------------------------------------------------------------------------
 
-void take_member(const json::Value* from, json::Value* to, const char* member) {
-  if (to == nullptr || !to->is_object()) return;
-  const json::Value* value = from == nullptr ? nullptr : from->find(member);
-  if (value == nullptr)
-    to->erase(member);
-  else
-    to->set(member, *value);
-}
-
 // A suspended Job without pods may still change the scheduling constraints and resources of its template.
 bool is_idle(const json::Value& job) {
   const json::Value* status = job.find("status");
@@ -163,39 +156,17 @@ bool is_idle(const json::Value& job) {
          (status == nullptr || status->get_int("active") == 0);
 }
 
-void allow_placement(const json::Value& pod, json::Value& old_pod) {
-  const json::Value* spec = pod.find("spec");
-  json::Value* old_spec = old_pod.find("spec");
-  if (spec == nullptr || old_spec == nullptr) return;
-  const json::Value* affinity = object_at(*spec, "affinity");
-  const bool had = object_at(*old_spec, "affinity") != nullptr;
-  if (affinity != nullptr || had) {
-    json::Value& old_affinity = object_in(*old_spec, "affinity");
-    take_member(affinity, &old_affinity, "nodeAffinity");
-    if (affinity == nullptr && old_affinity.as_object().empty()) old_spec->erase("affinity");
-  }
-  for (const char* member : {"nodeSelector", "tolerations", "schedulingGates"})
-    take_member(spec, old_spec, member);
-  const json::Value* metadata = pod.find("metadata");
-  json::Value& old_metadata = object_in(old_pod, "metadata");
-  for (const char* member : {"labels", "annotations"}) take_member(metadata, &old_metadata, member);
-}
-
-void allow_resources(const json::Value& pod, json::Value& old_pod) {
-  for (const char* list : {"containers", "initContainers"}) {
-    const json::Value* containers = pod.find_path({"spec", list});
-    json::Value* old_containers = old_pod.find_path({"spec", list});
-    if (containers == nullptr || old_containers == nullptr ||
-        containers->as_array().size() != old_containers->as_array().size()) {
-      continue;
-    }
-    for (std::size_t i = 0; i < containers->as_array().size(); ++i) {
-      const json::Value& container = containers->as_array()[i];
-      json::Value& old_container = old_containers->as_array()[i];
-      if (container.get_string("name") == old_container.get_string("name"))
-        take_member(&container, &old_container, "resources");
-    }
-  }
+bool same_but_for_placement_and_resources(const json::Value& before, const json::Value& now) {
+  const auto same_containers = [&](const char* list) {
+    return std::ranges::equal(
+        list_at(before, list), list_at(now, list),
+        [](const json::Value& a, const json::Value& b) { return same_but_for(a, b, {"resources"}); });
+  };
+  return same_but_for(before, now,
+                      {"affinity", "nodeSelector", "tolerations", "schedulingGates", "containers",
+                       "initContainers"}) &&
+         same_but_for(part_of(before, "affinity"), part_of(now, "affinity"), {"nodeAffinity"}) &&
+         same_containers("containers") && same_containers("initContainers");
 }
 
 void validate_pod_change(const json::Value& old, const json::Value& object, FieldErrors& errors) {
@@ -203,10 +174,8 @@ void validate_pod_change(const json::Value& old, const json::Value& object, Fiel
   const json::Value* old_pod = object_at(spec_of(old), "template");
   if (pod == nullptr || old_pod == nullptr || *pod == *old_pod) return;
   if (!is_idle(old)) return errors.immutable("spec.template", old_pod, pod);
-  json::Value allowed = *old_pod;
-  allow_placement(*pod, allowed);
-  allow_resources(*pod, allowed);
-  errors.immutable("spec.template.spec", allowed.find("spec"), pod->find("spec"));
+  if (!same_but_for_placement_and_resources(spec_of(*old_pod), spec_of(*pod)))
+    errors.invalid("spec.template.spec", spec_of(*pod), "field is immutable");
 }
 
 void validate_completions(const json::Value& before, const json::Value& now, FieldErrors& errors) {

@@ -1,4 +1,6 @@
 // PersistentVolumes.
+#include <algorithm>
+
 #include "libs/api/rules/storage_class.h"
 #include "libs/common/base/clock.h"
 #include "libs/registry/kinds/kind.h"
@@ -57,8 +59,10 @@ void rules(const json::Value& object, FieldErrors& errors) {
 }
 
 json::Value source_of(const json::Value& object) {
-  json::Value spec = spec_of(object);
-  for (const char* member : kNotSource) spec.erase(member);
+  json::Value spec = json::Value::object();
+  for (const auto& [name, value] : spec_of(object).as_object()) {
+    if (std::ranges::count(kNotSource, name) == 0) spec.set(name, value);
+  }
   default_host_path(spec);  // earlier releases did not set the type
   return spec;
 }

@@ -58,21 +58,21 @@ void rules(const json::Value& object, FieldErrors& errors) {
 
 // --- updates ---------------------------------------------------------------------------------------
 
-// Returns the spec without the fields that may change in the claim's current state.
-json::Value fixed_part(const json::Value& object, const json::Value& old) {
-  json::Value spec = spec_of(object);
-  const json::Value& before = spec_of(old);
-  if (before.get_string("volumeName").empty()) spec.erase("volumeName");  // volumeName may be set once
+// Compares the specs without the fields that may change in the claim's current state.
+bool has_same_fixed_part(const json::Value& old, const json::Value& object) {
+  const json::Value &before = spec_of(old), &now = spec_of(object);
+  std::vector<std::string_view> may_change;
+  if (before.get_string("volumeName").empty()) may_change.push_back("volumeName");  // it may be set once
   const std::string old_class = api::storage_class_of(old);
   if (before.find("storageClassName") == nullptr &&
-      (old_class.empty() || spec.get_string("storageClassName") == old_class)) {
-    spec.erase("storageClassName");
+      (old_class.empty() || now.get_string("storageClassName") == old_class)) {
+    may_change.push_back("storageClassName");
   }
-  if (old.get_string_path({"status", "phase"}) == "Bound") {
-    spec.erase(kClass);
-    if (json::Value* requests = spec.find_path({"resources", "requests"})) requests->erase("storage");
-  }
-  return spec;
+  if (old.get_string_path({"status", "phase"}) != "Bound") return same_but_for(before, now, may_change);
+  may_change.insert(may_change.end(), {kClass, "resources"});
+  const json::Value &old_resources = part_of(before, "resources"), &resources = part_of(now, "resources");
+  return same_but_for(before, now, may_change) && same_but_for(old_resources, resources, {"requests"}) &&
+         same_but_for(part_of(old_resources, "requests"), part_of(resources, "requests"), {"storage"});
 }
 
 void validate_size(const json::Value& old, const json::Value& object, FieldErrors& errors) {
@@ -107,7 +107,7 @@ void validate_class_annotation(const json::Value& old, const json::Value& object
 void validate_update(const Context&, const json::Value& old, const json::Value& object, Causes& out) {
   FieldErrors errors(out);
   rules(object, errors);
-  if (!(fixed_part(old, old) == fixed_part(object, old))) {
+  if (!has_same_fixed_part(old, object)) {
     errors.forbidden("spec",
                      "spec is immutable after creation except resources.requests and "
                      "volumeAttributesClassName for bound claims");
