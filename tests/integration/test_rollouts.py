@@ -58,6 +58,10 @@ def rolls(s, path, act):
     wait_until(f"a rollout of {path}", 30, lambda: stamp(s, path) != old)
 
 
+def reads(s):
+    return sum(map(int, re.findall(r'(?mi)^apiserver_request_total\{verb="get".* (\d+)$', s.call("GET", "/metrics").body.decode())))
+
+
 def test_rollouts_follow_data(s):
     web, db, agent = "deployments/web", "statefulsets/db", "daemonsets/agent"
     manifest = workload("Deployment", "web", envFrom=[{"configMapRef": {"name": "web"}}])
@@ -112,9 +116,6 @@ def test_rollouts_follow_data(s):
 
 
 def test_a_source_is_read_once_for_all_its_followers(s):
-    def reads():
-        return sum(map(int, re.findall(r'(?mi)^apiserver_request_total\{verb="get".* (\d+)$', s.call("GET", "/metrics").body.decode())))
-
     def all_have(annotation):
         return s.call("GET", f"{APPS}/deployments").body.decode().count(f'"{annotation}"') == 10
 
@@ -124,10 +125,46 @@ def test_a_source_is_read_once_for_all_its_followers(s):
     coxctl(s, "create", "-f", "-", stdin="".join(workload("Deployment", f"d{n}", {FOLLOW: "true"}, envFrom=sources) for n in range(10)))
     with manager(s):
         wait_until("all records", 30, lambda: all_have(RECORD))
-        before = reads()
+        before = reads(s)
         change(s, f"{SECRETS}/s0", {"stringData": {"a": "b"}})
         wait_until("all rollouts", 30, lambda: all_have(STAMP))
-        check(1 <= reads() - before < 200, f"one change has caused {reads() - before} reads")
+        check(1 <= reads(s) - before < 200, f"one change has caused {reads(s) - before} reads")
+
+
+def test_a_tenant_with_large_sources_does_not_delay_others(s):
+    def follow(value):
+        for path in heavy:
+            change(s, f"{APPS}/{path}", {"metadata": {"annotations": {FOLLOW: value}}})
+        # Lists do not count as reads.
+        wait_until("the records", 60, lambda: s.call("GET", f"{APPS}/deployments").body.decode().count(f'"{RECORD}"') == (3 if value else 0))
+
+    def template_of(path):
+        return s.call("GET", path).json()["spec"]["template"]["metadata"].get("annotations", {})
+
+    sources = [{"configMapRef": {"name": f"m{n}"}} for n in range(50)]
+    for n in range(50):
+        s.put_map(f"m{n}", {"a": "x" * 900_000})
+    heavy = [f"deployments/d{n}" for n in range(3)]
+    coxctl(s, "create", "-f", "-", stdin="".join(workload("Deployment", f"d{n}", {FOLLOW: "true"}, envFrom=sources) for n in range(3)))
+    coxctl(s, "create", "secret", "generic", "own", "-n", "kube-public")
+    coxctl(s, "create", "-n", "kube-public", "-f", "-", stdin=workload("Deployment", "own", {FOLLOW: "true"}, envFrom=[{"secretRef": {"name": "own"}}]))
+    with manager(s):
+        coxctl(s, "rollout", "follow", "deploy/own", "-n", "kube-public")
+        follow("true")
+        before = reads(s)
+        follow(None)
+        follow("true")
+        check(reads(s) - before < 50, f"turning the annotation off and on has caused {reads(s) - before} reads")
+        rolls(s, heavy[0], lambda: change(s, f"{MAPS}/m0", {"data": {"a": "a"}}))
+        wait_until("all rollouts", 30, lambda: all(stamp(s, path) for path in heavy))
+    old = [stamp(s, path) for path in heavy]
+    change(s, f"{MAPS}/m0", {"data": {"a": "b"}})
+    change(s, "/api/v1/namespaces/kube-public/secrets/own", {"stringData": {"a": "b"}})
+    with manager(s):
+        wait_until("all rollouts", 60, lambda: not any(stamp(s, path) in old for path in heavy))
+        stamps = [stamp(s, path) for path in heavy]
+        own = wait_until("the other rollout", 30, lambda: template_of("/apis/apps/v1/namespaces/kube-public/deployments/own").get(STAMP))
+        check(own < min(stamps), f"the other namespace does not wait for 45 MB of reads: {own}, {stamps}")
 
 
 main(globals())

@@ -1,10 +1,11 @@
 // Starts a rollout when the data of a ConfigMap or Secret changes, for the workloads that ask for it
 // (decision 0097). It keeps only digests of ConfigMaps and Secrets, and watches their metadata only while a
-// workload follows one.
+// workload follows one, and for some minutes more.
 #include <functional>
 #include <mutex>
 #include <optional>
 #include <set>
+#include <utility>
 
 #include "api/types/apps_v1.h"
 #include "libs/api/rules/followed_config.h"
@@ -14,6 +15,7 @@
 #include "libs/common/files/whole_file.h"
 #include "libs/common/log/log.h"
 #include "libs/common/pki/cipher.h"
+#include "libs/controllers/turn.h"
 #include "services/controller-manager/context.h"
 #include "services/controller-manager/controllers/config_rollout_plan.h"
 
@@ -22,9 +24,19 @@ namespace {
 
 // Changes of several sources that are applied together cause one rollout.
 constexpr std::int64_t kGatherChangesMs = 1'000;
+// The watches and digests outlive their last follower. Otherwise a user could make the controller list and
+// read everything again, just by turning the annotation off and on. The key kStopUnused ends them.
+constexpr std::int64_t kKeepUnusedMs = 600'000;
+constexpr char kStopUnused[] = "stop-unused";
 
-// The workloads that follow the objects of one kind. Only the controller's one worker calls set() and
-// digest().
+// A key is KIND/NAMESPACE/NAME.
+std::string namespace_of_workload(const std::string& key) {
+  const std::vector<std::string> parts = split(key, '/');
+  return parts.size() > 1 ? parts[1] : "";
+}
+
+// The workloads that follow the objects of one kind. Only the controller's one worker calls set(),
+// stop_if_unused() and digest().
 class ConfigFollowers final : private client::ReflectorSink {
  public:
   ConfigFollowers(client::ApiClient& client, client::ResourceInfo of, Controller& controller)
@@ -42,12 +54,17 @@ class ConfigFollowers final : private client::ReflectorSink {
         followed_[workload].push_back(object);
         followers_.emplace(object, workload);
       }
+      // A user can name any number of absent objects, and no event would remove their entries.
       for (const std::string& old : before) {
-        const auto other = followers_.lower_bound({old, ""});
-        if (other == followers_.end() || other->first != old) digests_.erase(old);
+        const auto known = digests_.find(old);
+        if (known != digests_.end() && known->second.version.empty() && !is_followed(old))
+          digests_.erase(known);
       }
     }
-    if (followed_.empty()) return stop();
+    if (followed_.empty()) {
+      if (watch_ != nullptr) controller_.enqueue_after(kStopUnused, kKeepUnusedMs);
+      return;
+    }
     if (watch_ != nullptr) return;
     client::ReflectorSink& sink = *this;
     watch_ = std::make_unique<client::Reflector>(client_, kind,
@@ -55,6 +72,17 @@ class ConfigFollowers final : private client::ReflectorSink {
     watch_->start();
   }
   void stop() { watch_.reset(); }
+  void stop_if_unused() {
+    if (!followed_.empty()) return;
+    stop();
+    const std::lock_guard lock(mutex_);
+    digests_.clear();  // only the watch can tell whether they are still valid
+  }
+
+  bool has_digest(const std::string& ns, const std::string& name) {
+    const std::lock_guard lock(mutex_);
+    return digests_.contains(client::object_key(ns, name));
+  }
 
   // Returns the digest of a followed object's data, or "" if the object is absent. Each version is read only
   // once, however many workloads follow it.
@@ -96,14 +124,22 @@ class ConfigFollowers final : private client::ReflectorSink {
                               object.get_string_path({"metadata", "name"}));
   }
 
-  // The caller holds mutex_.
+  // The caller of the next two functions holds mutex_.
+  bool is_followed(const std::string& object) const {
+    const auto first = followers_.lower_bound({object, ""});
+    return first != followers_.end() && first->first == object;
+  }
   void forget_other_versions(const std::string& object, const std::string& version) {
     if (object == reading_) version_while_reading_ = version;
     if (const auto known = digests_.find(object); known != digests_.end() && known->second.version != version)
       digests_.erase(known);
   }
 
-  void begin_replace() override {}
+  // A new list does not tell which objects were deleted meanwhile.
+  void begin_replace() override {
+    const std::lock_guard lock(mutex_);
+    std::erase_if(digests_, [this](const auto& known) { return !is_followed(known.first); });
+  }
   void end_replace() override {}
   void erase(const json::Value& deleted) override {  // a deletion starts no rollout
     const std::lock_guard lock(mutex_);
@@ -132,7 +168,8 @@ class ConfigRollouts final : public Loop {
  public:
   explicit ConfigRollouts(Context& context)
       : context_(context),
-        controller_({.name = "config-rollout"}, [this](const std::string& key) { return reconcile(key); }),
+        controller_({.name = "config-rollout", .queue = {.namespace_of = namespace_of_workload}},
+                    [this](const std::string& key) { return reconcile(key); }),
         followers_{{context.client, {"", "v1", "ConfigMap", "configmaps"}, controller_},
                    {context.client, {"", "v1", "Secret", "secrets"}, controller_}} {
     watch<api::apps::v1::Deployment>();
@@ -187,21 +224,31 @@ class ConfigRollouts final : public Loop {
     return hex_encode(pki::bytes_of(*digest).substr(0, 12));
   }
 
-  api::ApiResult<void> read_fingerprints(const std::string& ns, const std::string& uid,
+  // Returns false if other workloads must have their turn first. The digests that were read until then are
+  // kept.
+  api::ApiResult<bool> read_fingerprints(const std::string& ns, const std::string& uid,
                                          ConfigSources& sources) {
     const ConfigFollowers::Hash hash = [this](const std::string& content) {
       return fingerprint("", content);
     };
+    const Turn turn(context_.clock);
+    bool has_read = false;
     for (auto& [name, source] : sources) {
       ConfigFollowers& of = followers_[name.starts_with(followers_[0].prefix) ? 0 : 1];
-      COX_ASSIGN_OR_RETURN(const std::string digest, of.digest(ns, name.substr(of.prefix.size()), hash));
+      const std::string object = name.substr(of.prefix.size());
+      if (!of.has_digest(ns, object) && std::exchange(has_read, true) && turn.over()) return false;
+      COX_ASSIGN_OR_RETURN(const std::string digest, of.digest(ns, object, hash));
       if (digest.empty()) continue;
       COX_ASSIGN_OR_RETURN(source.fingerprint, fingerprint(uid, name + "\n" + digest));
     }
-    return {};
+    return true;
   }
 
   ReconcileResult reconcile(const std::string& key) {
+    if (key == kStopUnused) {
+      for (ConfigFollowers& followers : followers_) followers.stop_if_unused();
+      return Requeue::none();
+    }
     const std::vector<std::string> parts = split(key, '/');
     const client::ResourceInfo& kind = kinds_.at(parts[0]);
     const std::string &ns = parts[1], &name = parts[2];
@@ -224,7 +271,8 @@ class ConfigRollouts final : public Loop {
                std::to_string(kMostConfigSources) + ". Combine some of them.");
       return Requeue::none();
     }
-    COX_RETURN_IF_ERROR(read_fingerprints(ns, uid, sources));
+    COX_ASSIGN_OR_RETURN(const bool has_read_all, read_fingerprints(ns, uid, sources));
+    if (!has_read_all) return Requeue::after(0);
     COX_ASSIGN_OR_RETURN(const std::string key_id, fingerprint(uid, ""));
     const ConfigRolloutPlan plan = plan_config_rollout(workload, sources, key_id, context_.clock.unix_ms());
     if (plan.patch.is_null()) return Requeue::none();
