@@ -2,7 +2,7 @@
 """Tests the user's containers and data in the Docker that `./dev up` has started. `./dev down` leaves the containers running, and
 only --purge-docker deletes them and the data. Uses a real dockerd in isolated namespaces.
 
-usage: own_docker_test.py SUPERVISOR       exits 77 (skipped) without root, dockerd or the command docker, and says so
+usage: own_docker_test.py SUPERVISOR [TEST...]       exits 77 (skipped) without root, dockerd or the command docker, and says so
 """
 import os
 import pathlib
@@ -32,6 +32,38 @@ def docker(m, *arguments, **more):
 
 def works(m):
     return docker(m, "exec", "mydb", "/bin/busybox", "cat", "/data/db") == "precious\n"
+
+
+def shell(script):
+    return subprocess.run(["bash", "-ec", script], capture_output=True, text=True, check=True).stdout
+
+
+def network():
+    return shell("ls /sys/class/net; cat /proc/sys/net/ipv4/ip_forward; iptables -S; iptables -t nat -S; iptables -t raw -S")
+
+
+def test_the_network_of_the_machine_is_restored(m):
+    """It runs first, because it needs a machine on which no Docker has run."""
+    (m.bin / "iptables").unlink()  # the real one is safe in this network namespace
+    shell("echo 0 >/proc/sys/net/ipv4/ip_forward; iptables -A FORWARD -s 192.0.2.7 -j DROP")
+    before = network()
+    start(m)
+    docker(m, "network", "create", "mine")
+    dev(m, "cluster_down")
+    start(m)
+    check("docker0" in network() and "-P FORWARD DROP" in network(), f"Docker has changed the network: {network()}")
+    dev(m, "cluster_down --purge")
+    check("-o docker0 -j DOCKER" in network(), "a Docker that stays keeps its network")
+    dev(m, "cluster_down --purge-docker")
+    check(network() == before, f"all is as before: {network()}")
+
+    shell("ip link add docker0 type bridge; iptables -A FORWARD -i docker0 -o docker0 -j ACCEPT; iptables -P FORWARD DROP")
+    start(m)
+    own = ["-A FORWARD -d 192.0.2.8/32 -i docker0 -j DROP", "-A DOCKER-USER -s 192.0.2.9/32 -j DROP"]
+    shell("".join(f"iptables {rule};" for rule in own))
+    dev(m, "cluster_down --purge-docker")
+    kept = [*own, "docker0", "-P FORWARD DROP", "-A FORWARD -i docker0 -o docker0 -j ACCEPT", "-A FORWARD -j DOCKER-USER"]
+    check(set(kept) <= set(network().splitlines()) and "MASQUERADE" not in network(), f"only Docker's additions are removed: {network()}")
 
 
 def test_a_container_of_the_user(m):
@@ -119,8 +151,8 @@ def main():
     if os.environ.get("COXSWAIN_INSIDE") != "1":
         os.environ["COXSWAIN_INSIDE"] = "1"
         wrapper = str(ROOT / "tests/e2e/in-own-machine")
-        os.execv(wrapper, [wrapper, sys.executable, __file__, sys.argv[1]])
-    return run_tests(globals(), on_a_machine, independent=True)
+        os.execv(wrapper, [wrapper, sys.executable, __file__, *sys.argv[1:]])
+    return run_tests(globals(), on_a_machine, sys.argv[2:], independent=True)
 
 
 if __name__ == "__main__":

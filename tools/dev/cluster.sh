@@ -357,7 +357,7 @@ cluster_down() {
     things=$(docker_users_things) || things="unknown, because this Docker could not be started"
     if [ "$purge" = all ] && [ -n "$things" ]; then
       say "deleting your own objects in the Docker of this cluster: $(paste -sd, <<<"$things" | sed 's/,/, /g')"
-      ! docker_answers "$RUN/docker.sock" || "$COXSWAIN_ROOT/tools/dev/docker-things" "$RUN/docker.sock" --remove-containers
+      ! docker_answers "$RUN/docker.sock" || "$COXSWAIN_ROOT/tools/dev/docker-things" "$RUN/docker.sock" --remove
       things=
     fi
   fi
@@ -371,6 +371,7 @@ cluster_down() {
     fail "containers of the Docker in $COXSWAIN_HOME still run, so nothing was deleted: run this again"
   home_unmount
   if [ "$purge" != no ]; then
+    [ -n "$things" ] || [ ! -e "$RUN/docker/network-before" ] || docker_network_restore
     home_purge "$things"
     boot_off
   else

@@ -63,10 +63,65 @@ docker_start() {
 docker_start_own() {
   local program
   program=$(command -v dockerd) || fail "dockerd is not installed. Install it with: apt-get install docker.io"
+  docker_network_record
   daemon_want dockerd /bin/bash -c "${DOCKERD//$'\n'/; }" "$RUN" "$program" --data-root "$COXSWAIN_HOME/docker" \
     --exec-root "$RUN/docker" --pidfile "$RUN/dockerd-own.pid" --host "unix://$RUN/docker.sock" --live-restore \
     --max-concurrent-downloads 100 # with the usual 3, one slow registry keeps all other images waiting
   daemon_await dockerd
+}
+
+# docker_network_state: prints the parts of the machine's network that dockerd changes, one per line. The first line names this boot.
+docker_network_state() {
+  local program table
+  say "boot $(cat /proc/sys/kernel/random/boot_id)"
+  say "forwarding $(cat /proc/sys/net/ipv4/ip_forward)"
+  ! ip link show docker0 >/dev/null 2>&1 || say "bridge docker0"
+  for program in iptables ip6tables; do
+    for table in filter nat raw; do
+      { $program -w 5 -t $table -S 2>/dev/null || say unreadable; } | sed "s/^/$program $table /"
+    done
+  done
+}
+
+# docker_network_record: records the network before the first start of our own dockerd since the machine has booted.
+docker_network_record() {
+  local file=$RUN/docker/network-before
+  ! grep -qsxF "boot $(cat /proc/sys/kernel/random/boot_id)" "$file" || return 0
+  mkdir -p "$RUN/docker"
+  docker_network_state >"$file.new"
+  mv "$file.new" "$file"
+}
+
+# Docker's own chains, and the rules that it adds to other chains. A user's rule that only mentions docker0 does not match.
+DOCKER_RULES='^ip6?tables [a-z]+ (-N DOCKER|-A DOCKER|-A (FORWARD|PREROUTING|OUTPUT) (.* )?-j DOCKER[-A-Z0-9]*$|'\
+'-A FORWARD (-i docker0 (! )?-o docker0|-o docker0 -m conntrack --ctstate RELATED,ESTABLISHED) -j ACCEPT$|'\
+'-A POSTROUTING -s [^ ]+ ! -o docker0 -j MASQUERADE$)'
+
+# docker_network_restore: removes the bridge and the firewall rules that our own dockerd has added, after it has stopped for good.
+# Everything stays if another Docker or a container may be using them.
+docker_network_restore() {
+  local file=$RUN/docker/network-before now added program table action rule
+  now=$(docker_network_state)
+  grep -qsxF "${now%%$'\n'*}" "$file" && ! grep -qxE 'iptables (filter|nat) unreadable' "$file" || return 0
+  ! docker_of_others >/dev/null && [ -z "$(ip -o link show master docker0 2>/dev/null)" ] || return 0
+  added=$(grep -vxFf "$file" <<<"$now" | grep -E "$DOCKER_RULES") || true
+  # DOCKER-USER is for the rules of the user. If it has one, it stays in use.
+  if grep ' -A DOCKER-USER ' <<<"$now" | grep -v ' -A DOCKER-USER -j RETURN$' >/dev/null; then
+    added=$(grep -v DOCKER-USER <<<"$added") || true
+  fi
+  # The rules (-A) are sorted before the chains (-N), which must be unused when they are deleted.
+  while read -r program table action rule; do
+    [ -n "$rule" ] || continue
+    if [ "$action" = -A ]; then action=-D; else action=-X; fi
+    xargs "$program" -w 5 -t "$table" "$action" <<<"$rule" || warn "Docker's firewall rule stays until the next reboot: $rule"
+  done < <(LC_ALL=C sort <<<"$added")
+  grep -qx 'bridge docker0' "$file" || ip link delete docker0 2>/dev/null || true
+  # Docker sets the policy DROP when it turns forwarding on. Restoring only the policy would make this machine a router.
+  if grep -qx 'forwarding 0' "$file" && grep -qx 'forwarding 1' <<<"$now"; then
+    echo 0 >/proc/sys/net/ipv4/ip_forward
+    ! grep -qx 'iptables filter -P FORWARD ACCEPT' "$file" || iptables -w 5 -P FORWARD ACCEPT
+    say "turned IP forwarding off, as it was before Docker was started. If another program now needs it, run: sysctl net.ipv4.ip_forward=1"
+  fi
 }
 
 # docker_shims: prints the containerd shim processes for the containers of our own dockerd, one for each. A shim has containerd's
