@@ -209,6 +209,23 @@ TEST_CASE("a store whose disk hangs reports this, and refuses the requests that 
   CHECK_FALSE(store->get("b").ok());
 }
 
+// For the store, a process that is paused during a write looks like this: seconds pass, and no thread asks.
+TEST_CASE("the first requests after a pause wait for the write that it has interrupted") {
+  const std::unique_ptr<Store> store = std::move(open_memory_store().value());
+  std::promise<void> begun, resumed;
+  store->txn({{}, {put("a", "1")}}, [&](const Result<TxnResult>&) {
+    begun.set_value();
+    resumed.get_future().wait();
+  });
+  begun.get_future().wait();
+  CHECK(store->stats().serving);
+  std::this_thread::sleep_for(std::chrono::milliseconds(5'100));
+  std::promise<bool> written;
+  store->txn({{}, {put("b", "1")}}, [&](const Result<TxnResult>& result) { written.set_value(result.ok()); });
+  resumed.set_value();
+  CHECK(written.get_future().get());
+}
+
 TEST_CASE("a store without other members recreates a damaged file LIFE") {
   const TempDir dir;
   const auto options = options_in(dir.path());

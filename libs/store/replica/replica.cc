@@ -183,9 +183,14 @@ void Replica::submit(Txn txn, TxnDone done, std::shared_ptr<const Dependencies> 
   enqueue({encode_txn(txn), std::move(done), txn.deletes, std::move(dependencies)});
 }
 
+// The clock also runs while the whole process is paused. So a round hangs only if it has not ended a second
+// after another thread has found it late.
 bool Replica::hangs() const {
-  constexpr std::int64_t kPatienceMs = 5'000;
-  return !stopping_ && system_clock().now_ms() - round_ms_ > kPatienceMs;
+  constexpr std::int64_t kLateMs = 4'000, kPatienceMs = 1'000;
+  const std::int64_t now_ms = system_clock().now_ms();
+  if (stopping_ || now_ms - round_ms_ <= kLateMs) return false;
+  if (found_late_ms_ <= round_ms_) found_late_ms_ = now_ms;
+  return now_ms - found_late_ms_ > kPatienceMs;
 }
 
 void Replica::refuse_waiting() {

@@ -250,9 +250,10 @@ class Replica : public Store,
   mutable std::mutex mutex_;  // guards the rest
   std::condition_variable arrived_;
   Mail mail_;
-  std::int64_t round_ms_ = 0;      // when the replica's thread last read its mailbox, by the system clock
-  std::size_t queued_bytes_ = 0;   // the size of the queued proposals
-  std::size_t message_bytes_ = 0;  // the size of the queued messages
+  std::int64_t round_ms_ = 0;  // when the replica's thread last read its mailbox, by the system clock
+  mutable std::int64_t found_late_ms_ = 0;  // when hangs() first found the latest late round
+  std::size_t queued_bytes_ = 0;            // the size of the queued proposals
+  std::size_t message_bytes_ = 0;           // the size of the queued messages
   bool stopping_ = false;
   Health health_ = Health::kServing;
   std::string reason_;
