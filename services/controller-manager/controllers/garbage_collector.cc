@@ -14,6 +14,7 @@
 #include "libs/client/discovery.h"
 #include "libs/common/base/sleep.h"
 #include "libs/common/base/text_map.h"
+#include "libs/common/base/token_bucket.h"
 #include "libs/common/json/members.h"
 #include "libs/common/log/log.h"
 #include "libs/controllers/deletion.h"
@@ -42,22 +43,22 @@ constexpr std::size_t kFewOwners = 4;
 // Paces the requests for owners, because one write can name thousands of them. Thread-safe.
 class LookupPace {
  public:
-  explicit LookupPace(std::int64_t per_second) : interval_ms_(1'000 / per_second) {}
+  explicit LookupPace(double per_second) : interval_ms_(1'000 / per_second), bucket_(kBurst * interval_ms_) {}
   // Waits for at most one interval for each worker, so it need not be interruptible.
   void wait() {
     std::unique_lock lock(mutex_);
     const std::int64_t now_ms = system_clock().now_ms();
-    paid_until_ms_ = std::max(paid_until_ms_, now_ms) + interval_ms_;
-    const std::int64_t wait_ms = paid_until_ms_ - now_ms - kBurst * interval_ms_;
+    bucket_.take(interval_ms_, now_ms);
+    const std::int64_t wait_ms = bucket_.debt_ms(now_ms);
     lock.unlock();
     if (wait_ms > 0) sleep_for_ms(wait_ms, {});
   }
 
  private:
-  static constexpr std::int64_t kBurst = 500;
-  const std::int64_t interval_ms_;
+  static constexpr double kBurst = 500;
+  const double interval_ms_;
   std::mutex mutex_;
-  std::int64_t paid_until_ms_ = 0;  // guarded by mutex_
+  TokenBucket bucket_;  // guarded by mutex_
 };
 
 // Only an owner's metadata is requested, because users can make a large object the owner of many objects.
