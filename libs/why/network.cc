@@ -1,6 +1,7 @@
 // Why a Service or an Ingress is not reachable.
 #include <algorithm>
 
+#include "libs/api/rules/ingress_events.h"
 #include "libs/api/rules/selector.h"
 #include "libs/common/base/strings.h"
 #include "libs/why/rules.h"
@@ -290,10 +291,9 @@ bool check_class(Inquiry& q, const Value& ingress) {
 // expiry.
 void check_expiry(Inquiry& q, const Value& ingress, const Value& secret) {
   const std::string& name = name_of(secret);
-  const std::string version =
-      "the Secret " + name + " (version " + text(secret, "metadata.resourceVersion") + ")";
+  const std::string version = api::secret_in_event(name, text(secret, "metadata.resourceVersion"));
   for (const bool has_expired : {true, false}) {
-    const char* reason = has_expired ? "CertificateExpired" : "CertificateExpiresSoon";
+    const char* reason = has_expired ? api::kCertificateExpired : api::kCertificateExpiresSoon;
     const Value& event = q.warning(ingress, reason, version);
     if (event.is_null()) continue;
     q.add(has_expired ? Level::kCause : Level::kWarning, reason, ingress,
@@ -313,9 +313,9 @@ void check_expiry(Inquiry& q, const Value& ingress, const Value& secret) {
 
 // check_route() knows whether a Service is still missing. An event stays after the Service is back.
 bool is_only_about_missing_services(const Value& event) {
-  return std::ranges::all_of(split(text(event, "message"), ';'), [](const std::string& problem) {
-    return has(problem, "the Service ") && problem.ends_with(" does not exist in this namespace: create it");
-  });
+  return std::ranges::all_of(
+      split(text(event, "message"), api::kProblemSeparator),
+      [](const std::string& problem) { return problem.ends_with(api::kServiceIsMissing); });
 }
 
 }  // namespace
@@ -383,10 +383,10 @@ void check_ingress(Inquiry& q, const Value& ingress) {
       check_expiry(q, ingress, *secret.object);
   }
   if (lacks_class) return;
-  if (const Value& event = q.warning(ingress, "NotRouted");
+  if (const Value& event = q.warning(ingress, api::kNotRouted);
       !event.is_null() && !is_only_about_missing_services(event) &&
       q.now_ms - time_at(event, "lastTimestamp") < kRecentMs)
-    q.add(Level::kWarning, "NotRouted", ingress,
+    q.add(Level::kWarning, api::kNotRouted, ingress,
           "The ingress controller has recently reported rules that it cannot serve.")
         .because(q.event_text(event))
         .step("Correct what the event names, unless you have done so since.", command_on(ingress, "edit"));

@@ -4,6 +4,7 @@
 #include <optional>
 #include <utility>
 
+#include "libs/api/rules/ingress_events.h"
 #include "libs/api/rules/service_of.h"
 #include "libs/client/event_recorder.h"
 #include "libs/common/base/strings.h"
@@ -211,7 +212,7 @@ class Ingresses {
     for (const IngressPtr& ingress : ingresses_.list()) {
       const std::string name = ingress->spec.ingressClassName.value_or(kClass);
       if (name == kClass || classes_.get(name) != nullptr) continue;
-      remind(*ingress, "NotRouted",
+      remind(*ingress, api::kNotRouted,
              "the IngressClass " + name +
                  " does not exist: install its controller, or set ingressClassName to " + kClass);
     }
@@ -233,10 +234,11 @@ class Ingresses {
     }
     if (!first) return;
     const bool has_expired = end_ms <= now_ms;
-    remind(ingress, has_expired ? "CertificateExpired" : "CertificateExpiresSoon",
-           "the certificate in the Secret " + first->metadata.name + " (version " +
-               first->metadata.resourceVersion + ") " + (has_expired ? "expired" : "expires") + " at " +
-               format_rfc3339(end_ms) + ": put a new one into that Secret");
+    remind(ingress, has_expired ? api::kCertificateExpired : api::kCertificateExpiresSoon,
+           "the certificate in " +
+               api::secret_in_event(first->metadata.name, first->metadata.resourceVersion) + " " +
+               (has_expired ? "expired" : "expires") + " at " + format_rfc3339(end_ms) +
+               ": put a new one into that Secret");
   }
 
   void look_at_nodes() {
@@ -362,11 +364,11 @@ class Ingresses {
   }
 
   void tell(const Report& report, Told told) {
-    const std::string problems = join(report.problems, "; ");
+    const std::string problems = join(report.problems, std::string{api::kProblemSeparator, ' '});
     const std::int64_t now_ms = context_.clock.now_ms();
     if (problems != told.problems || now_ms - told.at_ms >= kRemindMs) {
       told = {problems, now_ms};
-      if (!problems.empty()) context_.events.warning(*report.ingress, "NotRouted", problems);
+      if (!problems.empty()) context_.events.warning(*report.ingress, api::kNotRouted, problems);
     }
     told_[client::key_of(*report.ingress)] = std::move(told);
   }

@@ -4,6 +4,7 @@
 #include <tuple>
 #include <utility>
 
+#include "libs/api/rules/ingress_events.h"
 #include "libs/api/rules/routable.h"
 #include "libs/common/base/strings.h"
 #include "services/ingress/head.h"
@@ -260,7 +261,7 @@ class TableMaker {
     if (wanted.name.empty()) return {{}, "a backend must be a Service: replace `resource` by `service`"};
     const std::string what = "the Service " + wanted.name;
     const auto service = objects_.service(key);
-    if (!service) return {{}, what + " does not exist in this namespace: create it"};
+    if (!service) return {{}, what + api::kServiceIsMissing};
     if (service->spec.type == "ExternalName")
       return {{}, what + " has the type ExternalName: use one with endpoints"};
     const auto port = std::ranges::find_if(service->spec.ports, [&](const auto& one) {
