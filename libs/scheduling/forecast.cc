@@ -18,8 +18,7 @@ void remove_replaced(const NewWorkload& workload, Cluster& cluster) {
 std::vector<std::string> nodes_of_daemon(const PodInfo& pod, const Cluster& cluster) {
   std::vector<Plugin> deciding;
   for (const Plugin& plugin : plugins()) {
-    const std::string_view name = plugin.name;
-    if (name == "NodeName" || name == "NodeAffinity" || name == "TaintToleration") deciding.push_back(plugin);
+    if (plugin.selects_nodes_of_daemons) deciding.push_back(plugin);
   }
   std::vector<std::string> names;
   for (const NodeVerdict& verdict : judge_nodes(pod, cluster, deciding))

@@ -146,6 +146,9 @@ struct Plugin {
   // the plugin's position in Kubernetes' list of default plugins (default_plugins.go), so that other plugins
   // can be inserted between them.
   int order = 0;
+  // Whether the DaemonSet controller applies this filter, too. A node that it refuses gets no pod of the
+  // DaemonSet.
+  bool selects_nodes_of_daemons = false;
 
   // The kinds that the plugin reads besides pods and nodes. It finds the objects with Cluster::object<T>.
   std::vector<Kind> kinds = {};

@@ -131,13 +131,18 @@ Dependents::Dependents(Reader& reader, std::string_view ns) {
 }
 
 std::vector<Dependents::Object> Dependents::of(const Kind& kind, const store::Entry& owner) const {
-  const auto found = by_owner_.find(uid_text(owner.value));
+  return of(kind, owner.key, uid_text(owner.value));
+}
+
+std::vector<Dependents::Object> Dependents::of(const Kind& kind, std::string_view key,
+                                               std::string_view uid) const {
+  const auto found = by_owner_.find(uid);
   if (found == by_owner_.end()) return {};
   std::vector<Object> objects = found->second;
   std::erase_if(objects, [&](const Object& one) {
     // The garbage collector ignores a reference to an owner in another namespace.
     if (kind.resource->namespaced &&
-        (!one.kind->resource->namespaced || split_key(one.entry->key).ns != split_key(owner.key).ns))
+        (!one.kind->resource->namespaced || split_key(one.entry->key).ns != split_key(key).ns))
       return true;
     return std::ranges::count(owner_uids(one.entry->value), found->first) == 0;
   });

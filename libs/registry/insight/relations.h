@@ -33,6 +33,8 @@ class Dependents {
   };
   Dependents(Reader& reader, std::string_view ns);
   std::vector<Object> of(const Kind& kind, const store::Entry& owner) const;
+  // For an owner that may be gone. `key` is its key in the store.
+  std::vector<Object> of(const Kind& kind, std::string_view key, std::string_view uid) const;
 
  private:
   TextViewMap<std::vector<Object>> by_owner_;  // the keys are parts of the entries

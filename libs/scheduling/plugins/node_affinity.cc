@@ -59,6 +59,7 @@ std::int64_t score(const Attempt& attempt, const NodeInfo& node) {
 Plugin node_affinity() {
   return {.name = "NodeAffinity",
           .order = 60,
+          .selects_nodes_of_daemons = true,
           .retry_on = kNodeAdded | kNodeLabels,
           .change_helps =
               [](const PodInfo& pod, const ClusterChange& change) {

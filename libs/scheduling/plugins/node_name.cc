@@ -5,6 +5,7 @@ namespace coxswain::scheduler {
 Plugin node_name() {
   return {.name = "NodeName",
           .order = 40,
+          .selects_nodes_of_daemons = true,
           .retry_on = kNodeAdded,
           .pre_filter = [](const PodInfo& pod,
                            const Cluster&) { return Prepared{.skip = pod.node_name.empty()}; },

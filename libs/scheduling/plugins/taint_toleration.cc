@@ -30,6 +30,7 @@ Plugin taint_toleration() {
   return {
       .name = "TaintToleration",
       .order = 50,
+      .selects_nodes_of_daemons = true,
       .retry_on = kNodeAdded | kNodeTaints,
       .change_helps = [](const PodInfo& pod,
                          const ClusterChange& change) { return untolerated(pod, *change.node) == nullptr; },

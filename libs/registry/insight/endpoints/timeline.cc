@@ -54,9 +54,7 @@ api::ApiResult<Family> family_of(const Request& request, Past& past, const PastO
     if (!family.uids.insert(owner.uid).second) continue;
     family.keys.insert(owner.key);
     for (auto [one, end] = deleted.equal_range(owner.uid); one != end; ++one) members.push_back(one->second);
-    const store::EntryPtr stub =
-        store::make_entry(owner.key, R"({"metadata":{"uid":")" + owner.uid + "\"}}", 1, 1, 1);
-    for (const auto& [kind, entry] : present.of(*owner.kind, *stub))
+    for (const auto& [kind, entry] : present.of(*owner.kind, owner.key, owner.uid))
       members.push_back({std::string(entry->key), std::string(uid_text(entry->value)), kind});
   }
   return family;
