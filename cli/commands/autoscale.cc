@@ -58,29 +58,18 @@ api::ApiResult<void> check_scalable(client::ApiClient& api, const ServedKind& ki
 int run_autoscale(const GlobalOptions& global, const AutoscaleOptions& o) {
   Result<json::Value> spec = autoscaler_spec(o);
   if (!spec.ok()) return fail(spec.error());
-  Result<Change> change = Change::make(o.change, o.output);
-  if (!change.ok()) return fail(change.error());
-  const auto selected =
-      select_objects(global, o.selection, o.selection.has_files() ? Want::kAsGiven : Want::kLive);
-  if (!selected) return 1;
-  int code = selected->code;
-  for (const Item& item : selected->items) {
-    if (const auto scalable = check_scalable(*selected->api, *item.kind); !scalable.ok()) {
-      code = fail(scalable.error());
-      continue;
-    }
+  const auto build = [&](const Selected& selected, const Item& item) -> Change::Answer {
+    COX_RETURN_IF_ERROR(check_scalable(*selected.api, *item.kind));
     spec->set("scaleTargetRef",
               generate::shaped("{apiVersion: $0, kind: $1, name: $2}",
                                {item.kind->info().api_version(), item.kind->kind, item.name}));
-    const json::Value autoscaler = generate::shaped(
+    return generate::shaped(
         "{apiVersion: autoscaling/v2, kind: HorizontalPodAutoscaler, metadata: {name: $0}, spec: $1,"
         " status: {currentMetrics: null, desiredReplicas: 0}}",
         {o.name.empty() ? item.name : o.name, *spec});
-    const std::string& ns = item.ns.empty() ? selected->ns : item.ns;
-    code |= change->report(generate::create_built(*change, selected->api.get(), global, ns, autoscaler),
-                           change->dry_run() == DryRun::kClient ? "created" : "autoscaled");
-  }
-  return code;
+  };
+  return generate::create_for_each(global, o.selection, o.change, o.output,
+                                   {.done = "autoscaled", .dry_run = "created", .build = build});
 }
 
 }  // namespace

@@ -13,22 +13,14 @@ struct ExposeOptions {
 };
 
 int run_expose(const GlobalOptions& global, const ExposeOptions& o) {
-  Result<Change> change = Change::make(o.change, o.output);
-  if (!change.ok()) return fail(change.error());
-  const auto selected =
-      select_objects(global, o.selection, o.selection.has_files() ? Want::kAsGiven : Want::kLive);
-  if (!selected) return 1;
-  int code = selected->code;
-  for (const Item& item : selected->items) {
+  const auto build = [&](const Selected&, const Item& item) -> Change::Answer {
     Result<json::Value> service = generate::service_for(item.object, o.exposure);
     if (service.ok()) service = o.overrides.applied_to(*service);
-    code |=
-        service.ok()
-            ? change->report(generate::create_built(*change, selected->api.get(), global, item.ns, *service),
-                             "exposed")
-            : fail(service.error());
-  }
-  return code;
+    if (!service.ok()) return own_error(service.error().message);
+    return *std::move(service);
+  };
+  return generate::create_for_each(global, o.selection, o.change, o.output,
+                                   {.done = "exposed", .dry_run = "exposed", .build = build});
 }
 
 }  // namespace

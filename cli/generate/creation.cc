@@ -24,6 +24,25 @@ Change::Answer create_built(const Change& change, client::ApiClient* api, const 
   return change.create(*api, item);
 }
 
+int create_for_each(const GlobalOptions& global, const Selection& selection, const ChangeOptions& options,
+                    const OutputOptions& output, const Derivation& derivation) {
+  Result<Change> change = Change::make(options, output);
+  if (!change.ok()) return fail(change.error());
+  const auto selected =
+      select_objects(global, selection, selection.has_files() ? Want::kAsGiven : Want::kLive);
+  if (!selected) return 1;
+  int code = selected->code;
+  for (const Item& item : selected->items) {
+    Change::Answer object = derivation.build(*selected, item);
+    if (object.ok())
+      object = create_built(*change, selected->api.get(), global, item.ns.empty() ? selected->ns : item.ns,
+                            *object);
+    code |= change->report(std::move(object),
+                           change->dry_run() == DryRun::kClient ? derivation.dry_run : derivation.done);
+  }
+  return code;
+}
+
 Result<Session> connect_unless_dry(const GlobalOptions& global, const Change& change) {
   if (change.dry_run() != DryRun::kClient) return connect(global);
   return Session{.ns = global.ns};

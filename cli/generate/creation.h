@@ -11,6 +11,14 @@ namespace coxswain::cli::generate {
 Change::Answer create_built(const Change& change, client::ApiClient* api, const GlobalOptions& global,
                             const std::string& ns, json::Value object);
 
+// Creates one object for each selected one, and returns the exit code.
+struct Derivation {
+  std::string done, dry_run;  // the words for report(): for a created object, and for --dry-run=client
+  std::function<Change::Answer(const Selected& selected, const Item& item)> build;
+};
+int create_for_each(const GlobalOptions& global, const Selection& selection, const ChangeOptions& options,
+                    const OutputOptions& output, const Derivation& derivation);
+
 // The connection for create_built(). With --dry-run=client there is none, so no kubeconfig is needed.
 Result<Session> connect_unless_dry(const GlobalOptions& global, const Change& change);
 
