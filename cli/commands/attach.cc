@@ -15,7 +15,7 @@ struct AttachOptions {
   std::string timeout = "1m";
 };
 
-Result<int> run_attach(const GlobalOptions& global, const AttachOptions& options) {
+Outcome<int> run_attach(const GlobalOptions& global, const AttachOptions& options) {
   if (options.target.empty() || options.target.size() > 2)
     return refusal("name one pod: POD, TYPE/NAME or TYPE NAME");
   COX_ASSIGN_OR_RETURN(const std::int64_t timeout_ms, parse_pod_timeout(options.timeout));

@@ -2,6 +2,8 @@
 #include <spawn.h>
 #include <unistd.h>
 
+#include <climits>
+#include <csignal>
 #include <cstdio>
 #include <cstdlib>
 
@@ -17,7 +19,6 @@ namespace coxswain::cli {
 namespace {
 
 struct ConsoleFlags {
-  std::int64_t port = 0;
   bool open = true, read_only = false;
 };
 
@@ -34,18 +35,40 @@ std::string why_console_is_read_only(const Endpoint& endpoint, const GlobalOptio
   return {};
 }
 
+// The path of the file with the link, for the signal handler.
+char link_file[PATH_MAX] = "";
+
+void remove_link_file() { ::unlink(link_file); }
+
+// This command usually ends by a signal.
+void remove_link_file_at_signals() {
+  struct sigaction action {};
+  action.sa_flags = SA_RESETHAND;
+  action.sa_handler = [](int number) {
+    remove_link_file();
+    ::raise(number);
+  };
+  for (const int number : {SIGINT, SIGTERM, SIGHUP, SIGQUIT}) {
+    struct sigaction old {};
+    ::sigaction(number, nullptr, &old);
+    if (old.sa_handler != SIG_IGN) ::sigaction(number, &action, nullptr);  // as nohup wants it
+  }
+}
+
 // All users can read the arguments of a process. So the browser gets the path of a private file, which leads
-// it to the link. Returns that path, or "" if no browser was started.
-std::string open_in_browser(const std::string& link) {
+// it to the link. Returns whether a browser was started.
+bool open_in_browser(const std::string& link) {
   const char* program = std::getenv("BROWSER");
   if (program == nullptr && std::getenv("DISPLAY") == nullptr && std::getenv("WAYLAND_DISPLAY") == nullptr)
-    return {};
+    return false;
   const char* folder = std::getenv("XDG_RUNTIME_DIR");
-  std::string path = std::string(folder != nullptr ? folder : "/tmp") + "/coxctl-console-XXXXXX.html";
-  const Descriptor file(::mkostemps(path.data(), 5, O_CLOEXEC));
-  if (!file) return {};
+  std::snprintf(link_file, sizeof link_file, "%s/coxctl-console-XXXXXX.html",
+                folder != nullptr ? folder : "/tmp");
+  const Descriptor file(::mkostemps(link_file, 5, O_CLOEXEC));
+  if (!file) return false;
+  remove_link_file_at_signals();
   std::string name = program != nullptr ? program : "xdg-open";
-  char* const arguments[] = {name.data(), path.data(), nullptr};
+  char* const arguments[] = {name.data(), link_file, nullptr};
   posix_spawnattr_t attributes;
   ::posix_spawnattr_init(&attributes);
   ::posix_spawnattr_setflags(&attributes, POSIX_SPAWN_SETSID);  // Ctrl-C must not end the browser
@@ -54,16 +77,11 @@ std::string open_in_browser(const std::string& link) {
       streams::write_all(file.get(), "<meta http-equiv=refresh content='0;url=" + link + "'>\n").ok() &&
       ::posix_spawnp(&child, name.c_str(), nullptr, &attributes, arguments, environ) == 0;
   ::posix_spawnattr_destroy(&attributes);
-  if (!started) {
-    ::unlink(path.c_str());
-    return {};
-  }
-  return path;  // the child is not waited for: it may be the browser itself, which outlives this command
+  if (!started) remove_link_file();
+  return started;  // the child is not waited for: it may be the browser itself, which outlives this command
 }
 
-Result<int> run_console(const GlobalOptions& global, const ConsoleFlags& flags) {
-  if (flags.port < 0 || flags.port > 65535)
-    return streams::refusal("--port must be a number from 0 to 65535");
+streams::Outcome<int> run_console(const GlobalOptions& global, const ConsoleFlags& flags) {
   COX_ASSIGN_OR_RETURN(const Session session, connect(global));
   const http::ClientRequest probe{.method = "GET", .target = "/console/"};
   const Result<http::ClientResponse> page = session.api->transport()->send(probe);
@@ -72,8 +90,9 @@ Result<int> run_console(const GlobalOptions& global, const ConsoleFlags& flags) 
     return streams::refusal(
         "this server has no console: it needs an api-server of Coxswain that runs without --console=off");
   if (page->status != 200) return fail(status_of(*page));
-  COX_ASSIGN_OR_RETURN(const streams::Listening listening,
-                       streams::listen_on_port("127.0.0.1", static_cast<std::uint16_t>(flags.port)));
+  // The port is always random. A page that the browser has loaded from the same port earlier has the same
+  // origin, and its service worker could read the link.
+  COX_ASSIGN_OR_RETURN(const streams::Listening listening, streams::listen_on_port("127.0.0.1", 0));
   ConsoleGate gate{listening.address,
                    make_uuid(system_random()),
                    make_uuid(system_random()),
@@ -82,16 +101,20 @@ Result<int> run_console(const GlobalOptions& global, const ConsoleFlags& flags) 
                    why_console_is_read_only(session.config.access->endpoint(), global, flags)};
   const std::string link = "http://" + gate.address + "/console/#code=" + gate.code;
   say("The console is at " + link + "\nThis link works once. Press Ctrl-C to stop.\n");
+  if (!flags.open || std::getenv("SSH_CONNECTION") != nullptr)
+    say("If your browser is on another machine, first run this there: ssh -N -L " +
+        std::to_string(listening.port) + ":" + gate.address + " USER@THIS-MACHINE\n");
   if (!gate.why_read_only.empty()) say(gate.why_read_only + "\n");
   std::fflush(stdout);
-  const std::string page_file = flags.open ? open_in_browser(link) : "";
-  std::atomic<bool> has_file = !page_file.empty();
+  std::atomic<bool> has_file = flags.open && open_in_browser(link);
   const auto check = [&](http::Request& head) {
     std::optional<http::Response> answer = gate.check(head);
-    if (gate.code_is_used && has_file.exchange(false)) ::unlink(page_file.c_str());
+    if (gate.code_is_used && has_file.exchange(false)) remove_link_file();
     return answer;
   };
-  COX_RETURN_IF_ERROR(streams::serve_proxy(session, listening, {.check = check}));
+  const Result<void> served = streams::serve_proxy(session, listening, {.check = check});
+  if (has_file) remove_link_file();
+  COX_RETURN_IF_ERROR(served);
   return 0;
 }
 
@@ -104,9 +127,8 @@ Command console_command() {
           .examples =
               "Examples:\n"
               "  coxctl console\n"
-              "  coxctl console --port 8002 --no-open   # for ssh -L 8002:127.0.0.1:8002",
-          .arguments = {{"-p,--port", &o->port, "The local port (default: a free one)"},
-                        {"--open,!--no-open", &o->open, "Start $BROWSER, or the browser of the desktop"},
+              "  coxctl console --no-open   # also prints the ssh command for a browser on another machine",
+          .arguments = {{"--open,!--no-open", &o->open, "Start $BROWSER, or the browser of the desktop"},
                         {"--read-only", &o->read_only, "Refuse all changes, and shells"}},
           .run = [o](const GlobalOptions& global) { return streams::report(run_console(global, *o)); }};
 }

@@ -45,14 +45,14 @@ Result<void> show_tar_message(std::string_view text) {
   return {};
 }
 
-Result<int> upload(const Session& session, RemoteCommand remote, const std::string& from,
-                   const std::string& to, bool no_preserve) {
+Outcome<int> upload(const Session& session, RemoteCommand remote, const std::string& from,
+                    const std::string& to, bool no_preserve) {
   if (struct stat facts; ::lstat(from.c_str(), &facts) != 0)
     return refusal(from + " doesn't exist in local filesystem");
   remote.words = {"test", "-d", to};
   remote.output = remote.errors = [](std::string_view) { return Result<void>(); };
   // An image without `test` may still have tar.
-  const Result<int> tested = run_remote(session, remote);
+  const Outcome<int> tested = run_remote(session, remote);
   if (!tested.ok() && tested.error().code != ErrorCode::kInternal) return tested.error();
   const auto trimmed = [](const std::string& path) {
     return path.substr(0, std::max<std::size_t>(path.find_last_not_of('/') + 1, 1));
@@ -71,8 +71,8 @@ Result<int> upload(const Session& session, RemoteCommand remote, const std::stri
   return run_remote(session, remote);
 }
 
-Result<int> download(const Session& session, RemoteCommand remote, const std::string& from,
-                     const std::string& to, std::int64_t retries) {
+Outcome<int> download(const Session& session, RemoteCommand remote, const std::string& from,
+                      const std::string& to, std::int64_t retries) {
   const FolderAndName place = divide_path(from);
   const std::string name = place.name.starts_with('-') ? "./" + place.name : place.name;
   TarReader reader;
@@ -84,7 +84,7 @@ Result<int> download(const Session& session, RemoteCommand remote, const std::st
     received += bytes.size();
     return reader.feed(bytes, unpacker);
   };
-  Result<int> code = run_remote(session, remote);
+  Outcome<int> code = run_remote(session, remote);
   for (std::int64_t retry = 1;
        !code.ok() && code.error().code == ErrorCode::kUnavailable && (retries < 0 || retry <= retries);
        ++retry) {
@@ -108,7 +108,7 @@ Result<int> download(const Session& session, RemoteCommand remote, const std::st
   return 0;
 }
 
-Result<int> run_copy(const GlobalOptions& global, const CopyOptions& options) {
+Outcome<int> run_copy(const GlobalOptions& global, const CopyOptions& options) {
   if (options.places.size() != 2) return refusal("source and destination are required");
   COX_ASSIGN_OR_RETURN(const CopyPlace from, parse_place(options.places[0]));
   COX_ASSIGN_OR_RETURN(const CopyPlace to, parse_place(options.places[1]));

@@ -37,7 +37,7 @@ std::string container_name(const DebugOptions& options) {
   return name;
 }
 
-Result<DebugPod> debug_node(const Session& session, const DebugOptions& options, const NamedObject& node) {
+Outcome<DebugPod> debug_node(const Session& session, const DebugOptions& options, const NamedObject& node) {
   const std::string container = options.wishes.container.empty() ? "debugger" : options.wishes.container;
   const std::string name = "node-debugger-" + node.name() + "-" + make_name_suffix(system_random());
   COX_ASSIGN_OR_RETURN(json::Value pod, pod_on_node(options.wishes, container, node.name(), name));
@@ -47,8 +47,8 @@ Result<DebugPod> debug_node(const Session& session, const DebugOptions& options,
   return DebugPod{std::move(pod), container};
 }
 
-Result<DebugPod> debug_copy(const Session& session, const DebugOptions& options,
-                            const NamedObject& original) {
+Outcome<DebugPod> debug_copy(const Session& session, const DebugOptions& options,
+                             const NamedObject& original) {
   const DebugWishes& wishes = options.wishes;
   const std::string container = wishes.image.empty() ? wishes.container : container_name(options);
   COX_ASSIGN_OR_RETURN(json::Value pod, copy_of_pod(wishes, container, original.value));
@@ -62,7 +62,8 @@ Result<DebugPod> debug_copy(const Session& session, const DebugOptions& options,
   return DebugPod{std::move(pod), container};
 }
 
-Result<DebugPod> debug_in_place(const Session& session, const DebugOptions& options, const NamedObject& pod) {
+Outcome<DebugPod> debug_in_place(const Session& session, const DebugOptions& options,
+                                 const NamedObject& pod) {
   if (!options.share_processes.empty())
     return refusal("--share-processes may only be used with --copy-to. Use --target instead.");
   if (!options.wishes.target.empty())
@@ -103,7 +104,7 @@ Result<void> complete_wishes(DebugOptions& options) {
   return {};
 }
 
-Result<int> run_debug(const GlobalOptions& global, DebugOptions options) {
+Outcome<int> run_debug(const GlobalOptions& global, DebugOptions options) {
   COX_RETURN_IF_ERROR(complete_wishes(options));
   COX_ASSIGN_OR_RETURN(const Session session, connect(global));
   COX_ASSIGN_OR_RETURN(const auto targets, get_all_named(session, options.targets, options.files));

@@ -14,7 +14,7 @@ struct ExecOptions {
   std::string timeout = "1m";
 };
 
-Result<int> run_exec(const GlobalOptions& global, const ExecOptions& options) {
+Outcome<int> run_exec(const GlobalOptions& global, const ExecOptions& options) {
   if (options.target.empty() && options.files.empty())
     return refusal("pod, type/name or --filename must be specified");
   if (options.command.empty() && options.target.size() + options.files.size() > 1)

@@ -61,7 +61,7 @@ bool follows_pods(const LogsOptions& o, const NamedObject& object) {
          !object.is("Pod") && object.value.get_string("kind") != "Job";
 }
 
-Error follow_target(const Session& session, const LogsOptions& o, const NamedObject& object) {
+Failure follow_target(const Session& session, const LogsOptions& o, const NamedObject& object) {
   FollowOptions follow{.ns = session.ns,
                        .label_selector = o.label_selector,
                        .container = o.container,
@@ -77,8 +77,8 @@ Error follow_target(const Session& session, const LogsOptions& o, const NamedObj
   return follow_pods(session, follow);
 }
 
-Result<std::vector<json::Value>> pods_with_logs(const Session& session, const LogsOptions& o,
-                                                const NamedObject& object) {
+Outcome<std::vector<json::Value>> pods_with_logs(const Session& session, const LogsOptions& o,
+                                                 const NamedObject& object) {
   COX_ASSIGN_OR_RETURN(const std::int64_t timeout_ms, parse_pod_timeout(o.timeout));
   std::vector<json::Value> pods;
   if (!o.label_selector.empty()) {
@@ -121,7 +121,7 @@ int print_log(const Session& session, const LogsOptions& o, const PrintedLog& lo
   if (o.query.follow && !log.waiting_pod.is_null())
     static_cast<void>(wait_for_start(session, log.waiting_pod, log.source.container, false,
                                      parse_pod_timeout(o.timeout).value_or(1)));
-  const Result<void> outcome = read_log(session, log.source, o.query, take);
+  const Outcome<void> outcome = read_log(session, log.source, o.query, take);
   lines.finish(on_line);
   put(filter.finish());
   if (outcome.ok()) return 0;
@@ -143,7 +143,7 @@ int print_logs(const Session& session, const LogsOptions& o, const std::vector<P
   return std::ranges::count(codes, 1) > 0 ? 1 : 0;
 }
 
-Result<int> run_logs(const GlobalOptions& global, LogsOptions o) {
+Outcome<int> run_logs(const GlobalOptions& global, LogsOptions o) {
   COX_RETURN_IF_ERROR(complete_logs_options(o));
   COX_ASSIGN_OR_RETURN(const Session session, connect(global));
   COX_ASSIGN_OR_RETURN(const NamedObject object,
@@ -216,7 +216,7 @@ Command logs_command() {
            pod_timeout_argument(o->timeout),
            colour_argument()},
       .run = [o](const GlobalOptions& global) {
-        const Result<int> code = run_logs(global, *o);
+        const Outcome<int> code = run_logs(global, *o);
         return code.ok() ? *code : report(code.error());
       }};
 }

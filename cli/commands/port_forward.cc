@@ -38,7 +38,7 @@ Result<void> listen_at(const std::string& address, std::size_t index, PortPair& 
   return {};
 }
 
-Result<int> run_forward(const GlobalOptions& global, const ForwardOptions& options) {
+Outcome<int> run_forward(const GlobalOptions& global, const ForwardOptions& options) {
   if (options.ports.empty()) return refusal("TYPE/NAME and list of ports are required for port-forward");
   ForwardTarget target{.ports = options.ports};
   COX_ASSIGN_OR_RETURN(target.timeout_ms, parse_pod_timeout(options.timeout));

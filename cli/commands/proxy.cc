@@ -90,7 +90,7 @@ struct ProxyRouter {
   }
 };
 
-Result<int> run_proxy(const GlobalOptions& global, ProxyFlags flags) {
+Outcome<int> run_proxy(const GlobalOptions& global, ProxyFlags flags) {
   if (flags.port != kDefaultProxyPort && !flags.unix_socket.empty())
     return refusal("cannot set --unix-socket and --port at the same time");
   if (flags.port < 0 || flags.port > 65535) return refusal("--port must be a number from 0 to 65535");

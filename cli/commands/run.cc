@@ -63,8 +63,8 @@ Result<json::Value> pod_to_run(RunOptions o) {
 
 // An attached client sees only later output, so the earlier output comes from the log. Without input, the log
 // is followed to its end, which loses nothing.
-Result<void> show_run(const Session& session, const json::Value& created, const RunOptions& o,
-                      std::int64_t timeout_ms) {
+streams::Outcome<void> show_run(const Session& session, const json::Value& created, const RunOptions& o,
+                                std::int64_t timeout_ms) {
   COX_ASSIGN_OR_RETURN(const ContainerChoice choice, choose_containers(created, "", false));
   const streams::LogSource source{session.ns, created.get_string_path({"metadata", "name"}),
                                   choice.names.front()};
@@ -84,12 +84,12 @@ Result<void> show_run(const Session& session, const json::Value& created, const 
   };
   const bool runs = container_status(pod, source.container).find_path({"state", "running"}) != nullptr;
   if (!o.shell.input || !runs) {
-    const Result<void> followed = show_log(true);
+    const streams::Outcome<void> followed = show_log(true);
     if (followed.ok() || shown > 0 || !runs) return followed;
   } else {
     static_cast<void>(show_log(false));  // the user may be allowed to attach, but not to read logs
   }
-  const Result<int> attached = streams::attach_to_pod(session, pod, o.shell);
+  const streams::Outcome<int> attached = streams::attach_to_pod(session, pod, o.shell);
   if (attached.ok()) return {};
   complain("warning: couldn't attach to pod/" + source.pod +
            ", falling back to streaming logs: " + attached.error().message + "\n");
@@ -160,7 +160,7 @@ int run_pod(const GlobalOptions& global, const RunOptions& o) {
     code = change->report(service, "created");
   }
   if (!o.attaches()) return code | change->report(pod, "created");
-  if (const Result<void> shown = show_run(*session, *pod, o, *timeout_ms); !shown.ok()) {
+  if (const streams::Outcome<void> shown = show_run(*session, *pod, o, *timeout_ms); !shown.ok()) {
     code = streams::report(shown.error());
   } else if (!o.leaves_stdin_open && pod->get_string_path({"spec", "restartPolicy"}) != "Always") {
     code =

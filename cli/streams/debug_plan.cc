@@ -63,7 +63,9 @@ Result<void> apply_profile(const DebugProfile& profile, bool is_on_node, Value& 
   if (!profile.security.empty()) {
     COX_ASSIGN_OR_RETURN(const Value patch, json::parse(profile.security));
     Value& security = object_in(container, "securityContext");
-    COX_ASSIGN_OR_RETURN(security, or_error(api::apply_merge_patch(patch, security)));
+    api::ApiResult<Value> patched = api::apply_merge_patch(patch, security);
+    if (!patched.ok()) return refusal(patched.error().message);
+    security = *std::move(patched);
   }
   if (profile.capabilities.empty() || (is_on_node && !profile.capabilities_on_node)) return {};
   Value& capabilities = object_in(object_in(container, "securityContext"), "capabilities");

@@ -9,28 +9,27 @@
 
 namespace coxswain::cli::streams {
 
-Error server_error(const api::Status& status) {
+Failure server_error(const api::Status& status) {
   const ErrorCode code = status.code >= 500 || status.code == 429 ? ErrorCode::kUnavailable
                          : status.code == 404                     ? ErrorCode::kNotFound
                                                                   : ErrorCode::kPermissionDenied;
-  constexpr std::string_view kLabel = "error: ";  // report() adds it again
+  constexpr std::string_view kLabel = "error: ";
   const std::string text = error_text(status);
-  return {code,
-          std::string(trim(std::string_view(text).substr(text.starts_with(kLabel) ? kLabel.size() : 0)))};
+  Failure failure(Error{
+      code, std::string(trim(std::string_view(text).substr(text.starts_with(kLabel) ? kLabel.size() : 0)))});
+  failure.status = status;
+  return failure;
 }
 
 Error system_error(const std::string& what) {
   return {ErrorCode::kIo, "cannot " + what + ": " + std::strerror(errno)};
 }
 
-int report(const Error& error) {
-  if (!error.message.starts_with("Error from server") && !error.message.starts_with("The "))
-    return fail(error);
-  complain(error.message + "\n");
-  return 1;
+int report(const Failure& failure) {
+  return failure.status ? fail(*failure.status) : fail(Error{failure.code, failure.message});
 }
 
-int report(const Result<int>& exit_code) {
+int report(const Outcome<int>& exit_code) {
   if (!exit_code.ok()) return report(exit_code.error());
   if (*exit_code != 0) complain("command terminated with exit code " + std::to_string(*exit_code) + "\n");
   return *exit_code;

@@ -40,12 +40,12 @@ class PodFollower {
  public:
   PodFollower(const Session& session, const FollowOptions& options) : session_(session), options_(options) {}
 
-  Error run() {
+  Failure run() {
     const std::jthread watcher([this] {
       client::ListOptions selectors;
       selectors.label_selector = options_.label_selector;
       selectors.field_selector = options_.field_selector;
-      const Result<void> watched =
+      const Outcome<void> watched =
           watch_pods(session_, options_.ns, selectors, 0, [this](const PodsByUid& pods) {
             take(pods);
             return true;
@@ -135,13 +135,13 @@ class PodFollower {
     ++readers_;
     log.has_reader = true;
     log.reader = std::jthread([this, &log, query, run](std::stop_token stop) {
-      const Result<void> outcome = print(log, query, stop);
+      const Outcome<void> outcome = print(log, query, stop);
       const std::lock_guard lock(mutex_);
       conclude(log, run, outcome);
     });
   }
 
-  Result<void> print(FollowedLog& log, const LogQuery& query, std::stop_token stop) const {
+  Outcome<void> print(FollowedLog& log, const LogQuery& query, std::stop_token stop) const {
     const LogLines::OnLine on_line = [&](std::string_view line) {
       if (const auto text = log.cursor.take(line))
         print_log_line(log.prefix, options_.query.timestamps ? line : *text);
@@ -158,7 +158,7 @@ class PodFollower {
     return {};
   }
 
-  void conclude(FollowedLog& log, const ContainerRun& run, const Result<void>& outcome) {
+  void conclude(FollowedLog& log, const ContainerRun& run, const Outcome<void>& outcome) {
     if (outcome.ok() && !run.is_running) log.read_id = run.id;
     // The first error is expected when a container is removed, and the status of the pod then explains it.
     if (!outcome.ok() && log.gone_ms == 0 && log.pause_ms > kLogRetryMs)
@@ -181,14 +181,14 @@ class PodFollower {
   // guarded by mutex_
   bool is_first_list_ = true;
   std::size_t readers_ = 0, pods_seen_ = 0;
-  std::optional<Error> failure_;
+  std::optional<Failure> failure_;
   std::map<std::pair<std::string, std::string>, FollowedLog> logs_;  // by the pod's uid and the container
 };
 
 }  // namespace
 
-Result<void> read_log(const Session& session, const LogSource& source, const LogQuery& query,
-                      const std::function<bool(std::string_view)>& take, std::stop_token stop) {
+Outcome<void> read_log(const Session& session, const LogSource& source, const LogQuery& query,
+                       const std::function<bool(std::string_view)>& take, std::stop_token stop) {
   http::ClientRequest request;
   request.target = client::kPods.path(source.ns, source.pod, "log") + query.text(source.container);
   request.headers.emplace_back("Accept", "*/*");
@@ -213,7 +213,7 @@ std::string log_prefix(const LogSource& source, std::size_t pod_number) {
   return painted(text, kColours[pod_number % std::size(kColours)]) + " ";
 }
 
-Error follow_pods(const Session& session, const FollowOptions& options) {
+Failure follow_pods(const Session& session, const FollowOptions& options) {
   return PodFollower(session, options).run();
 }
 

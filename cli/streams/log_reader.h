@@ -6,6 +6,7 @@
 #include <string>
 
 #include "cli/session.h"
+#include "cli/streams/failure.h"
 #include "cli/streams/log_plan.h"
 
 namespace coxswain::cli::streams {
@@ -15,8 +16,8 @@ struct LogSource {
 };
 
 // Passes the bytes of one log to `take`, until the log ends or `take` returns false.
-Result<void> read_log(const Session& session, const LogSource& source, const LogQuery& query,
-                      const std::function<bool(std::string_view)>& take, std::stop_token stop = {});
+Outcome<void> read_log(const Session& session, const LogSource& source, const LogQuery& query,
+                       const std::function<bool(std::string_view)>& take, std::stop_token stop = {});
 
 // Prints a line in one piece, even if other threads print, too.
 void print_log_line(std::string_view prefix, std::string_view line);
@@ -35,6 +36,6 @@ struct FollowOptions {
 
 // Prints the logs of the selected pods, with pods that appear later and containers that restart. Says on
 // stderr when a container starts or ends, and when a pod is gone. Returns only if the pods cannot be listed.
-Error follow_pods(const Session& session, const FollowOptions& options);
+Failure follow_pods(const Session& session, const FollowOptions& options);
 
 }  // namespace coxswain::cli::streams

@@ -42,13 +42,13 @@ Result<std::unique_ptr<http::Tunnel>> try_web_socket(const Session& session, con
   return std::move(answer.tunnel);
 }
 
-Error refusal_of_upgrade(const http::ClientResponse& response) {
+Failure refusal_of_upgrade(const http::ClientResponse& response) {
   if (json::parse(response.body).ok()) return server_error(status_of(response));
   // Kubernetes passes the plain text of the kubelet on.
-  return {response.status >= 500 ? ErrorCode::kUnavailable : ErrorCode::kPermissionDenied,
-          "unable to upgrade connection: " + (response.body.empty()
-                                                  ? "the server answered " + std::to_string(response.status)
-                                                  : std::string(trim(response.body).substr(0, 1000)))};
+  return Error{response.status >= 500 ? ErrorCode::kUnavailable : ErrorCode::kPermissionDenied,
+               "unable to upgrade connection: " +
+                   (response.body.empty() ? "the server answered " + std::to_string(response.status)
+                                          : std::string(trim(response.body).substr(0, 1000)))};
 }
 
 }  // namespace
@@ -59,8 +59,8 @@ Result<http::TunnelAnswer> open_upgrade(const Session& session, http::ClientRequ
   return http::open_tunnel(server, request, stop);
 }
 
-Result<std::unique_ptr<PodLink>> PodLink::open(const Session& session, const std::string& target,
-                                               Purpose purpose, std::stop_token stop) {
+Outcome<std::unique_ptr<PodLink>> PodLink::open(const Session& session, const std::string& target,
+                                                Purpose purpose, std::stop_token stop) {
   const Protocols& protocols = purpose == Purpose::kCommand ? kOfCommands : kOfPorts;
   const char* const use_web_sockets = std::getenv(protocols.switch_name);
   if (use_web_sockets == nullptr || !iequals(use_web_sockets, "false")) {

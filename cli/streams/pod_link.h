@@ -7,6 +7,7 @@
 #include <string>
 
 #include "cli/session.h"
+#include "cli/streams/failure.h"
 #include "cli/streams/wire.h"
 #include "libs/http/tunnel.h"
 
@@ -24,8 +25,8 @@ class PodLink {
   static constexpr int kKeepAliveMs = 10'000;
 
   // `target` is the path of a subresource of a pod, with its query.
-  static Result<std::unique_ptr<PodLink>> open(const Session& session, const std::string& target,
-                                               Purpose purpose, std::stop_token stop = {});
+  static Outcome<std::unique_ptr<PodLink>> open(const Session& session, const std::string& target,
+                                                Purpose purpose, std::stop_token stop = {});
   PodLink(std::unique_ptr<http::Tunnel> tunnel, Wire::Framing framing);
 
   // Writes what the server accepts, and, if `reads`, passes on a piece of what it has sent. Returns true if

@@ -13,8 +13,8 @@ namespace {
 constexpr std::int64_t kWatchMs = 300'000;  // a connection that has died silently is noticed after this time
 constexpr std::int64_t kWatchPauseMs = 1'000;
 
-Result<NamedObject> get_at(const Session& session, const client::ResourceInfo& kind, const std::string& ns,
-                           const std::string& name) {
+Outcome<NamedObject> get_at(const Session& session, const client::ResourceInfo& kind, const std::string& ns,
+                            const std::string& name) {
   if (name.empty()) return refusal("resource name may not be empty");
   if (!is_object_name(name)) return refusal("\"" + name + "\" is not the name of an object: write TYPE/NAME");
   NamedObject out{{}, kind.path(ns, name), ns.empty() ? session.ns : ns};
@@ -23,9 +23,9 @@ Result<NamedObject> get_at(const Session& session, const client::ResourceInfo& k
 }
 
 // Applies the events of one watch to `pods`. Returns false if `look` has had enough.
-Result<bool> follow_changes(const Session& session, const std::string& target, std::int64_t timeout_ms,
-                            PodsByUid& pods, const std::function<bool(const PodsByUid&)>& look,
-                            std::stop_token stop) {
+Outcome<bool> follow_changes(const Session& session, const std::string& target, std::int64_t timeout_ms,
+                             PodsByUid& pods, const std::function<bool(const PodsByUid&)>& look,
+                             std::stop_token stop) {
   bool wants_more = true;
   const auto take = [&](std::string_view line) {
     Result<json::Value> event = json::parse(line);
@@ -50,7 +50,7 @@ bool NamedObject::is(std::string_view core_kind) const {
   return value.get_string("kind") == core_kind && path.starts_with("/api/");
 }
 
-Result<NamedObject> get_named(const Session& session, const std::string& name) {
+Outcome<NamedObject> get_named(const Session& session, const std::string& name) {
   const std::size_t slash = name.find('/');
   const std::string type = slash == std::string::npos ? "pod" : name.substr(0, slash);
   if (type == "pod" || type == "pods" || type == "po")  // saves the discovery
@@ -60,8 +60,8 @@ Result<NamedObject> get_named(const Session& session, const std::string& name) {
   return get_at(session, targets.front().kind->info(), targets.front().ns, targets.front().name);
 }
 
-Result<std::vector<NamedObject>> get_all_named(const Session& session, const std::vector<std::string>& names,
-                                               const std::vector<std::string>& files) {
+Outcome<std::vector<NamedObject>> get_all_named(const Session& session, const std::vector<std::string>& names,
+                                                const std::vector<std::string>& files) {
   std::vector<NamedObject> out;
   for (const std::string& name : names) {
     COX_ASSIGN_OR_RETURN(out.emplace_back(), get_named(session, name));
@@ -84,13 +84,13 @@ Result<std::int64_t> parse_pod_timeout(const std::string& text) {
   return ms;
 }
 
-Result<std::vector<json::Value>> pods_of(const Session& session, const NamedObject& object,
-                                         std::int64_t timeout_ms) {
+Outcome<std::vector<json::Value>> pods_of(const Session& session, const NamedObject& object,
+                                          std::int64_t timeout_ms) {
   if (object.is("Pod")) return std::vector<json::Value>{object.value};
   client::ListOptions selectors;
   COX_ASSIGN_OR_RETURN(selectors.label_selector, pod_selector_of(object.value));
   std::vector<json::Value> found;
-  const Result<void> watched =
+  const Outcome<void> watched =
       watch_pods(session, object.ns, selectors, timeout_ms, [&](const PodsByUid& pods) {
         for (const auto& [uid, pod] : pods) found.push_back(pod);
         return found.empty();
@@ -105,9 +105,9 @@ Result<std::vector<json::Value>> pods_of(const Session& session, const NamedObje
   return found;
 }
 
-Result<void> watch_pods(const Session& session, const std::string& ns, const client::ListOptions& selectors,
-                        std::int64_t timeout_ms, const std::function<bool(const PodsByUid&)>& look,
-                        std::stop_token stop) {
+Outcome<void> watch_pods(const Session& session, const std::string& ns, const client::ListOptions& selectors,
+                         std::int64_t timeout_ms, const std::function<bool(const PodsByUid&)>& look,
+                         std::stop_token stop) {
   const std::int64_t until_ms = system_clock().now_ms() + timeout_ms;
   const auto left_ms = [&] { return timeout_ms == 0 ? kWatchMs : until_ms - system_clock().now_ms(); };
   for (bool is_first = true;; is_first = false) {
@@ -136,12 +136,12 @@ Result<void> watch_pods(const Session& session, const std::string& ns, const cli
   }
 }
 
-Result<json::Value> wait_for_start(const Session& session, const json::Value& created,
-                                   const std::string& container, bool quiet, std::int64_t timeout_ms) {
+Outcome<json::Value> wait_for_start(const Session& session, const json::Value& created,
+                                    const std::string& container, bool quiet, std::int64_t timeout_ms) {
   const std::string name = created.get_string_path({"metadata", "name"});
   client::ListOptions selectors;
   selectors.field_selector = "metadata.name=" + name;
-  Result<json::Value> started =
+  Outcome<json::Value> started =
       make_error(ErrorCode::kNotFound, "pod " + name + " was deleted before it started");
   std::string said;
   const auto look = [&](const PodsByUid& pods) {

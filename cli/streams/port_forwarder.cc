@@ -141,11 +141,11 @@ class PortForwarder {
                 std::shared_ptr<ByteQueue> search_ended)
       : session_(session), target_(target), ports_(ports), search_ended_(std::move(search_ended)) {}
 
-  Error run(PortRoute first) {
+  Failure run(PortRoute first) {
     adopt(std::move(first));
     while (true) {
       if (!search_ended_->take().bytes.empty()) {
-        if (const Result<void> concluded = conclude_search(); !concluded.ok()) return concluded.error();
+        if (const Outcome<void> concluded = conclude_search(); !concluded.ok()) return concluded.error();
       }
       std::vector<pollfd> waits = {{search_ended_->fd(), POLLIN, 0}};
       bool has_more = false;
@@ -205,13 +205,13 @@ class PortForwarder {
     if (!pods_.back().is_lost()) connect_waiting();
   }
 
-  Result<void> conclude_search() {
+  Outcome<void> conclude_search() {
     search_.join();
     if (found_.ok()) {
       adopt(*std::move(found_));
       return {};
     }
-    const Error& error = found_.error();
+    const Failure& error = found_.error();
     const bool is_missing = error.code == ErrorCode::kNotFound;
     if (is_missing ? target_.object.is("Pod")
                    : error.code == ErrorCode::kPermissionDenied && pods_.back().is_lost())
@@ -230,14 +230,14 @@ class PortForwarder {
   PortRoute route_;
   std::int64_t route_ms_ = 0;
   std::vector<LocalConnection> waiting_;
-  Result<PortRoute> found_ = Error();  // belongs to search_ while that runs
+  Outcome<PortRoute> found_ = Error();  // belongs to search_ while that runs
   std::jthread search_;
 };
 
 }  // namespace
 
-Error forward_ports(const Session& session, const ForwardTarget& target, PortRoute first,
-                    const std::vector<ForwardedPort>& ports) {
+Failure forward_ports(const Session& session, const ForwardTarget& target, PortRoute first,
+                      const std::vector<ForwardedPort>& ports) {
   COX_ASSIGN_OR_RETURN(std::shared_ptr<ByteQueue> search_ended, ByteQueue::make(1024));
   return PortForwarder(session, target, ports, std::move(search_ended)).run(std::move(first));
 }

@@ -4,6 +4,7 @@
 
 #include <vector>
 
+#include "cli/streams/failure.h"
 #include "cli/streams/port_route.h"
 #include "cli/streams/sockets.h"
 
@@ -16,7 +17,7 @@ struct ForwardedPort {
 
 // Returns only if the target is a pod that has not come back, or if no pod can be reached for a lasting
 // reason.
-Error forward_ports(const Session& session, const ForwardTarget& target, PortRoute first,
-                    const std::vector<ForwardedPort>& ports);
+Failure forward_ports(const Session& session, const ForwardTarget& target, PortRoute first,
+                      const std::vector<ForwardedPort>& ports);
 
 }  // namespace coxswain::cli::streams

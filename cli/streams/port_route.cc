@@ -8,7 +8,7 @@
 namespace coxswain::cli::streams {
 namespace {
 
-Result<std::vector<json::Value>> candidates_of(const Session& session, const NamedObject& object) {
+Outcome<std::vector<json::Value>> candidates_of(const Session& session, const NamedObject& object) {
   if (object.is("Pod")) return std::vector<json::Value>{object.value};
   client::ListOptions selectors;
   COX_ASSIGN_OR_RETURN(selectors.label_selector, pod_selector_of(object.value));
@@ -21,8 +21,8 @@ Result<std::vector<json::Value>> candidates_of(const Session& session, const Nam
 
 }  // namespace
 
-Result<PortRoute> find_route(const Session& session, const ForwardTarget& target,
-                             const std::string& uid_in_use, std::stop_token stop) {
+Outcome<PortRoute> find_route(const Session& session, const ForwardTarget& target,
+                              const std::string& uid_in_use, std::stop_token stop) {
   NamedObject object{{}, target.object.path, target.object.ns};
   COX_ASSIGN_OR_RETURN(object.value, or_error(session.api->raw("GET", object.path)));
   COX_ASSIGN_OR_RETURN(std::vector<json::Value> pods, candidates_of(session, object));
@@ -44,14 +44,14 @@ Result<PortRoute> find_route(const Session& session, const ForwardTarget& target
                          PodLink::open(session, client::kPods.path(object.ns, route.pod, "portforward"),
                                        PodLink::Purpose::kPorts, stop));
   }
-  return Result<PortRoute>(std::move(route));
+  return Outcome<PortRoute>(std::move(route));
 }
 
-Result<PortRoute> wait_for_route(const Session& session, const ForwardTarget& target,
-                                 const std::string& uid_in_use, std::stop_token stop) {
+Outcome<PortRoute> wait_for_route(const Session& session, const ForwardTarget& target,
+                                  const std::string& uid_in_use, std::stop_token stop) {
   const std::int64_t until_ms = system_clock().now_ms() + target.timeout_ms;
   while (true) {
-    Result<PortRoute> route = find_route(session, target, uid_in_use, stop);
+    Outcome<PortRoute> route = find_route(session, target, uid_in_use, stop);
     const ErrorCode code = route.ok() ? ErrorCode::kInternal : route.error().code;
     // If only the api-server fails, the connection to the pod may still work, and clients need not wait.
     const bool may_pass = code == ErrorCode::kNotFound ||

@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "cli/streams/failure.h"
 #include "cli/streams/pod_link.h"
 #include "cli/streams/pod_search.h"
 #include "cli/streams/port_plan.h"
@@ -25,10 +26,10 @@ struct PortRoute {
 };
 
 // Reads the target and its pods again, so that the route follows their changes. kNotFound: no pod runs now.
-Result<PortRoute> find_route(const Session& session, const ForwardTarget& target,
-                             const std::string& uid_in_use, std::stop_token stop = {});
+Outcome<PortRoute> find_route(const Session& session, const ForwardTarget& target,
+                              const std::string& uid_in_use, std::stop_token stop = {});
 // Repeats find_route() until the timeout of the target, as long as another attempt may succeed.
-Result<PortRoute> wait_for_route(const Session& session, const ForwardTarget& target,
-                                 const std::string& uid_in_use, std::stop_token stop = {});
+Outcome<PortRoute> wait_for_route(const Session& session, const ForwardTarget& target,
+                                  const std::string& uid_in_use, std::stop_token stop = {});
 
 }  // namespace coxswain::cli::streams

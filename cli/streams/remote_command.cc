@@ -126,11 +126,12 @@ class RunningCommand {
 
 }  // namespace
 
-Result<int> run_remote(const Session& session, RemoteCommand command) {
+Outcome<int> run_remote(const Session& session, RemoteCommand command) {
   COX_ASSIGN_OR_RETURN(const auto link,
                        PodLink::open(session, target_of(command), PodLink::Purpose::kCommand));
   std::fflush(stdout);  // the output of the process bypasses this buffer
-  return RunningCommand(command, *link).run();
+  COX_ASSIGN_OR_RETURN(const int exit_code, RunningCommand(command, *link).run());
+  return exit_code;
 }
 
 }  // namespace coxswain::cli::streams

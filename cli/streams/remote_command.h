@@ -7,6 +7,7 @@
 
 #include "cli/session.h"
 #include "cli/streams/detach_keys.h"
+#include "cli/streams/failure.h"
 
 namespace coxswain::cli::streams {
 
@@ -26,6 +27,6 @@ struct RemoteCommand {
 
 // Returns the exit code, and 0 after the detach keys. kUnavailable: the connection broke, so the command may
 // still run. An error of `input` or of a sink ends the connection, and is returned.
-Result<int> run_remote(const Session& session, RemoteCommand command);
+Outcome<int> run_remote(const Session& session, RemoteCommand command);
 
 }  // namespace coxswain::cli::streams

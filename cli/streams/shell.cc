@@ -35,8 +35,8 @@ Result<RemoteCommand> command_in(const json::Value& pod, const ShellOptions& opt
                        .reads_stdin = options.input};
 }
 
-Result<int> exec_in_pod(const Session& session, const json::Value& pod,
-                        const std::vector<std::string>& command, const ShellOptions& options) {
+Outcome<int> exec_in_pod(const Session& session, const json::Value& pod,
+                         const std::vector<std::string>& command, const ShellOptions& options) {
   if (command.empty()) return refusal("you must specify at least one command for the container");
   COX_ASSIGN_OR_RETURN(RemoteCommand remote, command_in(pod, options, "exec into"));
   remote.words = command;
@@ -44,7 +44,7 @@ Result<int> exec_in_pod(const Session& session, const json::Value& pod,
   return run_remote(session, std::move(remote));
 }
 
-Result<int> attach_to_pod(const Session& session, const json::Value& pod, const ShellOptions& options) {
+Outcome<int> attach_to_pod(const Session& session, const json::Value& pod, const ShellOptions& options) {
   COX_ASSIGN_OR_RETURN(const DetachKeys keys, DetachKeys::parse(options.detach_keys));
   COX_ASSIGN_OR_RETURN(RemoteCommand remote, command_in(pod, options, "attach"));
   // The container's spec decides about the terminal, because its process runs already.
@@ -66,20 +66,20 @@ Result<int> attach_to_pod(const Session& session, const json::Value& pod, const 
   return code;
 }
 
-Result<int> open_shell(const Session& session, const json::Value& pod, const std::string& container) {
+Outcome<int> open_shell(const Session& session, const json::Value& pod, const std::string& container) {
   return exec_in_pod(session, pod, {"sh", "-c", "command -v bash >/dev/null && exec bash; exec sh"},
                      {.container = container, .input = true, .terminal = true});
 }
 
-Result<int> attach_when_started(const Session& session, const json::Value& pod, const ShellOptions& options,
-                                std::int64_t timeout_ms) {
+Outcome<int> attach_when_started(const Session& session, const json::Value& pod, const ShellOptions& options,
+                                 std::int64_t timeout_ms) {
   COX_ASSIGN_OR_RETURN(const ContainerChoice choice, choose_containers(pod, options.container, false));
   const std::string& container = choice.names.front();
   COX_ASSIGN_OR_RETURN(const json::Value started,
                        wait_for_start(session, pod, container, options.quiet, timeout_ms));
   const std::string name = started.get_string_path({"metadata", "name"});
   if (container_status(started, container).find_path({"state", "running"}) != nullptr) {
-    const Result<int> attached = attach_to_pod(session, started, options);
+    const Outcome<int> attached = attach_to_pod(session, started, options);
     if (attached.ok()) return 0;
     complain("warning: couldn't attach to pod/" + name +
              ", falling back to streaming logs: " + attached.error().message + "\n");

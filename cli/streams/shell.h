@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "cli/streams/failure.h"
 #include "cli/streams/remote_command.h"
 
 namespace coxswain::cli::streams {
@@ -20,9 +21,9 @@ struct ShellOptions {
 };
 
 // `pod` is an object that the server has sent.
-Result<int> exec_in_pod(const Session& session, const json::Value& pod,
-                        const std::vector<std::string>& command, const ShellOptions& options);
-Result<int> attach_to_pod(const Session& session, const json::Value& pod, const ShellOptions& options);
+Outcome<int> exec_in_pod(const Session& session, const json::Value& pod,
+                         const std::vector<std::string>& command, const ShellOptions& options);
+Outcome<int> attach_to_pod(const Session& session, const json::Value& pod, const ShellOptions& options);
 
 // The start of a command for run_remote(), in the chosen container. `verb` completes "cannot ... a
 // container".
@@ -30,12 +31,12 @@ Result<RemoteCommand> command_in(const json::Value& pod, const ShellOptions& opt
                                  const std::string& verb);
 
 // Runs bash, or sh if the image has no bash, on this terminal.
-Result<int> open_shell(const Session& session, const json::Value& pod, const std::string& container = {});
+Outcome<int> open_shell(const Session& session, const json::Value& pod, const std::string& container = {});
 
 // For a container that was just created. Waits until it runs, says what delays it, and attaches. If the
 // container has ended already, prints its log instead. `timeout_ms` limits the wait; 0 means no limit. The
 // result is 0 or an error: the pod's status has the exit code of the container.
-Result<int> attach_when_started(const Session& session, const json::Value& pod, const ShellOptions& options,
-                                std::int64_t timeout_ms = 0);
+Outcome<int> attach_when_started(const Session& session, const json::Value& pod, const ShellOptions& options,
+                                 std::int64_t timeout_ms = 0);
 
 }  // namespace coxswain::cli::streams

@@ -63,7 +63,7 @@ Result<std::string> delete_object(const GlobalOptions& global, const Subject& su
   const auto removed =
       session.api->remove_json(kind.info(), subject.ns, subject.name,
                                {.propagation_policy = "Background", .precondition_uid = subject.uid});
-  if (!removed.ok()) return streams::server_error(removed.error());
+  if (!removed.ok()) return streams::refusal(streams::server_error(removed.error()).message);
   return "Deleted " + subject.label() + ".";
 }
 

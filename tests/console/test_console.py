@@ -4,6 +4,7 @@
 usage: test_console.py BUILD_DIR [TEST...]
 """
 import gzip
+import signal
 import types
 import urllib.parse
 
@@ -83,6 +84,29 @@ def test_the_proxy_serves_only_the_browser_that_has_opened_its_link(t):
             page.shows("could not be opened")  # there is no kubelet
         with t.browser.page(link) as page:
             page.shows("works only once")
+
+
+def test_no_run_can_be_given_the_origin_of_an_earlier_page(t):
+    command = [t.bin / "coxctl", "console", "--kubeconfig", t.s.data / "kubeconfig/admin.conf", "--no-open"]
+    done = subprocess.run(["timeout", "10", *command, "--port=18002"], capture_output=True, text=True)
+    check(done.returncode == 1 and "--port" in done.stderr, f"a fixed port is refused: {done}")
+    with subprocess.Popen(command, stdout=subprocess.PIPE, text=True) as process:
+        port = urllib.parse.urlparse(process.stdout.readline().split()[-1]).port
+        process.terminate()
+        check(f"ssh -N -L {port}:127.0.0.1:{port} " in process.stdout.read(), "it says how another machine reaches the random port")
+
+
+def test_a_link_that_was_never_opened_leaves_no_file(t):
+    folder = t.s.home / "runtime"
+    folder.mkdir()
+    for number in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP):
+        with subprocess.Popen(["env", "--default-signal", "BROWSER=true", f"XDG_RUNTIME_DIR={folder}", t.bin / "coxctl", "console", "--kubeconfig",
+                               t.s.data / "kubeconfig/admin.conf"], stdout=subprocess.DEVNULL) as process:
+            try:
+                wait_until("the file with the link", 30, lambda: any(file.read_text() for file in folder.iterdir()))
+            finally:
+                process.send_signal(number)
+        equal(list(folder.iterdir()), [], f"the files after {number.name}")
 
 
 def test_from_the_search_to_the_cause(t):
