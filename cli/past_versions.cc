@@ -2,6 +2,7 @@
 
 #include "cli/colour.h"
 #include "cli/object_format.h"
+#include "cli/selection.h"
 #include "cli/terminal.h"
 #include "cli/text_diff.h"
 #include "libs/common/base/strings.h"
@@ -48,6 +49,14 @@ Result<PastTarget> parse_past_target(const std::vector<std::string>& words) {
 
 InsightQuery query_of_target(const Session& session, const PastTarget& target) {
   return {{"kind", target.kind}, {"namespace", session.ns}, {"name", target.name}, {"at", target.at}};
+}
+
+void suggest_other_target(const Session& session, const PastTarget& target) {
+  if (target.name.empty() || !stderr_is_terminal()) return;
+  const auto discovery = Discovery::load(*session.api);
+  if (!discovery.ok()) return;
+  const auto objects = parse_targets(*discovery, session.ns, {target.kind, target.name});
+  if (objects.ok() && !objects->empty()) suggest_other_object(*session.api, objects->front());
 }
 
 std::string user_of_change(const json::Value& change) {

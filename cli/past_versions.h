@@ -15,6 +15,8 @@ struct PastTarget {
 };
 Result<PastTarget> parse_past_target(const std::vector<std::string>& words);
 InsightQuery query_of_target(const Session& session, const PastTarget& target);
+// After an error about a missing object, names a similar one, as `get` does.
+void suggest_other_target(const Session& session, const PastTarget& target);
 
 // "jane", "admin as jane" or "<unknown>", for a change in an answer.
 std::string user_of_change(const json::Value& change);

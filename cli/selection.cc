@@ -276,9 +276,12 @@ std::vector<Item> listed_items(const ServedKind& kind, json::Value chunk) {
 
 int fail_about(client::ApiClient& api, const ObjectReference& object, const api::Status& status) {
   fail(status);
-  if (!client::is_not_found(status) || status.name != object.name || object.name.empty() ||
-      !stderr_is_terminal())
-    return 1;
+  if (client::is_not_found(status) && status.name == object.name) suggest_other_object(api, object);
+  return 1;
+}
+
+void suggest_other_object(client::ApiClient& api, const ObjectReference& object) {
+  if (object.name.empty() || !stderr_is_terminal()) return;
   const auto metadata_in = [&](const std::string& ns, const std::string& fields, const char* field) {
     std::vector<std::string> values;
     const auto page = api.list_page(object.kind->info(), ns,
@@ -289,18 +292,18 @@ int fail_about(client::ApiClient& api, const ObjectReference& object, const api:
   };
   if (object.kind->namespaced) {
     std::vector<std::string> namespaces = metadata_in("", "metadata.name=" + object.name, "namespace");
+    if (std::ranges::count(namespaces, object.ns) > 0) return;
     if (!namespaces.empty()) {
       namespaces.resize(std::min<std::size_t>(namespaces.size(), 3));
       complain("It exists in another namespace: add -n " + join(namespaces, " or -n ") + "\n");
-      return 1;
+      return;
     }
   }
   const std::vector<std::string> names = metadata_in(object.ns, "", "name");
   std::string meant = suggest(object.name, names);
   for (const std::string& name : names)
     if (meant.empty() && name.starts_with(object.name)) meant = name;
-  if (!meant.empty()) complain("Did you mean \"" + meant + "\"?\n");
-  return 1;
+  if (!meant.empty() && meant != object.name) complain("Did you mean \"" + meant + "\"?\n");
 }
 
 }  // namespace coxswain::cli

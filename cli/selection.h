@@ -98,5 +98,7 @@ std::vector<Item> listed_items(const ServedKind& kind, json::Value chunk);
 // Like fail(). If the object does not exist and a person reads the error, it also names a similar object, or
 // the namespace that has it.
 int fail_about(client::ApiClient& api, const ObjectReference& object, const api::Status& status);
+// Only the second part of fail_about().
+void suggest_other_object(client::ApiClient& api, const ObjectReference& object);
 
 }  // namespace coxswain::cli

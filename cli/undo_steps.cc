@@ -212,7 +212,12 @@ int run_undo_plan(const Session& session, std::string_view endpoint, const Insig
                   const UndoOptions& options) {
   if (!options.output.empty() && !options.dry_run) return fail_usage("-o prints the plan: add --dry-run");
   const auto shown = ask_insight(session, endpoint, query);
-  if (!shown.ok()) return fail(shown.error());
+  if (!shown.ok()) {
+    fail(shown.error());
+    if (endpoint == "undo" && client::is_not_found(shown.error()))
+      suggest_other_target(session, parse_past_target(options.target).value_or({}));
+    return 1;
+  }
   if (!shown->is_object())
     return fail(own_error("the server has sent no plan: check that it is a Coxswain api-server"));
   options.output.empty() ? print_undo_plan(*shown) : put(pretty_json(*shown) + "\n");

@@ -121,6 +121,7 @@ int run_history(const GlobalOptions& global, const HistoryOptions& options) {
   else if (hidden == 0)
     complain(std::string(is_unknown ? "There is no such object, and no" : "No") +
              " such change was found since " + answer->get_string("since") + ", when the history begins.\n");
+  if (is_unknown) suggest_other_target(*session, *target);
   if (hidden > 0)
     complain("Updates of the status are left out (" + std::to_string(hidden) + "). --status shows them.\n");
   print_history_notes(*answer);

@@ -51,6 +51,9 @@ class ClusterAccess {
   std::optional<Error> failure_;  // why there are no credentials
 };
 
+// The transport appends this to the error if it cannot connect to the server.
+inline constexpr std::string_view kUnreachableHint = ". Run `coxctl doctor` to find the cause";
+
 // A client whose requests pass `access`. It also prints the trace of -v, and the warnings of the server.
 std::shared_ptr<http::AsyncClient> make_cluster_transport(std::shared_ptr<ClusterAccess> access,
                                                           std::string url, std::int64_t connect_timeout_ms);

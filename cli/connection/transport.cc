@@ -107,6 +107,8 @@ class ClusterTransport final : public http::AsyncClient {
     if (!attempt.ok()) return answer_without_server(attempt.error());
     HttpAnswer answer = run(*attempt);
     if (finish(*attempt, answer) && may_repeat) return perform(request, /*may_repeat=*/false, run);
+    if (!answer.ok() && answer.error().code == ErrorCode::kUnavailable)
+      return make_error(ErrorCode::kUnavailable, answer.error().message + std::string(kUnreachableHint));
     return answer;
   }
 

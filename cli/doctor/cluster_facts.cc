@@ -3,6 +3,7 @@
 #include <ctime>
 #include <set>
 
+#include "cli/connection/access.h"
 #include "cli/doctor/cluster.h"
 #include "cli/store/members_table.h"
 #include "libs/client/discovery.h"
@@ -85,7 +86,10 @@ class Examination {
   Answer get_text(const std::string& path) {
     const Result<http::ClientResponse> answer =
         api_.transport()->send({.target = path, .timeout_ms = kAskTimeoutMs, .max_body_bytes = 16 << 20});
-    if (!answer.ok()) return {0, answer.error().message};
+    if (!answer.ok()) {
+      const std::string& message = answer.error().message;
+      return {0, message.substr(0, message.rfind(kUnreachableHint))};
+    }
     std::tm date{};
     if (::strptime(std::string(http::find_header(answer->headers, "Date")).c_str(), "%a, %d %b %Y %T GMT",
                    &date) != nullptr) {

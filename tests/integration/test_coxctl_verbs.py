@@ -47,6 +47,13 @@ def test_a_terminal_gets_colours_clean_yaml_and_suggestions(s):
           [False, True, True], "the uid on a terminal, with --full, and in a pipe")
     check('Did you mean "settings"?' in on_terminal(s, "get", "cm", "setings"), "a similar name")
     check("add -n default" in on_terminal(s, "label", "cm", "settings", "a=b", "-n", "kube-public"), "another namespace")
+    for verb in ("history", "undo"):
+        check('Did you mean "settings"?' in on_terminal(s, verb, "cm/setings"), f"{verb}: a similar name")
+        check("add -n default" in on_terminal(s, verb, "cm/settings", "-n", "kube-public"), f"{verb}: another namespace")
+    check("/setings does not exist" in on_terminal(s, "undo", "cm/setings"), "undo says what is wrong")
+    for verb in (("get", "pods"), ("logs", "a")):
+        check("Run `coxctl doctor`" in on_terminal(s, *verb, "--server=https://127.0.0.1:1"), f"{verb}: the next step without a server")
+    check("coxctl doctor`" not in on_terminal(s, "doctor", "--server=https://127.0.0.1:1"), "doctor does not propose itself")
     check("\nNodes:\n  node " in finish(start(s, "--help")), "commands by topic")
 
 

@@ -31,6 +31,21 @@ bool add_fields(const json::Value& value, const std::string& path, int levels, F
   return fields.size() <= kMostFields;
 }
 
+// An empty object is a field, because it can have a meaning, as in `emptyDir: {}`. It has none in metadata.
+// And if the other version has fields inside of it, these fields show the change.
+bool is_change_without_meaning(const std::string& path, const json::Value& value, const Fields& other) {
+  const bool is_empty =
+      value.is_object() ? value.as_object().empty() : value.is_array() && value.as_array().empty();
+  if (!is_empty) return false;
+  for (const char* end : {".metadata", ".metadata.labels", ".metadata.annotations"}) {
+    if (("." + path).ends_with(end)) return true;
+  }
+  return std::ranges::any_of(std::string_view(".["), [&](char step) {
+    const auto first = other.lower_bound(path + step);
+    return first != other.end() && first->first.starts_with(path + step);
+  });
+}
+
 }  // namespace
 
 // A path that is too long ends with a hash, so that it stays unique.
@@ -61,10 +76,12 @@ bool is_same_value(const json::Value* a, const json::Value* b) {
 std::vector<std::string> changed_paths(const Fields& before, const Fields& after) {
   std::vector<std::string> paths;
   for (const auto& [path, value] : after) {
-    if (!is_same_value(value_at(before, path), value)) paths.push_back(path);
+    const json::Value* old = value_at(before, path);
+    if (old != nullptr ? !(*old == *value) : !is_change_without_meaning(path, *value, before))
+      paths.push_back(path);
   }
   for (const auto& [path, value] : before) {
-    if (!after.contains(path)) paths.push_back(path);
+    if (!after.contains(path) && !is_change_without_meaning(path, *value, after)) paths.push_back(path);
   }
   std::ranges::sort(paths);
   return paths;

@@ -21,7 +21,8 @@ std::string longer_path(const std::string& path, const std::string& step);
 const json::Value* value_at(const Fields& fields, const std::string& path);  // null: there is no such field
 bool is_same_value(const json::Value* a, const json::Value* b);
 
-// Returns the paths that were added, removed or changed, in order.
+// Returns the paths that were added, removed or changed, in order. Leaves out empty objects that mean
+// nothing.
 std::vector<std::string> changed_paths(const Fields& before, const Fields& after);
 
 }  // namespace coxswain::registry::insight

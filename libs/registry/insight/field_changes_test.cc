@@ -17,6 +17,11 @@ TEST_CASE("Changed fields are named by their paths") {
       {R"({"args":["a","b"]})", R"({"args":["b","a"]})", "args"},
       {R"({"a":{"b":1},"a.b":1})", R"({"a":{"b":1},"a.b":2})", R"(["a.b"])"},
       {R"({})", R"({"a":{}})", "a"},
+      {R"({"t":{"metadata":{"a":1}}})", R"({"t":{"metadata":{}}})", "t.metadata.a"},
+      {R"({"a":{},"l":[]})", R"({"a":{"x.y":1},"l":[{"v":1}]})", R"(a["x.y"] l[0].v)"},
+      {R"({"a":{}})", R"({"aB":1,"ab":1})", "a aB ab"},
+      {R"({"a":1})", R"({"a":{"b":1}})", "a a.b"},
+      {R"({"t":{"a":1}})", R"({"metadata":{},"t":{"a":1,"metadata":{"labels":{},"annotations":{}}}})", ""},
   };
   for (const auto& [before, after, wanted] : cases) {
     const json::Value a = json::parse(before).value(), b = json::parse(after).value();

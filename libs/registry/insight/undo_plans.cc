@@ -76,10 +76,10 @@ api::ApiResult<LastDeletion> last_deletion(const Request& request, Past& past, c
     return api::Status(409, "AlreadyExists",
                        label + " exists. To take back a change of it, use `coxctl undo " + label + "`");
   if (found.end.revision == 0)
-    return api::Status(
-        404, "NotFound",
-        "the history has no deletion of " + label +
-            " that you may see: check the namespace, or look at `coxctl history --deleted -A`");
+    return api::Status(404, "NotFound",
+                       label + (current == nullptr ? " does not exist" : " exists") +
+                           ", and the history has no deletion of it that you may see: check the name and the "
+                           "namespace, or look at `coxctl history --deleted -A`");
   COX_RETURN_IF_ERROR(check_readable(found.begin));
   return found;
 }
