@@ -432,6 +432,8 @@ void add_containers_and_volumes(std::vector<Row>& rows) {
       "pod: stop signals", R"("spec":{"containers":[)",
       [](std::size_t i) { return named(R"(,"image":"i","lifecycle":{"stopSignal":"SIGRTMAX-99"})", i); },
       "]}");
+  add("pod: null containers", R"("spec":{"containers":[)", always("null"), "]}");
+  add("pod: null arguments", container + R"("args":[)", always("null"), "]}]}");
   add("pod: empty volumes", R"("spec":{"volumes":[)", always("{}"), "]}");
   add(
       "pod: volumes", R"("spec":{"volumes":[)",

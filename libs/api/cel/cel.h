@@ -50,7 +50,8 @@ class Environment {
   // Whether expressions may write `Object{...}`, `Object.spec{...}` and `JSONPatch{...}`.
   bool builds_patches = false;
   bool has_bind = false;  // whether expressions may use cel.bind()
-  // Whether literal patterns are left unchecked until they run. Even a short one can take 60 ms to compile.
+  // Whether literal patterns are compiled only when they run, because even a short one can take 60 ms. Their
+  // syntax is still checked, except for very large ones.
   bool defers_patterns = false;
   Checks checks = Checks::kEither;
 

@@ -15,6 +15,7 @@ namespace {
 
 constexpr std::size_t kMaxMistakes = 20;
 constexpr std::size_t kMaxPatternSize = 200'000;
+constexpr std::size_t kMaxSyntaxWork = 30'000;  // for the deferred patterns of one expression
 // `.map(x, {x: x})` doubles the size of a type. A type with more parts than this becomes dyn.
 constexpr int kMaxTypeParts = 64;
 
@@ -95,6 +96,7 @@ class Parameters {
       return bound != nullptr;
     }
     if (!parameter->element) return common_type(parameter, argument) != nullptr;
+    if (argument->kind == Kind::kNull) return may_be_null(*parameter);
     // The other arguments decide: in Kubernetes, `object.names + ['a']` is a list of strings.
     if (is_strict_ && argument->kind == Kind::kDyn) return bind(parameter->element, inferred());
     if (is_vague(*argument)) return bind(parameter->element, argument->kind == Kind::kDyn ? dyn() : argument);
@@ -469,6 +471,8 @@ Checked Checker::function(SyntaxNode& node) {
   const std::vector<TypePtr> arguments = check_children(node, cost);
   const std::span<const Overload> overloads = overloads_of(node.name);
   if (overloads.empty()) return undeclared(node, node.name);
+  // Kubernetes has only the function sign(). Stored expressions may use the method of earlier releases.
+  if (is_strict_ && node.is_method && node.name == "sign") return no_overload(node, arguments);
   std::vector<const Overload*> fitting;
   Checked result;
   for (const Overload& overload : overloads) {
@@ -491,7 +495,7 @@ Checked Checker::function(SyntaxNode& node) {
   if (fitting.empty()) return no_overload(node, arguments);
   node.overloads = compiled_.arena.copy(std::span<const Overload* const>(fitting));
   if (mistakes_.empty()) {
-    if (!environment_.defers_patterns) compile_pattern(node);
+    compile_pattern(node);
     check_conversion(node);
     if (is_strict_ && node.name == "format") check_clauses(node);
   }
@@ -538,6 +542,13 @@ void Checker::compile_pattern(SyntaxNode& node) {
   if (node.overloads[0]->definition->cost != Cost::kRegex || !is_literal_text(node.children[1])) return;
   const SyntaxNode& argument = node.children[1];
   const std::string invalid = "invalid " + std::string(node.name) + " argument";
+  if (environment_.defers_patterns) {
+    const std::size_t work = Regex::syntax_work(argument.value.text());
+    if (compiled_.pattern_size + work > kMaxSyntaxWork) return;
+    compiled_.pattern_size += work;
+    if (!Regex::has_valid_syntax(argument.value.text())) fail(argument, invalid);
+    return;
+  }
   Result<Regex> pattern = Regex::compile(argument.value.text());
   if (pattern.ok()) compiled_.pattern_size += pattern->size();
   if (!pattern.ok() || compiled_.pattern_size > kMaxPatternSize) {
@@ -609,7 +620,8 @@ Checked Checker::object(SyntaxNode& node) {
 
 std::optional<std::array<TypePtr, 2>> Checker::variable_types(const SyntaxNode& node, const TypePtr& target) {
   const bool of_optional = node.macro == Macro::kOptMap || node.macro == Macro::kOptFlatMap;
-  if (is_vague(*target)) return std::array{is_strict_ && of_optional ? inferred() : dyn(), dyn()};
+  if (is_vague(*target) || (of_optional && target->kind == Kind::kNull))
+    return std::array{is_strict_ && of_optional ? inferred() : dyn(), dyn()};
   if (of_optional) {
     if (target->kind == Kind::kOptional) return std::array{target->element, dyn()};
     no_overload(node, {target});
@@ -628,7 +640,7 @@ std::optional<std::array<TypePtr, 2>> Checker::variable_types(const SyntaxNode& 
 TypePtr Checker::macro_result(const SyntaxNode& node, const TypePtr& target, const TypePtr& variable,
                               const TypePtr& body) {
   const auto body_as = [&](const TypePtr& wanted) {
-    if (is_vague(*body)) return wanted;
+    if (is_vague(*body) || (body->kind == Kind::kNull && may_be_null(*wanted))) return wanted;
     return body->kind == wanted->kind ? body : mismatch(node.children.back(), *wanted, *body).type;
   };
   const TypePtr& any = is_strict_ ? inferred() : dyn();

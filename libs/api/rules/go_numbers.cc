@@ -1,9 +1,12 @@
 #include "libs/api/rules/go_numbers.h"
 
 #include <algorithm>
+#include <cctype>
+#include <cmath>
 #include <cstdlib>
 #include <string>
 
+#include "libs/common/base/strings.h"
 #include "libs/common/json/json.h"
 
 namespace coxswain::api {
@@ -86,6 +89,30 @@ Result<std::int64_t> go_duration(std::string_view text) {
     if (total >= 9.2233720368547758e18) return invalid();
   }
   return static_cast<std::int64_t>(negative ? -total : total);
+}
+
+std::optional<double> go_float(std::string_view text) {
+  const std::string_view number = text.substr(text.starts_with('+') || text.starts_with('-') ? 1 : 0);
+  if (iequals(text, "nan")) return NAN;
+  if (iequals(number, "inf") || iequals(number, "infinity")) return text[0] == '-' ? -HUGE_VAL : HUGE_VAL;
+  // strtod() also takes leading spaces, more words, and hexadecimal numbers without an exponent.
+  if (number.empty() || (!is_digit(number[0]) && number[0] != '.')) return std::nullopt;
+  const bool is_hex = iequals(number.substr(0, 2), "0x");
+  if (is_hex && number.find_first_of("pP") == std::string_view::npos) return std::nullopt;
+  const auto has_digit_at = [&](std::size_t at) {
+    return at < number.size() &&
+           (is_hex ? std::isxdigit(static_cast<unsigned char>(number[at])) != 0 : is_digit(number[at]));
+  };
+  for (std::size_t at = 1; at < number.size(); ++at) {
+    const bool follows_digit = has_digit_at(at - 1) || (is_hex && at == 2);
+    if (number[at] == '_' && !(follows_digit && has_digit_at(at + 1))) return std::nullopt;
+  }
+  std::string plain(text);
+  std::erase(plain, '_');
+  char* end = nullptr;
+  const double value = std::strtod(plain.c_str(), &end);
+  if (end != plain.data() + plain.size() || std::isinf(value)) return std::nullopt;
+  return value;
 }
 
 }  // namespace coxswain::api

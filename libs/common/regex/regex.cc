@@ -120,6 +120,22 @@ Result<Regex> Regex::compile_small(std::string_view pattern) {
   return refusal(re2::RE2::ErrorPatternTooLarge, pattern);
 }
 
+bool Regex::has_valid_syntax(std::string_view pattern) {
+  // RE2 has no public parser. With so little memory, it gives up as soon as it has parsed the pattern.
+  constexpr int kTooFewBytes = 16;
+  const re2::RE2 re(re2::StringPiece(pattern.data(), pattern.size()), options(kTooFewBytes));
+  return re.ok() || re.error_code() == re2::RE2::ErrorPatternTooLarge;
+}
+
+std::size_t Regex::syntax_work(std::string_view pattern) {
+  // If the pattern ignores case, RE2 searches each range of characters for their other cases.
+  constexpr std::size_t kLeastWork = 100, kWorkOfFoldedByte = 64;
+  const bool may_fold =
+      pattern.find("(?") != std::string_view::npos && pattern.find('i') != std::string_view::npos;
+  return kLeastWork + pattern.size() * (may_fold ? kWorkOfFoldedByte : 1) + repetitions_in(pattern) +
+         unicode_classes_in(pattern) * kSizeOfUnicodeClass * (may_fold ? 4 : 1);
+}
+
 bool Regex::search(std::string_view text) const {
   return re2::RE2::PartialMatch(re2::StringPiece(text.data(), text.size()), compiled_->re);
 }

@@ -20,6 +20,10 @@ class Regex {
   // more than 4 KiB or 3,000 repetitions.
   static Result<Regex> compile_small(std::string_view pattern);
 
+  // Parses the pattern without compiling it. Callers must limit syntax_work(), whose unit is that of size().
+  static bool has_valid_syntax(std::string_view pattern);
+  static std::size_t syntax_work(std::string_view pattern);
+
   // Whether the pattern matches any part of the text.
   bool search(std::string_view text) const;
   // The first match that starts at `from` or later; its data() is null when there is none.

@@ -6,6 +6,12 @@
 namespace coxswain {
 namespace {
 
+TEST_CASE("the syntax of a pattern can be checked without compiling it") {
+  for (const char* pattern : {"", "^a+$", "(?i)\\pL{1000}"}) CHECK(Regex::has_valid_syntax(pattern));
+  for (const char* pattern : {"(", "a)", "[a", "a{1001}", "\\p{None}"})
+    CHECK_FALSE(Regex::has_valid_syntax(pattern));
+}
+
 TEST_CASE("a regular expression finds its matches") {
   const Regex digits = *Regex::compile("[0-9]+");
   CHECK(digits.search("a12"));

@@ -24,8 +24,8 @@ std::string set_priority(json::Value& spec, const json::Value* priority_class) {
   const std::string policy = priority_class == nullptr
                                  ? "PreemptLowerPriority"
                                  : priority_class->get_string("preemptionPolicy", "PreemptLowerPriority");
-  const std::string asked = spec.get_string("preemptionPolicy");
-  if (!asked.empty() && asked != policy) {
+  const std::string asked = spec.get_string("preemptionPolicy", policy);
+  if (asked != policy) {
     return "the string value of PreemptionPolicy (" + asked +
            ") must not be provided in pod spec; priority admission controller computed " + policy +
            " from the given PriorityClass name";

@@ -63,6 +63,31 @@ struct Pruned {
   std::size_t default_bytes = 0;
 };
 
+// Returns null for the kinds whose zero value is null, too.
+json::Value zero_value(schema::Kind kind) {
+  using enum schema::Kind;
+  if (kind == kString || kind == kBytes) return "";
+  if (kind == kInt32 || kind == kInt64 || kind == kDouble || kind == kIntOrString) return 0;
+  if (kind == kBool) return false;
+  if (kind == kQuantity) return "0";
+  return kind == kStruct ? json::Value::object() : json::Value();
+}
+
+// Go's decoder reads null in a list as the zero value of an element.
+void zero_null_elements(const schema::Field& field, json::Value& value) {
+  const auto fill = [&](json::Value& list) {
+    if (!list.is_array()) return;
+    for (json::Value& element : list.as_array())
+      if (element.is_null()) element = zero_value(field.kind);
+  };
+  if (field.container == schema::Container::kList) return fill(value);
+  if (field.container != schema::Container::kMapOfList || !value.is_object()) return;
+  for (json::Member& member : value.as_object()) {
+    if (member.second.is_null()) member.second = json::Value::array();
+    fill(member.second);
+  }
+}
+
 // Go's decoder reads null in a map as an empty string, and skips line breaks in base64.
 void decode_text_as_go(const schema::Field& field, json::Value& value) {
   for_each_value(field, value, DocumentPath{}, [&](json::Value& text, const DocumentPath&) {
@@ -84,6 +109,7 @@ void prune_at(const schema::Type& type, json::Value& object, const DocumentPath&
       return true;
     }
     if (member.second.is_null()) return true;
+    zero_null_elements(*field, member.second);  // first, so that the defaults of these elements are counted
     if (field->kind == schema::Kind::kString || field->kind == schema::Kind::kBytes)
       decode_text_as_go(*field, member.second);
     if ((field->kind == schema::Kind::kStruct && field->type != nullptr) ||
@@ -220,6 +246,8 @@ std::string go_type(const schema::Field& field, bool element) {
 
 const char* go_kind(const json::Value& value) {
   switch (value.type()) {
+    case json::Type::kNull:
+      return "null";
     case json::Type::kBool:
       return "bool";
     case json::Type::kString:
@@ -332,7 +360,7 @@ void check_one(const Checked& at, const json::Value& value, Causes& out) {
     check_at(*at.field.type, value, at.place, out);
 }
 
-// Null elements are refused, because the typed lists of Kubernetes never contain them.
+// Null elements are refused. prune_unknown() has replaced those that clients have sent.
 void check_list(const Checked& at, const json::Value& value, Causes& out) {
   if (!value.is_array()) return mismatch(at, value, out);
   std::size_t index = 0;

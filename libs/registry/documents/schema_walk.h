@@ -13,8 +13,8 @@ namespace coxswain::registry {
 inline constexpr std::size_t kMaxUnknownFields = 100;
 
 // Removes fields that `type` does not have; the paths of the first kMaxUnknownFields go to `unknown`.
-// Returns how much memory the defaults of all elements take. (A container of two bytes, `{}`, takes a
-// kilobyte when it has its defaults.)
+// Null in a list becomes the zero value of an element. Returns how much memory the defaults of all elements
+// take. (A container of two bytes, `{}`, takes a kilobyte when it has its defaults.)
 std::size_t prune_unknown(const api::schema::Type& type, json::Value& object,
                           std::vector<std::string>& unknown);
 // Also brings times and quantities into their canonical spelling. Idempotent. Returns whether it has rounded

@@ -104,7 +104,41 @@ void for_each_repeated(const api::schema::Type& type, Fields& path, bool repeate
   }
 }
 
+// Calls `check` with the path of each string below `type` that is a pointer in Go.
+void for_each_string_pointer(const api::schema::Type& type, Fields& path,
+                             const std::function<void(const Fields&)>& check) {
+  for (const api::schema::Field& field : type.fields) {
+    const bool seen = std::ranges::any_of(path, [&](const auto* f) { return f->type == field.type; });
+    path.push_back(&field);
+    if (field.kind == api::schema::Kind::kString && field.nullable &&
+        field.container == api::schema::Container::kOne)
+      check(path);
+    if (field.kind == api::schema::Kind::kStruct && field.type != nullptr && !seen)
+      for_each_string_pointer(*field.type, path, check);
+    path.pop_back();
+  }
+}
+
 }  // namespace
+
+TEST_CASE("an empty string gets no default where Kubernetes has a pointer") {
+  for (const api::schema::Resource& kind : api::schema::tables().resources) {
+    const Strategy& strategy = find_strategy(kind.group, kind.kind, kind.version);
+    if (!kind.served || strategy.default_object == nullptr) continue;
+    Fields path;
+    for_each_string_pointer(*kind.type, path, [&](const Fields& at) {
+      json::Value object = "";
+      for (auto field = at.rbegin(); field != at.rend(); ++field)
+        object = json::Value::object({{(*field)->name, holding_one(**field, std::move(object))}});
+      INFO(kind.kind << " " << json::write(object));
+      strategy.default_object(object);
+      const json::Value* value = &object;
+      for (const api::schema::Field* field : at)
+        if (value != nullptr) value = held(*field, value->find(field->name));
+      CHECK((value == nullptr || *value == json::Value("")));
+    });
+  }
+}
 
 TEST_CASE("kinds declare how many members their defaults add to repeated structs") {
   for (const api::schema::Resource& kind : api::schema::tables().resources) {

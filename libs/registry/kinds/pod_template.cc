@@ -123,7 +123,9 @@ void default_pod_spec(json::Value& spec) {
 
 void default_claim_spec(json::Value* claim) {
   json::Value* spec = claim == nullptr ? nullptr : claim->find("spec");
-  if (spec != nullptr && spec->is_object()) set_default(*spec, "volumeMode", "Filesystem");
+  // The field is a pointer in Go, so an empty string gets no default.
+  if (spec != nullptr && spec->is_object() && spec->find("volumeMode") == nullptr)
+    spec->set("volumeMode", "Filesystem");
 }
 
 void warn_of_pod_spec(const Context& context, const json::Value* spec, const std::string& path) {

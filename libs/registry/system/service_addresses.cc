@@ -145,7 +145,8 @@ void complete_families(const json::Value* old, bool may_have_both, json::Value& 
   if (policy == "SingleStack" && families.size() == 2)
     refuse_policy("must be 'RequireDualStack' or 'PreferDualStack' when multiple IP families are specified");
   spec.set("ipFamilies", std::move(families));
-  spec.set("ipFamilyPolicy", policy);
+  // An empty string stays, and validation refuses it.
+  if (spec.find("ipFamilyPolicy") == nullptr) spec.set("ipFamilyPolicy", policy);
 }
 
 std::string first_ip(const json::Value& spec) {

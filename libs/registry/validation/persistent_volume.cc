@@ -126,8 +126,7 @@ void validate_inline(const json::Value& spec, const std::string& path, FieldErro
     errors.forbidden(path + ".persistentVolumeReclaimPolicy",
                      "may only be Retain in the context of inline volumes");
   }
-  const std::string mode = spec.get_string("volumeMode");
-  if (!mode.empty() && mode != "Filesystem") {
+  if (spec.get_string("volumeMode", "Filesystem") != "Filesystem") {
     errors.forbidden(path + ".volumeMode",
                      "may not specify volumeMode other than Filesystem in the context of inline volumes");
   }

@@ -29,6 +29,8 @@ api::ApiResult<json::Value> read_subresource_body(const Call& call, std::string_
     return api::bad_request("the body must be an object of kind " + kind + ", not " +
                             (given.empty() ? json::to_string(body.type()) : given));
   }
+  std::vector<std::string> unknown;
+  prune_unknown(*schema, body, unknown);
   Causes wrong;
   check_schema(*schema, body, wrong);
   if (!wrong.empty()) return api::bad_request(kind + " cannot be handled: " + wrong.front().message);

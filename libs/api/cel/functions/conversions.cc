@@ -52,7 +52,7 @@ Value to_uint(Machine& machine, Arguments a) {
 Value to_double(Machine& machine, Arguments a) {
   if (a[0].kind == Kind::kInt) return double_value(static_cast<double>(a[0].integer));
   if (a[0].kind == Kind::kUint) return double_value(static_cast<double>(a[0].natural));
-  const auto number = read_number<double>(machine, a[0].text());
+  const auto number = machine.work(a[0].size) ? go_float(a[0].text()) : std::nullopt;
   return number ? double_value(*number) : unreadable(machine, "double");
 }
 

@@ -39,7 +39,8 @@ void default_object(json::Value& object) {
              json::Value::object({{"clientIP", json::Value::object({{"timeoutSeconds", kTimeoutSeconds}})}}));
   }
   if (spec.get_string("sessionAffinity") == "None") spec.erase("sessionAffinityConfig");
-  if (type != "ExternalName") set(spec, "internalTrafficPolicy", "Cluster");
+  if (type != "ExternalName" && spec.find("internalTrafficPolicy") == nullptr)
+    spec.set("internalTrafficPolicy", "Cluster");
   if (reachable_from_outside(spec)) set(spec, "externalTrafficPolicy", "Cluster");
   default_ip_mode(object);
   if (type == "LoadBalancer" && spec.find("allocateLoadBalancerNodePorts") == nullptr) {

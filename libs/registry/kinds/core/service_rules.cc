@@ -186,10 +186,9 @@ void validate_traffic(const json::Value& spec, FieldErrors& errors) {
   const std::string type = spec.get_string("type");
   const json::Value* inside = spec.find("internalTrafficPolicy");
   const bool needed = type == "NodePort" || type == "LoadBalancer" || type == "ClusterIP";
-  if (inside != nullptr || needed) {
-    errors.one_of("spec.internalTrafficPolicy", spec.get_string("internalTrafficPolicy"),
-                  {"Cluster", "Local"});
-  }
+  if (inside == nullptr && needed) errors.required("spec.internalTrafficPolicy");
+  if (inside != nullptr && *inside != json::Value("Cluster") && *inside != json::Value("Local"))
+    errors.not_supported("spec.internalTrafficPolicy", *inside, {"Cluster", "Local"});
   const json::Value* spread = spec.find("trafficDistribution");
   if (spread != nullptr && spread->is_string()) {
     const std::string& text = spread->as_string();

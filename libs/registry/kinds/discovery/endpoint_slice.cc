@@ -77,7 +77,9 @@ void validate_slice_ports(const json::Value& slice, FieldErrors& errors) {
     if (!names.insert(name).second) errors.duplicate(at + ".name", name);
     if (const std::optional<std::int64_t> number = int_at(ports[i], "port"))
       errors.port(at + ".port", *number);
-    errors.one_of(at + ".protocol", ports[i].get_string("protocol"), {"SCTP", "TCP", "UDP"});
+    if (const std::string protocol = ports[i].get_string("protocol");
+        protocol != "SCTP" && protocol != "TCP" && protocol != "UDP")
+      errors.not_supported(at + ".protocol", protocol, {"SCTP", "TCP", "UDP"});
     if (const json::Value* app = ports[i].find("appProtocol"); app != nullptr && app->is_string())
       errors.invalid_each(at + ".appProtocol", *app, api::check_qualified_name(app->as_string()));
   }
@@ -115,7 +117,7 @@ void default_object(json::Value& object) {
   for (json::Value& port : ports->as_array()) {
     if (!port.is_object()) continue;
     if (port.find("name") == nullptr) port.set("name", "");
-    if (port.get_string("protocol").empty()) port.set("protocol", "TCP");
+    if (port.find("protocol") == nullptr) port.set("protocol", "TCP");
   }
 }
 
