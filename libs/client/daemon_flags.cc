@@ -14,10 +14,12 @@ void add_daemon_flags(CommandLine& line, DaemonFlags& flags, DaemonOptions& opti
                   "the kubeconfig")
       .delimiter(',');
   line.add_option("--healthz-bind-address", options.healthz_bind_address,
-                  "Where /healthz and /metrics are served, without authentication: ADDRESS:PORT and "
-                  "unix:PATH, separated by commas; "
+                  "Where /healthz and /metrics are served: ADDRESS:PORT and unix:PATH, separated by commas; "
                   "empty: nowhere")
       .capture_default_str();
+  line.add_option("--metrics-token-file", options.metrics_token_file,
+                  "File with the bearer token that clients of /metrics must send to a port (default: only "
+                  "the unix socket serves /metrics)");
   line.add_option("--log-level", options.log_level, "debug, info, warning or error").capture_default_str();
 }
 

@@ -99,6 +99,8 @@ int run_daemon(const DaemonOptions& options, const std::function<Result<void>(Da
   set_log_level(level);
   Capabilities needed = options.capabilities;
   if (has_privileged_port(options.healthz_bind_address)) needed.push_back(CAP_NET_BIND_SERVICE);
+  const Result<std::string> token = read_metrics_token(options.metrics_token_file);
+  if (!token.ok()) return fail(options, token.error());
   HealthSockets sockets = bind_health_sockets(options.healthz_bind_address);
   if (options.leaves_root) {
     for (const auto& [place, listener] : sockets) keep_across_restart(place, listener);
@@ -107,8 +109,8 @@ int run_daemon(const DaemonOptions& options, const std::function<Result<void>(Da
     keep_only_capabilities(needed);
   }
   Daemon daemon;
-  auto health =
-      HealthServer::start(daemon, options.healthz_bind_address, std::move(sockets), Alive::kWhileAnswering);
+  auto health = HealthServer::start(daemon, options.healthz_bind_address, std::move(sockets),
+                                    Alive::kWhileAnswering, *token);
   if (!health.ok()) return fail(options, health.error());
   Result<void> result;
   {

@@ -20,6 +20,7 @@ struct DaemonOptions {
   std::string name;  // the name in messages, such as "scheduler"
   std::string log_level = "info";
   std::string healthz_bind_address;     // "127.0.0.1:10259,unix:/run/x"; "" serves nothing (health.h)
+  std::string metrics_token_file = {};  // "": only the unix sockets serve /metrics
   std::int64_t stop_grace_ms = 10'000;  // after a signal, the process exits with 0 within this time
   Capabilities capabilities = {};       // what the daemon's own work needs; the others are dropped
   bool leaves_root = false;             // see leave_root(); client/confined.h sets it

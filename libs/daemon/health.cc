@@ -1,5 +1,6 @@
 #include "libs/daemon/health.h"
 
+#include <fcntl.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
 #include <sys/un.h>
@@ -35,12 +36,24 @@ std::pair<int, std::string> answer(const Daemon& daemon, std::string_view path) 
   return {404, "this port serves only /healthz and /metrics\n"};
 }
 
+// All local users and all pods with hostNetwork reach a port.
+std::pair<int, std::string> answer_at_port(const Daemon& daemon, const http::Request& request,
+                                           const std::string& token) {
+  if (request.path != "/metrics") return answer(daemon, request.path);
+  if (token.empty())
+    return {403, "read /metrics at the unix socket of this daemon, or start it with --metrics-token-file\n"};
+  if (!constant_time_equal(http::find_header(request.headers, "Authorization"), "Bearer " + token))
+    return {401, "send the token of --metrics-token-file in the header \"Authorization: Bearer TOKEN\"\n"};
+  return answer(daemon, request.path);
+}
+
 std::optional<std::uint64_t> port_of_place(std::string_view place) {
   const std::size_t colon = place.rfind(':');
   return colon == std::string::npos ? std::nullopt : parse_uint64(place.substr(colon + 1));
 }
 
-Result<std::shared_ptr<void>> serve_port(Daemon& daemon, const std::string& address) {
+Result<std::shared_ptr<void>> serve_port(Daemon& daemon, const std::string& address,
+                                         const std::string& token) {
   const auto port = port_of_place(address);
   if (!port || *port > 65535)
     return make_error(ErrorCode::kInvalidArgument,
@@ -52,8 +65,9 @@ Result<std::shared_ptr<void>> serve_port(Daemon& daemon, const std::string& addr
   options.io_threads = 1;
   options.max_connections = 100;
   options.max_body_bytes = 1024;  // no endpoint reads a body
-  COX_ASSIGN_OR_RETURN(auto server, http::serve(options, [&daemon](std::shared_ptr<http::Exchange> exchange) {
-                         auto [status, text] = answer(daemon, exchange->request().path);
+  COX_ASSIGN_OR_RETURN(auto server,
+                       http::serve(options, [&daemon, token](std::shared_ptr<http::Exchange> exchange) {
+                         auto [status, text] = answer_at_port(daemon, exchange->request(), token);
                          http::Response response;
                          response.status = status;
                          response.headers.emplace_back("Content-Type", std::string(metrics::kContentType));
@@ -133,8 +147,9 @@ Result<Descriptor> bind_socket(const std::string& path) {
   return Descriptor(listener);
 }
 
-Result<std::shared_ptr<void>> serve_place(Daemon& daemon, const std::string& place) {
-  if (!place.starts_with(kUnix)) return serve_port(daemon, place);
+Result<std::shared_ptr<void>> serve_place(Daemon& daemon, const std::string& place,
+                                          const std::string& token) {
+  if (!place.starts_with(kUnix)) return serve_port(daemon, place, token);
   COX_ASSIGN_OR_RETURN(Descriptor listener, bind_socket(place.substr(kUnix.size())));
   return std::shared_ptr<void>(std::make_shared<HealthSocket>(daemon, listener.release()));
 }
@@ -155,6 +170,29 @@ HealthSockets bind_health_sockets(const std::string& places) {
   return out;
 }
 
+Result<std::string> read_metrics_token(const std::string& path) {
+  constexpr const char* kKeptName = "metrics-token";
+  constexpr std::size_t kLeastBytes = 16, kMostBytes = 256;
+  if (path.empty()) return std::string();
+  const std::map<std::string, int> kept = kept_descriptors();
+  Descriptor file(kept.contains(kKeptName) ? kept.at(kKeptName)
+                                           : ::open(path.c_str(), O_RDONLY | O_NONBLOCK | O_CLOEXEC));
+  char text[kMostBytes + 2];
+  const ssize_t size = file ? ::pread(file.get(), text, sizeof(text), 0) : -1;
+  if (size < 0)
+    return make_error(ErrorCode::kIo,
+                      "--metrics-token-file: cannot read " + path + ": " + std::strerror(errno));
+  std::string token(trim(std::string_view(text, static_cast<std::size_t>(size))));
+  if (token.size() < kLeastBytes || token.size() > kMostBytes || token.find('\n') != std::string::npos)
+    return make_error(
+        ErrorCode::kInvalidArgument,
+        "--metrics-token-file: " + path +
+            " must have one line of 16 to 256 characters; create it with `openssl rand -hex 32`");
+  keep_across_restart(kKeptName, file);
+  file.release();
+  return token;
+}
+
 bool has_privileged_port(const std::string& places) {
   for (const std::string& place : split(places, ',')) {
     if (const std::uint64_t port = port_of_place(place).value_or(0); port > 0 && port < 1024) return true;
@@ -163,13 +201,14 @@ bool has_privileged_port(const std::string& places) {
 }
 
 Result<std::unique_ptr<HealthServer>> HealthServer::start(Daemon& daemon, const std::string& places,
-                                                          HealthSockets bound, Alive alive) {
-  std::unique_ptr<HealthServer> out(new HealthServer(daemon));
+                                                          HealthSockets bound, Alive alive,
+                                                          std::string metrics_token) {
+  std::unique_ptr<HealthServer> out(new HealthServer(daemon, std::move(metrics_token)));
   for (auto& [place, listener] : bound)
     out->serving_.push_back(std::make_shared<HealthSocket>(daemon, listener.release()));
   for (const std::string& place : split(places, ',')) {
     if (place.empty() || bound.contains(place)) continue;
-    auto served = serve_place(daemon, place);
+    auto served = serve_place(daemon, place, out->metrics_token_);
     if (served.ok()) {
       out->serving_.push_back(*std::move(served));
     } else if (served.error().code == ErrorCode::kInvalidArgument) {
@@ -191,7 +230,7 @@ Result<std::unique_ptr<HealthServer>> HealthServer::start(Daemon& daemon, const 
 void HealthServer::try_again(std::stop_token stop) {
   while (!missing_.empty() && sleep_for_ms(kRetryMs, stop)) {
     std::erase_if(missing_, [this](const std::string& place) {
-      auto served = serve_place(daemon_, place);
+      auto served = serve_place(daemon_, place, metrics_token_);
       if (!served.ok()) return false;
       log_info("health and metrics are served now", {{"place", place}});
       serving_.push_back(*std::move(served));

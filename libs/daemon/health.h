@@ -20,6 +20,11 @@ using HealthSockets = std::map<std::string, Descriptor>;  // by place, such as "
 // A socket that was kept across restart_process() is used again.
 HealthSockets bind_health_sockets(const std::string& places);
 
+// Reads the file of --metrics-token-file, or returns "" for an empty path. Call it before the first thread
+// starts. The file stays open, because after restart_process() a daemon that has left root could not open it
+// again.
+Result<std::string> read_metrics_token(const std::string& path);
+
 // When a daemon tells systemd's watchdog that it is alive. coxswain-supervisor makes the same distinction.
 enum class Alive {
   kWhileHealthy,    // for the api-server, whose check fails only if a restart helps
@@ -32,16 +37,20 @@ class HealthServer {
  public:
   // `places` is a comma-separated list of ADDRESS:PORT and unix:PATH; anything else is an error. Only the
   // daemon's user and root can open the unix socket. A supervisor uses it, because other users can keep a
-  // port busy.
+  // port busy. A port serves /metrics only to clients that send `metrics_token` as a bearer token, and not at
+  // all without one (decision 0101).
   static Result<std::unique_ptr<HealthServer>> start(Daemon& daemon, const std::string& places,
                                                      HealthSockets bound = {},
-                                                     Alive alive = Alive::kWhileHealthy);
+                                                     Alive alive = Alive::kWhileHealthy,
+                                                     std::string metrics_token = {});
 
  private:
-  explicit HealthServer(Daemon& daemon) : daemon_(daemon) {}
+  HealthServer(Daemon& daemon, std::string metrics_token)
+      : daemon_(daemon), metrics_token_(std::move(metrics_token)) {}
   void try_again(std::stop_token stop);
 
   Daemon& daemon_;
+  const std::string metrics_token_;
   std::vector<std::string> missing_;            // addresses not yet bound; owned by the thread once it runs
   std::vector<std::shared_ptr<void>> serving_;  // also owned by the thread once it runs
   std::jthread watchdog_;

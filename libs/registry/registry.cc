@@ -82,6 +82,7 @@ Registry::Registry(store::Store& store, Options options)
   settings.make_objects = make_objects_ = [this, ask, unwritten](std::stop_token stop) -> Result<void> {
     const KnownObjects known = core_->bootstrapped ? KnownObjects::kAsTheyAre : KnownObjects::kUpdated;
     const Result<void> made = make_system_objects(core_->options, core_->store, ask, known, *unwritten, stop);
+    if (made.ok()) core_->has_system_objects = true;
     if (made.ok()) keep_authentication_map(core_->extensions->front_proxy, ask, stop);
     if (!made.ok() || core_->bootstrapped) return made;
     COX_RETURN_IF_ERROR(core_->flow_control->read(core_->store, core_->options.seats, ask, stop));

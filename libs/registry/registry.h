@@ -31,8 +31,9 @@ struct Options {
   // Whether other api-servers may share the store: then the `kubernetes` Service has the addresses of all
   // api-servers that are alive.
   bool several_servers = false;
-  bool authenticate = true;  // if false, every client is an administrator (for tests without TLS)
-  bool authorize = true;     // false: all users may do everything except administer the store
+  bool authenticate = true;        // if false, every client is an administrator (for tests without TLS)
+  bool authorize = true;           // false: all users may do everything except administer the store
+  bool extends_pod_tokens = true;  // whether the default token of a pod is valid for a year
   // How to reach kubelets (certificates); base_url is filled in per node.
   http::ClientOptions kubelet_client;
   std::int64_t event_ttl_ms = 3'600'000;

@@ -465,7 +465,7 @@ TEST_CASE("tables, partial metadata and YAML") {
             .starts_with("k8s"));
 }
 
-TEST_CASE("only the health and version endpoints are served without credentials") {
+TEST_CASE("only health, version and /cacerts are served without credentials") {
   std::unique_ptr<store::Store> store = std::move(store::open_memory_store().value());
   Registry registry(*store, Options{});
   const auto status = [&](const std::string& target) {
@@ -479,8 +479,20 @@ TEST_CASE("only the health and version endpoints are served without credentials"
   CHECK(status("/readyz") == 500);  // not bootstrapped
   CHECK(status("/api/v1/namespaces") == 401);
   CHECK(status("/metrics") == 401);
+  // A joining machine needs the CA to verify the server before it sends its token.
+  CHECK(status("/cacerts") == 200);
+  CHECK(status("/cacerts?clients") == 200);
+  for (const char* path : {"/", "/cacerts/ca.key", "/cacertsx", "/api", "/apis", "/openapi/v2",
+                           "/openid/v1/jwks", "/store/v1/status"}) {
+    INFO(path);
+    CHECK(status(path) == 401);
+  }
+  for (const char* check : {"/healthz/poststarthook/bootstrap-controller",
+                            "/healthz/poststarthook/start-apiextensions-controllers"})
+    CHECK(status(check) == 500);
   REQUIRE(registry.bootstrap().ok());
   CHECK(status("/readyz") == 200);
+  CHECK(status("/healthz") == 200);
   registry.begin_shutdown();
   CHECK(status("/readyz") == 500);
 }

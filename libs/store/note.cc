@@ -71,7 +71,7 @@ Result<void> write_note(const std::string& dir, const Note& note) {
     text.append(line).append("\n");
   }
   if (read_file(note_path(dir)).value_or("") == text) return {};
-  return write_file_atomic(note_path(dir), text, 0644);
+  return write_file_atomic(note_path(dir), text, 0600);
 }
 
 std::uint64_t data_id_of(const std::string& dir) {

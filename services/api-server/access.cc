@@ -1,11 +1,14 @@
 #include "services/api-server/access.h"
 
 #include <algorithm>
+#include <set>
 
 #include "libs/common/base/strings.h"
 #include "libs/common/files/whole_file.h"
+#include "libs/registry/admission/optional_plugins.h"
 #include "libs/registry/authentication/external_tokens.h"
 #include "libs/registry/authorization/webhook.h"
+#include "libs/registry/write/admission.h"
 #include "services/api-server/webhook_config.h"
 
 namespace coxswain::apiserver {
@@ -87,6 +90,22 @@ Result<void> configure_authorization(const AccessOptions& options, registry::Opt
   return {};
 }
 
+Result<void> configure_admission(const AccessOptions& options, registry::Options& out) {
+  const registry::AdmissionPlugin optional = registry::deny_service_external_ips();
+  // These plugins of Kubernetes are always on, too, but have no AdmissionPlugin of that name.
+  std::set<std::string> known = {"CertificateApproval", "CertificateSigning", "CertificateSubjectRestriction",
+                                 "NamespaceLifecycle", "ResourceQuota"};
+  for (const registry::AdmissionPlugin& plugin : registry::admission_plugins({optional}))
+    if (!plugin.name.empty()) known.emplace(plugin.name);
+  for (const std::string& name : options.admission_plugins) {
+    if (!known.contains(name))
+      return bad_flag("--enable-admission-plugins: there is no plugin \"" + name + "\"; choose among " +
+                      join({known.begin(), known.end()}, ", "));
+  }
+  if (std::ranges::count(options.admission_plugins, optional.name) != 0) out.admission.push_back(optional);
+  return {};
+}
+
 }  // namespace
 
 void add_access_options(CommandLine& line, AccessOptions& options) {
@@ -123,10 +142,19 @@ void add_access_options(CommandLine& line, AccessOptions& options) {
   line.add_option("--authorization-webhook-cache-unauthorized-ttl", options.refused_ttl,
                   "How long to cache webhook responses that do not allow a request")
       .capture_default_str();
+  line.add_flag(
+      "--service-account-extend-token-expiration", options.extends_pod_tokens,
+      "Make the default token of a pod valid for a year (the default). With =false, it is valid for an hour");
+  line.add_option(
+          "--enable-admission-plugins", options.admission_plugins,
+          "DenyServiceExternalIPs refuses new externalIPs for all users. The other plugins are always on")
+      .delimiter(',');
 }
 
 Result<void> configure_access(const AccessOptions& options, registry::Options& out) {
   COX_RETURN_IF_ERROR(configure_authorization(options, out));
+  COX_RETURN_IF_ERROR(configure_admission(options, out));
+  out.extends_pod_tokens = options.extends_pod_tokens;
   return configure_authentication(options, out);
 }
 

@@ -1,4 +1,4 @@
-// The flags for authentication and authorization.
+// The flags for authentication, authorization and admission.
 #pragma once
 
 #include <string>
@@ -19,6 +19,8 @@ struct AccessOptions {
   } oidc;
   std::string mode = "Node,RBAC";
   std::string webhook_config, webhook_version = "v1beta1", allowed_ttl = "5m", refused_ttl = "30s";
+  bool extends_pod_tokens = true;
+  std::vector<std::string> admission_plugins;
 };
 
 void add_access_options(CommandLine& line, AccessOptions& options);

@@ -25,6 +25,7 @@ Result<std::shared_ptr<registry::Auditor>> open_audit_log(const AuditOptions& op
                                                           const std::string& data_dir) {
   registry::AuditSettings settings;
   COX_ASSIGN_OR_RETURN(settings.policy, for_flag("--audit-policy-file", read_policy(options.policy_file)));
+  settings.max_age_days = options.max_age_days;
   if (options.log_path.empty()) {
     constexpr std::uint64_t kKeptForStore = 512 << 20, kSmallFileBytes = 4 << 20;
     settings.file = {data_dir + "/audit/audit.log", options.max_mib << 20, options.backups, kKeptForStore};

@@ -15,6 +15,7 @@ struct AuditOptions {
   std::string log_path;     // empty: the folder `audit` of the data directory
   std::uint64_t max_mib = 32;
   int backups = 3;
+  int max_age_days = 0;
   std::string webhook_config_file;
 };
 

@@ -1,4 +1,5 @@
 // api-server: flags, signals, exit codes. The server itself is server.h.
+#include <sys/stat.h>
 #include <sys/syscall.h>
 #include <unistd.h>
 
@@ -127,6 +128,9 @@ void add_audit_options(coxswain::CommandLine& line, coxswain::apiserver::AuditOp
   line.add_option("--audit-log-maxbackup", options.backups, "Number of rotated audit logs that are kept")
       .range(1, 1000)
       .capture_default_str();
+  line.add_option("--audit-log-maxage", options.max_age_days,
+                  "Days after which a rotated audit log is deleted (default: only their number is limited)")
+      .range(0, 36'500);
   line.add_option("--audit-webhook-config-file", options.webhook_config_file,
                   "Kubeconfig of a server that also gets the audit events");
 }
@@ -224,6 +228,7 @@ int main(int argc, char** argv) {
   }
   coxswain::set_log_level(level);
   choose_console_audience(console);
+  ::umask(077);  // RocksDB creates its folders and its lock with the widest modes
   use_and_drop_privileges(options);
   const sigset_t signals = coxswain::block_stop_signals();
   const auto act = [&] {

@@ -65,7 +65,7 @@ void announce_sockets(std::size_t count) {
   sockets.push_back(gate);
   renumber(std::move(sockets));
   gate = kFirstPassed + static_cast<int>(passed);
-  umask(022);
+  umask(022);  // the kubelet and Docker create files that the users of containers must read
   if (chdir("/") != 0) _exit(126);
   char byte = 0;
   if (read(gate, &byte, 1) != 1) _exit(126);

@@ -41,7 +41,7 @@ bool overwrite(const std::string& path, const std::string& text) {
 
 // Returns false, for example, when the disk is full. Readers then see the old file.
 bool write_file(const std::string& path, const std::string& text) {
-  const auto written = write_file_atomic(path, text, 0644, Durability::kRemade);
+  const auto written = write_file_atomic(path, text, 0600, Durability::kRemade);
   // Daemons must be restarted even when the disk is full, because only a running api-server can delete
   // objects to free disk space.
   if (!written.ok() && written.error().code == ErrorCode::kResourceExhausted && overwrite(path, text))

@@ -265,6 +265,7 @@ def test_settings_are_remembered(m):
     check(m.output(show) == "6443 2380 \n", "at first")
     m.output("home_prepare; home_save_settings", COXSWAIN_PORT="7443", COXSWAIN_DOCKER="/run/other.sock")
     check(m.output(show) == "7443 2380 /run/other.sock\n", "then those of the last ./dev up")
+    check((m.home / "settings").stat().st_mode & 0o777 == 0o600, "the file is private")
     check(m.output(show, COXSWAIN_DOCKER="", COXSWAIN_PORT="8443") == "8443 2380 \n", "or those of this shell")
 
 
@@ -437,6 +438,7 @@ def test_the_cluster_does_not_end_with_the_session_of_its_user(m):
     check(m.output(start) == "own\n", "with systemd, which does not end all daemons when the kernel has ended one of them")
     m.program("systemd-run", "exit 1")
     check(m.output(start, SCOPE="none") == "none\n", "without systemd")
+    check((m.home / "logs/supervisor.log").stat().st_mode & 0o777 == 0o600, "its log is private")
 
 
 def test_docker_is_asked_with_a_version_that_it_takes(m):
@@ -701,6 +703,14 @@ def test_no_daemon_is_judged_by_a_port_that_other_users_can_fill(m):
         said = m.output("daemon_arguments $1; echo; daemon_check $1", name).split("\n\n")
         check(f"--healthz-bind-address\nunix:/run/coxswain/{name}.health" in said[0], f"where it serves health: {said[0]}")
         check(f"/coxswain-supervisor\nask\n/run/coxswain/{name}.health" in said[1], f"where the supervisor asks: {said[1]}")
+
+
+def test_daemons_get_the_token_for_metrics_if_there_is_one(m):
+    show, token = "node_name() { echo n; }; daemon_arguments scheduler", m.home / "kubeconfig/metrics.token"
+    check("--metrics-token-file" not in m.output(show), "by default, no port serves metrics")
+    token.parent.mkdir(parents=True)
+    token.touch()
+    check(f"--metrics-token-file\n{token}\n" in m.output(show), "the daemon gets the file")
 
 
 def test_the_supervisor_keeps_the_ports_where_daemons_serve_others(m):

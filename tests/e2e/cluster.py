@@ -18,6 +18,7 @@ ROOT = pathlib.Path(__file__).resolve().parents[2]
 NODE = "e2e-node"
 IMAGE = "coxswain/e2e:1"
 RUNTIMES = {"docker": Docker, "containerd": Containerd, "hidden": HiddenContainerd}
+METRICS_TOKEN = "metrics-of-the-flows"
 HEALTH_PORTS = {"controller-manager": 10257, "scheduler": 10259}
 # Kubernetes' default eviction thresholds are percentages, so no pod would start on a fairly full disk.
 EVICTION_HARD = "memory.available<100Mi,nodefs.available<1Gi,imagefs.available<1Gi"
@@ -27,6 +28,7 @@ class Cluster:
     def __init__(self, build_dir, control_plane="alone", runtime="docker"):
         self.bin = pathlib.Path(build_dir).resolve() / "bin"
         self.home = pathlib.Path(tempfile.mkdtemp(prefix="coxswain-e2e-"))
+        (self.home / "metrics.token").write_text(METRICS_TOKEN)
         self.engine = RUNTIMES[runtime](self.home)
         self.socket = self.engine.socket
         self.processes = {}
@@ -57,6 +59,7 @@ class Cluster:
                         "--tls-cert-file", pki / f"kubelet-{NODE}.crt", "--tls-private-key-file", pki / f"kubelet-{NODE}.key",
                         "--client-ca-file", pki / "client-ca.crt", "--eviction-hard", self.eviction_hard, "--cluster-dns", "10.96.0.10"],
         }.get(kind, [])
+        flags += ["--metrics-token-file", self.home / "metrics.token"]
         if number(name) > 1:
             flags += ["--healthz-bind-address", health_address(name)]
         config = conf / (f"{kind}-{NODE}.conf" if kind in ("kubelet", "coxswain-dns") else f"{kind}.conf")
@@ -172,6 +175,9 @@ class Cluster:
     def curl(self, url, *options, timeout=3):
         return subprocess.run(["curl", "-sS", "--fail", "--max-time", str(timeout), *options, url], capture_output=True,
                               text=True, check=True).stdout
+
+    def metrics(self, address):
+        return self.curl(f"http://{address}/metrics", "--header", f"Authorization: Bearer {METRICS_TOKEN}")
 
     def api_ready(self):
         """Whether every api-server is ready."""

@@ -71,6 +71,10 @@ def test_the_daemons_are_hardened(dev):
     for folder in folders:
         check_private(key_files(folder))
         check_private(folder.glob("run/wanted/*"))
+        check_private(folder.glob("logs/*.log"))
+    check_private([dev.home / "settings"])
+    with contextlib.suppress(FileNotFoundError):  # the store has deleted a file
+        check_private(path for path in dev.home.glob("store/**/*") if path.is_file())
     check("--token-auth-file" not in (dev.home / "run/wanted/api-server").read_text(), "there are no static tokens")
     keys, seen = [file for folder in folders for file in key_files(folder)], []
     for process in pathlib.Path("/proc").glob("[0-9]*"):  # this includes the supervisors, Docker and the extra nodes

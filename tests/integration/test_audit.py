@@ -210,6 +210,18 @@ def test_the_log_is_rotated_and_searched(s):
 
 
 @starts_itself
+def test_rotated_logs_are_deleted_at_their_maximum_age(s):
+    folder, days = s.data / "audit", {"audit.log": 40, "audit.log.1": 29, "audit.log.2": 31, "reads.log.1": 31, "refused.log.1": 31}
+    folder.mkdir(parents=True)
+    for name, age in days.items():
+        (folder / name).write_text("{}\n")
+        os.utime(folder / name, (time.time() - age * 86400,) * 2)
+    s.flags += ["--audit-log-maxage", "30"]
+    s.start()
+    wait_until("the old files are gone", 30, lambda: set(os.listdir(folder)) & set(days) == {"audit.log", "audit.log.1"}, 0.02)
+
+
+@starts_itself
 def test_a_webhook_gets_the_events_after_it_has_failed(s):
     calls = []
 

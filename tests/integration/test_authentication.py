@@ -206,6 +206,10 @@ def test_a_token_ends_with_the_object_that_it_is_bound_to(s):
         s.call("DELETE", f"{path}/x?gracePeriodSeconds=0")
         created(s, path, body)
         equal(who(s, token), None, f"another {kind} of that name")
+    restart_with(s, "--service-account-extend-token-expiration=false")
+    token = created(s, f"{default}/serviceaccounts/default/token", request)["status"]["token"]
+    claims = json.loads(base64.urlsafe_b64decode(token.split(".")[1] + "=="))
+    equal(claims["exp"] - claims["iat"], 3607, "the lifetime of a pod's token without the extension")
     node = {"Impersonate-User": "system:node:x", "Impersonate-Group": "system:nodes"}
     equal(s.call("POST", f"{default}/serviceaccounts/default/token", {"spec": {"boundObjectRef": {"kind": "Node", "name": "x"}}}, node).status, 403, "a node")
     equal(s.call("POST", f"{default}/serviceaccounts/default/token", {"metadata": {"uid": "old"}, "spec": {}}).status, 409, "an earlier account")

@@ -231,4 +231,21 @@ def test_each_subresource_of_nodes_opens_one_path_of_the_kubelet(s):
             equal(answer.result(), 200 if path == paths[name] else 403, f"{path} with nodes/{name}")
 
 
+@starts_itself
+def test_a_flag_denies_external_ips_to_all_users(s):
+    def change(*addresses):
+        return s.call("PATCH", f"{services}/old", {"spec": {"externalIPs": addresses}}, {"Content-Type": "application/merge-patch+json"}).status
+
+    code, lines = s.run_once("--enable-admission-plugins=AlwaysPullImages")
+    check(code == 1 and 'there is no plugin "AlwaysPullImages"' in lines[-1], lines)
+    s.start()
+    services, spec = "/api/v1/namespaces/default/services", {"ports": [{"port": 80}], "externalIPs": ["192.0.2.1", "192.0.2.2"]}
+    created(s, services, {"metadata": {"name": "old"}, "spec": spec})
+    restart_with(s, "--enable-admission-plugins=NodeRestriction,DenyServiceExternalIPs")
+    refused = s.call("POST", services, {"metadata": {"name": "new"}, "spec": spec})
+    equal((refused.status, refused.json()["message"]), (403, 'services "new" is forbidden: Use of external IPs is denied by admission control'),
+          "a new Service of the administrator")
+    equal([change("192.0.2.1", "192.0.2.3"), change("192.0.2.2"), change("192.0.2.1"), change()], [403, 200, 403, 200], "changes of the addresses")
+
+
 main(globals())

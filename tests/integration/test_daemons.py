@@ -191,9 +191,9 @@ def test_wrong_starts(s):
         refused(run(s, daemon, health="none"), "127.0.0.1:none", "--healthz-bind-address")
 
 
-def health_over_socket(path):
-    """The status and the text of /healthz, asked like the supervisor does. The status is 0 when the daemon does not answer."""
-    done = subprocess.run(["curl", "-sS", "--max-time", "5", "--unix-socket", path, "-w", " %{http_code}", "http://localhost/healthz"],
+def health_over_socket(path, target="/healthz"):
+    """The status and the text of the answer, asked like the supervisor does. The status is 0 when the daemon does not answer."""
+    done = subprocess.run(["curl", "-sS", "--max-time", "5", "--unix-socket", path, "-w", " %{http_code}", f"http://localhost{target}"],
                           capture_output=True, text=True, timeout=20)
     text, _, code = done.stdout.rpartition(" ")
     return int(code), text
@@ -309,15 +309,19 @@ def test_daemons_wait_for_the_server(s):
 
 
 def test_health_and_metrics(s):
+    file, token = s.home / "token", "0123456789abcdef"
+    file.write_text("short\n")
+    refused(run(s, "scheduler", "--metrics-token-file", file), "--metrics-token-file", "16 to 256")
+    file.write_text(token + "\n")
     for daemon in ("scheduler", "controller-manager"):
-        command = arguments(s, daemon)
+        command = arguments(s, daemon, "--metrics-token-file", file)
         address = command[command.index("--healthz-bind-address") + 1]
         process = subprocess.Popen(command, stderr=subprocess.DEVNULL)
 
-        def ask(path):
+        def ask(path, token=token):
             connection = http.client.HTTPConnection(address, timeout=5)
             try:
-                connection.request("GET", path)
+                connection.request("GET", path, headers={"Authorization": f"Bearer {token}"} if token else {})
                 response = connection.getresponse()
                 return response.status, response.read().decode()
             except OSError:
@@ -325,7 +329,8 @@ def test_health_and_metrics(s):
             finally:
                 connection.close()
         try:
-            wait_until(f"{daemon} is healthy", 20, lambda: ask("/healthz") == (200, "ok"))
+            wait_until(f"{daemon} is healthy", 20, lambda: ask("/healthz", None) == (200, "ok"))
+            equal([ask("/metrics", wrong)[0] for wrong in (None, token[:-1], token + "0")], [401] * 3, "metrics without the token")
             wait_until(f"{daemon} says that it leads", 20, lambda: re.search(r"^leader_election_master_status.* 1$", ask("/metrics")[1], re.M))
             check("process_resident_memory_bytes" in ask("/metrics")[1], f"{daemon}: {ask('/metrics')[1]}")
             equal(ask("/secret")[0], 404, "and nothing else is there")

@@ -2,11 +2,10 @@
 """A running cluster renews its certificates. A stopped one starts again after all of them, except those of the CAs, have expired."""
 import contextlib
 import re
-import urllib.request
 
 from backends import *
 from test_authorities import CAS, joined_kubelet, running
-from test_daemons import arguments, node_name
+from test_daemons import arguments, health_over_socket, node_name
 from test_join import SECRETS, controllers, identity, join, new_token, node, openssl, refused, succeeds, who
 from test_servers import Group
 
@@ -87,10 +86,10 @@ def test_a_joined_node_shows_the_days_left_and_keeps_renewing(s):
     folder, clients, kubelet = s.home / "a", ["kubelet", "kube-proxy", "coxswain-dns"], joined_kubelet(s, free_port())
 
     def days_left():
-        direct = urllib.request.build_opener(urllib.request.ProxyHandler({}))
-        with direct.open(f"http://{kubelet[kubelet.index('--healthz-bind-address') + 1]}/metrics", timeout=20) as answer:
-            return {name: int(days) for name, days in re.findall(r'certificate_days_left\{name="(.*)"\} (.*)', answer.read().decode())}
+        text = health_over_socket(s.home / "health", "/metrics")[1]
+        return {name: int(days) for name, days in re.findall(r'certificate_days_left\{name="(.*)"\} (.*)', text)}
 
+    kubelet[kubelet.index("--healthz-bind-address") + 1] = f"unix:{s.home}/health"
     with controllers(s):
         succeeds(join(s, "a", "worker", *new_token(s)))
         with running(hurried(s, 60, kubelet)):

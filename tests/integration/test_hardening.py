@@ -77,6 +77,8 @@ def test_daemons_have_few_capabilities_and_show_no_secrets_or_metrics(s):
         token = token_of_a_pod(s)
         for port, path in ((s.port, "/metrics"), (10250, "/metrics"), (10250, "/metrics/resource")):
             equal([get(port, path, s.tls(None), headers) for headers in ({}, token)], [401, 403], f"a stranger and a pod at {port}{path}")
+        for name, port in HEALTH_PORTS.items():
+            equal([get(port, "/metrics", None, headers) for headers in ({}, {"Authorization": "Bearer "})], [403, 403], f"the metrics of {name}")
 
 
 @starts_itself
@@ -166,7 +168,10 @@ def test_a_confined_daemon_that_loses_its_lease_leads_again_with_renewed_files(s
     program, ca, key = (s.home / file for file in (name, "ca.crt", "ca.key"))  # only root can enter this folder
     for source, target in ((command_of(s, name)[0], program), (s.data / "pki/ca.crt", ca), (s.data / "pki/signing.key", key)):
         shutil.copy(source, target)
-    flags = ["--healthz-bind-address", f"127.0.0.1:81,unix:{s.home}/health", "--cluster-signing-cert-file", ca, "--cluster-signing-key-file", key,
+    token = "0123456789abcdef"
+    (s.home / "token").write_text(token)
+    flags = ["--metrics-token-file", s.home / "token",
+             "--healthz-bind-address", f"127.0.0.1:81,unix:{s.home}/health", "--cluster-signing-cert-file", ca, "--cluster-signing-key-file", key,
              "--leader-elect-lease-duration=2s", "--leader-elect-renew-deadline=1s", "--leader-elect-retry-period=100ms"]
     with running(s, [program, *command_of(s, name)[1:], *flags]) as pid:
         identity = wait_until("it leads", 30, lambda: lease()["holderIdentity"])
@@ -177,6 +182,8 @@ def test_a_confined_daemon_that_loses_its_lease_leads_again_with_renewed_files(s
         check_capabilities(name, pid, "NET_BIND_SERVICE")
         equal((copier_of(pid), status_of(f"/proc/{pid}")["Uid"]), (copier, user_id), "its copier and its user")
         equal((health_over_socket(s.home / "health"), get(81, "/healthz")), ((200, "ok"), 200), "its health")
+        equal([health_over_socket(s.home / "health", "/metrics")[0], get(81, "/metrics", None, {"Authorization": f"Bearer {token}"}), get(81, "/metrics")],
+              [200, 200, 401], "its metrics")
 
         subprocess.run(["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-subj", "/CN=renewed",
                         "-keyout", key, "-out", ca], check=True, capture_output=True)

@@ -251,5 +251,17 @@ def test_metrics_show_when_certificates_expire(s):
     wait_until(f"{name} is positive", 30, lambda: samples(s.call("GET", "/metrics").body.decode()).get(name, 0) > 0)
 
 
+@starts_itself
+def test_the_files_of_the_store_and_the_logs_are_private(s):
+    os.umask(0o022)
+    s.flags += ["--store-checkpoint-log-bytes", "4096"]
+    s.start()
+    wait_until("the store has written a table", 30, lambda: s.put_map("m", {"k": "x" * 5000}) and list(s.data.glob("store/**/*.sst")))
+    s.stop()
+    modes = {str(path.relative_to(s.data)): path.stat().st_mode & 0o777 for path in s.data.rglob("*") if path.suffix not in (".crt", ".pub")}
+    check("audit/audit.log" in modes, f"the files are {modes}")
+    equal({name: oct(mode) for name, mode in modes.items() if mode & 0o077}, {}, "files and folders that other users may open")
+
+
 if __name__ == "__main__":
     main(globals())

@@ -98,4 +98,31 @@ def test_only_a_rule_that_names_the_store_opens_it(s):
     equal(statuses("GET", "/store/v1/snapshot"), [403, 403], "when every user can write roles")
 
 
+def test_the_controller_manager_can_only_aggregate_roles(s):
+    def patch(name, change):
+        return s.call("PATCH", f"{RBAC}/clusterroles/{name}", change, MERGE, s.tls("controller-manager-client")).status
+
+    own, everything = "system:kube-controller-manager", {"verbs": ["*"], "apiGroups": ["*"], "resources": ["*"]}
+    boats = {"verbs": ["sail"], "apiGroups": ["example.com"], "resources": ["boats"]}
+    to_view = {"rbac.authorization.k8s.io/aggregate-to-view": "true"}
+    collect_all = {"aggregationRule": {"clusterRoleSelectors": [{"matchLabels": {"kubernetes.io/bootstrapping": "rbac-defaults"}}]}}
+    before = served_facts(s)
+    for what, name, change in (("its own rules", own, {"rules": [everything]}),
+                               ("an aggregationRule for itself", own, collect_all),
+                               ("the rules that it would collect", own, {"rules": [everything]}),
+                               ("both at once", own, {**collect_all, "rules": [everything]}),
+                               ("a wider aggregationRule", "view", collect_all),
+                               ("no aggregationRule", "view", {"aggregationRule": None}),
+                               ("a label that aggregates cluster-admin", "cluster-admin", {"metadata": {"labels": to_view}}),
+                               ("a label that aggregates admin", "admin", {"metadata": {"labels": to_view}}),
+                               ("the rule of a role that is not selected", "view", {"rules": [everything]}),
+                               ("the rules of a selected role", "system:aggregate-to-view", {"rules": [everything]})):
+        equal(patch(name, change), 403, what)
+    equal(served_facts(s), before, "the roles after the attacks")
+    created(s, f"{RBAC}/clusterroles", {"metadata": {"name": "boats", "labels": to_view}, "rules": [boats]})
+    equal([patch(name, {"rules": [boats]}) for name in ("admin", "view", "edit", "admin")], [403, 200, 200, 200], "aggregation, level by level")
+    s.call("DELETE", f"{RBAC}/clusterroles/boats")
+    equal([patch("view", {"rules": []}), patch("view", {"metadata": {"finalizers": ["orphan"]}})], [200, 200], "the other work of controllers")
+
+
 main(globals())

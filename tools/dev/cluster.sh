@@ -28,7 +28,10 @@ daemon_arguments() {
       printf '%s\n' --healthz-bind-address "unix:$(health_socket "$1")" --store-memory-quota-bytes "$(store_quota)"
       api_server_flags
       ;;
-    *) printf '%s\n' --healthz-bind-address "127.0.0.1:$(daemon_port "$1"),unix:$(health_socket "$1")" ;;
+    *)
+      printf '%s\n' --healthz-bind-address "127.0.0.1:$(daemon_port "$1"),unix:$(health_socket "$1")"
+      [ ! -e "$conf/metrics.token" ] || printf '%s\n' --metrics-token-file "$conf/metrics.token"
+      ;;
   esac
   case "$1" in
     controller-manager)

@@ -123,6 +123,8 @@ supervisor_start() {
     stop_unsupervised
   fi
   mkdir -p "$RUN" "$COXSWAIN_HOME/logs"
+  : >>"$COXSWAIN_HOME/logs/supervisor.log"
+  chmod 600 "$COXSWAIN_HOME/logs/supervisor.log"
   # At logout, a desktop kills all processes that were started in its terminals, even root's, unless they have their own systemd
   # scope. The scope is delegated, because systemd would otherwise stop all its processes when the OOM killer kills one of them.
   if "${scope[@]}" true >/dev/null 2>&1; then start=("${scope[@]}" "${start[@]}"); fi

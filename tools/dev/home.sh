@@ -95,6 +95,7 @@ home_save_settings() {
     fail "the disk of $COXSWAIN_HOME is full. Delete or move other files on it, then run this again"
   fi
   for name in COXSWAIN_PORT COXSWAIN_PEER_PORT COXSWAIN_HTTP_PORT COXSWAIN_HTTPS_PORT COXSWAIN_NODE_IP COXSWAIN_DOCKER; do say "$name=${!name}"; done >"$new"
+  chmod 600 "$new"
   mv "$new" "$COXSWAIN_HOME/settings"
 }
 

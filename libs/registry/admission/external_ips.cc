@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "libs/common/json/members.h"
-#include "libs/registry/admission/plugin.h"
+#include "libs/registry/admission/optional_plugins.h"
 
 namespace coxswain::registry {
 namespace {
@@ -74,8 +74,21 @@ std::string refuse(AdmissionView& view, const Operation& operation) {
   return check_addresses(view, "spec.externalIPs", wanted, external_ips_of(has_new_port ? none : old));
 }
 
+std::string refuse_all_users(AdmissionView&, const Operation& operation) {
+  if (!operation.writes("", "services")) return {};
+  const ExternalAddresses kept =
+      operation.old == nullptr ? ExternalAddresses() : external_ips_of(*operation.old);
+  if (std::ranges::includes(kept, external_ips_of(operation.object))) return {};
+  return "Use of external IPs is denied by admission control";
+}
+
 }  // namespace
 
 AdmissionPlugin external_ips() { return {.name = "", .order = 111, .validate = refuse}; }
+
+// It runs before external_ips(), whose message asks for a permission that would not help.
+AdmissionPlugin deny_service_external_ips() {
+  return {.name = "DenyServiceExternalIPs", .order = 110, .validate = refuse_all_users};
+}
 
 }  // namespace coxswain::registry

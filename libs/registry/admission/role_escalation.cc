@@ -1,6 +1,13 @@
 // Users can grant only the permissions that they have themselves, unless they have the verb "escalate" or
 // "bind" for the role.
+#include <algorithm>
+
+#include "libs/api/rules/selector.h"
+#include "libs/common/base/text_map.h"
+#include "libs/common/json/identity.h"
+#include "libs/common/json/members.h"
 #include "libs/registry/admission/plugin.h"
+#include "libs/registry/authorization/manager_user.h"
 
 namespace coxswain::registry {
 namespace {
@@ -27,11 +34,54 @@ std::string check_rules(AdmissionView& around, const Operation& operation,
   return missing == nullptr ? std::string() : refusal(operation, *missing);
 }
 
+std::string identity_of_rule(const json::Value& rule) {
+  std::string identity;
+  json::write_identity(rule, identity);
+  return identity;
+}
+
+// The controller-manager has "escalate" only to copy rules into the ClusterRoles that aggregate them. With
+// any other change, it could give itself all permissions.
+std::string check_aggregation(AdmissionView& around, const Operation& operation) {
+  if (operation.old == nullptr || operation.old->find("aggregationRule") == nullptr ||
+      has_changed(operation, {"aggregationRule"}) || has_changed(operation, {"metadata", "labels"}))
+    return "the controller-manager may change only the rules of a ClusterRole that has an aggregationRule";
+  if (!around.is_on_worker()) {
+    around.continue_on_worker();
+    return {};
+  }
+  std::vector<api::LabelSelector> selectors;
+  for (const json::Value& selector :
+       json::list_at_path(*operation.old, {"aggregationRule", "clusterRoleSelectors"})) {
+    if (auto parsed = api::LabelSelector::from_json(selector); parsed.ok())
+      selectors.push_back(*std::move(parsed));
+  }
+  TextSet unexplained;
+  for (const json::Value& rule : json::list_at(operation.object, "rules"))
+    unexplained.insert(identity_of_rule(rule));
+  const auto explain = [&](const json::Value& role) {
+    for (const json::Value& rule : json::list_at(role, "rules")) unexplained.erase(identity_of_rule(rule));
+  };
+  explain(*operation.old);
+  // The controller has all ClusterRoles in its memory, too.
+  around.visit(
+      kGroup, "clusterroles", "", {.objects = 1'000'000, .bytes = SIZE_MAX}, [&](const json::Value& role) {
+        const json::Value* labels = role.find_path({"metadata", "labels"});
+        if (std::ranges::any_of(selectors, [&](const auto& selector) { return selector.matches(labels); }))
+          explain(role);
+      });
+  if (unexplained.empty()) return {};
+  return "the controller-manager may add only the rules of the ClusterRoles that the aggregationRule selects";
+}
+
 std::string check_role(AdmissionView& around, const Operation& operation) {
   // A label change counts too, because labels can aggregate the rules into other ClusterRoles.
   if (!has_changed(operation, {"rules"}) && !has_changed(operation, {"aggregationRule"}) &&
       !has_changed(operation, {"metadata", "labels"}))
     return {};
+  if (operation.user->name == kControllerManagerUser && operation.resource == "clusterroles") {
+    if (std::string why = check_aggregation(around, operation); !why.empty()) return why;
+  }
   if (around.user_may({.verb = "escalate",
                        .group = kGroup,
                        .resource = operation.resource,

@@ -60,6 +60,7 @@ Auditor::Auditor(AuditSettings given)
       read_shares_(settings.reads.total_bytes()),
       thread_([this](const std::stop_token& stop) {
         for (bool goes_on = true; goes_on;) {
+          remove_old_files();
           wake_.wait_ms(3'600'000, stop);
           goes_on = sleep_for_ms(kAuditBatchMs, stop);
           contain("audit log", [this] { flush(); });
@@ -150,6 +151,15 @@ void Auditor::flush() {
       lose(1, "too many events are queued for the audit webhook");
   }
   std::ranges::for_each(batches, write);
+}
+
+void Auditor::remove_old_files() {
+  const std::int64_t now_s = system_clock().unix_ms() / 1000;
+  if (settings.max_age_days == 0 || std::exchange(cleaned_minute_, now_s / 60) == now_s / 60) return;
+  const std::lock_guard writing(writing_);  // a rotation renames the files
+  for (const AuditFile* file :
+       {&settings.file, &settings.bulk_changes, &settings.reads, &settings.bulk_reads, &settings.refusals})
+    file->remove_backups_before(now_s - std::int64_t{86'400} * settings.max_age_days);
 }
 
 void Auditor::lose(std::size_t events, const std::string& why) {

@@ -23,6 +23,7 @@ struct AuditSettings {
   // The changes and reads of users who have exceeded their share of `file` or `reads`. So a flood displaces
   // only the events of other floods. Without a path, there are no shares.
   AuditFile bulk_changes, bulk_reads;
+  int max_age_days = 0;  // rotated files are deleted at this age; 0: their age does not matter
   std::shared_ptr<http::Client> webhook;  // may be null
 };
 
@@ -61,6 +62,7 @@ class Auditor {
   bool exceeds_share(const AuditEvent& event, const std::string& payer, std::size_t bytes);  // mutex_ held
   void add_bodies(AuditEvent& event);
   const AuditFile& file_of(const AuditEvent& event) const;
+  void remove_old_files();
   void lose(std::size_t events, const std::string& why);
 
   const std::unique_ptr<AuditSender> sender_;  // may be null
@@ -68,6 +70,7 @@ class Auditor {
   LogThrottle throttle_{60'000};
   Wake wake_;
   std::mutex writing_;
+  std::int64_t cleaned_minute_ = 0;  // only thread_ uses it
   mutable std::mutex mutex_;
   std::vector<AuditEvent> waiting_;          // guarded by mutex_
   std::size_t waiting_bytes_ = 0;            // guarded by mutex_

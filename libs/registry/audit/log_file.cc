@@ -55,4 +55,12 @@ Result<void> AuditFile::append(std::string_view lines) const {
   return write_lines(file.get(), path, lines);
 }
 
+void AuditFile::remove_backups_before(std::int64_t unix_s) const {
+  if (path.empty() || path == "-") return;
+  for (int age = 1; age <= backups; ++age) {
+    struct stat state {};
+    if (::stat(name(age).c_str(), &state) == 0 && state.st_mtime < unix_s) ::unlink(name(age).c_str());
+  }
+}
+
 }  // namespace coxswain::registry

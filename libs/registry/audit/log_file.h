@@ -18,6 +18,8 @@ struct AuditFile {
   std::uint64_t total_bytes() const { return max_bytes * static_cast<std::uint64_t>(backups + 1); }
   // Appends complete lines. The file is opened each time, so other programs may move it away.
   Result<void> append(std::string_view lines) const;
+  // Deletes the rotated files whose last event was written before this time.
+  void remove_backups_before(std::int64_t unix_s) const;
 };
 
 }  // namespace coxswain::registry

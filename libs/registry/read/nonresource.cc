@@ -1,7 +1,6 @@
 #include "libs/registry/read/nonresource.h"
 
 #include <algorithm>
-#include <array>
 
 #include "libs/api/openapi/discovery.h"
 #include "libs/api/openapi/gnostic.h"
@@ -83,26 +82,45 @@ std::string kms_problem(const Core& core) {
   return sealed == nullptr ? "" : sealed->keeper().kms_problem();
 }
 
+std::string start_problem(const Core& core) { return core.bootstrapped ? "" : "the server is starting"; }
+
+std::string system_objects_problem(const Core& core) {
+  return core.has_system_objects ? "" : "the system objects are not created yet";
+}
+
+enum HealthEndpoints : unsigned { kLivez = 1, kReadyz = 2, kHealthz = 4, kAllHealth = 7 };
 struct Check {
   std::string_view name;
   std::string (*problem)(const Core& core);  // returns "" if the check passes
-  bool readiness_only;
+  unsigned endpoints;
 };
-const std::array<Check, 6> kChecks = {{
-    {"ping", [](const Core&) { return std::string(); }, false},
+const Check kChecks[] = {
+    {"ping", [](const Core&) { return std::string(); }, kAllHealth},
     // When /livez fails, ./dev or systemd starts the process again.
-    {"restart", [](const Core& core) { return store::health_of(core.store).needs_restart; }, false},
-    {"store", store_problem, true},
-    {"kms-providers", kms_problem, true},
+    {"restart", [](const Core& core) { return store::health_of(core.store).needs_restart; }, kAllHealth},
+    {"store", store_problem, kReadyz},
+    {"kms-providers", kms_problem, kReadyz},
     {"bootstrap",
      [](const Core& core) {
        return std::string(
            core.bootstrapped ? "" : "the system namespaces and the Service kubernetes are not created yet");
      },
-     true},
+     kReadyz},
     {"shutdown",
-     [](const Core& core) { return std::string(core.stopping ? "the server is shutting down" : ""); }, true},
-}};
+     [](const Core& core) { return std::string(core.stopping ? "the server is shutting down" : ""); },
+     kReadyz},
+    // These are the checks of Kubernetes that have a counterpart. They are not in /livez, because a restart
+    // brings no quorum back. They are not in /readyz, because clients need a server to free space in a full
+    // store.
+    {"etcd", store_problem, kHealthz},
+    {"poststarthook/bootstrap-controller", system_objects_problem, kHealthz},
+    {"poststarthook/start-system-namespaces-controller", system_objects_problem, kHealthz},
+    {"poststarthook/scheduling/bootstrap-system-priority-classes", system_objects_problem, kHealthz},
+    // Registry::bootstrap() starts these controllers together.
+    {"poststarthook/start-apiextensions-controllers", start_problem, kHealthz},
+    {"poststarthook/start-service-ip-repair-controllers", start_problem, kHealthz},
+    {"poststarthook/apiservice-registration-controller", start_problem, kHealthz},
+};
 
 // /livez, /readyz, /healthz, each with ?verbose and /NAME-OF-CHECK.
 bool handle_health(const CallPtr& call, std::string_view path) {
@@ -110,13 +128,13 @@ bool handle_health(const CallPtr& call, std::string_view path) {
   const std::string_view endpoint = path.substr(0, slash);
   if (endpoint != "/livez" && endpoint != "/readyz" && endpoint != "/healthz") return false;
   const std::string_view only = slash == std::string_view::npos ? std::string_view() : path.substr(slash + 1);
-  const bool readiness = endpoint == "/readyz";
+  const unsigned asked = endpoint == "/livez" ? kLivez : endpoint == "/readyz" ? kReadyz : kHealthz;
   const bool may_know = !call->user.name.empty();  // reasons are hidden from unauthenticated clients
   std::string detail;
   bool all = true;
   bool found = only.empty();
   for (const Check& check : kChecks) {
-    if (check.readiness_only && !readiness) continue;
+    if ((check.endpoints & asked) == 0) continue;
     if (!only.empty() && check.name != only) continue;
     found = true;
     const std::string problem = check.problem(call->core);

@@ -109,7 +109,7 @@ TEST_CASE("a server without a quorum is live but not ready, and tells authentica
     CHECK_FALSE(has(anonymous, "member 1"));
   }
   CHECK(ask("/livez", "").first == 200);
-  CHECK(ask("/healthz", "").first == 200);
+  CHECK(has(ask("/healthz", "").second, "[-]etcd failed: reason withheld\n"));
   CHECK_FALSE(has(ask("/livez?verbose", "").second, "store"));
   CHECK(ask("/livez/store", "").first == 404);
   store.set_not_serving("");

@@ -1,4 +1,5 @@
 #include "libs/registry/request/authorization.h"
+#include "libs/registry/authorization/manager_user.h"
 
 #include <algorithm>
 
@@ -21,8 +22,6 @@
 
 namespace coxswain::registry {
 namespace {
-
-constexpr std::string_view kControllerManagerUser = "system:kube-controller-manager";
 
 // The authorization webhook may run in a pod. These daemons must be able to replace that pod while it is
 // down, and the api-server must be able to fetch its log.

@@ -56,7 +56,8 @@ struct Core {
   StreamThreads store_threads;                          // snapshots, hashes, compactions
   std::atomic<std::int64_t> store_tasks{0};             // the number of tasks on store_threads
   std::atomic<bool> stopping{false};                    // readyz fails, watches end
-  std::atomic<bool> bootstrapped{false};                // system objects exist
+  std::atomic<bool> bootstrapped{false};                // requests for objects are served
+  std::atomic<bool> has_system_objects{false};          // in a full store, this can follow `bootstrapped`
   const std::shared_ptr<ParseShares> parse_shares;      // throttles watches; see read/parse_share.h
   const std::shared_ptr<ExtensionApis> extensions;      // see aggregation/extension_apis.h
   const std::shared_ptr<NodeRelations> node_relations;  // see authorization/node_relations.h

@@ -2,6 +2,7 @@
 // and RocksDB recovers from a full disk only when it is reopened.
 #include <rocksdb/env.h>
 #include <rocksdb/file_system.h>
+#include <sys/stat.h>
 
 #include <utility>
 
@@ -63,7 +64,9 @@ class Files : public rocksdb::FileSystemWrapper {
     std::unique_ptr<rocksdb::FSWritableFile> opened;
     const IOStatus status =
         with_space([&] { return target()->NewWritableFile(path, options, &opened, debug); });
-    if (status.ok()) *file = std::make_unique<WritableFile>(std::move(opened), make_space_);
+    if (!status.ok()) return status;
+    ::chmod(path.c_str(), 0600);  // RocksDB asks for 0644, and coxctl has the umask of its user
+    *file = std::make_unique<WritableFile>(std::move(opened), make_space_);
     return status;
   }
   IOStatus CreateDirIfMissing(const std::string& dir, const IOOptions& options,

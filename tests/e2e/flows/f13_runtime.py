@@ -213,7 +213,7 @@ def test_logs(c):
 def test_health_and_metrics_of_the_node(c):
     for name, port in (("kubelet", 10248), ("kube-proxy", 10256)):
         check(c.curl(f"http://127.0.0.1:{port}/healthz") == "ok", f"{name} is healthy")
-        check("process_resident_memory_bytes " in c.curl(f"http://127.0.0.1:{port}/metrics"), f"{name} tells of itself")
+        check("process_resident_memory_bytes " in c.metrics(f"127.0.0.1:{port}"), f"{name} tells of itself")
 
 
 def test_images(c):

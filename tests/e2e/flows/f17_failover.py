@@ -20,7 +20,7 @@ def holder(c, kind):
 
 def leads(c, name):
     return any(line.startswith("leader_election_master_status") and line.endswith(" 1")
-               for line in c.curl(f"http://{health_address(name)}/metrics").splitlines())
+               for line in c.metrics(health_address(name)).splitlines())
 
 
 def leading(c, kind):

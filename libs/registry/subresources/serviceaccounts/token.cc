@@ -121,10 +121,10 @@ api::ApiResult<void> bind(const Call& call, const json::Value& request, TokenCla
 
 // As in Kubernetes, the default token of a pod is valid for a year, or until the pod is gone, because many
 // programs read it only once.
-std::int64_t real_lifetime(const TokenClaims& claims, std::int64_t seconds) {
+std::int64_t real_lifetime(const Options& options, const TokenClaims& claims, std::int64_t seconds) {
   const bool is_default = seconds == kDefaultPodTokenSeconds && !claims.pod.empty() &&
                           claims.audiences == std::vector<std::string>{kTokenIssuer};
-  return is_default ? 365 * 24 * 3600 : seconds;
+  return is_default && options.extends_pod_tokens ? 365 * 24 * 3600 : seconds;
 }
 
 void default_lifetime(json::Value& request) {
@@ -162,7 +162,7 @@ api::ApiResult<json::Value> make(const Call& call) {
   if (!causes.empty()) return api::invalid({"authentication.k8s.io", "TokenRequest"}, "", std::move(causes));
   COX_RETURN_IF_ERROR(bind(call, request, claims));
   claims.issued_s = call.now_unix_ms / 1000;
-  claims.expires_s = claims.issued_s + real_lifetime(claims, seconds);
+  claims.expires_s = claims.issued_s + real_lifetime(call.core.options, claims, seconds);
   if (call.audit != nullptr)
     call.audit->annotate("authentication.kubernetes.io/issued-credential-id", "JTI=" + claims.id);
   const Result<std::string> token = call.core.account_tokens.issue(claims);
