@@ -6,3 +6,4 @@ endif()
 coxswain_test(kube_proxy_packets_test SRCS forged_packets_test.cc DEPS cox_proxy cox_files)
 coxswain_test(kube_proxy_test SRCS captured_traffic_test.cc isolation_test.cc load_balancers_test.cc
   plan_test.cc rule_limits_test.cc test_node.cc proxy_test.cc DEPS cox_proxy_fake)
+coxswain_test(kube_proxy_health_test SRCS health_ports_test.cc health_ports.cc DEPS cox_proxy cox_files cox_client cox_log)

@@ -1,13 +1,15 @@
 #include "services/kube-proxy/health_ports.h"
 
 #include <netinet/in.h>
-#include <netinet/tcp.h>
 #include <poll.h>
 #include <sys/eventfd.h>
 #include <sys/socket.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <cstring>
+#include <deque>
+#include <span>
 #include <utility>
 #include <vector>
 
@@ -33,37 +35,76 @@ std::string health_answer(const ServicePlan& plan, bool in_place) {
          body;
 }
 
-// The kernel defers a connection until its request arrives, so a silent client uses no resources of this
-// process.
 std::shared_ptr<const Descriptor> open_health_port(std::uint16_t port) {
   Descriptor socket(::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0));
   sockaddr_in place{};
   place.sin_family = AF_INET;
   place.sin_port = htons(port);
-  const int yes = 1, wait_s = 10;
+  const int yes = 1;
   if (!socket || ::setsockopt(socket.get(), SOL_SOCKET, SO_REUSEADDR, &yes, sizeof yes) != 0 ||
-      ::setsockopt(socket.get(), IPPROTO_TCP, TCP_DEFER_ACCEPT, &wait_s, sizeof wait_s) != 0 ||
       ::bind(socket.get(), reinterpret_cast<const sockaddr*>(&place), sizeof place) != 0 ||
       ::listen(socket.get(), SOMAXCONN) != 0)
     return nullptr;
   return std::make_shared<const Descriptor>(std::move(socket));
 }
 
-// Every request gets the same answer.
-void answer_health_check(const Descriptor& listener, const std::string& answer) {
-  const Descriptor client(::accept4(listener.get(), nullptr, nullptr, SOCK_CLOEXEC | SOCK_NONBLOCK));
-  char request[8192];
-  if (client && ::recv(client.get(), request, sizeof request, 0) > 0)
-    (void)::send(client.get(), answer.data(), answer.size(), MSG_NOSIGNAL);
+// Half of the descriptors are for the ports, and half for their clients.
+std::size_t half_of_descriptors() {
+  static const std::size_t half = descriptors_for_connections(raise_descriptor_limit()) / 2;
+  return half;
 }
+
+// The connections whose request has not arrived yet. TCP_DEFER_ACCEPT cannot keep them in the kernel instead:
+// once silent clients have filled the queue of handshakes, it defers nothing.
+class HealthClients {
+ public:
+  void accept_from(const Descriptor& listener, const std::string& answer) {
+    for (int i = 0; i < kAtOnce; ++i) {
+      Client client{Descriptor(::accept4(listener.get(), nullptr, nullptr, SOCK_CLOEXEC | SOCK_NONBLOCK)),
+                    answer};
+      if (!client.socket) return;
+      if (!is_finished(client)) clients_.push_back(std::move(client));
+      if (clients_.size() > most_) clients_.pop_front();
+    }
+  }
+
+  void add_to(std::vector<pollfd>& waiting) const {
+    for (const Client& client : clients_) waiting.push_back({client.socket.get(), POLLIN, 0});
+  }
+
+  // `polled` has the entries of add_to().
+  void serve(std::span<const pollfd> polled) {
+    for (std::size_t i = 0; i < polled.size(); ++i) {
+      if (polled[i].revents != 0 && is_finished(clients_[i])) clients_[i].socket = Descriptor();
+    }
+    std::erase_if(clients_, [](const Client& client) { return !client.socket; });
+  }
+
+ private:
+  static constexpr int kAtOnce = 64;
+  struct Client {
+    Descriptor socket;
+    std::string answer;
+  };
+
+  // Every request gets the same answer.
+  static bool is_finished(const Client& client) {
+    char request[8192];
+    const ssize_t size = ::recv(client.socket.get(), request, sizeof request, 0);
+    if (size > 0) (void)::send(client.socket.get(), client.answer.data(), client.answer.size(), MSG_NOSIGNAL);
+    return size >= 0 || errno != EAGAIN;
+  }
+
+  const std::size_t most_ = std::min<std::size_t>(1024, half_of_descriptors());
+  std::deque<Client> clients_;  // the oldest first
+};
 
 }  // namespace
 
 void HealthPorts::set(const std::map<std::string, std::shared_ptr<const ServicePlan>>& plans, bool in_place) {
-  static const std::size_t most = descriptors_for_connections(raise_descriptor_limit());
   std::map<std::uint16_t, Port> ports;
   for (const auto& [name, plan] : plans) {
-    if (plan->health_port == 0 || ports.size() == most) continue;
+    if (plan->health_port == 0 || ports.size() == half_of_descriptors()) continue;
     const auto open = ports_.find(plan->health_port);
     auto socket = open != ports_.end() ? open->second.socket : open_health_port(plan->health_port);
     if (socket)
@@ -86,6 +127,7 @@ void HealthPorts::set(const std::map<std::string, std::shared_ptr<const ServiceP
 
 void HealthPorts::serve(const std::stop_token& stop) {
   const std::stop_callback on_stop(stop, [this] { ::eventfd_write(wake_.get(), 1); });
+  HealthClients clients;
   while (!stop.stop_requested()) {
     std::vector<Port> ports;
     {
@@ -96,9 +138,12 @@ void HealthPorts::serve(const std::stop_token& stop) {
     for (const Port& port : ports) waiting.push_back({port.socket->get(), POLLIN, 0});
     waiting.push_back({wake_.get(), POLLIN, 0});
     for (eventfd_t count = 0; ::eventfd_read(wake_.get(), &count) != 0;) {
+      waiting.resize(ports.size() + 1);
+      clients.add_to(waiting);
       if (::poll(waiting.data(), waiting.size(), -1) <= 0) continue;
+      clients.serve(std::span(waiting).subspan(ports.size() + 1));
       for (std::size_t i = 0; i < ports.size(); ++i) {
-        if (waiting[i].revents != 0) answer_health_check(*ports[i].socket, ports[i].answer);
+        if (waiting[i].revents != 0) clients.accept_from(*ports[i].socket, ports[i].answer);
       }
     }
   }
