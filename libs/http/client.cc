@@ -19,6 +19,7 @@ namespace coxswain::http {
 namespace {
 
 constexpr std::size_t kMaxIdleHandles = 16;
+constexpr std::size_t kTlsRecordBytes = 16 * 1024;
 // The limit for all response headers together. The server may be an untrusted pod.
 constexpr std::size_t kMaxHeaderBytes = 256 * 1024;
 constexpr std::size_t kBytesPerLine = 200;  // the memory that a header takes besides its text
@@ -203,7 +204,7 @@ class ClientImpl final : public AsyncClient {
   void configure(CURL* handle) const {
     server_.configure(handle);
     // Each watch keeps both buffers. With TLS, a buffer larger than one record gains little.
-    const long buffer_bytes = server_.options.base_url.starts_with("https:") ? 16384 : 65536;
+    const long buffer_bytes = server_.options.base_url.starts_with("https:") ? kTlsRecordBytes : 65536;
     curl_easy_setopt(handle, CURLOPT_BUFFERSIZE, buffer_bytes);
     curl_easy_setopt(handle, CURLOPT_UPLOAD_BUFFERSIZE, buffer_bytes);
     curl_easy_setopt(handle, CURLOPT_USERAGENT, server_.options.user_agent.c_str());
@@ -248,13 +249,19 @@ class ClientImpl final : public AsyncClient {
     set_body(handle, request);
     curl_slist* headers = curl_slist_append(nullptr, "Expect:");  // no pause for 100-continue
     curl_slist* last = headers;  // appending at the tail saves curl from walking the whole list
+    std::size_t head_bytes = request.target.size();
     const auto add = [&](const std::string& line) {
+      head_bytes += line.size() + 2;
       if (last != nullptr && curl_slist_append(last, line.c_str()) != nullptr) last = last->next;
     };
     for (const auto& [name, value] : request.headers) add(name + ": " + value);
     if (!server_.options.bearer_token.empty()) add("Authorization: Bearer " + server_.options.bearer_token);
     call.request_headers = headers;
     curl_easy_setopt(handle, CURLOPT_HTTPHEADER, headers);
+    // After the first write of a request without a body, libcurl 7.88 sends only one more buffer of its
+    // headers, and then waits for the answer forever.
+    if (head_bytes > kTlsRecordBytes)
+      curl_easy_setopt(handle, CURLOPT_UPLOAD_BUFFERSIZE, static_cast<long>(head_bytes));
     curl_easy_setopt(handle, CURLOPT_HTTP_TRANSFER_DECODING, 0L);  // AnswerBody does it
     curl_easy_setopt(handle, CURLOPT_HEADERDATA, &call);
     curl_easy_setopt(handle, CURLOPT_WRITEDATA, &call);

@@ -281,6 +281,12 @@ TEST_CASE("our client shows its current certificate instead of resuming a TLS se
   }
 }
 
+TEST_CASE("our client sends a request whose headers take several TLS records") {
+  Fixture f;
+  const auto answer = f.ask(f.cluster.ca.certificate_path, {}, "/" + std::string(59'000, 'a'));
+  CHECK((answer.ok() && answer->status == 200));
+}
+
 TEST_CASE("a client of the cluster is known by its certificate") {
   Fixture f;
   const auto pair = f.cluster.issue("alice", false, true, f.cluster.now_ms);
