@@ -82,6 +82,11 @@ def test_the_proxy_serves_only_the_browser_that_has_opened_its_link(t):
             page.shows('Press "Connect"')
             page.click("Connect")
             page.shows("could not be opened")  # there is no kubelet
+            # A key that the user still holds from another site activates the page before it has loaded.
+            page.call("Page.enable")
+            page.call("Page.addScriptToEvaluateOnNewDocument", source="Object.defineProperty(navigator, 'userActivation', {value: {hasBeenActive: true}})")
+            page.call("Page.reload")
+            page.shows('Press "Connect"')
         with t.browser.page(link) as page:
             page.shows("works only once")
 

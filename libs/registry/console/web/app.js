@@ -56,7 +56,7 @@ function showFrame() {
 
   let mayLeave = () => true, address = location.hash;
   addEventListener('beforeunload', event => mayLeave() || event.preventDefault());
-  function route() {
+  function route(event) {
     if (location.hash.startsWith('#code=')) return location.reload();
     if (!mayLeave() && !confirm('Discard your changes?')) return history.pushState(null, '', address);
     const {view, parts, query} = currentRoute(), place = h('.page');
@@ -70,7 +70,7 @@ function showFrame() {
     put(main, place);
     main.focus();
     mount(place, `./views/${/^[a-z]+$/.test(view) ? view : 'overview'}.js`, {
-      parts, query, signal: shown.signal,
+      parts, query, signal: shown.signal, isFirstPage: !event,
       setTitle: title => document.title = `${title} · Coxswain`,
       guardLeaving: isSaved => mayLeave = isSaved,
     });

@@ -17,7 +17,7 @@ function endingOf(text) {
   }
 }
 
-export default async function (place, {target, load, signal}) {
+export default async function (place, {target, load, signal, isFirstPage}) {
   const object = await load(signal), names = await podsOf(object, signal, 'healthy,progressing');
   if (!names.length) return put(place, empty('No pod is running', 'The summary says why.'));
   const pod = select('Pod', names.map(name => [name]), connect), container = select('Container', containersOf(object).map(name => [name]), connect);
@@ -54,7 +54,8 @@ export default async function (place, {target, load, signal}) {
 
   signal.addEventListener('abort', disconnect);
   put(place, h('.tools', object.kind !== 'Pod' && pod, container, button('Connect', connect), h('.grow'), state), view.element);
-  // A link on another site must not be enough to run a command in a container.
-  if (navigator.userActivation?.hasBeenActive) connect();
+  // A link on another site must not be enough to run a command in a container. Keys that the user still holds
+  // from that site, such as Ctrl+V, count as activation here, and would go to the shell.
+  if (!isFirstPage && navigator.userActivation?.hasBeenActive) connect();
   else put(state, 'Press "Connect" to start the shell.');
 }
