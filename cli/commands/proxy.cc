@@ -9,6 +9,7 @@
 #include "cli/streams/failure.h"
 #include "libs/common/base/strings.h"
 #include "libs/common/files/whole_file.h"
+#include "libs/http/browser.h"
 #include "libs/http/client.h"
 
 namespace coxswain::cli {
@@ -17,6 +18,9 @@ namespace {
 using namespace streams;
 
 constexpr std::int64_t kDefaultProxyPort = 8001;
+constexpr const char* kFromOtherPage =
+    "Forbidden: other web pages may not use this proxy. If you have followed a link that you trust, enter "
+    "its address yourself.";
 
 struct ProxyFlags {
   ProxyPatterns patterns;
@@ -67,7 +71,8 @@ struct ProxyRouter {
       if (has_it) request.path.erase(0, prefix.size() - 1);
       return has_it;
     };
-    if (!flags.disable_filter && !filter.accepts_sender(request)) return text_response(403, "Forbidden");
+    if (!flags.disable_filter && !filter.accepts_sender(request))
+      return text_response(403, http::is_caused_by_other_origin(request) ? kFromOtherPage : "Forbidden");
     const bool is_for_api =
         request.path.starts_with(flags.api_prefix) && flags.api_prefix.size() > flags.www_prefix.size();
     if (www && !is_for_api && strip(flags.www_prefix))
@@ -84,8 +89,7 @@ struct ProxyRouter {
         return text_response(403, "Forbidden: this proxy acts as another user already");
     }
     // Without this header, the api-server would put the pages of pods into a sandbox (decision 0095).
-    if (http::find_header(request.headers, "X-Forwarded-For").empty())
-      request.headers.emplace_back("X-Forwarded-For", "unknown");
+    if (!http::is_forwarded(request)) request.headers.emplace_back("X-Forwarded-For", "unknown");
     return std::nullopt;
   }
 };

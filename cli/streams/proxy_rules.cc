@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "libs/common/base/strings.h"
+#include "libs/http/browser.h"
 #include "libs/http/token.h"
 
 namespace coxswain::cli::streams {
@@ -39,8 +40,16 @@ Result<ProxyFilter> ProxyFilter::compile(const ProxyPatterns& patterns) {
 bool ProxyFilter::accepts_sender(const http::Request& request) const {
   std::string_view origin = http::find_header(request.headers, "Origin");
   if (const std::size_t scheme = origin.find("://"); scheme != origin.npos) origin.remove_prefix(scheme + 3);
-  return any_matches(accept_hosts_, host_without_port(http::find_header(request.headers, "Host"))) &&
-         (origin.empty() || any_matches(accept_hosts_, host_without_port(origin)));
+  const std::string_view host = http::find_header(request.headers, "Host");
+  if (!any_matches(accept_hosts_, host_without_port(host)) || http::is_caused_by_other_origin(request))
+    return false;
+  if (origin.empty()) return true;
+  // Another port of this machine can serve the page of any pod. But a development server that passes on the
+  // requests of its own page changes Host, and keeps Origin.
+  const bool is_from_other_port = http::is_from_browser(request) && !iequals(origin, host) &&
+                                  !http::is_forwarded(request) &&
+                                  http::find_header(request.headers, "Sec-Fetch-Site") != "same-origin";
+  return any_matches(accept_hosts_, host_without_port(origin)) && !is_from_other_port;
 }
 
 bool ProxyFilter::accepts_call(const http::Request& request) const {

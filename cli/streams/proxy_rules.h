@@ -21,8 +21,8 @@ struct ProxyPatterns {
 class ProxyFilter {
  public:
   static Result<ProxyFilter> compile(const ProxyPatterns& patterns);
-  // Checks the header Host, which stops DNS rebinding. It also checks Origin, because a browser lets the
-  // pages of any site send writes and open WebSockets to localhost.
+  // Checks the header Host, which stops DNS rebinding. It also refuses what the pages of other
+  // origins cause, because a browser lets them send requests and open WebSockets to localhost.
   bool accepts_sender(const http::Request& request) const;
   bool accepts_call(const http::Request& request) const;  // checks the method and the path
 

@@ -165,6 +165,16 @@ TEST_CASE("the proxy refuses other hosts, other pages and commands, however the 
   CHECK((from("localhost:8001", "") && from("[::1]:8001", "http://127.0.0.1:3000") && from("[::1]", "")));
   CHECK_FALSE((from("evil.example", "") || from("localhost.evil.example:80", "") || from("", "")));
   CHECK_FALSE((from("localhost", "https://evil.example") || from("localhost", "null")));
+  const auto from_browser = [&](const char* origin, const char* site) {
+    return filter.accepts_sender({.headers = {{"Host", "localhost:8001"},
+                                              {"User-Agent", "Mozilla/5.0"},
+                                              {"Origin", origin},
+                                              {"Sec-Fetch-Site", site}}});
+  };
+  CHECK((from_browser("", "none") && from_browser("http://localhost:8001", "") &&
+         from_browser("http://localhost:3000", "same-origin")));
+  CHECK_FALSE((from_browser("", "cross-site") || from_browser("", "same-site") ||
+               from_browser("http://localhost:8080", "")));
   CHECK(filter.accepts_call({.method = "GET", .path = "/api/v1/namespaces/a/pods/b/log"}));
   for (const char* path : {"/api/v1/namespaces/a/pods/b/exec", "/api/v1/namespaces/a/pods/b/%65xec",
                            "//api/v1/namespaces/a/pods/b/attach", "/apis/../api/v1/namespaces/a/pods/b/exec",

@@ -5,6 +5,7 @@
 #include <openssl/evp.h>
 
 #include "libs/common/base/strings.h"
+#include "libs/http/browser.h"
 
 namespace coxswain::http::websocket {
 namespace {
@@ -60,7 +61,10 @@ bool is_foreign_page(const Request& request) {
   if (origin.empty() || request.peer.common_name.empty()) return false;
   const std::string_view host = host_of_origin(origin);
   const std::string_view name = without_port(host);
-  if (name == "localhost" || name == "127.0.0.1" || name == "[::1]") return false;
+  // Kubernetes' Go clients send such an origin, and `kubectl proxy` passes on its own. From a browser, it can
+  // be the page of any pod behind `port-forward`.
+  const bool is_local = name == "localhost" || name == "127.0.0.1" || name == "[::1]";
+  if (is_local && (!is_from_browser(request) || is_forwarded(request))) return false;
   return !iequals(host, find_header(request.headers, "Host"));
 }
 

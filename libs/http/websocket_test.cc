@@ -107,6 +107,17 @@ TEST_CASE("websocket: pages of other sites may not use a browser's client certif
   }
 }
 
+TEST_CASE(
+    "websocket: a browser's page at another port of its machine is foreign, unless a proxy passes it on") {
+  Request request = upgrade_request();
+  request.peer.common_name = "admin";
+  request.headers.insert(request.headers.end(),
+                         {{"Origin", "http://localhost:8080"}, {"User-Agent", "Mozilla/5.0"}});
+  CHECK_FALSE(accept(request, kLogProtocols).ok());
+  request.headers.emplace_back("X-Forwarded-For", "127.0.0.1");
+  CHECK(accept(request, kLogProtocols).ok());
+}
+
 TEST_CASE("websocket: messages of every length are thrown away, and control frames after them are read") {
   for (const std::size_t size : {0u, 1u, 125u, 126u, 65'535u, 65'536u}) {
     for (const std::size_t piece : {1u, 3u, 1'000'000u}) {

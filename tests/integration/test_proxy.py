@@ -9,6 +9,7 @@ from test_watch import WebSocket
 
 DEFAULT = "/api/v1/namespaces/default"
 LOG = b"a line\nnot UTF-8: \xff\x00\n"
+OF_WHOLE_ORIGIN = ("Clear-Site-Data", "NEL", "Report-To", "Strict-Transport-Security")
 GO_ON = threading.Event()
 SILENT = []  # for each request to /silent: a list that is empty until the api-server has hung up
 
@@ -19,7 +20,7 @@ def serve(request):
     elif request.path.startswith("/containerLogs/default/web/c"):
         request.reply(LOG)
     elif request.path == "/moved":
-        request.reply(b"", 302, {"Location": "/there", "Access-Control-Allow-Origin": "*", "Set-Cookie": "a=b"})
+        request.reply(b"", 302, {"Location": "/there", "Access-Control-Allow-Origin": "*", "Set-Cookie": "a=b", **dict.fromkeys(OF_WHOLE_ORIGIN, "1")})
     elif request.path == "/headers":
         request.wfile.write(b"HTTP/1.1 200 OK\r\nContent-Length: 1\r\n" + b"Location:/\r\n" * 200 + b"\r\nx")
     elif request.path == "/endless":
@@ -84,6 +85,8 @@ def test_requests_and_answers_pass(s):
     moved = s.call("GET", f"{proxy}/moved")
     equal((moved.status, *map(moved.headers.get, ("Location", "Set-Cookie", "Access-Control-Allow-Origin"))),
           (302, f"{proxy}/there", "a=b", None), "a redirect")
+    for_browser = s.call("GET", f"{proxy}/moved", headers={"User-Agent": "Mozilla/5.0"}).headers
+    equal([name for name in ("Set-Cookie", *OF_WHOLE_ORIGIN) if name in for_browser], [], "headers that would outlast a sandboxed page")
 
 
 def test_a_log_passes_over_a_web_socket(s):

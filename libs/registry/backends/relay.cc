@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "libs/common/base/strings.h"
+#include "libs/http/browser.h"
 #include "libs/http/pauses.h"
 #include "libs/http/websocket.h"
 #include "libs/registry/backends/backend_stream.h"
@@ -73,8 +74,12 @@ class RelayedAnswer {
     headers_ = headers_for_client(headers, false);
     // A browser would give a pod's page the origin of the API, and with it the client certificate and the
     // console's token. Behind a proxy such as `kubectl proxy`, pages keep their origin: dashboards need it.
-    if (http::find_header(call_->request().headers, "X-Forwarded-For").empty())
+    if (!http::is_forwarded(call_->request())) {
       headers_.emplace_back("Content-Security-Policy", "sandbox allow-scripts allow-forms allow-downloads");
+      // Large cookies would make every later request of this browser too large, at all ports of the host.
+      if (http::is_from_browser(call_->request()))
+        std::erase_if(headers_, [](const http::Header& one) { return iequals(one.first, "Set-Cookie"); });
+    }
     for (auto& [name, value] : headers_) {
       if (iequals(name, "Location")) value = rewrite_link(value, places_);
     }

@@ -83,8 +83,11 @@ http::Headers headers_for_backend(const http::Request& request, bool upgrades) {
 }
 
 http::Headers headers_for_client(const http::Headers& answer, bool upgrades) {
-  // The last three headers are dropped because a browser would apply them to the whole API.
-  return end_to_end(answer, upgrades, {"date", "access-control-", "alt-svc", "service-worker-allowed"});
+  // A browser would apply all but the first of these headers to the whole API. With NEL, it would report the
+  // URL of every later request to the pod's owner.
+  return end_to_end(answer, upgrades,
+                    {"date", "access-control-", "alt-svc", "clear-site-data", "nel", "report-to",
+                     "service-worker-allowed", "strict-transport-security"});
 }
 
 }  // namespace coxswain::registry

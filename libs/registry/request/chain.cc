@@ -32,8 +32,8 @@ api::ApiResult<void> pass_head_steps(Call& call, const http::Request& head,
     if (known.error().code == 403) decision = AccessDecision{false, known.error().message};
     return known;
   }
-  COX_RETURN_IF_ERROR(refuse_foreign_page(call, head));
   call.info = parse_request_info(*call.catalogue, head);
+  COX_RETURN_IF_ERROR(refuse_foreign_page(call, head));
   COX_RETURN_IF_ERROR(check_room(call, head));
   if (api::ApiResult<void> allowed = authorize(call, head, decision.emplace().reason); !allowed.ok()) {
     if (allowed.error().code != 403) decision.reset();

@@ -86,6 +86,18 @@ const Asked kAsked[] = {
      403,
      0,
      {{"Origin", "https://evil.example"}, {"Content-Type", "Text/Plain; charset=utf-8"}}},
+    {"node", "POST", "/api/v1/nodes", 403, 0, {{"Origin", "null"}, {"Content-Type", "text/ping"}}},
+    {"node",
+     "POST",
+     "/api/v1/nodes",
+     403,
+     0,
+     {{"Origin", "http://localhost"}, {"User-Agent", "Mozilla/5.0"}}},
+    {"node", "GET", "/api/v1/nodes/a", 403, 0, {{"Sec-Fetch-Site", "cross-site"}}},
+    // A link may lead to the console, a sandboxed page loads its images, and a gateway has its own rules.
+    {"node", "GET", "/console/", 0, 64 * 1024, {{"Sec-Fetch-Site", "cross-site"}}},
+    {"node", "GET", "/api/v1/nodes/a/proxy/b", 0, 64 * 1024, {{"Sec-Fetch-Site", "cross-site"}}},
+    {"node", "GET", "/api", 0, 64 * 1024, {{"Sec-Fetch-Site", "same-site"}, {"X-Forwarded-For", "a"}}},
     // Browsers send these requests only with a CORS permission, which the server never gives. Proxies may
     // send them.
     {"node",

@@ -1,4 +1,4 @@
-// A step of the request chain (chain.h): a web page of another site may not change anything with the client
+// A step of the request chain (chain.h): a web page of another site may not use the client
 // certificate of a browser.
 #pragma once
 

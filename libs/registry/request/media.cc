@@ -86,10 +86,9 @@ std::optional<BodyType> body_type(std::string_view content_type) {
   return std::nullopt;
 }
 
+// Every type that the API does not read counts, because browsers have more of them, such as text/ping.
 bool is_form_type(std::string_view content_type) {
-  const std::string_view type = parse_media_type(content_type).type;
-  return type.empty() || iequals(type, "text/plain") || iequals(type, "multipart/form-data") ||
-         iequals(type, "application/x-www-form-urlencoded");
+  return parse_media_type(content_type).type.empty() || !body_type(content_type).has_value();
 }
 
 std::optional<PatchType> patch_type(std::string_view content_type) {
