@@ -10,6 +10,7 @@
 #   COXSWAIN_IMAGE     the name of the image; it is built when it does not exist (coxswain/coxswain:0.1.0)
 #   COXSWAIN_BASE      the image that it is built on (debian:bookworm-slim); see docker/make-base
 #   COXSWAIN_NETWORK   the network for the build (default); host, when containers cannot reach Debian's packages
+#   COXSWAIN_FRONT_NET the first three numbers of a free IPv4 range, for the balancer and the api-servers (172.16.243)
 #   COXSWAIN_MEMBER_N  flags for api-server-N after its member of the store was replaced or restored
 
 x-service: &service
@@ -72,28 +73,34 @@ services:
     <<: *api-server
     hostname: api-server-1
     command: >-
-      api-server --member-name api-server-1
+      api-server --member-name api-server-1 --peer-bind-address 0.0.0.0
+      --proxy-protocol-from ${COXSWAIN_FRONT_NET:-172.16.243}.2
       --control-plane-endpoint ${COXSWAIN_ADDRESS:-127.0.0.1}:${COXSWAIN_PORT:-6443}
       ${COXSWAIN_MEMBER_1:---member-id 1 --initial-cluster 1=api-server-1:2380,2=api-server-2:2380,3=api-server-3:2380}
     volumes: ["api-server-1:/var/lib/coxswain"]
+    networks: {default: {}, front: {aliases: [front-1]}}
 
   api-server-2:
     <<: *api-server
     hostname: api-server-2
     command: >-
-      api-server --member-name api-server-2
+      api-server --member-name api-server-2 --peer-bind-address 0.0.0.0
+      --proxy-protocol-from ${COXSWAIN_FRONT_NET:-172.16.243}.2
       --control-plane-endpoint ${COXSWAIN_ADDRESS:-127.0.0.1}:${COXSWAIN_PORT:-6443}
       ${COXSWAIN_MEMBER_2:---member-id 2 --initial-cluster 1=api-server-1:2380,2=api-server-2:2380,3=api-server-3:2380}
     volumes: ["api-server-2:/var/lib/coxswain"]
+    networks: {default: {}, front: {aliases: [front-2]}}
 
   api-server-3:
     <<: *api-server
     hostname: api-server-3
     command: >-
-      api-server --member-name api-server-3
+      api-server --member-name api-server-3 --peer-bind-address 0.0.0.0
+      --proxy-protocol-from ${COXSWAIN_FRONT_NET:-172.16.243}.2
       --control-plane-endpoint ${COXSWAIN_ADDRESS:-127.0.0.1}:${COXSWAIN_PORT:-6443}
       ${COXSWAIN_MEMBER_3:---member-id 3 --initial-cluster 1=api-server-1:2380,2=api-server-2:2380,3=api-server-3:2380}
     volumes: ["api-server-3:/var/lib/coxswain"]
+    networks: {default: {}, front: {aliases: [front-3]}}
 
   scheduler-1: &scheduler
     <<: *service
@@ -128,6 +135,19 @@ services:
     command: haproxy -W -f /etc/coxswain/haproxy.cfg
     ports: ["${COXSWAIN_ADDRESS:-127.0.0.1}:${COXSWAIN_PORT:-6443}:6443"]
     volumes: ["balancer:/etc/coxswain/balancer:ro"]
+    networks:
+      default: {}
+      front: {ipv4_address: "${COXSWAIN_FRONT_NET:-172.16.243}.2"}
+
+networks:
+  # The balancer reaches the api-servers through this network. It has a fixed address there, because the api-servers believe only
+  # that address when it names the real client. Other containers get their addresses from ip_range.
+  front:
+    internal: true
+    ipam:
+      config:
+        - subnet: ${COXSWAIN_FRONT_NET:-172.16.243}.0/27
+          ip_range: ${COXSWAIN_FRONT_NET:-172.16.243}.16/28
 
 volumes:
   pki: {}

@@ -50,8 +50,7 @@ std::vector<std::string> audit_row(const json::Value& event) {
 }
 
 void print_audit_events(const json::Array& events) {
-  if (events.empty())
-    return complain("The audit log of this api-server has no such request. Try -A, --reads or --refused.\n");
+  if (events.empty()) return complain("The audit log has no such request. Try -A, --reads or --refused.\n");
   std::vector<std::vector<std::string>> rows = {
       {"TIME", "USER", "VERB", "NAMESPACE", "OBJECT", "CODE", "FROM", "CLIENT"}};
   std::set<std::string> shown;  // a stream has one event for its start and one for its end
@@ -61,14 +60,23 @@ void print_audit_events(const json::Array& events) {
   say(align(rows));
 }
 
-// Returns false if the user may not read the endpoints of the API.
-bool has_several_servers(client::ApiClient& api) {
-  const auto endpoints = api.raw("GET", "/api/v1/namespaces/default/endpoints/kubernetes");
-  if (!endpoints.ok()) return false;
-  std::size_t servers = 0;
-  for (const json::Value& subset : json::list_at(*endpoints, "subsets"))
-    servers += json::list_at(subset, "addresses").size();
-  return servers > 1;
+// Returns false if an api-server could not be searched.
+bool report_searched_servers(const json::Value& list) {
+  std::vector<std::string> searched;
+  std::string missing;
+  for (const json::Value& server : json::list_at(list, "servers")) {
+    const std::string name = server.get_string("name"), address = server.get_string("address");
+    const std::string label = name.empty() || address.empty() ? name + address : name + " (" + address + ")";
+    if (server.find("error") == nullptr)
+      searched.push_back(label);
+    else
+      missing += (label.empty() ? "The other api-servers" : "The api-server " + label) +
+                 " could not be asked: " + server.get_string("error") + "\n";
+  }
+  if (!searched.empty()) complain("Searched the api-servers " + join(searched, ", ") + ".\n");
+  if (!missing.empty())
+    complain(missing + "The result may be incomplete. Repeat the command when all api-servers answer.\n");
+  return missing.empty();
 }
 
 int run_audit(const GlobalOptions& global, const AuditOptions& options) {
@@ -95,14 +103,11 @@ int run_audit(const GlobalOptions& global, const AuditOptions& options) {
     put(pretty_json(*list) + "\n");
   else
     print_audit_events(events);
-  if (has_several_servers(*session->api))
-    complain(
-        "Warning: this cluster has several api-servers, and each records only its own requests. Repeat the "
-        "command with a kubeconfig for each, or collect the events with --audit-webhook-config-file.\n");
+  const bool is_complete = report_searched_servers(*list);
   if (std::ssize(events) == options.limit)
     complain("For older events, add --until " + events.front().get_string("stageTimestamp") +
              ", or raise --limit.\n");
-  return 0;
+  return is_complete ? 0 : 1;
 }
 
 }  // namespace
@@ -115,7 +120,7 @@ Command audit_command() {
       .examples =
           "Examples:\n  coxctl audit deployment/web\n  coxctl audit secret/db --reads\n  coxctl audit --by "
           "alice --refused\n\n"
-          "Each api-server records only the requests that it has received.",
+          "All api-servers are searched. If one cannot be asked, it is named, and the exit code is 1.",
       .arguments = {{"target",
                      &o->targets,
                      "TYPE, TYPE/NAME or TYPE NAME (default: all objects; -n limits them to one namespace)",

@@ -611,13 +611,15 @@ void Connection::finish_exchange() {
   phase_ = close_after_flush_ ? Phase::kFlushClose : Phase::kReading;
 }
 
-void Connection::report_own_error(int status) const {
+Response Connection::own_error(int status, const std::string& message) const {
   if (loop_.options.on_own_error) loop_.options.on_own_error(status);
+  Response error = error_response(status, message);
+  if (loop_.shared.label_own_error) loop_.shared.label_own_error(error.headers);
+  return error;
 }
 
 void Connection::send_error(int status, const std::string& message) {
-  report_own_error(status);
-  Response error = error_response(status, message);
+  Response error = own_error(status, message);
   close_after_flush_ = true;
   linger_ = true;
   queue(Chunk::of(head(status, error.headers, static_cast<std::int64_t>(size_of(error.body)), false)));

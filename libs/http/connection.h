@@ -57,7 +57,7 @@ class Connection final : public Guest, public Responder, public std::enable_shar
   void read_on(const ExchangeImpl& exchange) override;
   void write(ExchangeImpl& exchange, std::vector<Chunk> chunks) override;
   void end(ExchangeImpl& exchange) override;
-  void report_own_error(int status) const override;
+  Response own_error(int status, const std::string& message) const override;
   void abort(const ExchangeImpl& exchange) noexcept override {
     if (exchange_.get() == &exchange) close();
   }

@@ -139,10 +139,7 @@ void ExchangeImpl::fail(int status, const std::string& message) noexcept {
   const auto responder = responder_.lock();
   if (done_ || closed() || responder == nullptr) return;
   if (answered_.exchange(true)) return responder->abort(*this);
-  const auto answer = [&] {
-    responder->report_own_error(status);
-    responder->respond(*this, error_response(status, message));
-  };
+  const auto answer = [&] { responder->respond(*this, responder->own_error(status, message)); };
   contained(answer);
 }
 

@@ -25,11 +25,12 @@ namespace coxswain::http {
 // The state that all connections of a server share. Thread-safe.
 struct Shared {
   Shared(const ServerOptions& o, std::size_t most_connections, Handler handle, Gate judge,
-         PayerOf name_payer = nullptr);
+         PayerOf name_payer = nullptr, std::function<void(Headers&)> label = nullptr);
   const ServerOptions options;
   const Handler handler;
   const Gate gate;  // may be empty
   const PayerOf payer_of;
+  const std::function<void(Headers&)> label_own_error;  // may be empty; see FrontOptions
   Places places;
   std::atomic<std::size_t> open{0};  // the number of open connections
   ByteBudget requests;               // the bytes of unanswered requests
@@ -70,7 +71,8 @@ class Responder {
   virtual void write(ExchangeImpl& exchange, std::vector<Chunk> chunks) = 0;
   virtual void end(ExchangeImpl& exchange) = 0;
   virtual void abort(const ExchangeImpl& exchange) noexcept = 0;  // breaks off, so that the client notices
-  virtual void report_own_error(int status) const = 0;            // see ServerOptions::on_own_error
+  // Reports an error to ServerOptions::on_own_error, and returns its answer.
+  virtual Response own_error(int status, const std::string& message) const = 0;
 };
 
 class ExchangeImpl final : public Exchange,

@@ -199,7 +199,9 @@ class Http2Streams::Stream final : public Responder,
   // HTTP/2 has no upgrades: nghttp2 refuses requests with the header Upgrade.
   void upgrade(ExchangeImpl&, Headers, Upgradable::OnBytes) override { reset(); }
   void read_on(const ExchangeImpl&) override {}
-  void report_own_error(int status) const override { all_.connection_.report_own_error(status); }
+  Response own_error(int status, const std::string& message) const override {
+    return all_.connection_.own_error(status, message);
+  }
 
   void abort(const ExchangeImpl&) noexcept override {
     if (exchange_ != nullptr && is_streaming_) {
@@ -246,10 +248,7 @@ class Http2Streams::Stream final : public Responder,
     return false;
   }
 
-  void send_error(int status, const std::string& message) {
-    report_own_error(status);
-    send(error_response(status, message));
-  }
+  void send_error(int status, const std::string& message) { send(own_error(status, message)); }
 
   void send(Response response) {
     incoming_.reset();
@@ -359,8 +358,7 @@ void Http2Streams::open(Http2Session::Event& event) {
   if (!verdict.ok()) {
     const OwnError error = verdict.error();
     if (error.status == 401) session_.go_away();  // the client needs a new handshake
-    connection_.report_own_error(error.status);
-    verdict = GateDecision{error_response(error.status, error.message)};
+    verdict = GateDecision{connection_.own_error(error.status, error.message)};
   }
   const auto stream = std::make_shared<Stream>(*this, event.stream);
   work_left_ -= stream->is_strangers() ? kFramesPerTurn : kFramesPerRequest / 2;

@@ -17,9 +17,10 @@
 #include "libs/common/log/contain.h"
 #include "libs/common/log/log.h"
 #include "libs/http/connection.h"
+#include "libs/http/front.h"
 #include "libs/http/handshakes.h"
 #include "libs/http/io_thread.h"
-#include "libs/http/payer.h"
+#include "libs/http/proxied_client.h"
 #include "libs/http/renewing_tls.h"
 
 namespace coxswain::http {
@@ -122,9 +123,11 @@ struct Listener {
 
 class ServerImpl final : public Server {
  public:
-  ServerImpl(const ServerOptions& options, Handler handler, Gate gate, PayerOf payer_of)
-      : shared_(options, places_for(options), std::move(handler), std::move(gate), std::move(payer_of)),
-        options_(shared_.options) {}
+  ServerImpl(const ServerOptions& options, Handler handler, Gate gate, const FrontOptions& front)
+      : shared_(options, places_for(options), std::move(handler), std::move(gate), front.payer_of,
+                front.label_own_error),
+        options_(shared_.options),
+        proxy_sources_(front.proxy_sources) {}
   ~ServerImpl() override { shutdown(0); }
 
   Result<void> start(Protocols protocols) {
@@ -279,8 +282,16 @@ class ServerImpl final : public Server {
     const auto remote = socket.remote_endpoint(error);
     if (error) return;
     const std::string host = remote.address().to_string();
+    if (!proxy_sources_.contains(host)) return admit(target, std::move(socket), host, remote.port());
+    await_proxy_header(shared_, accepting_io_, std::move(socket), remote,
+                       [this](tcp::socket proxied, const std::string& ip, std::uint16_t port) {
+                         admit(nullptr, std::move(proxied), ip, port);
+                       });
+  }
+
+  void admit(ConnectionThread* target, tcp::socket socket, const std::string& host, std::uint16_t port) {
     Connection::Client client;
-    client.name = join_host_port(host, remote.port());
+    client.name = join_host_port(host, port);
     client.address = address_group(host);
     client.tls = tls_ != nullptr;
     client.id = shared_.places.arrive(client.address);
@@ -323,6 +334,7 @@ class ServerImpl final : public Server {
 
   Shared shared_;
   const ServerOptions& options_;
+  const ProxySources proxy_sources_;
   std::shared_ptr<TlsContext> tls_;
   std::vector<std::unique_ptr<ConnectionThread>> threads_;
   std::vector<std::unique_ptr<Handshakes>> handshakes_;  // empty without TLS
@@ -339,11 +351,12 @@ class ServerImpl final : public Server {
 }  // namespace
 
 Shared::Shared(const ServerOptions& o, std::size_t most_connections, Handler handle, Gate judge,
-               PayerOf name_payer)
+               PayerOf name_payer, std::function<void(Headers&)> label)
     : options(o),
       handler(std::move(handle)),
       gate(std::move(judge)),
       payer_of(name_payer ? std::move(name_payer) : user_of_certificate),
+      label_own_error(std::move(label)),
       places(most_connections),
       requests(o.max_request_bytes_held, o.max_request_bytes_held / 4, o.max_request_bytes_held / 32),
       answers(o.max_answer_bytes_held, o.max_answer_bytes_held / 4, o.max_answer_bytes_held / 8),
@@ -356,9 +369,15 @@ Result<std::unique_ptr<Server>> serve(const ServerOptions& options, Handler hand
 
 Result<std::unique_ptr<Server>> serve(const ServerOptions& options, Handler handler, Gate gate,
                                       PayerOf payer_of, Protocols protocols) {
-  auto server =
-      std::make_unique<ServerImpl>(options, std::move(handler), std::move(gate), std::move(payer_of));
-  COX_RETURN_IF_ERROR(server->start(protocols));
+  return serve_front(options, std::move(handler), std::move(gate), {std::move(payer_of), protocols});
+}
+
+Result<std::unique_ptr<Server>> serve_front(const ServerOptions& options, Handler handler, Gate gate,
+                                            FrontOptions front) {
+  if (!front.proxy_sources.empty() && !options.tls_enabled)
+    return make_error(ErrorCode::kInvalidArgument, "the PROXY protocol needs a server with TLS");
+  auto server = std::make_unique<ServerImpl>(options, std::move(handler), std::move(gate), front);
+  COX_RETURN_IF_ERROR(server->start(front.protocols));
   return std::unique_ptr<Server>(std::move(server));
 }
 

@@ -8,7 +8,7 @@ namespace coxswain::apiserver {
 namespace {
 
 Result<registry::AuditPolicy> read_policy(const std::string& path) {
-  if (path.empty()) return registry::AuditPolicy::parse(registry::kDefaultAuditPolicy);
+  if (path.empty()) return registry::AuditPolicy::make_default();
   COX_ASSIGN_OR_RETURN(const std::string text, read_file(path));
   return registry::AuditPolicy::parse(text);
 }
@@ -22,7 +22,8 @@ Result<T> for_flag(const std::string& flag, Result<T> result) {
 }  // namespace
 
 Result<std::shared_ptr<registry::Auditor>> open_audit_log(const AuditOptions& options,
-                                                          const std::string& data_dir) {
+                                                          const std::string& data_dir,
+                                                          const ServerCertificates& certificates) {
   registry::AuditSettings settings;
   COX_ASSIGN_OR_RETURN(settings.policy, for_flag("--audit-policy-file", read_policy(options.policy_file)));
   settings.max_age_days = options.max_age_days;
@@ -44,6 +45,9 @@ Result<std::shared_ptr<registry::Auditor>> open_audit_log(const AuditOptions& op
     COX_ASSIGN_OR_RETURN(const auto server, read_webhook_config(flag, options.webhook_config_file));
     COX_ASSIGN_OR_RETURN(settings.webhook, for_flag(flag, http::make_client(server)));
   }
+  settings.other_servers.ca_pem_path = certificates.authorities.serving.certificate_path;
+  settings.other_servers.certificate_pem_path = certificates.audit_client.certificate_path;
+  settings.other_servers.key_pem_path = certificates.audit_client.key_path;
   return std::make_shared<registry::Auditor>(std::move(settings));
 }
 

@@ -7,11 +7,12 @@
 
 #include "libs/common/base/result.h"
 #include "libs/registry/registry.h"
+#include "services/api-server/certificates.h"
 
 namespace coxswain::apiserver {
 
 struct AuditOptions {
-  std::string policy_file;  // empty: registry::kDefaultAuditPolicy
+  std::string policy_file;  // empty: the default policy
   std::string log_path;     // empty: the folder `audit` of the data directory
   std::uint64_t max_mib = 32;
   int backups = 3;
@@ -20,6 +21,7 @@ struct AuditOptions {
 };
 
 Result<std::shared_ptr<registry::Auditor>> open_audit_log(const AuditOptions& options,
-                                                          const std::string& data_dir);
+                                                          const std::string& data_dir,
+                                                          const ServerCertificates& certificates);
 
 }  // namespace coxswain::apiserver

@@ -171,6 +171,11 @@ Result<ServerCertificates> ensure_server_certificates(const CertificateOptions& 
   client.organizations.clear();
   COX_ASSIGN_OR_RETURN(out.front_proxy, pki::ensure_certificate(dir, "front-proxy-client",
                                                                 out.authorities.front_proxy, client, now));
+  if (options.several_servers) {
+    client.common_name = "system:apiserver-audit-client";
+    COX_ASSIGN_OR_RETURN(out.audit_client, pki::ensure_certificate(dir, "apiserver-audit-client",
+                                                                   out.authorities.client, client, now));
+  }
   if (options.member_id != 0) {
     pki::CertificateRequest member;
     member.common_name = store::member_name(options.member_id);

@@ -26,8 +26,9 @@ struct CertificateOptions {
   std::string data_dir;
   std::string advertise_address;
   std::uint16_t port = 6443;
-  std::string service_ip;       // the `kubernetes` Service's cluster IP
-  std::uint64_t member_id = 0;  // the id in the store's group; 0 without a group
+  std::string service_ip;        // the `kubernetes` Service's cluster IP
+  std::uint64_t member_id = 0;   // the id in the store's group; 0 without a group
+  bool several_servers = false;  // other api-servers may share the store
   // Kubeconfigs name this address, and the serving certificate is valid for it. The default is
   // advertise_address and port.
   std::optional<Endpoint> endpoint;
@@ -38,6 +39,7 @@ struct ServerCertificates {
   pki::KeyPair serving;
   pki::KeyPair kubelet_client;
   pki::KeyPair front_proxy;
+  pki::KeyPair audit_client;  // set only with several api-servers
   pki::KeyPair store_member;  // set only for a member of a group
 };
 
@@ -45,7 +47,7 @@ struct ServerCertificates {
 Result<void> make_data_dir(const std::string& data_dir);
 
 // Ensures that the CAs and this server's certificates exist:
-// D/pki/{apiserver,apiserver-kubelet-client,front-proxy-client,store-member-N}.
+// D/pki/{apiserver,apiserver-kubelet-client,front-proxy-client,apiserver-audit-client,store-member-N}.
 Result<ServerCertificates> ensure_server_certificates(const CertificateOptions& options);
 
 // Ensures that the kubeconfigs of this server's clients exist:

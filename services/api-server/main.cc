@@ -116,6 +116,16 @@ void add_cluster_options(coxswain::CommandLine& line, coxswain::apiserver::Serve
   coxswain::apiserver::add_access_options(line, options.access);
 }
 
+void add_balancer_options(coxswain::CommandLine& line, coxswain::apiserver::ServerOptions& options) {
+  line.add_option("--control-plane-endpoint", options.control_plane_endpoint,
+                  "HOST[:PORT] of a load balancer in front of several api-servers. Kubeconfigs contain it, "
+                  "and the certificate is valid for it");
+  line.add_option("--proxy-protocol-from", options.proxy_protocol_from,
+                  "IP addresses or ranges of load balancers, separated by commas. Their connections must "
+                  "begin with version 2 of the PROXY protocol, which names the real client")
+      .delimiter(',');
+}
+
 void add_audit_options(coxswain::CommandLine& line, coxswain::apiserver::AuditOptions& options) {
   line.add_option("--audit-policy-file", options.policy_file,
                   "Policy (audit.k8s.io/v1) that says which requests are recorded (default: changes, reads "
@@ -190,9 +200,7 @@ int main(int argc, char** argv) {
   line.add_option("--advertise-address", options.advertise_address,
                   "IP address at which nodes and pods reach this server (default: --bind-address, or that of "
                   "the default route)");
-  line.add_option("--control-plane-endpoint", options.control_plane_endpoint,
-                  "HOST[:PORT] of a load balancer in front of several api-servers. Kubeconfigs contain it, "
-                  "and the certificate is valid for it");
+  add_balancer_options(line, options);
   add_cluster_options(line, options);
   add_store_options(line, options);
   add_history_options(line, options);

@@ -20,7 +20,7 @@
 #include "libs/common/memory/fast_allocation.h"
 #include "libs/daemon/daemon.h"
 #include "libs/daemon/health.h"
-#include "libs/http/payer.h"
+#include "libs/http/front.h"
 #include "libs/http/server.h"
 #include "libs/registry/aggregation/extension_apis.h"
 #include "libs/registry/history/history.h"
@@ -139,6 +139,7 @@ Result<CertificateOptions> certificate_options(const ServerOptions& options, con
   out.data_dir = options.data_dir;
   out.advertise_address = advertise;
   out.port = options.shared_port != 0 ? options.shared_port : options.port;
+  out.several_servers = may_share_store(options);
   COX_ASSIGN_OR_RETURN(out.member_id, store_member_id(options));
   if (const auto range = registry::parse_service_range(options.service_cluster_ip_range)) {
     out.service_ip = ipv4_text(range->network + 1);
@@ -148,6 +149,18 @@ Result<CertificateOptions> certificate_options(const ServerOptions& options, con
                          parse_control_plane_endpoint(options.control_plane_endpoint, out.port));
   }
   return out;
+}
+
+// For answers that no audit event records, because the registry has not made them.
+void add_audit_id(http::Headers& headers) { headers.emplace_back("Audit-Id", make_uuid(system_random())); }
+
+Result<http::FrontOptions> front_options(const ServerOptions& options) {
+  Result<http::ProxySources> sources = http::ProxySources::parse(options.proxy_protocol_from);
+  if (!sources.ok())
+    return make_error(sources.error().code, "--proxy-protocol-from: " + sources.error().message);
+  return http::FrontOptions{registry::payer_of_request,
+                            options.disable_http2 ? http::Protocols::kHttp1 : http::Protocols::kHttp1AndHttp2,
+                            *std::move(sources), add_audit_id};
 }
 
 // Until `gate` has a registry, requests get 503.
@@ -167,7 +180,8 @@ Result<std::unique_ptr<http::Server>> listen(const ServerOptions& options,
   edge.on_own_error = [&gate](int status) {
     if (registry::Registry* ready = gate.load(std::memory_order_acquire)) ready->note_transport_error(status);
   };
-  return http::serve(
+  COX_ASSIGN_OR_RETURN(http::FrontOptions front, front_options(options));
+  return http::serve_front(
       edge,
       [&gate](std::shared_ptr<http::Exchange> exchange) {
         gate.load(std::memory_order_acquire)->handle(std::move(exchange));
@@ -176,12 +190,11 @@ Result<std::unique_ptr<http::Server>> listen(const ServerOptions& options,
         registry::Registry* ready = gate.load(std::memory_order_acquire);
         if (ready != nullptr) return ready->gate(head);
         const json::Value status = api::service_unavailable("the server is starting", 1).to_json();
-        return {http::Response{503,
-                               {{"Content-Type", "application/json"}, {"Retry-After", "1"}},
-                               {http::Chunk::of(json::write(status))}}};
+        http::Headers headers{{"Content-Type", "application/json"}, {"Retry-After", "1"}};
+        add_audit_id(headers);
+        return {http::Response{503, std::move(headers), {http::Chunk::of(json::write(status))}}};
       },
-      registry::payer_of_request,
-      options.disable_http2 ? http::Protocols::kHttp1 : http::Protocols::kHttp1AndHttp2);
+      std::move(front));
 }
 
 Result<registry::FrontProxy> front_proxy_of(const ServerCertificates& certificates) {
@@ -256,8 +269,8 @@ Result<void> issue_node(const ServerOptions& options, const std::string& name, s
 Result<void> run(const ServerOptions& options, const std::function<void()>& wait_for_stop) {
   raise_descriptor_limit();
   memory::use_fast_allocation();
-  COX_ASSIGN_OR_RETURN(const registry::ClusterSettings settings, cluster_settings(options));
   registry::Options registry_options;
+  COX_ASSIGN_OR_RETURN(registry_options.settings, cluster_settings(options));
   COX_RETURN_IF_ERROR(configure_access(options.access, registry_options));
   if (!options.kms_endpoint.empty() && !options.kms_endpoint.starts_with("unix:///"))
     return make_error(ErrorCode::kInvalidArgument, "--kms-endpoint must look like unix:///run/kms.sock");
@@ -274,8 +287,8 @@ Result<void> run(const ServerOptions& options, const std::function<void()>& wait
   COX_ASSIGN_OR_RETURN(std::unique_ptr<store::Store> store, open_store(options, certificates, advertise));
   ::unlink((options.data_dir + kNewClusterFile).c_str());
 
-  registry_options.settings = settings;
-  COX_ASSIGN_OR_RETURN(registry_options.auditor, open_audit_log(options.audit, options.data_dir));
+  COX_ASSIGN_OR_RETURN(registry_options.auditor,
+                       open_audit_log(options.audit, options.data_dir, certificates));
   registry_options.advertise_address = advertise;
   registry_options.seats = options.max_requests_inflight + options.max_mutating_requests_inflight;
   registry_options.event_ttl_ms = options.event_ttl_s * 1000;

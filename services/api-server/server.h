@@ -29,7 +29,8 @@ struct ServerOptions {
   bool disable_http2 = false;
   std::string healthz_bind_address;    // "unix:/run/x" (libs/daemon/health.h); empty: only the HTTPS port
   std::string control_plane_endpoint;  // HOST[:PORT] of a load balancer for several api-servers; empty: none
-  std::uint16_t shared_port = 0;       // a port that all api-servers on this machine share; 0: none
+  std::vector<std::string> proxy_protocol_from;  // the addresses and ranges of load balancers
+  std::uint16_t shared_port = 0;                 // a port that all api-servers on this machine share; 0: none
 
   std::string secrets_key_file;   // empty: pki/secrets.key, which is created if it is missing
   std::string kms_endpoint;       // unix:///PATH; empty: no KMS plugin

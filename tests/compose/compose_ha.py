@@ -31,7 +31,8 @@ ADDRESS = "192.0.2.10"  # the address of the test's isolated machine
 SERVERS = ("api-server-1", "api-server-2", "api-server-3")
 LONGEST_WRITE_S = 10  # the limit for one write while an api-server, possibly the leader, is killed
 TAKE_OVER_S = 15
-SHORT_TESTS = ("test_up", "test_the_privileges_of_each_container", "test_a_machine_joins", "test_certificates_are_renewed", "test_a_process_that_dies")
+SHORT_TESTS = ("test_up", "test_the_privileges_of_each_container", "test_a_machine_joins", "test_the_audit_log",
+               "test_certificates_are_renewed", "test_a_process_that_dies")
 
 
 def missing():
@@ -168,6 +169,17 @@ def test_a_machine_joins_with_a_token(p):
     run(p.bin / "coxctl", "node", "join", server, "--ca-cert-hash", ca_hash, "--node-name", "joined", "--data-dir", p.home / "joined",
         "--credentials-only", "--timeout-seconds", "30", input=token)
     run(p.bin / "coxctl", "--kubeconfig", p.home / "joined/kubeconfig/kubelet.conf", "get", "services")
+
+
+def test_the_audit_log_has_all_writes_and_their_real_address(p):
+    names = [f"audited-{i}" for i in range(6)]
+    for name in names[:3]:
+        p.kubectl("create", "configmap", name)
+    for server, name in zip(SERVERS, names[3:]):
+        run("docker", "exec", p.container(server), "coxctl", "create", "configmap", name)
+    found = json.loads(run(p.bin / "coxctl", "--kubeconfig", p.conf, "audit", "cm", "--by", "kubernetes-admin", "--limit", "6", "-o", "json"))
+    sources = [(event["objectRef"]["name"], *event["sourceIPs"]) for event in found["items"]]
+    check(sources == list(zip(names, [ADDRESS] * 3 + ["127.0.0.1"] * 3)), f"the writes and their addresses: {sources}")
 
 
 def test_certificates_are_renewed(p):

@@ -82,8 +82,7 @@ def test_changes_are_recorded_by_default(s):
 
 
 def test_floods_of_refusals_and_reads_leave_the_changes_alone(s):
-    node = s.tls(None)
-    node.load_cert_chain(*issue(s, "/O=system:nodes/CN=system:node:n", ca="client-ca"))
+    node = node_context(s)
     for method, target, context in (("DELETE", "pods/p", s.tls(None)), ("GET", "secrets/s", node), ("GET", "secrets/s", None)):
         connection = s.connect(context)
         for _ in range(200):
@@ -128,6 +127,99 @@ def test_requests_that_others_can_cause_in_bulk_are_left_out(s):
     events_of(s, s.call("DELETE", f"{DEFAULT}/secrets/missing", context=manager))
     text = "".join(path.read_text() for path in (s.data / "audit").iterdir())
     equal([(answer.status, answer.headers["Audit-Id"] in text) for answer in left_out], [(404, False)] * 2, "the records")
+
+
+def node_context(s):
+    node = s.tls(None)
+    node.load_cert_chain(*issue(s, "/O=system:nodes/CN=system:node:n", ca="client-ca"))
+    return node
+
+
+def recorded_text(s):
+    coxctl_audit(s)  # a search first writes the waiting events
+    return "".join(path.read_text() for path in (s.data / "audit").iterdir())
+
+
+def test_routine_writes_are_recorded_only_if_they_are_notable(s):
+    node, leases = node_context(s), "/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases"
+    owner = {"apiVersion": "v1", "kind": "Node", "name": "n", "uid": created(s, "/api/v1/nodes", {"metadata": {"name": "n"}})["metadata"]["uid"]}
+    created(s, "/api/v1/nodes", {"metadata": {"name": "other"}})
+
+    def change(path, body):
+        return s.call("PATCH", path, body, {"Content-Type": "application/merge-patch+json"}, node)
+
+    def changes(answer, file="audit.log"):
+        [event] = events_of(s, answer, file)
+        return event["user"]["username"], event["responseStatus"]["code"], event["annotations"].get("coxswain.io/changes")
+
+    status, me = "/api/v1/nodes/n/status", "system:node:n"
+    equal(changes(change(status, {"metadata": {"labels": {"a": "b"}, "annotations": {"c": "d"}}})), (me, 200, "labels,annotations"), "a status")
+    equal(changes(change(status, {"metadata": {"annotations": None}})), (me, 200, "annotations"), "a removal")
+    equal(changes(change("/api/v1/nodes/other/status", {"status": {"phase": "Running"}}), "refused.log"), (me, 403, None), "another node's status")
+    equal(changes(change(status, {"metadata": {"labels": {"node-restriction.kubernetes.io/a": "b"}}})), (me, 403, None), "a denial by admission")
+    lease = s.call("PUT", f"{leases}/n", {"metadata": {"name": "n"}}, context=node)
+    equal(changes(lease), (me, 201, "created"), "a new Lease")
+    renewed = s.call("PUT", f"{leases}/n", {**lease.json(), "spec": {"holderIdentity": "n"}}, context=node)
+    lease = renewed.json()
+    lease["metadata"]["ownerReferences"] = [owner]
+    equal(changes(s.call("PUT", f"{leases}/n", lease, context=node)), (me, 200, "ownerReferences"), "a changed Lease")
+    kept = s.call("POST", f"{DEFAULT}/events", {"metadata": {"name": "kept", "finalizers": ["example.com/f"]}, "involvedObject": {"kind": "Node"}})
+    equal(changes(kept), ("kubernetes-admin", 201, "finalizers"), "a new Event with a finalizer")
+    event = {"metadata": {"name": "e", "annotations": {"a": "b"}}, "involvedObject": {"kind": "Node", "name": "n"}, "source": {"host": "n"}}
+    routine = [renewed, s.call("POST", f"{DEFAULT}/events", event, context=node), change(f"{DEFAULT}/events/e", {"count": 2}),
+               change(status, {"metadata": {"labels": {"a": "b"}, "annotations": {}}, "status": {"phase": "Running"}}),
+               change(f"{DEFAULT}/pods/missing/status", {"status": {}})]
+    text = recorded_text(s)
+    equal([(answer.status, answer.headers["Audit-Id"] in text) for answer in routine],
+          [(code, False) for code in (200, 201, 200, 200, 404)], "routine writes")
+    events_of(s, s.call("DELETE", f"{DEFAULT}/events/e"))
+    events_of(s, s.call("DELETE", "/apis/events.k8s.io/v1/namespaces/default/events"))
+    events_of(s, s.call("POST", f"{DEFAULT}/events", event, context=user(s, "alice", {"apiGroups": [""], "resources": ["pods"], "verbs": ["get"]})), "refused.log")
+    equal([row[2] for row in coxctl_audit(s, "--refused", "--by", me)], ["nodes/other/status", "nodes/n/status"], "the refusals of the node")
+
+
+@starts_itself
+def test_a_flood_of_notable_writes_leaves_the_other_changes_alone(s):
+    s.flags += ["--audit-log-maxsize", "1", "--audit-log-maxbackup", "1"]
+    s.start()
+    node = s.connect(node_context(s))
+    created(s, "/api/v1/nodes", {"metadata": {"name": "n"}})
+    ending = "/api/v1/namespaces/ending"
+    created(s, "/api/v1/namespaces", {"metadata": {"name": "ending"}})
+    s.call("DELETE", ending)
+    refused = s.call("POST", f"{ending}/events", {"metadata": {"name": "e"}, "involvedObject": {"namespace": "ending"}}, connection=node)
+    equal(events_of(s, refused, "bulk.log")[0]["responseStatus"]["code"], 403, "a refusal that another user has caused")
+
+    def label(path, value):
+        return s.call("PATCH", f"{path}?a={'x' * 4000}", {"metadata": {"labels": {"a": value}}},
+                      {"Content-Type": "application/merge-patch+json"}, connection=node)
+
+    events_of(s, [label("/api/v1/nodes/n/status", str(i)) for i in range(30)][-1], "bulk.log")
+    events_of(s, label("/api/v1/nodes/n", "last"))
+
+
+@starts_itself
+def test_the_arguments_of_commands_need_the_level_request(s):
+    paths = (f"{DEFAULT}/pods/p/exec", "/api/v1/nodes/n/proxy/exec/a/b/c")
+    command = f"?command=login&command=-v&command=--password%3D{CANARY}"
+    s.start()
+    for path in paths:
+        [event] = events_of(s, s.call("GET", path + command))
+        equal((event["requestURI"], event["annotations"]["coxswain.io/command-arguments"]), (f"{path}?command=login", "2"), "the default")
+        s.call("GET", path + command, context=s.tls(None))
+        for first_word in (f"login+{CANARY}", f"PASSWORD%3D{CANARY}"):
+            s.call("GET", f"{path}?command={first_word}")
+    check(CANARY not in recorded_text(s), "the log has the password")
+    s.stop()
+    start_with_rule(s, {"level": "Request"})
+    for path in paths:
+        equal(events_of(s, s.call("GET", path + command))[-1]["requestURI"], path + command, "the level Request")
+
+
+def test_errors_of_the_http_parser_have_an_audit_id(s):
+    for request, code in ((b"GET / / HTTP/1.1\r\n\r\n", b"400"), (b"GET / HTTP/1.1\r\nA: " + b"a" * 70_000 + b"\r\n\r\n", b"431")):
+        answer = s.exchange(request)
+        equal((answer.split()[1], answer.lower().count(b"\r\naudit-id: ")), (code, 1), "the code and the number of ids")
 
 
 def test_a_long_query_does_not_hide_a_command(s):
@@ -240,8 +332,55 @@ def test_a_webhook_gets_the_events_after_it_has_failed(s):
     wait_until("the batch is sent again", 30, lambda: calls == [("/events", "m")] * 3, 0.05)
 
 
+def proxy_header(ip):
+    return b"\r\n\r\n\0\r\nQUIT\n\x21\x11\0\x0c" + socket.inet_aton(ip) + bytes(8)
+
+
+@starts_itself
+def test_a_listed_load_balancer_names_its_clients(s):
+    s.flags += ["--proxy-protocol-from", "192.0.2.1,127.0.0.2"]
+    launch = s.launch
+    s.launch = lambda command, log: launch(["prlimit", "--nofile=600", *command], log)
+    s.start()
+
+    def connect(source, *pieces):
+        plain = socket.create_connection(("127.0.0.1", s.port), 20, (source, 0))
+        plain.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+        for piece in pieces:
+            plain.sendall(piece)
+            time.sleep(0.02 if len(pieces) > 1 else 0)
+        return plain
+
+    def source_of(plain):
+        connection = s.connect()
+        try:
+            connection.sock = s.tls().wrap_socket(plain, server_hostname="localhost")
+        except (ssl.SSLError, ConnectionError):
+            return None
+        return events_of(s, s.call("DELETE", f"{MAPS}/m", connection=connection))[0]["sourceIPs"][0]
+
+    header = proxy_header("198.51.100.7")
+    equal(source_of(connect("127.0.0.2", header)), "198.51.100.7", "a client")
+    equal(source_of(connect("127.0.0.2", b"", header[:5], header[5:20], header[20:])), "198.51.100.7", "a header in pieces")
+    equal(source_of(connect("127.0.0.2", header[:12] + b"\x20\0\0\0")), "127.0.0.2", "a health check")
+    equal(source_of(connect("127.0.0.2")), None, "a listed address without a header")
+    check("PROXY protocol" in s.log.read_text(), "the log explains it")
+    equal(source_of(connect("127.0.0.2", header + proxy_header("203.0.113.1"))), None, "a second header, from the client")
+    equal(source_of(connect("127.0.0.3", header)), None, "a header from another address")
+    equal(source_of(connect("127.0.0.3")), "127.0.0.3", "another address")
+    # The oldest connection of the address with the most connections loses its slot first.
+    patient = connect("127.0.0.2", header)
+    flood = [connect("127.0.0.2", proxy_header("203.0.113.1")) for _ in range(700)]
+    equal(read_all(flood[0]), b"", "the flood evicts its own connections")
+    equal(source_of(patient), "198.51.100.7", "a client that came before the flood")
+    silent = connect("127.0.0.2", header[:5])
+    equal(s.stop(), 0, "the exit code, while a header is incomplete")
+    for connection in (silent, *flood):
+        connection.close()
+
+
 def test_wrong_flags_are_named(s):
-    for flag in ("--audit-policy-file", "--audit-log-path", "--audit-webhook-config-file"):
+    for flag in ("--proxy-protocol-from", "--audit-policy-file", "--audit-log-path", "--audit-webhook-config-file"):
         code, lines = s.run_once(flag, "/proc/missing/file")
         check(code == 1 and flag in lines[-1], f"{flag}: {lines}")
 

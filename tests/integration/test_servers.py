@@ -1,5 +1,7 @@
 #!/usr/bin/env python3
 """Three api-servers, each a process with its own member of the store: one control plane."""
+import re
+
 from server import *
 from test_daemons import arguments
 from test_failover import goes_on, lease
@@ -103,9 +105,42 @@ def test_the_first_server_waits_for_the_others(s):
         equal(a.put_map("m", {"k": "1"}).status, 201, "a write")
         c.spawn().wait_started()
         equal(c.call("GET", f"{MAPS}/m").json()["data"], {"k": "1"}, "the third knows it")
-        audit = [pathlib.Path(s.binary).with_name("coxctl"), "audit", "--kubeconfig", c.data / "kubeconfig/admin.conf"]
-        wait_until("coxctl audit warns that its result is incomplete", 30,
-                   lambda: b"several api-servers" in subprocess.run(audit, capture_output=True).stderr)
+
+
+@starts_itself
+def test_the_audit_logs_of_all_servers_are_searched(s):
+    with Group(s) as members:
+        for member in members:
+            member.flags += ["--member-name", member.home.name]
+            member.spawn()
+        for member in members:
+            member.wait_started()
+        a, b, c = members
+        leads_to(a, members, 30)
+        for i in range(6):
+            equal(members[i % 3].put_map(f"m{i}", {}).status, 201, "a write")
+
+        def audit(*words):
+            done = subprocess.run([pathlib.Path(s.binary).with_name("coxctl"), "audit", "--kubeconfig", a.data / "kubeconfig/admin.conf", "cm", *words],
+                                  capture_output=True, text=True)
+            return done.returncode, "".join(line.split()[4][-1] for line in done.stdout.splitlines()[1:]), done.stderr
+
+        code, found, said = audit()
+        equal((code, found), (0, "012345"), f"the events of all servers, by time ({said})")
+        equal(audit("--limit", "2")[:2], (0, "45"), "the latest events")
+        equal(audit("m1")[:2], (0, "1"), "one object")
+        for path in ("/audit/v1/events", "/audit/v1/events?local"):
+            equal(a.call("GET", path, headers={"Impersonate-User": "alice"}).status, 403, "a user without the permission")
+        # A killed server still has its lease, and a stopped one has removed it.
+        for how, reason in ((signal.SIGKILL, ""), (signal.SIGTERM, "it is not running")):
+            c.stop(how)
+            wait_until("two servers have a quorum", 30, lambda: a.ready() and b.ready())
+            code, found, said = audit()
+            equal((code, found), (1, "0134"), "the events of two servers")
+            check(re.search(f"The api-server member-3.* could not be asked: {reason}", said) and said.count("could not be asked") == 1, said)
+            if how == signal.SIGKILL:
+                c.spawn().wait_started()
+                wait_until("the server has a quorum again", 30, lambda: a.ready() and audit()[:2] == (0, "012345"))
 
 
 @starts_itself

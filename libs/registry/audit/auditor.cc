@@ -87,8 +87,8 @@ bool Auditor::exceeds_share(const AuditEvent& event, const std::string& payer, s
   if (event.type == AuditClass::kRefusal ||
       (is_change ? settings.bulk_changes : settings.bulk_reads).path.empty())
     return false;
-  return !(is_change ? change_shares_ : read_shares_)
-              .take(payer, bytes, system_clock().now_ms(), event.updates_lease);
+  return event.is_bulk || !(is_change ? change_shares_ : read_shares_)
+                               .take(payer, bytes, system_clock().now_ms(), event.is_frequent);
 }
 
 // Bodies are charged with the size that they have in the file.

@@ -11,6 +11,7 @@
 #include "libs/registry/audit/policy.h"
 #include "libs/registry/audit/shares.h"
 #include "libs/registry/request/media.h"
+#include "libs/registry/request/user_places.h"
 
 namespace coxswain::registry {
 
@@ -25,6 +26,7 @@ struct AuditSettings {
   AuditFile bulk_changes, bulk_reads;
   int max_age_days = 0;  // rotated files are deleted at this age; 0: their age does not matter
   std::shared_ptr<http::Client> webhook;  // may be null
+  http::ClientOptions other_servers;      // the certificates with which searches ask the other api-servers
 };
 
 enum class AuditClass : std::uint8_t { kChange, kRead, kRefusal };
@@ -40,10 +42,9 @@ struct AuditEvent {
   std::vector<Body> bodies{};
   AuditClass type = AuditClass::kChange;
   bool omits_managed_fields = false;
-  bool updates_lease = false;
-  // The Auditor sets these two members. `payer` is empty unless there are bodies.
-  bool is_bulk = false;
-  std::string payer{};
+  bool is_frequent = false;  // see AuditShares::take()
+  bool is_bulk = false;      // the Auditor also sets it if the user's share is used up
+  std::string payer{};       // the Auditor sets it if there are bodies
 };
 
 class Auditor {
@@ -56,6 +57,7 @@ class Auditor {
   std::string metrics_text() const;
 
   const AuditSettings settings;
+  UserPlaces group_searches{4, 2};  // the searches that also ask other api-servers
 
  private:
   bool charge_refusal(const std::string& payer, std::size_t bytes);

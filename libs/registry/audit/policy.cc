@@ -9,7 +9,9 @@
 
 namespace coxswain::registry {
 
-const char* const kDefaultAuditPolicy = R"(apiVersion: audit.k8s.io/v1
+namespace {
+
+constexpr const char* kDefaultAuditPolicy = R"(apiVersion: audit.k8s.io/v1
 kind: Policy
 rules:
 # The target of a proxy may never answer, so these requests are also recorded when they arrive.
@@ -57,8 +59,6 @@ rules:
   omitStages: [RequestReceived]
 )";
 
-namespace {
-
 using AuditNames = std::array<std::string_view, 4>;
 constexpr AuditNames kAuditLevels = {"None", "Metadata", "Request", "RequestResponse"};
 constexpr AuditNames kAuditStages = {"RequestReceived", "ResponseStarted", "ResponseComplete", "Panic"};
@@ -98,6 +98,7 @@ Result<AuditPolicy::Rule> read_audit_rule(const json::Value& given, const json::
   }
   COX_ASSIGN_OR_RETURN(const unsigned level, index_in(kAuditLevels, given.get_string("level")));
   rule.decision.level = static_cast<AuditLevel>(level);
+  rule.decision.shows_arguments = rule.decision.level >= AuditLevel::kRequest;
   rule.decision.omits_managed_fields =
       given.get_bool("omitManagedFields", policy.get_bool("omitManagedFields"));
   for (const json::Value* from : {&policy, &given}) {
@@ -148,6 +149,16 @@ bool may_carry_credentials(const Access& access) {
          access.subresource == "token" || access.subresource == "proxy";
 }
 
+bool is_write_of_object(const Access& access) {
+  return !access.resource.empty() && (access.verb == "update" || access.verb == "patch" ||
+                                      access.verb == "create" || access.verb.starts_with("delete"));
+}
+
+constexpr AuditDecision kRoutineWrite{
+    .level = AuditLevel::kMetadata,
+    .omitted_stages = 1U << static_cast<unsigned>(AuditStage::kRequestReceived),
+    .is_routine = true};
+
 }  // namespace
 
 std::string_view name_of(AuditLevel level) { return kAuditLevels[static_cast<std::size_t>(level)]; }
@@ -169,10 +180,18 @@ Result<AuditPolicy> AuditPolicy::parse(std::string_view yaml_text) {
   return policy;
 }
 
+Result<AuditPolicy> AuditPolicy::make_default() {
+  COX_ASSIGN_OR_RETURN(AuditPolicy policy, parse(kDefaultAuditPolicy));
+  policy.records_notable_writes = true;
+  return policy;
+}
+
 AuditDecision AuditPolicy::decide(const UserInfo& user, const Access& access) const {
   for (const Rule& rule : rules) {
     if (!audit_rule_matches(rule, user, access)) continue;
     AuditDecision decision = rule.decision;
+    if (decision.level == AuditLevel::kNone && records_notable_writes && is_write_of_object(access))
+      return kRoutineWrite;
     if (decision.level > AuditLevel::kMetadata && may_carry_credentials(access))
       decision.level = AuditLevel::kMetadata;
     return decision;

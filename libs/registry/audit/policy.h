@@ -19,12 +19,11 @@ struct AuditDecision {
   AuditLevel level = AuditLevel::kNone;
   unsigned omitted_stages = 0;  // one bit for each AuditStage
   bool omits_managed_fields = false;
+  bool shows_arguments = false;  // the arguments of a command are recorded, although they may be passwords
+  bool is_routine = false;       // a write that is recorded only if it turns out to be notable (notable.h)
 
   bool omits(AuditStage stage) const { return (omitted_stages >> static_cast<unsigned>(stage) & 1U) != 0; }
 };
-
-// Records changes, reads of Secrets, and connections to pods. It leaves out the routine traffic of daemons.
-extern const char* const kDefaultAuditPolicy;
 
 struct AuditPolicy {
   using Texts = std::vector<std::string>;  // an empty list matches everything
@@ -38,7 +37,12 @@ struct AuditPolicy {
     AuditDecision decision;
   };
   std::vector<Rule> rules;
+  // Whether the writes that the rules leave out are still recorded if they are notable. The format of
+  // Kubernetes cannot express this, so only the default policy has it.
+  bool records_notable_writes = false;
 
+  // Records changes, reads of Secrets, and connections to pods. It leaves out the routine traffic of daemons.
+  static Result<AuditPolicy> make_default();
   // Unknown fields are errors, because a misspelled condition would match every request.
   static Result<AuditPolicy> parse(std::string_view yaml_text);
   // The first matching rule decides. Requests whose bodies contain credentials get at most the level

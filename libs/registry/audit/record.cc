@@ -1,8 +1,11 @@
 #include "libs/registry/audit/record.h"
 
+#include <algorithm>
+
 #include "libs/common/base/strings.h"
 #include "libs/common/base/utf8.h"
 #include "libs/common/log/contain.h"
+#include "libs/registry/audit/notable.h"
 #include "libs/registry/authentication/user_document.h"
 #include "libs/registry/request/authorization.h"
 
@@ -35,22 +38,29 @@ void add_user(std::string& out, std::string_view label, const UserInfo& user) {
   out += "]}";
 }
 
+bool runs_command(const Access& access) {
+  return access.subresource == "exec" || (access.subresource == "proxy" && access.resource == "nodes");
+}
+
+// Users often pass a whole command line, or a variable, as the first word by mistake.
+std::string_view program_in(std::string_view word) { return word.substr(0, word.find_first_of(" \t\r\n=")); }
+
 // The query of a proxied request belongs to another server, and may contain its credentials. Commands and
 // selectors come first, so that other parameters cannot push them beyond the length limit.
-std::string audited_uri(const http::Request& head, const Access& access) {
+std::string audited_uri(const http::Request& head, const Access& access, bool shows_arguments) {
   const std::size_t start = std::min(head.path.find_first_not_of('/'), head.path.size());
   std::string uri = "/" + head.path.substr(start, kAuditUriBytes / 2);
-  const bool is_proxy = access.subresource == "proxy";
-  const bool runs_command = access.subresource == "exec" || (is_proxy && access.resource == "nodes");
   const char* separator = "?";
   const auto add = [&](std::string_view key, std::string_view value) {
     if (uri.size() <= kAuditUriBytes)
       uri.append(std::exchange(separator, "&")).append(url_encode(key)).append("=").append(url_encode(value));
   };
   for (const auto& [key, value] : head.query) {
-    if (runs_command && key == "command") add(key, value);
+    if (key != "command" || !runs_command(access)) continue;
+    add(key, shows_arguments ? std::string_view(value) : program_in(value));
+    if (!shows_arguments) break;
   }
-  if (is_proxy) return uri;
+  if (access.subresource == "proxy") return uri;
   for (const char* key : {"labelSelector", "fieldSelector"}) {
     if (!head.query_value(key).empty()) add(key, head.query_value(key));  // only the first one has an effect
   }
@@ -120,17 +130,26 @@ AuditRecord::AuditRecord(const Call& call, const http::Request& head, const Acce
       clock_(call.core.clock),
       decision_(decision),
       has_object_(!access.resource.empty()),
-      updates_lease_(access.group == "coordination.k8s.io" && access.verb == "update"),
+      is_frequent_(decision.is_routine || (access.group == "coordination.k8s.io" && access.verb == "update")),
+      writes_event_(decision.is_routine && access.resource == "events" && !access.verb.starts_with("delete")),
       payer_(call.payer),
       class_(is_refusal ? AuditClass::kRefusal : audit_class_of(access)),
-      name_(access.name.substr(0, kAuditObjectNameBytes)) {
+      name_(access.name.substr(0, kAuditObjectNameBytes)),
+      is_wanted_(!decision.is_routine || access.verb.starts_with("delete")) {
   head_.reserve(1000);
   head_.append(R"({"kind":"Event","apiVersion":"audit.k8s.io/v1","level":")").append(name_of(decision.level));
   head_.append(R"(","auditID":")").append(id);
   head_.append(R"(","requestReceivedTimestamp":")")
       .append(format_rfc3339_micro(call.now_unix_ms))
       .push_back('"');
-  const std::string uri = audited_uri(head, access);
+  const std::string uri = audited_uri(head, access, decision.shows_arguments);
+  if (runs_command(access) && !decision.shows_arguments && head.has_query("command")) {
+    const auto words =
+        std::ranges::count_if(head.query, [](const auto& one) { return one.first == "command"; });
+    annotations_["coxswain.io/command-arguments"] = std::to_string(words - 1);
+    if (program_in(head.query_value("command")) != head.query_value("command"))
+      annotations_[kAuditTruncated] = "true";
+  }
   if (uri.size() > kAuditUriBytes) annotations_[kAuditTruncated] = "true";
   add_text(head_, R"(,"requestURI":)", uri, kAuditUriBytes);
   add_text(head_, R"(,"verb":)", access.verb);
@@ -175,6 +194,16 @@ void AuditRecord::mark_refused(std::string reason) {
   const std::lock_guard lock(mutex_);
   authorization_ = {false, std::move(reason)};
   class_ = AuditClass::kRefusal;
+  is_wanted_ = true;
+}
+
+void AuditRecord::inspect(const Operation& operation) {
+  if (!decision_.is_routine || operation.action == Action::kDelete) return;
+  std::string changes = notable_changes(operation);
+  if (changes.empty()) return;
+  const std::lock_guard lock(mutex_);
+  annotations_["coxswain.io/changes"] = std::move(changes);
+  is_wanted_ = true;
 }
 
 void AuditRecord::stream_started(int code) {
@@ -186,6 +215,12 @@ void AuditRecord::stream_started(int code) {
 void AuditRecord::answered(const http::Request* request, const http::Response& response) {
   const std::lock_guard lock(mutex_);
   code_ = response.status;
+  if (!is_wanted_ && (code_ == 401 || code_ == 403)) {
+    is_wanted_ = true;
+    // A user can make admission refuse the Events of daemons, for example by deleting a namespace. That must
+    // not use up their shares.
+    is_bulk_ = writes_event_;
+  }
   if (class_ == AuditClass::kRead && request != nullptr &&
       is_lookup_of_missing_secret(payer_, *request, code_)) {
     is_complete_ = true;
@@ -223,7 +258,7 @@ std::vector<AuditEvent::Body> AuditRecord::bodies_of(const http::Request* reques
 
 // responseStatus has no message, because errors can quote the values of a Secret.
 void AuditRecord::emit(AuditStage stage, std::vector<AuditEvent::Body> bodies) {
-  if (is_complete_ || decision_.omits(stage)) return;
+  if (is_complete_ || !is_wanted_ || decision_.omits(stage)) return;
   is_complete_ = stage == AuditStage::kResponseComplete;
   std::string text = is_complete_ ? std::move(head_) : std::string(head_);
   if (has_object_) {
@@ -247,8 +282,9 @@ void AuditRecord::emit(AuditStage stage, std::vector<AuditEvent::Body> bodies) {
     add_text(text, ":", value, value.size());
   }
   if (authorization_ || !annotations_.empty()) text += '}';
-  auditor_->add({std::move(text), std::move(bodies), class_, decision_.omits_managed_fields, updates_lease_},
-                payer_);
+  auditor_->add(
+      {std::move(text), std::move(bodies), class_, decision_.omits_managed_fields, is_frequent_, is_bulk_},
+      payer_);
 }
 
 }  // namespace coxswain::registry

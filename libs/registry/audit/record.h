@@ -7,6 +7,7 @@
 
 #include "libs/registry/audit/auditor.h"
 #include "libs/registry/request/call.h"
+#include "libs/registry/write/operation.h"
 
 namespace coxswain::registry {
 
@@ -33,6 +34,8 @@ class AuditRecord {
   void mark_refused(std::string reason);
   // Records that the request has changed an object. It may still lose its permission for further objects.
   void mark_changed() { has_changed_ = true; }
+  // Call it before a write is committed. A routine write is recorded only if it is notable (notable.h).
+  void inspect(const Operation& operation);
 
   void stream_started(int code);
   // `request` is null if its body was not read.
@@ -48,7 +51,8 @@ class AuditRecord {
   const Clock& clock_;
   const AuditDecision decision_;
   const bool has_object_;
-  const bool updates_lease_;
+  const bool is_frequent_;
+  const bool writes_event_;
   const std::string payer_;
   std::atomic<bool> has_changed_{false};
   std::mutex mutex_;
@@ -60,6 +64,8 @@ class AuditRecord {
   std::optional<AccessDecision> authorization_;
   int code_ = 0;  // 0: there was no answer
   bool is_complete_ = false;
+  bool is_wanted_;  // false while a routine write is not known to be notable
+  bool is_bulk_ = false;
 };
 
 }  // namespace coxswain::registry

@@ -3,10 +3,12 @@
 #include <algorithm>
 #include <deque>
 #include <fstream>
+#include <set>
 
 #include "libs/common/base/strings.h"
 #include "libs/common/json/members.h"
 #include "libs/registry/audit/auditor.h"
+#include "libs/registry/audit/other_servers.h"
 #include "libs/registry/request/fairness.h"
 #include "libs/registry/request/recent_access.h"
 #include "libs/registry/request/respond.h"
@@ -71,7 +73,19 @@ json::Array search_rotated_files(const Call& call, const AuditFile& file, std::s
   return events;
 }
 
-void search_audit_log(const CallPtr& call, std::size_t limit) {
+void keep_latest(json::Array& events, std::size_t limit) {
+  std::ranges::stable_sort(events, {},
+                           [](const json::Value& event) { return event.get_string("stageTimestamp"); });
+  events.erase(events.begin(), events.end() - static_cast<std::ptrdiff_t>(std::min(limit, events.size())));
+}
+
+json::Value event_list(json::Array events) {
+  json::Value list = json::Value::object({{"kind", "EventList"}, {"apiVersion", "audit.k8s.io/v1"}});
+  list.set("items", std::move(events));
+  return list;
+}
+
+json::Array search_own_log(const CallPtr& call, std::size_t limit) {
   Auditor& auditor = *call->core.options.auditor;
   auditor.flush();
   const AuditSettings& settings = auditor.settings;
@@ -83,12 +97,55 @@ void search_audit_log(const CallPtr& call, std::size_t limit) {
   json::Array events;
   for (const AuditFile* file : files)
     std::ranges::move(search_rotated_files(*call, *file, limit), std::back_inserter(events));
-  std::ranges::stable_sort(events, {},
-                           [](const json::Value& event) { return event.get_string("stageTimestamp"); });
-  events.erase(events.begin(), events.end() - static_cast<std::ptrdiff_t>(std::min(limit, events.size())));
-  json::Value list = json::Value::object({{"kind", "EventList"}, {"apiVersion", "audit.k8s.io/v1"}});
-  list.set("items", std::move(events));
+  keep_latest(events, limit);
+  return events;
+}
+
+void respond_with_own_events(const CallPtr& call, std::size_t limit) {
+  json::Value list = event_list(search_own_log(call, limit));
+  if (call->core.options.several_servers) list.set("member", own_member_id(call->core));
   respond_json(call, 200, list);
+}
+
+void respond_with_all_events(const CallPtr& call, json::Array events, std::size_t limit,
+                             const std::stop_token& stop) {
+  std::string target = std::string(kAuditSearchPath) + "?local=true";
+  for (const auto& [key, value] : call->request().query)
+    target += "&" + url_encode(key) + "=" + url_encode(value);
+  json::Value servers = json::Value::array();
+  for (SearchedServer& server : search_other_servers(call->core, target, stop)) {
+    std::ranges::move(server.events, std::back_inserter(events));
+    json::Value entry = json::Value::object({{"address", server.address}, {"name", server.name}});
+    if (!server.error.empty()) entry.set("error", server.error);
+    servers.push_back(std::move(entry));
+  }
+  // An api-server is asked twice if its old address still has a lease, and still leads to it.
+  std::set<std::string> seen;
+  std::erase_if(events, [&](const json::Value& event) {
+    return !seen.insert(event.get_string("auditID") + event.get_string("stage")).second;
+  });
+  keep_latest(events, limit);
+  json::Value list = event_list(std::move(events));
+  list.set("servers", std::move(servers));
+  respond_json(call, 200, list);
+}
+
+// No worker waits for the other api-servers, because their workers may be waiting for this one.
+void search_all_servers(const CallPtr& call, std::size_t limit) {
+  const UserPlaces::Place place = call->core.options.auditor->group_searches.take(call->payer);
+  if (place == nullptr)
+    return respond_status(
+        call, api::too_many_requests("too many searches of the audit log are running; try again", 1));
+  continue_on_worker(call, Lane::kOrdinary, [call, limit, place] {
+    json::Array own = search_own_log(call, limit);
+    if (call->exchange->closed()) return;
+    std::stop_source stop;
+    call->core.log_threads.run(
+        [call, limit, place, own = std::move(own), token = stop.get_token()]() mutable {
+          respond_with_all_events(call, std::move(own), limit, token);
+        },
+        [stop]() mutable { stop.request_stop(); });
+  });
 }
 
 }  // namespace
@@ -105,8 +162,10 @@ void handle_audit_search(const CallPtr& call) {
   if (limit < 1 || limit > kMostFoundEvents)
     return respond_status(
         call, api::bad_request("limit must be a number from 1 to " + std::to_string(kMostFoundEvents)));
-  continue_on_worker(call, Lane::kOrdinary,
-                     [call, limit] { search_audit_log(call, static_cast<std::size_t>(limit)); });
+  const auto most = static_cast<std::size_t>(limit);
+  if (call->core.options.several_servers && !query_bool(query, "local"))
+    return search_all_servers(call, most);
+  continue_on_worker(call, Lane::kOrdinary, [call, most] { respond_with_own_events(call, most); });
 }
 
 }  // namespace coxswain::registry

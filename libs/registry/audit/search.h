@@ -1,6 +1,9 @@
-// GET /audit/v1/events returns the latest events of this api-server's audit log, the oldest first. The
+// GET /audit/v1/events returns the latest events of the audit logs of all api-servers, the oldest first. The
 // parameters apiGroup, resource, namespace, name, user, until and limit narrow the search. With `reads`, it
 // includes requests that change nothing, and with `refused`, it searches the refused requests.
+//
+// With several api-servers, the field `servers` of the answer lists them, each with an `error` if it could
+// not be searched. With the parameter `local`, only the api-server that answers is searched.
 #pragma once
 
 #include "libs/registry/request/call.h"

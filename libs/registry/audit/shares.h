@@ -17,17 +17,17 @@ class AuditShares {
   explicit AuditShares(std::uint64_t total_bytes) : total_bytes_(static_cast<double>(total_bytes)) {}
 
   // Returns false if the event does not fit into what is left of the shares. A user has a second share for
-  // updates of Leases, so that leader election does not use up the first one.
-  bool take(const std::string& user, std::size_t bytes, std::int64_t now_ms, bool updates_lease = false) {
+  // frequent kinds of writes, such as those of Leases and statuses, so that they do not use up the first one.
+  bool take(const std::string& user, std::size_t bytes, std::int64_t now_ms, bool is_frequent = false) {
     if (users_.size() >= next_sweep_) {
       std::erase_if(users_, [now_ms](const auto& entry) {
-        return entry.second.leases.is_full(now_ms) && entry.second.rest.is_full(now_ms);
+        return entry.second.frequent.is_full(now_ms) && entry.second.rest.is_full(now_ms);
       });
       next_sweep_ = 2 * users_.size() + kFewestSwept;
     }
     const double cost_ms = static_cast<double>(bytes) / total_bytes_ * kPeriodMs;
     User& own = users_[user];
-    if (!(updates_lease ? own.leases : own.rest).try_take(32 * cost_ms, now_ms)) return false;
+    if (!(is_frequent ? own.frequent : own.rest).try_take(32 * cost_ms, now_ms)) return false;
     if (user.starts_with("system:node:")) return nodes_.try_take(4 * cost_ms, now_ms);
     return !user.starts_with("system:serviceaccount:") || accounts_.try_take(4 * cost_ms, now_ms);
   }
@@ -38,7 +38,7 @@ class AuditShares {
 
   const double total_bytes_;
   struct User {
-    TokenBucket leases{kPeriodMs}, rest{kPeriodMs};
+    TokenBucket frequent{kPeriodMs}, rest{kPeriodMs};
   };
   TextMap<User> users_;
   TokenBucket nodes_{kPeriodMs}, accounts_{kPeriodMs};

@@ -9,8 +9,8 @@ TEST_CASE("each user has a share of an audit file, and so have all nodes and all
     while (shares.take(user, 300, hour * 3'600'000)) bytes += 300;
     return bytes;
   };
-  CHECK(shares.take("alice", 900, 0, /*updates_lease=*/true));
-  CHECK_FALSE(shares.take("alice", 900, 0, /*updates_lease=*/true));
+  CHECK(shares.take("alice", 900, 0, /*is_frequent=*/true));
+  CHECK_FALSE(shares.take("alice", 900, 0, /*is_frequent=*/true));
   CHECK(take_all("alice", 0) == 900);
   for (const std::string group : {"system:node:", "system:serviceaccount:"}) {
     int bytes = 0;

@@ -161,6 +161,7 @@ struct RunningWrite : std::enable_shared_from_this<RunningWrite> {
   }
 
   void charge_and_commit(const std::shared_ptr<Attempt>& attempt) {
+    if (call->audit != nullptr) call->audit->inspect(attempt->operation);
     auto charged = charge_quotas(*attempt, quota_holds, keeps_losing());
     attempt->seen = &attempt->own_seen;  // the attempt outlives its group
     if (!charged.ok()) return end(charged.error());

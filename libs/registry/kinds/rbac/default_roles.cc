@@ -223,6 +223,7 @@ constexpr Line kLines[] = {
     {"system:volume-scheduler", "get,list,watch,update,patch", "core",
      "persistentvolumes,persistentvolumeclaims"},
     {"system:volume-scheduler", kRead, "storage.k8s.io", "storageclasses"},
+    {"system:audit-log-reader", "get", "", "/audit/v1/events"},
     {"system:kubelet-api-admin", "get,list,watch,proxy", "core", "nodes"},
     {"system:kubelet-api-admin", "*", "core",
      "nodes/proxy,nodes/metrics,nodes/stats,nodes/log,nodes/pods,nodes/healthz,nodes/configz"},
@@ -292,6 +293,7 @@ constexpr Subject kSubjects[] = {
     {"system:service-account-issuer-discovery", "Group", "system:serviceaccounts"},
     {"system:volume-scheduler", "User", "system:kube-scheduler"},
     {"system:apiserver-kubelet-client", "User", pki::kKubeletClientUser, "system:kubelet-api-admin"},
+    {"system:audit-log-reader", "User", "system:apiserver-audit-client"},
     {"system:node", "", ""},
 };
 constexpr Subject kNamespacedSubjects[] = {
