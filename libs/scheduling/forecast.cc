@@ -7,6 +7,11 @@ namespace {
 
 // One decision cannot be interrupted. In the worst case, it compares each selector with each pod.
 constexpr std::size_t kMostSelectorComparisons = 5'000'000;
+// Each placed pod is a copy, and a node can claim room for any number of them.
+constexpr std::int64_t kMostPlacedBytes = 64 << 20;
+
+// Labels and tolerations take about ten times the size of their text.
+std::int64_t bytes_when_placed(const json::Value& pod) { return 1024 + 12 * std::ssize(json::write(pod)); }
 
 void remove_replaced(const NewWorkload& workload, Cluster& cluster) {
   std::vector<std::string> keys;
@@ -39,17 +44,19 @@ void pin_to_node(PodInfo& pod, const std::string& node) {
 }
 
 Forecast forecast_one(const NewWorkload& workload, PodInfo pod, Cluster& cluster,
-                      const std::function<bool()>& is_out_of_time) {
+                      const std::function<bool()>& is_out_of_time, std::int64_t& bytes_left) {
   Forecast out;
+  const std::int64_t bytes = bytes_when_placed(workload.pod);
   const std::vector<std::string> nodes =
       workload.on_every_node ? nodes_of_daemon(pod, cluster) : std::vector<std::string>();
   const std::int64_t count = workload.on_every_node ? std::ssize(nodes) : workload.replicas;
   if (workload.on_every_node && nodes.empty())
     out.message = "the labels and taints of all nodes exclude the pod";
   for (std::int64_t i = 0; i < count; ++i) {
-    if (is_out_of_time()) {
+    if (bytes > bytes_left || is_out_of_time()) {
       if (out.message.empty())
-        out.message = "the time has run out, so " + std::to_string(count - i) + " pods were not tried";
+        out.message = (bytes > bytes_left ? "the forecast is too large, so " : "the time has run out, so ") +
+                      std::to_string(count - i) + " pods were not tried";
       break;
     }
     pod.name = pod.workload + " " + std::to_string(i);  // no stored pod has such a name
@@ -58,6 +65,7 @@ Forecast forecast_one(const NewWorkload& workload, PodInfo pod, Cluster& cluster
     out.victims.insert(out.victims.end(), placed.victims.begin(), placed.victims.end());
     if (!placed.node.empty()) {
       ++out.nodes[placed.node];
+      bytes_left -= bytes;
       continue;
     }
     if (out.pending++ == 0)
@@ -83,6 +91,7 @@ std::vector<Forecast> forecast(const std::vector<NewWorkload>& workloads, Cluste
     by_priority.emplace(pod.priority, std::pair(i, pod));
   }
   std::vector<Forecast> forecasts(workloads.size());
+  std::int64_t bytes_left = kMostPlacedBytes;
   for (const auto& [priority, entry] : by_priority) {
     const auto& [i, pod] = entry;
     if (is_out_of_time())
@@ -91,7 +100,7 @@ std::vector<Forecast> forecast(const std::vector<NewWorkload>& workloads, Cluste
       forecasts[i].message =
           "these pods were not tried, because they have too many selectors for a cluster of this size";
     else
-      forecasts[i] = forecast_one(workloads[i], pod, cluster, is_out_of_time);
+      forecasts[i] = forecast_one(workloads[i], pod, cluster, is_out_of_time, bytes_left);
   }
   return forecasts;
 }
