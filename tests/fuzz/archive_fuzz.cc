@@ -14,7 +14,7 @@ namespace {
 using namespace coxswain::store;           // NOLINT
 using namespace coxswain::store::archive;  // NOLINT
 
-std::string_view owner_of(std::string_view key) { return key.substr(0, 3); }
+std::string_view owner_of(std::string_view key, std::string_view) { return key.substr(0, 3); }
 
 // Returns a zstd frame with one uncompressed block of less than 256 bytes.
 std::string frame_of(std::string_view bytes) {

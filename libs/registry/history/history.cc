@@ -48,7 +48,7 @@ Result<archive::Protection> protection_of(const sealing::SealedStore& store) {
 
 archive::RecorderOptions recorder_options(sealing::SealedStore& store, const HistorySettings& settings) {
   return {.archive = {settings.dir, &store::posix_env(), settings.retention_ms, settings.max_bytes,
-                      kDiskBytesLeftFree, owner_of_key},
+                      kDiskBytesLeftFree, owner_of_change},
           .clock = &system_clock(),
           .is_shared = settings.is_shared,
           .keeps = is_recorded,

@@ -3,7 +3,9 @@
 #include <algorithm>
 
 #include "libs/common/json/compact_text.h"
+#include "libs/common/pki/identities.h"
 #include "libs/registry/documents/stored_managers.h"
+#include "libs/registry/history/author.h"
 
 namespace coxswain::registry {
 namespace {
@@ -25,6 +27,13 @@ std::string without_heartbeats(std::string_view stored, std::string_view part, s
   return out.append(text, copied);
 }
 
+bool is_paid_by_nodes(std::string_view key, const Author& author) {
+  // A node ends each deletion of a pod, and `undelete` needs that version.
+  if (key.starts_with("/registry/core/pods/") && author.subresource != "status") return false;
+  return author.user.starts_with(pki::kNodeUserPrefix) || author.user == "system:kube-proxy" ||
+         author.user == "system:coxswain-dns";
+}
+
 }  // namespace
 
 bool is_recorded(const store::Event& event) {
@@ -40,7 +49,8 @@ bool is_recorded(const store::Event& event) {
   return !key.starts_with("/registry/core/nodes/") || differs_beyond("status", R"("lastHeartbeatTime":)");
 }
 
-std::string_view owner_of_key(std::string_view key) {
+std::string_view owner_of_change(std::string_view key, std::string_view author) {
+  if (is_paid_by_nodes(key, decode_author(author))) return pki::kNodesGroup;
   if (!key.starts_with("/registry/")) return key.substr(0, key.find('/', 1));
   const std::string_view folder = key.substr(0, key.rfind('/'));
   return std::ranges::count(folder, '/') > 3 ? folder.substr(folder.rfind('/') + 1) : folder;

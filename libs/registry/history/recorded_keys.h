@@ -10,7 +10,8 @@ namespace coxswain::registry {
 // True for objects and their claims, except for updates that only renew a Lease or a node's heartbeat.
 bool is_recorded(const store::Event& event);
 
-// Returns the namespace of an object, or the prefix of its kind if it has none.
-std::string_view owner_of_key(std::string_view key);
+// Returns the namespace of an object, or the prefix of its kind if it has none. But the daemons of nodes
+// write to all namespaces, so they pay for their own changes, together.
+std::string_view owner_of_change(std::string_view key, std::string_view author);
 
 }  // namespace coxswain::registry

@@ -96,7 +96,7 @@ bool scan_segment(std::string_view file, const Summary& summary, Query& rest, co
 }  // namespace
 
 bool Edit::apply_to(Change& change) const {
-  if (!concerns(change.key())) return false;
+  if (!concerns(change.key()) || (selects && !selects(change))) return false;
   bool differs = false;
   for (EntryPtr* version : {&change.before, &change.after}) {
     if (*version == nullptr || (*version)->value.empty()) continue;
@@ -294,8 +294,9 @@ Result<bool> Archive::thin_largest_owner() {
       previous.summary.changes + segment.summary.changes <= kMostChanges &&
       previous.summary.first_ms > segment.summary.last_ms - options_.retention_ms / kSegmentsPerRetention;
   const std::uint64_t bytes_before = segment.bytes + (merges ? previous.bytes : 0);
-  const Edit erase{[&](std::string_view key) { return options_.owner_of(key) == owner; },
-                   [](const EntryPtr& version) { return with_value(*version, ""); }};
+  const Edit erase{
+      [](std::string_view) { return true; }, [](const EntryPtr& version) { return with_value(*version, ""); },
+      [&](const Change& change) { return options_.owner_of(change.key(), change.author) == owner; }};
   const std::size_t first = merges ? at - 1 : at;
   COX_RETURN_IF_ERROR(rewrite(first, at, erase));
   return segments_[first].bytes < bytes_before;

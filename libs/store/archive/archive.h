@@ -30,6 +30,7 @@ struct ArchiveOptions {
 struct Edit {
   std::function<bool(std::string_view key)> concerns;
   std::function<EntryPtr(const EntryPtr& version)> apply;
+  std::function<bool(const Change&)> selects = nullptr;  // if it is set, the other changes stay
 
   bool apply_to(Change& change) const;  // returns whether a version was replaced
 };

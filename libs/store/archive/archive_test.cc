@@ -26,8 +26,9 @@ bool is_in(const std::vector<Gap>& gaps, Revision revision) {
 struct World {
   explicit World(std::uint64_t seed, std::uint64_t max_bytes = 1 << 20)
       : random(seeded_random(seed)), env(seed, 64) {
-    options.archive = {"/h",      &env,   86'400'000,
-                       max_bytes, 20'000, [](std::string_view key) { return key.substr(0, 3); }};
+    options.archive = {"/h",       &env,
+                       86'400'000, max_bytes,
+                       20'000,     [](std::string_view key, std::string_view) { return key.substr(0, 3); }};
     options.clock = &clock;
     options.keeps = [](const Event& event) { return !event.entry->key.starts_with("/noise"); };
     options.cluster_id = [this]() -> Result<std::string> { return cluster; };

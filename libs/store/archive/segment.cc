@@ -249,7 +249,7 @@ Result<void> SummaryBuilder::add(const Block& block) {
                    [this](std::size_t at, int bit) { filter_[at] |= static_cast<char>(bit); });
     });
     if (const std::size_t own = row.before.size + row.after.size; own > 0)
-      charge(owner_of_(row.key),
+      charge(owner_of_(row.key, row.author),
              static_cast<double>(own * block.values.size()) / static_cast<double>(plain_bytes));
   }
   is_whole_ &= block.after == summary_.upto;

@@ -45,8 +45,8 @@ struct Summary {
   std::uint64_t top_bytes = 0;
 };
 
-// Names the tenant that pays for the values of a key. The result is a part of the key.
-using OwnerOf = std::string_view (*)(std::string_view key);
+// Names the tenant that pays for the values of a change. The result is a part of the key, or a constant.
+using OwnerOf = std::string_view (*)(std::string_view key, std::string_view author);
 
 // Computes the summary of a segment, and a Bloom filter of its keys and their prefixes that end with '/'.
 class SummaryBuilder {
