@@ -193,15 +193,28 @@ std::size_t added_event_bytes(const Attempt& attempt, std::string_view key, std:
   return value.size() - std::min(value.size(), attempt.current->value.size());
 }
 
+// A node may write events to any namespace. So each of its daemons also has a share of its own there, in
+// which each byte counts this many times.
+constexpr std::size_t kWeightOfNodeDaemon = 16;
+
+std::string event_share_of_sender(const Attempt& attempt) {
+  return attempt.operation.ns + "/" + attempt.call.payer;
+}
+
 // The code is 403, as for a quota. After 429, a daemon would try again and delay the events of other
 // namespaces.
 api::ApiResult<void> check_event_share(const Attempt& attempt, const Op& own) {
-  if (added_event_bytes(attempt, own.key, own.value) == 0 ||
-      attempt.call.core.event_shares.has_room(attempt.operation.ns))
-    return {};
-  return api::forbidden(attempt.call.group_resource(), attempt.operation.name,
-                        "the namespace has received " + std::to_string(kEventBytesOfNamespace >> 20) +
-                            " MiB of events since the last clean-up: try again in a minute");
+  if (added_event_bytes(attempt, own.key, own.value) == 0) return {};
+  const auto refusal = [&attempt](std::size_t limit, const char* sender) {
+    return api::forbidden(attempt.call.group_resource(), attempt.operation.name,
+                          "the namespace has received " + std::to_string(limit >> 20) + " MiB of events" +
+                              sender + " since the last clean-up: try again in a minute");
+  };
+  const EventShares& shares = attempt.call.core.event_shares;
+  if (!shares.has_room(attempt.operation.ns)) return refusal(kEventBytesOfNamespace, "");
+  if (is_daemon_of_node(attempt.call.user) && !shares.has_room(event_share_of_sender(attempt)))
+    return refusal(kEventBytesOfNamespace / kWeightOfNodeDaemon, " from this daemon");
+  return {};
 }
 
 // The parsers refuse invalid UTF-8, but text also comes from certificates and from the server's own code. One
@@ -245,8 +258,11 @@ Outcome plan_commit(Attempt& attempt) {
 Written committed(Attempt& attempt, const store::TxnResult& result) {
   if (attempt.removes) return {.object = std::move(attempt.operation.object), .removed = true};
   const store::EntryPtr& entry = result.entries.front();
-  if (const std::size_t bytes = added_event_bytes(attempt, entry->key, entry->value); bytes > 0)
+  if (const std::size_t bytes = added_event_bytes(attempt, entry->key, entry->value); bytes > 0) {
     attempt.call.core.event_shares.add(attempt.operation.ns, bytes);
+    if (is_daemon_of_node(attempt.call.user))
+      attempt.call.core.event_shares.add(event_share_of_sender(attempt), bytes * kWeightOfNodeDaemon);
+  }
   if (attempt.selectable != nullptr) entry->set_attachment(std::move(attempt.selectable));
   if (!attempt.replaced.is_null()) return {.object = std::move(attempt.replaced), .removed = true};
   return {.entry = entry, .created = attempt.operation.action == Action::kCreate};
