@@ -61,7 +61,7 @@ bool changes_list(const Operation& operation, std::initializer_list<std::string_
 }
 
 bool changes_member(const Operation& operation, std::initializer_list<std::string_view> path) {
-  const json::Value* before = operation.old->find_path(path);
+  const json::Value* before = operation.old == nullptr ? nullptr : operation.old->find_path(path);
   const json::Value* after = operation.object.find_path(path);
   return before == nullptr || after == nullptr ? before != after : !(*before == *after);
 }
@@ -114,6 +114,9 @@ std::string refuse_mirror_pod(AdmissionView& view, const Operation& operation, c
 std::string refuse_for_status(const Operation& operation, const std::string& self) {
   if (!changed_label(operation, [](std::string_view) { return true; }).empty())
     return self + "cannot update labels through pod status";
+  // `apply` and `undelete` would act on these annotations with the permissions of their user.
+  if (changes_member(operation, {"metadata", "annotations"}))
+    return self + "cannot update annotations through pod status";
   if (changes_list(operation, {"status", "resourceClaimStatuses"}))
     return self + "cannot update resource claim statues";  // Kubernetes has the same typo
   if (changes_member(operation, {"status", "extendedResourceClaimStatus"}))
@@ -171,6 +174,10 @@ std::string refuse_for_node(const Operation& operation, const std::string& node,
   // owner, the garbage collector would delete the Node, which could then register again without taints.
   if (operation.old != nullptr && changes_list(operation, {"spec", "taints"}))
     return self + "is not allowed to modify taints";
+  // The administrator's next `apply` removes the fields that this annotation names, such as taints.
+  constexpr const char* kLastApplied = "kubectl.kubernetes.io/last-applied-configuration";
+  if (changes_member(operation, {"metadata", "annotations", kLastApplied}))
+    return self + "is not allowed to modify the annotation " + kLastApplied;
   // The controller-manager adds a timestamp to taints, so too many taints could make the Node too large for
   // further changes.
   constexpr std::size_t kMostTaints = 100;

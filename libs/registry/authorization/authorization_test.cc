@@ -443,6 +443,7 @@ TEST_CASE("a node can neither attract pods nor displace the pods of a controller
                "\"}") == "403");
   CHECK(mirror(own + uid + R"(","controller":true})") == "201");
   CHECK(change(kPods + "/m/status", "annotations", R"({"kubernetes.io/config.mirror":"x","a":"b"})") ==
-        "200");
+        "403");
+  CHECK(change(kPods + "/m/status", "annotations", R"({"kubernetes.io/config.mirror":"x"})") == "200");
   CHECK(change(kPods + "/m/status", "labels", R"({"app":"web"})") == "403");
 }

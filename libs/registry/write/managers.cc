@@ -7,6 +7,7 @@
 #include "libs/api/apply/managed_fields.h"
 #include "libs/api/apply/other_versions.h"
 #include "libs/common/base/utf8.h"
+#include "libs/registry/authorization/node_access.h"
 #include "libs/registry/custom/apply_schema.h"
 #include "libs/registry/custom/definition.h"
 #include "libs/registry/subresources/subresource.h"
@@ -22,6 +23,8 @@ bool is_control(char c) { return static_cast<unsigned char>(c) < 0x20 || c == 0x
 
 std::string manager_of(const Call& call) {
   const http::Request& request = call.request();
+  // Under the name of another manager, a node could give up that manager's claim to its taints.
+  if (node_of(call.user) && call.info.resource == "nodes") return "kubelet";
   std::string_view name = request.query_value("fieldManager");
   if (name.empty() && call.from_inside) return "kube-apiserver";
   if (name.empty()) {
@@ -124,7 +127,8 @@ api::ApiResult<void> take_managed_fields(Attempt& attempt) {
   json::Value* metadata = attempt.operation.object.find("metadata");
   const json::Value* given = metadata == nullptr ? nullptr : metadata->find("managedFields");
   if (given == nullptr) return {};
-  if (attempt.operation.subresource.empty()) {
+  // With forged owners, a node could make the administrator's next apply remove its taints.
+  if (attempt.operation.subresource.empty() && !node_of(attempt.call.user)) {
     attempt.managers.list = api::apply::managed_fields_of(*given);
     attempt.managers.changed = managed_fields(attempt) != attempt.managers.stored;
   }
