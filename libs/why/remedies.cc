@@ -13,6 +13,8 @@ using scheduler::NodeInfo;
 
 constexpr const char* kRequired = "requiredDuringSchedulingIgnoredDuringExecution";
 constexpr const char* kCordon = "node.kubernetes.io/unschedulable";
+// Administrators give labels with this prefix to the nodes that they trust.
+constexpr const char* kTrustPrefix = "node-restriction.kubernetes.io/";
 
 void for_each_in(Value& parent, const char* list, const std::function<void(Value&)>& change) {
   if (items(parent, list).empty()) return;
@@ -99,7 +101,8 @@ std::optional<api::Labels> without_typos(const api::Labels& selector, const api:
   api::Labels corrected;
   for (const auto& [key, value] : selector) {
     auto meant = labels.find(key);
-    if (meant == labels.end())
+    // A node cannot give itself most labels of Kubernetes, but it can choose one that looks similar.
+    if (meant == labels.end() && !has(key, "kubernetes.io/") && !has(key, "k8s.io/"))
       meant = std::ranges::find_if(labels, [&, &k = key, &v = value](const auto& label) {
         return label.second == v && is_similar(label.first, k);
       });
@@ -125,9 +128,19 @@ Remedy drop_rule(const char* affinity) {
   return {.advice = std::string("remove the required ") + affinity, .change_spec = change, .cost = 3};
 }
 
+// Whether a change of labels or selectors could bring the pod to a node that was meant not to get it.
+bool may_lack_trust(const Misfit& misfit) {
+  return has(json::write(at(at(misfit.pod, "spec.affinity.nodeAffinity"), kRequired)), kTrustPrefix) ||
+         std::ranges::any_of(misfit.info.node_selector, [&](const auto& wanted) {
+           const auto own = misfit.node.labels.find(wanted.first);
+           return has(wanted.first, kTrustPrefix) &&
+                  (own == misfit.node.labels.end() || own->second != wanted.second);
+         });
+}
+
 std::optional<Remedy> match_labels(const Misfit& misfit) {
   const api::Labels &labels = misfit.node.labels, &selector = misfit.info.node_selector;
-  if (selector.size() > 20) return std::nullopt;
+  if (selector.size() > 20 || may_lack_trust(misfit)) return std::nullopt;
   if (const auto corrected = without_typos(selector, labels); corrected && *corrected != selector)
     return select_instead(*corrected, 0.5);
   api::Labels wanted = selector, own = selector, missing;
