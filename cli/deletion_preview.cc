@@ -6,6 +6,7 @@
 #include "cli/printer.h"
 #include "cli/question.h"
 #include "cli/terminal.h"
+#include "libs/common/base/shell_word.h"
 #include "libs/common/json/members.h"
 #include "libs/common/json/paths.h"
 #include "libs/common/json/string_list.h"
@@ -64,9 +65,9 @@ void print_deletion_preview(const Item& item, const json::Value& preview) {
     say("It would stop " + counted_objects(running, "running pod") +
         ". Their memory, logs and temporary files cannot come back.\n");
   for (const json::Value& volume : json::list_at(preview, "volumes")) say(fate_of_volume(volume) + "\n");
-  say(preview.get_bool("hasHistory")
-          ? "`coxctl undelete " + printable_line(item.label()) + "` can create the objects again.\n"
-          : "This api-server keeps no history, so nothing could be undeleted.\n");
+  say(preview.get_bool("hasHistory") ? "`coxctl undelete " + printable_line(shell_word(item.label())) +
+                                           "` can create the objects again.\n"
+                                     : "This api-server keeps no history, so nothing could be undeleted.\n");
   std::fflush(stdout);
   print_insight_notes(preview, "The deletion may remove more.");
 }

@@ -8,6 +8,7 @@
 #include "cli/question.h"
 #include "cli/terminal.h"
 #include "cli/waiting.h"
+#include "libs/common/base/shell_word.h"
 #include "libs/common/json/members.h"
 #include "libs/common/json/paths.h"
 #include "libs/common/json/string_list.h"
@@ -20,7 +21,7 @@ using json::member_or_null;
 std::string label_in_plan(const json::Value& part) {
   const json::Value& object = member_or_null(part, "object");
   const std::string ns = object.get_string("namespace");
-  return printable_line(label_of_reference(object) + (ns.empty() ? "" : " -n " + ns));
+  return printable_line(shell_word(label_of_reference(object)) + (ns.empty() ? "" : " -n " + ns));
 }
 
 void print_undo_plan(const json::Value& plan) {

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "libs/common/base/cpu_time.h"
+#include "libs/common/base/shell_word.h"
 #include "libs/common/base/strings.h"
 #include "libs/common/base/utf8.h"
 #include "libs/common/json/compact_text.h"
@@ -50,7 +51,7 @@ struct LastDeletion {
 };
 
 api::ApiResult<LastDeletion> last_deletion(const Request& request, Past& past, const PastObject& object) {
-  const std::string label = name_of_kind(*object.kind) + "/" + object.name;
+  const std::string label = label_of(object);
   COX_ASSIGN_OR_RETURN(const store::EntryPtr current, past.unfiltered_current(object));
   if (current != nullptr && is_marked_for_deletion(current))
     return api::Status(409, "Conflict",
@@ -424,6 +425,10 @@ api::ApiResult<json::Value> plan_undelete(const Request& request, Past& past, co
   answer.set("notes", std::move(notes));
   past.add_coverage(answer);
   return answer;
+}
+
+std::string label_of(const PastObject& object) {
+  return shell_word(name_of_kind(*object.kind) + "/" + object.name);
 }
 
 bool begins_deletion(const archive::Change& change) {

@@ -13,6 +13,9 @@ inline constexpr std::string_view kUndoManager = "coxctl-undo";
 api::ApiResult<json::Value> plan_undelete(const Request& request, Past& past, const PastObject& object,
                                           bool into_recreated = false);
 
+// Returns TYPE/NAME as a word for a suggested command. The names of some kinds can contain shell syntax.
+std::string label_of(const PastObject& object);
+
 // Whether this change has removed the object, or marked it for deletion.
 bool begins_deletion(const archive::Change& change);
 

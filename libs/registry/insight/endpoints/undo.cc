@@ -27,7 +27,7 @@ class Undoing {
 
   // Returns false if the change has touched nothing that undo changes.
   api::ApiResult<bool> add(const archive::Change& change) {
-    const std::string label = name_of_kind(*object_.kind) + "/" + object_.name;
+    const std::string label = label_of(object_);
     if (change.revision <= current_->create_revision && change.before != nullptr)
       return nothing_to_undo(label + " was deleted and created again since then: `coxctl history " + label +
                              "` shows the old versions");
@@ -100,7 +100,7 @@ class Undoing {
 // Takes back all changes by users that `query` selects, or only the last one. Returns null if there is none.
 api::ApiResult<json::Value> plan_undo(const Request& request, Past& past, const PastObject& object,
                                       const archive::Query& query, bool only_last) {
-  const std::string label = name_of_kind(*object.kind) + "/" + object.name;
+  const std::string label = label_of(object);
   COX_ASSIGN_OR_RETURN(const store::EntryPtr current, past.unfiltered_current(object));
   if (current == nullptr)
     return nothing_to_undo(label + " does not exist. If it was deleted, use `coxctl undelete " + label + "`");
@@ -148,8 +148,8 @@ api::ApiResult<json::Value> undo_named(const Request& request, Past& past) {
   }
   COX_ASSIGN_OR_RETURN(json::Value answer, plan_undo(request, past, object, query, at.empty()));
   if (answer.is_null())
-    return nothing_to_undo("the history has no such change by a user: `coxctl history " +
-                           name_of_kind(*object.kind) + "/" + object.name + "` lists all changes");
+    return nothing_to_undo("the history has no such change by a user: `coxctl history " + label_of(object) +
+                           "` lists all changes");
   return answer;
 }
 
