@@ -175,6 +175,7 @@ TEST_CASE("the proxy refuses other hosts, other pages and commands, however the 
          from_browser("http://localhost:3000", "same-origin")));
   CHECK_FALSE((from_browser("", "cross-site") || from_browser("", "same-site") ||
                from_browser("http://localhost:8080", "")));
+  CHECK_FALSE(filter.accepts_sender({.headers = {{"Host", "localhost"}, {"Sec-Purpose", "prefetch"}}}));
   CHECK(filter.accepts_call({.method = "GET", .path = "/api/v1/namespaces/a/pods/b/log"}));
   for (const char* path : {"/api/v1/namespaces/a/pods/b/exec", "/api/v1/namespaces/a/pods/b/%65xec",
                            "//api/v1/namespaces/a/pods/b/attach", "/apis/../api/v1/namespaces/a/pods/b/exec",

@@ -16,10 +16,11 @@ inline bool is_forwarded(const Request& request) {
 }
 
 // Whether a page of another origin has caused the request. Unlike Origin, this header also comes with links,
-// images and scripts. But Chromium does not send it for WebSockets.
+// images and scripts. But Chromium does not send it for WebSockets, and says "none" for a prefetch
+// that any page has asked for. After a refused prefetch, a browser sends an ordinary request.
 inline bool is_caused_by_other_origin(const Request& request) {
   const std::string_view site = find_header(request.headers, "Sec-Fetch-Site");
-  return site == "cross-site" || site == "same-site";
+  return site == "cross-site" || site == "same-site" || !find_header(request.headers, "Sec-Purpose").empty();
 }
 
 }  // namespace coxswain::http
