@@ -1,5 +1,7 @@
 #!/usr/bin/env python3
 """A node must not exhaust the api-server, erase the history or the Events of others, or act through an administrator's commands."""
+import concurrent.futures
+
 from backends import *
 from test_history import history
 from test_insight import ask, make, pod
@@ -64,6 +66,12 @@ def test_a_node_leaves_room_for_the_events_of_others(s):
         equal([add_as(daemon.format("n"), "default", f"{name}{i}", 1_100_000) for i in range(3)], [201, 201, 403], f"the events of the {name}")
         equal([add_as(daemon.format("other"), "default", name, 1), add_as(daemon.format("n"), "kube-public", name, 1)], [201, 201],
               "another node, and another namespace")
+
+    context = s.tls(None)
+    context.load_cert_chain(*issue(s, "/O=system:nodes/CN=system:node:hasty", ca="client-ca"))
+    with concurrent.futures.ThreadPoolExecutor(24) as pool:
+        codes = list(pool.map(lambda i: add_event(s, {}, "kube-system", f"e{i}", "x" * 1_100_000, context), range(24)))
+    check(2 <= codes.count(201) <= 4, f"concurrent requests have the same share: {codes}")
 
 
 def test_a_node_cannot_make_apply_remove_its_taints(s):

@@ -197,23 +197,24 @@ std::size_t added_event_bytes(const Attempt& attempt, std::string_view key, std:
 // which each byte counts this many times.
 constexpr std::size_t kWeightOfNodeDaemon = 16;
 
-std::string event_share_of_sender(const Attempt& attempt) {
-  return attempt.operation.ns + "/" + attempt.call.payer;
-}
-
 // The code is 403, as for a quota. After 429, a daemon would try again and delay the events of other
 // namespaces.
-api::ApiResult<void> check_event_share(const Attempt& attempt, const Op& own) {
-  if (added_event_bytes(attempt, own.key, own.value) == 0) return {};
+api::ApiResult<void> use_event_share(const Attempt& attempt, const Op& own) {
+  const std::size_t bytes = added_event_bytes(attempt, own.key, own.value);
+  if (bytes == 0) return {};
   const auto refusal = [&attempt](std::size_t limit, const char* sender) {
     return api::forbidden(attempt.call.group_resource(), attempt.operation.name,
                           "the namespace has received " + std::to_string(limit >> 20) + " MiB of events" +
                               sender + " since the last clean-up: try again in a minute");
   };
-  const EventShares& shares = attempt.call.core.event_shares;
+  EventShares& shares = attempt.call.core.event_shares;
   if (!shares.has_room(attempt.operation.ns)) return refusal(kEventBytesOfNamespace, "");
-  if (is_daemon_of_node(attempt.call.user) && !shares.has_room(event_share_of_sender(attempt)))
+  if (!is_daemon_of_node(attempt.call.user)) return {};
+  const std::string own_share = attempt.operation.ns + "/" + attempt.call.payer;
+  if (!shares.has_room(own_share))
     return refusal(kEventBytesOfNamespace / kWeightOfNodeDaemon, " from this daemon");
+  // The daemon pays before the commit. Otherwise all of its concurrent requests would pass.
+  shares.add(own_share, bytes * kWeightOfNodeDaemon);
   return {};
 }
 
@@ -251,18 +252,15 @@ Outcome plan_commit(Attempt& attempt) {
   Op& own = attempt.txn.ops.front();
   insert_managed_fields(managed_fields(attempt), own.splice_at, own.value);
   COX_RETURN_IF_ERROR(check_utf8(attempt));
-  COX_RETURN_IF_ERROR(check_event_share(attempt, own));
+  COX_RETURN_IF_ERROR(use_event_share(attempt, own));
   return outcome;
 }
 
 Written committed(Attempt& attempt, const store::TxnResult& result) {
   if (attempt.removes) return {.object = std::move(attempt.operation.object), .removed = true};
   const store::EntryPtr& entry = result.entries.front();
-  if (const std::size_t bytes = added_event_bytes(attempt, entry->key, entry->value); bytes > 0) {
+  if (const std::size_t bytes = added_event_bytes(attempt, entry->key, entry->value); bytes > 0)
     attempt.call.core.event_shares.add(attempt.operation.ns, bytes);
-    if (is_daemon_of_node(attempt.call.user))
-      attempt.call.core.event_shares.add(event_share_of_sender(attempt), bytes * kWeightOfNodeDaemon);
-  }
   if (attempt.selectable != nullptr) entry->set_attachment(std::move(attempt.selectable));
   if (!attempt.replaced.is_null()) return {.object = std::move(attempt.replaced), .removed = true};
   return {.entry = entry, .created = attempt.operation.action == Action::kCreate};
