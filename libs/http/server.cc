@@ -275,6 +275,10 @@ class ServerImpl final : public Server {
     socket.set_option(tcp::no_delay(true), error);
     const int on = 1;
     setsockopt(socket.native_handle(), SOL_SOCKET, SO_KEEPALIVE, &on, sizeof(on));
+    // If a pod does not read its input, the client's FIN waits behind that input, and only a probe finds that
+    // the client is gone. The kernel's default would keep the user's slot for two hours.
+    const int idle_seconds = 60;
+    setsockopt(socket.native_handle(), IPPROTO_TCP, TCP_KEEPIDLE, &idle_seconds, sizeof(idle_seconds));
     // Without this limit, the kernel buffers up to 4 MiB of unsent data for each connection. The limit does
     // not apply to data that is already in flight.
     setsockopt(socket.native_handle(), IPPROTO_TCP, TCP_NOTSENT_LOWAT, &kLeastUnsentBytes,

@@ -11,6 +11,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   using namespace coxswain::registry;
   const std::string page = grow({reinterpret_cast<const char*>(data), size});
   (void)rewrite_page(page, {"pod:80", "api", "/prefix"});
+  (void)stays_below_prefix(page, "/prefix/a", {"pod:80", "api", "/prefix"});
   COX_CHECK(rewrite_page(page, {"/", "/", ""}) == page);
   return 0;
 }

@@ -10,6 +10,7 @@ from test_watch import WebSocket
 DEFAULT = "/api/v1/namespaces/default"
 LOG = b"a line\nnot UTF-8: \xff\x00\n"
 OF_WHOLE_ORIGIN = ("Clear-Site-Data", "NEL", "Report-To", "Strict-Transport-Security")
+AWAY = {"/to-host": "http://192.0.2.1/", "/to-api": "/../../../namespaces/default"}
 GO_ON = threading.Event()
 SILENT = []  # for each request to /silent: a list that is empty until the api-server has hung up
 
@@ -21,6 +22,8 @@ def serve(request):
         request.reply(LOG)
     elif request.path == "/moved":
         request.reply(b"", 302, {"Location": "/there", "Access-Control-Allow-Origin": "*", "Set-Cookie": "a=b", **dict.fromkeys(OF_WHOLE_ORIGIN, "1")})
+    elif request.path in AWAY:
+        request.reply(b"", 307, {"Location": AWAY[request.path]})
     elif request.path == "/headers":
         request.wfile.write(b"HTTP/1.1 200 OK\r\nContent-Length: 1\r\n" + b"Location:/\r\n" * 200 + b"\r\nx")
     elif request.path == "/endless":
@@ -87,6 +90,9 @@ def test_requests_and_answers_pass(s):
           (302, f"{proxy}/there", "a=b", None), "a redirect")
     for_browser = s.call("GET", f"{proxy}/moved", headers={"User-Agent": "Mozilla/5.0"}).headers
     equal([name for name in ("Set-Cookie", *OF_WHOLE_ORIGIN) if name in for_browser], [], "headers that would outlast a sandboxed page")
+    for path in AWAY:
+        equal([s.call("DELETE", proxy + path, headers=headers).status for headers in ({}, {"User-Agent": "Mozilla/5.0"})], [502, 307],
+              f"the redirect {path} for kubectl, and for a browser")
 
 
 def test_a_log_passes_over_a_web_socket(s):
@@ -141,6 +147,18 @@ def test_requests_to_a_silent_backend_leave_descriptors_free_and_end_with_their_
         client.close()
     wait_until("the requests have ended", 30, lambda: all(SILENT), 0.05)
     wait_until("their places are free", 30, lambda: s.call("GET", f"{proxy}/").status == 200, 0.05)
+
+
+def test_a_silent_client_is_probed_within_a_minute(s):
+    """If a pod does not read, the end of the client's stream cannot arrive. Only a probe then frees the user's slot."""
+    with s.raw() as client:
+        ports = (f":{s.port:04X}", f":{client.getsockname()[1]:04X}")
+
+        def timer_of_keepalive():
+            rows = [line.split() for line in pathlib.Path("/proc/net/tcp").read_text().splitlines()]
+            return next((row[5] for row in rows if (row[1][-5:], row[2][-5:]) == ports and row[5].startswith("02:")), None)
+        seconds = int(wait_until("the connection is idle", 30, timer_of_keepalive, 0.02)[3:], 16) / os.sysconf("SC_CLK_TCK")
+        check(seconds <= 60, f"the first probe is due in {seconds} s")
 
 
 def test_only_the_kubelet_of_the_node_is_called_with_credentials(s):

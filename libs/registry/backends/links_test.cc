@@ -29,6 +29,24 @@ TEST_CASE("links to the backend get the prefix of the proxy") {
   for (const auto& [link, rewritten] : rows) CHECK(rewrite_link(link, kPlaces) == rewritten);
 }
 
+TEST_CASE("a redirect may not lead out of the prefix, however it is spelled") {
+  const auto stays = [](const char* link) {
+    return stays_below_prefix(rewrite_link(link, kPlaces), "/p/a/b", kPlaces);
+  };
+  for (const char* link : {"/", "/p", "/x/../y", "c", "../c", "?to=http://x/../..", "http://10.0.0.5:80/a",
+                           "https://api:6443/a"}) {
+    INFO(link);
+    CHECK(stays(link));
+  }
+  for (const char* link : {"/..", "/p/../api", "/pods", "../../api", "/%2e%2E/api", "//../x", "/x//../..",
+                           "/.\t./api", "\\\\evil", " //evil", "//evil/p/", "https://evil/p/", "https:evil",
+                           "http://api:6443/p/", "https://api:6443", "https://api:6443@evil/p/", "/../p/a"}) {
+    INFO(link);
+    CHECK_FALSE(stays(link));
+  }
+  CHECK_FALSE(stays_below_prefix("exec", "/p", kPlaces));
+}
+
 TEST_CASE("only the links of a page are rewritten") {
   const std::pair<const char*, const char*> changed[] = {
       {R"(<a href="/x">/y</a>)", R"(<a href="/p/x">/y</a>)"},

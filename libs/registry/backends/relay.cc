@@ -44,6 +44,12 @@ api::Status large_head() {
                      "the answer of the backend has more than 100 headers, or more than 32 KiB of them");
 }
 
+api::Status foreign_redirect() {
+  return api::Status(502, "",
+                     "the backend redirects to an address outside of its proxy, where a client would send "
+                     "its credentials: use a browser or port-forward");
+}
+
 // Returns why an answer with this head may not reach the client.
 std::optional<api::Status> refusal_of(int status, const http::Headers& headers, bool may_redirect) {
   if (is_too_large(headers)) return large_head();
@@ -81,8 +87,11 @@ class RelayedAnswer {
         std::erase_if(headers_, [](const http::Header& one) { return iequals(one.first, "Set-Cookie"); });
     }
     for (auto& [name, value] : headers_) {
-      if (iequals(name, "Location")) value = rewrite_link(value, places_);
+      if (!iequals(name, "Location")) continue;
+      value = rewrite_link(value, places_);
+      if (status / 100 == 3 && !may_follow(value)) refusal_ = foreign_redirect();
     }
+    if (refusal_) return;
     const std::string_view type = http::find_header(headers, "Content-Type");
     is_page_ = iequals(trim(type.substr(0, type.find(';'))), "text/html") &&
                http::find_header(headers, "Content-Encoding").empty();
@@ -122,6 +131,13 @@ class RelayedAnswer {
   }
 
  private:
+  // kubectl and client-go follow any redirect with their method and their token, even to another host.
+  // Browsers send no token to other hosts, and need such redirects for logins.
+  bool may_follow(std::string_view link) const {
+    const http::Request& request = call_->request();
+    return http::is_from_browser(request) || stays_below_prefix(link, request.path, places_);
+  }
+
   void begin() {
     has_begun_ = true;
     http::allow_pauses(*call_->exchange, http::kLongestPauseMs);
