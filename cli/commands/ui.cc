@@ -45,8 +45,11 @@ class FullScreen {
   }
 
   // The modes: the alternate screen, no cursor, no wrapping of lines, and marks around pasted text.
-  streams::RawTerminal terminal{"\x1b[?1049h\x1b[?25l\x1b[?7l\x1b[?2004h",
-                                "\x1b[0m\x1b[?2004l\x1b[?7h\x1b[?25h\x1b[?1049l"};
+  // Before them, the reports of the mouse are turned off, because a pod's shell may have left them on.
+  streams::RawTerminal terminal{
+      "\x1b[?9l\x1b[?1000l\x1b[?1002l\x1b[?1003l"
+      "\x1b[?1049h\x1b[?25l\x1b[?7l\x1b[?2004h",
+      "\x1b[0m\x1b[?2004l\x1b[?7h\x1b[?25h\x1b[?1049l"};
 
  private:
   Descriptor stderr_;
@@ -68,7 +71,9 @@ class UiLoop {
         take_size();
       }
       follow_page();
-      COX_RETURN_IF_ERROR(streams::write_all(STDOUT_FILENO, painter_.paint(render(state_), state_.width)));
+      // The view must not invite keys while they are dropped.
+      if (!keys_.is_discarding())
+        COX_RETURN_IF_ERROR(streams::write_all(STDOUT_FILENO, painter_.paint(render(state_), state_.width)));
       wait_for_event();
     }
     return {};
@@ -197,6 +202,7 @@ class UiLoop {
       say("coxctl " + effect.words[0] + ": " + effect.subject.label() + "\n");
       std::fflush(stdout);
       COX_ASSIGN_OR_RETURN(const int code, run_on_terminal(link.global, effect.words));
+      keys_.discard();  // the pod may have left a part of the terminal's reports unread
       // The view would cover the error. 126 to 128 mean that the container has no shell.
       const bool has_failed = code == 1 || (code >= 126 && code <= 128);
       if (has_failed) complain("Press Enter to return.\n");

@@ -1,10 +1,22 @@
 #include "cli/ui/keys.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "libs/common/base/utf8.h"
 
 namespace coxswain::cli::ui {
+namespace {
+
+// A program in a pod's shell can make the terminal send text, such as its name or the clipboard, and reports
+// of the mouse. These are their beginnings, with 7 bits, with 8 bits and in UTF-8.
+bool begins_report(std::string_view bytes) {
+  constexpr std::string_view kStarts[] = {"\x1b]", "\x1bP", "\x1b_", "\x1b^",    "\x1bX",    "\x1b[M",
+                                          "\x90",  "\x9b",  "\x9d",  "\xc2\x90", "\xc2\x9b", "\xc2\x9d"};
+  return std::ranges::any_of(kStarts, [&](std::string_view start) { return bytes.starts_with(start); });
+}
+
+}  // namespace
 
 bool Key::is_character() const { return utf8_character(name) == name.size(); }
 
@@ -45,17 +57,26 @@ std::vector<Key> KeyReader::feed(std::string_view bytes) {
   std::vector<Key> keys;
   std::size_t at = 0;
   while (at < pending_.size()) {
+    is_discarding_ |= !in_paste_ && begins_report(std::string_view(pending_).substr(at));
+    if (is_discarding_) break;
     Key key{.is_pasted = in_paste_};
     const std::size_t size = read_key(std::string_view(pending_).substr(at), key.name);
     if (size == 0) break;
     at += size;
     if (!key.name.empty() && (!key.is_pasted || key.is_character())) keys.push_back(std::move(key));
   }
-  pending_.erase(0, at);
+  pending_.erase(0, is_discarding_ ? pending_.size() : at);
   return keys;
 }
 
+void KeyReader::discard() {
+  pending_.clear();
+  in_paste_ = false;
+  is_discarding_ = true;
+}
+
 std::vector<Key> KeyReader::flush() {
+  is_discarding_ = false;
   if (std::exchange(pending_, "") == "\x1b") return {Key{"esc"}};
   return {};
 }

@@ -16,6 +16,12 @@ TEST_CASE("the bytes of a terminal become keys, wherever they are divided") {
        "x",
        "x "},
       {"\x1b[200~a\x04\ry\x1b[201~b", "(a) (y) b "},
+      {"a\x1b]52;;ry\x07", "a "},  // no report of the terminal acts as keys
+      {"\x1bP>|tmux 3.3a\x1b\\", ""},
+      {"\x1b[Mry!", ""},
+      {"\x9dry\x9c", ""},
+      {"\xc2\x9dry", ""},
+      {"ĝy", "ĝ y "},  // its second byte is 0x9d
   };
   for (const auto& [bytes, wanted] : cases) {
     for (const std::size_t step : {std::size_t{1}, bytes.size()}) {

@@ -102,6 +102,23 @@ def test_changes(s):
         equal(s.call("GET", PODS + "/web-9").status, 404, "a deletion that was confirmed just before the end")
 
 
+def test_input_that_a_command_has_left_is_no_keys(s):
+    """A pod can make the terminal answer, and leave the end of that answer unread. Here, an editor stands for its shell."""
+    add_web(s)
+    editor = s.home / "editor"
+    editor.write_text(f"#!/bin/sh\necho editing; until [ -e {s.home}/done ]; do sleep 0.02; done\n")
+    editor.chmod(0o700)
+    with start(s, "deploy", EDITOR=str(editor)) as ui:
+        ui.press("", r"web +0/1")
+        os.write(ui.keys, b"e")
+        ui.shows("editing")
+        os.write(ui.keys, b"ry\n")
+        (s.home / "done").touch()
+        ui.press("", r"web +0/1")
+        leave(ui)
+    check(b"restartedAt" not in s.call("GET", WEB).body, "the Deployment was not restarted")
+
+
 def test_a_deletion_names_the_data_that_is_lost(s):
     create(s, "/api/v1/persistentvolumes", {"metadata": {"name": "disk"}, "spec": {
         "accessModes": ["ReadWriteOnce"], "capacity": {"storage": "1Gi"}, "hostPath": {"path": "/tmp/disk"}, "persistentVolumeReclaimPolicy": "Delete"}})
