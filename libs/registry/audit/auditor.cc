@@ -7,6 +7,7 @@
 #include "libs/common/log/log.h"
 #include "libs/common/metrics/metrics.h"
 #include "libs/registry/documents/incoming_object.h"
+#include "libs/registry/insight/serve.h"
 #include "libs/registry/subresources/subresource.h"
 
 namespace coxswain::registry {
@@ -41,6 +42,7 @@ void complete_text(AuditEvent& event) {
 }
 
 std::size_t room_in_queue(const AuditEvent& event) {
+  if (event.type == AuditClass::kQuestion) return kAuditExtrasBytes;
   if (event.type != AuditClass::kChange) return 2 * kAuditExtrasBytes;
   return event.is_bulk ? kAuditQueueBytes - 2 * kAuditExtrasBytes : kAuditQueueBytes;
 }
@@ -49,6 +51,7 @@ std::size_t room_in_queue(const AuditEvent& event) {
 
 // A connection to a pod, such as exec, counts as a change even if it begins with a GET.
 AuditClass audit_class_of(const Access& access) {
+  if (is_insight_path(access.path)) return AuditClass::kQuestion;
   const bool reads = access.verb == "get" || access.verb == "list" || access.verb == "watch";
   return reads && !is_connection_name(access.subresource) ? AuditClass::kRead : AuditClass::kChange;
 }
@@ -88,7 +91,8 @@ bool Auditor::exceeds_share(const AuditEvent& event, const std::string& payer, s
       (is_change ? settings.bulk_changes : settings.bulk_reads).path.empty())
     return false;
   return event.is_bulk || !(is_change ? change_shares_ : read_shares_)
-                               .take(payer, bytes, system_clock().now_ms(), event.is_frequent);
+                               .take(payer, bytes, system_clock().now_ms(),
+                                     event.is_frequent || event.type == AuditClass::kQuestion);
 }
 
 // Bodies are charged with the size that they have in the file.
@@ -102,8 +106,8 @@ void Auditor::add_bodies(AuditEvent& event) {
 
 const AuditFile& Auditor::file_of(const AuditEvent& event) const {
   if (event.type == AuditClass::kChange) return event.is_bulk ? settings.bulk_changes : settings.file;
-  if (event.is_bulk) return settings.bulk_reads;
-  const AuditFile& own = event.type == AuditClass::kRead ? settings.reads : settings.refusals;
+  if (event.is_bulk) return event.type == AuditClass::kRead ? settings.bulk_reads : settings.bulk_questions;
+  const AuditFile& own = event.type == AuditClass::kRefusal ? settings.refusals : settings.reads;
   return own.path.empty() ? settings.file : own;
 }
 
@@ -133,8 +137,8 @@ void Auditor::flush() {
   struct Batch {
     const AuditFile& file;
     std::string lines{};
-  } batches[] = {
-      {settings.file}, {settings.bulk_changes}, {settings.reads}, {settings.bulk_reads}, {settings.refusals}};
+  } batches[] = {{settings.file},       {settings.bulk_changes},   {settings.reads},
+                 {settings.bulk_reads}, {settings.bulk_questions}, {settings.refusals}};
   const auto write = [this](Batch& batch) {
     if (batch.lines.empty()) return;
     if (const Result<void> written = batch.file.append(batch.lines); !written.ok())
@@ -157,8 +161,8 @@ void Auditor::remove_old_files() {
   const std::int64_t now_s = system_clock().unix_ms() / 1000;
   if (settings.max_age_days == 0 || std::exchange(cleaned_minute_, now_s / 60) == now_s / 60) return;
   const std::lock_guard writing(writing_);  // a rotation renames the files
-  for (const AuditFile* file :
-       {&settings.file, &settings.bulk_changes, &settings.reads, &settings.bulk_reads, &settings.refusals})
+  for (const AuditFile* file : {&settings.file, &settings.bulk_changes, &settings.reads, &settings.bulk_reads,
+                                &settings.bulk_questions, &settings.refusals})
     file->remove_backups_before(now_s - std::int64_t{86'400} * settings.max_age_days);
 }
 

@@ -206,6 +206,11 @@ void AuditRecord::inspect(const Operation& operation) {
   is_wanted_ = true;
 }
 
+void AuditRecord::mark_secret_read() {
+  const std::lock_guard lock(mutex_);
+  if (class_ == AuditClass::kQuestion) class_ = AuditClass::kRead;
+}
+
 void AuditRecord::stream_started(int code) {
   const std::lock_guard lock(mutex_);
   code_ = code;
@@ -221,6 +226,8 @@ void AuditRecord::answered(const http::Request* request, const http::Response& r
     // not use up their shares.
     is_bulk_ = writes_event_;
   }
+  // The endpoints of /insight check the permissions themselves.
+  if (class_ == AuditClass::kQuestion && code_ == 403) class_ = AuditClass::kRefusal;
   if (class_ == AuditClass::kRead && request != nullptr &&
       is_lookup_of_missing_secret(payer_, *request, code_)) {
     is_complete_ = true;

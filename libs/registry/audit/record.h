@@ -36,6 +36,8 @@ class AuditRecord {
   void mark_changed() { has_changed_ = true; }
   // Call it before a write is committed. A routine write is recorded only if it is notable (notable.h).
   void inspect(const Operation& operation);
+  // Records that the answer to a question has values of Secrets, so that it is kept like a read of them.
+  void mark_secret_read();
 
   void stream_started(int code);
   // `request` is null if its body was not read.

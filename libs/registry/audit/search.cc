@@ -39,8 +39,9 @@ bool is_searched(const json::Value& event, const http::Request& query) {
   const bool is_refused = code == 401 || code == 403;
   // The deletion of a collection may have deleted some objects before it was refused.
   if (query_bool(query, "refused") ? !is_refused : is_refused && verb != "deletecollection") return false;
+  const std::string uri = event.get_string("requestURI"), path = uri.substr(0, uri.find('?'));
   if (!is_refused && !query_bool(query, "reads") &&
-      audit_class_of({.verb = verb, .subresource = subresource}) == AuditClass::kRead)
+      audit_class_of({.verb = verb, .path = path, .subresource = subresource}) != AuditClass::kChange)
     return false;
   const std::string_view until = query.query_value("until");
   if (event.get_string("stageTimestamp").substr(0, until.size()) > until) return false;
@@ -93,7 +94,7 @@ json::Array search_own_log(const CallPtr& call, std::size_t limit) {
   if (query_bool(call->request(), "refused"))
     files.push_back(&settings.refusals);
   else if (query_bool(call->request(), "reads"))
-    files.insert(files.end(), {&settings.reads, &settings.bulk_reads});
+    files.insert(files.end(), {&settings.reads, &settings.bulk_reads, &settings.bulk_questions});
   json::Array events;
   for (const AuditFile* file : files)
     std::ranges::move(search_rotated_files(*call, *file, limit), std::back_inserter(events));

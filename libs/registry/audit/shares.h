@@ -17,7 +17,7 @@ class AuditShares {
   explicit AuditShares(std::uint64_t total_bytes) : total_bytes_(static_cast<double>(total_bytes)) {}
 
   // Returns false if the event does not fit into what is left of the shares. A user has a second share for
-  // frequent kinds of writes, such as those of Leases and statuses, so that they do not use up the first one.
+  // frequent requests, such as writes of Leases and statuses, so that they do not use up the first one.
   bool take(const std::string& user, std::size_t bytes, std::int64_t now_ms, bool is_frequent = false) {
     if (users_.size() >= next_sweep_) {
       std::erase_if(users_, [now_ms](const auto& entry) {

@@ -8,6 +8,7 @@
 #include "libs/common/base/utf8.h"
 #include "libs/common/json/compact_text.h"
 #include "libs/common/json/members.h"
+#include "libs/registry/audit/record.h"
 #include "libs/registry/authentication/account_user.h"
 #include "libs/registry/authorization/bound_subject.h"
 #include "libs/registry/documents/selectable.h"
@@ -512,8 +513,11 @@ api::ApiResult<bool> OldSecrets::may_read(const std::string& ns, const std::stri
 }
 
 void OldSecrets::withhold(json::Value& step) const {
-  if (request_.query.flag("secretValues") || step.get_string_path({"object", "resource"}) != "secrets")
+  if (step.get_string_path({"object", "resource"}) != "secrets") return;
+  if (request_.query.flag("secretValues")) {
+    if (const auto& audit = request_.reader.unfiltered_call().audit) audit->mark_secret_read();
     return;
+  }
   step.erase("body");
   step.set("withheld", true);
 }
