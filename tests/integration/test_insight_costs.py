@@ -53,5 +53,21 @@ def test_why_does_not_copy_a_long_name_for_each_node(s):
     equal(([one["reason"] for one in answer["findings"]], len(json.dumps(answer)) < 20_000), (["MissingClaim", "Unschedulable"], True), "the answer")
 
 
+def test_a_caller_without_roles_causes_no_scan_of_the_history(s):
+    for i in range(8):
+        make(s, "configmaps", "default", f"m{i}", data={"k": base64.b64encode(os.urandom(700_000)).decode()})
+    wait_until("the history is written", 30, lambda: sum(file.stat().st_size for file in (s.data / "history").glob("*.seg")) > 4 * MEGABYTE, 0.02)
+
+    def bytes_read(query):
+        def total():
+            return int(re.search(r"rchar: (\d+)", pathlib.Path(f"/proc/{s.process.pid}/io").read_text())[1])
+        before = total()
+        s.call("GET", f"/insight/v1/{query}", headers={"Impersonate-User": "eve"})
+        return total() - before
+
+    equal([bytes_read(query) // MEGABYTE for query in ("changes", "changes?namespace=default", "undo")], [0, 0, 0],
+          "the megabytes that the server has read")
+
+
 if __name__ == "__main__":
     main(globals())

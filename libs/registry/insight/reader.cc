@@ -150,6 +150,22 @@ bool Reader::may_read(const Kind& kind, std::string_view ns, std::string_view na
   return may("get", kind, ns, name) || may("list", kind, ns, name);
 }
 
+bool Reader::may_read_anything(std::string_view ns) {
+  if (call_.reviews != nullptr) return true;  // only the webhook knows what it allows
+  if (std::ranges::any_of(kinds_, [&](const Kind* kind) { return may("list", *kind, ns); })) return true;
+  for (const auto& [home, rules] : own_rules(ns)) {
+    for (const PolicyRule& rule : rules) {
+      const std::string_view name = rule.names.empty() ? std::string_view() : rule.names[0];
+      const auto opens = [&](const Kind* kind) {
+        return allows(rule, access_of("get", *kind, home, name)) ||
+               allows(rule, access_of("list", *kind, home, name));
+      };
+      if (is_out_of_time() || std::ranges::any_of(kinds_, opens)) return true;
+    }
+  }
+  return is_out_of_time();
+}
+
 api::Status Reader::refusal(std::string_view verb, const Kind& kind, std::string_view ns,
                             std::string_view name) const {
   return api::forbidden({std::string(kind.resource->group), std::string(kind.resource->plural)},

@@ -55,6 +55,8 @@ class Reader {
   bool may(std::string_view verb, const Kind& kind, std::string_view ns, std::string_view name = {});
   // Whether the caller may get this object, or list it.
   bool may_read(const Kind& kind, std::string_view ns, std::string_view name);
+  // False if the caller is certain to have no permission to read an object of the cluster, or of `ns`.
+  bool may_read_anything(std::string_view ns);
   api::Status refusal(std::string_view verb, const Kind& kind, std::string_view ns,
                       std::string_view name = {}) const;  // 403
 

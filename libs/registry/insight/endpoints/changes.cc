@@ -23,6 +23,8 @@ api::ApiResult<json::Value> answer_changes(const Request& request) {
   if (const std::int64_t upto = request.query.number("upto"); upto > 0) query.upto = upto;
   ChangeFilter filter(past, request.reader, only, ns);
   filter.add_notes();
+  // Every pod has a token, so a caller without roles must not cause a scan of the whole history.
+  if (!request.reader.may_read_anything(ns)) query.after = INT64_MAX;
   query.wanted = [&, deleted = request.query.flag("deleted")](std::string_view key,
                                                               archive::ChangeType type) {
     return (!deleted || type == archive::ChangeType::kDeleted) && filter.folder_of(key).kind != nullptr;

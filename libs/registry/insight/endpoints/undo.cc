@@ -192,6 +192,10 @@ api::ApiResult<json::Value> undo_own(const Request& request, Past& past) {
   if (!given.text("kind").empty() || !given.text("at").empty() || given.number("revision") != 0 ||
       given.flag("secretValues"))
     return api::bad_request("`kind`, `at`, `revision` and `secretValues` need the `name` of an object");
+  // Every pod has a token, so a caller without roles must not cause a scan of the whole history.
+  if (!request.reader.may_read_anything(given.text("namespace")))
+    return api::Status(403, "Forbidden",
+                       "undo needs the permission to read the changed object: ask an administrator");
   for (store::Revision upto = INT64_MAX; !request.reader.is_out_of_time();) {
     COX_ASSIGN_OR_RETURN(std::vector<archive::Change> write, own_write(request, past, upto));
     if (write.empty()) break;
