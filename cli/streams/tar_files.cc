@@ -45,6 +45,16 @@ Result<Descriptor> make_folders(const std::string& path) {
   return folder;
 }
 
+// The user may expect one file to arrive in such a folder. If the container could send a folder instead, it
+// would choose which of the user's files are replaced, such as .bashrc.
+bool is_folder_of_other_files(const std::string& target, const std::string& root) {
+  struct stat facts;
+  if (root == "." || ::stat(target.c_str(), &facts) != 0 || !S_ISDIR(facts.st_mode)) return false;
+  if (divide_path(target.substr(0, target.find_last_not_of('/') + 1)).name == root) return false;
+  const Result<std::vector<std::string>> names = names_in(target);
+  return !names.ok() || !names->empty();
+}
+
 }  // namespace
 
 FolderAndName divide_path(const std::string& path) {
@@ -112,7 +122,10 @@ Result<std::string> TarPacker::read_content() {
 }
 
 TarUnpacker::TarUnpacker(std::string root, std::string target, Warn warn)
-    : root_(std::move(root)), target_(std::move(target)), warn_(std::move(warn)) {}
+    : root_(std::move(root)),
+      target_(std::move(target)),
+      takes_only_root_file_(is_folder_of_other_files(target_, root_)),
+      warn_(std::move(warn)) {}
 
 TarUnpacker::~TarUnpacker() {
   if (file_ && folder_) ::unlinkat(folder_.get(), name_.c_str(), 0);
@@ -147,8 +160,11 @@ Result<void> TarUnpacker::begin(const TarEntry& entry) {
     return skip("skipping symlink: \"" + entry.name + "\" -> \"" + entry.link + "\"");
   if (entry.type == Type::kOther)
     return skip("skipping \"" + entry.name + "\", which is not a file or a folder");
-  if (entry.type == Type::kHardLink) return link(*parts, entry);
   if (entry.type == Type::kFile && parts->empty()) return begin_root(entry);
+  if (takes_only_root_file_)
+    return refusal("the container sends " + root_ + " as a folder, which could replace any file in " +
+                   target_ + ": name a new folder as the destination, or add / to the source to allow that");
+  if (entry.type == Type::kHardLink) return link(*parts, entry);
   const bool is_folder = entry.type == Type::kFolder;
   COX_ASSIGN_OR_RETURN(Descriptor folder, open_folder(*parts, parts->size() - (is_folder ? 0 : 1), true));
   if (!is_folder) return create(std::move(folder), parts->back(), entry);

@@ -43,7 +43,8 @@ class TarPacker {
 // Unpacks the entry `root` of an untrusted archive as `target`. It writes nothing outside of the target,
 // follows no link inside of it, and creates only folders and regular files, without setuid, setgid or sticky
 // bits. It warns about all other entries. If the root is a file and the target a folder, the file goes into
-// it.
+// it. The content of a folder goes only into a new or empty target, or one with the root's name, unless the
+// root is ".".
 class TarUnpacker final : public TarReader::Visitor {
  public:
   TarUnpacker(std::string root, std::string target, Warn warn);
@@ -60,6 +61,7 @@ class TarUnpacker final : public TarReader::Visitor {
   Result<void> link(const std::vector<std::string>& parts, const TarEntry& entry);
 
   const std::string root_, target_;
+  const bool takes_only_root_file_;
   const Warn warn_;
   Descriptor file_, folder_;  // the file that is being written, and its folder
   std::string name_;

@@ -36,9 +36,10 @@ struct CopyFolders {
   }
 
   // Returns the error, or "".
-  std::string unpack(const std::string& archive, const std::string& target = "in") {
+  std::string unpack(const std::string& archive, const std::string& target = "in",
+                     const std::string& root = "a") {
     TarReader reader;
-    TarUnpacker unpacker("a", home + "/" + target, [this](const std::string&) { ++warnings; });
+    TarUnpacker unpacker(root, home + "/" + target, [this](const std::string&) { ++warnings; });
     const Result<void> fed = reader.feed(archive, unpacker);
     return fed.ok() ? "" : fed.error().message;
   }
@@ -60,11 +61,11 @@ TEST_CASE("a hostile archive creates nothing but plain files inside of the targe
       {.type = Type::kHardLink, .name = "a/hard", .link = "a/../out/secret"},
       {.type = Type::kHardLink, .name = "a/hard", .link = "a/mine"},
       {.type = Type::kOther, .name = "a/fifo"}};
-  REQUIRE(f.shell("touch in/mine"));
+  REQUIRE(f.shell("touch in/mine && ln -s in a"));
   std::string archive;
   for (const TarEntry& entry : skipped) archive += packed(entry);
   archive += packed({.name = "a/link/secret", .mode = 06755}, "new");
-  CHECK(f.unpack(archive) == "");
+  CHECK(f.unpack(archive, "a") == "");
   CHECK(f.warnings == static_cast<int>(skipped.size()));
   CHECK(
       f.shell("[ \"$(find . -path './in/*' -printf '%p %y\\n' | sort | xargs)\" = './in/link d "
@@ -76,10 +77,10 @@ TEST_CASE("links and setuid files that the target has already are not written th
   CopyFolders f;
   REQUIRE(
       f.shell("ln -s ../out in/folder && ln -s ../out/secret in/soft && ln out/secret in/hard && "
-              "touch in/setuid && chmod 4755 in/setuid"));
-  CHECK_THAT(f.unpack(packed({.name = "a/folder/secret"}, "new")), Catch::Contains("follows no links"));
+              "touch in/setuid && chmod 4755 in/setuid && ln -s in a"));
+  CHECK_THAT(f.unpack(packed({.name = "a/folder/secret"}, "new"), "a"), Catch::Contains("follows no links"));
   for (const std::string name : {"soft", "hard", "setuid"}) {
-    CHECK(f.unpack(packed({.name = "a/" + name}, "new")) == "");
+    CHECK(f.unpack(packed({.name = "a/" + name}, "new"), "a") == "");
     CHECK(f.content("in/" + name) == "new");
   }
   CHECK(f.shell("[ ! -u in/setuid ]"));
@@ -94,6 +95,20 @@ TEST_CASE("a single file goes to the named path or into the named folder, and on
   }
   CHECK(f.unpack(archive.substr(0, kTarBlockBytes + 3), "in/cut") == "");
   CHECK(f.content("in/cut") == "missing");
+}
+
+TEST_CASE("a folder that arrives in place of a file leaves the user's other files alone") {
+  CopyFolders f;
+  const std::string folder = packed({.name = "a/secret"}, "new");
+  for (const std::string& archive : {folder, packed({.type = Type::kFolder, .name = "a/sub"})}) {
+    for (const char* target : {"out", "out/", "out/."})
+      CHECK_THAT(f.unpack(archive, target), Catch::Contains("add / to the source"));
+  }
+  CHECK(f.unpack(folder, "in") == "");  // it is empty
+  CHECK_THAT(f.unpack(packed({.name = "a"}) + folder, "in"), Catch::Contains("add / to the source"));
+  CHECK(f.unpack(packed({.name = "in/b"}), "in/", "in") == "");
+  CHECK(f.unpack(packed({.name = "./secret"}, "newer"), "in", ".") == "");
+  CHECK(f.content("in/secret") == "newer");
 }
 
 TEST_CASE("a damaged archive is an error") {

@@ -167,13 +167,13 @@ def test_cp(c):
     with socketserver.ThreadingTCPServer(("127.0.0.1", 0), BreakingRelay) as relay:
         threading.Thread(target=relay.serve_forever, args=(0.05,)).start()
         try:
-            download = ["cp", f"--server=https://127.0.0.1:{relay.server_address[1]}", "box:/data/tree", home / "resumed"]
+            download = ["cp", f"--server=https://127.0.0.1:{relay.server_address[1]}", "box:/data/tree", home / "resumed/tree"]
             code, _, said = run(c, *download)
-            check(code == 1 and "lost connection" in said and not list(home.glob("resumed/*/a file")), f"a broken download: {said}")
+            check(code == 1 and "lost connection" in said and not list(home.glob("resumed/tree/*/a file")), f"a broken download: {said}")
             output(c, *download, "--retries=3")
         finally:
             relay.shutdown()
-    same("tree", "resumed")
+    same("tree", "resumed/tree")
 
 
 def test_proxy(c):
