@@ -142,7 +142,9 @@ class ClusterDump {
   void dump_logs(const std::string& ns, const json::Value& pod) {
     const std::string name = pod.get_string_path({"metadata", "name"});
     if (has_stopped_ || !is_safe_name(name)) return;
-    write_file(ns + "/" + name + "/logs.txt", [&] {
+    // A pod can have the name of a file beside its folder, such as pods.json. No name has an underscore.
+    const std::string folder = name.ends_with("." + options_.format) ? name + "_" : name;
+    write_file(ns + "/" + folder + "/logs.txt", [&] {
       for (const char* group : {"initContainers", "containers"})
         for (const json::Value& container : json::list_at_path(pod, {"spec", group}))
           dump_log(ns, name, container.get_string("name"));

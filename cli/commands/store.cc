@@ -189,6 +189,7 @@ Command snapshot_save_command(std::string name) {
       "Secrets. Back up that folder, too, and keep it in another place.",
       {file_of(o),
        {"--at", &o->at, "Save the objects as they were at this revision, age (2h, 3d) or time"},
+       {"--partial", &o->partial, "With --at: leave out the objects whose old values the history has lost"},
        {"--local", &o->local, "Save the local data of the contacted member, even when there is no quorum"}},
       &run_snapshot_save);
 }

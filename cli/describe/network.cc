@@ -74,23 +74,36 @@ void write_service(Page& page) {
       "Traffic Distribution:\t{spec.trafficDistribution?}\n");
 }
 
-// `known` has the endpoints of the ports that were already read.
-std::string backend_text(const Page& page, const Value& backend, std::map<std::string, std::string>& known) {
+// Thousands of paths may lead to the ports of one large Service, so each Service is read only once.
+struct KnownService {
+  Result<json::Array> slices = json::Array();
+  std::map<std::int64_t, std::string> port_names{};  // by number
+  std::map<std::string, std::string> endpoints{};    // by the name of the port
+};
+using KnownServices = std::map<std::string, KnownService>;
+
+KnownService read_service(const Page& page, const std::string& name) {
+  const auto services = page.read({.plural = "services", .name = name});
+  KnownService known{services.ok() ? slices_of(page, name) : services};
+  for (const Value& service : services.value_or({}))
+    for (const Value& port : items_at(service, "spec.ports"))
+      known.port_names[port.get_int("port")] = port.get_string("name");
+  return known;
+}
+
+std::string backend_text(const Page& page, const Value& backend, KnownServices& known) {
   if (!has(backend, "service.name"))
     return filled("APIGroup: {apiGroup|<none>}, Kind: {kind}, Name: {name}", at(backend, "resource"));
   const Value& wanted = at(backend, "service");
-  const std::string title = filled("{name}:{port.number}{port.name}", wanted);
-  const auto [entry, is_new] = known.emplace(title, "");
-  if (is_new) {
-    const auto services = page.read({.plural = "services", .name = wanted.get_string("name")});
-    std::string port_name = text_at(wanted, "port.name");
-    for (const Value& service : services.value_or({}))
-      for (const Value& port : items_at(service, "spec.ports"))
-        if (at(port, "port") == at(wanted, "port.number")) port_name = port.get_string("name");
-    entry->second =
-        endpoints_text(services.ok() ? slices_of(page, wanted.get_string("name")) : services, port_name);
-  }
-  return title + " (" + entry->second + ")";
+  const std::string name = wanted.get_string("name");
+  if (!known.contains(name)) known.emplace(name, read_service(page, name));
+  KnownService& service = known.at(name);
+  const auto numbered = service.port_names.find(at(wanted, "port").get_int("number", -1));
+  const std::string port =
+      numbered != service.port_names.end() ? numbered->second : text_at(wanted, "port.name");
+  const auto [entry, is_new] = service.endpoints.try_emplace(port);
+  if (is_new) entry->second = endpoints_text(service.slices, port);
+  return filled("{name}:{port.number}{port.name}", wanted) + " (" + entry->second + ")";
 }
 
 void write_ingress(Page& page) {
@@ -100,7 +113,7 @@ void write_ingress(Page& page) {
   page.add("Name:\t{metadata.name}\nLabels:\t{metadata.labels:labels}\nNamespace:\t{metadata.namespace}\n");
   page.add("Address:\t{:commas}\n", sorted_by(items_at(addresses, ""), "{}"));
   page.add("Ingress Class:\t{spec.ingressClassName|<none>}\n");
-  std::map<std::string, std::string> known;
+  KnownServices known;
   const Value& backend = at(page.object, "spec.defaultBackend");
   const std::string fallback = backend.is_null() ? "<default>" : backend_text(page, backend, known);
   page.column("Default backend", {fallback});

@@ -247,6 +247,8 @@ Command cluster_clone_command() {
           "network, so it cannot reach the cluster or its nodes. It has no Secrets, webhooks or containers.",
       .arguments =
           {{"--at", &o->source.at, "Copy the objects as they were at this revision, age (2h, 3d) or time"},
+           {"--partial", &o->source.partial,
+            "With --at: leave out the objects whose old values the history has lost"},
            {"--from", &o->source.file, "Copy the objects of this snapshot", {.offer = Offer::kFiles}},
            {"-p,--port", &o->port, "The port on 127.0.0.1 (default: a free one)"},
            {"--simulate-pods,!--no-simulate-pods", &o->simulates_pods,

@@ -237,7 +237,9 @@ int download_snapshot(const Session& session, const StoreOptions& options, const
   std::uint64_t received = 0;
   http::ClientRequest request;
   request.target = (options.at.empty() ? "/store/v1/snapshot" : "/store/v1/past-snapshot") +
-                   client::make_query({{"at", options.at}, {"local", options.local ? "true" : ""}});
+                   client::make_query({{"at", options.at},
+                                       {"partial", options.partial ? "true" : ""},
+                                       {"local", options.local ? "true" : ""}});
   request.timeout_ms = 0;
   const auto response = session.api->transport()->stream(
       request, [](int, const http::Headers&) {},

@@ -17,6 +17,7 @@ struct StoreOptions {
   std::int64_t revision = 0;  // 0: now
   std::string file;           // a snapshot
   std::string at;             // save the objects of this revision, age or time
+  bool partial = false;       // with `at`: leave out the objects whose values the history has lost
   std::string backup;         // an earlier snapshot, for a rescue
   bool local = false;         // save the data of the member that is asked, without a quorum
   std::string data_dir;       // the --data-dir of the api-server

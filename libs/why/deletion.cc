@@ -29,8 +29,8 @@ void check_dependents(Inquiry& q, const Value& owner, Finding& finding) {
   for (const std::string& resource : q.source.namespaced_resources()) {
     if (resource.starts_with("events") || !q.may_list(resource, ns_of(owner))) continue;
     for (Item* item : q.owned(resource, owner)) {
-      if (blocking.size() < 100 &&
-          element(items(q.open(*item), "metadata.ownerReferences"), "uid", text(owner, "metadata.uid"))
+      if (blocking.size() == 100 || !q.spend(0)) break;
+      if (element(items(q.open(*item), "metadata.ownerReferences"), "uid", text(owner, "metadata.uid"))
               .get_bool("blockOwnerDeletion"))
         blocking.push_back(item);
     }

@@ -232,9 +232,14 @@ const Items& Inquiry::owned(const std::string& resource, const Value& owner) {
   auto& index = listing(resource, ns_of(owner)).by_uid;
   if (!index) {
     index.emplace();
-    for (Item* item : all)
-      visit_elements(item->part("metadata.ownerReferences"),
-                     [&](const Item& one) { (*index)[one.string("uid")].push_back(item); });
+    for (Item* item : all) {
+      if (!spend(0)) break;
+      visit_elements(item->part("metadata.ownerReferences"), [&](const Item& one) {
+        // An object can name the same owner thousands of times.
+        Items& dependents = (*index)[one.string("uid")];
+        if (dependents.empty() || dependents.back() != item) dependents.push_back(item);
+      });
+    }
   }
   const auto found = index->find(text(owner, "metadata.uid"));
   return found == index->end() ? kNoItems : found->second;

@@ -198,6 +198,7 @@ class Simulation {
     std::map<std::string, std::pair<Shortage, const NodeVerdict*>> roomiest;  // by resource
     std::map<std::string, Strings> tainted;
     for (const NodeVerdict& verdict : verdicts_) {
+      if (!q_.spend(0)) break;
       for (const Shortage& one :
            has(reasons_, "Insufficient") ? shortages(info_, *verdict.node) : std::vector<Shortage>()) {
         auto& [most, on] = roomiest[one.resource];

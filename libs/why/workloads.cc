@@ -100,6 +100,7 @@ void check_deployment(Inquiry& q, const Value& deployment) {
   bool is_explained = false, has_old_pods = false;
   std::int64_t working_revision = 0;
   for (Item* item : q.owned("replicasets.apps", deployment)) {
+    if (!q.spend(0)) break;
     const std::string_view existing = item->part("status.replicas");
     if (item->part("spec.replicas") == "0" && (existing.empty() || existing == "0")) continue;
     const Value& set = q.open(*item);

@@ -50,6 +50,21 @@ def test_mistakes_change_nothing(s):
     equal(coxctl(s, "wait", "-k", ".", "--for=create").stdout, b"configmap/a condition met\n", "wait with a kustomization")
 
 
+def test_the_name_of_a_pod_does_not_stop_a_dump(s):
+    pod = {"metadata": {"name": "pods.json"}, "spec": {"containers": [{"name": "c", "image": "i"}]}}
+    equal(s.call("POST", "/api/v1/namespaces/default/pods", pod).status, 201, "the pod")
+    done = coxctl(s, "cluster-info", "dump", "-A", "--output-directory", "dump")
+    equal((done.stderr, (s.home / "dump/kube-system/pods.json").exists()), (b"", True), "the errors, and the file of a later namespace")
+
+
+def test_an_ingress_cannot_make_describe_read_a_service_for_each_path(s):
+    equal(s.call("POST", "/api/v1/namespaces/default/services", {"metadata": {"name": "s"}, "spec": {"ports": [{"port": 1}]}}).status, 201, "a Service")
+    paths = [{"path": "/", "pathType": "Prefix", "backend": {"service": {"name": "s", "port": {"number": n}}}} for n in range(1, 20)]
+    ingress = {"metadata": {"name": "i"}, "spec": {"rules": [{"http": {"paths": paths}}]}}
+    equal(s.call("POST", "/apis/networking.k8s.io/v1/namespaces/default/ingresses", ingress).status, 201, "an Ingress")
+    equal(coxctl(s, "describe", "ingress/i", "-v=6").stderr.count(b"/services/s"), 1, "the requests for the Service")
+
+
 @starts_itself
 def test_no_kubeconfig_is_lost(s):
     one = "contexts: [{name: %s, context: {}}]\n"
@@ -87,7 +102,7 @@ class HostilePod(http.server.BaseHTTPRequestHandler):
                          b"Sec-WebSocket-Accept: " + key + b"\r\n\r\n")
         archive = io.BytesIO()
         with tarfile.open(fileobj=archive, mode="w") as tar:
-            entry = tarfile.TarInfo("key")
+            entry = tarfile.TarInfo("app.log/.bashrc" if "app.log" in self.path else "key")
             entry.size, entry.mode = 3, 0o644
             tar.addfile(entry, io.BytesIO(b"new"))
         output, status = b"\1" + archive.getvalue(), b'\3{"status":"Success"}'
@@ -124,6 +139,10 @@ def test_a_hostile_pod(s):
            coxctl(s, at, "logs", "p").stdout, on_terminal("logs", "p"), on_terminal("logs", "p", "--prefix")],
           [(b"", "new", 0o600), b"pot.x.io/tea\n", HostilePod.LOG, safe + "\rover\r\r\n\x1b[0m", "[pod/p/c] " + safe + "\\rover\x1b[0m\r\n"],
           "a private file after cp, the kind named pots, and a log in a pipe and on a terminal")
+    done = coxctl(s, at, "cp", "p:/app.log", ".")
+    equal((b"is a folder" in done.stderr, (s.home / ".bashrc").exists()), (True, False), "a folder in the place of a file")
+    equal([coxctl(s, at, "cp", *places).returncode for places in (("p:/key", "."), ("p:/app.log", "new"), ("p:/app.log/", "."))], [0, 0, 0],
+          "a file into the working folder, a folder into a new one, and a folder that the user expects")
     equal(coxctl(s, at, "delete", "cups", "--all", "-A", "--dry-run=client", "-o", "name").stdout, b"cup.x.io/good\n",
           "the listed objects whose names stay inside of their API")
     check(b"have a resource type" in coxctl(s, at, "delete", "trap", "shop", "--dry-run=client").stderr, "a kind whose name is a path")

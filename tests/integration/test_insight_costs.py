@@ -69,5 +69,33 @@ def test_a_caller_without_roles_causes_no_scan_of_the_history(s):
           "the megabytes that the server has read")
 
 
+def test_long_names_of_a_tenant_do_not_break_the_tree_of_a_node(s):
+    node = make(s, "nodes", "", "n")
+    owned = {"ownerReferences": [{"apiVersion": "v1", "kind": "Node", "name": "n", "uid": node["metadata"]["uid"]}]}
+    for i in range(10):
+        make(s, "persistentvolumeclaims", "default", f"c{i}", metadata=owned,
+             spec={"accessModes": ["ReadWriteOnce"], "resources": {"requests": {"storage": "1"}}, "volumeName": f"{i}" + "x" * MEGABYTE})
+    check(len(json.dumps(ask(s, "tree", kind="node", name="n"))) < 20_000, "the size of the answer")
+
+
+def test_why_examines_a_dependent_once_however_often_it_names_its_owner(s):
+    def named_often(owner):
+        return [{"apiVersion": owner["apiVersion"], "kind": owner["kind"], "name": f"n{i}", "uid": owner["metadata"]["uid"]} for i in range(990)]
+
+    def spec(*args):
+        return {"replicas": 0, "selector": {"matchLabels": {"a": "b"}},
+                "template": {"metadata": {"labels": {"a": "b"}}, "spec": {"containers": [{"name": "c", "image": "i", "args": args}]}}}
+
+    deployment = make(s, "deployments", "default", "d", "/apis/apps/v1", spec=spec())
+    deleted = make(s, "configmaps", "default", "c", metadata={"finalizers": ["foregroundDeletion"] * 20})
+    for i in range(5):
+        make(s, "replicasets", "default", f"r{i}", "/apis/apps/v1", {"ownerReferences": named_often(deployment) + named_often(deleted)},
+             spec=spec("\\" * 200_000))
+    equal(s.call("DELETE", MAPS + "/c").status, 200, "the deletion")
+    for kind, name in (("deploy", "d"), ("cm", "c")):
+        with at_most(s, f"why {kind}"):
+            ask(s, "why", kind=kind, namespace="default", name=name)
+
+
 if __name__ == "__main__":
     main(globals())

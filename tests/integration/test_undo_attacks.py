@@ -93,18 +93,31 @@ def test_a_new_definition_does_not_get_the_old_objects(s):
 
 
 def test_old_secrets_need_a_writer_that_existed_then(s):
-    query, robot = {"kind": "secret", "namespace": "default", "name": "db", "secretValues": "true"}, "system:serviceaccount:default:robot"
+    query, robot = {"kind": "secret", "namespace": "default", "name": "db", "secretValues": "true"}, "system:serviceaccount:kube-public:robot"
     history(s, "m")
-    make(s, "serviceaccounts", "default", "robot")
-    grant(s, "robot", "default", ["secrets"], ["get", "patch"], user=robot)
+    local = robot.replace("kube-public", "default")
+    for ns, user in (("kube-public", robot), ("default", local)):
+        make(s, "serviceaccounts", ns, "robot")
+        grant(s, ns, "default", ["secrets"], ["get", "patch"], user=user)
     grant(s, "reader", "default", ["secrets"], ["get"])
     make(s, "secrets", "default", "db", data={"p": encoded("old password")})
     patch(s, CORE + "/secrets/db", {"stringData": {"p": "new password"}})
     check(encoded("old password") in json.dumps(ask(s, "undo", robot, **query)), "the old account")
-    remove(s, CORE + "/serviceaccounts/robot")
-    make(s, "serviceaccounts", "default", "robot")
+    ask(s, "undo", local, 403, **query)  # a new editor of the namespace could act as this account
+    remove(s, "/api/v1/namespaces/kube-public/serviceaccounts/robot")
+    make(s, "serviceaccounts", "kube-public", "robot")
     ask(s, "undo", robot, 403, **query)
     ask(s, "undo", "reader", 403, **query)
+
+
+def test_a_search_for_the_readers_of_a_secret_finds_a_plan_with_its_values(s):
+    history(s, "m")
+    make(s, "secrets", "default", "db", metadata=owned_by(make(s, "configmaps", "default", "root")), data={"p": encoded("x")})
+    remove(s, MAPS + "/root", CORE + "/secrets/db")
+    for more in ({}, {"secretValues": "true"}):
+        ask(s, "undelete", kind="cm", namespace="default", name="root", **more)
+    events = s.call("GET", "/audit/v1/events?reads&resource=secrets&namespace=default&name=db").json()["items"]
+    equal(["secretValues" in one["requestURI"] for one in events if "/undelete" in one["requestURI"]], [True], "the plans in the audit log")
 
 
 def test_a_slow_deletion_does_not_open_later_secrets(s):
@@ -131,6 +144,33 @@ def test_a_plan_with_a_lost_object_is_incomplete(s):
     s.start()
     history(s, "m")
     check("--partial" in coxctl(s, "undelete", "cm/root", code=1), "the plan is refused")
+
+
+def test_a_flood_of_one_namespace_does_not_prevent_a_snapshot_of_the_past(s):
+    def flood():
+        patch(s, MAPS + "/flood", {"data": {"a": os.urandom(100_000).hex()}})
+        return s.call("GET", f"/store/v1/past-snapshot?at={at}").status == 410
+
+    history(s, "m")
+    make(s, "configmaps", "default", "flood")
+    at = make(s, "configmaps", "kube-public", "kept")["metadata"]["resourceVersion"]
+    remove(s, "/api/v1/namespaces/kube-public/configmaps/kept")
+    until("the namespace has lost its first values", flood)
+    save = ("cluster", "snapshot", s.home / "past", "--at", at)
+    check("--partial" in coxctl(s, *save, code=1), "the error names the way out")
+    check("except 1 that the history has lost" in coxctl(s, *save, "--partial"), "the snapshot says what it lacks")
+    equal([key in (s.home / "past").read_bytes() for key in (b"kube-public/kept", b"default/flood")], [True, False], "the objects")
+
+
+def test_a_namespace_cannot_add_events_to_the_timeline_of_a_node(s):
+    history(s, "m")
+    node = make(s, "nodes", "", "n")
+    dependent = make(s, "configmaps", "kube-public", "own", metadata=owned_by(node))
+    make(s, "events", "default", "real", reason="Real", involvedObject={"kind": "Node", "name": "n"})
+    for i, uid in enumerate(("", node["metadata"]["uid"], dependent["metadata"]["uid"])):
+        make(s, "events", "kube-public", f"e{i}", reason="Forged", involvedObject={"kind": "Node", "name": "n", "namespace": "kube-public", "uid": uid})
+    events = [one for one in ask(s, "timeline", kind="node", name="n")["items"] if one["type"] == "event"]
+    equal([(one["reason"], one["object"]["kind"]) for one in events], [("Forged", "ConfigMap"), ("Real", "Node")], "the events")
 
 
 def test_a_failed_step_stops_the_steps_that_need_it(s):
@@ -162,6 +202,8 @@ def test_a_retained_volume_is_not_freed_for_the_claim_of_another_user(s):
     equal(ask(s, "undelete", kind="cm", namespace="default", name="root")["steps"], [], "the steps of a second run")
     equal(get(s, "/api/v1/persistentvolumes/v")["spec"]["claimRef"].get("uid"), uid, "the claim of the volume")
 
+
+FLAGS = {"test_a_flood_of_one_namespace_does_not_prevent_a_snapshot_of_the_past": ["--history-max-mib", "4"]}
 
 if __name__ == "__main__":
     main(globals())

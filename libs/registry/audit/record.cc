@@ -103,6 +103,15 @@ AuditDecision decide_audit(const AuditPolicy& policy, const UserInfo& sender, Ac
   return policy.decide(sender, access);
 }
 
+// A plan with the values of Secrets is recorded as a list of all Secrets, so that policies and searches for
+// Secrets find it. The parameters do not tell which Secrets it has: they may be dependents of any object.
+Access recorded_access(const AuditPolicy& policy, const UserInfo& sender, const Access& access,
+                       const http::Request& head) {
+  if (!head.path.starts_with("/insight/") || !head.has_query("secretValues")) return access;
+  const Access secrets{.verb = "list", .resource = "secrets"};
+  return policy.decide(sender, secrets).level == AuditLevel::kNone ? access : secrets;
+}
+
 }  // namespace
 
 std::shared_ptr<AuditRecord> AuditRecord::begin(const Call& call, const http::Request& head, bool is_refusal,
@@ -113,9 +122,10 @@ std::shared_ptr<AuditRecord> AuditRecord::begin(const Call& call, const http::Re
   const bool has_resource = !info.resource.empty();  // routing clears is_resource for APIServices
   const std::string verb = has_resource ? "" : to_lower(head.method), name = selected_name(info, head);
   const Access access = has_resource ? access_to(info, name) : Access{.verb = verb, .path = head.path};
-  const AuditDecision decision = decide_audit(auditor->settings.policy, sender_of(call), access, head);
+  const Access recorded = recorded_access(auditor->settings.policy, sender_of(call), access, head);
+  const AuditDecision decision = decide_audit(auditor->settings.policy, sender_of(call), recorded, head);
   if (decision.level == AuditLevel::kNone) return nullptr;
-  auto record = std::make_shared<AuditRecord>(call, head, access, decision, is_refusal);
+  auto record = std::make_shared<AuditRecord>(call, head, recorded, decision, is_refusal);
   if (!authorization) return record;
   Access decisive = access;
   if (has_resource && reaches_into_pod(info, head)) decisive.verb = "create";

@@ -110,7 +110,7 @@ Result<archive::PastState> History::state_at(const archive::Query& keys, store::
 }
 
 Result<History::Versions> History::replaced_versions(store::Revision after, store::Revision upto,
-                                                     const std::stop_token& stop) {
+                                                     const std::stop_token& stop, std::size_t* lost) {
   constexpr std::size_t kMostBytes = 512 << 20;
   if (is_resealing())
     return make_error(ErrorCode::kUnavailable,
@@ -122,11 +122,20 @@ Result<History::Versions> History::replaced_versions(store::Revision after, stor
   query.wanted = [&versions](std::string_view key, archive::ChangeType) { return !versions.contains(key); };
   query.is_late = [&stop] { return stop.stop_requested(); };
   const auto take = [&](const archive::Change& change) {
-    if (!versions.emplace(change.key(), change.before).second) return true;
+    const auto [version, is_new] = versions.emplace(change.key(), change.before);
+    if (!is_new) return true;
     store::EntryPtr plain = change.before;
     unseal(plain);
-    if (plain != nullptr && plain->value.empty())
-      problem = "has lost the value of " + std::string(change.key());
+    if (plain != nullptr && plain->value.empty()) {
+      version->second = nullptr;
+      // Without its claim, the address of a Service could be given to a second one.
+      const bool is_object = change.key().starts_with("/registry/");
+      if (lost != nullptr && is_object)
+        ++*lost;
+      else
+        problem = "has lost the value of " + std::string(change.key()) +
+                  (is_object ? " (--partial leaves such objects out)" : "");
+    }
     if ((bytes += change.key().size() + 128 + (plain == nullptr ? 0 : plain->value.size())) > kMostBytes)
       problem = "has more than 512 MiB of changed objects";
     return problem.empty();

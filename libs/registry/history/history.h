@@ -48,9 +48,10 @@ class History {
 
   // For each key that has changed in the revisions (after, upto]: its version at `after` as the store had it,
   // still sealed, or null if it was absent. kCompacted: the history cannot tell that for certain.
+  // If `lost` is given, it counts the versions whose values are lost, and these are null, too.
   using Versions = std::map<std::string, store::EntryPtr, std::less<>>;
-  Result<Versions> replaced_versions(store::Revision after, store::Revision upto,
-                                     const std::stop_token& stop);
+  Result<Versions> replaced_versions(store::Revision after, store::Revision upto, const std::stop_token& stop,
+                                     std::size_t* lost);
   // A text that changes whenever the keys or the sealed kinds change.
   Result<std::string> sealing_stamp() const;
 

@@ -482,15 +482,16 @@ api::ApiResult<std::vector<PolicyRule>> OldSecrets::rules_at(const std::string& 
   return rules;
 }
 
-// Old bindings name a ServiceAccount only by its name, which a later account may have taken.
-bool OldSecrets::is_later_account(store::Revision revision) const {
+// Old bindings name a ServiceAccount only by its name, which a later account may have taken. And a new editor
+// of the Secret's namespace can impersonate its accounts, or get their tokens.
+bool OldSecrets::may_be_another_user(const std::string& ns, store::Revision revision) const {
   Reader& reader = request_.reader;
   if (!reader.user().name.starts_with(kAccountUserPrefix)) return false;
   const std::vector<std::string> parts = split(reader.user().name.substr(kAccountUserPrefix.size()), ':');
   const store::EntryPtr account =
       parts.size() == 2 ? reader.unfiltered_get(*reader.kind_of("v1", "ServiceAccount"), parts[0], parts[1])
                         : nullptr;
-  return account == nullptr || account->create_revision >= revision;
+  return account == nullptr || parts[0] == ns || account->create_revision >= revision;
 }
 
 api::ApiResult<bool> OldSecrets::may_read(const std::string& ns, const std::string& name,
@@ -501,7 +502,7 @@ api::ApiResult<bool> OldSecrets::may_read(const std::string& ns, const std::stri
   // Only a caller that can carry out the plan needs the old values.
   if (!reader.may("patch", secrets, ns, name) && !reader.may("create", secrets, ns)) return false;
   if (is_administrator(reader.user()) || !reader.unfiltered_call().core.options.authorize) return true;
-  if (is_later_account(revision)) return false;
+  if (may_be_another_user(ns, revision)) return false;
   const auto [known, is_new] = rules_.try_emplace({ns, revision});
   if (is_new) {
     COX_ASSIGN_OR_RETURN(known->second, rules_at(ns, revision - 1));

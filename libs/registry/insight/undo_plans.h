@@ -35,7 +35,7 @@ class OldSecrets {
  private:
   api::ApiResult<std::vector<PolicyRule>> rules_at(const std::string& ns, store::Revision revision);
 
-  bool is_later_account(store::Revision revision) const;
+  bool may_be_another_user(const std::string& ns, store::Revision revision) const;
 
   const Request& request_;
   Past& past_;

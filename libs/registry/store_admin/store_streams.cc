@@ -163,12 +163,17 @@ Result<void> send_snapshot_at(const TaskPtr& task, History& history, store::Revi
   COX_ASSIGN_OR_RETURN(const std::unique_ptr<store::LiveEntries> live, open_state(*task, 0));
   if (revision > live->revision())
     return make_error(ErrorCode::kCompacted, "the store has not reached that revision: name an earlier one");
-  COX_ASSIGN_OR_RETURN(History::Versions past,
-                       history.replaced_versions(revision, live->revision(), task->token()));
+  // A namespace that floods the history loses its own values, which must not prevent a restore of the others.
+  std::size_t lost = 0;
+  const bool is_partial = query_bool(task->call->request(), "partial");
+  COX_ASSIGN_OR_RETURN(
+      History::Versions past,
+      history.replaced_versions(revision, live->revision(), task->token(), is_partial ? &lost : nullptr));
   if (history.sealing_stamp().value_or("") != stamp)
     return make_error(ErrorCode::kUnavailable, "the encryption keys have just changed: try again");
   store::SnapshotHeader header = header_of(*task, *live);
   header.created_by += ", with the objects of the revision " + std::to_string(revision);
+  if (lost > 0) header.created_by += " except " + std::to_string(lost) + " that the history has lost";
   stream_snapshot(task, header, *live, std::move(past));
   return {};
 }

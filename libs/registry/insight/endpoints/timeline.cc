@@ -15,15 +15,17 @@ constexpr std::size_t kMostTimelineObjects = 100'000, kMostTimelineFields = 5, k
 
 // An object, its earlier namesakes, and all their present and deleted dependents.
 struct Family {
-  TextSet keys, uids;
-};
-
-api::ApiResult<Family> family_of(const Request& request, Past& past, const PastObject& root,
-                                 ChangeFilter& filter, std::int64_t since_ms) {
   struct Member {
     std::string key, uid;
     const Kind* kind;
   };
+  TextSet keys;
+  TextMap<Member> by_uid;
+};
+
+api::ApiResult<Family> family_of(const Request& request, Past& past, const PastObject& root,
+                                 ChangeFilter& filter, std::int64_t since_ms) {
+  using Member = Family::Member;
   std::vector<Member> members;
   std::multimap<std::string, Member, std::less<>> deleted;  // by the uid of an owner
   if (const store::EntryPtr now = request.reader.unfiltered_get(*root.kind, root.ns, root.name))
@@ -51,7 +53,7 @@ api::ApiResult<Family> family_of(const Request& request, Past& past, const PastO
   while (!members.empty() && !request.reader.is_out_of_time()) {
     const Member owner = std::move(members.back());
     members.pop_back();
-    if (!family.uids.insert(owner.uid).second) continue;
+    if (!family.by_uid.emplace(owner.uid, owner).second) continue;
     family.keys.insert(owner.key);
     for (auto [one, end] = deleted.equal_range(owner.uid); one != end; ++one) members.push_back(one->second);
     for (const auto& [kind, entry] : present.of(*owner.kind, owner.key, owner.uid))
@@ -69,16 +71,19 @@ json::Value timeline_event(const archive::Change& change, const PastObject& root
     return at == text.npos ? std::string_view() : json::string_at(text, at);
   };
   // Kubelets name their node without its uid.
-  const bool names_root = part("kind") == root.kind->resource->kind && part("name") == root.name &&
-                          (root.ns.empty() || part("namespace") == root.ns);
-  if (!names_root && !family.uids.contains(part("uid"))) return {};
+  const bool names_root = part("kind") == root.kind->resource->kind && part("name") == root.name;
+  const auto member = family.by_uid.find(part("uid"));
+  const bool is_member = member != family.by_uid.end();
+  if (!names_root && !is_member) return {};
+  const KeyParts key = split_key(is_member ? member->second.key : root.query.prefix);
+  json::Value object = reference_to(is_member ? *member->second.kind : *root.kind, key.ns, key.name);
+  // The user of another namespace can write Events about any object, but must give it some namespace.
+  const std::string ns = object.get_string("namespace");
+  if (part("namespace") != ns || (!ns.empty() && split_key(change.key()).ns != ns)) return {};
   const json::Value event = object_of(*change.after);
   const auto shown = [&event](std::initializer_list<std::string_view> path) {
     return std::string(utf8_start(event.get_string_path(path), 1'024));
   };
-  json::Value object = json::Value::object();
-  for (const char* member : {"apiVersion", "kind", "namespace", "name"})
-    object.set(member, shown({"involvedObject", member}));
   const json::Value* series = json::object_at(event, "series");
   const std::string source = shown({"source", "component"});
   return json::Value::object(
@@ -147,7 +152,7 @@ api::ApiResult<json::Value> answer_timeline(const Request& request) {
         const ChangeFilter::Folder folder = is_root ? ChangeFilter::Folder{root.kind, root.query.after}
                                                     : (is_event ? events : objects).folder_of(key);
         if (folder.kind == nullptr || change.revision <= folder.after || text.empty()) return true;
-        if (is_event ? shown_events.contains(key) : !is_root && !family.uids.contains(uid_text(text)))
+        if (is_event ? shown_events.contains(key) : !is_root && !family.by_uid.contains(uid_text(text)))
           return true;
         json::Value item =
             is_event ? timeline_event(change, root, family) : timeline_change(change, *folder.kind);

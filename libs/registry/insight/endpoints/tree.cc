@@ -1,6 +1,7 @@
 // tree: an object with its owners, its dependents and what it uses or selects, and the health of each.
 #include <algorithm>
 
+#include "libs/common/base/utf8.h"
 #include "libs/registry/documents/stored_object.h"
 #include "libs/registry/insight/endpoint.h"
 #include "libs/registry/insight/health.h"
@@ -30,7 +31,10 @@ TreeNode judged(Related object) {
 }
 
 json::Value describe_node(const TreeNode& node) {
-  json::Value out = reference_to(*node.object.kind, node.object.ns, node.object.name);
+  constexpr std::size_t kMostNameBytes = 253;  // the name of a missing object can be any text
+  const std::string name(node.object.entry != nullptr ? node.object.name
+                                                      : utf8_start(node.object.name, kMostNameBytes));
+  json::Value out = reference_to(*node.object.kind, node.object.ns, name);
   if (!node.object.relation.empty()) out.set("relation", node.object.relation);
   out.set("health", describe_health(node.health));
   return out;
