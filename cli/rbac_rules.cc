@@ -12,6 +12,7 @@ namespace coxswain::cli {
 namespace {
 
 constexpr std::size_t kMostPermissions = 200'000;  // a small rule can multiply into very many
+constexpr double kMostPermissionBytes = 32 << 20;  // each permission has a copy of its strings
 
 std::vector<std::string> rule_part(const json::Value& rule, std::string_view key) {
   return json::strings_in(json::list_at(rule, key));
@@ -33,6 +34,7 @@ std::string rule_text(const json::Value& rule, const std::string& gap) {
 Result<json::Array> single_permissions(const json::Array& rules) {
   using json::Value;
   json::Array out;
+  double bytes = 0;
   for (const Value& rule : rules) {
     const auto verbs = rule_part(rule, "verbs"), groups = rule_part(rule, "apiGroups"),
                resources = rule_part(rule, "resources"), names = rule_part(rule, "resourceNames"),
@@ -45,6 +47,16 @@ Result<json::Array> single_permissions(const json::Array& rules) {
         kMostPermissions)
       return make_error(ErrorCode::kResourceExhausted,
                         "the rules have more than 200000 permissions: read the roles with `coxctl get`");
+    const auto mean = [&](const std::vector<std::string>& list) {
+      return static_cast<double>(join(list, "").size()) / count(list);
+    };
+    bytes += count(verbs) * (count(groups) * count(resources) * count(names) *
+                                 (mean(verbs) + mean(groups) + mean(resources) + mean(names)) +
+                             count(urls) * (mean(verbs) + mean(urls)));
+    if (bytes > kMostPermissionBytes)
+      return make_error(
+          ErrorCode::kResourceExhausted,
+          "the permissions of the rules take more than 32 MiB: read the roles with `coxctl get`");
     for (const std::string& group : groups)
       for (const std::string& resource : resources)
         for (const std::string& verb : verbs) {

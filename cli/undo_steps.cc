@@ -18,6 +18,7 @@ namespace {
 
 using json::member_or_null;
 
+// A label is quoted, because it is pasted into commands, and the name of a Role may contain `$(...)`.
 std::string label_in_plan(const json::Value& part) {
   const json::Value& object = member_or_null(part, "object");
   const std::string ns = object.get_string("namespace");
@@ -103,13 +104,14 @@ class StepSender {
                  " has new addresses and node ports, because the old ones were refused.\n");
     }
     if (!answer.ok() && client::is_already_exists(answer.error()) && step.get_bool("mergeIfExists"))
-      answer = session_.api->raw(
-          "PATCH",
-          step.get_string("path") + "/" + url_encode(step.get_string_path({"object", "name"})) + kManager,
-          json::write(member_or_null(step, "body")), "application/merge-patch+json");
+      answer = session_.api->raw("PATCH", path_of_created(step) + kManager,
+                                 json::write(member_or_null(step, "body")), "application/merge-patch+json");
     awaits_kind_ = answer.ok() && step.get_string_path({"object", "kind"}) == "CustomResourceDefinition";
     if (const std::string old = step.get_string("oldUid"); !old.empty())
       new_uids_[old] = answer.ok() ? answer->get_string_path({"metadata", "uid"}) : "";
+    if (answer.ok() && step.get_string("method") == "POST" &&
+        step.get_string_path({"object", "resource"}) == "resourcequotas")
+      answer = counted_quota(path_of_created(step));
     lacks_prerequisite_ |=
         !answer.ok() && !client::is_already_exists(answer.error()) && step.get_bool("prerequisite");
     return answer;
@@ -127,6 +129,21 @@ class StepSender {
 
  private:
   static constexpr const char* kManager = "?fieldManager=coxctl-undo";
+
+  static std::string path_of_created(const json::Value& step) {
+    return step.get_string("path") + "/" + url_encode(step.get_string_path({"object", "name"}));
+  }
+
+  // A new quota limits nothing until the controller-manager has written its status.
+  api::ApiResult<json::Value> counted_quota(const std::string& path) {
+    for (const Deadline deadline(30'000);;) {
+      COX_ASSIGN_OR_RETURN(json::Value quota, session_.api->raw("GET", path));
+      if (quota.find_path({"spec", "hard"}) == nullptr || quota.find_path({"status", "hard"}) != nullptr)
+        return quota;
+      if (!deadline.pause(20))
+        return own_error("it was created, but is not in force yet: check that the controller-manager runs");
+    }
+  }
 
   api::ApiResult<json::Value> request(const json::Value& step, std::string_view member) {
     json::Value body = member_or_null(step, member);

@@ -22,8 +22,10 @@ void print_grants(const json::Array& grants) {
     const std::string home = grant.get_string_path({"subject", "namespace"});
     std::string where = grant.get_string_path({"binding", "namespace"});
     if (where.empty()) where = "*";
+    const std::int64_t omitted = grant.get_int("omittedNames");
     if (const json::Array& names = json::list_at(grant, "onlyNames"); !names.empty())
-      where += " (only " + join(json::strings_in(names), ", ") + ")";
+      where += " (only " + join(json::strings_in(names), ", ") +
+               (omitted > 0 ? " and " + std::to_string(omitted) + " more)" : ")");
     rows.push_back({grant.get_string_path({"subject", "kind"}),
                     (home.empty() ? "" : home + "/") + grant.get_string_path({"subject", "name"}), where,
                     label("binding"), label("role")});

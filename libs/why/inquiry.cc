@@ -235,8 +235,8 @@ const Items& Inquiry::owned(const std::string& resource, const Value& owner) {
     for (Item* item : all) {
       if (!spend(0)) break;
       visit_elements(item->part("metadata.ownerReferences"), [&](const Item& one) {
-        // An object can name the same owner thousands of times.
         Items& dependents = (*index)[one.string("uid")];
+        // An object can name one uid thousands of times.
         if (dependents.empty() || dependents.back() != item) dependents.push_back(item);
       });
     }
@@ -295,8 +295,10 @@ const Value& Inquiry::warning(const Value& object, std::string_view reason, std:
 }
 
 const Value& Inquiry::workload_of(const Value& object) {
-  const Value* top = &object;
-  for (int level = 0; level < 2; ++level) {
+  // One object can have thousands of findings, and its owners can be many or have long names.
+  const auto [known, is_new] = workloads_.try_emplace(&object, &object);
+  const Value*& top = known->second;
+  for (int level = 0; is_new && level < 2; ++level) {
     const Value* owner = api::controller_reference(*top);
     if (owner == nullptr) break;
     const std::string resource = workload_resource(text(*owner, "kind"));

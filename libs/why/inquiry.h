@@ -121,6 +121,7 @@ class Inquiry {
   std::map<std::string, Listing> listings_;
   std::map<std::string, std::optional<Item>> objects_;
   std::map<std::string, bool> examined_;
+  std::map<const Value*, const Value*> workloads_;  // the results of workload_of()
   std::set<std::string> notes_;
   std::size_t spent_ = 0, problems_ = 0, depth_ = 0;
 };

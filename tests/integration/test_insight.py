@@ -70,6 +70,10 @@ def test_who_can_uses_only_the_bindings_and_roles_that_the_caller_may_read(s):
     equal(users("eve"), [], "bindings without their roles")
     grant(s, "eve-roles", "shop", ["roles"], user="eve")
     equal(users("eve"), [ben], "one namespace")
+    grant(s, "decoys", "shop", ["secrets"], ["get"], [f"n{i}" for i in range(20)] + ["db"])
+    patch(s, RBAC + "/namespaces/shop/rolebindings/decoys", {"subjects": [{"kind": "User", "name": "eve", "namespace": "kube-system"}]})
+    lines = coxctl(s, "who-can", "get", "secrets", "-n", "shop")[1]
+    check(any(line.startswith("User eve shop") and "n19 and 1 more)" in line for line in lines), f"the decoys: {lines}")
 
 
 def pod(s, ns, name, status=None, labels=None, owner=None, **spec):
@@ -169,10 +173,12 @@ def test_the_authorization_webhook_can_allow_deny_and_fail(s):
     equal(found(s, "zebra", "bob"), ["Endpoints default/zebra", "ServiceAccount default/zebra"], "the decisions")
     verdicts.clear()
     grant(s, "many", "default", ["configmaps"], ["get"], [f"m{i:03}" for i in range(150)])
-    make(s, "configmaps", "default", "m000")
-    make(s, "configmaps", "default", "m149")
+    connection = s.connect()
+    for i in range(150):
+        s.put_map(f"m{i:03}", {}, connection=connection)
     specs.clear()
-    equal((found(s, "m", "many", kinds="cm", namespace="default"), len(specs)), (["ConfigMap default/m000"], 100), "further questions fail closed")
+    names = found(s, "m", "many", kinds="cm", namespace="default", limit=200)
+    equal((names[0], len(names) < 100, len(specs)), ("ConfigMap default/m000", True, 100), "further questions fail closed")
 
 
 def test_find_ranks_its_results_and_says_where_they_matched(s):

@@ -3,7 +3,8 @@ import contextlib
 import re
 
 from backends import *
-from test_insight import RBAC, ask, make, pod
+from test_insight import RBAC, ask, grant, make, pod
+from test_store_admin import coxctl
 
 MEGABYTE = 1_000_000
 
@@ -95,6 +96,30 @@ def test_why_examines_a_dependent_once_however_often_it_names_its_owner(s):
     for kind, name in (("deploy", "d"), ("cm", "c")):
         with at_most(s, f"why {kind}"):
             ask(s, "why", kind=kind, namespace="default", name=name)
+
+
+def test_why_does_not_look_up_a_long_owner_for_each_finding(s):
+    owner = {"apiVersion": "apps/v1", "kind": "ReplicaSet", "name": "x" * MEGABYTE, "uid": "u", "controller": True}
+    make(s, "nodes", "", "n1", status={"conditions": [{"type": "Ready", "status": "True"}]})
+    make(s, "pods", "default", "p", metadata={"ownerReferences": [owner]}, spec={
+        "nodeName": "n1", "containers": [{"name": "c", "image": "i"}], "readinessGates": [{"conditionType": f"g{i}"} for i in range(11_000)]})
+    container = {"name": "c", "image": "i", "imageID": "", "restartCount": 0, "ready": True, "started": True, "state": {"running": {}}}
+    patch(s, "/api/v1/namespaces/default/pods/p/status", {"status": {"phase": "Running", "containerStatuses": [container]}})
+    with at_most(s, "why"):
+        equal(ask(s, "why", kind="pod", namespace="default", name="p")["findings"][0]["reason"], "ReadinessGate", "the cause")
+
+
+def test_the_roles_of_another_namespace_do_not_use_up_the_time_of_a_user(s):
+    make(s, "namespaces", "", "shop")
+    make(s, "configmaps", "shop", "checkout")
+    grant(s, "bob", "shop", ["configmaps"])
+    grant(s, "trap", "default", ["*"], ["get"], [f"n{i:05}" for i in range(19_000)], user="bob")
+    equal([one["name"] for one in ask(s, "find", "bob", q="checkout")["results"]], ["checkout"], "the results")
+
+
+def test_coxctl_does_not_copy_a_long_name_for_each_permission(s):
+    grant(s, "eve", "default", ["pods"], ["get"] * 100, ["x" * MEGABYTE])
+    check("32 MiB" in coxctl(s, "auth", "can-i", "--list", "--as=eve", code=1), "the rules are refused")
 
 
 if __name__ == "__main__":

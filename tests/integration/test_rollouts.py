@@ -167,4 +167,21 @@ def test_a_tenant_with_large_sources_does_not_delay_others(s):
         check(own < min(stamps), f"the other namespace does not wait for 45 MB of reads: {own}, {stamps}")
 
 
+def test_a_changed_account_is_not_read_for_each_of_its_token_secrets(s):
+    def add_filled_secrets(*names):
+        for name in names:
+            metadata = {"name": name, "annotations": {"kubernetes.io/service-account.name": "ci"}}
+            equal(s.call("POST", SECRETS, {"metadata": metadata, "type": "kubernetes.io/service-account-token"}).status, 201, "a Secret")
+        wait_until("all tokens", 60, lambda: all("data" in one for one in s.call("GET", SECRETS).json()["items"]), 0.02)
+
+    coxctl(s, "create", "serviceaccount", "ci")
+    with manager(s):
+        add_filled_secrets(*(f"s{n}" for n in range(60)))
+        before = reads(s)
+        for n in range(3):
+            change(s, "/api/v1/namespaces/default/serviceaccounts/ci", {"metadata": {"labels": {"n": str(n)}}})
+            add_filled_secrets(f"last{n}")  # it waits behind the others
+        check(reads(s) - before < 60, f"three changes have caused {reads(s) - before} reads")
+
+
 main(globals())

@@ -203,6 +203,53 @@ def test_a_retained_volume_is_not_freed_for_the_claim_of_another_user(s):
     equal(get(s, "/api/v1/persistentvolumes/v")["spec"]["claimRef"].get("uid"), uid, "the claim of the volume")
 
 
+def test_an_undeleted_namespace_gets_its_quota_first(s):
+    shop = "/api/v1/namespaces/shop"
+    history(s, "m")
+    with daemons(s, "controller-manager"):
+        make(s, "namespaces", "", "shop")
+        make(s, "resourcequotas", "shop", "q", spec={"hard": {"pods": "1"}})
+        until("the quota is in force", lambda: get(s, shop + "/resourcequotas/q")["status"].get("used"))
+        make(s, "deployments", "shop", "web", APPS, spec={
+            "replicas": 5, "selector": {"matchLabels": {"a": "b"}}, "template": {"metadata": {"labels": {"a": "b"}}, "spec": POD}})
+        grant(s, "eve", "shop", ["pods"], ["create"])
+        coxctl(s, "delete", "ns/shop")
+        coxctl(s, "undelete", "ns/shop")
+    counted = history(s, "q", kind="quota", namespace="shop")["items"]
+    counted = counted[[item["type"] for item in counted].index("created") - 1]["revision"]
+    for kind, name in (("deploy", "web"), ("rolebinding", "eve")):
+        items = history(s, name, kind=kind, namespace="shop")["items"]
+        check(next(item["revision"] for item in items if item["type"] == "created") > counted, f"{kind}/{name} has come back before the quota")
+
+
+def test_a_cut_plan_has_the_quota(s):
+    shop = "/api/v1/namespaces/shop"
+    history(s, "m")
+    make(s, "namespaces", "", "shop")
+    make(s, "resourcequotas", "shop", "q", spec={"hard": {"pods": "1"}})
+    for i in range(18):
+        make(s, "configmaps", "shop", f"m{i}", data={"k": "x" * 1_000_000})
+    remove(s, shop, shop + "/configmaps", shop + "/resourcequotas")
+    remove_namespace(s, "shop")
+    plan = ask(s, "undelete", kind="ns", name="shop")
+    equal((plan["cut"], [step["object"]["name"] for step in plan["steps"][:2]]), (True, ["shop", "q"]), "the plan")
+
+
+def test_the_roles_of_other_namespaces_cost_nothing(s):
+    owners = [{"apiVersion": "v1", "kind": "Pod", "name": "p", "uid": "u" * 1_200_000}]
+    history(s, "m")
+    grant(s, "jane", "default", ["secrets"], ["get", "patch"])
+    make(s, "secrets", "default", "db", data={"p": encoded("old")})
+    for i in range(20):
+        make(s, "roles", "kube-public", f"r{i}", "/apis/rbac.authorization.k8s.io/v1", metadata={"ownerReferences": owners})
+    patch(s, CORE + "/secrets/db", {"stringData": {"p": "new"}})
+    remove(s, "/apis/rbac.authorization.k8s.io/v1/namespaces/kube-public/roles")  # the store must now read old versions
+    history(s, "m")
+    with at_most(s, "60 plans", seconds=1.5):
+        for _ in range(60):
+            ask(s, "undo", "jane", kind="secret", namespace="default", name="db")
+
+
 FLAGS = {"test_a_flood_of_one_namespace_does_not_prevent_a_snapshot_of_the_past": ["--history-max-mib", "4"]}
 
 if __name__ == "__main__":

@@ -26,9 +26,8 @@ constexpr CreationPlace kCreationPlaces[] = {
     {"PersistentVolumeClaim", Stage::kOrdinary, 2},
     // Undeleted pods start after everything that they may use.
     {"Pod", Stage::kOrdinary, 4},
-    // The quota of a set must hold for the set's pods. But a new quota refuses everything until it is
-    // counted, so undelete creates it last.
-    {"ResourceQuota", Stage::kSetting, 5},
+    // A quota must exist before the workloads that it limits, and before its users get their roles back.
+    {"ResourceQuota", Stage::kSetting, 1},
     // The other kinds have no namespace and seldom an owner, so undelete hardly meets them in a cascade.
     {"PriorityClass.scheduling.k8s.io", Stage::kPrerequisite},
     {"RuntimeClass.node.k8s.io", Stage::kPrerequisite},

@@ -243,16 +243,26 @@ const std::map<std::string, Reader::Rules>& Reader::own_rules(std::string_view n
 
 bool Reader::scan_named(const Kind& kind, std::string_view ns, const Rules& rules, const Visit& visit,
                         bool& may_read_any) {
+  // The administrator of any namespace can bind roles to the caller, and must not use up its time that way.
+  constexpr std::size_t kMostNames = 1'000;
   std::set<std::string_view> names;
   for (const PolicyRule& rule : rules) {
-    if (!rule.names.empty() && (allows(rule, access_of("get", kind, ns, rule.names[0])) ||
-                                allows(rule, access_of("list", kind, ns, rule.names[0]))))
-      names.insert(rule.names.begin(), rule.names.end());
+    if (rule.names.empty() || (!allows(rule, access_of("get", kind, ns, rule.names[0])) &&
+                               !allows(rule, access_of("list", kind, ns, rule.names[0]))))
+      continue;
+    const std::size_t taken = std::min(rule.names.size(), kMostNames - names.size());
+    names.insert(rule.names.begin(), rule.names.begin() + static_cast<std::ptrdiff_t>(taken));
+    if (taken < rule.names.size()) note_cut();
   }
+  // Each question for a permission compares all names. The first one is asked even if its object is missing,
+  // so that the notes of the answer do not reveal which objects exist.
+  may_read_any = may_read_any || (!names.empty() && may_read(kind, ns, *names.begin()));
   for (const std::string_view name : names) {
-    if (is_out_of_time() || !may_read(kind, ns, name)) continue;
+    if (is_out_of_time()) break;
+    Entries one = {unfiltered_get(kind, ns, name)};
+    if (one[0] == nullptr || !may_read(kind, ns, name)) continue;
     may_read_any = true;
-    if (Entries one = {unfiltered_get(kind, ns, name)}; one[0] != nullptr && !visit(one)) return false;
+    if (!visit(one)) return false;
   }
   return true;
 }

@@ -89,10 +89,10 @@ TEST_CASE("A namespace comes back in a working order, without what controllers c
        deleted_object("v1:ConfigMap", "leaving", "{'metadata':{'deletionTimestamp':'2026-01-01T00:00:00Z'}}"),
        deleted_object("networking.k8s.io/v1:NetworkPolicy", "policy")},
       kNothingLives);
-  CHECK(names_in(plan.steps) == "shop policy password web db bare quota ~password");
+  CHECK(names_in(plan.steps) == "shop quota policy password web db bare ~password");
   CHECK(names_in(plan.notes) == "done");
   CHECK(plan.recreated == 3);
-  CHECK(json::write(*plan.steps[2].find_path({"body", "metadata"})) == R"({"name":"password"})");
+  CHECK(json::write(*plan.steps[3].find_path({"body", "metadata"})) == R"({"name":"password"})");
 }
 
 TEST_CASE("A claim gets its volume back only if that was retained for it") {

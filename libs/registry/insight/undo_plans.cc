@@ -32,6 +32,11 @@ bool is_marked_for_deletion(const store::EntryPtr& version) {
   return json::find_member(text, json::find_member(text, 0, "metadata"), "deletionTimestamp") != text.npos;
 }
 
+// A plan that is cut must still have these objects, although a namespace loses them last.
+bool is_limit(std::string_view key) {
+  return key.starts_with("/registry/core/resourcequotas/") || key.starts_with("/registry/core/limitranges/");
+}
+
 api::Status plan_is_late() {
   return api::timeout("the plan took too long to make: try again, or take the objects back one by one");
 }
@@ -97,7 +102,8 @@ class LostObjects {
     std::vector<Deleted> all = {{object_of(*deletion_.begin.before),
                                  std::string(root_.kind->resource->plural),
                                  deletion_.begin.before->mod_revision}};
-    const Entries taken = is_namespace_ || is_definition_ ? candidates_ : dependents();
+    Entries taken = is_namespace_ || is_definition_ ? candidates_ : dependents();
+    std::ranges::stable_partition(taken, [](const store::EntryPtr& one) { return is_limit(one->key); });
     COX_ASSIGN_OR_RETURN(const TextMap<store::EntryPtr> earlier, versions_before_marks(taken));
     std::size_t bytes = 0;
     versions_ = {deletion_.begin.before};
@@ -200,11 +206,12 @@ class LostObjects {
     } else {
       filter.add_notes();
     }
+    std::size_t bytes = 0;
     query.wanted = [&](std::string_view key, archive::ChangeType type) {
       return type == archive::ChangeType::kDeleted && key != root_.query.prefix &&
+             (bytes <= kMostCandidateBytes || is_limit(key)) &&
              (filter.folder_of(key).kind != nullptr || may_see_undefined(key));
     };
-    std::size_t bytes = 0;
     COX_RETURN_IF_ERROR(past_.unfiltered_changes(query, [&](const archive::Change& change) {
       if (change.revision <= filter.folder_of(change.key()).after) return true;
       const store::EntryPtr& entry = change.before;
@@ -215,7 +222,7 @@ class LostObjects {
       if (entry->create_revision > deletion_.begin.revision) return true;
       candidates_.push_back(entry);
       if ((bytes += entry->value.size()) > kMostCandidateBytes) reader_.note_cut();
-      return bytes <= kMostCandidateBytes;
+      return bytes <= kMostCandidateBytes || is_namespace_;
     }));
     return {};
   }
@@ -447,22 +454,23 @@ api::ApiResult<void> check_readable(const archive::Change& change) {
   return {};
 }
 
-api::ApiResult<std::vector<PolicyRule>> OldSecrets::rules_at(const std::string& ns,
-                                                             store::Revision revision) {
+api::ApiResult<std::vector<PolicyRule>> OldSecrets::rules_at(const std::string& ns, store::Revision revision,
+                                                             store::Revision read_at) {
   const std::string rbac = "/registry/rbac.authorization.k8s.io/";
-  const std::string prefixes[] = {rbac + "clusterrolebindings/", rbac + "rolebindings/" + ns + "/",
-                                  rbac + "clusterroles/", rbac + "roles/" + ns + "/"};
-  archive::Query query{.prefix = rbac};
-  query.wanted = [&prefixes](std::string_view key, archive::ChangeType) {
-    return std::ranges::any_of(prefixes,
-                               [key](const std::string& prefix) { return key.starts_with(prefix); });
-  };
-  COX_ASSIGN_OR_RETURN(const Entries state, past_.unfiltered_state(query, revision, kMostCandidateBytes));
+  const std::string cluster_bindings = rbac + "clusterrolebindings/", cluster_roles = rbac + "clusterroles/";
+  const std::string bindings = rbac + "rolebindings/" + ns + "/", roles = rbac + "roles/" + ns + "/";
+  // Each folder is read by itself, so that the roles of other namespaces cost nothing.
+  Entries state;  // sorted by key
+  for (const std::string& prefix : {cluster_bindings, cluster_roles, bindings, roles}) {
+    COX_ASSIGN_OR_RETURN(const Entries part,
+                         past_.unfiltered_state({.prefix = prefix}, read_at, kMostCandidateBytes / 2));
+    state.insert(state.end(), part.begin(), part.end());
+  }
   std::vector<PolicyRule> rules;
   TextSet taken_roles;
   for (const store::EntryPtr& entry : state) {
-    // After a gap, the state may have versions from a later time.
-    const bool is_binding = entry->key.starts_with(prefixes[0]) || entry->key.starts_with(prefixes[1]);
+    // The state may have versions from a later time, also after a gap.
+    const bool is_binding = entry->key.starts_with(cluster_bindings) || entry->key.starts_with(bindings);
     if (!is_binding || entry->mod_revision > revision) continue;
     if (request_.reader.is_out_of_time()) return plan_is_late();
     const json::Value binding = object_of(*entry);
@@ -471,7 +479,7 @@ api::ApiResult<std::vector<PolicyRule>> OldSecrets::rules_at(const std::string& 
           .includes(request_.reader.user());
     };
     if (std::ranges::none_of(json::list_at(binding, "subjects"), is_caller)) continue;
-    const std::string key = prefixes[binding.get_string_path({"roleRef", "kind"}) == "Role" ? 3 : 2] +
+    const std::string key = (binding.get_string_path({"roleRef", "kind"}) == "Role" ? roles : cluster_roles) +
                             binding.get_string_path({"roleRef", "name"});
     const auto role =
         std::ranges::lower_bound(state, key, {}, [](const store::EntryPtr& one) { return one->key; });
@@ -503,14 +511,22 @@ api::ApiResult<bool> OldSecrets::may_read(const std::string& ns, const std::stri
   if (!reader.may("patch", secrets, ns, name) && !reader.may("create", secrets, ns)) return false;
   if (is_administrator(reader.user()) || !reader.unfiltered_call().core.options.authorize) return true;
   if (may_be_another_user(ns, revision)) return false;
-  const auto [known, is_new] = rules_.try_emplace({ns, revision});
-  if (is_new) {
-    COX_ASSIGN_OR_RETURN(known->second, rules_at(ns, revision - 1));
-  }
-  return std::ranges::any_of(known->second, [&](const PolicyRule& rule) {
+  const auto opens = [&](const PolicyRule& rule) {
     return allows(rule, {.verb = "get", .resource = "secrets", .ns = ns, .name = name}) ||
            allows(rule, {.verb = "list", .resource = "secrets", .ns = ns, .name = name});
-  });
+  };
+  // The present roles are usually old enough. They are in memory, where other tenants cannot slow a read
+  // down.
+  for (const bool reads_past : {false, true}) {
+    const auto [known, is_new] = rules_.try_emplace({ns, revision, reads_past});
+    if (is_new) {
+      const store::Revision read_at =
+          reads_past ? revision - 1 : reader.unfiltered_call().core.store.revision();
+      COX_ASSIGN_OR_RETURN(known->second, rules_at(ns, revision - 1, read_at));
+    }
+    if (std::ranges::any_of(known->second, opens)) return true;
+  }
+  return false;
 }
 
 void OldSecrets::withhold(json::Value& step) const {

@@ -33,13 +33,15 @@ class OldSecrets {
   void withhold(json::Value& step) const;
 
  private:
-  api::ApiResult<std::vector<PolicyRule>> rules_at(const std::string& ns, store::Revision revision);
+  // Returns the caller's rules at `revision`, as far as their roles and bindings were unchanged at `read_at`.
+  api::ApiResult<std::vector<PolicyRule>> rules_at(const std::string& ns, store::Revision revision,
+                                                   store::Revision read_at);
 
   bool may_be_another_user(const std::string& ns, store::Revision revision) const;
 
   const Request& request_;
   Past& past_;
-  std::map<std::pair<std::string, store::Revision>, std::vector<PolicyRule>> rules_;
+  std::map<std::tuple<std::string, store::Revision, bool>, std::vector<PolicyRule>> rules_;
 };
 
 Parameter secret_values_parameter();

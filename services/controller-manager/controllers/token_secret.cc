@@ -53,11 +53,18 @@ std::vector<std::string> account_of_secret(const TokenSecret& secret) {
 class TokenSecrets {
  public:
   explicit TokenSecrets(Context& context)
-      : context_(context), secrets_(context.informers.get<TokenSecret>(kTokenSecrets).lister()) {}
+      : context_(context),
+        secrets_(context.informers.get<TokenSecret>(kTokenSecrets).lister()),
+        accounts_(context.informers.get<AccountName>().lister()) {}
 
   ReconcileResult reconcile(const std::string& key) {
     const auto secret = secrets_.get(key);
     if (!secret || secret->account.empty() || secret->metadata.deleting) return Requeue::none();
+    // Otherwise one small change of a large account would make each of its Secrets read it again.
+    const auto cached = accounts_.get(secret->metadata.namespace_, secret->account);
+    if (!secret->needs_token &&
+        (secret->account_uid.empty() || (cached && cached->metadata.uid == secret->account_uid)))
+      return Requeue::none();
     // Reads from the api-server, because a stale informer cache must not cause the Secret to be deleted.
     const auto account = context_.client.get_json(client::resource_of<AccountName>(),
                                                   secret->metadata.namespace_, secret->account);
@@ -103,6 +110,7 @@ class TokenSecrets {
 
   Context& context_;
   const client::Lister<TokenSecret>& secrets_;
+  const client::Lister<AccountName>& accounts_;
 };
 
 }  // namespace

@@ -17,6 +17,7 @@ constexpr std::string_view kRbacVersion = "rbac.authorization.k8s.io/v1";
 struct Granted {
   bool is_whole = false;
   std::vector<std::string> names;  // if the question names no object: the only objects that the role opens
+  std::size_t omitted_names = 0;
 };
 
 Granted granted_by(const json::Value& role, const Access& access) {
@@ -28,8 +29,11 @@ Granted granted_by(const json::Value& role, const Access& access) {
     named.name = rule.names[0];
     if (!allows(rule, named)) continue;
     for (const std::string& name : rule.names) {
-      if (granted.names.size() < kMostGrantedNames && name.size() <= kLongestName)
+      if (name.size() > kLongestName) continue;
+      if (granted.names.size() < kMostGrantedNames)
         granted.names.push_back(name);
+      else
+        ++granted.omitted_names;
     }
   }
   return granted;
@@ -52,12 +56,15 @@ class GrantSearch {
       for (json::Value subject : json::list_at(binding, "subjects")) {
         if (grants.size() == kMostGrants || bytes_ > kMostGrantBytes) return reader_.note_cut();
         subject.erase("apiGroup");
-        if (subject.get_string("kind") == "ServiceAccount" && subject.get_string("namespace").empty())
+        if (subject.get_string("kind") != "ServiceAccount")
+          subject.erase("namespace");  // it has no effect, but would make a user look like an account
+        else if (subject.get_string("namespace").empty())
           subject.set("namespace", home);
         grants.push_back(json::Value::object({{"subject", std::move(subject)},
                                               {"binding", reference_to(kind, *entry)},
                                               {"role", reference_to(*role_kind, home, role)}}));
         if (!granted.is_whole) grants.back().set("onlyNames", json::list_of_strings(granted.names));
+        if (granted.omitted_names > 0) grants.back().set("omittedNames", granted.omitted_names);
         bytes_ += json::write(grants.back()).size();
       }
     }
