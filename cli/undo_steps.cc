@@ -141,7 +141,9 @@ class StepSender {
       if (quota.find_path({"spec", "hard"}) == nullptr || quota.find_path({"status", "hard"}) != nullptr)
         return quota;
       if (!deadline.pause(20))
-        return own_error("it was created, but is not in force yet: check that the controller-manager runs");
+        return own_error(
+            "it was created, but limits nothing yet: check that the controller-manager runs, and continue "
+            "only when `coxctl get quota` shows the limits");
     }
   }
 

@@ -69,6 +69,7 @@ services:
       - scheduler:/volumes/scheduler
       - controller-manager:/volumes/controller-manager
 
+  # Each api-server has an address in both networks, so it listens for its peers on all addresses.
   api-server-1:
     <<: *api-server
     hostname: api-server-1

@@ -162,8 +162,8 @@ Result<void> TarUnpacker::begin(const TarEntry& entry) {
     return skip("skipping \"" + entry.name + "\", which is not a file or a folder");
   if (entry.type == Type::kFile && parts->empty()) return begin_root(entry);
   if (takes_only_root_file_)
-    return refusal("the container sends " + root_ + " as a folder, which could replace any file in " +
-                   target_ + ": name a new folder as the destination, or add / to the source to allow that");
+    return refusal(root_ + " is a folder, and its files could replace those in " + target_ +
+                   ": copy it to a new folder, or end the source with / to merge them");
   if (entry.type == Type::kHardLink) return link(*parts, entry);
   const bool is_folder = entry.type == Type::kFolder;
   COX_ASSIGN_OR_RETURN(Descriptor folder, open_folder(*parts, parts->size() - (is_folder ? 0 : 1), true));

@@ -35,7 +35,7 @@ Result<std::shared_ptr<registry::Auditor>> open_audit_log(const AuditOptions& op
     settings.bulk_changes.path = data_dir + "/audit/bulk.log";
     settings.bulk_reads = settings.reads;
     settings.bulk_reads.path = data_dir + "/audit/bulk-reads.log";
-    settings.bulk_questions = {data_dir + "/audit/bulk-insight.log", kSmallFileBytes, 1, kKeptForStore};
+    settings.bulk_insight = {data_dir + "/audit/bulk-insight.log", kSmallFileBytes, 1, kKeptForStore};
     settings.refusals = {data_dir + "/audit/refused.log", kSmallFileBytes, 1, kKeptForStore};
   } else {
     settings.file = {options.log_path, options.max_mib << 20, options.backups};

@@ -172,7 +172,7 @@ Result<ServerCertificates> ensure_server_certificates(const CertificateOptions& 
   COX_ASSIGN_OR_RETURN(out.front_proxy, pki::ensure_certificate(dir, "front-proxy-client",
                                                                 out.authorities.front_proxy, client, now));
   if (options.several_servers) {
-    client.common_name = "system:apiserver-audit-client";
+    client.common_name = pki::kAuditClientUser;
     COX_ASSIGN_OR_RETURN(out.audit_client, pki::ensure_certificate(dir, "apiserver-audit-client",
                                                                    out.authorities.client, client, now));
   }
@@ -192,7 +192,7 @@ Result<PreparedUsers> prepare_users(const CertificateOptions& options) {
   COX_ASSIGN_OR_RETURN(const pki::Authorities ca, ensure_authorities(options));
   const User users[] = {{"admin", "kubernetes-admin", {"system:masters"}},
                         {"scheduler", "system:kube-scheduler"},
-                        {"controller-manager", "system:kube-controller-manager"},
+                        {"controller-manager", pki::kControllerManagerUser},
                         {"kube-proxy", "system:kube-proxy"},
                         {"coxswain-ingress", "system:coxswain-ingress"},
                         {"cloud-controller-manager", "system:cloud-controller-manager"}};

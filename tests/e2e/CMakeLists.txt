@@ -20,7 +20,7 @@ set_tests_properties(e2e_containerd e2e_containerd_rest e2e_containerd_hidden e2
 add_test(NAME dev_up COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/dev_up.py ${PROJECT_BINARY_DIR})
 add_test(NAME dev_nodes COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/dev_nodes.py ${PROJECT_BINARY_DIR})
 # CI always runs the README's first command in this test, with three nodes and a joined machine.
-add_test(NAME dev_nodes_short COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/dev_nodes.py ${PROJECT_BINARY_DIR} test_the_daemons test_another_machine test_down)
+add_test(NAME dev_nodes_short COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/dev_nodes.py ${PROJECT_BINARY_DIR} test_the_daemons test_another_machine test_fewer test_the_unit test_down)
 set_tests_properties(dev_nodes_short PROPERTIES LABELS e2e SKIP_RETURN_CODE 77 TIMEOUT 600)
 set_tests_properties(e2e e2e_three e2e_etcd dev_up dev_nodes PROPERTIES LABELS e2e SKIP_RETURN_CODE 77 RUN_SERIAL TRUE)
 set_tests_properties(e2e PROPERTIES TIMEOUT 1500)

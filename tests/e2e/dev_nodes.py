@@ -199,6 +199,8 @@ def test_fewer_nodes(dev):
 
 
 def test_the_unit_starts_the_cluster_after_a_reboot(dev):
+    """The machine comes back in another network, and with another host name."""
+    nodes = kubectl_of(dev)("get", "nodes", "-o", "name").split()
     dev.run("boot", "on")
     command, environment = checked_unit("coxswain.service")
     pids = [int(re.search(r"pid=(\d+)", (dev.home / "run/supervisor.state").read_text()).group(1))]
@@ -208,11 +210,14 @@ def test_the_unit_starts_the_cluster_after_a_reboot(dev):
     wait_until("all have ended", 60, lambda: not any(map(alive, pids)))
     run("ip", "link", "delete", "coxnodes")
     run("ip", "link", "set", "uplink", "mtu", "1380")
+    run("sh", "-ec", "hostname renamed; ip addr flush dev uplink; ip addr add 198.51.100.7/24 dev uplink; ip route add default via 198.51.100.1")
     shutil.rmtree("/run/coxswain")
     (dev.home / "node-2/daemon.json").write_text('{"registry-mirrors": ["http://127.0.0.1:5999"]}')
     run(*command, env=environment, cwd="/")
     check("127.0.0.1:5999" in run("docker", "-H", f"unix://{dev.home}/node-2/docker.sock", "info"), "the node's Docker has read its settings")
-    check_pods_reach_each_other(kubectl_of(dev), 2)
+    check(kubectl_of(dev)("get", "nodes", "-o", "name").split() == nodes, "the nodes keep their names")
+    check("198.51.100.7" in kubectl_of(dev)("get", "nodes", "-o", "wide"), "the first node has the new address")
+    check_pods_reach_each_other(kubectl_of(dev), len(nodes))
     check(kubectl_of(dev)("exec", "on-node-2", "--", "cat", "/sys/class/net/eth0/mtu") == "1380\n", "a restarted node takes the new MTU")
 
 

@@ -107,18 +107,20 @@ def test_a_flood_displaces_no_event_of_another_user(s):
           [["kubernetes-admin", "create"], ["kubernetes-admin", "get"], ["mallory", "delete"]], "the history")
 
 
-def test_questions_use_up_no_share_of_changes_or_of_secret_reads(s):
+def test_insight_requests_use_up_no_share_of_changes_or_of_secret_reads(s):
     """Each pod may send them, and shares its part of the log with all ServiceAccounts of its namespace."""
     created(s, f"{DEFAULT}/secrets", {"metadata": {"name": "old"}})
     s.call("DELETE", f"{DEFAULT}/secrets/old")
     flood = s.connect()
     for method, padding in [("GET", 4000)] * 130 + [("GET", 0)] * 20 + [("POST", 0)]:
-        last = s.call(method, f"/insight/v1/nothing?a={'x' * padding}", connection=flood)
+        last = s.call(method, f"/insight/v1/nothing?secretValues&a={'x' * padding}", connection=flood)
     events_of(s, s.call("GET", f"{DEFAULT}/secrets/old"), "reads.log")
     events_of(s, last, "bulk-insight.log")
     equal([row[1] for row in coxctl_audit(s)], ["create", "delete"], "the changes")
     events_of(s, s.call("GET", "/insight/v1/undelete?kind=secret&namespace=default&name=old&secretValues"), "reads.log")
-    events_of(s, s.call("GET", "/insight/v1/history?kind=secret&namespace=default&name=old", headers={"Impersonate-User": "eve"}), "refused.log")
+    found = [s.call("GET", f"/audit/v1/events?reads&resource=secrets&namespace={ns}").json()["items"] for ns in ("default", "other")]
+    equal([sum("/insight/" in one["requestURI"] for one in events) for events in found], [1, 0], "the requests that count as reads of Secrets")
+    events_of(s, s.call("GET", "/insight/v1/undelete?kind=secret&namespace=default&name=old&secretValues", headers={"Impersonate-User": "eve"}), "refused.log")
 
 
 def test_a_user_who_takes_a_lease_is_recorded(s):

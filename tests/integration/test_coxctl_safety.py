@@ -140,7 +140,7 @@ def test_a_hostile_pod(s):
           [(b"", "new", 0o600), b"pot.x.io/tea\n", HostilePod.LOG, safe + "\rover\r\r\n\x1b[0m", "[pod/p/c] " + safe + "\\rover\x1b[0m\r\n"],
           "a private file after cp, the kind named pots, and a log in a pipe and on a terminal")
     done = coxctl(s, at, "cp", "p:/app.log", ".")
-    equal((b"as a folder" in done.stderr, (s.home / ".bashrc").exists()), (True, False), "a folder in the place of a file")
+    equal((b"is a folder" in done.stderr, (s.home / ".bashrc").exists()), (True, False), "a folder in the place of a file")
     equal([coxctl(s, at, "cp", *places).returncode for places in (("p:/key", "."), ("p:/app.log", "new"), ("p:/app.log/", "."))], [0, 0, 0],
           "a file into the working folder, a folder into a new one, and a folder that the user expects")
     equal(coxctl(s, at, "delete", "cups", "--all", "-A", "--dry-run=client", "-o", "name").stdout, b"cup.x.io/good\n",

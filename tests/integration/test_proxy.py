@@ -10,7 +10,7 @@ from test_watch import WebSocket
 DEFAULT = "/api/v1/namespaces/default"
 LOG = b"a line\nnot UTF-8: \xff\x00\n"
 OF_WHOLE_ORIGIN = ("Clear-Site-Data", "NEL", "Report-To", "Strict-Transport-Security")
-AWAY = {"/to-host": "http://192.0.2.1/", "/to-api": "/../../../namespaces/default"}
+AWAY = {"/to-host": "http://192.0.2.1/", "/to-api": "/../../../namespaces/default", "/escaped": "/{%2F..%2F..%2F..%2Fother"}
 GO_ON = threading.Event()
 SILENT = []  # for each request to /silent: a list that is empty until the api-server has hung up
 

@@ -158,7 +158,7 @@ def test_a_flood_of_one_namespace_does_not_prevent_a_snapshot_of_the_past(s):
     until("the namespace has lost its first values", flood)
     save = ("cluster", "snapshot", s.home / "past", "--at", at)
     check("--partial" in coxctl(s, *save, code=1), "the error names the way out")
-    check("except 1 that the history has lost" in coxctl(s, *save, "--partial"), "the snapshot says what it lacks")
+    check("except 1 that the history has lost (1 in core/configmaps/default)" in coxctl(s, *save, "--partial"), "the snapshot says what it lacks")
     equal([key in (s.home / "past").read_bytes() for key in (b"kube-public/kept", b"default/flood")], [True, False], "the objects")
 
 

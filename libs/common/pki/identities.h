@@ -12,6 +12,12 @@ inline constexpr const char* kKubeletClientGroup = "coxswain:kubelet-clients";
 // Api-servers refuse this user, too.
 inline constexpr const char* kFrontProxyUser = "front-proxy-client";
 
+// The api-server's identity when it searches the audit logs of the other api-servers.
+inline constexpr const char* kAuditClientUser = "system:apiserver-audit-client";
+
+// The api-server gives this user less than its role says (decision 0069).
+inline constexpr const char* kControllerManagerUser = "system:kube-controller-manager";
+
 // A kubelet's identity, as client and as server, is this prefix plus the node's name, in this group.
 inline constexpr const char* kNodeUserPrefix = "system:node:";
 inline constexpr const char* kNodesGroup = "system:nodes";

@@ -6,8 +6,8 @@
 #include "libs/common/base/text_map.h"
 #include "libs/common/json/identity.h"
 #include "libs/common/json/members.h"
+#include "libs/common/pki/identities.h"
 #include "libs/registry/admission/plugin.h"
-#include "libs/registry/authorization/manager_user.h"
 
 namespace coxswain::registry {
 namespace {
@@ -79,7 +79,7 @@ std::string check_role(AdmissionView& around, const Operation& operation) {
   if (!has_changed(operation, {"rules"}) && !has_changed(operation, {"aggregationRule"}) &&
       !has_changed(operation, {"metadata", "labels"}))
     return {};
-  if (operation.user->name == kControllerManagerUser && operation.resource == "clusterroles") {
+  if (operation.user->name == pki::kControllerManagerUser && operation.resource == "clusterroles") {
     if (std::string why = check_aggregation(around, operation); !why.empty()) return why;
   }
   if (around.user_may({.verb = "escalate",

@@ -42,7 +42,7 @@ void complete_text(AuditEvent& event) {
 }
 
 std::size_t room_in_queue(const AuditEvent& event) {
-  if (event.type == AuditClass::kQuestion) return kAuditExtrasBytes;
+  if (event.type == AuditClass::kInsight) return kAuditExtrasBytes;
   if (event.type != AuditClass::kChange) return 2 * kAuditExtrasBytes;
   return event.is_bulk ? kAuditQueueBytes - 2 * kAuditExtrasBytes : kAuditQueueBytes;
 }
@@ -51,7 +51,7 @@ std::size_t room_in_queue(const AuditEvent& event) {
 
 // A connection to a pod, such as exec, counts as a change even if it begins with a GET.
 AuditClass audit_class_of(const Access& access) {
-  if (is_insight_path(access.path)) return AuditClass::kQuestion;
+  if (is_insight_path(access.path)) return AuditClass::kInsight;
   const bool reads = access.verb == "get" || access.verb == "list" || access.verb == "watch";
   return reads && !is_connection_name(access.subresource) ? AuditClass::kRead : AuditClass::kChange;
 }
@@ -92,7 +92,7 @@ bool Auditor::exceeds_share(const AuditEvent& event, const std::string& payer, s
     return false;
   return event.is_bulk || !(is_change ? change_shares_ : read_shares_)
                                .take(payer, bytes, system_clock().now_ms(),
-                                     event.is_frequent || event.type == AuditClass::kQuestion);
+                                     event.is_frequent || event.type == AuditClass::kInsight);
 }
 
 // Bodies are charged with the size that they have in the file.
@@ -106,7 +106,7 @@ void Auditor::add_bodies(AuditEvent& event) {
 
 const AuditFile& Auditor::file_of(const AuditEvent& event) const {
   if (event.type == AuditClass::kChange) return event.is_bulk ? settings.bulk_changes : settings.file;
-  if (event.is_bulk) return event.type == AuditClass::kRead ? settings.bulk_reads : settings.bulk_questions;
+  if (event.is_bulk) return event.type == AuditClass::kRead ? settings.bulk_reads : settings.bulk_insight;
   const AuditFile& own = event.type == AuditClass::kRefusal ? settings.refusals : settings.reads;
   return own.path.empty() ? settings.file : own;
 }
@@ -137,8 +137,9 @@ void Auditor::flush() {
   struct Batch {
     const AuditFile& file;
     std::string lines{};
-  } batches[] = {{settings.file},       {settings.bulk_changes},   {settings.reads},
-                 {settings.bulk_reads}, {settings.bulk_questions}, {settings.refusals}};
+  };
+  std::vector<Batch> batches;
+  for (const AuditFile* file : settings.files()) batches.push_back({*file});
   const auto write = [this](Batch& batch) {
     if (batch.lines.empty()) return;
     if (const Result<void> written = batch.file.append(batch.lines); !written.ok())
@@ -161,8 +162,7 @@ void Auditor::remove_old_files() {
   const std::int64_t now_s = system_clock().unix_ms() / 1000;
   if (settings.max_age_days == 0 || std::exchange(cleaned_minute_, now_s / 60) == now_s / 60) return;
   const std::lock_guard writing(writing_);  // a rotation renames the files
-  for (const AuditFile* file : {&settings.file, &settings.bulk_changes, &settings.reads, &settings.bulk_reads,
-                                &settings.bulk_questions, &settings.refusals})
+  for (const AuditFile* file : settings.files())
     file->remove_backups_before(now_s - std::int64_t{86'400} * settings.max_age_days);
 }
 

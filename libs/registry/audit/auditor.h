@@ -23,15 +23,19 @@ struct AuditSettings {
   AuditFile reads, refusals;
   // The changes and reads of users who have exceeded their share of `file` or `reads`. So a flood displaces
   // only the events of other floods. Without a path, there are no shares.
-  AuditFile bulk_changes, bulk_reads, bulk_questions;
+  AuditFile bulk_changes, bulk_reads, bulk_insight;
   int max_age_days = 0;  // rotated files are deleted at this age; 0: their age does not matter
   std::shared_ptr<http::Client> webhook;  // may be null
   http::ClientOptions other_servers;      // the certificates with which searches ask the other api-servers
+
+  std::vector<const AuditFile*> files() const {
+    return {&file, &reads, &refusals, &bulk_changes, &bulk_reads, &bulk_insight};
+  }
 };
 
-// Questions are the requests to /insight. They go to `reads`, too. But every user may send them, so they have
+// The requests to /insight go to `reads`, too. But every user may send them, so they have
 // their own share and their own bulk file, and cannot displace the reads of Secrets.
-enum class AuditClass : std::uint8_t { kChange, kRead, kQuestion, kRefusal };
+enum class AuditClass : std::uint8_t { kChange, kRead, kInsight, kRefusal };
 AuditClass audit_class_of(const Access& access);  // for a request that is not refused
 
 struct AuditEvent {

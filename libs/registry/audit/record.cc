@@ -5,8 +5,10 @@
 #include "libs/common/base/strings.h"
 #include "libs/common/base/utf8.h"
 #include "libs/common/log/contain.h"
+#include "libs/common/pki/identities.h"
 #include "libs/registry/audit/notable.h"
 #include "libs/registry/authentication/user_document.h"
+#include "libs/registry/insight/serve.h"
 #include "libs/registry/request/authorization.h"
 
 namespace coxswain::registry {
@@ -85,8 +87,7 @@ const UserInfo& sender_of(const Call& call) {
 // no value.
 bool is_lookup_of_missing_secret(std::string_view payer, const http::Request& request, int code) {
   constexpr std::string_view kPrefix = "/api/v1/namespaces/";
-  if (code != 404 || payer != "system:kube-controller-manager" || !request.path.starts_with(kPrefix))
-    return false;
+  if (code != 404 || payer != pki::kControllerManagerUser || !request.path.starts_with(kPrefix)) return false;
   const std::size_t end = request.path.find('/', kPrefix.size());
   return end != std::string::npos && std::string_view(request.path).substr(end).starts_with("/secrets/") &&
          http::find_header(request.headers, "Impersonate-User").empty();
@@ -103,11 +104,10 @@ AuditDecision decide_audit(const AuditPolicy& policy, const UserInfo& sender, Ac
   return policy.decide(sender, access);
 }
 
-// A plan with the values of Secrets is recorded as a list of all Secrets, so that policies and searches for
-// Secrets find it. The parameters do not tell which Secrets it has: they may be dependents of any object.
-Access recorded_access(const AuditPolicy& policy, const UserInfo& sender, const Access& access,
-                       const http::Request& head) {
-  if (!head.path.starts_with("/insight/") || !head.has_query("secretValues")) return access;
+// A request that may get the values of Secrets follows the rule for lists of Secrets, if that records it.
+Access access_for_policy(const AuditPolicy& policy, const UserInfo& sender, const Access& access,
+                         const http::Request& head) {
+  if (!is_insight_path(head.path) || !head.has_query("secretValues")) return access;
   const Access secrets{.verb = "list", .resource = "secrets"};
   return policy.decide(sender, secrets).level == AuditLevel::kNone ? access : secrets;
 }
@@ -122,10 +122,11 @@ std::shared_ptr<AuditRecord> AuditRecord::begin(const Call& call, const http::Re
   const bool has_resource = !info.resource.empty();  // routing clears is_resource for APIServices
   const std::string verb = has_resource ? "" : to_lower(head.method), name = selected_name(info, head);
   const Access access = has_resource ? access_to(info, name) : Access{.verb = verb, .path = head.path};
-  const Access recorded = recorded_access(auditor->settings.policy, sender_of(call), access, head);
-  const AuditDecision decision = decide_audit(auditor->settings.policy, sender_of(call), recorded, head);
+  const AuditPolicy& policy = auditor->settings.policy;
+  const AuditDecision decision =
+      decide_audit(policy, sender_of(call), access_for_policy(policy, sender_of(call), access, head), head);
   if (decision.level == AuditLevel::kNone) return nullptr;
-  auto record = std::make_shared<AuditRecord>(call, head, recorded, decision, is_refusal);
+  auto record = std::make_shared<AuditRecord>(call, head, access, decision, is_refusal);
   if (!authorization) return record;
   Access decisive = access;
   if (has_resource && reaches_into_pod(info, head)) decisive.verb = "create";
@@ -216,9 +217,10 @@ void AuditRecord::inspect(const Operation& operation) {
   is_wanted_ = true;
 }
 
-void AuditRecord::mark_secret_read() {
+void AuditRecord::mark_secret_read(std::string_view ns) {
   const std::lock_guard lock(mutex_);
-  if (class_ == AuditClass::kQuestion) class_ = AuditClass::kRead;
+  class_ = AuditClass::kRead;
+  secrets_ns_ = secrets_ns_.value_or(std::string(ns)) == ns ? ns : "";
 }
 
 void AuditRecord::stream_started(int code) {
@@ -237,7 +239,7 @@ void AuditRecord::answered(const http::Request* request, const http::Response& r
     is_bulk_ = writes_event_;
   }
   // The endpoints of /insight check the permissions themselves.
-  if (class_ == AuditClass::kQuestion && code_ == 403) class_ = AuditClass::kRefusal;
+  if (class_ == AuditClass::kInsight && code_ == 403) class_ = AuditClass::kRefusal;
   if (class_ == AuditClass::kRead && request != nullptr &&
       is_lookup_of_missing_secret(payer_, *request, code_)) {
     is_complete_ = true;
@@ -280,6 +282,10 @@ void AuditRecord::emit(AuditStage stage, std::vector<AuditEvent::Body> bodies) {
   std::string text = is_complete_ ? std::move(head_) : std::string(head_);
   if (has_object_) {
     add_text(text, R"(,"name":)", name_, kAuditObjectNameBytes);
+    text += '}';
+  } else if (secrets_ns_) {
+    text += R"(,"objectRef":{"resource":"secrets")";
+    add_text(text, R"(,"namespace":)", *secrets_ns_);
     text += '}';
   }
   text.append(R"(,"stage":")").append(name_of(stage));

@@ -36,8 +36,9 @@ class AuditRecord {
   void mark_changed() { has_changed_ = true; }
   // Call it before a write is committed. A routine write is recorded only if it is notable (notable.h).
   void inspect(const Operation& operation);
-  // Records that the answer to a question has values of Secrets, so that it is kept like a read of them.
-  void mark_secret_read();
+  // Records that an answer of /insight has values of Secrets, so that it is kept and found like a read of
+  // them.
+  void mark_secret_read(std::string_view ns);
 
   void stream_started(int code);
   // `request` is null if its body was not read.
@@ -62,6 +63,7 @@ class AuditRecord {
   std::string head_;  // the JSON that all stages share; it ends inside of objectRef, if there is one
   AuditClass class_;
   std::string name_;
+  std::optional<std::string> secrets_ns_;  // of mark_secret_read(); empty if there were several namespaces
   std::map<std::string, std::string> annotations_;
   std::optional<AccessDecision> authorization_;
   int code_ = 0;  // 0: there was no answer

@@ -94,7 +94,7 @@ json::Array search_own_log(const CallPtr& call, std::size_t limit) {
   if (query_bool(call->request(), "refused"))
     files.push_back(&settings.refusals);
   else if (query_bool(call->request(), "reads"))
-    files.insert(files.end(), {&settings.reads, &settings.bulk_reads, &settings.bulk_questions});
+    files.insert(files.end(), {&settings.reads, &settings.bulk_reads, &settings.bulk_insight});
   json::Array events;
   for (const AuditFile* file : files)
     std::ranges::move(search_rotated_files(*call, *file, limit), std::back_inserter(events));

@@ -98,6 +98,25 @@ class PageRewriter {
   std::string out_;
 };
 
+bool resolves_below_prefix(std::string_view link, std::string_view path, const LinkPlaces& places) {
+  const auto depth_of = [](std::string_view folder) {
+    return std::ranges::count_if(split(folder, '/'), [](const std::string& part) { return !part.empty(); });
+  };
+  std::ptrdiff_t depth = 0;
+  if (!link.starts_with('/'))
+    depth = depth_of(path.substr(0, path.rfind('/'))) - depth_of(places.prefix);
+  else if (link == places.prefix || link.starts_with(places.prefix + "/"))
+    link.remove_prefix(places.prefix.size());
+  else
+    return false;
+  for (const std::string& part : split(link, '/')) {
+    if (depth < 0) return false;
+    const std::string name = url_decode(part).value_or(part);
+    depth += name == ".." ? -1 : name.empty() || name == "." ? 0 : 1;
+  }
+  return depth >= 0;
+}
+
 }  // namespace
 
 std::string rewrite_link(std::string_view link, const LinkPlaces& places) {
@@ -124,22 +143,10 @@ bool stays_below_prefix(std::string_view link, std::string_view path, const Link
   if (const std::string api = "https://" + places.client_host + "/"; link.starts_with(api))
     link.remove_prefix(api.size() - 1);
   if (link.substr(0, link.find('/')).find(':') != link.npos) return false;  // it has a scheme
-  const auto depth_of = [](std::string_view folder) {
-    return std::ranges::count_if(split(folder, '/'), [](const std::string& part) { return !part.empty(); });
-  };
-  std::ptrdiff_t depth = 0;
-  if (!link.starts_with('/'))
-    depth = depth_of(path.substr(0, path.rfind('/'))) - depth_of(places.prefix);
-  else if (link == places.prefix || link.starts_with(places.prefix + "/"))
-    link.remove_prefix(places.prefix.size());
-  else
-    return false;
-  for (const std::string& part : split(link, '/')) {
-    if (depth < 0) return false;
-    const std::string name = url_decode(part).value_or(part);
-    depth += name == ".." ? -1 : name.empty() || name == "." ? 0 : 1;
-  }
-  return depth >= 0;
+  // Go resolves the decoded path if the link has a character that should have been escaped, such as `{`.
+  const std::optional<std::string> decoded = url_decode(link);
+  return decoded && resolves_below_prefix(link, path, places) &&
+         resolves_below_prefix(*decoded, path, places);
 }
 
 std::optional<std::string> rewrite_page(std::string_view html, const LinkPlaces& places) {

@@ -34,13 +34,30 @@ TEST_CASE("a redirect may not lead out of the prefix, however it is spelled") {
     return stays_below_prefix(rewrite_link(link, kPlaces), "/p/a/b", kPlaces);
   };
   for (const char* link : {"/", "/p", "/x/../y", "c", "../c", "?to=http://x/../..", "http://10.0.0.5:80/a",
-                           "https://api:6443/a"}) {
+                           "https://api:6443/a", "/a%2Fb%20c"}) {
     INFO(link);
     CHECK(stays(link));
   }
-  for (const char* link : {"/..", "/p/../api", "/pods", "../../api", "/%2e%2E/api", "//../x", "/x//../..",
-                           "/.\t./api", "\\\\evil", " //evil", "//evil/p/", "https://evil/p/", "https:evil",
-                           "http://api:6443/p/", "https://api:6443", "https://api:6443@evil/p/", "/../p/a"}) {
+  for (const char* link : {"/..",
+                           "/p/../api",
+                           "/pods",
+                           "../../api",
+                           "/%2e%2E/api",
+                           "//../x",
+                           "/x//../..",
+                           "/.\t./api",
+                           "\\\\evil",
+                           " //evil",
+                           "//evil/p/",
+                           "https://evil/p/",
+                           "https:evil",
+                           "http://api:6443/p/",
+                           "https://api:6443",
+                           "https://api:6443@evil/p/",
+                           "/../p/a",
+                           "/{%2F..%2F..%2Fapi",
+                           "%2F{/../api",
+                           "/.%2F/../{"}) {
     INFO(link);
     CHECK_FALSE(stays(link));
   }

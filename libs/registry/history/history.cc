@@ -110,7 +110,8 @@ Result<archive::PastState> History::state_at(const archive::Query& keys, store::
 }
 
 Result<History::Versions> History::replaced_versions(store::Revision after, store::Revision upto,
-                                                     const std::stop_token& stop, std::size_t* lost) {
+                                                     const std::stop_token& stop,
+                                                     std::set<std::string>* lost) {
   constexpr std::size_t kMostBytes = 512 << 20;
   if (is_resealing())
     return make_error(ErrorCode::kUnavailable,
@@ -131,16 +132,20 @@ Result<History::Versions> History::replaced_versions(store::Revision after, stor
       // Without its claim, the address of a Service could be given to a second one.
       const bool is_object = change.key().starts_with("/registry/");
       if (lost != nullptr && is_object)
-        ++*lost;
+        lost->emplace(change.key());
       else
         problem = "has lost the value of " + std::string(change.key()) +
                   (is_object ? " (--partial leaves such objects out)" : "");
     }
-    if ((bytes += change.key().size() + 128 + (plain == nullptr ? 0 : plain->value.size())) > kMostBytes)
+    if ((bytes += 2 * change.key().size() + 128 + (plain == nullptr ? 0 : plain->value.size())) > kMostBytes)
       problem = "has more than 512 MiB of changed objects";
     return problem.empty();
   };
   COX_ASSIGN_OR_RETURN(const archive::Coverage coverage, recorder_.scan(query, take));
+  // A Node that registers again would lack the taints and labels of its administrator.
+  std::erase_if(versions, [lost](const auto& one) {
+    return lost != nullptr && one.first.starts_with("/registry/core/nodes/") && lost->contains(one.first);
+  });
   if (after < coverage.first) problem = "begins later, at " + format_rfc3339(coverage.since_ms);
   if (after <= coverage.restored_after) problem = "has a restore of the store";
   if (!coverage.gaps.empty())

@@ -8,6 +8,7 @@
 
 #include <map>
 #include <memory>
+#include <set>
 #include <string>
 #include <thread>
 
@@ -48,10 +49,11 @@ class History {
 
   // For each key that has changed in the revisions (after, upto]: its version at `after` as the store had it,
   // still sealed, or null if it was absent. kCompacted: the history cannot tell that for certain.
-  // If `lost` is given, it counts the versions whose values are lost, and these are null, too.
+  // If `lost` is given, it gets the keys whose values are lost. These are null, too, except for Nodes, which
+  // are left as they are now.
   using Versions = std::map<std::string, store::EntryPtr, std::less<>>;
   Result<Versions> replaced_versions(store::Revision after, store::Revision upto, const std::stop_token& stop,
-                                     std::size_t* lost);
+                                     std::set<std::string>* lost);
   // A text that changes whenever the keys or the sealed kinds change.
   Result<std::string> sealing_stamp() const;
 

@@ -532,7 +532,8 @@ api::ApiResult<bool> OldSecrets::may_read(const std::string& ns, const std::stri
 void OldSecrets::withhold(json::Value& step) const {
   if (step.get_string_path({"object", "resource"}) != "secrets") return;
   if (request_.query.flag("secretValues")) {
-    if (const auto& audit = request_.reader.unfiltered_call().audit) audit->mark_secret_read();
+    if (const auto& audit = request_.reader.unfiltered_call().audit)
+      audit->mark_secret_read(step.get_string_path({"object", "namespace"}));
     return;
   }
   step.erase("body");

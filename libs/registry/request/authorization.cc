@@ -1,5 +1,4 @@
 #include "libs/registry/request/authorization.h"
-#include "libs/registry/authorization/manager_user.h"
 
 #include <algorithm>
 
@@ -26,7 +25,7 @@ namespace {
 // The authorization webhook may run in a pod. These daemons must be able to replace that pod while it is
 // down, and the api-server must be able to fetch its log.
 bool is_needed_for_pods(const UserInfo& user) {
-  return node_of(user) || user.name == kControllerManagerUser || user.name == "system:kube-scheduler" ||
+  return node_of(user) || user.name == pki::kControllerManagerUser || user.name == "system:kube-scheduler" ||
          user.name == "system:kube-proxy" || user.name == pki::kKubeletClientUser;
 }
 
@@ -34,7 +33,7 @@ bool is_needed_for_pods(const UserInfo& user) {
 // such as proxies, logs and ephemeral containers.
 bool is_beyond_controllers(const UserInfo& user, const Access& access) {
   constexpr std::string_view kUsed[] = {"status", "scale", "finalize", "token", "approval"};
-  return !access.subresource.empty() && user.name == kControllerManagerUser &&
+  return !access.subresource.empty() && user.name == pki::kControllerManagerUser &&
          std::ranges::count(kUsed, access.subresource) == 0 &&
          access.group != "custom.metrics.k8s.io";  // there, the subresource is the name of a metric
 }

@@ -13,7 +13,7 @@ namespace {
 // other methods, need a CORS preflight, which this server never approves.
 bool is_foreign_write(const http::Request& head) {
   return head.method == "POST" && http::websocket::is_foreign_page(head) &&
-         is_form_type(http::find_header(head.headers, "Content-Type"));
+         is_foreign_body_type(http::find_header(head.headers, "Content-Type"));
 }
 
 // A page cannot read the answer to a GET, but it can tell 200 from 404, and start a download. The pages of

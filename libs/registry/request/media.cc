@@ -86,8 +86,7 @@ std::optional<BodyType> body_type(std::string_view content_type) {
   return std::nullopt;
 }
 
-// Every type that the API does not read counts, because browsers have more of them, such as text/ping.
-bool is_form_type(std::string_view content_type) {
+bool is_foreign_body_type(std::string_view content_type) {
   return parse_media_type(content_type).type.empty() || !body_type(content_type).has_value();
 }
 

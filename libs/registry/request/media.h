@@ -10,9 +10,9 @@ namespace coxswain::registry {
 enum class BodyType { kJson, kYaml, kProtobuf };
 // Parses a Content-Type, which defaults to JSON. Returns nullopt if it is unsupported (415).
 std::optional<BodyType> body_type(std::string_view content_type);
-// Whether a browser sends this content type to another site without a CORS preflight: the types of HTML
-// forms, or none.
-bool is_form_type(std::string_view content_type);
+// Whether the content type is missing, or one that the API does not read. Browsers send some of these to
+// other sites without a CORS preflight, such as those of forms and pings.
+bool is_foreign_body_type(std::string_view content_type);
 
 enum class PatchType { kJson, kMerge, kStrategic, kApply };
 std::optional<PatchType> patch_type(std::string_view content_type);

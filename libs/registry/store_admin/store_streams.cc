@@ -156,6 +156,23 @@ void send_snapshot(const TaskPtr& task) {
   stream_snapshot(task, header_of(*task, **live), **live, {});
 }
 
+// Returns a text such as "3 that the history has lost (2 in core/pods/shop, 1 in core/nodes)".
+std::string describe_lost(const std::set<std::string>& keys) {
+  constexpr std::size_t kMostBytes =
+      700;  // a snapshot is invalid if the text in its header exceeds 1,024 bytes
+  constexpr std::size_t kStart = std::string_view("/registry/").size();
+  std::map<std::string, std::size_t> folders;
+  for (const std::string& key : keys) ++folders[key.substr(kStart, key.rfind('/') - kStart)];
+  std::vector<std::string> parts;
+  for (const auto& [folder, count] : folders) {
+    parts.push_back(std::to_string(count) + " in " + folder);
+    if (join(parts, ", ").size() <= kMostBytes) continue;
+    parts.back() = "and more";
+    break;
+  }
+  return std::to_string(keys.size()) + " that the history has lost (" + join(parts, ", ") + ")";
+}
+
 // The objects and their claims are those of the past. All other keys, such as the data keys, stay as they are
 // now. So the header has the present revision, and the old Secrets must be sealed with the present keys.
 Result<void> send_snapshot_at(const TaskPtr& task, History& history, store::Revision revision) {
@@ -164,7 +181,7 @@ Result<void> send_snapshot_at(const TaskPtr& task, History& history, store::Revi
   if (revision > live->revision())
     return make_error(ErrorCode::kCompacted, "the store has not reached that revision: name an earlier one");
   // A namespace that floods the history loses its own values, which must not prevent a restore of the others.
-  std::size_t lost = 0;
+  std::set<std::string> lost;
   const bool is_partial = query_bool(task->call->request(), "partial");
   COX_ASSIGN_OR_RETURN(
       History::Versions past,
@@ -173,7 +190,7 @@ Result<void> send_snapshot_at(const TaskPtr& task, History& history, store::Revi
     return make_error(ErrorCode::kUnavailable, "the encryption keys have just changed: try again");
   store::SnapshotHeader header = header_of(*task, *live);
   header.created_by += ", with the objects of the revision " + std::to_string(revision);
-  if (lost > 0) header.created_by += " except " + std::to_string(lost) + " that the history has lost";
+  if (!lost.empty()) header.created_by += " except " + describe_lost(lost);
   stream_snapshot(task, header, *live, std::move(past));
   return {};
 }

@@ -293,7 +293,7 @@ constexpr Subject kSubjects[] = {
     {"system:service-account-issuer-discovery", "Group", "system:serviceaccounts"},
     {"system:volume-scheduler", "User", "system:kube-scheduler"},
     {"system:apiserver-kubelet-client", "User", pki::kKubeletClientUser, "system:kubelet-api-admin"},
-    {"system:audit-log-reader", "User", "system:apiserver-audit-client"},
+    {"system:audit-log-reader", "User", pki::kAuditClientUser},
     {"system:node", "", ""},
 };
 constexpr Subject kNamespacedSubjects[] = {
