@@ -103,17 +103,21 @@ class StepSender {
         complain("Warning: " + label_in_plan(step) +
                  " has new addresses and node ports, because the old ones were refused.\n");
     }
-    if (!answer.ok() && client::is_already_exists(answer.error()) && step.get_bool("mergeIfExists"))
-      answer = session_.api->raw("PATCH", path_of_created(step) + kManager,
-                                 json::write(member_or_null(step, "body")), "application/merge-patch+json");
+    // A full quota refuses the creation before the api-server notices that the object exists.
+    if (!answer.ok() && step.get_bool("mergeIfExists") &&
+        (client::is_already_exists(answer.error()) || answer.error().code == 403)) {
+      auto merged =
+          session_.api->raw("PATCH", path_of_created(step) + kManager,
+                            json::write(member_or_null(step, "body")), "application/merge-patch+json");
+      if (merged.ok() || merged.error().code != 404) answer = std::move(merged);
+    }
     awaits_kind_ = answer.ok() && step.get_string_path({"object", "kind"}) == "CustomResourceDefinition";
     if (const std::string old = step.get_string("oldUid"); !old.empty())
       new_uids_[old] = answer.ok() ? answer->get_string_path({"metadata", "uid"}) : "";
-    if (answer.ok() && step.get_string("method") == "POST" &&
-        step.get_string_path({"object", "resource"}) == "resourcequotas")
-      answer = counted_quota(path_of_created(step));
-    lacks_prerequisite_ |=
-        !answer.ok() && !client::is_already_exists(answer.error()) && step.get_bool("prerequisite");
+    if (answer.ok() && creates_quota(step)) answer = counted_quota(path_of_created(step));
+    const bool has_failed = !answer.ok() && !client::is_already_exists(answer.error());
+    lacks_prerequisite_ |= has_failed && step.get_bool("prerequisite");
+    lacks_quota_ |= has_failed && creates_quota(step);
     return answer;
   }
 
@@ -121,14 +125,21 @@ class StepSender {
   std::string skip_if_unsafe(const json::Value& step) {
     if (const std::string needed = step.get_string("needs"); !needed.empty() && new_uids_[needed].empty())
       return "this command has not created the claim for it";
-    if (!lacks_prerequisite_ || step.get_bool("prerequisite") || step.get_string("method") != "POST")
-      return {};
+    const bool may_go_on =
+        lacks_quota_ ? creates_quota(step) : !lacks_prerequisite_ || step.get_bool("prerequisite");
+    if (may_go_on || step.get_string("method") != "POST") return {};
     new_uids_[step.get_string("oldUid")] = "";
-    return "it may need a policy or a setting that was not created";
+    return lacks_quota_ ? "a quota of its namespace is not in force"
+                        : "it may need a policy or a setting that was not created";
   }
 
  private:
   static constexpr const char* kManager = "?fieldManager=coxctl-undo";
+
+  static bool creates_quota(const json::Value& step) {
+    return step.get_string("method") == "POST" &&
+           step.get_string_path({"object", "resource"}) == "resourcequotas";
+  }
 
   static std::string path_of_created(const json::Value& step) {
     return step.get_string("path") + "/" + url_encode(step.get_string_path({"object", "name"}));
@@ -172,7 +183,7 @@ class StepSender {
 
   const Session& session_;
   std::map<std::string, std::string> new_uids_;  // by the old uid; "": the creation has failed
-  bool awaits_kind_ = false, lacks_prerequisite_ = false;
+  bool awaits_kind_ = false, lacks_prerequisite_ = false, lacks_quota_ = false;
 };
 
 int carry_out_undelete(const Session& session, const json::Value& plan) {

@@ -193,7 +193,7 @@ Result<void> renew_once(const std::string& data_dir) {
                        kubeconfig::load(data_dir + "/kubeconfig/kubelet.conf"));
   options.server = config.server;
   COX_RETURN_IF_ERROR(ensure_node_credentials(options, config.ca_pem));
-  // With monthly renewals, a machine can be switched off for eleven months at any time. They are not urgent,
+  // With monthly renewals, a machine can be switched off for a year at any time. They are not urgent,
   // so they wait only briefly for a control plane that is down, and do not fail a boot.
   options.timeout_s = 10;
   if (const Result<void> early = ensure_node_credentials(options, config.ca_pem, Renewal::kEarly);

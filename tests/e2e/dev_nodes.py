@@ -3,6 +3,7 @@
 
 usage: dev_nodes.py BUILD_DIR [NAME...]      NAME: part of a test's name; exits 77 (skipped) without root, dockerd or systemd's tools, and says so
 """
+import base64
 import contextlib
 import json
 import os
@@ -102,6 +103,23 @@ def test_the_daemons_log_no_secrets(dev):
     logs = [log for folder in data_folders(dev) for log in folder.glob("logs/*.log")]
     check({log.stem for log in logs} >= {*KEPT, "renewal"} - {"coxctl"}, f"all daemons have logs: {logs}")
     check_no_secret_is_logged(logs, [file for folder in data_folders(dev) for file in key_files(folder)], canary)
+
+
+def test_the_daemons_keep_a_mounted_secret_off_the_disk(dev):
+    kubectl, name, canary = kubectl_of(dev), "mounted-5d21c7", "canary-04b8e6d1a97c3f52"
+
+    def files_with(text):  # -xdev leaves out the volumes, which are in memory
+        return subprocess.run(["find", dev.home, "-xdev", "-type", "f", "-exec", "grep", "-lF", text, "{}", "+"], capture_output=True, text=True).stdout
+    kubectl("create", "secret", "generic", name, f"--from-literal=key={canary}")
+    container = {"name": "c", "image": IMAGE, "command": ["sleep", "600"], "volumeMounts": [{"name": "v", "mountPath": "/secret"}]}
+    spec = {"containers": [container], "volumes": [{"name": "v", "secret": {"secretName": name}}], "terminationGracePeriodSeconds": 0}
+    kubectl("run", name, f"--image={IMAGE}", "--overrides", json.dumps({"spec": spec}))
+    kubectl("wait", "--for=condition=Ready", "--timeout=60s", f"pod/{name}")
+    check(kubectl("exec", name, "--", "cat", "/secret/key") == canary, "the pod has the Secret")
+    check("/store/" in files_with(name), "the search finds the name of the Secret")
+    found = files_with(canary) + files_with(base64.b64encode(canary.encode()).decode())
+    check(not found, f"files of the control plane, the nodes or Docker have the Secret: {found}")
+    kubectl("delete", "pod,secret", name)
 
 
 def test_network_policies_hold_between_nodes(dev):

@@ -96,7 +96,7 @@ def test_a_joined_node_shows_the_days_left_and_keeps_renewing(s):
             wait_until("the metric", 30, lambda: set(days_left()) == {"ca", "client-ca", "kubelet-serving", *clients})
             age(s, folder / "pki/kube-proxy.crt")
             wait_until("the metric follows the file", 30, lambda: days_left()["kube-proxy"] <= 20)
-            check(300 < days_left()["kubelet"] <= 365, f"a new certificate: {days_left()}")
+            check(300 < days_left()["kubelet"] <= 400, f"a new certificate: {days_left()}")
         with running(hurried(s, 3600, [pathlib.Path(s.binary).parent / "coxctl", "node", "renew", "--forever", "--data-dir", folder])):
             wait_until("the first round", 30, lambda: base64.b64encode((folder / "pki/kube-proxy.crt").read_bytes())
                        in (folder / "kubeconfig/kube-proxy.conf").read_bytes())
@@ -116,6 +116,19 @@ def test_a_joined_node_renews_long_before_its_certificates_expire(s):
     old.write_bytes(ending_in(s, old.read_bytes(), 200))
     s.stop()
     succeeds(node(s, "renew", "--data-dir", s.home / "a"))
+
+
+def test_a_joined_node_needs_no_token_after_a_year(s):
+    """The machine was switched off on the day before its monthly renewal."""
+    with controllers(s):
+        succeeds(join(s, "a", "worker", *new_token(s)))
+        for file in (file for file in s.home.glob("a/pki/*.crt") if file.stem not in CAS):
+            end = ssl.cert_time_to_seconds(openssl("x509", "-noout", "-enddate", "-in", file).decode().strip().partition("=")[2])
+            file.write_bytes(ending_in(s, file.read_bytes(), (end - time.time()) / 86400 - 30 - 366))
+        succeeds(node(s, "renew", "--data-dir", s.home / "a"))
+    for name in ("kubelet", "kubelet-serving", "kube-proxy", "coxswain-dns"):
+        openssl("x509", "-checkend", 360 * 86400, "-in", s.home / f"a/pki/{name}.crt")
+    equal(who(s, context=identity(s, "a", "kube-proxy")), "system:kube-proxy", "a daemon whose certificate had expired")
 
 
 def test_daemons_and_nodes_work_again(s):

@@ -115,6 +115,10 @@ def test_the_roles_of_another_namespace_do_not_use_up_the_time_of_a_user(s):
     grant(s, "bob", "shop", ["configmaps"])
     grant(s, "trap", "default", ["*"], ["get"], [f"n{i:05}" for i in range(19_000)], user="bob")
     equal([one["name"] for one in ask(s, "find", "bob", q="checkout")["results"]], ["checkout"], "the results")
+    connection = s.connect()
+    for i in range(100):
+        s.put_map(f"n{i:05}", {}, connection=connection)
+    check(0 < len(ask(s, "find", "bob", q="n000", limit=200)["results"]) < 100, "long rules are compared with few objects")
 
 
 def test_coxctl_does_not_copy_a_long_name_for_each_permission(s):

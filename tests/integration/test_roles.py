@@ -123,6 +123,10 @@ def test_the_controller_manager_can_only_aggregate_roles(s):
     equal([patch(name, {"rules": [boats]}) for name in ("admin", "view", "edit", "admin")], [403, 200, 200, 200], "aggregation, level by level")
     s.call("DELETE", f"{RBAC}/clusterroles/boats")
     equal([patch("view", {"rules": []}), patch("view", {"metadata": {"finalizers": ["orphan"]}})], [200, 200], "the other work of controllers")
+    created(s, f"{RBAC}/clusterrolebindings", {"metadata": {"name": "viewers"}, "roleRef": {"kind": "ClusterRole", "name": "view"}})
+    equal([s.call("PATCH", f"{RBAC}/clusterrolebindings/viewers", change, MERGE, s.tls("controller-manager-client")).status
+           for change in ({"subjects": [{"kind": "User", "name": "eve"}]}, {"metadata": {"finalizers": ["orphan"]}})], [403, 200],
+          "a new subject for the emptied role, and a finalizer")
 
 
 main(globals())

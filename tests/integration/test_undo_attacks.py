@@ -222,6 +222,36 @@ def test_an_undeleted_namespace_gets_its_quota_first(s):
         check(next(item["revision"] for item in items if item["type"] == "created") > counted, f"{kind}/{name} has come back before the quota")
 
 
+def test_nothing_comes_back_without_its_quota(s):
+    shop, policies = "/api/v1/namespaces/shop", "/apis/admissionregistration.k8s.io/v1"
+    history(s, "m")
+    make(s, "namespaces", "", "shop")
+    make(s, "resourcequotas", "shop", "q", spec={"hard": {"pods": "1"}})
+    grant(s, "eve", "shop", ["pods"], ["create"])
+    bindings = "/apis/rbac.authorization.k8s.io/v1/namespaces/shop/rolebindings"
+    remove(s, shop, shop + "/resourcequotas", bindings)
+    remove_namespace(s, "shop")
+    rule = {"apiGroups": [""], "apiVersions": ["v1"], "operations": ["CREATE"], "resources": ["resourcequotas"]}
+    make(s, "validatingadmissionpolicies", "", "no", policies, spec={"matchConstraints": {"resourceRules": [rule]}, "validations": [{"expression": "false"}]})
+    make(s, "validatingadmissionpolicybindings", "", "no", policies, spec={"policyName": "no", "validationActions": ["Deny"]})
+    until("quotas are refused", lambda: s.call("POST", CORE + "/resourcequotas?dryRun=All", {"metadata": {"name": "q"}}).status == 422)
+    check("a quota of its namespace is not in force" in coxctl(s, "undelete", "ns/shop", code=1), "the reason")
+    equal(get(s, bindings)["items"], [], "the bindings")
+
+
+def test_the_default_account_comes_back_into_a_full_quota(s):
+    shop = "/api/v1/namespaces/shop"
+    history(s, "m")
+    with daemons(s, "controller-manager"):
+        make(s, "namespaces", "", "shop")
+        until("the account", lambda: get(s, shop + "/serviceaccounts/default"))
+        patch(s, shop + "/serviceaccounts/default", {"imagePullSecrets": [{"name": "registry"}]})
+        make(s, "resourcequotas", "shop", "q", spec={"hard": {"count/serviceaccounts": "1"}})
+        coxctl(s, "delete", "ns/shop")
+        coxctl(s, "undelete", "ns/shop")
+    equal(get(s, shop + "/serviceaccounts/default")["imagePullSecrets"], [{"name": "registry"}], "the account")
+
+
 def test_a_cut_plan_has_the_quota(s):
     shop = "/api/v1/namespaces/shop"
     history(s, "m")

@@ -96,6 +96,9 @@ std::string check_role(AdmissionView& around, const Operation& operation) {
 
 std::string check_binding(AdmissionView& around, const Operation& operation) {
   if (!has_changed(operation, {"subjects"}) && !has_changed(operation, {"roleRef"})) return {};
+  // It could otherwise empty an aggregated role, bind it to a user, and fill it again.
+  if (operation.user->name == pki::kControllerManagerUser)
+    return "the controller-manager may not change whom a role is bound to";
   const std::string name = operation.object.get_string_path({"roleRef", "name"});
   const bool of_namespace = operation.object.get_string_path({"roleRef", "kind"}) == "Role";
   const std::string_view roles = of_namespace ? "roles" : "clusterroles";

@@ -7,6 +7,7 @@
 #include "libs/common/base/cpu_time.h"
 #include "libs/common/base/strings.h"
 #include "libs/registry/authorization/node_access.h"
+#include "libs/registry/authorization/rule_cost.h"
 #include "libs/registry/custom/definition.h"
 #include "libs/registry/documents/selection.h"
 #include "libs/registry/documents/stored_managers.h"
@@ -244,18 +245,22 @@ const std::map<std::string, Reader::Rules>& Reader::own_rules(std::string_view n
 bool Reader::scan_named(const Kind& kind, std::string_view ns, const Rules& rules, const Visit& visit,
                         bool& may_read_any) {
   // The administrator of any namespace can bind roles to the caller, and must not use up its time that way.
-  constexpr std::size_t kMostNames = 1'000;
+  // Each question for a permission may compare all strings of the rules, so long rules allow fewer names.
+  constexpr std::size_t kMostNames = 1'000, kMostComparisons = 1'100'000;
+  std::size_t texts = 1;
+  for (const PolicyRule& rule : rules) texts += texts_of(rule);
+  const std::size_t most_names = std::min(kMostNames, kMostComparisons / texts + 1);
   std::set<std::string_view> names;
   for (const PolicyRule& rule : rules) {
     if (rule.names.empty() || (!allows(rule, access_of("get", kind, ns, rule.names[0])) &&
                                !allows(rule, access_of("list", kind, ns, rule.names[0]))))
       continue;
-    const std::size_t taken = std::min(rule.names.size(), kMostNames - names.size());
+    const std::size_t taken = std::min(rule.names.size(), most_names - names.size());
     names.insert(rule.names.begin(), rule.names.begin() + static_cast<std::ptrdiff_t>(taken));
     if (taken < rule.names.size()) note_cut();
   }
-  // Each question for a permission compares all names. The first one is asked even if its object is missing,
-  // so that the notes of the answer do not reveal which objects exist.
+  // The permission for the first name is checked even if its object is missing, so that the notes of the
+  // answer do not reveal which objects exist.
   may_read_any = may_read_any || (!names.empty() && may_read(kind, ns, *names.begin()));
   for (const std::string_view name : names) {
     if (is_out_of_time()) break;

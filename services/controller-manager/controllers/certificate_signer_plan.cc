@@ -13,6 +13,9 @@ constexpr std::string_view kKubeletServer = "kubernetes.io/kubelet-serving";
 
 constexpr std::int64_t kShortestSeconds = 600;
 constexpr std::int64_t kLongestSeconds = 365 * 24 * 3600;
+// A node renews this certificate monthly, and all its others with it. So it can be off for a year at any
+// time.
+constexpr std::int64_t kLongestKubeletClientSeconds = 400 * 24 * 3600;
 constexpr std::int64_t kBackdateMs = 5 * 60'000;  // allows for clock skew
 
 // With these names, a user could do more than any role allows, such as impersonate an api-server towards
@@ -77,9 +80,9 @@ Result<pki::Grant> plan_certificate(std::string_view signer, const pki::Requeste
       why = "the subject has a name that is reserved for administrators or api-servers";
   }
   if (!why.empty()) return make_error(ErrorCode::kInvalidArgument, why);
+  const std::int64_t longest = signer == kKubeletClient ? kLongestKubeletClientSeconds : kLongestSeconds;
   const std::int64_t seconds =
-      expiration_seconds ? std::clamp<std::int64_t>(*expiration_seconds, kShortestSeconds, kLongestSeconds)
-                         : kLongestSeconds;
+      expiration_seconds ? std::clamp<std::int64_t>(*expiration_seconds, kShortestSeconds, longest) : longest;
   grant.start_unix_ms = now_unix_ms - kBackdateMs;
   grant.end_unix_ms = now_unix_ms + seconds * 1000;
   return grant;
