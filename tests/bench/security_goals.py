@@ -3,8 +3,8 @@
 
 usage: security_goals.py BUILD_DIR [--quick] [--rounds N] [--only REGEX]
 
-The clients are ordinary users, and share the machine with the server. --quick is also the test of fairness in CI.
-Its checks hold on a slow or busy machine, so they are much weaker than the goal.
+The clients are ordinary users, and share the machine with the server. CI runs --quick, whose checks hold on a
+slow or busy machine. fairness_goal.py tests the goal for the p99.
 Except with --quick, the client that lists on 1,000 connections runs at idle priority, because it stands for another machine.
 The measuring client has the usual priority, and each p99 comes from about 3,000 requests.
 Three phases of 1.5 s alternate five times: an idle server, the onset of the lists, and their continuation.
@@ -119,8 +119,9 @@ def kubeconfig_of(b, name, subject):
     return kubeconfig
 
 
-def add_other_clients(b):
-    """Returns the flags for a second user, and for a node and a leader that have Leases."""
+def add_flood_targets(b, maps):
+    """Creates the ConfigMaps to list. Returns the flags for a second user, and for a node and a leader that have Leases."""
+    b.seconds(maps, "POST", f"{CORE}/configmaps", named("m-@", data={"payload": "x" * 1024}))
     b.create(LEASES.format("kube-node-lease"), named("bench"))
     b.create(LEASES.format("kube-system"), named("kube-scheduler"))
     user(b.server, "bob", {"apiGroups": [""], "verbs": ["get"], "resources": ["configmaps"]})
@@ -138,15 +139,22 @@ def check_fairness(result, phase):
     check(max(busy["lease"]["max"], busy["leader"]["max"]) < LATE_LEASE_MS, f"a node and a leader renew their Leases in time: {result}")
 
 
+def floods():
+    pages = ["--path", "/api/v1/configmaps?limit=500"]
+    like_go = ["--http2", "--accept", "application/vnd.kubernetes.protobuf"]
+    return (("pages of 500", pages), ("protobuf pages over HTTP/2", pages + like_go),
+            ("lists of 5,000", []), ("protobuf lists over HTTP/2", like_go))
+
+
+def allow_many_files():
+    most_files = resource.getrlimit(resource.RLIMIT_NOFILE)[1]
+    resource.setrlimit(resource.RLIMIT_NOFILE, (most_files, most_files))
+
+
 def fairness(options):
     with started(options) as b:
-        others = add_other_clients(b)
-        b.seconds(500 if options.quick else 5_000, "POST", f"{CORE}/configmaps", named("m-@", data={"payload": "x" * 1024}))
-        pages = ["--path", "/api/v1/configmaps?limit=500"]
-        like_go = ["--http2", "--accept", "application/vnd.kubernetes.protobuf"]
-        floods = (("pages of 500", pages), ("protobuf pages over HTTP/2", pages + like_go),
-                  ("lists of 5,000", []), ("protobuf lists over HTTP/2", like_go))
-        for lists, flags in floods[:2] if options.quick else floods:
+        others = add_flood_targets(b, 500 if options.quick else 5_000)
+        for lists, flags in floods()[:2] if options.quick else floods():
             result = run(options, "fairness_bench", "--greedy", b.kubeconfig, *others, *flags,
                          *(["--ms", 500] if options.quick else ["--cycles", 5, "--idle-priority"]))
             if options.quick:
@@ -189,8 +197,7 @@ def main():
     parser.add_argument("--only", default="", help="run only the groups that match: " + ", ".join(g.__name__ for g in groups))
     parser.add_argument("--quick", action="store_true", help="only run the checks; the numbers mean nothing")
     options = parser.parse_args()
-    most_files = resource.getrlimit(resource.RLIMIT_NOFILE)[1]
-    resource.setrlimit(resource.RLIMIT_NOFILE, (most_files, most_files))
+    allow_many_files()
     results = {}
     for group in (group for group in groups if re.search(options.only, group.__name__)):
         print(f"measuring {group.__name__}", flush=True)
