@@ -125,8 +125,9 @@ class StepSender {
   std::string skip_if_unsafe(const json::Value& step) {
     if (const std::string needed = step.get_string("needs"); !needed.empty() && new_uids_[needed].empty())
       return "this command has not created the claim for it";
-    const bool may_go_on =
-        lacks_quota_ ? creates_quota(step) : !lacks_prerequisite_ || step.get_bool("prerequisite");
+    // The default ServiceAccount cannot wait, because a later run would keep the controller's empty one.
+    const bool may_go_on = lacks_quota_ ? creates_quota(step) || step.get_bool("mergeIfExists")
+                                        : !lacks_prerequisite_ || step.get_bool("prerequisite");
     if (may_go_on || step.get_string("method") != "POST") return {};
     new_uids_[step.get_string("oldUid")] = "";
     return lacks_quota_ ? "a quota of its namespace is not in force"

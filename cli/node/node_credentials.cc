@@ -307,10 +307,16 @@ Result<void> ensure_node_credentials(const NodeOptions& options, const std::stri
 Result<void> renew_node(const NodeOptions& options) {
   if (!options.forever) return renew_once(options.data_dir);
   keep_only_capabilities({});
+  // After a power failure, a node with expired certificates may start before its control plane.
+  // So a failed renewal is repeated soon, and each further failure adds two seconds to the pause.
+  constexpr std::int64_t kHourMs = 3'600'000;
+  std::int64_t failures = 0;
   do {
-    if (const Result<void> renewed = renew_once(options.data_dir); !renewed.ok())
+    const Result<void> renewed = renew_once(options.data_dir);
+    failures = renewed.ok() ? 0 : failures + 1;
+    if (!renewed.ok())
       complain(format_rfc3339(system_clock().unix_ms()) + " " + renewed.error().message + "\n");
-  } while (sleep_for_ms(3'600'000, {}));
+  } while (sleep_for_ms(failures == 0 ? kHourMs : std::min(failures * 2'000, kHourMs), {}));
   return {};
 }
 

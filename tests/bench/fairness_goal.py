@@ -24,6 +24,7 @@ def main():
             factors = []
             while len(factors) < ATTEMPTS and min(factors, default=3) > 2:
                 result = run(options, "fairness_bench", "--greedy", b.kubeconfig, *others, *flags, "--ms", 1_000, "--idle-priority")
+                check(result["busy"]["get"]["failed"] == 0, f"no request of the other user fails: {result}")
                 factors.append(result["busy"]["get"]["p99"] / result["idle"]["get"]["p99"] if result["listed"] else float("inf"))
             print(f"{lists}: the p99 as a factor: {', '.join(f'{factor:.2f}' for factor in factors)}", flush=True)
             check(min(factors) <= 2, f"{lists} at most double the p99 of another user")

@@ -131,6 +131,21 @@ def test_a_joined_node_needs_no_token_after_a_year(s):
     equal(who(s, context=identity(s, "a", "kube-proxy")), "system:kube-proxy", "a daemon whose certificate had expired")
 
 
+def test_a_node_that_starts_before_its_control_plane_renews_soon(s):
+    with controllers(s):
+        succeeds(join(s, "a", "worker", *new_token(s)))
+    expired, log = s.home / "a/pki/kube-proxy.crt", s.home / "renew.log"
+    expired.write_bytes(ending_in(s, expired.read_bytes(), -1))
+    s.stop()
+    renew = [pathlib.Path(s.binary).parent / "coxctl", "node", "renew", "--forever", "--data-dir", s.home / "a"]
+    with running(["sh", "-c", 'exec "$@" 2>"$0"', log, *renew]):
+        wait_until("the first attempt has failed", 60, lambda: log.exists() and "cannot ask for a certificate" in log.read_text())
+        s.start()
+        with controllers(s):
+            wait_until("the certificate is renewed", 60, lambda: subprocess.run(
+                ["openssl", "x509", "-checkend", "86400", "-in", expired], capture_output=True).returncode == 0)
+
+
 def test_daemons_and_nodes_work_again(s):
     with controllers(s):
         _, server, ca_hash = words = new_token(s)

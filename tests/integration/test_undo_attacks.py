@@ -228,8 +228,9 @@ def test_nothing_comes_back_without_its_quota(s):
     make(s, "namespaces", "", "shop")
     make(s, "resourcequotas", "shop", "q", spec={"hard": {"pods": "1"}})
     grant(s, "eve", "shop", ["pods"], ["create"])
+    make(s, "serviceaccounts", "shop", "default", automountServiceAccountToken=False)
     bindings = "/apis/rbac.authorization.k8s.io/v1/namespaces/shop/rolebindings"
-    remove(s, shop, shop + "/resourcequotas", bindings)
+    remove(s, shop, shop + "/resourcequotas", shop + "/serviceaccounts", bindings)
     remove_namespace(s, "shop")
     rule = {"apiGroups": [""], "apiVersions": ["v1"], "operations": ["CREATE"], "resources": ["resourcequotas"]}
     make(s, "validatingadmissionpolicies", "", "no", policies, spec={"matchConstraints": {"resourceRules": [rule]}, "validations": [{"expression": "false"}]})
@@ -237,6 +238,7 @@ def test_nothing_comes_back_without_its_quota(s):
     until("quotas are refused", lambda: s.call("POST", CORE + "/resourcequotas?dryRun=All", {"metadata": {"name": "q"}}).status == 422)
     check("a quota of its namespace is not in force" in coxctl(s, "undelete", "ns/shop", code=1), "the reason")
     equal(get(s, bindings)["items"], [], "the bindings")
+    equal(get(s, shop + "/serviceaccounts/default")["automountServiceAccountToken"], False, "the default account, which cannot wait")
 
 
 def test_the_default_account_comes_back_into_a_full_quota(s):
