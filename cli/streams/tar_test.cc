@@ -102,10 +102,10 @@ TEST_CASE("a folder that arrives in place of a file leaves the user's other file
   const std::string folder = packed({.name = "a/secret"}, "new");
   for (const std::string& archive : {folder, packed({.type = Type::kFolder, .name = "a/sub"})}) {
     for (const char* target : {"out", "out/", "out/."})
-      CHECK_THAT(f.unpack(archive, target), Catch::Contains("add / to the source"));
+      CHECK_THAT(f.unpack(archive, target), Catch::Contains("end the source with /"));
   }
   CHECK(f.unpack(folder, "in") == "");  // it is empty
-  CHECK_THAT(f.unpack(packed({.name = "a"}) + folder, "in"), Catch::Contains("add / to the source"));
+  CHECK_THAT(f.unpack(packed({.name = "a"}) + folder, "in"), Catch::Contains("end the source with /"));
   CHECK(f.unpack(packed({.name = "in/b"}), "in/", "in") == "");
   CHECK(f.unpack(packed({.name = "./secret"}, "newer"), "in", ".") == "");
   CHECK(f.content("in/secret") == "newer");
