@@ -228,7 +228,7 @@ def test_nothing_comes_back_without_its_quota(s):
     make(s, "namespaces", "", "shop")
     make(s, "resourcequotas", "shop", "q", spec={"hard": {"pods": "1"}})
     grant(s, "eve", "shop", ["pods"], ["create"])
-    make(s, "serviceaccounts", "shop", "default", automountServiceAccountToken=False)
+    patch(s, shop + "/serviceaccounts/default", {"automountServiceAccountToken": False})
     bindings = "/apis/rbac.authorization.k8s.io/v1/namespaces/shop/rolebindings"
     remove(s, shop, shop + "/resourcequotas", shop + "/serviceaccounts", bindings)
     remove_namespace(s, "shop")
