@@ -108,7 +108,9 @@ class Connection final : public Guest, public Responder, public std::enable_shar
   bool write_queued();
   bool flush();
   void linger();
+  void fill_batch();
   bool write_batch();
+  void set_corked(bool corked);
   void wait_read();
   void wait_write();
   void count_wake_up();
@@ -142,6 +144,7 @@ class Connection final : public Guest, public Responder, public std::enable_shar
   std::size_t stalled_at_ = kNotStalled;  // sent_bytes_ when the socket last blocked
   int unsent_limit_ = kLeastUnsentBytes;
   bool closed_ = false;
+  bool is_corked_ = false;
   bool driving_ = false;
   bool has_turn_ = false;    // one request may be handled now: see connection_turns.h
   bool will_drive_ = false;  // drive_later() has been called

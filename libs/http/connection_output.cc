@@ -12,18 +12,12 @@ constexpr std::size_t kBatchBytes = 64 * 1024;  // four full TLS records
 constexpr std::size_t kTurnBytes = 128 * 1024;  // the part of a large answer that one turn sends
 constexpr std::size_t kJoinBelow = 16 * 1024;   // larger pieces go to the socket as they are
 constexpr std::size_t kPacedTurnBytes = 32 * 1024;
-
-// While a socket is corked, the kernel sends only full packets.
-void set_corked(int socket, bool corked) {
-  const int value = corked ? 1 : 0;
-  setsockopt(socket, IPPROTO_TCP, TCP_CORK, &value, sizeof(value));
-}
+constexpr std::ptrdiff_t kPiecesAhead = 6;
 
 // The objects of a list are scattered in memory, and seldom in the processor's cache.
-[[gnu::always_inline]] inline void prefetch_later_piece(const std::deque<Chunk>& pieces) {
-  constexpr std::size_t kAhead = 6, kMostBytes = 4096;
-  if (pieces.size() <= kAhead || pieces[kAhead].owner == nullptr) return;
-  const Chunk& piece = pieces[kAhead];
+[[gnu::always_inline]] inline void prefetch_piece(const Chunk& piece) {
+  constexpr std::size_t kMostBytes = 4096;
+  if (piece.owner == nullptr) return;
   prefetch(piece.owner.get(), 1);  // its reference count is next to it
   prefetch(piece.bytes.data(), std::min(piece.bytes.size(), kMostBytes));
 }
@@ -47,26 +41,35 @@ void Connection::update_unsent_limit() {
   setsockopt(socket_.native_handle(), IPPROTO_TCP, TCP_NOTSENT_LOWAT, &limit, sizeof(limit));
 }
 
+// While a socket is corked, the kernel sends only full packets.
+void Connection::set_corked(bool corked) {
+  if (closed_ || std::exchange(is_corked_, corked) == corked) return;
+  const int value = corked ? 1 : 0;
+  setsockopt(socket_.native_handle(), IPPROTO_TCP, TCP_CORK, &value, sizeof(value));
+}
+
 // Small pieces are joined to reduce the number of system calls and TLS records.
+void Connection::fill_batch() {
+  if (batch_.capacity() < loop_.joined.capacity()) batch_.swap(loop_.joined);
+  auto piece = out_.begin();
+  for (; piece != out_.end() && piece->bytes.size() - out_offset_ < kJoinBelow; ++piece, out_offset_ = 0) {
+    const std::string_view part = piece->bytes.substr(out_offset_, kBatchBytes - batch_.size());
+    if (out_.end() - piece > kPiecesAhead) prefetch_piece(piece[kPiecesAhead]);
+    batch_.append(part);
+    out_offset_ += part.size();
+    if (out_offset_ < piece->bytes.size()) break;
+  }
+  // Releasing an owner is an atomic operation, which would wait for each copy if it were in the loop.
+  out_.erase(out_.begin(), piece);
+}
+
 bool Connection::write_batch() {
   std::string_view bytes;
   const bool from_batch = batch_offset_ < batch_.size();
   if (!from_batch) {
     batch_.clear();
     batch_offset_ = 0;
-    if (out_.front().bytes.size() - out_offset_ < kJoinBelow) {
-      if (batch_.capacity() < loop_.joined.capacity()) batch_.swap(loop_.joined);
-      while (!out_.empty() && batch_.size() < kBatchBytes &&
-             out_.front().bytes.size() - out_offset_ < kJoinBelow) {
-        const std::string_view part = out_.front().bytes.substr(out_offset_, kBatchBytes - batch_.size());
-        prefetch_later_piece(out_);
-        batch_.append(part);
-        out_offset_ += part.size();
-        if (out_offset_ < out_.front().bytes.size()) break;
-        out_.pop_front();
-        out_offset_ = 0;
-      }
-    }
+    if (out_.front().bytes.size() - out_offset_ < kJoinBelow) fill_batch();
   }
   const bool batched = batch_offset_ < batch_.size();
   bytes = batched ? std::string_view(batch_).substr(batch_offset_) : out_.front().bytes.substr(out_offset_);
@@ -118,11 +121,11 @@ bool Connection::write_queued() {
     loop_.connections.end_batch(*payer_);
   }
   // OpenSSL writes each record by itself. Without the cork, the kernel would also send each one by itself.
-  const bool corks = unsent_bytes_ > kBatchBytes && sent_bytes_ < until;
-  if (corks) set_corked(socket_.native_handle(), true);
+  if (unsent_bytes_ > kBatchBytes && sent_bytes_ < until) set_corked(true);
   bool written = true;
   while (written && !closed_ && unsent_bytes_ > 0 && sent_bytes_ < until) written = write_batch();
-  if (corks && !closed_) set_corked(socket_.native_handle(), false);
+  // The cork stays for the next turn. A full socket must lose it, or it might not become writable again.
+  if (!written || unsent_bytes_ == 0) set_corked(false);
   if (!written || closed_) return false;
   if (unsent_bytes_ == 0) return true;
   if (std::exchange(waiting_write_, true)) return false;
