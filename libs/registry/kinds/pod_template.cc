@@ -128,16 +128,19 @@ void default_claim_spec(json::Value* claim) {
     spec->set("volumeMode", "Filesystem");
 }
 
+void add_warning(const Context& context, std::string warning) {
+  constexpr std::size_t kMaxWarnings = 20;  // each warning is an HTTP header
+  std::vector<std::string>* const all = context.warnings;
+  if (all != nullptr && all->size() < kMaxWarnings &&
+      std::find(all->begin(), all->end(), warning) == all->end())
+    all->push_back(std::move(warning));
+}
+
 void warn_of_pod_spec(const Context& context, const json::Value* spec, const std::string& path) {
   if (context.warnings == nullptr || spec == nullptr) return;
   std::vector<std::string> found;
   pod_spec_warnings(*spec, path, found);
-  constexpr std::size_t kMaxWarnings = 20;  // each warning is an HTTP header
-  for (std::string& warning : found) {
-    std::vector<std::string>& all = *context.warnings;
-    if (all.size() >= kMaxWarnings) return;
-    if (std::find(all.begin(), all.end(), warning) == all.end()) all.push_back(std::move(warning));
-  }
+  for (std::string& warning : found) add_warning(context, std::move(warning));
 }
 
 std::string container_list(const json::Value* spec, const char* member) {

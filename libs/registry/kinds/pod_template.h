@@ -10,8 +10,9 @@ namespace coxswain::registry {
 void default_pod_spec(json::Value& spec);
 // The `spec` of a PersistentVolumeClaim or of a template for one.
 void default_claim_spec(json::Value* claim);
-// Appends the warnings of a pod spec to the request's warnings. Skips duplicates, because a request may be
+// Appends a warning to the request's warnings. Skips duplicates, because a request may be
 // planned more than once.
+void add_warning(const Context& context, std::string warning);
 void warn_of_pod_spec(const Context& context, const json::Value* spec, const std::string& path);
 // Returns the containers' names or images, separated by commas.
 std::string container_list(const json::Value* spec, const char* member);

@@ -136,8 +136,9 @@ constexpr FunctionDefinition kFunctions[] = {
     {"(list<A>).indexOf(A) int", with_items<index_of<false>>, Cost::kItems},
     {"(list<A>).lastIndexOf(A) int", with_items<index_of<true>>, Cost::kItems},
     {"(list<A>).slice(int, int) list<A>", slice, Cost::kUnit, Size::kFirst},
-    {"(list<list<A>>).flatten() list<A>", flatten, Cost::kItems},
-    {"(list<dyn>).flatten(int) list<dyn>", flatten, Cost::kItems},
+    // Like Kubernetes, the estimate ignores the inner lists. The limit at run time counts all items.
+    {"(list<list<A>>).flatten() list<A>", flatten, Cost::kItems, Size::kFirst},
+    {"(list<dyn>).flatten(int) list<dyn>", flatten, Cost::kItems, Size::kFirst},
     {"(list<A>).distinct() list<A>", with_items<distinct>, Cost::kItems, Size::kFirst},
     {"(list<A>).reverse() list<A>", with_items<reverse>, Cost::kItems, Size::kFirst},
     {"(list<$>).sort() list<$>", with_items<sort>, Cost::kItems, Size::kFirst, kOrderedTypes},

@@ -10,6 +10,7 @@
 #include "libs/api/rules/sidecar.h"
 #include "libs/common/base/clock.h"
 #include "libs/registry/documents/table.h"
+#include "libs/registry/kinds/core/pod_app_armor.h"
 #include "libs/registry/kinds/core/pod_label_keys.h"
 #include "libs/registry/kinds/core/pod_update_rules.h"
 #include "libs/registry/kinds/kind.h"
@@ -108,6 +109,7 @@ void prepare_create(const Context& context, json::Value& object) {
   if (object.find("spec") == nullptr) object.set("spec", json::Value::object());
   default_pod_requests(*object.find("spec"));
   merge_label_keys(object);
+  copy_app_armor_annotations(context, object);
   const char* qos = api::qos_class(*object.find("spec"));
   object.set("status", json::Value::object({{"phase", "Pending"}, {"qosClass", qos}}));
   // This reference is taken last, because adding members to the object invalidates it.
@@ -128,6 +130,7 @@ void validate_create(const Context& context, const json::Value& object, Causes& 
   warn_of_pod_spec(context, object.find("spec"), "spec");
   FieldErrors errors(out);
   validate_new_pod(object, errors);
+  validate_new_app_armor_annotations(object, errors);
   const json::Value* mirror = api::mirror_annotation(object);
   if (mirror != nullptr && object.get_string_path({"spec", "nodeName"}).empty())
     errors.invalid(api::kMirrorAnnotationField, *mirror,
@@ -146,6 +149,7 @@ void validate_mirror_update(const json::Value& old, const json::Value& object, F
 void validate_update(const Context&, const json::Value& old, const json::Value& object, Causes& out) {
   FieldErrors errors(out);
   validate_pod(object, errors);
+  validate_app_armor_annotation_update(old, object, errors);
   validate_mirror_update(old, object, errors);
   const json::Value* before = old.find("spec");
   const json::Value* now = object.find("spec");

@@ -112,13 +112,39 @@ void validate_not_in_service_range(const Context& context, const json::Value* ol
   }
 }
 
+void warn_of_ignored_fields(const Context& context, const json::Value& object) {
+  const json::Value* spec = object.find("spec");
+  if (spec == nullptr) return;
+  const bool is_name = spec->get_string("type") == "ExternalName";
+  const bool is_headless = spec->get_string("type") == "ClusterIP" && spec->get_string("clusterIP") == "None";
+  const bool has_addresses = !list_at(*spec, "externalIPs").empty();
+  const std::pair<bool, const char*> warnings[] = {
+      {is_headless && !spec->get_string("loadBalancerIP").empty(),
+       "spec.loadBalancerIP is ignored for headless services"},
+      {is_headless && has_addresses, "spec.externalIPs is ignored for headless services"},
+      {is_headless && spec->get_string("sessionAffinity") == "ClientIP",
+       "spec.SessionAffinity is ignored for headless services"},
+      {has_addresses && !is_headless && !is_name,
+       "spec.externalIPs is deprecated and may no longer be implemented in some clusters"},
+      {is_name && has_addresses, "spec.externalIPs is ignored when spec.type is \"ExternalName\""},
+      {!is_name && !spec->get_string("externalName").empty(),
+       "spec.externalName is ignored when spec.type is not \"ExternalName\""},
+      {spec->get_string("trafficDistribution") == "PreferClose",
+       "spec.trafficDistribution: \"PreferClose\" is deprecated; use \"PreferSameZone\""}};
+  for (const auto& [applies, text] : warnings) {
+    if (applies) add_warning(context, text);
+  }
+}
+
 void validate(const Context& context, const json::Value& object, Causes& out) {
+  warn_of_ignored_fields(context, object);
   FieldErrors errors(out);
   validate_service(object, errors);
   validate_not_in_service_range(context, nullptr, object, errors);
 }
 
 void validate_update(const Context& context, const json::Value& old, const json::Value& object, Causes& out) {
+  warn_of_ignored_fields(context, object);
   FieldErrors errors(out);
   validate_not_in_service_range(context, &old, object, errors);
   const json::Value* before = old.find("spec");
