@@ -1,4 +1,5 @@
 #include <algorithm>
+#include <cmath>
 #include <cstdint>
 #include <map>
 #include <set>
@@ -418,14 +419,46 @@ ApiResult<void> merge_object(json::Value& original, const json::Value& patch, co
   return {};
 }
 
+// Whether the value is a number such as 2.0 or 1e3, which an integer can hold.
+bool is_whole_double(const json::Value& value) {
+  if (value.type() != json::Type::kDouble) return false;
+  const double number = value.as_double();
+  return std::trunc(number) == number && std::abs(number) < 0x1p63;
+}
+
+bool has_whole_double(const json::Value& value) {
+  if (value.is_array()) return std::ranges::any_of(value.as_array(), has_whole_double);
+  if (!value.is_object()) return is_whole_double(value);
+  for (const json::Member& member : value.as_object()) {
+    if (has_whole_double(member.second)) return true;
+  }
+  return false;
+}
+
+void make_integers(json::Value& value) {
+  if (value.is_array()) {
+    for (json::Value& item : value.as_array()) make_integers(item);
+  } else if (value.is_object()) {
+    for (auto& member : value.as_object()) make_integers(member.second);
+  } else if (is_whole_double(value)) {
+    value = static_cast<std::int64_t>(value.as_double());
+  }
+}
+
 }  // namespace
 
 ApiResult<json::Value> apply_strategic_merge_patch(const json::Value& patch, json::Value document,
                                                    const schema::Type* type) {
   if (!patch.is_object()) return bad_request("a strategic merge patch must be a JSON object");
   if (!document.is_object()) document = json::Value::object();
+  // Kubernetes accepts 2.0 for an integer in this kind of patch. Few patches have one, so few are copied.
+  json::Value converted;
+  if (has_whole_double(patch)) {
+    converted = patch;
+    make_integers(converted);
+  }
   Repetitions repetitions;
-  COX_RETURN_IF_ERROR(merge_object(document, patch, type, repetitions));
+  COX_RETURN_IF_ERROR(merge_object(document, converted.is_null() ? patch : converted, type, repetitions));
   return document;
 }
 
