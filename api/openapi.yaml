@@ -725,13 +725,14 @@ components:
       properties:
         userInfo: {$ref: "#/components/schemas/io.k8s.api.authentication.v1.UserInfo", x-protobuf: 1, description: "Username, groups and other attributes of the caller."}
     io.k8s.api.authentication.v1.TokenRequest:
+      description: "Asks for a token of a ServiceAccount."
       type: object
       properties:
         apiVersion: {type: string, description: "Group and version of this object's schema, for example apps/v1."}
         kind: {type: string, description: "Which kind of object this is."}
-        metadata: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta", x-protobuf: 1}
-        spec: {$ref: "#/components/schemas/io.k8s.api.authentication.v1.TokenRequestSpec", x-protobuf: 2}
-        status: {$ref: "#/components/schemas/io.k8s.api.authentication.v1.TokenRequestStatus", x-protobuf: 3}
+        metadata: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta", x-protobuf: 1, description: "Name and namespace of the ServiceAccount."}
+        spec: {$ref: "#/components/schemas/io.k8s.api.authentication.v1.TokenRequestSpec", x-protobuf: 2, description: "Audiences and lifetime of the token."}
+        status: {$ref: "#/components/schemas/io.k8s.api.authentication.v1.TokenRequestStatus", x-protobuf: 3, description: "The issued token, set by the API server."}
     io.k8s.api.authentication.v1.TokenRequestSpec:
       type: object
       properties:

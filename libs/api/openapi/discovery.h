@@ -23,6 +23,10 @@ struct SubresourceInfo {
   std::string_view group;
   std::string_view version;
   std::vector<std::string_view> verbs;
+  bool streams = false;           // the answer is a stream of bytes
+  bool connects = false;          // neither the request nor the answer is an API object
+  bool is_proxy = false;          // any path may follow the name of the subresource
+  std::string_view query_kind{};  // the kind whose fields are the query parameters; empty: none
 };
 // Describes a subresource of a resource. libs/registry/subresources implements this function.
 using DescribeSubresource = SubresourceInfo (*)(const schema::Resource& resource, std::string_view name);

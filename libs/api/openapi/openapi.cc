@@ -1,11 +1,13 @@
 #include "libs/api/openapi/openapi.h"
 
 #include <algorithm>
+#include <map>
 
 #include "libs/api/openapi/discovery.h"
 #include "libs/api/openapi/extension_part.h"
 #include "libs/api/openapi/gnostic.h"
 #include "libs/api/openapi/schemas.h"
+#include "libs/common/base/check.h"
 #include "libs/common/base/strings.h"
 #include "libs/common/base/version.h"
 
@@ -19,6 +21,15 @@ constexpr std::string_view kMeta = "io.k8s.apimachinery.pkg.apis.meta.v1.";
 
 bool has_verb(const Resource& resource, std::string_view verb) {
   return std::find(resource.verbs.begin(), resource.verbs.end(), verb) != resource.verbs.end();
+}
+
+// The type of a kind in the group and version of a subresource. Such kinds have no resource of their own.
+const schema::Type& type_of(const SubresourceInfo& info, std::string_view kind) {
+  const std::string_view package = info.group.empty() ? "core" : info.group.substr(0, info.group.find('.'));
+  const schema::Type* type = schema::find_type("io.k8s.api." + std::string(package) + "." +
+                                               std::string(info.version) + "." + std::string(kind));
+  COX_CHECK(type != nullptr);
+  return *type;
 }
 
 struct Operation {
@@ -38,7 +49,8 @@ constexpr Operation kOperations[] = {{"get", "list", "list", true},
 
 class DocumentWriter {
  public:
-  DocumentWriter(Dialect dialect, const CustomSchemas& custom) : dialect_(dialect), custom_(custom) {}
+  DocumentWriter(Dialect dialect, const CustomSchemas& custom, DescribeSubresource describe)
+      : dialect_(dialect), custom_(custom), describe_(describe) {}
 
   void add(const Resource& resource) {
     const std::string base =
@@ -50,6 +62,10 @@ class DocumentWriter {
     add_path(collection + "/{name}", resource, resource.kind, false);
     if (resource.namespaced)
       add_path(base + "/" + std::string(resource.plural), resource, resource.kind, true, true);
+    if (describe_ != nullptr) {
+      for (const std::string_view name : resource.subresources)
+        add_subresource(collection + "/{name}/" + std::string(name), resource, describe_(resource, name));
+    }
     roots_.push_back(custom_.has(resource) ? resource.type->find("metadata")->type : resource.type);
     resources_.push_back(&resource);
   }
@@ -80,6 +96,8 @@ class DocumentWriter {
       if (has_verb(*resource, "list"))
         out.set(list_type_name(*resource), list_schema_of(*resource, dialect_));
     }
+    for (const auto& [name, kind] : subresource_kinds_)
+      out.find(name)->set("x-kubernetes-group-version-kind", json::Value::array({kind}));
     add_scalars(out);
     return out;
   }
@@ -106,7 +124,7 @@ class DocumentWriter {
     out.set("io.k8s.apimachinery.pkg.util.intstr.IntOrString", std::move(port));
   }
 
-  json::Value parameter(const char* name, const char* where, const char* type) const {
+  json::Value parameter(std::string_view name, const char* where, const char* type) const {
     json::Value out = json::Value::object({{"name", name}, {"in", where}});
     if (std::string_view(where) == "path") out.set("required", true);
     if (dialect_ == Dialect::kV3) {
@@ -149,7 +167,8 @@ class DocumentWriter {
     return media;
   }
 
-  void add_body(const Operation& operation, const Resource& resource, json::Value& out) const {
+  void add_body(const Operation& operation, const Resource& resource, const schema::Type& body_type,
+                json::Value& out) const {
     const std::string_view verb = operation.verb;
     if (verb != "create" && verb != "update" && verb != "patch") return;
     static constexpr const char* kPatches[] = {"application/json-patch+json", "application/merge-patch+json",
@@ -161,7 +180,7 @@ class DocumentWriter {
     if (dialect_ == Dialect::kV2) {
       json::Value body = json::Value::object({{"name", "body"}, {"in", "body"}, {"required", true}});
       body.set("schema", verb == "patch" ? json::Value::object({{"type", "object"}})
-                                         : reference_to(resource.type->name, dialect_));
+                                         : reference_to(body_type.name, dialect_));
       out["parameters"].push_back(std::move(body));
       json::Value consumes = json::Value::array();
       if (verb == "patch") {
@@ -180,23 +199,23 @@ class DocumentWriter {
         if (takes(type)) media[type].set("schema", json::Value::object({{"type", "object"}}));
       }
     } else {
-      media = content("*/*", resource.type->name);
+      media = content("*/*", body_type.name);
     }
     out["requestBody"] = json::Value::object({{"required", true}});
     out["requestBody"].set("content", std::move(media));
   }
 
-  json::Value operation(const Operation& how, const Resource& resource, std::string_view kind,
+  json::Value operation(const Operation& how, const Resource& resource, const schema::Type& type,
                         const std::string& path) const {
     json::Value out = json::Value::object();
     out.set("operationId", std::string(how.action) + path);
     if (json::Value list = parameters(how); !list.as_array().empty()) out.set("parameters", std::move(list));
-    add_body(how, resource, out);
+    add_body(how, resource, type, out);
     const std::string_view verb = how.verb;
     const std::string answer = verb == "list" ? list_type_name(resource)
                                : verb == "delete" || verb == "deletecollection"
                                    ? std::string(kMeta) + "Status"
-                                   : std::string(resource.type->name);
+                                   : std::string(type.name);
     json::Value ok = json::Value::object({{"description", "OK"}});
     if (dialect_ == Dialect::kV3)
       ok.set("content", content("application/json", answer));
@@ -204,8 +223,53 @@ class DocumentWriter {
       ok.set("schema", reference_to(answer, dialect_));
     out["responses"].set("200", std::move(ok));
     out.set("x-kubernetes-action", how.action);
-    out.set("x-kubernetes-group-version-kind", group_version_kind(resource.group, resource.version, kind));
     return out;
+  }
+
+  // An operation that answers with bytes instead of an API object, such as that of pods/log or pods/exec.
+  json::Value stream_operation(const Operation& how, const SubresourceInfo& info,
+                               const std::string& path) const {
+    json::Value out = json::Value::object({{"operationId", std::string(how.action) + path}});
+    json::Value ok = json::Value::object({{"description", "OK"}});
+    (dialect_ == Dialect::kV3 ? ok["content"]["*/*"] : ok)
+        .set("schema", json::Value::object({{"type", "string"}}));
+    out["responses"].set("200", std::move(ok));
+    out.set("x-kubernetes-action", info.connects ? "connect" : how.action);
+    return out;
+  }
+
+  json::Value query_parameters(const schema::Type& options) const {
+    json::Value out = json::Value::array();
+    for (const schema::Field& field : options.fields) {
+      if (field.name == "apiVersion" || field.name == "kind") continue;
+      const bool is_integer = field.kind == schema::Kind::kInt32 || field.kind == schema::Kind::kInt64;
+      const char* type = field.kind == schema::Kind::kBool ? "boolean" : is_integer ? "integer" : "string";
+      out.push_back(parameter(field.name, "query", type));
+    }
+    return out;
+  }
+
+  void add_subresource(const std::string& path, const Resource& resource, const SubresourceInfo& info) {
+    const json::Value kind = group_version_kind(info.group, info.version, info.kind);
+    const bool has_objects = !info.streams && !info.connects;
+    const schema::Type* type = resource.type;
+    if (has_objects && (info.kind != resource.kind || info.group != resource.group)) {
+      type = &type_of(info, info.kind);
+      if (subresource_kinds_.emplace(type->name, kind).second) roots_.push_back(type);
+    }
+    const auto add_at = [&](const std::string& at) {
+      json::Value item = json::Value::object();
+      for (const Operation& how : kOperations) {
+        if (std::ranges::count(info.verbs, std::string_view(how.verb)) == 0) continue;
+        item.set(how.method,
+                 has_objects ? operation(how, resource, *type, at) : stream_operation(how, info, at))
+            .set("x-kubernetes-group-version-kind", kind);
+      }
+      if (!info.query_kind.empty()) item.set("parameters", query_parameters(type_of(info, info.query_kind)));
+      set_path(at, std::move(item));
+    };
+    add_at(path);
+    if (info.is_proxy) add_at(path + "/{path}");
   }
 
   void add_path(const std::string& path, const Resource& resource, std::string_view kind, bool collection,
@@ -214,19 +278,27 @@ class DocumentWriter {
     for (const Operation& how : kOperations) {
       if (how.collection != collection || !has_verb(resource, how.verb)) continue;
       if (only_list && std::string_view(how.verb) != "list") continue;
-      item.set(how.method, operation(how, resource, kind, path));
+      item.set(how.method, operation(how, resource, *resource.type, path))
+          .set("x-kubernetes-group-version-kind", group_version_kind(resource.group, resource.version, kind));
     }
+    set_path(path, std::move(item));
+  }
+
+  // Publishes the operations in `item`, with a parameter for each variable of the path.
+  void set_path(const std::string& path, json::Value item) {
     if (item.as_object().empty()) return;
-    json::Value shared = json::Value::array();
-    if (path.find("{namespace}") != std::string::npos)
-      shared.push_back(parameter("namespace", "path", "string"));
-    if (path.find("{name}") != std::string::npos) shared.push_back(parameter("name", "path", "string"));
-    if (!shared.as_array().empty()) item.set("parameters", std::move(shared));
+    for (const std::string_view variable : {"{namespace}", "{name}", "{path}"}) {
+      if (path.find(variable) != std::string::npos)
+        item["parameters"].push_back(parameter(variable.substr(1, variable.size() - 2), "path", "string"));
+    }
     paths_.set(path, std::move(item));
   }
 
   Dialect dialect_;
   const CustomSchemas custom_;
+  const DescribeSubresource describe_;
+  std::map<std::string_view, json::Value>
+      subresource_kinds_;  // group, version and kind, by the name of the type
   json::Value paths_ = json::Value::object();
   std::vector<const schema::Type*> roots_;
   Resources resources_;
@@ -253,8 +325,8 @@ std::string group_version_path(std::string_view group, std::string_view version)
 }
 
 json::Value openapi_v3(const Resources& resources, std::string_view group, std::string_view version,
-                       const CustomSchemas& custom) {
-  DocumentWriter writer(Dialect::kV3, custom);
+                       const CustomSchemas& custom, DescribeSubresource describe) {
+  DocumentWriter writer(Dialect::kV3, custom, describe);
   bool any = false;
   for (const Resource* resource : resources) {
     if (resource->group != group || resource->version != version) continue;
@@ -269,14 +341,16 @@ json::Value openapi_v3(const Resources& resources, std::string_view group, std::
   return out;
 }
 
-json::Value openapi_v3_root(const Resources& resources, const CustomSchemas& custom) {
+json::Value openapi_v3_root(const Resources& resources, const CustomSchemas& custom,
+                            DescribeSubresource describe) {
   json::Value paths = json::Value::object();
   for (const Resource* resource : resources) {
     const std::string path = group_version_path(resource->group, resource->version);
     if (paths.find(path) != nullptr) continue;
-    const std::uint64_t hash = fnv1a_64(
-        custom.has(*resource) ? fingerprint_of(resources, *resource, custom)
-                              : json::write(openapi_v3(resources, resource->group, resource->version)));
+    const std::uint64_t hash =
+        fnv1a_64(custom.has(*resource)
+                     ? fingerprint_of(resources, *resource, custom)
+                     : json::write(openapi_v3(resources, resource->group, resource->version, {}, describe)));
     paths[path].set("serverRelativeURL",
                     "/openapi/v3/" + path +
                         "?hash=" + hex_encode(std::string_view(reinterpret_cast<const char*>(&hash), 8)));
@@ -286,8 +360,9 @@ json::Value openapi_v3_root(const Resources& resources, const CustomSchemas& cus
   return out;
 }
 
-json::Value openapi_v2(const Resources& resources, const CustomSchemas& custom) {
-  DocumentWriter writer(Dialect::kV2, custom);
+json::Value openapi_v2(const Resources& resources, const CustomSchemas& custom,
+                       DescribeSubresource describe) {
+  DocumentWriter writer(Dialect::kV2, custom, describe);
   for (const Resource* resource : resources) writer.add(*resource);
   json::Value out = json::Value::object({{"swagger", "2.0"}});
   out.set("info", info());
@@ -299,8 +374,9 @@ json::Value openapi_v2(const Resources& resources, const CustomSchemas& custom) 
 // `definitions` is the last member of the JSON document. In protobuf, repeated occurrences of a field are
 // merged.
 std::string write_openapi_v2(const Resources& resources, const CustomSchemas& custom,
-                             const std::vector<std::string_view>& extension_parts, bool protobuf) {
-  json::Value document = openapi_v2(resources, custom);
+                             const std::vector<std::string_view>& extension_parts, bool protobuf,
+                             DescribeSubresource describe) {
+  json::Value document = openapi_v2(resources, custom, describe);
   TextSet own_names;
   for (const json::Member& definition : document["definitions"].as_object())
     own_names.insert(definition.first);

@@ -226,8 +226,12 @@ bool wants_aggregated(const http::Request& request) {
 // `bindings` is not in the catalogue, because its requests are handled as those for pods/binding.
 std::vector<const api::schema::Resource*> discoverable(const Catalogue& catalogue) {
   static constexpr std::string_view kCreate[] = {"create"};
-  static const api::schema::Resource bindings{
-      .version = "v1", .kind = "Binding", .plural = "bindings", .singular = "binding", .verbs = kCreate};
+  static const api::schema::Resource bindings{.version = "v1",
+                                              .kind = "Binding",
+                                              .plural = "bindings",
+                                              .singular = "binding",
+                                              .verbs = kCreate,
+                                              .type = api::schema::find_type("io.k8s.api.core.v1.Binding")};
   std::vector<const api::schema::Resource*> all = catalogue.served();
   all.insert(all.begin(), &bindings);
   return all;
@@ -305,7 +309,10 @@ bool handle_discovery(const CallPtr& call, std::string_view path) {
 // The document at /openapi/v3. The links of APIServices have no hash, so clients do not cache their targets.
 DocumentCache::Document openapi_index(const CallPtr& call) {
   const std::string key = "/openapi/v3";
-  const auto own = [&] { return api::openapi::openapi_v3_root(call->catalogue->served(), custom_schemas()); };
+  const auto own = [&] {
+    return api::openapi::openapi_v3_root(discoverable(*call->catalogue), custom_schemas(),
+                                         describe_subresource);
+  };
   const std::shared_ptr<const ExtensionApis::Snapshot> extensions = call->core.extensions->get();
   if (extensions == nullptr) return cached(call, key, own);
   return call->core.extensions->documents(extensions, call->catalogue)->get(key, [&] {
@@ -321,11 +328,12 @@ DocumentCache::Document openapi_index(const CallPtr& call) {
 
 // The document at a path below /openapi/v3; null when there is none.
 json::Value openapi_document(const Catalogue& catalogue, const std::string& path) {
-  const auto& served = catalogue.served();
+  const auto served = discoverable(catalogue);
   const std::vector<std::string> parts = split(std::string_view(path).substr(12), '/');
-  if (parts.size() == 2 && parts[0] == "api") return api::openapi::openapi_v3(served, "", parts[1]);
+  if (parts.size() == 2 && parts[0] == "api")
+    return api::openapi::openapi_v3(served, "", parts[1], {}, describe_subresource);
   if (parts.size() == 3 && parts[0] == "apis")
-    return api::openapi::openapi_v3(served, parts[1], parts[2], custom_schemas());
+    return api::openapi::openapi_v3(served, parts[1], parts[2], custom_schemas(), describe_subresource);
   return nullptr;
 }
 
@@ -344,8 +352,10 @@ DocumentCache::Document openapi_v2_document(const Call& call, bool protobuf) {
     }
   }
   return call.core.extensions->documents(extensions, call.catalogue)
-      ->get(protobuf ? "/openapi/v2#protobuf" : "/openapi/v2",
-            [&] { return api::openapi::write_openapi_v2(served, custom_schemas(), parts, protobuf); });
+      ->get(protobuf ? "/openapi/v2#protobuf" : "/openapi/v2", [&] {
+        return api::openapi::write_openapi_v2(discoverable(*call.catalogue), custom_schemas(), parts,
+                                              protobuf, describe_subresource);
+      });
 }
 
 bool handle_openapi(const CallPtr& call, std::string_view path) {

@@ -60,6 +60,10 @@ api::openapi::SubresourceInfo describe_subresource(const api::schema::Resource& 
     info = {body.kind, body.group, body.version, {}};
   for (const Subresource::Verb& verb : subresource->verbs) info.verbs.push_back(verb.name);
   std::sort(info.verbs.begin(), info.verbs.end());
+  info.streams = subresource->streams;
+  info.connects = subresource->connects();
+  info.is_proxy = subresource->is_proxy;
+  info.query_kind = subresource->leaves_http ? info.kind : subresource->query_kind;
   return info;
 }
 

@@ -1,7 +1,8 @@
 // A subresource: a URL of an object with its own verbs, such as pods/NAME/log. Each subresource is one file
 // RESOURCE/NAME.cc that defines `Subresource RESOURCE_NAME()`; RESOURCE is `any` for those that several
-// resources have. The build lists the files. All that the request chain and discovery know of a subresource
-// is in the value that this function returns. Which resources have it is written in api/openapi.yaml.
+// resources have. The build lists the files. All that the request chain, discovery and OpenAPI know of a
+// subresource is in the value that this function returns. Which resources have it is written in
+// api/openapi.yaml.
 #pragma once
 
 #include <string_view>
@@ -37,6 +38,9 @@ struct Subresource {
   bool is_proxy = false;
   // The answer is about the request itself, so it does not wait for fresh data.
   bool needs_no_data = false;
+  // The kind whose fields OpenAPI lists as the query parameters. If `leaves_http` is set, that is
+  // the kind of `body`.
+  std::string_view query_kind;
   // The fields, including their children, that a server-side apply to this subresource can own
   // (libs/api/apply/field_set.h). Empty means all fields.
   std::string_view writes;
@@ -64,7 +68,7 @@ bool is_long_running_name(std::string_view name);  // a connection or a stream
 // Returns null if the subresource does not have this verb.
 Call::Handler find_handler(const Subresource& subresource, std::string_view verb);
 
-// Describes a subresource for discovery.
+// Describes a subresource for discovery and OpenAPI.
 api::openapi::SubresourceInfo describe_subresource(const api::schema::Resource& resource,
                                                    std::string_view name);
 

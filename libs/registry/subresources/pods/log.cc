@@ -130,7 +130,11 @@ void handle(const CallPtr& call) {
 }  // namespace
 
 Subresource pods_log() {
-  return {.resource = "pods", .name = "log", .verbs = {{"get", handle}}, .streams = true};
+  return {.resource = "pods",
+          .name = "log",
+          .verbs = {{"get", handle}},
+          .streams = true,
+          .query_kind = "PodLogOptions"};
 }
 
 }  // namespace coxswain::registry
