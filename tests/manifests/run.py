@@ -88,6 +88,18 @@ def differences(old, new, path=""):
     return [found for key in {**old, **new} for found in differences(old.get(key), new.get(key), f"{path}.{key}")]
 
 
+def changes_by_apply(key, old, new):
+    """Like differences(), but ignores a new status of an APIService, which the api-server writes even without controllers."""
+    if not key.startswith("apiservice.") or new is None or old.get("status") == new.get("status"):
+        return differences(old, new)
+
+    def without_status(item):
+        managers = [one for one in item["metadata"].get("managedFields", []) if one.get("subresource") != "status"]
+        return {**item, "status": None, "metadata": {**item["metadata"], "managedFields": managers}}
+    paths = differences(without_status(old), without_status(new))
+    return [] if paths == [".metadata.resourceVersion"] else paths
+
+
 def errors_except(done, *patterns):
     lines = done.stderr.splitlines() if done.returncode != 0 else []
     return [line for line in lines if not re.search("|".join(["^Warning: ", *patterns]), line)]
@@ -118,7 +130,7 @@ def apply_again(c, apply, names):
     done = c.kubectl(*apply)
     check(done.returncode == 0, f"the second apply failed: {done.stderr[-1000:]}")
     after = applied()
-    return {key: differences(item, after.get(key)) for key, item in before.items() if item != after.get(key)}
+    return {key: paths for key, item in before.items() if (paths := changes_by_apply(key, item, after.get(key)))}
 
 
 def delete(c, file, names, kept):
