@@ -346,6 +346,8 @@ void add_patches(std::vector<Row>& rows) {
   rows.push_back(patch_row(
       "strategic merge patch: keys retained", pod, key, "{\"spec\":{", "}}",
       [](std::size_t i) { return "\"k" + number(i) + "\""; }, R"({"spec":{"$retainKeys":[)", "]}}"));
+  rows.push_back(patch_row("strategic merge patch: an integer written as 1.0", pod, container, list, "]}}",
+                           container, list, R"(],"priority":1.0}})"));
 }
 
 // --- kinds: everything between the parser and the store ------------------------------------------------
@@ -519,6 +521,13 @@ void add_other_kinds(std::vector<Row>& rows) {
                R"(","fieldsType":"FieldsV1","fieldsV1":{"f:data":{"f:k":{}}}})";
       },
       "]}");
+  add(
+      "pod: AppArmor annotations", {"", "v1", "pods"},
+      R"("spec":{"containers":[{"name":"a","image":"i"}]},"metadata":{"name":"x","namespace":"d","annotations":{)",
+      [](std::size_t i) {
+        return "\"container.apparmor.security.beta.kubernetes.io/c" + number(i) + "\":\"x\"";
+      },
+      "}}");
   add("ConfigMap", maps, R"("metadata":{"name":"x","namespace":"d"},"data":{)", member, "}");
   add(
       "ConfigMap: keys that collide in std::hash", maps,
