@@ -497,6 +497,13 @@ void add_pods(std::vector<Row>& rows) {
   add(
       "pod: readiness gates", R"("spec":{"readinessGates":[)",
       [](std::size_t i) { return "{\"conditionType\":\"c" + number(i) + "\"}"; }, "]}");
+  rows.push_back(kind_row(
+      "pod: AppArmor annotations", {"", "v1", "pods"},
+      R"({"spec":{"containers":[{"name":"a","image":"i"}]},"metadata":{"name":"x","namespace":"d","annotations":{)",
+      [](std::size_t i) {
+        return "\"container.apparmor.security.beta.kubernetes.io/c" + number(i) + "\":\"x\"";
+      },
+      "}}}"));
 }
 
 void add_other_kinds(std::vector<Row>& rows) {
@@ -521,13 +528,6 @@ void add_other_kinds(std::vector<Row>& rows) {
                R"(","fieldsType":"FieldsV1","fieldsV1":{"f:data":{"f:k":{}}}})";
       },
       "]}");
-  add(
-      "pod: AppArmor annotations", {"", "v1", "pods"},
-      R"("spec":{"containers":[{"name":"a","image":"i"}]},"metadata":{"name":"x","namespace":"d","annotations":{)",
-      [](std::size_t i) {
-        return "\"container.apparmor.security.beta.kubernetes.io/c" + number(i) + "\":\"x\"";
-      },
-      "}}");
   add("ConfigMap", maps, R"("metadata":{"name":"x","namespace":"d"},"data":{)", member, "}");
   add(
       "ConfigMap: keys that collide in std::hash", maps,
