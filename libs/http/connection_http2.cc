@@ -8,7 +8,7 @@ namespace {
 // Frames are generated only after the socket has accepted the earlier ones. No budget counts this memory, so
 // these limits are small.
 constexpr std::size_t kOutputBytes = 16 * 1024;
-constexpr int kOutputsPerTurn = 4;  // other requests wait for about 0.1 ms behind a large answer
+constexpr int kOutputsPerTurn = 2;  // other requests wait for about 0.05 ms behind a large answer
 constexpr std::size_t kMostQueuedFrames = 32;
 
 }  // namespace

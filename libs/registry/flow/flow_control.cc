@@ -139,6 +139,11 @@ void FlowControl::settle(List& list, std::int64_t cost_us) {
   pacer_.settle(list, cost_us, system_clock().now_ms() * 1000);
 }
 
+bool FlowControl::is_one_of_many(const List& list) {
+  const std::lock_guard lock(mutex_);
+  return list.is_one_of_many();
+}
+
 void FlowControl::leave(List& list) {
   std::unique_lock lock(mutex_);
   announce(pacer_.leave(list), lock);

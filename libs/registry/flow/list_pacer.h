@@ -16,13 +16,14 @@ class ListPacer {
   struct User;
 
  public:
-  static constexpr std::size_t kFreeLists = 32, kFloodLists = 128, kMostWaiting = 2'000;
+  static constexpr std::size_t kFewLists = 4, kFreeLists = 32, kFloodLists = 128, kMostWaiting = 2'000;
   static constexpr std::int64_t kFloodFactor = 10, kLongestRestUs = 5'000'000;
 
   // The owner of a list must keep it at its address between enter() and leave().
   class List {
    public:
     bool is_waiting() const { return place_.has_value(); }
+    bool is_one_of_many() const { return user_ != nullptr && user_->open > kFewLists; }
     bool is_first() const { return is_waiting() && user_->waiting.front() == this; }
 
    private:

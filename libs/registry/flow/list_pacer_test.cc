@@ -23,6 +23,15 @@ struct ListFlood {
 
 }  // namespace
 
+TEST_CASE_METHOD(ListFlood, "a running list notices that its user has opened many") {
+  const ListPacer::List& early = add("other");
+  for (std::size_t open = 1; open <= ListPacer::kFewLists; ++open) {
+    CHECK_FALSE(early.is_one_of_many());
+    add("other");
+  }
+  CHECK(early.is_one_of_many());
+}
+
 TEST_CASE_METHOD(ListFlood, "paced lists rest in proportion to their cost") {
   while (lists.size() < ListPacer::kFloodLists) add("greedy");
   pacer.settle(lists[0], 3'000, 0);

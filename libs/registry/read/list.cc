@@ -13,6 +13,7 @@
 #include "libs/registry/request/call.h"
 #include "libs/registry/request/conversion.h"
 #include "libs/registry/request/fairness.h"
+#include "libs/registry/request/priority.h"
 #include "libs/registry/request/respond.h"
 
 namespace coxswain::registry {
@@ -156,6 +157,7 @@ struct ShapedList {
 // user's other requests, because lists that are built side by side all hold memory.
 void write_shaped_list(const CallPtr& call, const std::shared_ptr<ShapedList>& shaped) {
   constexpr std::int64_t kSliceMs = 20;
+  constexpr std::size_t kObjectsAtOnce = 16;
   const bool table = call->output.shape == Output::Shape::kTable;
   const bool partial = call->output.shape == Output::Shape::kPartial;
   const bool from_text = answers_from_text(*call);
@@ -171,6 +173,7 @@ void write_shaped_list(const CallPtr& call, const std::shared_ptr<ShapedList>& s
     if (call->on_worker && call->core.clock.now_ms() >= until_ms)
       return go_on_in_turn(
           call, [call, shaped] { write_shaped_list(call, shaped); }, FairQueue::Order::kFirst);
+    if (shaped->written % kObjectsAtOnce == 0) give_way_if_one_of_many(*call);
     const store::EntryPtr entry = std::move(shaped->entries[shaped->written++]);
     if (from_text) {
       const bool has_room =

@@ -1,6 +1,7 @@
 #include "libs/registry/request/priority.h"
 
 #include <algorithm>
+#include <thread>
 
 #include "libs/common/base/strings.h"
 #include "libs/common/log/contain.h"
@@ -184,6 +185,13 @@ void keep_list_open_until_sent(const Call& call, http::Response& response) {
   while (response.body.size() > 1 && response.body.back().bytes.empty()) response.body.pop_back();
   auto owners = std::pair(std::move(response.body.back().owner), call.ticket->list);
   response.body.back().owner = std::make_shared<decltype(owners)>(std::move(owners));
+}
+
+// Otherwise a thread that another user's request wakes up waits for the end of this thread's time slice.
+void give_way_if_one_of_many(const Call& call) {
+  if (call.on_worker && call.ticket != nullptr && call.ticket->list != nullptr &&
+      call.ticket->control->is_one_of_many(*call.ticket->list))
+    std::this_thread::yield();
 }
 
 void leave_seats(const Call& call) {

@@ -16,6 +16,9 @@ void leave_seats(const Call& call);
 // These two report what a large list costs, and do nothing for other requests (flow/list_pacer.h).
 void charge_list(const Call& call, std::int64_t processor_us);
 void keep_list_open_until_sent(const Call& call, http::Response& response);
+// If the user has many open lists, lets other threads use the processor first. Call it without holding a
+// lock.
+void give_way_if_one_of_many(const Call& call);
 void add_priority_headers(const Call& call, http::Headers& headers);
 
 }  // namespace coxswain::registry
