@@ -108,8 +108,8 @@ class Connection final : public Guest, public Responder, public std::enable_shar
   bool write_queued();
   bool flush();
   void linger();
-  void fill_batch();
-  bool write_batch();
+  void fill_batch(std::size_t most_bytes);
+  bool write_batch(std::size_t left_in_turn);
   void set_corked(bool corked);
   void wait_read();
   void wait_write();

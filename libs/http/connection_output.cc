@@ -1,4 +1,5 @@
 // The part of Connection that writes the queued bytes to the socket.
+#include <algorithm>
 #include <netinet/tcp.h>
 #include <sys/socket.h>
 
@@ -49,11 +50,11 @@ void Connection::set_corked(bool corked) {
 }
 
 // Small pieces are joined to reduce the number of system calls and TLS records.
-void Connection::fill_batch() {
+void Connection::fill_batch(std::size_t most_bytes) {
   if (batch_.capacity() < loop_.joined.capacity()) batch_.swap(loop_.joined);
   auto piece = out_.begin();
   for (; piece != out_.end() && piece->bytes.size() - out_offset_ < kJoinBelow; ++piece, out_offset_ = 0) {
-    const std::string_view part = piece->bytes.substr(out_offset_, kBatchBytes - batch_.size());
+    const std::string_view part = piece->bytes.substr(out_offset_, most_bytes - batch_.size());
     if (out_.end() - piece > kPiecesAhead) prefetch_piece(piece[kPiecesAhead]);
     batch_.append(part);
     out_offset_ += part.size();
@@ -63,13 +64,14 @@ void Connection::fill_batch() {
   out_.erase(out_.begin(), piece);
 }
 
-bool Connection::write_batch() {
+bool Connection::write_batch(std::size_t left_in_turn) {
   std::string_view bytes;
   const bool from_batch = batch_offset_ < batch_.size();
   if (!from_batch) {
     batch_.clear();
     batch_offset_ = 0;
-    if (out_.front().bytes.size() - out_offset_ < kJoinBelow) fill_batch();
+    if (out_.front().bytes.size() - out_offset_ < kJoinBelow)
+      fill_batch(std::clamp(left_in_turn, kJoinBelow, kBatchBytes));
   }
   const bool batched = batch_offset_ < batch_.size();
   bytes = batched ? std::string_view(batch_).substr(batch_offset_) : out_.front().bytes.substr(out_offset_);
@@ -123,7 +125,8 @@ bool Connection::write_queued() {
   // OpenSSL writes each record by itself. Without the cork, the kernel would also send each one by itself.
   if (unsent_bytes_ > kBatchBytes && sent_bytes_ < until) set_corked(true);
   bool written = true;
-  while (written && !closed_ && unsent_bytes_ > 0 && sent_bytes_ < until) written = write_batch();
+  while (written && !closed_ && unsent_bytes_ > 0 && sent_bytes_ < until)
+    written = write_batch(until - sent_bytes_);
   // The cork stays for the next turn. A full socket must lose it, or it might not become writable again.
   if (!written || unsent_bytes_ == 0) set_corked(false);
   if (!written || closed_) return false;

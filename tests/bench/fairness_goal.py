@@ -13,6 +13,7 @@ from security_goals import add_flood_targets, allow_many_files, floods, run, sta
 from processes import check
 
 ATTEMPTS = 8
+LEAST_IDLE_MS = 0.25  # below this, the factor depends on how quickly the machine wakes a thread
 
 
 def main():
@@ -25,7 +26,7 @@ def main():
             while len(factors) < ATTEMPTS and min(factors, default=3) > 2:
                 result = run(options, "fairness_bench", "--greedy", b.kubeconfig, *others, *flags, "--ms", 1_000, "--idle-priority")
                 check(result["busy"]["get"]["failed"] == 0, f"no request of the other user fails: {result}")
-                factors.append(result["busy"]["get"]["p99"] / result["idle"]["get"]["p99"] if result["listed"] else float("inf"))
+                factors.append(result["busy"]["get"]["p99"] / max(result["idle"]["get"]["p99"], LEAST_IDLE_MS) if result["listed"] else float("inf"))
             print(f"{lists}: the p99 as a factor: {', '.join(f'{factor:.2f}' for factor in factors)}", flush=True)
             check(min(factors) <= 2, f"{lists} at most double the p99 of another user")
 
