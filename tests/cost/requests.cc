@@ -504,6 +504,11 @@ void add_pods(std::vector<Row>& rows) {
         return "\"container.apparmor.security.beta.kubernetes.io/c" + number(i) + "\":\"x\"";
       },
       "}}}"));
+  rows.push_back(kind_row(
+      "pod: one AppArmor annotation for many containers of one name", {"", "v1", "pods"},
+      R"({"metadata":{"name":"x","namespace":"d","annotations":{"container.apparmor.security.beta.kubernetes.io/a":"localhost/)" +
+          std::string(4'000, 'p') + R"("}},"spec":{"containers":[)",
+      always(R"({"name":"a","image":"registry.example.com/team/image:1"})"), "]}}"));
 }
 
 void add_other_kinds(std::vector<Row>& rows) {

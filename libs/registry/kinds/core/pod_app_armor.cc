@@ -43,6 +43,12 @@ const json::Value* own_profile(const json::Value& pod_spec_or_container) {
   return profile != nullptr && profile->is_object() ? profile : nullptr;
 }
 
+// Copies nothing, because each container may be compared with one huge profile of the pod.
+bool have_same(const json::Value& one, const json::Value& other, std::string_view member) {
+  const json::Value *a = one.find(member), *b = other.find(member);
+  return a == nullptr || b == nullptr ? a == b : *a == *b;
+}
+
 bool is_for_windows(const json::Value& pod) {
   return pod.get_string_path({"spec", "os", "name"}) == "windows";
 }
@@ -50,7 +56,7 @@ bool is_for_windows(const json::Value& pod) {
 }  // namespace
 
 void copy_app_armor_annotations(const Context& context, json::Value& pod) {
-  const auto annotated = annotated_profiles(pod);
+  auto annotated = annotated_profiles(pod);
   json::Value* spec = pod.find("spec");
   if (annotated.empty() || spec == nullptr || is_for_windows(pod)) return;
   const json::Value* of_pod = own_profile(*spec);
@@ -58,11 +64,12 @@ void copy_app_armor_annotations(const Context& context, json::Value& pod) {
     json::Value* containers = spec->find(list);
     if (containers == nullptr || !containers->is_array()) continue;
     for (json::Value& container : containers->as_array()) {
-      const auto found = annotated.find(container.get_string("name"));
-      if (found == annotated.end() || !container.is_object() || own_profile(container) != nullptr) continue;
-      json::Value field = as_field(found->second);
+      // The pod is not validated yet, so thousands of containers may have this name. Only one gets a copy.
+      const auto found = annotated.extract(container.get_string("name"));
+      if (found.empty() || !container.is_object() || own_profile(container) != nullptr) continue;
+      json::Value field = as_field(found.mapped());
       if (of_pod != nullptr && *of_pod == field) continue;
-      add_warning(context, annotation_path(found->first) +
+      add_warning(context, annotation_path(found.key()) +
                                ": deprecated since v1.30; use the \"appArmorProfile\" field instead");
       if (field.is_null()) continue;
       if (const json::Value* own = container.find("securityContext"); own == nullptr || !own->is_object())
@@ -76,6 +83,7 @@ void validate_new_app_armor_annotations(const json::Value& pod, FieldErrors& err
   auto annotated = annotated_profiles(pod);
   const json::Value* spec = pod.find("spec");
   if (annotated.empty() || spec == nullptr) return;
+  const bool compares = !is_for_windows(pod);
   for (const auto& [name, value] : annotated) {
     if (!value.empty() && !value.starts_with(kLocalPrefix) && as_field(value).is_null())
       errors.invalid(annotation_path(name), value, "invalid AppArmor profile name: \"" + value + "\"");
@@ -86,12 +94,12 @@ void validate_new_app_armor_annotations(const json::Value& pod, FieldErrors& err
       const std::size_t at = index++;
       const auto annotation = annotated.extract(container.get_string("name"));
       const json::Value* field = own_profile(own_profile(container) != nullptr ? container : *spec);
-      if (annotation.empty() || field == nullptr || is_for_windows(pod)) continue;
+      if (annotation.empty() || field == nullptr || !compares) continue;
       const json::Value wanted = as_field(annotation.mapped());
       const std::string path = indexed(std::string("spec.") + list, at) + ".securityContext.appArmorProfile";
-      if (wanted.get_string("type") != field->get_string("type"))
+      if (!have_same(wanted, *field, "type"))
         errors.forbidden(path + ".type", "apparmor type in annotation and field must match");
-      else if (wanted.get_string("localhostProfile") != field->get_string("localhostProfile"))
+      else if (!have_same(wanted, *field, "localhostProfile"))
         errors.forbidden(path + ".localhostProfile", "apparmor profile in annotation and field must match");
     }
   }
