@@ -211,7 +211,7 @@ def test_other_users_cannot_stop_a_daemon_with_its_health_port(s):
             process = subprocess.Popen(command, stderr=open(s.home / f"{daemon}.log", "wb"))
             wait_until(f"{daemon} is healthy without its port", 20, lambda: health_over_socket(path) == (200, "ok"))
         try:
-            said = (s.home / f"{daemon}.log").read_text()
+            said = wait_until("the log is written", 20, lambda: "trying again" in (text := (s.home / f"{daemon}.log").read_text()) and text)
             check(f"port {port}" in said and "in use" in said and "trying again" in said, f"the log says so: {said}")
             equal(os.stat(path).st_mode & 0o777, 0o600, "others cannot open the socket")
             wait_until("the port is used when it is free", 20, lambda: socket.create_connection(("127.0.0.1", port), 1))

@@ -50,6 +50,7 @@ def compact(s):
 
 
 def test_history_diff_and_blame(s):
+    history(s, "m")  # waits until the history is open
     web = "/apis/apps/v1/namespaces/default/deployments/web"
     template = {"metadata": {"labels": {"a": "b"}}, "spec": {"containers": [{"name": "c", "image": "web:1"}]}}
     first = make(s, "deployments", "default", "web", "/apis/apps/v1", spec={"selector": {"matchLabels": {"a": "b"}}, "template": template})
