@@ -3,6 +3,7 @@
 
 usage: fairness_goal.py BUILD_DIR
 
+This is weaker than the goal: the first second of a flood is not checked, and the idle p99 counts as at least LEAST_IDLE_MS.
 A busy host can spoil a measurement, so one of several attempts must reach the goal. The test fails if an exempt user, who is not paced, sends the lists.
 """
 import pathlib

@@ -23,6 +23,7 @@ class ListPacer {
   class List {
    public:
     bool is_waiting() const { return place_.has_value(); }
+    // Above kFewLists, the worker that converts this list gives way to other threads.
     bool is_one_of_many() const { return user_ != nullptr && user_->open > kFewLists; }
     bool is_first() const { return is_waiting() && user_->waiting.front() == this; }
 

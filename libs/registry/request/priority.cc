@@ -187,7 +187,7 @@ void keep_list_open_until_sent(const Call& call, http::Response& response) {
   response.body.back().owner = std::make_shared<decltype(owners)>(std::move(owners));
 }
 
-// Otherwise a thread that another user's request wakes up waits for the end of this thread's time slice.
+// Without the yield, the thread that serves another user would wait for the end of this thread's time slice.
 void give_way_if_one_of_many(const Call& call) {
   if (call.on_worker && call.ticket != nullptr && call.ticket->list != nullptr &&
       call.ticket->control->is_one_of_many(*call.ticket->list))

@@ -83,7 +83,7 @@ void validate_new_app_armor_annotations(const json::Value& pod, FieldErrors& err
   auto annotated = annotated_profiles(pod);
   const json::Value* spec = pod.find("spec");
   if (annotated.empty() || spec == nullptr) return;
-  const bool compares = !is_for_windows(pod);
+  const bool is_windows = is_for_windows(pod);
   for (const auto& [name, value] : annotated) {
     if (!value.empty() && !value.starts_with(kLocalPrefix) && as_field(value).is_null())
       errors.invalid(annotation_path(name), value, "invalid AppArmor profile name: \"" + value + "\"");
@@ -94,7 +94,7 @@ void validate_new_app_armor_annotations(const json::Value& pod, FieldErrors& err
       const std::size_t at = index++;
       const auto annotation = annotated.extract(container.get_string("name"));
       const json::Value* field = own_profile(own_profile(container) != nullptr ? container : *spec);
-      if (annotation.empty() || field == nullptr || !compares) continue;
+      if (annotation.empty() || field == nullptr || is_windows) continue;
       const json::Value wanted = as_field(annotation.mapped());
       const std::string path = indexed(std::string("spec.") + list, at) + ".securityContext.appArmorProfile";
       if (!have_same(wanted, *field, "type"))
