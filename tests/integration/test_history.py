@@ -204,6 +204,7 @@ def test_the_files_follow_the_encryption(s):
     def resealed():
         return not keys(s)["erasingMembers"]
 
+    history(s, "m")
     at = revision(s.put_map("m", {"v": "plain-value"}))
     s.call("DELETE", MAPS + "/m")
     revision(put_secret(s, "s"))
@@ -226,6 +227,26 @@ def test_the_files_follow_the_encryption(s):
     s.start()
     equal([item.get("unreadable") for item in history(s, "m")["items"]], [True, True], "without the master key")
     check("unreadable" in version(s, "m", at, status=410)["message"], "the reason")
+
+
+@starts_itself
+def test_the_first_moments_are_recorded(s):
+    s.start()
+    at = revision(s.put_map("m", {"v": "first"}))
+    s.stop()
+    s.start()
+    equal(version(s, "m", at)["then"]["data"], {"v": "first"}, "the version")
+    equal(story(s, "m"), [("created", ADMIN)], "the changes")
+
+
+def test_a_reader_sees_a_burst_of_large_writes(s):
+    history(s, "m")
+    for burst in range(3):
+        for i in range(12):
+            s.put_map(f"large-{burst}-{i}", {"k": "x" * 1_000_000})
+        s.call("DELETE", MAPS)
+        answer = history(s, f"large-{burst}-9")
+        equal(([item["type"] for item in answer["items"]], answer["gaps"]), (["deleted", "created"], []), "the changes")
 
 
 @with_group

@@ -13,6 +13,7 @@ namespace {
 
 // This is more than the audit log leaves free, so the history yields to that log, too.
 constexpr std::uint64_t kDiskBytesLeftFree = 576 << 20;
+constexpr int kWaitMs = 10, kMostWaitsOfReader = 100, kMostWaitsAtStop = 20;
 
 // The namespace kube-system cannot be deleted, so its uid identifies the cluster.
 Result<std::string> uid_of_cluster(const store::Store& store) {
@@ -67,7 +68,14 @@ History::History(sealing::SealedStore& store, const HistorySettings& settings)
       if (!contain("history", [&] { wait_ms = recorder_.step(); }))
         contain("history", [&] { wait_ms = recorder_.disconnect("the api-server was short of memory"); });
     }
-    contain("history", [&] { recorder_.finish(); });
+    contain("history", [&] {
+      // A history that has never been opened would begin only with the next run, without these changes.
+      for (int waits = 0; waits < kMostWaitsAtStop && recorder_.is_behind(0); ++waits) {
+        recorder_.step();
+        sleep_for_ms(kWaitMs, {});
+      }
+      recorder_.finish();
+    });
   });
 }
 
@@ -92,6 +100,11 @@ void History::unseal(store::EntryPtr& version) const {
   version = plain.ok() ? store::make_entry(version->key, plain->bytes, version->create_revision,
                                            version->mod_revision, version->version, plain->splice_at)
                        : archive::with_value(*version, "");
+}
+
+void History::wait_for(store::Revision revision) {
+  for (int waits = 0; waits < kMostWaitsOfReader && recorder_.is_behind(revision); ++waits)
+    sleep_for_ms(kWaitMs, {});
 }
 
 Result<archive::Coverage> History::changes(const archive::Query& query, const archive::Visit& visit) {

@@ -359,6 +359,12 @@ bool Recorder::is_protected_by(const std::string& stamp) const {
   return (identity_ && identity_->stamp == stamp) || (was_loaded_ && archive_.is_empty());
 }
 
+bool Recorder::is_behind(Revision revision) {
+  const std::lock_guard lock(mutex_);
+  collect();
+  return problem_.empty() && (watcher_ == nullptr || seen_ < revision);
+}
+
 Result<Coverage> Recorder::scan(Query query, const Visit& visit) {
   std::unique_lock lock(mutex_);
   if (!identity_ || (watcher_ == nullptr && problem_.empty()))

@@ -55,6 +55,8 @@ class Recorder {
   std::int64_t disconnect(const std::string& problem);
   void finish();  // writes and syncs all changes that were seen
 
+  // Whether scan() would still fail or miss this revision, although no problem stops the recorder.
+  bool is_behind(Revision revision);
   // Includes the changes up to the store's current revision, unless the recorder lags (Coverage::last). Fails
   // with kUnavailable until the archive is known to belong to this store.
   Result<Coverage> scan(Query query, const Visit& visit);
