@@ -187,6 +187,7 @@ void Connection::close() noexcept {
   boost::system::error_code ignored;
   socket_.close(ignored);
   out_.clear();
+  body_.clear();
   if (streams_ != nullptr) streams_->close();
   if (exchange_ != nullptr) {
     exchange_->mark_closed();
@@ -524,12 +525,11 @@ void Connection::respond(ExchangeImpl& exchange, Response response) {
   if (!reader_.keep_alive() || loop_.draining.load(std::memory_order_relaxed)) close_after_flush_ = true;
   const bool no_body = !has_body(response.status);
   may_be_paced_ = response.status == 429;  // write_queued() notices a large answer
+  is_in_flood_ = response.is_of_flood;
   held_answer_ = exchange.take_held_answer();
   queue(Chunk::of(
       head(response.status, response.headers, no_body ? -1 : static_cast<std::int64_t>(size), false)));
-  if (!is_head_ && !no_body) {
-    for (Chunk& chunk : response.body) queue(std::move(chunk));
-  }
+  if (!is_head_ && !no_body) queue_body(std::move(response.body));
   finish_exchange();
   drive();
 }

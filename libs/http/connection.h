@@ -66,7 +66,8 @@ class Connection final : public Guest, public Responder, public std::enable_shar
   // connection slot.
   Result<GateDecision, OwnError> ask_gate(Request& head);
   const std::shared_ptr<const Payer>& payer() const { return payer_; }
-  void send_soon();  // an HTTP/2 stream has output
+  void send_soon();    // an HTTP/2 stream has output
+  void pace_output();  // until nothing is left to send; see Response::is_of_flood
   void allow_pause(std::int64_t ms) { longest_pause_ms_ = std::max(longest_pause_ms_, ms); }
 
  private:
@@ -102,6 +103,8 @@ class Connection final : public Guest, public Responder, public std::enable_shar
   void finish_exchange();
   void send_error(int status, const std::string& message);
   void queue(Chunk chunk);
+  void queue_body(std::vector<Chunk> body);
+  void take_from_body(std::size_t most_chunks);
   void update_unsent_limit();
   bool hold_unread();
   bool sends_in_turns() const;
@@ -151,6 +154,7 @@ class Connection final : public Guest, public Responder, public std::enable_shar
   bool close_after_flush_ = false;
   bool linger_ = false;       // the client may still be sending: let it read the answer
   bool may_be_paced_ = true;  // false after a small answer; such a connection is not paced
+  bool is_in_flood_ = false;  // Response::is_of_flood of the latest answer
   bool is_head_ = false;
   bool chunked_ = false;
   bool waiting_read_ = false;   // waiting for a readable socket, and then for ConnectionTurns
@@ -171,7 +175,9 @@ class Connection final : public Guest, public Responder, public std::enable_shar
   std::unique_ptr<Http2Streams> streams_;  // set if the client has chosen HTTP/2
   std::deque<Chunk> out_;
   std::size_t out_offset_ = 0;  // the offset into out_.front()
-  std::string batch_;           // small pieces joined, so that TLS records are full
+  std::vector<Chunk> body_;     // follows out_, beginning at body_next_; see queue_body()
+  std::size_t body_next_ = 0;
+  std::string batch_;  // small pieces joined, so that TLS records are full
   std::size_t batch_offset_ = 0;
   std::unique_ptr<websocket::FrameReader> frames_;  // set: the connection is a WebSocket until it ends
   Upgradable::OnBytes on_bytes_;                    // set after a protocol upgrade

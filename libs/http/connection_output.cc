@@ -4,6 +4,7 @@
 #include <sys/socket.h>
 
 #include "libs/common/base/prefetch.h"
+#include "libs/http/chunks.h"
 #include "libs/http/connection.h"
 
 namespace coxswain::http {
@@ -14,6 +15,7 @@ constexpr std::size_t kTurnBytes = 128 * 1024;  // the part of a large answer th
 constexpr std::size_t kJoinBelow = 16 * 1024;   // larger pieces go to the socket as they are
 constexpr std::size_t kPacedTurnBytes = 32 * 1024;
 constexpr std::ptrdiff_t kPiecesAhead = 6;
+constexpr std::size_t kChunksAtOnce = 512;
 
 // The objects of a list are scattered in memory, and seldom in the processor's cache.
 [[gnu::always_inline]] inline void prefetch_piece(const Chunk& piece) {
@@ -27,8 +29,28 @@ constexpr std::ptrdiff_t kPiecesAhead = 6;
 
 void Connection::queue(Chunk chunk) {
   if (chunk.bytes.empty()) return;
+  take_from_body(SIZE_MAX);
   unsent_bytes_ += chunk.bytes.size();
   out_.push_back(std::move(chunk));
+}
+
+// A list has two chunks for each object. Moving all of them at once would delay the other connections.
+void Connection::queue_body(std::vector<Chunk> body) {
+  take_from_body(SIZE_MAX);
+  unsent_bytes_ += size_of(body);
+  body_ = std::move(body);
+  take_from_body(kChunksAtOnce);
+}
+
+// Fills out_ up to `most_chunks`.
+void Connection::take_from_body(std::size_t most_chunks) {
+  if (body_.empty()) return;
+  for (; body_next_ < body_.size() && out_.size() < most_chunks; ++body_next_) {
+    if (!body_[body_next_].bytes.empty()) out_.push_back(std::move(body_[body_next_]));
+  }
+  if (body_next_ < body_.size()) return;
+  std::vector<Chunk>().swap(body_);
+  body_next_ = 0;
 }
 
 // Lowers the socket's limit on unsent bytes again if the client was slow at the last check(). Authenticating
@@ -103,6 +125,7 @@ bool Connection::write_batch(std::size_t left_in_turn) {
       out_offset_ = 0;
     }
   }
+  take_from_body(kChunksAtOnce);
   return true;
 }
 
@@ -120,7 +143,7 @@ bool Connection::write_queued() {
     may_be_paced_ = true;
     if (has_turn_ && sent_bytes_ == 0) loop_.connections.reserve_turns(*payer_, unsent_bytes_ / turn_bytes);
     until = sent_bytes_ + (std::exchange(has_turn_, false) ? turn_bytes : 0);
-    loop_.connections.end_batch(*payer_);
+    loop_.connections.end_batch(*payer_, is_in_flood_);
   }
   // OpenSSL writes each record by itself. Without the cork, the kernel would also send each one by itself.
   if (unsent_bytes_ > kBatchBytes && sent_bytes_ < until) set_corked(true);

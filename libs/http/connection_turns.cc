@@ -65,12 +65,13 @@ void ConnectionTurns::add(Rank rank, std::string_view payer, Task task, std::siz
   ++queue.waiting;
 }
 
-void ConnectionTurns::end_batch(const Payer& payer) {
+void ConnectionTurns::end_batch(const Payer& payer, bool is_flood) {
   Queue& queue = *queues_[index_of(payer.rank)];
   queue.turns.end_batch();
   // Unauthenticated clients share the name of their address, so one of them could get the others paced.
   const bool may_be_paced = payer.rank == Rank::kUser || payer.rank == Rank::kNode;
-  if (may_be_paced && queue.turns.count(payer.name) + queue.paced.count(payer.name) >= kFloodTurns) {
+  if (may_be_paced &&
+      (is_flood || queue.turns.count(payer.name) + queue.paced.count(payer.name) >= kFloodTurns)) {
     queue.floods[payer.name].until_ms = clock_.now_ms() + kFloodMs;
     floods_.latest = hash_of_payer(payer);
   }

@@ -53,7 +53,9 @@ class ConnectionTurns {
   // then not queued.
   void add(Rank rank, std::string_view payer, Task task, std::size_t urgency = 0);
   // Reports that the current turn has sent a part of a large answer, which costs as much as many requests.
-  void end_batch(const Payer& payer);
+  // `is_flood`: the payer floods even if few of its connections wait here, because its requests wait
+  // elsewhere.
+  void end_batch(const Payer& payer, bool is_flood = false);
   // Reports that an answer of this many turns begins. A paced payer's tasks with an urgency below
   // kReservedUrgency wait for that many turns, even if the answer cannot use them. Otherwise a slow reader
   // would have all of its answers built and begun at once.

@@ -257,6 +257,16 @@ TEST_CASE("only a payer with many waiting connections is paced, and only while a
   }
 }
 
+TEST_CASE("the answer of a flood is paced although no other connection waits") {
+  const bool is_flood = GENERATE(false, true);
+  const Payer greedy{"greedy"};
+  PacedThread thread;
+  thread.turns.end_batch(greedy, is_flood);
+  CHECK(!thread.turns.is_paced(greedy));
+  thread.turns.take_turn_now({"other"});
+  CHECK(thread.turns.is_paced(greedy) == is_flood);
+}
+
 TEST_CASE("a paced payer gets one turn after each pause, and other payers do not wait for it") {
   const Payer greedy{"greedy"}, other{"other"};
   PacedThread thread;

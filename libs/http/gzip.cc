@@ -89,16 +89,17 @@ ResponsePacker::ResponsePacker(Response response, std::function<bool(std::size_t
 
 ResponsePacker::~ResponsePacker() = default;
 
-bool ResponsePacker::pack_slice() {
+bool ResponsePacker::pack_slice(const std::function<void()>& give_way) {
   if (packer_ == nullptr) packer_ = std::make_unique<Packer>(1);
   std::vector<Chunk>& body = response_.body;
   std::string piece;
   for (std::size_t left = kSliceBytes; left > 0 && chunk_ < body.size();) {
-    const std::string_view part = body[chunk_].bytes.substr(offset_, left);
+    const std::string_view part = body[chunk_].bytes.substr(offset_, 1 + (left - 1) % kStepBytes);
     if (!packer_->write(part, piece)) return false;
     left -= part.size();
     offset_ += part.size();
-    if (offset_ < body[chunk_].bytes.size()) break;
+    if (!part.empty() && left % kStepBytes == 0) give_way();
+    if (offset_ < body[chunk_].bytes.size()) continue;
     ++chunk_;
     offset_ = 0;
   }

@@ -23,12 +23,13 @@ class Packer;
 // Compresses a response in slices, so that its thread can do other work in between.
 class ResponsePacker {
  public:
-  static constexpr std::size_t kSliceBytes = 256 * 1024;
+  static constexpr std::size_t kSliceBytes = 256 * 1024, kStepBytes = 8 * 1024;
   // `has_room` is called with the memory that the plain and the compressed body take together.
   ResponsePacker(Response response, std::function<bool(std::size_t)> has_room);
   ~ResponsePacker();
   // Returns true if it must be called again. It gives up if there is no room, or if zlib has no memory.
-  bool pack_slice();
+  // `give_way` is called after every kStepBytes, which take about 50 µs.
+  bool pack_slice(const std::function<void()>& give_way = [] {});
   // The response is uncompressed unless all slices have succeeded.
   Response take();
 

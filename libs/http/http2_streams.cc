@@ -254,6 +254,7 @@ class Http2Streams::Stream final : public Responder,
     incoming_.reset();
     deadline_ms_ = 0;
     is_complete_ = true;
+    if (response.is_of_flood) all_.connection_.pace_output();
     if (has_body(response.status)) {
       response.headers.emplace_back("Content-Length", std::to_string(size_of(response.body)));
       if (!is_head_) unsent_.add(std::move(response.body));

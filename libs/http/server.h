@@ -65,6 +65,8 @@ struct Response {
   Headers headers;  // the server adds Content-Length, Date and Connection
   std::vector<Chunk> body;
   bool may_pack = true;  // false: never compressed, because that would take too long on this thread
+  bool is_of_flood =
+      false;  // its sender has very many large requests open, so it is paced (connection_turns.h)
 };
 
 // Decompresses a gzipped body in place. This is slow, so call it on a worker, not on an I/O thread.

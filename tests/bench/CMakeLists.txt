@@ -18,4 +18,4 @@ foreach(name IN ITEMS failover stuck_watchers big_snapshot compare api_goals ins
   set_tests_properties(bench_${name} PROPERTIES TIMEOUT 300 LABELS integration)
 endforeach()
 add_test(NAME fairness_goal COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/fairness_goal.py ${CMAKE_BINARY_DIR})
-set_tests_properties(fairness_goal PROPERTIES TIMEOUT 300 LABELS integration RUN_SERIAL TRUE)
+set_tests_properties(fairness_goal PROPERTIES TIMEOUT 600 LABELS integration RUN_SERIAL TRUE)

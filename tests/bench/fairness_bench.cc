@@ -31,7 +31,7 @@ double ms_since(Time::time_point began) {
 struct Lists {
   std::string path = "/api/v1/configmaps", accept = "application/json";
   int connections = 1'000;
-  bool uses_http2 = false;
+  bool uses_http2 = false, uses_gzip = false;
   std::atomic<int> listed{0}, refused{0}, closed{0};
 };
 
@@ -58,14 +58,17 @@ class Flood {
     std::unique_ptr<Http2ClientSession> session{};
   };
   std::string next_request(Lister& lister) const {
+    const std::string encoding = lists_.uses_gzip ? "gzip" : "identity";
     if (!lists_.uses_http2)
-      return "GET " + lists_.path + " HTTP/1.1\r\nHost: bench\r\nAccept: " + lists_.accept + "\r\n\r\n";
+      return "GET " + lists_.path + " HTTP/1.1\r\nHost: bench\r\nAccept: " + lists_.accept +
+             "\r\nAccept-Encoding: " + encoding + "\r\n\r\n";
     if (lister.session == nullptr) lister.session = std::make_unique<Http2ClientSession>();
     lister.session->open({{":method", "GET"},
                           {":scheme", "https"},
                           {":authority", "bench"},
                           {":path", lists_.path},
-                          {"accept", lists_.accept}});
+                          {"accept", lists_.accept},
+                          {"accept-encoding", encoding}});
     return lister.session->take_output();
   }
   void begin(Lister& lister) {
@@ -193,6 +196,7 @@ int main(int argc, char** argv) {
   line.add_option("--cycles", cycles, "How often the phases are repeated").positive();
   line.add_option("--accept", lists.accept, "Media type of the lists").capture_default_str();
   line.add_flag("--http2", lists.uses_http2, "List over HTTP/2");
+  line.add_flag("--gzip", lists.uses_gzip, "Accept compressed lists");
   line.add_flag("--idle-priority", is_remote, "Read the lists only when a processor is idle");
   if (const auto exit_code = line.parse(argc, argv)) return *exit_code;
   std::signal(SIGPIPE, SIG_IGN);
@@ -221,8 +225,13 @@ int main(int argc, char** argv) {
     busy.measure(probes, ms);
     flood_ms += ms_since(began);
   }
-  std::printf("{\"idle\":%s,\"onset\":%s,\"busy\":%s,\"listed\":%d,\"refused\":%d,\"closed\":%d,\"ms\":%f}\n",
-              idle.json().c_str(), onset.json().c_str(), busy.json().c_str(), lists.listed.load(),
-              lists.refused.load(), lists.closed.load(), flood_ms);
+  Probe whole = onset.get;
+  whole.took.insert(whole.took.end(), busy.get.took.begin(), busy.get.took.end());
+  whole.failed += busy.get.failed;
+  std::printf(
+      "{\"idle\":%s,\"onset\":%s,\"busy\":%s,\"whole\":{\"get\":%s},\"listed\":%d,\"refused\":%d,\"closed\":%"
+      "d,\"ms\":%f}\n",
+      idle.json().c_str(), onset.json().c_str(), busy.json().c_str(), whole.json().c_str(),
+      lists.listed.load(), lists.refused.load(), lists.closed.load(), flood_ms);
   return 0;
 }

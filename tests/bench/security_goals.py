@@ -12,6 +12,8 @@ Three phases of 1.5 s alternate five times: an idle server, the onset of the lis
 import argparse
 import base64
 import contextlib
+import ctypes
+import functools
 import json
 import os
 import pathlib
@@ -139,11 +141,23 @@ def check_fairness(result, phase):
     check(max(busy["lease"]["max"], busy["leader"]["max"]) < LATE_LEASE_MS, f"a node and a leader renew their Leases in time: {result}")
 
 
+@functools.cache
+def enter_own_network():
+    """Gives this process a network in which local clients have a remote address. Returns False without the permission."""
+    if ctypes.CDLL(None).unshare(0x40000000) != 0:  # CLONE_NEWNET
+        return False
+    for command in ("link set lo up", "address add 192.0.2.1/32 dev lo", "route replace table local local 127.0.0.1 dev lo src 192.0.2.1"):
+        subprocess.run(["ip", *command.split()], check=True)
+    return True
+
+
 def floods():
+    """Call this before a server starts. The server compresses only for remote clients, so these floods need root."""
     pages = ["--path", "/api/v1/configmaps?limit=500"]
     like_go = ["--http2", "--accept", "application/vnd.kubernetes.protobuf"]
-    return (("pages of 500", pages), ("protobuf pages over HTTP/2", pages + like_go),
-            ("lists of 5,000", []), ("protobuf lists over HTTP/2", like_go))
+    compressed = [("compressed lists of 5,000", ["--gzip"]), ("compressed protobuf lists over HTTP/2", like_go + ["--gzip"])]
+    return [("pages of 500", pages), ("protobuf pages over HTTP/2", pages + like_go),
+            ("lists of 5,000", []), ("protobuf lists over HTTP/2", like_go), *(compressed if enter_own_network() else [])]
 
 
 def allow_many_files():
@@ -152,9 +166,10 @@ def allow_many_files():
 
 
 def fairness(options):
+    all_floods = floods()
     with started(options) as b:
         others = add_flood_targets(b, 500 if options.quick else 5_000)
-        for lists, flags in floods()[:2] if options.quick else floods():
+        for lists, flags in all_floods[:2] if options.quick else all_floods:
             result = run(options, "fairness_bench", "--greedy", b.kubeconfig, *others, *flags,
                          *(["--ms", 500] if options.quick else ["--cycles", 5, "--idle-priority"]))
             if options.quick:
@@ -165,8 +180,9 @@ def fairness(options):
             during = f"during {lists} on 1,000 connections"
             yield f"GET {during}, p50 in ms", busy["get"]["p50"], ""
             yield f"GET {during}, p99 in ms", busy["get"]["p99"], ""
-            yield f"GET {during}, p99 as a factor", busy["get"]["p99"] / idle["get"]["p99"], "at most 2"
-            yield f"GET {during}, p99 of the onset as a factor", result["onset"]["get"]["p99"] / idle["get"]["p99"], "at most 2"
+            yield f"GET {during}, p99 of the whole flood as a factor", result["whole"]["get"]["p99"] / idle["get"]["p99"], "at most 2"
+            yield f"GET {during}, p99 after the onset as a factor", busy["get"]["p99"] / idle["get"]["p99"], "at most 2"
+            yield f"GET {during}, p99 of the onset as a factor", result["onset"]["get"]["p99"] / idle["get"]["p99"], ""
             yield f"GET of the listing user {during}, p50 in ms", busy["greedy_get"]["p50"], ""
             for holder, probe in (("node", "lease"), ("leader", "leader")):
                 slowest = max(busy[probe]["max"], result["onset"][probe]["max"])

@@ -144,6 +144,11 @@ bool FlowControl::is_one_of_many(const List& list) {
   return list.is_one_of_many();
 }
 
+bool FlowControl::is_of_flood(const List& list) {
+  const std::lock_guard lock(mutex_);
+  return list.is_of_flood();
+}
+
 void FlowControl::leave(List& list) {
   std::unique_lock lock(mutex_);
   announce(pacer_.leave(list), lock);

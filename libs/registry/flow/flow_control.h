@@ -48,6 +48,7 @@ class FlowControl {
   std::optional<std::int64_t> try_start(List& list);
   void settle(List& list, std::int64_t cost_us);
   bool is_one_of_many(const List& list);
+  bool is_of_flood(const List& list);
   void leave(List& list);
   bool leave_if_waiting(List& list);
 

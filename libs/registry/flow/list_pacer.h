@@ -25,6 +25,8 @@ class ListPacer {
     bool is_waiting() const { return place_.has_value(); }
     // Above kFewLists, the worker that converts this list gives way to other threads.
     bool is_one_of_many() const { return user_ != nullptr && user_->open > kFewLists; }
+    // Above kFloodLists, its answer is also sent slowly.
+    bool is_of_flood() const { return user_ != nullptr && user_->open > kFloodLists; }
     bool is_first() const { return is_waiting() && user_->waiting.front() == this; }
 
    private:

@@ -30,6 +30,11 @@ TEST_CASE_METHOD(ListFlood, "a running list notices that its user has opened man
     add("other");
   }
   CHECK(early.is_one_of_many());
+  for (std::size_t open = ListPacer::kFewLists + 1; open <= ListPacer::kFloodLists; ++open) {
+    CHECK_FALSE(early.is_of_flood());
+    add("other");
+  }
+  CHECK(early.is_of_flood());
 }
 
 TEST_CASE_METHOD(ListFlood, "paced lists rest in proportion to their cost") {

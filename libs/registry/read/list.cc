@@ -22,6 +22,7 @@ namespace {
 // A page ends after about this many bytes, whatever its limit is: its client reads it as a whole, and the
 // parsed page may take 20 times as much memory.
 constexpr std::size_t kPageBytes = 4 * 1024 * 1024;
+constexpr std::size_t kStoredObjectsAtOnce = 1'024;  // before other threads may use the processor
 
 struct Page {
   std::vector<store::EntryPtr> entries;
@@ -79,7 +80,9 @@ api::ApiResult<Page> read_page(const Call& call, const ListOptions& options, con
     if (page.entries.empty() && selection.everything()) page.entries.reserve(left);
     std::string_view last_key;
     for (store::EntryPtr& entry : result->entries) {
-      prefetch_ahead(result->entries, result->entries.size() - left);
+      const std::size_t index = result->entries.size() - left;
+      if (index % kStoredObjectsAtOnce == 0) give_way_if_one_of_many(call);
+      prefetch_ahead(result->entries, index);
       --left;
       last_key = entry->key;
       const bool chosen_later = selection.reads_custom_fields() && needs_conversion(call, *entry);
@@ -118,6 +121,7 @@ void respond_raw_list(const CallPtr& call, Page page) {
       api_version(*call->resource) + "\",\"metadata\":" + json::write(list_metadata(page)) + ",\"items\":["));
   const std::string omitted = omitted_start_of_items(*call->resource);
   for (std::size_t i = 0; i < page.entries.size(); ++i) {
+    if (i % kStoredObjectsAtOnce == 0) give_way_if_one_of_many(*call);
     prefetch_ahead(page.entries, i);
     response.body.push_back(http::Chunk::literal(i == 0 ? "{" : ",{"));
     store::EntryPtr& entry = page.entries[i];

@@ -50,7 +50,8 @@ void pack_on_worker(const CallPtr& call, const std::shared_ptr<http::ResponsePac
 // user's other requests, because it holds memory.
 void pack_slice(const CallPtr& call, const std::shared_ptr<http::ResponsePacker>& packer) {
   if (call->exchange->closed()) return;
-  if (packer->pack_slice()) return pack_on_worker(call, packer, FairQueue::Order::kFirst);
+  if (packer->pack_slice([&call] { give_way_if_one_of_many(*call); }))
+    return pack_on_worker(call, packer, FairQueue::Order::kFirst);
   hand_over(*call, packer->take());
 }
 

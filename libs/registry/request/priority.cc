@@ -181,6 +181,7 @@ void keep_list_open_until_sent(const Call& call, http::Response& response) {
   constexpr std::size_t kSentBytesPerUs = 500;  // the usual cost of TLS and the kernel
   if (call.ticket == nullptr || call.ticket->list == nullptr || response.body.empty()) return;
   charge_list(call, 1 + static_cast<std::int64_t>(http::size_of(response.body) / kSentBytesPerUs));
+  response.is_of_flood = call.ticket->control->is_of_flood(*call.ticket->list);
   // A connection drops empty chunks at once.
   while (response.body.size() > 1 && response.body.back().bytes.empty()) response.body.pop_back();
   auto owners = std::pair(std::move(response.body.back().owner), call.ticket->list);
