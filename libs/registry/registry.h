@@ -48,6 +48,7 @@ struct Options {
   std::shared_ptr<ExternalTokens> external_tokens;              // optional
   std::shared_ptr<AuthorizationWebhook> authorization_webhook;  // optional
   std::int64_t seats = 600;  // the concurrency that the priority levels share (flow/seats.h)
+  std::vector<std::pair<std::string, std::string>> flags;  // the names and values that /flagz shows
 };
 
 struct Core;

@@ -229,6 +229,7 @@ int main(int argc, char** argv) {
   issue.add_option("name", node_name, "The node's name").required();
   issue.add_option("--ip", node_ips, "Addresses of the node");
   if (const auto exit_code = line.parse(argc, argv)) return *exit_code;
+  options.flags = line.values();
   coxswain::LogLevel level;
   if (!coxswain::parse_log_level(log_level, &level)) {
     std::fprintf(stderr, "api-server: --log-level must be debug, info, warning or error\n");

@@ -269,7 +269,7 @@ Result<void> issue_node(const ServerOptions& options, const std::string& name, s
 Result<void> run(const ServerOptions& options, const std::function<void()>& wait_for_stop) {
   raise_descriptor_limit();
   memory::use_fast_allocation();
-  registry::Options registry_options;
+  registry::Options registry_options{.flags = options.flags};
   COX_ASSIGN_OR_RETURN(registry_options.settings, cluster_settings(options));
   COX_RETURN_IF_ERROR(configure_access(options.access, registry_options));
   if (!options.kms_endpoint.empty() && !options.kms_endpoint.starts_with("unix:///"))

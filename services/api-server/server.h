@@ -14,6 +14,7 @@
 namespace coxswain::apiserver {
 
 struct ServerOptions {
+  std::vector<std::pair<std::string, std::string>> flags;  // for /flagz
   std::string data_dir = "/var/lib/coxswain";
   std::string bind_address = "0.0.0.0";
   std::uint16_t port = 6443;      // 0: any free port

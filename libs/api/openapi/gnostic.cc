@@ -4,31 +4,12 @@
 #include <span>
 #include <string_view>
 
+#include "libs/api/openapi/gnostic_message.h"
+
 namespace coxswain::api::openapi {
 namespace {
 
-// One message under construction.
-class Message {
- public:
-  void add_bytes(std::uint32_t number, std::string_view bytes) {
-    varint((number << 3) | 2);
-    varint(bytes.size());
-    bytes_.append(bytes);
-  }
-  void add_bool(std::uint32_t number, bool value) {
-    varint(number << 3);
-    varint(value ? 1 : 0);
-  }
-  void add(std::uint32_t number, const Message& inner) { add_bytes(number, inner.bytes_); }
-  std::string take() { return std::move(bytes_); }
-
- private:
-  void varint(std::uint64_t value) {
-    for (; value >= 0x80; value >>= 7) bytes_.push_back(static_cast<char>(value | 0x80));
-    bytes_.push_back(static_cast<char>(value));
-  }
-  std::string bytes_;
-};
+using gnostic::any, gnostic::Message, gnostic::named, gnostic::wrap;
 
 // The protobuf encoding of a JSON member.
 enum class Shape {
@@ -108,25 +89,6 @@ constexpr std::uint32_t kSchemaExtension = 31, kOperationExtension = 13, kNoExte
 
 Message encode(const json::Value& value, std::span<const Row> rows, std::uint32_t extension);
 Message schema(const json::Value& value) { return encode(value, kSchemaRows, kSchemaExtension); }
-
-Message any(const json::Value& value) {
-  Message out;
-  out.add_bytes(2, json::write(value));
-  return out;
-}
-
-Message named(std::string_view name, const Message& value) {
-  Message out;
-  out.add_bytes(1, name);
-  out.add(2, value);
-  return out;
-}
-
-Message wrap(std::uint32_t number, const Message& inner) {
-  Message out;
-  out.add(number, inner);
-  return out;
-}
 
 Message parameter(const json::Value& value) {
   const std::string in = value.get_string("in");

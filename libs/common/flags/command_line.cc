@@ -61,6 +61,18 @@ Option CommandLine::get_option(const std::string& name) {
   return Option(*flag);
 }
 
+std::vector<std::pair<std::string, std::string>> CommandLine::values() const {
+  std::vector<std::pair<std::string, std::string>> all;
+  for (const flags::Flag& flag : syntax_->flags) {
+    const std::vector<std::string> names = flag.spellings();
+    const auto name =
+        std::ranges::find_if(names, [](const std::string& one) { return one.starts_with("--"); });
+    if (name != names.end()) all.emplace_back(name->substr(2), flags::value_text(flag.target));
+  }
+  std::ranges::sort(all);
+  return all;
+}
+
 void CommandLine::set_version(const std::string& version) { syntax_->version = version; }
 
 CommandLine CommandLine::add_subcommand(const std::string& name, const std::string& help) {

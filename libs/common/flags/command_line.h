@@ -51,6 +51,8 @@ class CommandLine {
   // Returns an exit code if the program should exit, because it has printed the help or a usage error.
   std::optional<int> parse(int argc, char** argv);
   bool parsed() const;  // whether this subcommand was given
+  // The long names of the flags without their dashes, in order, with their present values.
+  std::vector<std::pair<std::string, std::string>> values() const;
 
  private:
   Option add(const std::string& name, flags::Target target, const std::string& help);

@@ -193,6 +193,12 @@ struct Strategy {
   // Maps renamed fields, so that server-side apply detects conflicts between managers that use different
   // versions.
   std::span<const api::apply::RenamedField> renamed_fields{};
+
+  // --- after the other rules have passed ---------------------------------------------------------
+  // The fields with IP addresses or ranges, which get the rules of validation/address_fields.h.
+  std::span<const std::string_view> address_fields{}, status_address_fields{};
+  // Appends warnings about a new or updated object (validation/warnings.h). `old` is null for a creation.
+  void (*warn)(const json::Value* old, const json::Value& object, std::vector<std::string>& out) = nullptr;
 };
 
 }  // namespace coxswain::registry

@@ -8,6 +8,7 @@
 
 #include "libs/registry/catalogue/strategy.h"
 #include "libs/registry/validation/validation.h"
+#include "libs/registry/validation/warnings.h"
 
 namespace coxswain::registry {
 

@@ -5,7 +5,7 @@
 
 #include "libs/api/rules/image_name.h"
 #include "libs/api/rules/selector.h"
-#include "libs/registry/validation/validation.h"
+#include "libs/registry/validation/warnings.h"
 
 namespace coxswain::registry {
 namespace {
@@ -136,10 +136,10 @@ void add_warning(const Context& context, std::string warning) {
     all->push_back(std::move(warning));
 }
 
-void warn_of_pod_spec(const Context& context, const json::Value* spec, const std::string& path) {
-  if (context.warnings == nullptr || spec == nullptr) return;
+void warn_of_pod(const Context& context, const json::Value* pod, const std::string& prefix) {
+  if (context.warnings == nullptr || pod == nullptr) return;
   std::vector<std::string> found;
-  pod_spec_warnings(*spec, path, found);
+  pod_warnings(*pod, prefix, found);
   for (std::string& warning : found) add_warning(context, std::move(warning));
 }
 

@@ -13,7 +13,8 @@ void default_claim_spec(json::Value* claim);
 // Appends a warning to the request's warnings. Skips duplicates, because a request may be
 // planned more than once.
 void add_warning(const Context& context, std::string warning);
-void warn_of_pod_spec(const Context& context, const json::Value* spec, const std::string& path);
+// `prefix` is "" for a pod, and the path of a template with a dot, such as "spec.template.".
+void warn_of_pod(const Context& context, const json::Value* pod, const std::string& prefix);
 // Returns the containers' names or images, separated by commas.
 std::string container_list(const json::Value* spec, const char* member);
 // A LabelSelector as text, "k=v,k2 in (a,b)"; "<none>" when it selects everything.

@@ -115,7 +115,7 @@ void warn_of_template(const Context& context, const json::Value* old, const json
   const json::Value* before = old == nullptr ? nullptr : old->find_path({"spec", "template"});
   const json::Value* now = object.find_path({"spec", "template"});
   if (before != nullptr && now != nullptr && *before == *now) return;
-  warn_of_pod_spec(context, object.find_path({"spec", "template", "spec"}), "spec.template.spec");
+  warn_of_pod(context, now, "spec.template.");
 }
 
 json::Value workload_cell(const json::Value& object, std::string_view column) {

@@ -8,6 +8,7 @@
 
 #include "libs/common/base/strings.h"
 #include "libs/common/json/members.h"
+#include "libs/registry/validation/pod_annotations.h"
 
 namespace coxswain::registry::pod_standards {
 namespace {
@@ -149,7 +150,7 @@ Finding app_armor(const Subject& pod) {
   Texts setters = unconfined_setters(pod, "appArmorProfile", values);
   if (pod.annotations.is_object()) {
     for (const auto& [key, value] : pod.annotations.as_object()) {
-      if (!key.starts_with("container.apparmor.security.beta.kubernetes.io/") || !value.is_string()) continue;
+      if (!key.starts_with(kAppArmorAnnotation) || !value.is_string()) continue;
       if (!is_among(value.as_string(), {"", "runtime/default"}) &&
           !value.as_string().starts_with("localhost/"))
         annotations.push_back(key + "=" + json::write(value));
@@ -258,9 +259,9 @@ Finding se_linux(const Subject& pod) {
 Finding baseline_seccomp(const Subject& pod) {
   if (pod.since(19)) return pod.restricts_linux(19) ? Finding() : unconfined_seccomp(pod);
   // Earlier versions of the standard check only the annotations.
-  Texts keys{"seccomp.security.alpha.kubernetes.io/pod"}, wrong;
+  Texts keys{kPodSeccompAnnotation}, wrong;
   for (const std::string& name : pod.containers([](const json::Value&) { return true; }))
-    keys.push_back("container.seccomp.security.alpha.kubernetes.io/" + name);
+    keys.push_back(std::string(kSeccompAnnotation) + name);
   for (const std::string& key : sorted_once(keys)) {
     const json::Value& value = part(pod.annotations, {key});
     if (value.is_string() && !is_among(value.as_string(), {"runtime/default", "docker/default"}) &&

@@ -16,11 +16,12 @@
 #include "libs/registry/custom/definition.h"
 #include "libs/registry/custom/published_schema.h"
 #include "libs/registry/flow/flow_control.h"
+#include "libs/registry/read/health.h"
+#include "libs/registry/read/status_pages.h"
 #include "libs/registry/request/fairness.h"
 #include "libs/registry/request/recent_access.h"
 #include "libs/registry/request/respond.h"
 #include "libs/registry/request/signing_key_wait.h"
-#include "libs/registry/sealing/sealed_store.h"
 #include "libs/registry/store_admin/store_admin.h"
 #include "libs/registry/subresources/subresource.h"
 #include "libs/store/backup/sha256.h"
@@ -28,16 +29,6 @@
 
 namespace coxswain::registry {
 namespace {
-
-void respond_text(const CallPtr& call, int code, std::string text,
-                  std::string_view type = "text/plain; charset=utf-8") {
-  http::Response response;
-  response.status = code;
-  response.headers.emplace_back("Content-Type", std::string(type));
-  response.headers.emplace_back("X-Content-Type-Options", "nosniff");
-  response.body.push_back(http::Chunk::of(std::move(text)));
-  respond_raw(call, std::move(response));
-}
 
 void respond_version(const CallPtr& call) {
   const std::string_view own = std::string_view(kVersion).substr(1);  // strips the "v"
@@ -54,13 +45,6 @@ void respond_version(const CallPtr& call) {
                                     {"platform", "linux/amd64"}}));
 }
 
-// A store that has no quorum makes a server unready, not dead: a restart would not bring the quorum back.
-std::string store_problem(const Core& core) {
-  const store::Stats stats = core.store.stats();
-  if (stats.serving) return {};
-  return stats.not_serving_reason.empty() ? "the store does not accept requests" : stats.not_serving_reason;
-}
-
 std::string metrics_text(const Core& core) {
   std::string out = core.metrics.text(core.store.stats()) + core.flow_control->metrics_text();
   const store::StoreHealth health = store::health_of(core.store);
@@ -73,88 +57,6 @@ std::string metrics_text(const Core& core) {
         health.max_data_bytes);
   if (core.options.auditor != nullptr) out += core.options.auditor->metrics_text();
   return out;
-}
-
-// This check makes a rolling restart stop at the first api-server that cannot decrypt its data keys with the
-// KMS.
-std::string kms_problem(const Core& core) {
-  auto* const sealed = dynamic_cast<sealing::SealedStore*>(&core.store);
-  return sealed == nullptr ? "" : sealed->keeper().kms_problem();
-}
-
-std::string start_problem(const Core& core) { return core.bootstrapped ? "" : "the server is starting"; }
-
-std::string system_objects_problem(const Core& core) {
-  return core.has_system_objects ? "" : "the system objects are not created yet";
-}
-
-enum HealthEndpoints : unsigned { kLivez = 1, kReadyz = 2, kHealthz = 4, kAllHealth = 7 };
-struct Check {
-  std::string_view name;
-  std::string (*problem)(const Core& core);  // returns "" if the check passes
-  unsigned endpoints;
-};
-const Check kChecks[] = {
-    {"ping", [](const Core&) { return std::string(); }, kAllHealth},
-    // When /livez fails, ./dev or systemd starts the process again.
-    {"restart", [](const Core& core) { return store::health_of(core.store).needs_restart; }, kAllHealth},
-    {"store", store_problem, kReadyz},
-    {"kms-providers", kms_problem, kReadyz},
-    {"bootstrap",
-     [](const Core& core) {
-       return std::string(
-           core.bootstrapped ? "" : "the system namespaces and the Service kubernetes are not created yet");
-     },
-     kReadyz},
-    {"shutdown",
-     [](const Core& core) { return std::string(core.stopping ? "the server is shutting down" : ""); },
-     kReadyz},
-    // These are the checks of Kubernetes that have a counterpart. They are not in /livez, because a restart
-    // brings no quorum back. They are not in /readyz, because clients need a server to free space in a full
-    // store.
-    {"etcd", store_problem, kHealthz},
-    {"poststarthook/bootstrap-controller", system_objects_problem, kHealthz},
-    {"poststarthook/start-system-namespaces-controller", system_objects_problem, kHealthz},
-    {"poststarthook/scheduling/bootstrap-system-priority-classes", system_objects_problem, kHealthz},
-    // Registry::bootstrap() starts these controllers together.
-    {"poststarthook/start-apiextensions-controllers", start_problem, kHealthz},
-    {"poststarthook/start-service-ip-repair-controllers", start_problem, kHealthz},
-    {"poststarthook/apiservice-registration-controller", start_problem, kHealthz},
-};
-
-// /livez, /readyz, /healthz, each with ?verbose and /NAME-OF-CHECK.
-bool handle_health(const CallPtr& call, std::string_view path) {
-  const std::size_t slash = path.find('/', 1);
-  const std::string_view endpoint = path.substr(0, slash);
-  if (endpoint != "/livez" && endpoint != "/readyz" && endpoint != "/healthz") return false;
-  const std::string_view only = slash == std::string_view::npos ? std::string_view() : path.substr(slash + 1);
-  const unsigned asked = endpoint == "/livez" ? kLivez : endpoint == "/readyz" ? kReadyz : kHealthz;
-  const bool may_know = !call->user.name.empty();  // reasons are hidden from unauthenticated clients
-  std::string detail;
-  bool all = true;
-  bool found = only.empty();
-  for (const Check& check : kChecks) {
-    if ((check.endpoints & asked) == 0) continue;
-    if (!only.empty() && check.name != only) continue;
-    found = true;
-    const std::string problem = check.problem(call->core);
-    all = all && problem.empty();
-    detail += problem.empty() ? "[+]" : "[-]";
-    detail += std::string(check.name) + (problem.empty() ? " ok" : " failed: ");
-    if (!problem.empty()) detail += may_know ? problem : "reason withheld";
-    detail += '\n';
-  }
-  if (!found) {
-    respond_status(call, api::page_not_found());
-    return true;
-  }
-  const std::string word(endpoint.substr(1));
-  if (!all) {
-    respond_text(call, 500, detail + word + " check failed\n");
-  } else {
-    respond_text(call, 200, call->request().has_query("verbose") ? detail + word + " check passed\n" : "ok");
-  }
-  return true;
 }
 
 DocumentCache::Document cached(const CallPtr& call, const std::string& key,
@@ -337,6 +239,16 @@ json::Value openapi_document(const Catalogue& catalogue, const std::string& path
   return nullptr;
 }
 
+DocumentCache::Document openapi_v3_document(const CallPtr& call, const std::string& path, bool protobuf) {
+  const auto make = [&] { return openapi_document(*call->catalogue, path); };
+  if (!protobuf) return cached(call, path, make);
+  // A path can contain "#", but it always begins with a slash.
+  return call->catalogue->documents().get("protobuf" + path, [&] {
+    const json::Value document = make();
+    return document.is_null() ? std::string() : api::openapi::openapi_v3_protobuf(document);
+  });
+}
+
 DocumentCache::Document openapi_v2_document(const Call& call, bool protobuf) {
   const auto& served = call.catalogue->served();
   const std::shared_ptr<const ExtensionApis::Snapshot> extensions = call.core.extensions->get();
@@ -364,8 +276,10 @@ bool handle_openapi(const CallPtr& call, std::string_view path) {
                        accept.find("*/*") != std::string_view::npos;
   if (path != "/openapi/v2" && path != "/openapi/v3" && path.rfind("/openapi/v3/", 0) != 0) return false;
   // Go clients ask for protobuf: old kubectl validates manifests with it.
-  const bool protobuf =
-      path == "/openapi/v2" && accept.find("proto-openapi.spec.v2") != std::string_view::npos;
+  const std::size_t protobuf_at =
+      accept.find(path == "/openapi/v2" ? "proto-openapi.spec.v2" : "proto-openapi.spec.v3");
+  const bool protobuf = path == "/openapi/v2" ? protobuf_at != accept.npos
+                                              : path != "/openapi/v3" && protobuf_at < accept.find("json");
   if (!protobuf && !json_ok) {
     respond_status(call, api::not_acceptable("application/json"));
     return true;
@@ -373,9 +287,8 @@ bool handle_openapi(const CallPtr& call, std::string_view path) {
   const auto answer = [call, key = std::string(path), protobuf] {
     if (key == "/openapi/v3") return respond_document(call, openapi_index(call), "application/json");
     if (key != "/openapi/v2")
-      return respond_document(call,
-                              cached(call, key, [&] { return openapi_document(*call->catalogue, key); }),
-                              "application/json");
+      return respond_document(call, openapi_v3_document(call, key, protobuf),
+                              protobuf ? api::openapi::kGnosticV3ContentType : "application/json");
     respond_document(call, openapi_v2_document(*call, protobuf),
                      protobuf ? api::openapi::kGnosticContentType : "application/json");
   };
@@ -385,8 +298,8 @@ bool handle_openapi(const CallPtr& call, std::string_view path) {
 
 void respond_root(const CallPtr& call) {
   json::Value paths = json::Value::array();
-  for (const char* path : {"/api", "/apis", "/healthz", "/livez", "/metrics", "/openapi/v2", "/openapi/v3",
-                           "/readyz", "/store/v1", "/version"}) {
+  for (const char* path : {"/api", "/apis", "/flagz", "/healthz", "/livez", "/metrics", "/metrics/slis",
+                           "/openapi/v2", "/openapi/v3", "/readyz", "/statusz", "/store/v1", "/version"}) {
     paths.push_back(path);
   }
   respond_json(call, 200, json::Value::object({{"paths", std::move(paths)}}));
@@ -431,6 +344,10 @@ void handle_nonresource(const CallPtr& call) {
     return respond_openid(call, call->core.account_tokens.discovery());
   if (path == "/openid/v1/jwks") return after_signing_key(call, respond_public_keys);
   if (path == "/metrics") return respond_text(call, 200, metrics_text(call->core), metrics::kContentType);
+  if (path == "/metrics/slis")
+    return respond_text(call, 200, health_metrics_text(call->core), metrics::kContentType);
+  if (path == "/statusz") return respond_statusz(call);
+  if (path == "/flagz") return respond_flagz(call);
   // During bootstrap the custom kinds may be missing, and clients would conclude that they do not exist.
   if (!call->core.bootstrapped && (path.starts_with("/apis") || path.starts_with("/openapi")))
     return respond_status(call, api::service_unavailable("the server is starting", 1));

@@ -14,6 +14,7 @@
 #include "libs/registry/authorization/role_bindings.h"
 #include "libs/registry/backends/webhook_caller.h"
 #include "libs/registry/catalogue/catalogue.h"
+#include "libs/registry/read/health_results.h"
 #include "libs/registry/registry.h"
 #include "libs/registry/request/metrics.h"
 #include "libs/registry/request/slow_users.h"
@@ -47,6 +48,8 @@ struct Core {
   WriteTurns turns;  // serializes a namespace's writes that also change a shared object, such as a quota
   EventShares event_shares;
   Metrics metrics;
+  HealthResults health_results;
+  const std::int64_t started_unix_ms = clock.unix_ms();
   WorkerPool workers;
   SlowUsers slow_users;
   StreamThreads log_threads;

@@ -50,6 +50,15 @@ void respond_json(const CallPtr& call, int code, const json::Value& value) {
   respond_raw(call, make_response(code, call->output, value));
 }
 
+void respond_text(const CallPtr& call, int code, std::string text, std::string_view type) {
+  http::Response response;
+  response.status = code;
+  response.headers.emplace_back("Content-Type", std::string(type));
+  response.headers.emplace_back("X-Content-Type-Options", "nosniff");
+  response.body.push_back(http::Chunk::of(std::move(text)));
+  respond_raw(call, std::move(response));
+}
+
 http::Response response_of(const Call& call, const api::Status& status) {
   return refusal_of(call, make_response(call, status));
 }

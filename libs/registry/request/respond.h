@@ -11,6 +11,8 @@ namespace coxswain::registry {
 void respond_status(const CallPtr& call, const api::Status& status);
 http::Response response_of(const Call& call, const api::Status& status);  // builds it without sending
 void respond_json(const CallPtr& call, int code, const json::Value& value);
+void respond_text(const CallPtr& call, int code, std::string text,
+                  std::string_view type = "text/plain; charset=utf-8");
 // Responds with a stored object in the requested format. Sends the stored bytes if possible.
 void respond_entry(const CallPtr& call, int code, const store::EntryPtr& entry);
 // Whether the requested format allows sending stored bytes; is_served_as_stored() must also hold. Otherwise

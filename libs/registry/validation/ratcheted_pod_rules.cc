@@ -3,6 +3,8 @@
 #include <algorithm>
 
 #include "libs/common/base/text_map.h"
+#include "libs/registry/validation/address_fields.h"
+#include "libs/registry/validation/pod_annotations.h"
 #include "libs/registry/validation/pod_parts.h"
 
 namespace coxswain::registry {
@@ -38,8 +40,11 @@ void validate_certificate_paths(const json::Array& sources, const std::string& p
   }
 }
 
-void validate_ratcheted_spec(const json::Value* spec, const std::string& path, FieldErrors& errors) {
+void validate_ratcheted_pod(const json::Value* pod, const std::string& prefix, FieldErrors& errors) {
+  const json::Value* spec = pod == nullptr ? nullptr : pod->find("spec");
   if (spec == nullptr) return;
+  const std::string path = prefix + "spec";
+  validate_pod_annotations(*pod, prefix, errors);
   const json::Array& volumes = list_at(*spec, "volumes");
   for (std::size_t i = 0; i < volumes.size(); ++i) {
     const json::Array& sources = json::list_at_path(volumes[i], {"projected", "sources"});
@@ -50,30 +55,33 @@ void validate_ratcheted_spec(const json::Value* spec, const std::string& path, F
   validate_pod_os(*spec, path, errors);
 }
 
-void validate_ratcheted_object(std::string_view kind, const json::Value& object, FieldErrors& errors) {
-  if (kind == "Pod") {
-    validate_ratcheted_spec(object.find("spec"), "spec", errors);
-  } else if (kind == "PodTemplate") {
-    validate_ratcheted_spec(object.find_path({"template", "spec"}), "template.spec", errors);
-  } else if (kind == "CronJob") {
-    validate_ratcheted_spec(object.find_path({"spec", "jobTemplate", "spec", "template", "spec"}),
-                            "spec.jobTemplate.spec.template.spec", errors);
-  } else if (const json::Value* spec = object.find_path({"spec", "template", "spec"})) {
-    validate_ratcheted_spec(spec, "spec.template.spec", errors);
-  }
+struct PodPart {
+  const json::Value* pod;  // a pod, a template, or null
+  const char* prefix;
+};
+
+PodPart pod_part_of(std::string_view kind, const json::Value& object) {
+  if (kind == "Pod") return {&object, ""};
+  if (kind == "PodTemplate") return {object.find("template"), "template."};
+  if (kind == "CronJob")
+    return {object.find_path({"spec", "jobTemplate", "spec", "template"}), "spec.jobTemplate.spec.template."};
+  return {object.find_path({"spec", "template"}), "spec.template."};
 }
 
 }  // namespace
 
 void validate_ratcheted_pod_rules(std::string_view kind, const json::Value* old, const json::Value& object,
-                                  FieldErrors& errors) {
-  if (old != nullptr) {
-    api::StatusCauses causes;
-    FieldErrors old_errors(causes);
-    validate_ratcheted_object(kind, *old, old_errors);
-    if (!causes.empty()) return;
-  }
-  validate_ratcheted_object(kind, object, errors);
+                                  FieldErrors& errors, Warnings& warnings) {
+  static constexpr std::string_view kAddresses[] = {"spec.hostAliases[].ip", "spec.dnsConfig.nameservers[]"};
+  const PodPart now = pod_part_of(kind, object);
+  if (now.pod == nullptr) return;
+  const json::Value* before = old == nullptr ? nullptr : pod_part_of(kind, *old).pod;
+  if (errors.count() == 0)
+    validate_address_fields(kAddresses, now.prefix, before, *now.pod, errors, warnings);
+  api::StatusCauses causes;
+  FieldErrors old_errors(causes);
+  validate_ratcheted_pod(before, now.prefix, old_errors);
+  if (causes.empty()) validate_ratcheted_pod(now.pod, now.prefix, errors);
 }
 
 }  // namespace coxswain::registry

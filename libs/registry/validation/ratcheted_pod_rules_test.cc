@@ -11,7 +11,8 @@ std::size_t ratcheted_errors(const std::string& old_spec, const std::string& spe
   REQUIRE((old.ok() && object.ok()));
   api::StatusCauses causes;
   FieldErrors errors(causes);
-  validate_ratcheted_pod_rules("Deployment", &*old, *object, errors);
+  Warnings warnings;
+  validate_ratcheted_pod_rules("Deployment", &*old, *object, errors, warnings);
   return errors.count();
 }
 

@@ -42,9 +42,6 @@ void validate_pod_template(const json::Value& pod_template, const std::string& p
 // The names of a pod's sidecars: init containers that keep running.
 std::set<std::string> sidecars_of(const json::Value& pod);
 
-// Texts for Warning headers, about fields that are allowed and probably a mistake.
-void pod_spec_warnings(const json::Value& spec, const std::string& path, std::vector<std::string>& out);
-
 // These validate a resource name, such as "cpu": in general, in a container, and in a quota.
 void validate_resource_name(const std::string& name, const std::string& path, FieldErrors& errors);
 void validate_container_resource_name(const std::string& name, const std::string& path, FieldErrors& errors);

@@ -9,6 +9,7 @@
 #include "libs/registry/documents/entry_limit.h"
 #include "libs/registry/documents/metadata_rules.h"
 #include "libs/registry/documents/schema_walk.h"
+#include "libs/registry/validation/address_fields.h"
 #include "libs/registry/validation/ratcheted_pod_rules.h"
 #include "libs/registry/write/admission.h"
 #include "libs/registry/write/claims.h"
@@ -84,9 +85,16 @@ void run_rules_of_kind(const Attempt& attempt, Causes& causes) {
   } else if (strategy.validate_create != nullptr) {
     strategy.validate_create(context, object, causes);
   }
-  if (attempt.resource().custom || attempt.rules == Rules::kStatus) return;
+  if (attempt.resource().custom) return;
   FieldErrors errors(causes);
-  validate_ratcheted_pod_rules(attempt.resource().kind, old, object, errors);
+  Warnings& warnings = attempt.call.warnings;
+  const bool is_status = attempt.rules == Rules::kStatus;
+  if (causes.empty())
+    validate_address_fields(is_status ? strategy.status_address_fields : strategy.address_fields, "", old,
+                            object, errors, warnings);
+  if (is_status) return;
+  validate_ratcheted_pod_rules(attempt.resource().kind, old, object, errors, warnings);
+  if (causes.empty() && strategy.warn != nullptr) strategy.warn(old, object, warnings);
 }
 
 // Whether the object is a request body whose types were checked when it was decoded, and that only the

@@ -175,6 +175,13 @@ json::Value table_cell(const json::Value& object, std::string_view column, std::
          std::to_string(number_in(object, "spec", "replicas"));
 }
 
+void warn_of_claims(const json::Value*, const json::Value& object, Warnings& out) {
+  for_items(object.find("spec"), "spec", "volumeClaimTemplates", out,
+            [&](const json::Value& claim, const std::string& at) {
+              warn_of_claim_spec(claim.find("spec"), at, out);
+            });
+}
+
 }  // namespace
 
 Kind apps_stateful_set() {
@@ -187,7 +194,8 @@ Kind apps_stateful_set() {
            .validate_create = validate_create,
            .validate_update = validate_update,
            .validate_status_update = validate_status,
-           .table_cell = table_cell},
+           .table_cell = table_cell,
+           .warn = warn_of_claims},
           // The defaults create the spec and the status, and a new object reserves space for several members.
           {{"io.k8s.api.core.v1.PersistentVolumeClaim", 3},
            {"io.k8s.api.core.v1.PersistentVolumeClaimSpec", 3},

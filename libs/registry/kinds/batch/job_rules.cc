@@ -280,7 +280,7 @@ void warn_of_job_spec(const Context& context, const json::Value* old, const json
   const json::Value* before = old == nullptr ? nullptr : old->find("template");
   const json::Value* now = spec.find("template");
   if (before != nullptr && now != nullptr && *before == *now) return;
-  warn_of_pod_spec(context, spec.find_path({"template", "spec"}), path + ".template.spec");
+  warn_of_pod(context, now, path + ".template.");
 }
 
 }  // namespace coxswain::registry

@@ -79,6 +79,9 @@ json::Value table_cell(const json::Value& object, std::string_view column, std::
   return items.text("<none>");
 }
 
+constexpr std::string_view kAddressFields[] = {"subsets[].addresses[].ip",
+                                               "subsets[].notReadyAddresses[].ip"};
+
 }  // namespace
 
 Kind core_endpoints() {
@@ -88,7 +91,8 @@ Kind core_endpoints() {
            .deprecation = "v1 Endpoints is deprecated in v1.33+; use discovery.k8s.io/v1 EndpointSlice",
            .default_object = default_object,
            .validate_create = validate<rules>,
-           .table_cell = table_cell},
+           .table_cell = table_cell,
+           .address_fields = kAddressFields},
           {{"io.k8s.api.core.v1.EndpointPort", 1}}};
 }
 

@@ -198,6 +198,15 @@ void validate_update(const Context&, const json::Value& old, const json::Value& 
   validate_taints(object, errors);
 }
 
+constexpr std::string_view kAddressFields[] = {"spec.podCIDRs[]"};
+
+void warn(const json::Value*, const json::Value& object, Warnings& out) {
+  if (object.find_path({"spec", "configSource"}) != nullptr)
+    out.emplace_back("spec.configSource: the feature is removed");
+  if (!object.get_string_path({"spec", "externalID"}).empty())
+    out.emplace_back("spec.externalID: this field is deprecated, and is unused by Kubernetes");
+}
+
 }  // namespace
 
 Kind core_node() {
@@ -208,7 +217,9 @@ Kind core_node() {
            .validate_update = validate_update,
            .validate_status_update = validate_update,
            .selectable_fields = selectable_fields,
-           .table_cell = table_cell}};
+           .table_cell = table_cell,
+           .address_fields = kAddressFields,
+           .warn = warn}};
 }
 
 }  // namespace coxswain::registry

@@ -115,6 +115,21 @@ json::Value table_cell(const json::Value& object, std::string_view column, std::
   return nullptr;
 }
 
+void warn(const json::Value*, const json::Value& object, Warnings& out) {
+  warn_of_annotation(object, "", "volume.beta.kubernetes.io/storage-class",
+                     R"(deprecated since v1.8; use "storageClassName" attribute instead)", out);
+  warn_of_annotation(object, "", "volume.beta.kubernetes.io/mount-options",
+                     R"(deprecated since v1.31; use "mountOptions" attribute instead)", out);
+  const json::Value& spec = spec_of(object);
+  if (spec.get_string("persistentVolumeReclaimPolicy") == "Recycle")
+    out.emplace_back(
+        "spec.persistentVolumeReclaimPolicy: The Recycle reclaim policy is deprecated. Instead, the "
+        "recommended approach is to use dynamic provisioning.");
+  for_items(spec.find_path({"nodeAffinity", "required"}), "spec.nodeAffinity.required", "nodeSelectorTerms",
+            out, [&](const json::Value& term, const std::string& at) { warn_of_node_term(&term, at, out); });
+  warn_of_volume_source(spec, "spec", out);
+}
+
 }  // namespace
 
 Kind core_persistent_volume() {
@@ -125,7 +140,8 @@ Kind core_persistent_volume() {
            .validate_create = validate<rules>,
            .validate_update = validate_update,
            .prepare_status_update = prepare_status_update,
-           .table_cell = table_cell}};
+           .table_cell = table_cell,
+           .warn = warn}};
 }
 
 }  // namespace coxswain::registry

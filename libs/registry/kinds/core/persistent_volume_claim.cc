@@ -196,6 +196,12 @@ json::Value table_cell(const json::Value& object, std::string_view column, std::
   return nullptr;
 }
 
+void warn(const json::Value*, const json::Value& object, Warnings& out) {
+  warn_of_annotation(object, "", "volume.beta.kubernetes.io/storage-class",
+                     R"(deprecated since v1.8; use "storageClassName" attribute instead)", out);
+  warn_of_claim_spec(object.find("spec"), "spec", out);
+}
+
 }  // namespace
 
 Kind core_persistent_volume_claim() {
@@ -207,7 +213,8 @@ Kind core_persistent_volume_claim() {
            .prepare_update = prepare_update,
            .validate_update = validate_update,
            .validate_status_update = validate_status,
-           .table_cell = table_cell}};
+           .table_cell = table_cell,
+           .warn = warn}};
 }
 
 }  // namespace coxswain::registry

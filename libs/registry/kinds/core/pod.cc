@@ -127,10 +127,9 @@ void prepare_create(const Context& context, json::Value& object) {
 }
 
 void validate_create(const Context& context, const json::Value& object, Causes& out) {
-  warn_of_pod_spec(context, object.find("spec"), "spec");
+  warn_of_pod(context, &object, "");
   FieldErrors errors(out);
   validate_new_pod(object, errors);
-  validate_new_app_armor_annotations(object, errors);
   const json::Value* mirror = api::mirror_annotation(object);
   if (mirror != nullptr && object.get_string_path({"spec", "nodeName"}).empty())
     errors.invalid(api::kMirrorAnnotationField, *mirror,
@@ -364,6 +363,8 @@ void selectable_fields(const json::Value& object, FieldValues& out) {
   out.emplace_back("spec.hostNetwork", spec != nullptr && spec->get_bool("hostNetwork") ? "true" : "false");
 }
 
+constexpr std::string_view kStatusAddressFields[] = {"status.podIPs[].ip", "status.hostIPs[].ip"};
+
 }  // namespace
 
 Kind core_pod() {
@@ -382,7 +383,8 @@ Kind core_pod() {
            .grace_period_seconds = grace_period_seconds,
            .selectable_fields = selectable_fields,
            .table_cell = table_cell,
-           .table_fields = kTableFields},
+           .table_fields = kTableFields,
+           .status_address_fields = kStatusAddressFields},
           {{"io.k8s.api.core.v1.Container", 5},
            {"io.k8s.api.core.v1.EphemeralContainer", 5},
            {"io.k8s.api.core.v1.ContainerPort", 2},

@@ -8,7 +8,6 @@ namespace coxswain::registry {
 
 // Copies each annotation of a new pod into the `appArmorProfile` of its container, which the kubelet reads.
 void copy_app_armor_annotations(const Context& context, json::Value& pod);
-void validate_new_app_armor_annotations(const json::Value& pod, FieldErrors& errors);
 void validate_app_armor_annotation_update(const json::Value& old, const json::Value& pod,
                                           FieldErrors& errors);
 

@@ -17,7 +17,7 @@ void rules(const json::Value& object, FieldErrors& errors) {
 }
 
 void warn(const Context& context, const json::Value& object) {
-  warn_of_pod_spec(context, object.find_path({"template", "spec"}), "template.spec");
+  warn_of_pod(context, object.find("template"), "template.");
 }
 
 void validate_create(const Context& context, const json::Value& object, Causes& out) {

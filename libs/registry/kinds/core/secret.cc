@@ -84,6 +84,28 @@ json::Value table_cell(const json::Value& object, std::string_view column, std::
   return nullptr;
 }
 
+// The key is not parsed, because a hostile one can take seconds.
+void warn(const json::Value*, const json::Value& object, Warnings& out) {
+  if (object.get_string("type") != "kubernetes.io/tls") return;
+  const auto text_of = [&](const char* key) {
+    return base64_decode(object.get_string_path({"data", key})).value_or("");
+  };
+  const auto has = [](const std::string& pem, const char* part) {
+    return pem.find(part) != std::string::npos;
+  };
+  const std::string certificate = text_of("tls.crt"), key = text_of("tls.key");
+  if (!has(certificate, "-----BEGIN "))
+    out.emplace_back("tls: failed to find any PEM data in certificate input");
+  else if (!has(certificate, "BEGIN CERTIFICATE-----") && has(certificate, "PRIVATE KEY-----"))
+    out.emplace_back(
+        "tls: failed to find certificate PEM data in certificate input, but did find a private key; PEM "
+        "inputs may have been switched");
+  else if (!has(key, "-----BEGIN "))
+    out.emplace_back("tls: failed to find any PEM data in key input");
+  else if (!has(key, "PRIVATE KEY-----") && has(key, "BEGIN CERTIFICATE-----"))
+    out.emplace_back("tls: found a certificate rather than a key in the PEM for the private key");
+}
+
 }  // namespace
 
 Kind core_secret() {
@@ -92,7 +114,8 @@ Kind core_secret() {
           {.default_object = default_object,
            .validate_create = validate<rules>,
            .validate_update = validate_data_update<rules>,
-           .table_cell = table_cell}};
+           .table_cell = table_cell,
+           .warn = warn}};
 }
 
 }  // namespace coxswain::registry

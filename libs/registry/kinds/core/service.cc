@@ -119,6 +119,9 @@ void warn_of_ignored_fields(const Context& context, const json::Value& object) {
   const bool is_headless = spec->get_string("type") == "ClusterIP" && spec->get_string("clusterIP") == "None";
   const bool has_addresses = !list_at(*spec, "externalIPs").empty();
   const std::pair<bool, const char*> warnings[] = {
+      {object.find_path({"metadata", "annotations", "service.kubernetes.io/topology-aware-hints"}) != nullptr,
+       "annotation service.kubernetes.io/topology-aware-hints is deprecated, please use "
+       "service.kubernetes.io/topology-mode instead"},
       {is_headless && !spec->get_string("loadBalancerIP").empty(),
        "spec.loadBalancerIP is ignored for headless services"},
       {is_headless && has_addresses, "spec.externalIPs is ignored for headless services"},
@@ -214,6 +217,10 @@ json::Value table_cell(const json::Value& object, std::string_view column, std::
   return nullptr;
 }
 
+constexpr std::string_view kAddressFields[] = {"spec.clusterIPs[]", "spec.externalIPs[]",
+                                               "spec.loadBalancerSourceRanges[]"};
+constexpr std::string_view kStatusAddressFields[] = {"status.loadBalancer.ingress[].ip"};
+
 }  // namespace
 
 Kind core_service() {
@@ -231,7 +238,9 @@ Kind core_service() {
            .record_of_claim = ip_address_of_claim,
            .allocate = allocate_service_addresses,
            .successor = successor,
-           .table_cell = table_cell},
+           .table_cell = table_cell,
+           .address_fields = kAddressFields,
+           .status_address_fields = kStatusAddressFields},
           {{"io.k8s.api.core.v1.ServicePort", 3}, {"io.k8s.api.core.v1.LoadBalancerIngress", 1}}};
 }
 

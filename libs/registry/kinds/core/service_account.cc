@@ -9,10 +9,18 @@ json::Value table_cell(const json::Value& object, std::string_view column, std::
   return list_at(object, "secrets").size();
 }
 
+void warn(const json::Value* old, const json::Value& object, Warnings& out) {
+  constexpr const char* kKey = "kubernetes.io/enforce-mountable-secrets";
+  if (old == nullptr || old->find_path({"metadata", "annotations", kKey}) == nullptr)
+    warn_of_annotation(
+        object, "", kKey,
+        "deprecated in v1.32+; prefer separate namespaces to isolate access to mounted secrets", out);
+}
+
 }  // namespace
 
 Kind core_service_account() {
-  return {"", "ServiceAccount", {.deletion_returns_object = true, .table_cell = table_cell}};
+  return {"", "ServiceAccount", {.deletion_returns_object = true, .table_cell = table_cell, .warn = warn}};
 }
 
 }  // namespace coxswain::registry

@@ -139,6 +139,13 @@ json::Value table_cell(const json::Value& object, std::string_view column, std::
   return items.text("<unset>");
 }
 
+constexpr std::string_view kAddressFields[] = {"endpoints[].addresses[]"};
+
+void warn(const json::Value* old, const json::Value& object, Warnings& out) {
+  if (old == nullptr && object.get_string("addressType") == "FQDN")
+    out.emplace_back("spec.addressType: FQDN endpoints are deprecated");
+}
+
 }  // namespace
 
 Kind discovery_endpoint_slice() {
@@ -148,7 +155,9 @@ Kind discovery_endpoint_slice() {
            .default_object = default_object,
            .validate_create = validate_create,
            .validate_update = validate_update,
-           .table_cell = table_cell},
+           .table_cell = table_cell,
+           .address_fields = kAddressFields,
+           .warn = warn},
           {{"io.k8s.api.discovery.v1.EndpointPort", 2}}};
 }
 

@@ -193,6 +193,8 @@ json::Value table_cell(const json::Value& object, std::string_view column, std::
   return nullptr;
 }
 
+constexpr std::string_view kStatusAddressFields[] = {"status.loadBalancer.ingress[].ip"};
+
 }  // namespace
 
 Kind networking_ingress() {
@@ -204,7 +206,8 @@ Kind networking_ingress() {
            .validate_update = [](const Context& context, const json::Value&, const json::Value& object,
                                  Causes& out) { validate<rules>(context, object, out); },
            .validate_status_update = validate_status,
-           .table_cell = table_cell}};
+           .table_cell = table_cell,
+           .status_address_fields = kStatusAddressFields}};
 }
 
 }  // namespace coxswain::registry

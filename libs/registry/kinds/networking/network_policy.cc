@@ -123,6 +123,10 @@ json::Value table_cell(const json::Value& object, std::string_view column, std::
   return selector_cell(&part_of(spec_of(object), "podSelector"));
 }
 
+constexpr std::string_view kAddressFields[] = {
+    "spec.ingress[].from[].ipBlock.cidr", "spec.ingress[].from[].ipBlock.except[]",
+    "spec.egress[].to[].ipBlock.cidr", "spec.egress[].to[].ipBlock.except[]"};
+
 }  // namespace
 
 Kind networking_network_policy() {
@@ -131,7 +135,8 @@ Kind networking_network_policy() {
           {.has_generation = true,
            .default_object = default_object,
            .validate_create = validate<rules>,
-           .table_cell = table_cell},
+           .table_cell = table_cell,
+           .address_fields = kAddressFields},
           {{"io.k8s.api.networking.v1.NetworkPolicyPort", 1}}};
 }
 

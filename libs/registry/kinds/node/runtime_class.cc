@@ -54,6 +54,15 @@ void validate_update(const Context&, const json::Value& old, const json::Value& 
   errors.immutable("handler", old.find("handler"), object.find("handler"));
 }
 
+void warn(const json::Value*, const json::Value& object, Warnings& out) {
+  const json::Value* selector = object.find_path({"scheduling", "nodeSelector"});
+  if (selector == nullptr || !selector->is_object()) return;
+  for (const json::Member& label : selector->as_object()) {
+    if (const std::string why = deprecation_of_label(label.first); !why.empty())
+      out.push_back("scheduling.nodeSelector: " + why);
+  }
+}
+
 }  // namespace
 
 Kind node_runtime_class() {
@@ -62,7 +71,8 @@ Kind node_runtime_class() {
           {.allow_create_on_update = true,
            .allow_unconditional_update = false,
            .validate_create = validate<rules>,
-           .validate_update = validate_update}};
+           .validate_update = validate_update,
+           .warn = warn}};
 }
 
 }  // namespace coxswain::registry

@@ -21,6 +21,16 @@ void validate_update(const Context&, const json::Value& old, const json::Value& 
     errors.immutable(member, old.find(member), object.find(member));
 }
 
+void warn(const json::Value*, const json::Value& object, Warnings& out) {
+  warn_of_node_term(object.find("nodeTopology"), "nodeTopology", out);
+  const json::Value* labels = object.find_path({"nodeTopology", "matchLabels"});
+  if (labels == nullptr || !labels->is_object()) return;
+  for (const json::Member& label : labels->as_object()) {
+    if (const std::string why = deprecation_of_label(label.first); !why.empty())
+      out.push_back("nodeTopology.matchLabels." + label.first + ": " + why);
+  }
+}
+
 }  // namespace
 
 Kind storage_csi_storage_capacity() {
@@ -28,7 +38,8 @@ Kind storage_csi_storage_capacity() {
           "CSIStorageCapacity",
           {.allow_unconditional_update = false,
            .validate_create = validate<rules>,
-           .validate_update = validate_update}};
+           .validate_update = validate_update,
+           .warn = warn}};
 }
 
 }  // namespace coxswain::registry

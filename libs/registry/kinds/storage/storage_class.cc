@@ -90,6 +90,16 @@ json::Value table_cell(const json::Value& object, std::string_view column, std::
   return nullptr;
 }
 
+void warn(const json::Value*, const json::Value& object, Warnings& out) {
+  for_items(&object, "", "allowedTopologies", out, [&](const json::Value& term, const std::string& path) {
+    for_items(&term, path, "matchLabelExpressions", out,
+              [&](const json::Value& expression, const std::string& at) {
+                if (const std::string why = deprecation_of_label(expression.get_string("key")); !why.empty())
+                  out.push_back(at + ".key: " + why);
+              });
+  });
+}
+
 }  // namespace
 
 Kind storage_storage_class() {
@@ -99,7 +109,8 @@ Kind storage_storage_class() {
            .validate_create = validate<rules>,
            .system_objects = system_objects,
            .validate_update = validate_update,
-           .table_cell = table_cell}};
+           .table_cell = table_cell,
+           .warn = warn}};
 }
 
 }  // namespace coxswain::registry
