@@ -59,7 +59,7 @@ void Connection::contained(Task&& task) noexcept {
 
 void Connection::take_turn(Step step) {
   if (closed_) return;
-  const bool is_paced = may_be_paced_ && loop_.connections.is_paced(*payer_);
+  const bool is_paced = (may_be_paced_ || sends_flood_streams()) && loop_.connections.is_paced(*payer_);
   if (!is_paced && loop_.connections.take_turn_now(*payer_)) return use_turn(step);
   contained([&] { wait_for_turn(step); });
 }
@@ -71,20 +71,19 @@ std::string Connection::queue_name() const {
   // share.
   if (payer_->rank == Rank::kStranger) return has_asked_ ? payer_->name : "new " + payer_->name;
   // The pods of a namespace are one payer. The Leases of one must not wait behind the lists of the others.
-  constexpr char kUnpacedPrefix = '\n';  // unlike a word, it does not make the name of another user
-  return may_be_paced_ ? payer_->name : kUnpacedPrefix + payer_->name;
+  return may_be_paced_ ? payer_->name : ConnectionTurns::unpaced_name(*payer_);
 }
 
 void Connection::wait_for_turn(Step step) {
   // A payer's large answers go out one after the other. Side by side, all would be late and keep their
   // memory.
   const std::size_t urgency = step == &Connection::on_writable && sends_in_turns() ? 1 + sent_bytes_ : 0;
-  loop_.connections.add(
-      payer_->rank, queue_name(),
-      [weak = weak_from_this(), step] {
-        if (const auto self = weak.lock()) self->use_turn(step);
-      },
-      urgency);
+  ConnectionTurns::Task task = [weak = weak_from_this(), step] {
+    if (const auto self = weak.lock()) self->use_turn(step);
+  };
+  if (sends_flood_streams() && loop_.connections.is_paced(*payer_))
+    return loop_.connections.add_paced_apart(*payer_, std::move(task));
+  loop_.connections.add(payer_->rank, queue_name(), std::move(task), urgency);
 }
 
 void Connection::use_turn(Step step) noexcept {
@@ -484,6 +483,7 @@ void Connection::refuse(Response refusal) {
 
 void Connection::dispatch() {
   Request request = reader_.take_request();
+  request.is_one_of_many = loop_.connections.has_many_waiting(*payer_);
   phase_ = Phase::kHandling;
   longest_pause_ms_ = 0;
   set_deadline(0);

@@ -66,8 +66,8 @@ class Connection final : public Guest, public Responder, public std::enable_shar
   // connection slot.
   Result<GateDecision, OwnError> ask_gate(Request& head);
   const std::shared_ptr<const Payer>& payer() const { return payer_; }
-  void send_soon();    // an HTTP/2 stream has output
-  void pace_output();  // until nothing is left to send; see Response::is_of_flood
+  void send_soon();                            // an HTTP/2 stream has output
+  void pace_output() { is_in_flood_ = true; }  // until nothing is left to send; see Response::is_of_flood
   void allow_pause(std::int64_t ms) { longest_pause_ms_ = std::max(longest_pause_ms_, ms); }
 
  private:
@@ -108,6 +108,7 @@ class Connection final : public Guest, public Responder, public std::enable_shar
   void update_unsent_limit();
   bool hold_unread();
   bool sends_in_turns() const;
+  bool sends_flood_streams() const { return is_in_flood_ && phase_ == Phase::kHttp2; }
   bool write_queued();
   bool flush();
   void linger();

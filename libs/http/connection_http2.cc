@@ -31,8 +31,6 @@ bool Connection::hold_frames() {
   return held_request_.resize(loop_.shared.requests, *payer_, session.held_bytes());
 }
 
-void Connection::pace_output() { is_in_flood_ = may_be_paced_ = true; }
-
 void Connection::drive_streams() {
   Http2Session& session = streams_->session();
   // Go's client may not read until its upload makes progress, so incoming frames are parsed even while writes
@@ -57,7 +55,7 @@ void Connection::drive_streams() {
   if (has_more)
     loop_.connections.end_batch(*payer_, is_in_flood_);
   else
-    is_in_flood_ = may_be_paced_ = false;
+    is_in_flood_ = false;
   if (write_blocked_ && parses_while_blocked()) drive_later();
   if (closed_ || write_blocked_) return;
   if (session.is_over()) {

@@ -65,6 +65,16 @@ void ConnectionTurns::add(Rank rank, std::string_view payer, Task task, std::siz
   ++queue.waiting;
 }
 
+void ConnectionTurns::add_paced_apart(const Payer& payer, Task task) {
+  queues_[index_of(payer.rank)]->paced.add(0, std::move(task), unpaced_name(payer));
+}
+
+bool ConnectionTurns::has_many_waiting(const Payer& payer) {
+  Queue& queue = *queues_[index_of(payer.rank)];
+  return queue.waiting >= kFloodTurns &&
+         queue.turns.count(payer.name) + queue.turns.count(unpaced_name(payer)) >= kFloodTurns;
+}
+
 void ConnectionTurns::end_batch(const Payer& payer, bool is_flood) {
   Queue& queue = *queues_[index_of(payer.rank)];
   queue.turns.end_batch();

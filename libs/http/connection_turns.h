@@ -52,6 +52,13 @@ class ConnectionTurns {
   // Among the tasks of one payer, a higher `urgency` comes first. Throws if there is no memory; the task is
   // then not queued.
   void add(Rank rank, std::string_view payer, Task task, std::size_t urgency = 0);
+  // Adds a task of a paced payer that alternates with the payer's other tasks, instead of waiting for them.
+  // It is for HTTP/2, where a Lease may share the connection with a list.
+  void add_paced_apart(const Payer& payer, Task task);
+  bool has_many_waiting(const Payer& payer);
+  // The name of the queue for a payer's connections that are not paced. Unlike a word, the prefix does not
+  // make the name of another user.
+  static std::string unpaced_name(const Payer& payer) { return '\n' + payer.name; }
   // Reports that the current turn has sent a part of a large answer, which costs as much as many requests.
   // `is_flood`: the payer floods even if few of its connections wait here, because its requests wait
   // elsewhere.

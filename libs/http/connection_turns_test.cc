@@ -267,6 +267,22 @@ TEST_CASE("the answer of a flood is paced although no other connection waits") {
   CHECK(thread.turns.is_paced(greedy) == is_flood);
 }
 
+TEST_CASE("a paced HTTP/2 connection does not wait for all other answers of its payer") {
+  const Payer greedy{"greedy"};
+  PacedThread thread;
+  thread.add_parts(greedy, 100);
+  CHECK(thread.turns.has_many_waiting(greedy));
+  CHECK(!thread.turns.has_many_waiting({"other"}));
+  thread.run(thread.ready, 1);
+  thread.turns.take_turn_now({"other"});
+  thread.run(thread.ready);
+  bool has_run = false;
+  thread.turns.add_paced_apart(greedy, [&] { has_run = true; });
+  CHECK(!has_run);
+  thread.run(thread.paused, 3);
+  CHECK(has_run);
+}
+
 TEST_CASE("a paced payer gets one turn after each pause, and other payers do not wait for it") {
   const Payer greedy{"greedy"}, other{"other"};
   PacedThread thread;

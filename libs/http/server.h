@@ -40,6 +40,7 @@ struct Request {
   PeerIdentity peer;
   std::string remote_address;  // "127.0.0.1:4711"
   bool tls = false;
+  bool is_one_of_many = false;    // many other connections of its payer wait for this I/O thread
   std::shared_ptr<void> decided;  // data that the gate passes to the handler
 
   std::string_view query_value(std::string_view key) const;  // the first value; "" when absent

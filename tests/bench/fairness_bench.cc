@@ -33,6 +33,7 @@ struct Lists {
   int connections = 1'000;
   bool uses_http2 = false, uses_gzip = false;
   std::atomic<int> listed{0}, refused{0}, closed{0};
+  std::atomic<std::size_t> bytes{0};
 };
 
 // Keeps one list open on each connection. It ignores Retry-After, and replaces closed connections at once. It
@@ -56,6 +57,8 @@ class Flood {
     long left = 0;  // the bytes of the answer that have not arrived yet
     bool is_refused = false;
     std::unique_ptr<Http2ClientSession> session{};
+    Http2ClientSession::StreamId stream = 0;
+    std::string tail{};  // the last bytes of a streaming list
   };
   std::string next_request(Lister& lister) const {
     const std::string encoding = lists_.uses_gzip ? "gzip" : "identity";
@@ -63,12 +66,15 @@ class Flood {
       return "GET " + lists_.path + " HTTP/1.1\r\nHost: bench\r\nAccept: " + lists_.accept +
              "\r\nAccept-Encoding: " + encoding + "\r\n\r\n";
     if (lister.session == nullptr) lister.session = std::make_unique<Http2ClientSession>();
-    lister.session->open({{":method", "GET"},
-                          {":scheme", "https"},
-                          {":authority", "bench"},
-                          {":path", lists_.path},
-                          {"accept", lists_.accept},
-                          {"accept-encoding", encoding}});
+    lister.tail.clear();
+    lister.stream = lister.session
+                        ->open({{":method", "GET"},
+                                {":scheme", "https"},
+                                {":authority", "bench"},
+                                {":path", lists_.path},
+                                {"accept", lists_.accept},
+                                {"accept-encoding", encoding}})
+                        .value_or(0);
     return lister.session->take_output();
   }
   void begin(Lister& lister) {
@@ -82,9 +88,17 @@ class Flood {
       lister = {std::make_unique<Connection>(target_)};
       return begin(lister);
     }
+    lists_.bytes += bytes_.size();
     if (bytes_.empty() || !(lists_.uses_http2 ? read_http2(lister) : read_http1(lister))) return;
     ++(lister.is_refused ? lists_.refused : lists_.listed);
     lister.connection->send(next_request(lister));
+  }
+  bool ends_streaming_list(Lister& lister, std::string_view data) const {
+    constexpr std::string_view kEnd = "initial-events-end";
+    if (lists_.path.find("sendInitialEvents") == std::string::npos) return false;
+    if (lister.tail.append(data).find(kEnd) != std::string::npos) return true;
+    lister.tail.erase(0, lister.tail.size() - std::min(lister.tail.size(), kEnd.size()));
+    return false;
   }
   // Both return true at the end of an answer.
   bool read_http2(Lister& lister) {
@@ -94,6 +108,11 @@ class Flood {
       lister.connection->send(output);
     bool has_ended = false;
     for (const auto& event : lister.session->take_events()) {
+      if (event.stream != lister.stream || has_ended) continue;
+      if (event.type == kData && ends_streaming_list(lister, event.data)) {
+        lister.session->cancel(event.stream);
+        has_ended = true;
+      }
       if (event.type == kHead) lister.is_refused = event.status != 200;
       if (event.type == kClosed) has_ended = true;
     }
@@ -229,9 +248,10 @@ int main(int argc, char** argv) {
   whole.took.insert(whole.took.end(), busy.get.took.begin(), busy.get.took.end());
   whole.failed += busy.get.failed;
   std::printf(
-      "{\"idle\":%s,\"onset\":%s,\"busy\":%s,\"whole\":{\"get\":%s},\"listed\":%d,\"refused\":%d,\"closed\":%"
+      "{\"idle\":%s,\"onset\":%s,\"busy\":%s,\"whole\":{\"get\":%s},\"bytes\":%zu,\"listed\":%d,\"refused\":%"
+      "d,\"closed\":%"
       "d,\"ms\":%f}\n",
       idle.json().c_str(), onset.json().c_str(), busy.json().c_str(), whole.json().c_str(),
-      lists.listed.load(), lists.refused.load(), lists.closed.load(), flood_ms);
+      lists.bytes.load(), lists.listed.load(), lists.refused.load(), lists.closed.load(), flood_ms);
   return 0;
 }

@@ -3,7 +3,8 @@
 
 usage: fairness_goal.py BUILD_DIR
 
-A busy host can spoil a measurement, so one of several attempts must reach the goal. The test fails if an exempt user, who is not paced, sends the lists.
+A busy host can spoil a measurement, so one of several attempts must reach the goal. So this test only notices when pacing breaks;
+security_goals.py reports the medians. The test fails if an exempt user, who is not paced, sends the lists.
 """
 import pathlib
 import sys
@@ -26,7 +27,8 @@ def main():
             while len(factors) < ATTEMPTS and min(factors, default=3) > 2:
                 result = run(options, "fairness_bench", "--greedy", b.kubeconfig, *others, *flags, "--ms", 2_500, "--idle-priority")
                 check(result["whole"]["get"]["failed"] == 0, f"no request of the other user fails: {result}")
-                factors.append(result["whole"]["get"]["p99"] / result["idle"]["get"]["p99"] if result["listed"] else float("inf"))
+                check(result["listed"] > 0 or result["bytes"] > 10_000_000, f"the flood gets answers: {result}")
+                factors.append(result["whole"]["get"]["p99"] / result["idle"]["get"]["p99"])
             print(f"{lists}: the p99 as a factor: {', '.join(f'{factor:.2f}' for factor in factors)}", flush=True)
             check(min(factors) <= 2, f"{lists} at most double the p99 of another user")
 

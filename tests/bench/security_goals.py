@@ -155,9 +155,12 @@ def floods():
     """Call this before a server starts. The server compresses only for remote clients, so these floods need root."""
     pages = ["--path", "/api/v1/configmaps?limit=500"]
     like_go = ["--http2", "--accept", "application/vnd.kubernetes.protobuf"]
+    streaming = "/api/v1/configmaps?watch=1&sendInitialEvents=true&resourceVersionMatch=NotOlderThan&allowWatchBookmarks=true"
     compressed = [("compressed lists of 5,000", ["--gzip"]), ("compressed protobuf lists over HTTP/2", like_go + ["--gzip"])]
     return [("pages of 500", pages), ("protobuf pages over HTTP/2", pages + like_go),
-            ("lists of 5,000", []), ("protobuf lists over HTTP/2", like_go), *(compressed if enter_own_network() else [])]
+            ("lists of 5,000", []), ("protobuf lists over HTTP/2", like_go),
+            ("pages of 99 over HTTP/2", ["--http2", "--path", "/api/v1/configmaps?limit=99"]),
+            ("streaming protobuf lists over HTTP/2", like_go + ["--path", streaming]), *(compressed if enter_own_network() else [])]
 
 
 def allow_many_files():
@@ -187,6 +190,7 @@ def fairness(options):
             for holder, probe in (("node", "lease"), ("leader", "leader")):
                 slowest = max(busy[probe]["max"], result["onset"][probe]["max"])
                 yield f"the slowest renewal of a {holder}'s Lease {during}, ms", slowest, f"at most {LATE_LEASE_MS}"
+            yield f"{lists}, MB per second", result["bytes"] / result["ms"] / 1000, ""
             yield f"{lists} that were completed, per second", result["listed"] / result["ms"] * 1000, ""
 
 

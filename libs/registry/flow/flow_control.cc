@@ -117,9 +117,9 @@ void FlowControl::announce(ListPacer::List* first, std::unique_lock<BriefMutex>&
   callback();
 }
 
-Seats::Outcome FlowControl::enter(List& list, const std::string& user) {
+Seats::Outcome FlowControl::enter(List& list, const std::string& user, bool has_backlog) {
   std::unique_lock lock(mutex_);
-  if (!pacer_.enter(list, user)) return Seats::Outcome::kRefused;
+  if (!pacer_.enter(list, user, has_backlog)) return Seats::Outcome::kRefused;
   if (!list.is_waiting()) return Seats::Outcome::kRuns;
   if (list.is_first()) announce(&list, lock);
   return Seats::Outcome::kWaits;
@@ -142,6 +142,11 @@ void FlowControl::settle(List& list, std::int64_t cost_us) {
 bool FlowControl::is_one_of_many(const List& list) {
   const std::lock_guard lock(mutex_);
   return list.is_one_of_many();
+}
+
+std::int64_t FlowControl::pause_us(const List& list, std::int64_t cost_us) {
+  const std::lock_guard lock(mutex_);
+  return pacer_.pause_us(list, cost_us, system_clock().now_ms() * 1000);
 }
 
 bool FlowControl::is_of_flood(const List& list) {

@@ -42,13 +42,14 @@ class FlowControl {
   void leave(Request& request);
   bool leave_if_waiting(Request& request);
 
-  Seats::Outcome enter(List& list, const std::string& user);
+  Seats::Outcome enter(List& list, const std::string& user, bool has_backlog);
   // Call it after on_first. Returns 0 if the list may run, otherwise the microseconds to wait, or nothing if
   // it has left.
   std::optional<std::int64_t> try_start(List& list);
   void settle(List& list, std::int64_t cost_us);
   bool is_one_of_many(const List& list);
   bool is_of_flood(const List& list);
+  std::int64_t pause_us(const List& list, std::int64_t cost_us);
   void leave(List& list);
   bool leave_if_waiting(List& list);
 

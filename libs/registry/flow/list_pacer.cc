@@ -4,12 +4,18 @@
 #include <utility>
 
 namespace coxswain::registry {
+namespace {
 
-bool ListPacer::enter(List& list, const std::string& name) {
+// Timers are late. Without this allowance, even the cheapest lists would start only once a millisecond.
+constexpr std::int64_t kLateUs = 2'000;
+
+}  // namespace
+
+bool ListPacer::enter(List& list, const std::string& name, bool has_backlog) {
   User& user = users_[name];
   if (user.open == 0) user.name = name;
   if (user.waiting.size() >= kMostWaiting) return false;
-  if (user.open >= kFreeLists || !user.waiting.empty())
+  if (has_backlog || user.open >= kFreeLists || !user.waiting.empty())
     list.place_ = user.waiting.insert(user.waiting.end(), &list);
   list.user_ = &user;
   ++user.open;
@@ -22,8 +28,6 @@ std::int64_t ListPacer::wait_us(const List& first, std::int64_t now_us) const {
 }
 
 ListPacer::List* ListPacer::start(List& first, std::int64_t now_us) {
-  // Timers are late. Without this allowance, even the cheapest lists would start only once a millisecond.
-  constexpr std::int64_t kLateUs = 2'000;
   User& user = *first.user_;
   if (user.open > kFreeLists) {
     first.factor_ = user.open > kFloodLists ? kFloodFactor : 1;
@@ -42,6 +46,17 @@ void ListPacer::settle(List& list, std::int64_t cost_us, std::int64_t now_us) {
                                   kLongestRestUs / kFloodFactor);
   user.next_start_us =
       std::min(user.next_start_us + list.factor_ * (cost_us - list.expected_us_), now_us + kLongestRestUs);
+}
+
+std::int64_t ListPacer::pause_us(const List& list, std::int64_t cost_us, std::int64_t now_us) {
+  if (!list.is_of_flood()) return 0;
+  User& user = *list.user_;
+  user.next_step_us =
+      std::min(std::max(user.next_step_us, now_us) + cost_us * kFloodFactor, now_us + kLongestRestUs);
+  // Further lists start only if the running ones do not use the share. Side by side, all would end late.
+  if (user.next_step_us > now_us + kLateUs)
+    user.next_start_us = std::max(user.next_start_us, user.next_step_us + kLateUs);
+  return user.next_step_us - now_us;
 }
 
 ListPacer::List* ListPacer::unqueue(List& list) {

@@ -1,4 +1,4 @@
-// Decides when a user's large lists start (decision 0075). A list is "open" from its arrival until its answer
+// Decides when a user's lists start (decision 0075). A list is "open" from its arrival until its answer
 // is sent. While a user has more than kFreeLists of them, further ones wait, and start at a rate that uses
 // one processor. Above kFloodLists, they get a tenth of that. Pure; not thread-safe.
 #pragma once
@@ -38,7 +38,9 @@ class ListPacer {
   };
 
   // Returns false if the user's queue is full. Otherwise the list runs, unless is_waiting().
-  bool enter(List& list, const std::string& user);
+  // `has_backlog`: many more requests of the user are still unread. A quick list is over before the next one
+  // is read, so these must wait to be counted.
+  bool enter(List& list, const std::string& user, bool has_backlog = false);
   // Returns how long the first list of a queue must still wait.
   std::int64_t wait_us(const List& first, std::int64_t now_us) const;
   // start() and leave() return the list that has become the first of the queue, or null.
@@ -47,6 +49,9 @@ class ListPacer {
   // Reports the real cost of a list, once. The next list does not wait for this, because a list may take long
   // without using a processor, for example in a conversion webhook.
   void settle(List& list, std::int64_t cost_us, std::int64_t now_us);
+  // For a list that is sent in steps: returns how long it must pause after a step with this cost. It pauses
+  // only in a flood, and the pause then pays for the step.
+  std::int64_t pause_us(const List& list, std::int64_t cost_us, std::int64_t now_us);
 
  private:
   struct User {
@@ -54,7 +59,7 @@ class ListPacer {
     std::size_t open = 0;
     std::list<List*> waiting;
     std::int64_t usual_cost_us = 1'000;
-    std::int64_t next_start_us = 0;
+    std::int64_t next_start_us = 0, next_step_us = 0;
   };
   static List* unqueue(List& list);
 

@@ -37,6 +37,25 @@ TEST_CASE_METHOD(ListFlood, "a running list notices that its user has opened man
   CHECK(early.is_of_flood());
 }
 
+TEST_CASE("a list waits to be counted if many requests of its user are unread") {
+  ListPacer pacer;
+  ListPacer::List first, second;
+  pacer.enter(first, "user", true);
+  pacer.enter(second, "user");
+  CHECK((first.is_first() && second.is_waiting()));
+  CHECK(pacer.wait_us(first, 0) == 0);
+}
+
+TEST_CASE_METHOD(ListFlood, "the steps of streaming lists share one pace, and delay further starts") {
+  CHECK(pacer.pause_us(lists[0], 100, 0) == 0);
+  while (lists.size() < ListPacer::kFloodLists) add("greedy");
+  CHECK(pacer.pause_us(lists[0], 100, 0) == 1'000);
+  CHECK(pacer.wait_us(first, 0) == 0);
+  CHECK(pacer.pause_us(lists[1], 300, 0) == 4'000);
+  CHECK(pacer.wait_us(first, 0) > 4'000);
+  CHECK(pacer.pause_us(add("other"), 100, 0) == 0);
+}
+
 TEST_CASE_METHOD(ListFlood, "paced lists rest in proportion to their cost") {
   while (lists.size() < ListPacer::kFloodLists) add("greedy");
   pacer.settle(lists[0], 3'000, 0);

@@ -13,7 +13,7 @@ namespace {
 
 // This is more than the audit log leaves free, so the history yields to that log, too.
 constexpr std::uint64_t kDiskBytesLeftFree = 576 << 20;
-constexpr int kWaitMs = 10, kMostWaitsOfReader = 100, kMostWaitsAtStop = 20;
+constexpr int kWaitMs = 10, kMostWaitsAtStop = 20;
 
 // The namespace kube-system cannot be deleted, so its uid identifies the cluster.
 Result<std::string> uid_of_cluster(const store::Store& store) {
@@ -100,11 +100,6 @@ void History::unseal(store::EntryPtr& version) const {
   version = plain.ok() ? store::make_entry(version->key, plain->bytes, version->create_revision,
                                            version->mod_revision, version->version, plain->splice_at)
                        : archive::with_value(*version, "");
-}
-
-void History::wait_for(store::Revision revision) {
-  for (int waits = 0; waits < kMostWaitsOfReader && recorder_.is_behind(revision); ++waits)
-    sleep_for_ms(kWaitMs, {});
 }
 
 Result<archive::Coverage> History::changes(const archive::Query& query, const archive::Visit& visit) {

@@ -40,8 +40,8 @@ class History {
     recorder_.note({revision, unix_ms, std::move(author)});
   }
 
-  // Waits up to a second until the history has this revision. It lags at its start and after large writes.
-  void wait_for(store::Revision revision);
+  // Whether the history is still catching up with this revision. It lags at its start and after large writes.
+  bool is_behind(store::Revision revision) { return recorder_.is_behind(revision); }
   // Visits the changes of a key or a prefix between two revisions or times, in either direction.
   Result<archive::Coverage> changes(const archive::Query& query, const archive::Visit& visit);
   // Returns the keys with a prefix as they were at a revision. archive::Recorder describes the errors.

@@ -26,6 +26,7 @@ struct Endpoint {
   // `notSearched`, `partlySearched` and `cut` from the reader. This function must change nothing, because it
   // runs again after each question to an authorization webhook.
   api::ApiResult<json::Value> (*answer)(const Request& request) = nullptr;
+  bool reads_history = false;  // the request first waits up to a second if the history lags
 };
 
 }  // namespace coxswain::registry::insight

@@ -55,7 +55,6 @@ api::ApiResult<Past> Past::open(const Request& request) {
                        "this api-server keeps no history: start it with --history-max-mib and "
                        "--history-max-hours above 0");
   const store::Revision revision = request.reader.unfiltered_call().core.store.revision();
-  history->wait_for(revision);
   Result<archive::Coverage> coverage = history->changes({.after = INT64_MAX}, nullptr);
   if (!coverage.ok()) return status_of_history_error(coverage.error());
   return Past(request, *history, revision, *std::move(coverage));

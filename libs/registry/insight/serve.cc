@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "libs/common/base/cpu_time.h"
+#include "libs/registry/history/history.h"
 #include "libs/registry/insight/endpoint.h"
 #include "libs/registry/request/body.h"
 #include "libs/registry/request/freshness.h"
@@ -24,6 +25,7 @@ constexpr std::size_t kMostAnswerBytes = 8 << 20;
 // The bounds of all runs of one request. The webhook is asked about once for each kind.
 constexpr std::int64_t kMostRequestUs = 10'000'000, kMostAskingUs = 2'000'000;
 constexpr int kMostQuestions = 100, kMostRuns = 1'000;
+constexpr int kHistoryWaitMs = 25, kMostHistoryWaits = 40;
 
 const std::vector<Endpoint>& all_endpoints() {
 #define COXSWAIN_LISTED(endpoint) make_##endpoint(),
@@ -53,7 +55,8 @@ struct Work {
   CallPtr call;
   const Endpoint* endpoint = nullptr;
   Query query;
-  int runs = 0, questions = 0;
+  store::Revision revision = 0;  // of the store, when the request began
+  int runs = 0, questions = 0, history_waits = 0;
   std::int64_t spent_us = 0;
 };
 
@@ -68,7 +71,7 @@ api::ApiResult<std::shared_ptr<Work>> work_of(const CallPtr& call) {
                        "use " + std::string(endpoint->method) + " for this endpoint");
   if (!call->core.bootstrapped) return api::service_unavailable("the server is starting", 1);
   COX_ASSIGN_OR_RETURN(Query query, Query::parse(endpoint->parameters, request.query));
-  return std::make_shared<Work>(Work{call, &*endpoint, std::move(query)});
+  return std::make_shared<Work>(Work{call, &*endpoint, std::move(query), call->core.store.revision()});
 }
 
 api::ApiResult<json::Value> run_endpoint(const Work& work, Reader& reader) {
@@ -101,11 +104,20 @@ void send_answer(const CallPtr& call, const json::Value& answer) {
   respond_raw(call, std::move(response));
 }
 
+bool waits_for_history(const Work& work) {
+  History* const history = work.endpoint->reads_history ? history_of(work.call->core.store) : nullptr;
+  return history != nullptr && work.history_waits < kMostHistoryWaits && history->is_behind(work.revision);
+}
+
 // Even administrators use the ordinary lane, because a run must not delay the heartbeats of nodes.
 void queue_run(const std::shared_ptr<Work>& work) {
   continue_on_worker(work->call, Lane::kOrdinary, [work] {
     const CallPtr& call = work->call;
     if (call->exchange->closed()) return;
+    if (waits_for_history(*work)) {
+      ++work->history_waits;
+      return call->exchange->post(kHistoryWaitMs, [work] { queue_run(work); });
+    }
     const std::int64_t began_us = thread_cpu_us();
     ++work->runs;
     Reader reader(*call, work->questions < kMostQuestions && work->spent_us < kMostAskingUs);

@@ -161,7 +161,6 @@ struct ShapedList {
 // user's other requests, because lists that are built side by side all hold memory.
 void write_shaped_list(const CallPtr& call, const std::shared_ptr<ShapedList>& shaped) {
   constexpr std::int64_t kSliceMs = 20;
-  constexpr std::size_t kObjectsAtOnce = 16;
   const bool table = call->output.shape == Output::Shape::kTable;
   const bool partial = call->output.shape == Output::Shape::kPartial;
   const bool from_text = answers_from_text(*call);
@@ -171,13 +170,15 @@ void write_shaped_list(const CallPtr& call, const std::shared_ptr<ShapedList>& s
   if (table && !call->output.is_beta_table && call->output.is_compact_json() &&
       (include.empty() || include == "Metadata"))
     rows.emplace(*call->resource, *call->strategy, call->now_unix_ms);
+  const std::size_t objects_at_once =
+      from_text || rows ? 16 : 1;  // parsing an object takes ten times as long
   const std::int64_t until_ms = call->core.clock.now_ms() + kSliceMs;
   while (shaped->written < shaped->entries.size()) {
     if (call->exchange->closed()) return;
     if (call->on_worker && call->core.clock.now_ms() >= until_ms)
       return go_on_in_turn(
           call, [call, shaped] { write_shaped_list(call, shaped); }, FairQueue::Order::kFirst);
-    if (shaped->written % kObjectsAtOnce == 0) give_way_if_one_of_many(*call);
+    if (shaped->written % objects_at_once == 0) give_way_if_one_of_many(*call);
     const store::EntryPtr entry = std::move(shaped->entries[shaped->written++]);
     if (from_text) {
       const bool has_room =

@@ -6,7 +6,9 @@
 #include <utility>
 
 #include "libs/api/yaml/yaml.h"
+#include "libs/common/base/cpu_time.h"
 #include "libs/common/base/strings.h"
+#include "libs/http/chunks.h"
 #include "libs/registry/documents/selection.h"
 #include "libs/registry/documents/stored_object.h"
 #include "libs/registry/documents/table.h"
@@ -18,6 +20,7 @@
 #include "libs/registry/read/watch_lag.h"
 #include "libs/registry/request/call.h"
 #include "libs/registry/request/conversion.h"
+#include "libs/registry/request/priority.h"
 #include "libs/registry/request/recent_access.h"
 #include "libs/registry/request/respond.h"
 
@@ -68,6 +71,7 @@ struct Watch : std::enable_shared_from_this<Watch> {
   WatchLag lag;
   bool bookmarks = false;
   bool initial_bookmark = false;  // a bookmark follows the initial events (sendInitialEvents)
+  bool is_listing = true;         // it still counts as an open list (request/priority.h)
   bool table = false;
   bool first_row = true;
   bool raw = false;                               // events contain the stored objects unchanged
@@ -254,10 +258,15 @@ struct Watch : std::enable_shared_from_this<Watch> {
     finish();
   }
 
+  void end_listing() {
+    if (std::exchange(is_listing, false)) end_initial_events(*call);
+  }
+
   void finish() {
     if (over) return;
     over = true;
     watcher.reset();
+    end_listing();
     end_stream(call);
   }
 
@@ -282,6 +291,7 @@ struct Watch : std::enable_shared_from_this<Watch> {
                                               std::memory_order_relaxed);
     for (store::EntryPtr& entry : std::exchange(stored, {}))
       frame(stored_type, std::exchange(entry, nullptr), out);
+    charge_sent_bytes(*call, http::size_of(out));
     call->exchange->write(std::move(out));
   }
 
@@ -346,7 +356,7 @@ struct Watch : std::enable_shared_from_this<Watch> {
     store::RangeRequest range;
     range.prefix = prefix;
     range.after = initial.after();
-    range.limit = parses ? ParsedInTurn::kObjects : most_objects;
+    range.limit = parses || is_list_of_flood(*call) ? ParsedInTurn::kObjects : most_objects;
     // The watched object's key sorts first among the keys with this prefix.
     if (!exact_key.empty()) range.limit = 1;
     store::RangeResult page;
@@ -459,6 +469,7 @@ struct Watch : std::enable_shared_from_this<Watch> {
       if (call->exchange->closed()) return finish();
       if (client_is_slow()) return;
       if (!stored.empty()) send_stored();
+      if (initial.ended()) end_listing();
       if (initial_bookmark && initial.complete_at(revision)) {
         std::vector<http::Chunk> out;
         initial_bookmark = false;
@@ -482,10 +493,14 @@ struct Watch : std::enable_shared_from_this<Watch> {
     const std::size_t looked_before = looked_objects;
     const std::int64_t began_ms = call->core.clock.now_ms();
     Result<bool> more = true;
-    if (initial.ended())
+    std::int64_t pause_ms = 0;
+    if (initial.ended()) {
       more = read_events(out);
-    else if (Result<void> read = read_initial(out); !read.ok())
-      more = std::move(read).error();
+    } else {
+      const std::int64_t began_us = thread_cpu_us();
+      if (Result<void> read = read_initial(out); !read.ok()) more = std::move(read).error();
+      pause_ms = charge_initial_events(*call, thread_cpu_us() - began_us, http::size_of(out));
+    }
     const std::int64_t ended_ms = call->core.clock.now_ms();
     // The store has searched a long history that does not concern this watch, and continues in the next
     // pump().
@@ -512,6 +527,10 @@ struct Watch : std::enable_shared_from_this<Watch> {
     if (*more && (raw || cuts) && parsed_for_selector && initial.ended() && !initial_bookmark &&
         lag.is_too_long(revision, call->core.store.revision(), ended_ms)) {
       fail(too_old());
+      return false;
+    }
+    if (pause_ms > 0) {
+      pump_in(pause_ms);
       return false;
     }
     if (*more || (initial_bookmark && initial.complete_at(revision))) return true;

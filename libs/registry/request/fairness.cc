@@ -160,7 +160,7 @@ api::ApiResult<void> check_room(Call& call, const http::Request& head) {
 
 void run_charged(const Call& call, const std::function<void()>& step) {
   constexpr std::int64_t kLeastUs = 50;
-  if (call.info.verb != "list") return step();
+  if (call.info.verb != "list" && call.info.verb != "watch") return step();
   charge_list(call, processor_us(kLeastUs, step));
 }
 
@@ -174,6 +174,7 @@ void take_turn(const CallPtr& call, void (*handle)(const CallPtr&)) {
   if (bytes <= kInlineBytes && !core.slow_users.contains(call->payer, core.clock.now_ms())) {
     const std::int64_t took_us = processor_us(SlowUsers::kLittleUs, [&] { handle(call); });
     if (took_us > 0) core.slow_users.add(call->payer, took_us, core.clock.now_ms());
+    charge_list(*call, took_us);
     return;
   }
   call->on_worker = true;

@@ -37,18 +37,35 @@ struct FlowTicket {
   std::shared_ptr<FlowControl> control;
   FlowControl::Request request;
   std::atomic<bool> has_entered{false};
-  std::shared_ptr<OpenList> list;        // null unless the request is a large list
+  std::shared_ptr<OpenList>
+      list;  // null unless the request is a list, or a watch that begins with a large one
   std::atomic<std::int64_t> cost_us{0};  // the cost of that list
 };
 
 namespace {
 
-constexpr std::int64_t kLargeList = 100;  // objects
+constexpr std::int64_t kLargeList = 100;      // objects
+constexpr std::size_t kSentBytesPerUs = 500;  // the usual cost of TLS and the kernel
+constexpr std::int64_t kRequestUs = 50;       // the usual cost of a request, beside its objects
+constexpr std::int64_t kStepUs = 25;          // the same for one write of a stream
+
+bool sends_initial_events(const Call& call) {
+  if (call.info.verb != "watch" || !call.info.name.empty()) return false;
+  const http::Request& request = call.request();
+  if (request.has_query("sendInitialEvents")) return query_bool(request, "sendInitialEvents");
+  return parse_int64(request.query_value("resourceVersion")).value_or(0) == 0;
+}
 
 std::int64_t objects_of(const Call& call) {
   if (call.handler == handle_insight) return call.core.store.count("/registry/");
-  if (call.resource == nullptr || (call.info.verb != "list" && call.info.verb != "deletecollection"))
-    return 1;
+  if (call.resource == nullptr) return 1;
+  if (sends_initial_events(call)) {
+    // A watch ignores `limit`.
+    const bool is_one = !selected_name(call.info, call.request()).empty() &&
+                        (!call.resource->namespaced || !call.info.ns.empty());
+    return is_one ? 1 : call.core.store.count(key_prefix(*call.resource, call.info.ns));
+  }
+  if (call.info.verb != "list" && call.info.verb != "deletecollection") return 1;
   const std::int64_t objects = call.core.store.count(key_prefix(*call.resource, call.info.ns));
   // Across namespaces, even a selector for one name reads all objects.
   if (call.resource->namespaced && call.info.ns.empty() && call.request().has_query("fieldSelector"))
@@ -115,16 +132,19 @@ void start_list_when_due(const CallPtr& call, Call::Handler go_on) {
                        [call, go_on] { start_list_when_due(call, go_on); });
 }
 
-// A list waits here before it takes seats, so the user's other requests do not wait behind it.
-void pace_list(const CallPtr& call, Call::Handler go_on) {
+// A list waits here before it takes seats, so the user's other requests do not wait behind it. Small lists
+// have their own queue for the same reason.
+void pace_list(const CallPtr& call, bool is_large, Call::Handler go_on) {
   FlowTicket& ticket = *call->ticket;
+  ticket.cost_us = kRequestUs;
   ticket.list = std::make_shared<OpenList>();
   ticket.list->control = ticket.control;
   ticket.list->on_first = [weak = std::weak_ptr(call), go_on] {
     if (const CallPtr alive = weak.lock())
       alive->exchange->post(0, [alive, go_on] { start_list_when_due(alive, go_on); });
   };
-  const Seats::Outcome outcome = ticket.control->enter(*ticket.list, call->payer);
+  const Seats::Outcome outcome = ticket.control->enter(
+      *ticket.list, is_large ? call->payer : '\n' + call->payer, call->request().is_one_of_many);
   if (outcome == Seats::Outcome::kRuns) return take_seats(call, go_on);
   if (outcome == Seats::Outcome::kRefused) return refuse_list(call);
   call->exchange->on_closed([] {});  // see take_seats()
@@ -166,10 +186,11 @@ void when_seated(const CallPtr& call, Call::Handler go_on) {
 
   ticket.control = call->core.flow_control;
   const std::int64_t objects = objects_of(*call);
-  ticket.request.seats = seats_for(objects);
-  if (objects >= kLargeList && (call->info.verb == "list" || call->handler == handle_insight) &&
+  const bool is_watch = call->info.verb == "watch", is_large = objects >= kLargeList;
+  ticket.request.seats = is_watch ? 1 : seats_for(objects);
+  if ((call->info.verb == "list" || (is_large && (is_watch || call->handler == handle_insight))) &&
       payer_of_request(call->request()).rank != http::Rank::kControlPlane)
-    return pace_list(call, go_on);
+    return pace_list(call, is_large, go_on);
   take_seats(call, go_on);
 }
 
@@ -177,15 +198,37 @@ void charge_list(const Call& call, std::int64_t processor_us) {
   if (call.ticket != nullptr && call.ticket->list != nullptr) call.ticket->cost_us += processor_us;
 }
 
+void charge_sent_bytes(const Call& call, std::size_t bytes) {
+  charge_list(call, static_cast<std::int64_t>(bytes / kSentBytesPerUs));
+}
+
 void keep_list_open_until_sent(const Call& call, http::Response& response) {
-  constexpr std::size_t kSentBytesPerUs = 500;  // the usual cost of TLS and the kernel
   if (call.ticket == nullptr || call.ticket->list == nullptr || response.body.empty()) return;
-  charge_list(call, 1 + static_cast<std::int64_t>(http::size_of(response.body) / kSentBytesPerUs));
-  response.is_of_flood = call.ticket->control->is_of_flood(*call.ticket->list);
+  charge_sent_bytes(call, http::size_of(response.body));
+  response.is_of_flood = is_list_of_flood(call);
   // A connection drops empty chunks at once.
   while (response.body.size() > 1 && response.body.back().bytes.empty()) response.body.pop_back();
   auto owners = std::pair(std::move(response.body.back().owner), call.ticket->list);
   response.body.back().owner = std::make_shared<decltype(owners)>(std::move(owners));
+}
+
+std::int64_t charge_initial_events(const Call& call, std::int64_t processor_us, std::size_t bytes) {
+  if (call.ticket == nullptr || call.ticket->list == nullptr) return 0;
+  const std::int64_t cost_us = kStepUs + processor_us + static_cast<std::int64_t>(bytes / kSentBytesPerUs);
+  const std::int64_t pause_us = call.ticket->control->pause_us(*call.ticket->list, cost_us);
+  if (pause_us == 0) charge_list(call, cost_us);
+  return (pause_us + 999) / 1000;
+}
+
+void end_initial_events(const Call& call) {
+  if (call.ticket == nullptr || call.ticket->list == nullptr) return;
+  call.ticket->control->settle(*call.ticket->list, call.ticket->cost_us);
+  call.ticket->control->leave(*call.ticket->list);
+}
+
+bool is_list_of_flood(const Call& call) {
+  return call.ticket != nullptr && call.ticket->list != nullptr &&
+         call.ticket->control->is_of_flood(*call.ticket->list);
 }
 
 // Without the yield, the thread that serves another user would wait for the end of this thread's time slice.

@@ -13,9 +13,15 @@ std::int64_t seats_for(std::int64_t objects);
 void when_seated(const CallPtr& call, Call::Handler go_on);
 // The seats are also freed when the Call is destroyed.
 void leave_seats(const Call& call);
-// These two report what a large list costs, and do nothing for other requests (flow/list_pacer.h).
+// These report what a list costs, and do nothing for other requests (flow/list_pacer.h).
 void charge_list(const Call& call, std::int64_t processor_us);
+void charge_sent_bytes(const Call& call, std::size_t bytes);
 void keep_list_open_until_sent(const Call& call, http::Response& response);
+// For the initial events of a watch. The first charges a step, and returns the milliseconds until the next
+// one.
+std::int64_t charge_initial_events(const Call& call, std::int64_t processor_us, std::size_t bytes);
+void end_initial_events(const Call& call);
+bool is_list_of_flood(const Call& call);
 // If the user has many open lists, lets other threads use the processor first. Call it without holding a
 // lock.
 void give_way_if_one_of_many(const Call& call);

@@ -80,7 +80,8 @@ Endpoint make_blame() {
   return {.name = "blame",
           .help = "Names for each field of an object the change that gave it its value.",
           .parameters = parameters_of_object({}),
-          .answer = answer_blame};
+          .answer = answer_blame,
+          .reads_history = true};
 }
 
 }  // namespace coxswain::registry::insight

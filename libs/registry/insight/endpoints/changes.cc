@@ -64,7 +64,8 @@ Endpoint make_changes() {
                      number_parameter("limit", "The number of changes.", 50, 1'000),
                      number_parameter("upto", "The newest revision to show, such as `next` of an answer.", 0,
                                       INT64_MAX)},
-      .answer = answer_changes};
+      .answer = answer_changes,
+      .reads_history = true};
 }
 
 }  // namespace coxswain::registry::insight

@@ -67,7 +67,8 @@ Endpoint make_history() {
               {number_parameter("limit", "The number of changes.", 50, 1'000),
                number_parameter("upto", "The newest revision to show, such as `next` of an answer.", 0,
                                 INT64_MAX)}),
-          .answer = answer_history};
+          .answer = answer_history,
+          .reads_history = true};
 }
 
 }  // namespace coxswain::registry::insight

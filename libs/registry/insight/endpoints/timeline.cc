@@ -183,7 +183,8 @@ Endpoint make_timeline() {
                number_parameter("limit", "The number of items.", 200, 2'000),
                number_parameter("upto", "The newest revision to show, such as `next` of an answer.", 0,
                                 INT64_MAX)}),
-          .answer = answer_timeline};
+          .answer = answer_timeline,
+          .reads_history = true};
 }
 
 }  // namespace coxswain::registry::insight

@@ -20,7 +20,8 @@ Endpoint make_undelete() {
           {secret_values_parameter(),
            flag_parameter("intoRecreated",
                           "Allows a namespace or a definition that was created again after the deletion.")}),
-      .answer = answer_undelete};
+      .answer = answer_undelete,
+      .reads_history = true};
 }
 
 }  // namespace coxswain::registry::insight

@@ -242,7 +242,8 @@ Endpoint make_undo() {
            text_parameter("at", "Takes back all changes by users after this revision, age or time."),
            number_parameter("revision", "Takes back only the change with this revision.", 0, INT64_MAX),
            secret_values_parameter()},
-      .answer = answer_undo};
+      .answer = answer_undo,
+      .reads_history = true};
 }
 
 }  // namespace coxswain::registry::insight

@@ -65,7 +65,8 @@ Endpoint make_version() {
           .help = "Returns an object as it was at a revision or a time, and as it is now.",
           .parameters = parameters_of_object(
               {required_parameter("at", "A revision, an age such as 2h or 3d, or a time in RFC 3339.")}),
-          .answer = answer_version};
+          .answer = answer_version,
+          .reads_history = true};
 }
 
 }  // namespace coxswain::registry::insight
