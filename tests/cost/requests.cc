@@ -447,6 +447,15 @@ void add_containers_and_volumes(std::vector<Row>& rows) {
       },
       "]}]}");
   add(
+      "pod: one port on many host ports", container + R"("ports":[)",
+      [](std::size_t i) {
+        return R"({"containerPort":1,"hostPort":)" + std::to_string(1 + i % 60'000) + "}";
+      },
+      "]}]}");
+  add(
+      "pod: paths in a volume", R"("spec":{"volumes":[{"name":"v","configMap":{"name":"m","items":[)",
+      [](std::size_t i) { return R"({"key":"some-key","path":"folder/)" + number(i) + "\"}"; }, "]}}]}");
+  add(
       "pod: environment", container + R"("env":[)",
       [](std::size_t i) { return named(R"(,"value":"v")", i % 1000); }, "]}]}");
   add(

@@ -78,3 +78,26 @@ TEST_CASE("operations keep their kind, action and parameters in protobuf") {
   CHECK(dry_run);
   CHECK(fields(only(patch, 9), 1).size() == 1);
 }
+
+TEST_CASE("a v3 document keeps its schemas and operations in protobuf") {
+  const json::Value document = openapi::openapi_v3(openapi::served_resources(), "apps", "v1");
+  const std::string bytes = openapi::openapi_v3_protobuf(document);
+  CHECK(only(bytes, 1) == "3.0.0");
+  const std::string_view schemas = only(only(bytes, 5), 1);
+  CHECK(fields(schemas, 1).size() == document.find_path({"components", "schemas"})->as_object().size());
+  const std::string_view pod = only(named(schemas, 1, "io.k8s.api.core.v1.PodSpec"), 1);
+  const std::string_view containers = only(named(only(pod, 31), 1, "containers"), 1);
+  CHECK(only(containers, 25) == "array");
+  CHECK(only(named(containers, 36, "x-kubernetes-patch-merge-key"), 2) == "\"name\"");
+  const std::string_view path =
+      named(only(bytes, 4), 1, "/apis/apps/v1/namespaces/{namespace}/deployments/{name}");
+  CHECK(only(named(only(path, 10), 13, "x-kubernetes-action"), 2) == "\"patch\"");
+}
+
+TEST_CASE("members of unexpected types are left out of a v3 document") {
+  const auto document = json::parse(
+      R"({"components":{"schemas":{"a":{"type":[1],"required":7,"properties":[],"items":"x","maxItems":"1"}}}})");
+  const std::string bytes = openapi::openapi_v3_protobuf(*document);
+  const std::string_view schema = only(named(only(only(bytes, 5), 1), 1, "a"), 1);
+  for (const std::uint32_t number : {18, 23, 25}) CHECK(fields(schema, number).empty());
+}

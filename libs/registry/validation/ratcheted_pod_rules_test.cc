@@ -22,6 +22,13 @@ TEST_CASE("a stored workload that breaks a ratcheted rule can be updated") {
   CHECK(ratcheted_errors(bad, bad) == 0);
 }
 
+TEST_CASE("a stored ambiguous address may stay, but no other one may be added") {
+  const std::string one = R"({"hostAliases":[{"ip":"::ffff:1.2.3.4"}]})";
+  CHECK(ratcheted_errors("{}", one) == 1);
+  CHECK(ratcheted_errors(one, one) == 0);
+  CHECK(ratcheted_errors(one, R"({"hostAliases":[{"ip":"::ffff:1.2.3.5"},{"ip":"::ffff:1.2.3.4"}]})") == 1);
+}
+
 TEST_CASE("the paths of a podCertificate are unique and stay in their volume") {
   const auto errors_of = [](const std::string& certificate) {
     return ratcheted_errors("{}", R"({"volumes":[{"projected":{"sources":[{"podCertificate":)" + certificate +
