@@ -114,4 +114,21 @@ def test_a_flood_of_lists_waits_and_delays_nothing_else(s):
     equal(listers[-1].getresponse().status, 200, "the last list, after the others have left")
 
 
+def test_the_informers_of_a_daemon_set_are_not_a_flood(s):
+    bob = user(s, "bob", {**RULE, "verbs": ["watch"]})
+    connection = s.connect()
+    for number in range(3_000):
+        s.call("POST", MAPS, {"metadata": {"name": f"m{number}"}}, connection=connection)
+    informers = [s.connect(bob) for _ in range(400)]
+    for informer in informers:
+        informer.connect()
+    query = "watch=1&sendInitialEvents=true&resourceVersionMatch=NotOlderThan&allowWatchBookmarks=true&labelSelector=node"
+    for informer in informers:
+        informer.request("GET", f"{MAPS}?{query}", headers={"Accept": "application/vnd.kubernetes.protobuf"})
+    for informer in informers:
+        answer = informer.getresponse()
+        equal(answer.status, 200, "the watch")
+        check(b"initial-events-end" in answer.read(int.from_bytes(answer.read(4), "big")), "the first event ends the list")
+
+
 main(globals())

@@ -499,7 +499,12 @@ struct Watch : std::enable_shared_from_this<Watch> {
     } else {
       const std::int64_t began_us = thread_cpu_us();
       if (Result<void> read = read_initial(out); !read.ok()) more = std::move(read).error();
-      pause_ms = charge_initial_events(*call, thread_cpu_us() - began_us, http::size_of(out));
+      // Skipped objects are not charged, because each pod of a DaemonSet skips the pods of all other nodes.
+      const auto looked =
+          std::max<std::int64_t>(1, static_cast<std::int64_t>(looked_objects - looked_before));
+      if (framed > 0)
+        pause_ms =
+            charge_initial_events(*call, (thread_cpu_us() - began_us) * framed / looked, http::size_of(out));
     }
     const std::int64_t ended_ms = call->core.clock.now_ms();
     // The store has searched a long history that does not concern this watch, and continues in the next

@@ -160,7 +160,7 @@ api::ApiResult<void> check_room(Call& call, const http::Request& head) {
 
 void run_charged(const Call& call, const std::function<void()>& step) {
   constexpr std::int64_t kLeastUs = 50;
-  if (call.info.verb != "list" && call.info.verb != "watch") return step();
+  if (call.info.verb != "list") return step();
   charge_list(call, processor_us(kLeastUs, step));
 }
 

@@ -9,6 +9,7 @@
 #include "libs/registry/documents/entry_limit.h"
 #include "libs/registry/documents/metadata_rules.h"
 #include "libs/registry/documents/schema_walk.h"
+#include "libs/registry/kinds/object_parts.h"
 #include "libs/registry/validation/address_fields.h"
 #include "libs/registry/validation/ratcheted_pod_rules.h"
 #include "libs/registry/write/admission.h"
@@ -92,9 +93,11 @@ void run_rules_of_kind(const Attempt& attempt, Causes& causes) {
   if (causes.empty())
     validate_address_fields(is_status ? strategy.status_address_fields : strategy.address_fields, "", old,
                             object, errors, warnings);
-  if (is_status) return;
-  validate_ratcheted_pod_rules(attempt.resource().kind, old, object, errors, warnings);
-  if (causes.empty() && strategy.warn != nullptr) strategy.warn(old, object, warnings);
+  // A write to the status of a pod can change its annotations.
+  if (!is_status || part_of(part_of(*old, "metadata"), "annotations") !=
+                        part_of(part_of(object, "metadata"), "annotations"))
+    validate_ratcheted_pod_rules(attempt.resource().kind, old, object, errors, warnings);
+  if (!is_status && causes.empty() && strategy.warn != nullptr) strategy.warn(old, object, warnings);
 }
 
 // Whether the object is a request body whose types were checked when it was decoded, and that only the
