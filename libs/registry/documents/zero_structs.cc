@@ -26,6 +26,9 @@ void add_zero_scalar(const schema::Field& field, json::Value& object) {
     case schema::Kind::kInt64:
       object.set(field.name, 0);
       return;
+    case schema::Kind::kQuantity:
+      if (field.required) object.set(field.name, "0");
+      return;
     default:
       return;
   }
@@ -127,7 +130,9 @@ bool omit_empty_fields(const schema::Type& type, json::Value& object) {
 void add_zero_structs(const schema::Type& type, json::Value& object) {
   if (!object.is_object()) return;
   for (const schema::Field& field : type.fields) {
-    if (field.keeps_zero && object.find(field.name) == nullptr) add_zero_scalar(field, object);
+    if ((field.required || field.keeps_zero) && field.kind != schema::Kind::kStruct &&
+        object.find(field.name) == nullptr)
+      add_zero_scalar(field, object);
     if (field.kind != schema::Kind::kStruct || field.type == nullptr) continue;
     if (json::Value* value = object.find(field.name); value != nullptr && !value->is_null()) {
       visit_structs(field, *value, add_zero_structs);

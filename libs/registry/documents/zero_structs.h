@@ -13,9 +13,9 @@
 
 namespace coxswain::registry {
 
-// Adds the missing by-value structs of `object`, at every depth; nothing that is there changes. In a struct
-// that is added, required numbers, booleans and strings are there with their zero value. Idempotent.
-// Numbers and strings with `x-keeps-zero` are added everywhere.
+// Adds the missing by-value structs of `object`, at every depth; nothing that is there changes. Numbers,
+// booleans and strings with `x-required` or `x-keeps-zero` get their zero value, because Python's client
+// refuses a whole list in which one of them is missing. Idempotent.
 void add_zero_structs(const api::schema::Type& type, json::Value& object);
 
 // Removes the fields that Kubernetes does not store, as Go's `omitempty` does: optional fields with an empty

@@ -200,8 +200,9 @@ void validate_rest(const json::Value& spec, const std::string& path, const Contr
   std::size_t index = 0;
   for (const json::Value& secret : list_at(spec, "imagePullSecrets")) {
     const std::string at = indexed(path + ".imagePullSecrets", index++) + ".name";
-    const std::string name = secret.get_string("name");  // some charts leave the name empty to mean no Secret
-    if (!name.empty()) errors.invalid_each(at, name, api::check_dns1123_subdomain(name));
+    // Some charts write an empty name or a placeholder such as `regCred`. The kubelet skips these.
+    const std::string name = secret.get_string("name");
+    if (!name.empty()) errors.invalid_each(at, name, api::check_config_map_key(name));
   }
   validate_tolerations(spec, path, errors);
   validate_host_aliases(spec, path, errors);

@@ -52,6 +52,14 @@ void validate_ratcheted_pod(const json::Value* pod, const std::string& prefix, F
                             [](const json::Value& one) { return one.find("podCertificate") != nullptr; }))
       validate_certificate_paths(sources, indexed(path + ".volumes", i) + ".projected", errors);
   }
+  const json::Array& claims = list_at(*spec, "resourceClaims");
+  for (std::size_t i = 0; i < claims.size(); ++i) {
+    for (const char* member : {"resourceClaimName", "resourceClaimTemplateName"}) {
+      if (const json::Value* name = claims[i].find(member); name != nullptr && name->is_string())
+        errors.invalid_each(indexed(path + ".resourceClaims", i) + "." + member, *name,
+                            api::check_dns1123_subdomain(name->as_string()));
+    }
+  }
   validate_pod_os(*spec, path, errors);
 }
 

@@ -98,7 +98,7 @@ TEST_CASE("a ReplicaSet reports why its pods are refused, and recovers once they
 TEST_CASE("a refusal that names each new pod does not rewrite the status again and again") {
   TestCluster cluster;
   cluster.api.json("POST", "/api/v1/namespaces/default/serviceaccounts", 201,
-                   R"({"metadata":{"name":"bad"},"imagePullSecrets":[{"name":"Invalid"}]})");
+                   R"({"metadata":{"name":"bad"},"imagePullSecrets":[{"name":"in/valid"}]})");
   cluster.api.json("POST", "/apis/apps/v1/namespaces/default/replicasets", 201, R"({"metadata":{"name":"r"},
     "spec":{"selector":{"matchLabels":{"a":"b"}},"template":{"metadata":{"labels":{"a":"b"}},
       "spec":{"serviceAccountName":"bad","containers":[{"name":"c","image":"i"}]}}}})");

@@ -15,6 +15,7 @@ void set_name_label(json::Value& object) {
 
 void prepare_status_update(const Context&, const json::Value&, json::Value& object) {
   set_name_label(object);
+  if (object.get_string_path({"status", "phase"}).empty()) object["status"].set("phase", "Active");
 }
 
 void prepare_create(const Context&, json::Value& object) {

@@ -175,11 +175,46 @@ void validate_pod_cidrs(const json::Value& object, FieldErrors& errors) {
                    "may specify no more than one CIDR for each IP family");
 }
 
+const json::Array& declared_features(const json::Value& node) {
+  return list_at_path(node, {"status", "declaredFeatures"});
+}
+
+// "MyFeature" or "MyFeature/mySubFeature".
+bool is_feature_name(std::string_view name) {
+  constexpr std::size_t kMostBytes = 253;
+  const auto is_letter = [](char c) { return (c >= 'A' && c <= 'Z') || (c >= 'a' && c <= 'z'); };
+  if (name.empty() || name.size() > kMostBytes || name.front() < 'A' || name.front() > 'Z' ||
+      name.back() == '/')
+    return false;
+  for (std::size_t i = 1; i < name.size(); ++i) {
+    if (!is_letter(name[i]) && (name[i - 1] == '/' || (name[i] != '/' && (name[i] < '0' || name[i] > '9'))))
+      return false;
+  }
+  return true;
+}
+
+void validate_declared_features(const json::Value& node, FieldErrors& errors) {
+  std::string_view previous;
+  std::size_t index = 0;
+  for (const json::Value& feature : declared_features(node)) {
+    const std::string at = indexed("status.declaredFeatures", index++);
+    const std::string_view name = feature.is_string() ? std::string_view(feature.as_string()) : "";
+    if (!is_feature_name(name))
+      errors.invalid(at, feature,
+                     "invalid feature name: must look like MyFeature or MyFeature/mySubFeature, with at most "
+                     "253 characters");
+    if (index > 1 && name == previous) errors.duplicate(at, feature);
+    if (name < previous) errors.invalid(at, feature, "list must be sorted alphabetically");
+    previous = name;
+  }
+}
+
 void rules(const json::Value& object, FieldErrors& errors) {
   validate_taints(object, errors);
   validate_amounts(object, errors);
   validate_addresses(nullptr, object, errors);
   validate_pod_cidrs(object, errors);
+  validate_declared_features(object, errors);
 }
 
 void validate_update(const Context&, const json::Value& old, const json::Value& object, Causes& out) {
@@ -192,6 +227,9 @@ void validate_update(const Context&, const json::Value& old, const json::Value& 
     validate_pod_cidrs(object, errors);
   else if (!(pod_cidrs(object) == before))
     errors.forbidden("spec.podCIDRs", "node updates may not change podCIDR except from \"\" to valid");
+  if (old.get_string_path({"spec", "externalID"}) != object.get_string_path({"spec", "externalID"}))
+    errors.forbidden("spec.externalID", "may not be updated");
+  if (declared_features(old) != declared_features(object)) validate_declared_features(object, errors);
   const std::string provider = old.get_string_path({"spec", "providerID"});
   if (!provider.empty() && provider != object.get_string_path({"spec", "providerID"}))
     errors.forbidden("spec.providerID", "node updates may not change providerID except from \"\" to valid");

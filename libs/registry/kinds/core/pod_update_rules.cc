@@ -236,6 +236,17 @@ void validate_status_users(const json::Value& pod, FieldErrors& errors) {
   }
 }
 
+void validate_generations(const json::Value& pod, FieldErrors& errors) {
+  constexpr const char* kRule = "must be a non-negative integer";
+  if (const std::int64_t seen = status_of(pod).get_int("observedGeneration"); seen < 0)
+    errors.invalid("status.observedGeneration", seen, kRule);
+  const json::Array& conditions = list_at(status_of(pod), "conditions");
+  for (std::size_t i = 0; i < conditions.size(); ++i) {
+    if (const std::int64_t seen = conditions[i].get_int("observedGeneration"); seen < 0)
+      errors.invalid(indexed("status.conditions", i) + ".observedGeneration", seen, kRule);
+  }
+}
+
 void validate_claim_statuses(const json::Value& pod, FieldErrors& errors) {
   TextSet claims, seen;
   for (const json::Value& claim : list_at_path(pod, {"spec", "resourceClaims"}))
@@ -292,7 +303,7 @@ void validate_pod_status(const json::Value& old, const json::Value& pod, FieldEr
     errors.invalid("status.hostIPs[0].ip", hosts[0].get_string("ip"), "must be equal to `hostIP`");
   validate_ips(*status, "hostIPs", errors);
   // An earlier release may have stored a status that breaks these rules. It must not block the kubelet.
-  for (const auto rule : {validate_claim_statuses, validate_status_users}) {
+  for (const auto rule : {validate_claim_statuses, validate_status_users, validate_generations}) {
     Causes causes;
     FieldErrors old_errors(causes);
     rule(old, old_errors);

@@ -4,6 +4,16 @@
 namespace coxswain::registry {
 namespace {
 
+// Only the name of a Secret counts.
+void default_object(json::Value& object) {
+  json::Value* secrets = object.find("secrets");
+  if (secrets == nullptr || !secrets->is_array()) return;
+  for (json::Value& secret : secrets->as_array()) {
+    if (secret.is_object())
+      secret.as_object().erase_if([](const json::Member& member) { return member.first != "name"; });
+  }
+}
+
 json::Value table_cell(const json::Value& object, std::string_view column, std::int64_t) {
   if (column != "Secrets") return nullptr;
   return list_at(object, "secrets").size();
@@ -20,7 +30,12 @@ void warn(const json::Value* old, const json::Value& object, Warnings& out) {
 }  // namespace
 
 Kind core_service_account() {
-  return {"", "ServiceAccount", {.deletion_returns_object = true, .table_cell = table_cell, .warn = warn}};
+  return {"",
+          "ServiceAccount",
+          {.deletion_returns_object = true,
+           .default_object = default_object,
+           .table_cell = table_cell,
+           .warn = warn}};
 }
 
 }  // namespace coxswain::registry

@@ -14,6 +14,11 @@ void rules(const json::Value& object, FieldErrors& errors) {
   if (const json::Value* metadata = object_at(spec, "metadata")) {
     validate_annotations(metadata->find("annotations"), "spec.metadata.annotations", errors);
     validate_labels(metadata->find("labels"), "spec.metadata.labels", errors);
+    for (const char* member :
+         {"name", "generateName", "namespace", "uid", "resourceVersion", "finalizers", "ownerReferences"}) {
+      if (metadata->find(member) != nullptr)
+        errors.forbidden(std::string("spec.metadata.") + member, "cannot be set");
+    }
   }
   validate_claim(spec_of(spec), "spec.spec", errors);
 }

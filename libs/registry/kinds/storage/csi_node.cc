@@ -36,6 +36,7 @@ void rules(const json::Value& object, FieldErrors& errors) {
 
 json::Value fixed_part(json::Value driver) {
   driver.erase("allocatable");
+  if (list_at(driver, "topologyKeys").empty()) driver.erase("topologyKeys");
   return driver;
 }
 

@@ -48,7 +48,7 @@ void rules(const json::Value& object, FieldErrors& errors) {
   const std::string mode = object.get_string("volumeBindingMode");
   if (mode != "Immediate" && mode != "WaitForFirstConsumer")
     errors.not_supported("volumeBindingMode", mode, {"Immediate", "WaitForFirstConsumer"});
-  TextSet seen;
+  TextSet seen{"[]"};  // Kubernetes reports an empty term as a duplicate
   std::size_t index = 0;
   for (const json::Value& term : list_at(object, "allowedTopologies")) {
     const std::string at = indexed("allowedTopologies", index++);
