@@ -720,12 +720,16 @@ api::ApiResult<void> take_snapshot(Watch& watch) {
   range.prefix = watch.prefix;
   // The watched object's key sorts first among the keys with this prefix.
   range.limit = watch.exact_key.empty() ? 0 : 1;
+  const std::int64_t began_us = thread_cpu_us();
   Result<store::RangeResult> result = watch.call->core.store.range(range);
   if (!result.ok()) return status_of_store_error(result.error());
   watch.revision = result->revision;
   for (store::EntryPtr& entry : result->entries) {
     if (watch.passes(*entry)) watch.stored.push_back(std::move(entry));
   }
+  if (watch.call->on_worker && !watch.stored.empty())  // as in read_more(), skipped objects are not charged
+    charge_list(*watch.call,
+                (thread_cpu_us() - began_us) * std::ssize(watch.stored) / std::ssize(result->entries));
   return {};
 }
 

@@ -1,5 +1,6 @@
 // DaemonSets.
 #include "libs/common/base/strings.h"
+#include "libs/registry/documents/zero_structs.h"
 #include "libs/registry/kinds/int_or_percent_rules.h"
 #include "libs/registry/kinds/pod_template.h"
 #include "libs/registry/kinds/workload_rules.h"
@@ -45,9 +46,11 @@ void prepare_create(const Context& context, json::Value& object) {
 }
 
 void prepare_update(const Context&, const json::Value& old, json::Value& object) {
-  const json::Value* before = old.find_path({"spec", "template"});
-  const json::Value* now = object.find_path({"spec", "template"});
-  const bool same = before == now || (before != nullptr && now != nullptr && *before == *now);
+  // The stored template has its zero values, and the new one gets them later.
+  static const api::schema::Type& type = *api::schema::find_type("io.k8s.api.core.v1.PodTemplateSpec");
+  const bool same =
+      same_but_for_zero_values(type, part_of(spec_of(old), "template"), part_of(spec_of(object), "template"),
+                               [](const auto&, const auto&) { return false; });
   set_template_generation(object, template_generation(old) + (same ? 0 : 1));
 }
 

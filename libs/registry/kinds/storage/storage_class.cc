@@ -39,7 +39,7 @@ std::string validate_term(const json::Value& term, const std::string& path, Fiel
   return json::write(text);
 }
 
-void rules(const json::Value& object, FieldErrors& errors) {
+void validate_settings(const json::Value& object, FieldErrors& errors) {
   validate_provisioner(object, "provisioner", errors);
   validate_parameters(object, true, errors);
   const std::string policy = object.get_string("reclaimPolicy");
@@ -48,6 +48,10 @@ void rules(const json::Value& object, FieldErrors& errors) {
   const std::string mode = object.get_string("volumeBindingMode");
   if (mode != "Immediate" && mode != "WaitForFirstConsumer")
     errors.not_supported("volumeBindingMode", mode, {"Immediate", "WaitForFirstConsumer"});
+}
+
+void rules(const json::Value& object, FieldErrors& errors) {
+  validate_settings(object, errors);
   TextSet seen{"[]"};  // Kubernetes reports an empty term as a duplicate
   std::size_t index = 0;
   for (const json::Value& term : list_at(object, "allowedTopologies")) {
@@ -59,7 +63,9 @@ void rules(const json::Value& object, FieldErrors& errors) {
 
 void validate_update(const Context&, const json::Value& old, const json::Value& object, Causes& out) {
   FieldErrors errors(out);
-  rules(object, errors);
+  // An earlier release may have stored an empty term.
+  const bool keeps_topologies = list_at(old, "allowedTopologies") == list_at(object, "allowedTopologies");
+  (keeps_topologies ? validate_settings : rules)(object, errors);
   for (const char* member : {"parameters", "provisioner", "reclaimPolicy", "volumeBindingMode"})
     errors.immutable(member, old.find(member), object.find(member));
 }
