@@ -1,5 +1,8 @@
 #include "libs/registry/read/list_options.h"
 
+#include <algorithm>
+
+#include "libs/api/rules/selector.h"
 #include "libs/common/base/strings.h"
 #include "libs/common/json/json.h"
 #include "libs/registry/validation/field_errors.h"
@@ -114,6 +117,16 @@ api::ApiResult<ListOptions> parse_list_options(const http::Request& request, boo
 std::string make_continue_token(store::Revision revision, std::string_view after_key) {
   return base64url_encode(
       json::write(json::Value::object({{"v", "meta.k8s.io/v1"}, {"rv", revision}, {"start", after_key}})));
+}
+
+bool selects_by_key(const http::Request& request, std::string_view ns, std::string_view name) {
+  if (!request.query_value("labelSelector").empty()) return false;
+  const Result<std::vector<api::FieldTerm>> terms =
+      api::parse_field_selector(request.query_value("fieldSelector"));
+  return terms.ok() && std::all_of(terms->begin(), terms->end(), [&](const api::FieldTerm& term) {
+           if (term.field == "metadata.name") return (term.value == name) == term.equals;
+           return term.field == "metadata.namespace" && (term.value == ns) == term.equals;
+         });
 }
 
 }  // namespace coxswain::registry

@@ -23,4 +23,7 @@ api::ApiResult<ListOptions> parse_list_options(const http::Request& request, boo
 
 std::string make_continue_token(store::Revision revision, std::string_view after_key);
 
+// Whether the selectors match the object by its key alone, so that it need not be parsed.
+bool selects_by_key(const http::Request& request, std::string_view ns, std::string_view name);
+
 }  // namespace coxswain::registry

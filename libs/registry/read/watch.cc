@@ -655,17 +655,6 @@ void start(const std::shared_ptr<Watch>& watch, std::int64_t timeout_ms) {
   watch->pump();
 }
 
-// Whether the selectors match the object by its key alone, so that it need not be parsed.
-bool selects_by_key(const http::Request& request, std::string_view ns, std::string_view name) {
-  if (!request.query_value("labelSelector").empty()) return false;
-  const Result<std::vector<api::FieldTerm>> terms =
-      api::parse_field_selector(request.query_value("fieldSelector"));
-  return terms.ok() && std::all_of(terms->begin(), terms->end(), [&](const api::FieldTerm& term) {
-           if (term.field == "metadata.name") return (term.value == name) == term.equals;
-           return term.field == "metadata.namespace" && (term.value == ns) == term.equals;
-         });
-}
-
 void choose_format(Watch& watch) {
   const Output& output = watch.call->output;
   watch.table = output.shape == Output::Shape::kTable;
