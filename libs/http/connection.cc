@@ -483,7 +483,7 @@ void Connection::refuse(Response refusal) {
 
 void Connection::dispatch() {
   Request request = reader_.take_request();
-  request.is_one_of_many = loop_.connections.has_many_waiting(*payer_);
+  request.has_backlog = loop_.connections.has_many_waiting(*payer_);
   phase_ = Phase::kHandling;
   longest_pause_ms_ = 0;
   set_deadline(0);

@@ -28,7 +28,7 @@ class ResponsePacker {
   ResponsePacker(Response response, std::function<bool(std::size_t)> has_room);
   ~ResponsePacker();
   // Returns true if it must be called again. It gives up if there is no room, or if zlib has no memory.
-  // `give_way` is called after every kStepBytes, which take about 50 µs.
+  // `give_way` is called after every kStepBytes of input.
   bool pack_slice(const std::function<void()>& give_way = [] {});
   // The response is uncompressed unless all slices have succeeded.
   Response take();

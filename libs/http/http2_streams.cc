@@ -115,7 +115,7 @@ class Http2Streams::Stream final : public Responder,
     const std::unique_ptr<Incoming> incoming = std::move(incoming_);
     if (incoming == nullptr) return;
     deadline_ms_ = 0;
-    incoming->request.is_one_of_many = all_.loop_.connections.has_many_waiting(*payer_);
+    incoming->request.has_backlog = all_.loop_.connections.has_many_waiting(*payer_);
     exchange_ = std::make_shared<ExchangeImpl>(weak_from_this(), all_.loop_, std::move(incoming->request),
                                                std::move(incoming->held), payer_);
     auto handling = std::make_shared<Handling>();

@@ -40,7 +40,7 @@ struct Request {
   PeerIdentity peer;
   std::string remote_address;  // "127.0.0.1:4711"
   bool tls = false;
-  bool is_one_of_many = false;    // many other connections of its payer wait for this I/O thread
+  bool has_backlog = false;       // many other connections of its payer wait for this I/O thread
   std::shared_ptr<void> decided;  // data that the gate passes to the handler
 
   std::string_view query_value(std::string_view key) const;  // the first value; "" when absent
@@ -66,8 +66,8 @@ struct Response {
   Headers headers;  // the server adds Content-Length, Date and Connection
   std::vector<Chunk> body;
   bool may_pack = true;  // false: never compressed, because that would take too long on this thread
-  bool is_of_flood =
-      false;  // its sender has very many large requests open, so it is paced (connection_turns.h)
+  // The client has very many lists open, so this answer is paced (connection_turns.h).
+  bool is_of_flood = false;
 };
 
 // Decompresses a gzipped body in place. This is slow, so call it on a worker, not on an I/O thread.

@@ -144,7 +144,7 @@ void pace_list(const CallPtr& call, bool is_large, Call::Handler go_on) {
       alive->exchange->post(0, [alive, go_on] { start_list_when_due(alive, go_on); });
   };
   const Seats::Outcome outcome = ticket.control->enter(
-      *ticket.list, is_large ? call->payer : '\n' + call->payer, call->request().is_one_of_many);
+      *ticket.list, is_large ? call->payer : '\n' + call->payer, call->request().has_backlog);
   if (outcome == Seats::Outcome::kRuns) return take_seats(call, go_on);
   if (outcome == Seats::Outcome::kRefused) return refuse_list(call);
   call->exchange->on_closed([] {});  // see take_seats()
