@@ -41,7 +41,7 @@ def flow_names():
 TOGETHER = ("f3_rollout", "f14_pulls", "f2_restarts", "g_ingress",
             "g_kubectl", "g_metrics", "f16_controllers", "f19_sets", "f19_jobs", "f13_runtime", "f7_deletion", "f4_pods",
             "f11_probes", "f12_volumes", "g_coxctl_streams", "g_coxctl", "g_console", "g_clients", "g_exec", "g_claims", "g_resize", "g_why",
-            "g_readme")
+            "g_readme", "g_accounts")
 LANES = 3
 # On a broken cluster, each test would wait for its time-out, and ctest would end the run before it shows the logs.
 MOST_FAILURES = 12
