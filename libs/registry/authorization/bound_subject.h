@@ -15,6 +15,7 @@ struct BoundSubject {
   bool is_group = false;
   std::string name;
 
+  auto operator<=>(const BoundSubject&) const = default;
   bool includes(const UserInfo& user) const {
     return is_group ? std::ranges::find(user.groups, name) != user.groups.end() : user.name == name;
   }

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <mutex>
+#include <span>
 #include <utility>
 
 #include "libs/common/base/strings.h"
@@ -85,7 +86,7 @@ struct ByRoleKey {
 };
 
 // For each subject, the keys of its bindings to each role.
-using RolesBySubject = TextMap<std::map<const IndexedRole*, std::multiset<std::string_view>, ByRoleKey>>;
+using RolesBySubject = TextMap<std::map<const IndexedRole*, std::set<std::string_view>, ByRoleKey>>;
 
 // The subjects of the ClusterRoleBindings, or of the RoleBindings of one namespace.
 struct BindingScope {
@@ -97,12 +98,20 @@ struct IndexedBinding {
   std::vector<BoundSubject> subjects;
 };
 
+struct ChangedBinding {
+  std::string ns, key;
+  std::string role{};  // its role_key(); empty if the binding is deleted
+  std::vector<BoundSubject> subjects{};
+  std::size_t cost = 0;           // grows with its old and new subjects
+  bool has_changed_role = false;  // the role of its old version changes, too
+};
+
 // How a user has a role.
 struct RoleGrant {
   bool is_group;
   std::string_view subject;
   const IndexedRole& role;
-  const std::multiset<std::string_view>& bindings;
+  const std::set<std::string_view>& bindings;
 };
 
 // Each audit event needs this text, so it is built in one buffer.
@@ -185,13 +194,25 @@ struct RoleBindings::Index {
       RolesBySubject& subjects = subject.is_group ? scope.groups : scope.users;
       const auto owned = subjects.find(subject.name);
       const auto grant = owned->second.find(&role);
-      grant->second.erase(grant->second.find(key));
+      grant->second.erase(key);
       if (grant->second.empty()) owned->second.erase(grant);
       if (owned->second.empty()) subjects.erase(owned);
     }
     if (scope.users.empty() && scope.groups.empty()) namespaces.erase(ns);
     bindings.erase(found);
     --role.bindings;
+    drop_if_unused(role);
+  }
+
+  void replace_binding(ChangedBinding& binding) {
+    remove_binding(binding.ns, binding.key);
+    if (!binding.role.empty())
+      add_binding(binding.ns, binding.key, {&role_at(binding.role), std::move(binding.subjects)});
+  }
+
+  void swap_rules(const std::string& key, RoleRules& content) {
+    IndexedRole& role = role_at(key);
+    std::swap(role.content, content);
     drop_if_unused(role);
   }
 
@@ -213,28 +234,74 @@ struct RoleBindings::Index {
 RoleBindings::RoleBindings() : index_(std::make_unique<Index>()) {}
 RoleBindings::~RoleBindings() = default;
 
+struct RoleBindings::Changes::Lists {
+  TextMap<RoleRules> roles;  // by role_key()
+  std::vector<ChangedBinding> bindings;
+};
+
+RoleBindings::Changes::Changes() : lists_(std::make_unique<Lists>()) {}
+RoleBindings::Changes::~Changes() = default;
+
+void RoleBindings::Changes::add(std::string_view resource, std::string_view ns, std::string_view name,
+                                const json::Value* object) {
+  if (!resource.ends_with("bindings")) {
+    lists_->roles[role_key(ns, name)] = object != nullptr ? index_rules(*object) : RoleRules();
+    return;
+  }
+  ChangedBinding& binding =
+      lists_->bindings.emplace_back(ChangedBinding{std::string(ns), role_key(ns, name)});
+  if (object == nullptr) return;
+  const bool of_namespace = object->get_string_path({"roleRef", "kind"}) == "Role";
+  binding.role = role_key(of_namespace ? ns : "", object->get_string_path({"roleRef", "name"}));
+  for (const json::Value& subject : json::list_at_path(*object, {"subjects"}))
+    binding.subjects.push_back(bound_subject(subject, ns));
+  std::ranges::sort(binding.subjects);
+  binding.subjects.erase(std::unique(binding.subjects.begin(), binding.subjects.end()),
+                         binding.subjects.end());
+}
+
+// The roles and the small bindings change under one lock. Large bindings would hold that lock for too long,
+// so they follow one by one. If their old role changes, they grant nothing in between.
+void RoleBindings::apply(Changes& changes) {
+  constexpr std::size_t kMostSubjectsAtOnce = 20'000;
+  auto& [roles, bindings] = *changes.lists_;
+  for (ChangedBinding& binding : bindings) {
+    binding.cost = 1 + binding.subjects.size();
+    const auto old = index_->bindings.find(binding.key);  // only this thread changes the index
+    if (old == index_->bindings.end()) continue;
+    binding.cost += old->second.subjects.size();
+    binding.has_changed_role = roles.contains(old->second.role->key);
+  }
+  std::ranges::sort(bindings, {}, &ChangedBinding::cost);
+  std::size_t small = 0;
+  for (std::size_t cost = 0;
+       small < bindings.size() && (cost += bindings[small].cost) <= kMostSubjectsAtOnce;)
+    ++small;
+  const std::span<ChangedBinding> large = std::span(bindings).subspan(small);
+  for (const ChangedBinding& binding : large) {
+    if (!binding.has_changed_role) continue;
+    const std::lock_guard lock(mutex_);
+    index_->remove_binding(binding.ns, binding.key);
+  }
+  {
+    const std::lock_guard lock(mutex_);
+    // In this order, an exception leaves no binding with the wrong rules.
+    for (const ChangedBinding& binding : std::span(bindings).first(small))
+      index_->remove_binding(binding.ns, binding.key);
+    for (auto& [key, content] : roles) index_->swap_rules(key, content);
+    for (ChangedBinding& binding : std::span(bindings).first(small)) index_->replace_binding(binding);
+  }
+  for (ChangedBinding& binding : large) {
+    const std::lock_guard lock(mutex_);
+    index_->replace_binding(binding);
+  }
+}
+
 void RoleBindings::set(std::string_view resource, std::string_view ns, std::string_view name,
                        const json::Value* object) {
-  const std::string key = role_key(ns, name);
-  if (!resource.ends_with("bindings")) {
-    RoleRules content = object != nullptr ? index_rules(*object) : RoleRules();
-    const std::lock_guard lock(mutex_);
-    IndexedRole& role = index_->role_at(key);
-    std::swap(role.content, content);
-    return index_->drop_if_unused(role);
-  }
-  std::string role;
-  std::vector<BoundSubject> subjects;
-  if (object != nullptr) {
-    const bool of_namespace = object->get_string_path({"roleRef", "kind"}) == "Role";
-    role = role_key(of_namespace ? ns : "", object->get_string_path({"roleRef", "name"}));
-    for (const json::Value& subject : json::list_at_path(*object, {"subjects"}))
-      subjects.push_back(bound_subject(subject, ns));
-  }
-  const std::lock_guard lock(mutex_);
-  index_->remove_binding(std::string(ns), key);
-  if (object != nullptr)
-    index_->add_binding(std::string(ns), key, {&index_->role_at(role), std::move(subjects)});
+  Changes changes;
+  changes.add(resource, ns, name, object);
+  apply(changes);
 }
 
 bool RoleBindings::allows(const UserInfo& user, const Access& access) const {

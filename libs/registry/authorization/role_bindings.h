@@ -21,8 +21,25 @@ class RoleBindings {
   RoleBindings();
   ~RoleBindings();
 
-  // `resource` is "roles", "clusterroles", "rolebindings" or "clusterrolebindings". A null `object` means a
-  // deletion.
+  // The differences between two revisions of the store. Each object may occur once.
+  class Changes {
+   public:
+    Changes();
+    ~Changes();
+    // `resource` is "roles", "clusterroles", "rolebindings" or "clusterrolebindings". A null `object` means a
+    // deletion.
+    void add(std::string_view resource, std::string_view ns, std::string_view name,
+             const json::Value* object);
+
+   private:
+    friend class RoleBindings;
+    struct Lists;
+    const std::unique_ptr<Lists> lists_;
+  };
+  // Meanwhile, no user has a permission that neither revision grants, such as that of a new binding to the
+  // old rules of a role. Call it from one thread at a time.
+  void apply(Changes& changes);
+  // Applies a single change.
   void set(std::string_view resource, std::string_view ns, std::string_view name, const json::Value* object);
 
   // The cost depends on the roles of the user and the user's groups, and users control their number and size.

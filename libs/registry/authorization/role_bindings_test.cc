@@ -1,6 +1,8 @@
 #include "libs/registry/authorization/role_bindings.h"
 
 #include <algorithm>
+#include <atomic>
+#include <thread>
 #include <catch2/catch.hpp>
 
 #include "libs/common/base/clock.h"
@@ -124,6 +126,32 @@ TEST_CASE("10,000 random decisions agree with a naive evaluator while roles and 
     allowed += wanted ? 1 : 0;
   }
   CHECK((allowed > 1'000 && allowed < 9'000));
+}
+
+// The administrator of a namespace may empty a powerful Role, and may then bind it.
+TEST_CASE("a binding and the rules of its role are never of different revisions") {
+  const json::Value powerful =
+      *json::parse(R"({"rules":[{"verbs":["*"],"apiGroups":["*"],"resources":["*"]}]})");
+  for (const int subjects : {5'000, 25'000}) {
+    json::Value binding = *json::parse(R"({"roleRef":{"kind":"Role","name":"ops"}})");
+    for (int i = 0; i < subjects; ++i)
+      binding["subjects"].push_back(json::Value::object({{"kind", "User"}, {"name", std::to_string(i)}}));
+    RoleBindings index;
+    std::atomic<bool> was_allowed = false;
+    std::jthread reader([&](const std::stop_token& stop) {
+      for (; !stop.stop_requested(); std::this_thread::yield())
+        if (index.allows({"0", {}}, {.verb = "get", .resource = "secrets", .ns = "a"})) was_allowed = true;
+    });
+    for (int round = 0; round < 10; ++round) {
+      const bool is_bound = round % 2 == 1;
+      RoleBindings::Changes changes;
+      for (const char* name : {"1", "2"})
+        changes.add("rolebindings", "a", name, is_bound ? &binding : nullptr);
+      changes.add("roles", "a", "ops", is_bound ? nullptr : &powerful);
+      index.apply(changes);
+    }
+    CHECK_FALSE(was_allowed);
+  }
 }
 
 }  // namespace

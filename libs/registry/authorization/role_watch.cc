@@ -15,12 +15,28 @@ namespace {
 constexpr std::string_view kPrefix = "/registry/rbac.authorization.k8s.io/";
 // The pause grows with the duration of the last scan, because users can create any number of roles.
 constexpr std::int64_t kPauseTimes = 5, kMostPauseMs = 500;
+// A tenant that keeps changing large objects must not delay the revocations of others.
+constexpr std::size_t kLargeBytes = 64 << 10, kMostBytesAtOnce = 4 << 20;
+
+// Moves the large entries beyond `most_bytes` to the result. The oldest changes stay.
+std::vector<const store::Entry*> take_surplus(std::vector<const store::Entry*>& changed,
+                                              std::size_t most_bytes) {
+  std::ranges::sort(changed, {}, &store::Entry::mod_revision);
+  std::vector<const store::Entry*> kept, surplus;
+  std::size_t bytes = 0;
+  for (const store::Entry* entry : changed) {
+    const bool fits = entry->value.size() < kLargeBytes || (bytes += entry->value.size()) <= most_bytes;
+    (fits ? kept : surplus).push_back(entry);
+  }
+  changed = std::move(kept);
+  return surplus;
+}
 
 // `key` is "/registry/GROUP/RESOURCE/[NAMESPACE/]NAME".
-void tell(RoleBindings& roles, std::string_view key, const json::Value* object) {
+void add_change(RoleBindings::Changes& changes, std::string_view key, const json::Value* object) {
   const std::vector<std::string> parts = split(key.substr(kPrefix.size()), '/');
-  if (parts.size() == 2) roles.set(parts[0], "", parts[1], object);
-  if (parts.size() == 3) roles.set(parts[0], parts[1], parts[2], object);
+  if (parts.size() == 2) changes.add(parts[0], "", parts[1], object);
+  if (parts.size() == 3) changes.add(parts[0], parts[1], parts[2], object);
 }
 
 }  // namespace
@@ -30,37 +46,51 @@ RoleWatch::RoleWatch(store::Store& store, RoleBindings& roles)
       roles_(roles),
       follower_(store, kPrefix, [this](const std::stop_token&) { return look(); }) {}
 
-// Each key is added to `known_` before `roles_`. So a later call can still remove the key if an exception has
-// interrupted this call.
 Result<void> RoleWatch::read() {
+  COX_RETURN_IF_ERROR(read_some(SIZE_MAX));
+  return {};
+}
+
+// Each key is added to `known_` before `roles_`, and gets its revision afterwards. So a later call can finish
+// the work if an exception has interrupted this call.
+Result<bool> RoleWatch::read_some(std::size_t most_bytes) {
   COX_ASSIGN_OR_RETURN(const store::RangeResult all, store_.range({.prefix = std::string(kPrefix)}));
   TextViewSet stored;
+  std::vector<const store::Entry*> changed;
   for (const store::EntryPtr& entry : all.entries) {
     stored.emplace(entry->key);
     auto known = known_.find(entry->key);
     if (known == known_.end()) known = known_.emplace(entry->key, 0).first;
-    if (known->second == entry->mod_revision) continue;
+    if (known->second != entry->mod_revision) changed.push_back(&*entry);
+  }
+  RoleBindings::Changes changes;
+  const std::vector<const store::Entry*> postponed = take_surplus(changed, most_bytes);
+  for (const store::Entry* entry : postponed) {
+    add_change(changes, entry->key, nullptr);  // its old version must not grant anything meanwhile
+    known_.find(entry->key)->second = 0;
+  }
+  for (const store::Entry* entry : changed) {
     const api::ApiResult<json::Value> object = decode_stored(*entry);
     if (!object.ok())
       log_error("a stored role cannot be read",
                 {{"key", std::string(entry->key)}, {"error", object.error().message}});
-    tell(roles_, entry->key, object.ok() ? &*object : nullptr);
-    known->second = entry->mod_revision;
+    add_change(changes, entry->key, object.ok() ? &*object : nullptr);
   }
-  std::erase_if(known_, [&](const auto& known) {
-    if (stored.contains(known.first)) return false;
-    tell(roles_, known.first, nullptr);
-    return true;
-  });
-  return {};
+  for (const auto& [key, revision] : known_)
+    if (!stored.contains(key)) add_change(changes, key, nullptr);
+  roles_.apply(changes);
+  for (const store::Entry* entry : changed) known_.find(entry->key)->second = entry->mod_revision;
+  std::erase_if(known_, [&](const auto& known) { return !stored.contains(known.first); });
+  return postponed.empty();
 }
 
 Result<PrefixFollower::Next> RoleWatch::look() {
   const std::int64_t began_ms = system_clock().now_ms();
-  COX_RETURN_IF_ERROR(read());
+  COX_ASSIGN_OR_RETURN(const bool is_complete, read_some(kMostBytesAtOnce));
   const std::int64_t took_ms = system_clock().now_ms() - began_ms;
-  return PrefixFollower::Next{.earliest_ms =
-                                  std::clamp<std::int64_t>(kPauseTimes * took_ms, 1, kMostPauseMs)};
+  PrefixFollower::Next next{.earliest_ms = std::clamp<std::int64_t>(kPauseTimes * took_ms, 1, kMostPauseMs)};
+  if (!is_complete) next.latest_ms = next.earliest_ms;
+  return next;
 }
 
 }  // namespace coxswain::registry

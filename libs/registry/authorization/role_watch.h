@@ -21,6 +21,8 @@ class RoleWatch {
   void stop() { follower_.stop(); }
 
  private:
+  // Returns false if changes are left, because the large ones have more than `most_bytes` together.
+  Result<bool> read_some(std::size_t most_bytes);
   Result<PrefixFollower::Next> look();
 
   store::Store& store_;
