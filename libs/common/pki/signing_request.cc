@@ -1,6 +1,8 @@
 #include "libs/common/pki/signing_request.h"
 
 #include <openssl/bio.h>
+#include <openssl/bn.h>
+#include <openssl/core_names.h>
 #include <openssl/err.h>
 #include <openssl/evp.h>
 #include <openssl/pem.h>
@@ -8,6 +10,7 @@
 
 #include <memory>
 
+#include "libs/common/base/strings.h"
 #include "libs/common/tls/certificate_list.h"
 
 namespace coxswain::pki {
@@ -52,6 +55,25 @@ Bio open(const std::string& pem) {
   return {BIO_new_mem_buf(pem.data(), static_cast<int>(pem.size())), BIO_free};
 }
 
+// OpenSSL and Go skip different kinds of damaged blocks and lines, so each could find another request.
+bool is_only_block(std::string_view pem, const std::string& bytes) {
+  constexpr std::string_view kBegin = "-----BEGIN", kFirstLine = "-----BEGIN CERTIFICATE REQUEST-----";
+  const std::size_t begin = pem.find(kBegin), end = pem.find("-----END", begin);
+  if (end == pem.npos || begin != pem.rfind(kBegin) || end < begin + kFirstLine.size()) return false;
+  std::string text(pem.substr(begin + kFirstLine.size(), end - begin - kFirstLine.size()));
+  std::erase_if(text, [](char c) { return c == '\n' || c == '\r' || c == ' ' || c == '\t'; });
+  return text == base64_encode(bytes);
+}
+
+// Each handshake with such a key would cost a server many times as much. Go refuses it, too.
+bool has_large_exponent(const EVP_PKEY* key) {
+  BIGNUM* exponent = nullptr;
+  const bool is_large =
+      EVP_PKEY_get_bn_param(key, OSSL_PKEY_PARAM_RSA_E, &exponent) == 1 && BN_num_bits(exponent) > 31;
+  BN_free(exponent);
+  return is_large;
+}
+
 }  // namespace
 
 Result<void> check_signing_request(const std::string& pem) {
@@ -62,11 +84,19 @@ Result<void> check_signing_request(const std::string& pem) {
   if (!block.headers.empty()) return bad("no PEM block headers are permitted");
   if (!tls::asks_with_cheap_key(block.bytes))
     return bad(std::string("the certificate request cannot be read: ") + kReadable);
+  if (!is_only_block(pem, block.bytes))
+    return bad("there must be exactly one PEM block, with only base64 in it");
+  if (!tls::has_unambiguous_names(block.bytes))
+    return bad(
+        "kubectl would not show all names of the certificate request; create it in strict DER, with a "
+        "subject in UTF-8 without control characters, and with one standard list of extensions");
   const auto* at = reinterpret_cast<const unsigned char*>(block.bytes.data());
   const std::unique_ptr<X509_REQ, decltype(&X509_REQ_free)> request(
       d2i_X509_REQ(nullptr, &at, static_cast<long>(block.bytes.size())), X509_REQ_free);
   if (request == nullptr) return bad("the certificate request cannot be read");
   EVP_PKEY* const key = X509_REQ_get0_pubkey(request.get());
+  if (key != nullptr && has_large_exponent(key))
+    return bad("the public exponent of the RSA key may have at most 31 bits");
   if (key == nullptr || X509_REQ_verify(request.get(), key) != 1)
     return bad("the signature of the certificate request is wrong");
   return {};

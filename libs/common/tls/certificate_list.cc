@@ -55,7 +55,8 @@ class Reader {
   bool ok_ = true;
 };
 
-constexpr char kInteger = 0x02, kOctets = 0x04, kSequence = 0x30;
+constexpr char kBoolean = 0x01, kInteger = 0x02, kOctets = 0x04, kIdentifier = 0x06, kSequence = 0x30,
+               kSet = 0x31;
 constexpr char kVersion = static_cast<char>(0xa0), kCurve = kVersion, kPublicKey = static_cast<char>(0xa1);
 
 // How the algorithm of a key begins: its identifier, and for elliptic curves the identifier of the curve.
@@ -105,7 +106,7 @@ bool has_only_full_names(std::string_view extension) {
 
 // `fields` are those that follow the key.
 bool has_cheap_extensions(Reader fields) {
-  constexpr char kBoolean = 0x01, kIdentifier = 0x06, kExtensions = '\xa3';
+  constexpr char kExtensions = '\xa3';
   constexpr std::string_view kDistributionPoints = "\x55\x1d\x1f";
   for (const char unique_id : {'\x81', '\x82'})
     if (fields.next_is(unique_id)) fields.element(unique_id);
@@ -146,6 +147,66 @@ std::size_t count_elements(std::string_view bytes, int depth) {
   return count;
 }
 
+// Go skips other types of strings, so kubectl would not show them.
+bool is_plain_name(std::string_view name) {
+  constexpr char kTeletex = 0x14;
+  constexpr std::string_view kStringTags = "\x0c\x12\x13\x14\x16";
+  Reader parts(name);
+  while (!parts.at_end()) {
+    Reader set(parts.element(kSet));
+    while (!set.at_end()) {
+      Reader pair(set.element(kSequence));
+      pair.element(kIdentifier);
+      if (pair.at_end() || kStringTags.find(pair.left().front()) == std::string_view::npos) return false;
+      const char tag = pair.left().front();
+      const auto is_hidden = [tag](unsigned char c) {
+        return c < 0x20 || c == 0x7f || (c > 0x7f && tag == kTeletex);
+      };
+      if (std::ranges::any_of(pair.element(tag), is_hidden) || !pair.ok() || !pair.at_end()) return false;
+    }
+  }
+  return parts.ok();
+}
+
+// Only OpenSSL reads a DNS name, an address or a URI that consists of several pieces.
+bool has_whole_names(std::string_view alternative_names) {
+  constexpr std::string_view kNameTags = "\xa0\x81\x82\xa3\xa4\xa5\x86\x87\x88";
+  Reader value(alternative_names);
+  Reader names(value.element(kSequence));
+  while (!names.at_end() && kNameTags.find(names.left().front()) != std::string_view::npos)
+    names.element(names.left().front());
+  return value.ok() && value.at_end() && names.ok() && names.at_end();
+}
+
+bool are_plain_extensions(Reader values) {
+  constexpr std::string_view kAlternativeNames = "\x55\x1d\x11";
+  Reader extensions(values.element(kSequence));
+  while (!extensions.at_end()) {
+    Reader extension(extensions.element(kSequence));
+    const std::string_view identifier = extension.element(kIdentifier);
+    if (extension.next_is(kBoolean)) extension.element(kBoolean);
+    const std::string_view value = extension.element(kOctets);
+    if (!extension.ok() || (identifier == kAlternativeNames && !has_whole_names(value))) return false;
+  }
+  return values.ok() && values.at_end();
+}
+
+// OpenSSL reads the first list of extensions, also under an old identifier of Microsoft. Go reads all lists
+// with the standard identifier, and skips those that are not strict DER.
+bool are_plain_attributes(Reader attributes) {
+  constexpr std::string_view kStandard = "\x2a\x86\x48\x86\xf7\x0d\x01\x09\x0e";
+  constexpr std::string_view kMicrosoft = "\x2b\x06\x01\x04\x01\x82\x37\x02\x01\x0e";
+  int lists = 0;
+  while (!attributes.at_end()) {
+    Reader attribute(attributes.element(kSequence));
+    const std::string_view identifier = attribute.element(kIdentifier);
+    const Reader values(attribute.element(kSet));
+    if (!attribute.ok() || !attribute.at_end() || identifier == kMicrosoft) return false;
+    if (identifier == kStandard && (++lists > 1 || !are_plain_extensions(values))) return false;
+  }
+  return true;
+}
+
 }  // namespace
 
 std::size_t elements_of_certificate(std::string_view certificate) { return count_elements(certificate, 0); }
@@ -165,6 +226,17 @@ bool asks_with_cheap_key(std::string_view request) {
   fields.element(kInteger);   // version
   fields.element(kSequence);  // subject
   return is_cheap(fields.element(kSequence));
+}
+
+bool has_unambiguous_names(std::string_view request) {
+  constexpr char kAttributes = '\xa0';
+  Reader signed_part(Reader(request).element(kSequence));
+  Reader fields(signed_part.element(kSequence));
+  fields.element(kInteger);  // version
+  if (!is_plain_name(fields.element(kSequence))) return false;
+  fields.element(kSequence);  // key
+  if (fields.next_is(kAttributes) && !are_plain_attributes(Reader(fields.element(kAttributes)))) return false;
+  return fields.ok() && fields.at_end();
 }
 
 bool is_cheap_private_key(std::string_view key) {

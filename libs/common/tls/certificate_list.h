@@ -19,6 +19,9 @@ bool may_read_certificates(std::string_view message, bool tls_1_3);
 bool is_cheap_certificate(std::string_view certificate);
 // Like is_cheap_certificate(), for a certificate request (PKCS #10).
 bool asks_with_cheap_key(std::string_view request);
+// Whether OpenSSL and Go find the same subject and alternative names in a certificate request. The signer
+// uses OpenSSL, but the administrator who approves the request reads it with kubectl.
+bool has_unambiguous_names(std::string_view request);
 // Like is_cheap_certificate(), for a private key (PKCS #8, PKCS #1 or SEC 1). OpenSSL needs a second to
 // decode a large DSA key.
 bool is_cheap_private_key(std::string_view key);
