@@ -65,6 +65,8 @@ bool is_foreign_page(const Request& request) {
   // be the page of any pod behind `port-forward`.
   const bool is_local = name == "localhost" || name == "127.0.0.1" || name == "[::1]";
   if (is_local && (!is_from_browser(request) || is_forwarded(request))) return false;
+  // A certificate implies TLS. Anyone on the path can serve a page in plain HTTP at the same host and port.
+  if (is_from_browser(request) && !is_forwarded(request) && !origin.starts_with("https://")) return true;
   return !iequals(host, find_header(request.headers, "Host"));
 }
 

@@ -118,6 +118,16 @@ TEST_CASE(
   CHECK(accept(request, kLogProtocols).ok());
 }
 
+TEST_CASE("websocket: a page in plain HTTP is foreign, even at the host and port of the server") {
+  for (const std::string scheme : {"http", "https"}) {
+    Request request = upgrade_request();
+    request.peer.common_name = "admin";
+    request.headers.insert(request.headers.end(),
+                           {{"Origin", scheme + "://cluster.example:6443"}, {"User-Agent", "Mozilla/5.0"}});
+    CHECK(accept(request, kLogProtocols).ok() == (scheme == "https"));
+  }
+}
+
 TEST_CASE("websocket: messages of every length are thrown away, and control frames after them are read") {
   for (const std::size_t size : {0u, 1u, 125u, 126u, 65'535u, 65'536u}) {
     for (const std::size_t piece : {1u, 3u, 1'000'000u}) {

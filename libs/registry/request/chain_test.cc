@@ -94,9 +94,16 @@ const Asked kAsked[] = {
      0,
      {{"Origin", "http://localhost"}, {"User-Agent", "Mozilla/5.0"}}},
     {"node", "GET", "/api/v1/nodes/a", 403, 0, {{"Sec-Fetch-Site", "cross-site"}}},
+    {"admin", "GET", "/api/v1/nodes/a/proxy/b", 403, 0, {{"Sec-Fetch-Site", "cross-site"}}},
+    {"admin",
+     "GET",
+     "/api/v1/secrets",
+     403,
+     0,
+     {{"Origin", "https://evil.example"}, {"Upgrade", "websocket"}, {"Connection", "Upgrade"}}},
     // A link may lead to the console, a sandboxed page loads its images, and a gateway has its own rules.
     {"node", "GET", "/console/", 0, 64 * 1024, {{"Sec-Fetch-Site", "cross-site"}}},
-    {"node", "GET", "/api/v1/nodes/a/proxy/b", 0, 64 * 1024, {{"Sec-Fetch-Site", "cross-site"}}},
+    {"admin", "GET", "/api/v1/namespaces/a/pods/b/proxy/c", 0, 64 * 1024, {{"Sec-Fetch-Site", "cross-site"}}},
     {"node", "GET", "/api", 0, 64 * 1024, {{"Sec-Fetch-Site", "same-site"}, {"X-Forwarded-For", "a"}}},
     // Browsers send these requests only with a CORS permission, which the server never gives. Proxies may
     // send them.
@@ -155,6 +162,18 @@ TEST_CASE("impersonated users and ServiceAccounts have no share of their own") {
   REQUIRE(pass_head(impersonated, head).ok());
   CHECK(impersonated.user.name == "jane");
   CHECK(impersonated.payer == "admin");
+}
+
+TEST_CASE("a foreign web page does not use the shares of the browser's user") {
+  Guarded server;
+  Core core(*server.store, without_roles());
+  core.bootstrapped = true;
+  http::Request head = make_request("GET", "/api/v1/namespaces/default/pods/p/proxy/");
+  head.peer.common_name = "admin";
+  head.headers.emplace_back("Sec-Fetch-Site", "cross-site");
+  Call call(core);
+  REQUIRE(pass_head(call, head).ok());
+  CHECK(call.payer != "admin");
 }
 
 TEST_CASE("the HTTP server learns the payer of a request, and its rank") {

@@ -16,17 +16,32 @@ bool is_foreign_write(const http::Request& head) {
          is_foreign_body_type(http::find_header(head.headers, "Content-Type"));
 }
 
+// A gateway decides for itself.
+bool is_caused_by_foreign_page(const http::Request& head) {
+  return http::is_caused_by_other_origin(head) && !head.peer.common_name.empty() && !http::is_forwarded(head);
+}
+
 // A page cannot read the answer to a GET, but it can tell 200 from 404, and start a download. The pages of
-// pods are in a sandbox, so their own links and images count as foreign. A gateway decides for itself.
+// pods are in a sandbox, so their own links and images count as foreign.
 bool is_foreign_read(const Call& call, const http::Request& head) {
-  return http::is_caused_by_other_origin(head) && !head.peer.common_name.empty() &&
-         !http::is_forwarded(head) && call.info.subresource != "proxy" && !is_console_path(head.path) &&
+  const bool is_page_of_pod = call.info.subresource == "proxy" && call.info.resource != "nodes";
+  return is_caused_by_foreign_page(head) && !is_page_of_pod && !is_console_path(head.path) &&
          !is_public_path(head.path);
+}
+
+// Most handlers ignore the upgrade, and would run the request as an ordinary GET.
+bool is_foreign_web_socket(const http::Request& head) {
+  return http::websocket::is_foreign_page(head) && http::websocket::is_upgrade(head);
 }
 
 }  // namespace
 
 api::ApiResult<void> refuse_foreign_page(Call& call, const http::Request& head) {
+  // The page must not use up the limits of the certificate's user, such as the share of the audit log.
+  if (is_caused_by_foreign_page(head) || http::websocket::is_foreign_page(head)) call.payer += " (web page)";
+  if (is_foreign_web_socket(head))
+    return api::forbidden({}, "",
+                          "a web page of another site may not open a WebSocket with a client certificate");
   if (is_foreign_write(head))
     return api::forbidden(
         {}, "",
