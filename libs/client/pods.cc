@@ -36,7 +36,9 @@ api::ApiResult<void> evict(ApiClient& client, const ObjectRef& pod, const Evicti
   auto marked = add_condition(client, pod, eviction, now_unix_ms);
   if (!marked.ok()) {
     // A pod must not escape eviction by being too large for the condition to be added.
-    if (eviction.needs_condition && marked.error().code != 413) return std::move(marked).error();
+    const bool is_full =
+        marked.error().code == 413 || (marked.error().code == 422 && !is_of_another_object(marked.error()));
+    if (eviction.needs_condition && !is_full) return std::move(marked).error();
     if (!is_not_found(marked.error()) && !is_conflict(marked.error()) &&
         !is_of_another_object(marked.error()))
       log_warning("a pod is evicted without the condition DisruptionTarget",

@@ -31,7 +31,9 @@ inline void from_json(const json::Value& value, NodeAddress& node) {
   if (value.find_path({"metadata", "labels", "node.kubernetes.io/exclude-from-external-load-balancers"}))
     return;
   for (const json::Value& condition : json::list_at_path(value, {"status", "conditions"})) {
-    if (condition.get_string("type") == "Ready") node.balances = condition.get_string("status") == "True";
+    if (condition.get_string("type") != "Ready") continue;
+    node.balances = condition.get_string("status") == "True";
+    return;  // a node can repeat the condition, but patches change the first one
   }
 }
 

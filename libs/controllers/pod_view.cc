@@ -1,6 +1,7 @@
 #include "libs/controllers/pod_view.h"
 
 #include <algorithm>
+#include <ranges>
 
 #include "libs/api/rules/ephemeral_volume.h"
 #include "libs/api/rules/mirror_pod.h"
@@ -93,7 +94,8 @@ void from_json(const json::Value& value, PodView& pod) {
   pod.phase = status->get_string("phase");
   for (const auto& ip : list_at(*status, "podIPs")) pod.ips.push_back(ip.get_string("ip"));
   if (pod.ips.empty() && !status->get_string("podIP").empty()) pod.ips.push_back(status->get_string("podIP"));
-  for (const auto& condition : list_at(*status, "conditions")) {
+  // A node can repeat a condition. The first one counts, because patches change that one.
+  for (const auto& condition : std::views::reverse(list_at(*status, "conditions"))) {
     if (condition.get_string("type") == "PodScheduled" && condition.get_string("status") == "True")
       pod.bound_ms = std::max(pod.bound_ms, time_at(condition, "lastTransitionTime"));
     if (condition.get_string("type") == "DisruptionTarget") {

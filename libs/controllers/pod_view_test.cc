@@ -51,4 +51,10 @@ TEST_CASE("pod view finds the target node of a DaemonSet pod") {
 }
 
 }  // namespace
+TEST_CASE("a node cannot keep a pod ready with a second condition") {
+  const auto value = json::parse(
+      R"({"status":{"conditions":[{"type":"Ready","status":"False"},{"type":"Ready","status":"True"}]}})");
+  CHECK_FALSE(client::decode<PodView>(*value).ready);
+}
+
 }  // namespace coxswain::controllers

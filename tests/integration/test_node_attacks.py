@@ -91,6 +91,44 @@ def test_a_node_cannot_make_apply_remove_its_taints(s):
     equal(s.call("GET", NODE).json()["spec"].get("taints"), TAINTS, "the taints")
 
 
+def test_a_node_cannot_fill_its_objects_so_that_others_cannot_change_them(s):
+    make(s, "nodes", "", "n")
+    pod(s, "default", "p", nodeName="n")
+    for path, status in (
+            (NODE, lambda n: {"volumesAttached": [{}] * n}),
+            ("/api/v1/namespaces/default/pods/p", lambda n: {"conditions": [{"type": "a", "status": "True"}] * n})):
+        fits, too_many = 0, 65536
+        while too_many - fits > 1:
+            middle = (fits + too_many) // 2
+            fits, too_many = (middle, too_many) if patch_as(s, KUBELET, path + "/status", {"status": status(middle)}) == 200 else (fits, middle)
+        check(100 < fits < 10_000, f"{path} takes {fits} elements")
+    equal(patch_as(s, {}, NODE, {"spec": {"taints": TAINTS}}), 200, "a taint")
+
+
+def test_an_administrator_can_change_an_object_that_its_writer_has_filled(s):
+    writer = user(s, "writer", {"apiGroups": [""], "resources": ["nodes/status"], "verbs": ["patch"]})
+    make(s, "nodes", "", "n")
+    fits, too_many = 0, 65536
+    while too_many - fits > 1:
+        middle = (fits + too_many) // 2
+        answer = s.call("PATCH", NODE + "/status", {"status": {"volumesAttached": [{}] * middle}}, {"Content-Type": "application/merge-patch+json"}, writer)
+        fits, too_many = (middle, too_many) if answer.status == 200 else (fits, middle)
+    equal(patch_as(s, {}, NODE, {"spec": {"taints": TAINTS}}), 200, f"a taint beside {fits} elements")
+
+
+def test_a_node_cannot_write_versions_of_a_pod_by_shortening_its_grace_period(s):
+    pod(s, "default", "p", nodeName="n")
+    equal([s.call("DELETE", f"/api/v1/namespaces/default/pods/p?gracePeriodSeconds={seconds}", headers=KUBELET).status for seconds in (30, 29, 30, 0)],
+          [200, 403, 200, 200], "the deletions")
+
+
+def test_a_node_cannot_erase_the_managers_of_its_node(s):
+    make(s, "nodes", "", "n", metadata={"labels": {"rack": "7"}})
+    conditions = [{"type": f"{i}" + "x" * 450} for i in range(2_000)]
+    equal(patch_as(s, KUBELET, NODE + "/status", {"status": {"conditions": conditions}}), 413, "a status with large managedFields")
+    check("f:rack" in json.dumps(s.call("GET", NODE).json()["metadata"]["managedFields"]), "the owner of the label")
+
+
 def test_a_node_cannot_annotate_its_pods(s):
     pod(s, "default", "p", nodeName="n")
     path = "/api/v1/namespaces/default/pods/p/status"

@@ -1,4 +1,5 @@
 """An open watch ends when its permission, its credential or its namespace is gone."""
+import concurrent.futures
 import re
 
 from backends import *
@@ -77,6 +78,19 @@ def test_a_watch_ends_with_its_permission_or_credential(s):
         created(s, secrets(), {"metadata": {"name": name}})
     equal([name for name, each in {**kept, **lost}.items() if each.next()], list(kept), "the watches that get an event")
     equal(expiring.next(), None, "the watch of an expired certificate")
+
+
+def test_large_bindings_that_change_together_all_take_effect(s):
+    """They are indexed a few at a time, so that they cannot delay revocations."""
+    bindings = "/apis/rbac.authorization.k8s.io/v1/namespaces/default/rolebindings"
+
+    def bind(i):
+        created(s, bindings, {"metadata": {"name": f"b{i}"}, "roleRef": {"kind": "ClusterRole", "name": "cluster-admin"},
+                              "subjects": [{"kind": "User", "name": f"{i}-{k}"} for k in range(15_000)]})
+    with concurrent.futures.ThreadPoolExecutor(4) as pool:
+        list(pool.map(bind, range(16)))
+    for i in range(16):
+        wait_until(f"binding {i} counts", 60, lambda: s.call("GET", MAPS, headers={"Impersonate-User": f"{i}-0"}).status == 200)
 
 
 def test_a_withheld_body_does_not_preserve_a_permission(s):
@@ -231,7 +245,7 @@ def test_a_node_cannot_block_deletions_with_its_objects(s):
                                 ("/apis/storage.k8s.io/v1/csinodes", {"spec": {"drivers": []}}, [own]),
                                 ("/api/v1/namespaces/default/events", {"involvedObject": {"namespace": "default"}}, [])):
         for metadata, status in (({"finalizers": ["a.io/b"]}, 403), ({"ownerReferences": [{**own, "name": "other"}]}, 403),
-                                 ({"ownerReferences": allowed}, 201)):
+                                 ({"ownerReferences": [{**own, "blockOwnerDeletion": True}]}, 403), ({"ownerReferences": allowed}, 201)):
             equal(s.call("POST", path, {"metadata": {"name": "n", **metadata}, **rest}, NODE).status, status, f"{path} with {metadata}")
 
 

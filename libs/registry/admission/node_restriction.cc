@@ -8,6 +8,7 @@
 #include "libs/api/rules/mirror_pod.h"
 #include "libs/common/base/strings.h"
 #include "libs/common/json/members.h"
+#include "libs/common/json/paths.h"
 #include "libs/common/pki/signer.h"
 #include "libs/registry/admission/plugin.h"
 #include "libs/registry/authorization/node_access.h"
@@ -64,6 +65,18 @@ bool changes_member(const Operation& operation, std::initializer_list<std::strin
   const json::Value* before = operation.old == nullptr ? nullptr : operation.old->find_path(path);
   const json::Value* after = operation.object.find_path(path);
   return before == nullptr || after == nullptr ? before != after : !(*before == *after);
+}
+
+// An object with very many values reaches the limits for its memory (documents/entry_limit.h) and its
+// defaults. Administrators could then not taint the Node, and controllers could not mark the pod as not
+// ready.
+bool has_too_many_values(const Operation& operation, std::string_view part, std::size_t most) {
+  const auto count = [part](const json::Value* object) {
+    const json::Value* value = object == nullptr ? nullptr : object->find(part);
+    return value == nullptr ? 0 : values_in(*value);
+  };
+  const std::size_t values = count(&operation.object);
+  return values > most && values > count(operation.old);
 }
 
 // A ReplicaSet would adopt a mirror pod that has no controller, and then delete one of its real pods as
@@ -124,16 +137,24 @@ std::string refuse_for_status(const Operation& operation, const std::string& sel
   return {};
 }
 
+std::int64_t grace_of_deletion(const json::Value& pod) {
+  return json::member_or_null(pod, "metadata").get_int("deletionGracePeriodSeconds");
+}
+
+// Each step would add a version of the pod to the history, for which its namespace pays.
+bool shortens_grace_period_in_steps(const Operation& operation) {
+  if (operation.action != Action::kDelete || operation.old == nullptr) return false;
+  const std::int64_t seconds = grace_of_deletion(operation.object);
+  return seconds > 0 && seconds < grace_of_deletion(*operation.old);
+}
+
 // The tokens of a pod stay valid until its grace period is over, and later deletions keep that period.
 bool prolongs_grace_period(const Operation& operation) {
   if (operation.action != Action::kDelete || operation.old == nullptr) return false;
-  const auto of_deletion = [](const json::Value& pod) {
-    const json::Value* metadata = pod.find("metadata");
-    return metadata == nullptr ? 0 : metadata->get_int("deletionGracePeriodSeconds");
-  };
   const json::Value* spec = operation.old->find("spec");
   const std::int64_t own = spec == nullptr ? 0 : spec->get_int("terminationGracePeriodSeconds", 30);
-  return of_deletion(operation.object) > std::max({own, of_deletion(*operation.old), std::int64_t{1}});
+  return grace_of_deletion(operation.object) >
+         std::max({own, grace_of_deletion(*operation.old), std::int64_t{1}});
 }
 
 std::string refuse_for_pod(AdmissionView& view, const Operation& operation, const std::string& node,
@@ -152,6 +173,11 @@ std::string refuse_for_pod(AdmissionView& view, const Operation& operation, cons
     return self + "is not allowed to modify finalizers";
   if (prolongs_grace_period(operation))
     return self + "can not give a pod a longer grace period than its terminationGracePeriodSeconds";
+  if (shortens_grace_period_in_steps(operation))
+    return self + "can only shorten the grace period of a pod to 0";
+  const std::size_t most_values = 2'000 + 20 * values_in(json::member_or_null(pod, "spec"));
+  if (has_too_many_values(operation, "status", most_values))
+    return self + "can not give this pod a status with more than " + std::to_string(most_values) + " values";
   if (is_new) return refuse_mirror_pod(view, operation, self);
   return operation.subresource == "status" && operation.old != nullptr ? refuse_for_status(operation, self)
                                                                        : "";
@@ -199,6 +225,10 @@ std::string refuse_for_node(const Operation& operation, const std::string& node,
   if (count_entries(operation.object) > std::max(had, kMostEntries / 2))
     return self + "is not allowed to give its Node more than " + std::to_string(kMostEntries / 2) +
            " labels, annotations and finalizers";
+  constexpr std::size_t kMostValues = 10'000;
+  if (has_too_many_values(operation, "status", kMostValues) ||
+      has_too_many_values(operation, "spec", kMostValues))
+    return self + "is not allowed to give its Node more than " + std::to_string(kMostValues) + " values";
   // A Node that is as large as the store allows could not be tainted or cordoned.
   constexpr std::size_t kMostBytes = 1 << 20;
   if (json::write_start(operation.object, kMostBytes + 1).size() > kMostBytes)
@@ -227,9 +257,10 @@ std::string refuse_for_dependent(const Operation& operation, const std::string& 
   const json::Array& owners = json::list_at_path(operation.object, {"metadata", "ownerReferences"});
   if (owners.empty() || !changes_list(operation, {"metadata", "ownerReferences"})) return {};
   if (owners.size() == 1 && owners[0].get_string("apiVersion") == "v1" &&
-      owners[0].get_string("kind") == "Node" && owners[0].get_string("name") == node)
+      owners[0].get_string("kind") == "Node" && owners[0].get_string("name") == node &&
+      !owners[0].get_bool("blockOwnerDeletion"))  // the uid can be that of any object
     return {};
-  return self + "can only name its own Node as an owner";
+  return self + "can only name its own Node as an owner, without blockOwnerDeletion";
 }
 
 std::string refuse(AdmissionView& view, const Operation& operation) {

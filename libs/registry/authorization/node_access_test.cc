@@ -206,6 +206,11 @@ TEST_CASE("a node reads the volumes of its pods and those on its disk") {
       CHECK(cluster.ask(node, "PATCH", kVolumes + "/" + name, "{}")->status() == 403);
     }
   }
+  const json::Value review =
+      cluster.json("POST", "/apis/authorization.k8s.io/v1/namespaces/other/localsubjectaccessreviews", 201,
+                   R"({"spec":{"user":"system:node:n1","groups":["system:nodes"],"resourceAttributes":)"
+                   R"({"namespace":"other","verb":"get","resource":"persistentvolumes","name":"bound"}}})");
+  CHECK_FALSE(review.find("status")->get_bool("allowed"));
   const std::string labelled = kVolumes + "?labelSelector=coxswain.io%2Fdeleted-on-node%3Dn2";
   CHECK(cluster.get("n2", labelled) == 200);
   CHECK(cluster.get("n1", labelled) == 403);

@@ -52,6 +52,10 @@ bool NodeRelations::find(const Catalogue& catalogue, std::string_view node, cons
     remember_all(**pod, node, access.ns, {{access.resource, name}});
     return true;
   }
+  // Only a LocalSubjectAccessReview names a namespace for these kinds. It must not reveal other namespaces.
+  if (!access.ns.empty() &&
+      (access.resource == "volumeattachments" || access.resource == "persistentvolumes"))
+    return false;
   if (access.resource == "volumeattachments") {
     return read(store_, "/registry/storage.k8s.io/volumeattachments/" + name)
                .get_string_path({"spec", "nodeName"}) == node;

@@ -28,17 +28,6 @@ std::size_t entries_in(const api::schema::Type& type, const json::Value& object,
   return count;
 }
 
-// Counts the members and elements at all levels. It needs no schema, so it is much faster than entries_in().
-std::size_t values_in(const json::Value& value) {
-  std::size_t count = 0;
-  if (value.is_object()) {
-    for (const json::Member& member : value.as_object()) count += 1 + values_in(member.second);
-  } else if (value.is_array()) {
-    for (const json::Value& element : value.as_array()) count += 1 + values_in(element);
-  }
-  return count;
-}
-
 // Estimates the bytes of a value. The numbers are constants, so that all api-servers accept the same objects.
 struct Footprint {
   static constexpr std::size_t kValue = 40, kKey = 32, kAllocation = 16, kInlineText = 15;
@@ -91,6 +80,16 @@ bool is_too_dense(const json::Value* old, const json::Value& object, bool is_sta
 }
 
 }  // namespace
+
+std::size_t values_in(const json::Value& value) {
+  std::size_t count = 0;
+  if (value.is_object()) {
+    for (const json::Member& member : value.as_object()) count += 1 + values_in(member.second);
+  } else if (value.is_array()) {
+    for (const json::Value& element : value.as_array()) count += 1 + values_in(element);
+  }
+  return count;
+}
 
 void check_entry_limit(const api::schema::Type& type, const json::Value* old, const json::Value& object,
                        bool is_status_write, api::StatusCauses& out) {

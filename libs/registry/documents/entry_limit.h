@@ -12,6 +12,9 @@ namespace coxswain::registry {
 
 inline constexpr std::size_t kMostEntries = 2000;
 
+// Counts the members and elements at all levels. It needs no schema, so it is fast.
+std::size_t values_in(const json::Value& value);
+
 // Counts the finalizers, the owner references, and the members of all string maps (labels, annotations,
 // selectors, ...), including those in templates. Data at the top of the object, as in a ConfigMap, does not
 // count. Appends a cause when there are more than kMostEntries together, and more than `old` has. `old` may

@@ -1,18 +1,24 @@
 #include "libs/registry/write/body.h"
 
+#include "libs/common/pki/identities.h"
 #include "libs/registry/documents/schema_walk.h"
+#include "libs/registry/request/authorization.h"
 
 namespace coxswain::registry {
+
+std::size_t most_default_bytes_of_update(const Call& call) {
+  const bool has_more_room = is_administrator(call.user) || call.user.name == pki::kControllerManagerUser ||
+                             call.user.name == "system:kube-scheduler";
+  return kMaxDefaultBytesWithStatus + (has_more_room ? 2 << 20 : 0);
+}
 
 api::ApiResult<json::Value> read_body(Call& call) {
   const http::Request& request = call.request();
   const std::optional<BodyType> type = body_type(http::find_header(request.headers, "Content-Type"));
   if (!type) return api::unsupported_media_type(std::string(kSupportedBodyTypes));
   COX_ASSIGN_OR_RETURN(const FieldValidation validation, field_validation(call));
-  // An existing object includes the status that daemons have written, so it gets a higher limit.
-  const bool with_status = request.method == "PUT";
   return decode_object(*call.resource, request.body, *type, validation, &call.warnings,
-                       with_status ? kMaxDefaultBytesWithStatus : kMaxDefaultBytes);
+                       request.method == "PUT" ? most_default_bytes_of_update(call) : kMaxDefaultBytes);
 }
 
 api::ApiResult<json::Value> read_subresource_body(const Call& call, std::string_view type) {

@@ -10,6 +10,10 @@ namespace coxswain::registry {
 
 // Decodes the body as an object of the request's resource. Fails with 415 or 400.
 api::ApiResult<json::Value> read_body(Call& call);
+// The limit for the defaults of an object that exists, and so includes its status. The server adds defaults,
+// so an object can be stored above that limit. The control plane has more room, to change such an object.
+std::size_t most_default_bytes_of_update(const Call& call);
+
 // Decodes the body of a subresource, such as a Binding, Eviction or Scale. `type` is its OpenAPI name. The
 // body may omit its kind, and an empty body means `{}`. Fails with 415, or with 400 for a wrong kind or field
 // type.

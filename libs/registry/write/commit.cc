@@ -85,7 +85,8 @@ api::ApiResult<void> check_size(Attempt& attempt, std::size_t bytes_without_mana
       bytes_without_managers + managed_fields_bytes(attempt.managers.stored) + freed_by_finalizers(attempt) <=
           before;
   if (content_fits && bytes <= std::max(most, before)) return {};
-  if (content_fits && !attempt.managers.applied) {
+  // Without the managers, the next apply could remove the taints of a Node, or keep a label of a pod.
+  if (content_fits && !attempt.managers.applied && !node_of(*attempt.operation.user)) {
     attempt.managers.list = "";
     return {};
   }

@@ -44,9 +44,9 @@ api::ApiResult<void> decode(Attempt& attempt, PatchType type, FieldValidation va
   COX_RETURN_IF_ERROR(check_target(attempt, object));
   if (object.get_string_path({"metadata", "name"}).empty())
     return api::bad_request("the patch removes the name of the object");
-  const api::ApiResult<void> settled = settle_unknown_fields(
-      attempt.resource(), object, std::move(duplicates), validation, &attempt.call.warnings,
-      kMaxDefaultBytesWithStatus);  // the object has its status, which daemons have written into it
+  const api::ApiResult<void> settled =
+      settle_unknown_fields(attempt.resource(), object, std::move(duplicates), validation,
+                            &attempt.call.warnings, most_default_bytes_of_update(attempt.call));
   if (settled.ok()) return {};
   // An invalid result is blamed on the patch: 422, not the 400 of a bad body.
   const json::Value shown(patches_secret(attempt) ? kRedactedPatch : patch);
