@@ -15,6 +15,7 @@
 #include "libs/common/files/whole_file.h"
 #include "libs/common/log/log.h"
 #include "libs/netfilter/conntrack.h"
+#include "libs/netfilter/listeners.h"
 
 namespace coxswain::kubelet {
 namespace {
@@ -50,22 +51,40 @@ AddElement element(const HostPort& port, const PodPort& pod) {
           key_of(pod.address) + big_endian_16(pod.port) + std::string(2, '\0'), ""};
 }
 
+std::string key_of_port(const HostPort& port) { return key_of(port.address, port.protocol, port.port); }
+
+// Loads 0.0.0.0 by masking the destination address. With a constant in the look-up key, `nft list ruleset`
+// would print a rule that nft cannot load again.
+Rule load_any_address() {
+  return {LoadField{PacketField::kDestinationAddress, 0}, Bits{0, big_endian_32(0), big_endian_32(0)}};
+}
+
+// Docker's proxy listens at each host port, and gets the packets that were not translated: broadcasts, and
+// flows that are older than the port. It would forward them from the node's address, which every
+// NetworkPolicy allows, and keep 70 KiB for each sender.
+void keep_out_of_host_port_proxies(const ForwardingOptions& options, Transaction& out) {
+  out.push_back(AddSet{"published", {Part::kAddress, Part::kProtocol, Part::kPort}, {}});
+  for (const auto& [port, pod] : options.host_ports)
+    out.push_back(AddElement{"published", key_of_port(port), "", ""});
+  const Rule drop{LoadProtocol{1}, LoadField{PacketField::kDestinationPort, 2}, InSet{"published", 0},
+                  Verdict{Verdict::kDrop, ""}};
+  for (const Rule& address : {Rule{LoadField{PacketField::kDestinationAddress, 0}}, load_any_address()})
+    out.push_back(
+        AddRule{"input", arrives_at("lo", false) + arrives_at("loopback0", false) + address + drop});
+}
+
 // The reply must come back through this node, even when both pods are on the same bridge.
 void add_host_ports(const ForwardingOptions& options, Transaction& out) {
   const Rule from_pods = address_in(PacketField::kSourceAddress, options.pods);
   const Rule translate =
       Rule{LoadProtocol{1}, LoadField{PacketField::kDestinationPort, 2}, LookUp{"host_ports", 0, 4}} +
       set_mark(kToHostPort) + Rule{TranslateDestination{4, 5}};
-  // Loads 0.0.0.0 by masking the destination address. With a constant in the look-up key, `nft list ruleset`
-  // would print a rule that nft cannot load again.
-  const Rule any_address{LoadField{PacketField::kDestinationAddress, 0},
-                         Bits{0, big_endian_32(0), big_endian_32(0)}};
   const Transaction rules{
       AddSet{"host_ports", {Part::kAddress, Part::kProtocol, Part::kPort}, {Part::kAddress, Part::kPort}},
       AddChain{"host_ports", Hook{Hook::kPrerouting, Hook::kNat, kAfterServices}},
       AddRule{"host_ports", from_pods + Rule{LoadField{PacketField::kDestinationAddress, 0}} + translate},
-      AddRule{"host_ports",
-              from_pods + address_is_local(PacketField::kDestinationAddress) + any_address + translate},
+      AddRule{"host_ports", from_pods + address_is_local(PacketField::kDestinationAddress) +
+                                load_any_address() + translate},
       AddRule{"postrouting", mark_is_set(kToHostPort) + flip_mark(kToHostPort) + hide_source()}};
   out.insert(out.end(), rules.begin(), rules.end());
   for (const auto& [port, pod] : options.host_ports) out.push_back(element(port, pod));
@@ -267,6 +286,7 @@ Transaction forwarding_rules(const ForwardingOptions& options) {
   keep_out_forged_senders(options, out);
   drop_forgeries(options, out);
   drop_tcp_broadcasts(out);
+  keep_out_of_host_port_proxies(options, out);
   drop_unicasts_in_broadcast_frames(options, out);
   if (options.open_connections == 0) return out;
   limit_other_machines(options, out);
@@ -342,8 +362,15 @@ void forget_old_flows(const Range& pods, const HostPorts& before, const HostPort
     const auto wanted = now.find(port);
     return wanted == now.end() ? before.contains(port) : wanted->second.address != flow.answers;
   };
+  const auto is_new = [&](Address address, const Flow& flow) {
+    const HostPort port{address, IPPROTO_UDP, flow.port};
+    return now.contains(port) && !before.contains(port);
+  };
   const auto done = forget_udp_flows([&](const Flow& flow) {
-    return pods.contains(flow.source) && pods.contains(flow.answers) && flow.answers != flow.destination &&
+    // A flow that is older than its host port is not translated, so its packets would be dropped.
+    if (flow.answers == flow.destination)
+      return (is_new(flow.destination, flow) || is_new(0, flow)) && is_own_address(flow.destination);
+    return pods.contains(flow.source) && pods.contains(flow.answers) &&
            (is_stale(flow.destination, flow) || is_stale(0, flow));
   });
   if (!done.ok())
@@ -358,11 +385,14 @@ Result<void> Forwarding::set_host_ports(const HostPorts& ports) {
   for (const auto& [port, pod] : options_.host_ports) {
     const auto wanted = ports.find(port);
     if (wanted == ports.end() || wanted->second != pod)
-      changes.push_back(DeleteElement{"host_ports", key_of(port.address, port.protocol, port.port)});
+      changes.push_back(DeleteElement{"host_ports", key_of_port(port)});
+    if (wanted == ports.end()) changes.push_back(DeleteElement{"published", key_of_port(port)});
   }
   for (const auto& [port, pod] : ports) {
     const auto known = options_.host_ports.find(port);
     if (known == options_.host_ports.end() || known->second != pod) changes.push_back(element(port, pod));
+    if (known == options_.host_ports.end())
+      changes.push_back(AddElement{"published", key_of_port(port), "", ""});
   }
   if (changes.empty()) return {};
   const HostPorts before = std::exchange(options_.host_ports, ports);

@@ -255,6 +255,35 @@ TEST_CASE("pods reach the host ports of pods on their node, without the containe
   for (const auto& [socket, own] : listening) ::close(socket);
 }
 
+TEST_CASE("no untranslated packet reaches the runtime's proxy for a host port") {
+  if (!own_network()) return;
+  auto forwarding = Forwarding::set_up("10.244.0.0/24", "10.244.0.0/16", {});
+  if (!forwarding.ok()) FAIL(forwarding.error().message);
+  const Pod client("veth2", "02:42:0a:f4:00:06", "10.244.0.6");
+  const Descriptor proxy(::socket(AF_INET, SOCK_DGRAM, 0)),
+      sender(socket_in(client.process(), AF_INET, SOCK_DGRAM));
+  sockaddr_in place{.sin_family = AF_INET, .sin_port = htons(5353)};
+  REQUIRE(::bind(proxy.get(), reinterpret_cast<const sockaddr*>(&place), sizeof place) == 0);
+  place.sin_addr.s_addr = htonl(parse_ipv4("10.244.0.255").value());
+  const int yes = 1;
+  REQUIRE(::setsockopt(sender.get(), SOL_SOCKET, SO_BROADCAST, &yes, sizeof yes) == 0);
+  const auto arrives = [&](int tries) {
+    char byte = 0;
+    while (::recv(proxy.get(), &byte, 1, MSG_DONTWAIT) == 1) continue;
+    for (pollfd wait{proxy.get(), POLLIN, 0}; tries > 0; --tries) {
+      ::sendto(sender.get(), "x", 1, 0, reinterpret_cast<const sockaddr*>(&place), sizeof place);
+      if (::poll(&wait, 1, 100) == 1) return true;
+    }
+    return false;
+  };
+  CHECK(arrives(300));
+  REQUIRE(
+      forwarding->set_host_ports({{{0, IPPROTO_UDP, 5353}, {parse_ipv4("10.244.0.5").value(), 53}}}).ok());
+  CHECK_FALSE(arrives(3));
+  REQUIRE(forwarding->set_host_ports({}).ok());
+  CHECK(arrives(300));
+}
+
 TEST_CASE("pods reach the outside even if the kernel does not support connection limits") {
   const auto pods = netfilter::Range::parse("10.244.0.0/24");
   const netfilter::Transaction rules = forwarding_rules({pods, pods, {6443}, 0, 0});
@@ -264,7 +293,7 @@ TEST_CASE("pods reach the outside even if the kernel does not support connection
     INFO(text);
     masquerades = masquerades || text.find("masquerade") != std::string::npos;
     const auto* set = std::get_if<netfilter::AddSet>(&command);
-    CHECK((!set || set->name == "host_ports"));
+    CHECK((!set || set->name == "host_ports" || set->name == "published"));
   }
   CHECK(masquerades);
 }

@@ -4,6 +4,7 @@
 #include <linux/if_ether.h>
 #include <net/if.h>
 #include <netinet/in.h>
+#include <netinet/ip_icmp.h>
 #include <signal.h>
 
 #include <algorithm>
@@ -147,6 +148,12 @@ Transaction rules_inside(const Range& pods, bool uses_docker_dns, bool own_rules
                                    Verdict{Verdict::kDrop, ""}}},
                   AddChain{"input", Hook{Hook::kInput, Hook::kFilter, 0}},
                   AddRule{"input", to_docker + protocol_is(IPPROTO_TCP) + Rule{Reject{Reject::kTcpReset}}}};
+  // The kernel would look for the gateway that a redirect names, and a pod can send redirects to itself.
+  out.push_back(AddRule{
+      "input",
+      protocol_is(IPPROTO_ICMP) +
+          Rule{LoadField{PacketField::kSourcePort, 0}, Bits{0, big_endian_16(0xff00), big_endian_16(0)},
+               Compare{Compare::kEqual, 0, big_endian_16(ICMP_REDIRECT << 8)}, Verdict{Verdict::kDrop, ""}}});
   if (!uses_docker_dns) out.push_back(AddRule{"input", to_docker + Rule{Reject{Reject::kPortUnreachable}}});
   if (uses_docker_dns || own_rules) return out;
   for (const auto& [chain, where] :

@@ -3,10 +3,12 @@
 
 #include <catch2/catch.hpp>
 #include <linux/if_ether.h>
+#include <netinet/ip_icmp.h>
 #include <unistd.h>
 
 #include <cstdlib>
 
+#include "libs/common/files/descriptor.h"
 #include "libs/netfilter/conntrack.h"
 #include "services/kubelet/node/test_pods.h"
 
@@ -138,6 +140,21 @@ TEST_CASE("a pod sends with its own addresses only") {
       CHECK(reaches(pod->process(), victim.process(), "10.244.0.5"));
       CHECK(shell(inside + "grep -qx 0 /proc/sys/net/netfilter/nf_conntrack_count") != tracked);
     }
+  }
+  SECTION("it follows no redirect that it sends to itself") {
+    const std::string in_pod = "nsenter -t " + std::to_string(thief.process()) + " -n ";
+    REQUIRE(shell(in_pod + "ip link set lo up"));
+    const Descriptor raw(socket_in(thief.process(), AF_INET, SOCK_RAW, IPPROTO_ICMP));
+    const sockaddr_in own{AF_INET, 0, {htonl(0x0af40006)}, {}};
+    // The socket gets its own message if the rules let it in.
+    for (const char type : {ICMP_REDIRECT, ICMP_ECHOREPLY}) {
+      const std::string message = std::string{type, 1} + std::string(6, '\0');
+      ::sendto(raw.get(), message.data(), message.size(), 0, reinterpret_cast<const sockaddr*>(&own),
+               sizeof own);
+    }
+    char packet[28] = {};
+    REQUIRE(::recv(raw.get(), packet, sizeof packet, 0) == sizeof packet);
+    CHECK(packet[20] == ICMP_ECHOREPLY);
   }
   SECTION("it looks for no neighbours that cannot be there") {
     const int socket = socket_in(thief.process(), AF_INET, SOCK_DGRAM);
