@@ -96,6 +96,6 @@ def listeners(pid):
 
 def check_open_ports(name, pid):
     """Checks that the network reaches only the ports of the daemon's own work, and so no port for metrics."""
-    allowed = {"kubelet": {10250}, "coxswain-dns": {10053}, "coxswain-ingress": {80, 443}, "api-server": {6443}}.get(name, set())
+    allowed = {"kubelet": {10250}, "coxswain-dns": {653}, "coxswain-ingress": {80, 443}, "api-server": {6443}}.get(name, set())
     reachable = {port for port, local in listeners(pid).items() if not local}
     check(reachable <= allowed, f"the network reaches the ports {reachable - allowed} of {name}")

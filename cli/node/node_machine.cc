@@ -108,6 +108,26 @@ Result<NodeMachine> find_node_machine() {
   return out;
 }
 
+namespace {
+
+// A user who can change a parent could replace the folder.
+Result<void> check_parents(const std::string& data_dir) {
+  std::error_code error;
+  for (auto path = std::filesystem::canonical(data_dir, error); path.has_relative_path();) {
+    path = path.parent_path();
+    struct stat about {};
+    if (::stat(path.c_str(), &about) != 0) continue;
+    const bool is_open =
+        (about.st_mode & S_IWOTH) != 0 || ((about.st_mode & S_IWGRP) != 0 && about.st_gid != ::getegid());
+    if ((about.st_uid != 0 && about.st_uid != ::geteuid()) || (is_open && (about.st_mode & S_ISVTX) == 0))
+      return make_error(ErrorCode::kPermissionDenied,
+                        "other users can change " + path.string() + ": choose a --data-dir elsewhere");
+  }
+  return {};
+}
+
+}  // namespace
+
 Result<Descriptor> take_node_dir(const std::string& data_dir) {
   std::error_code error;
   std::filesystem::create_directories(std::filesystem::path(data_dir).parent_path(), error);
@@ -125,6 +145,7 @@ Result<Descriptor> take_node_dir(const std::string& data_dir) {
     return make_error(ErrorCode::kConflict,
                       "another join or leave uses " + data_dir + ": wait until it has finished");
   if (!std::filesystem::exists(data_dir + kNodeMarker, error)) {
+    COX_RETURN_IF_ERROR(check_parents(data_dir));
     for (const auto& entry : std::filesystem::directory_iterator(data_dir, error)) {
       if (entry.path().filename() == "lost+found") continue;
       return make_error(ErrorCode::kConflict,

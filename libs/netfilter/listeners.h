@@ -17,9 +17,13 @@ struct Listener {
   auto operator<=>(const Listener&) const = default;
 };
 
+// Ordinary users of a machine can listen on any port from 1024 up. That must not take the port from a
+// Service.
+enum class Owners : std::uint8_t { kAll, kSystem };
+
 // The TCP and UDP listeners in this network namespace that IPv4 clients can reach. It takes some
 // milliseconds.
-std::set<Listener> read_listeners();
+std::set<Listener> read_listeners(Owners owners = Owners::kAll);
 
 // Whether a program listens at `place`, which must have a local address.
 inline bool is_listening(const std::set<Listener>& listeners, const Listener& place) {

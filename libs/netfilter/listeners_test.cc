@@ -41,5 +41,23 @@ TEST_CASE("all TCP listeners that IPv4 clients can reach are found") {
   }
 }
 
+TEST_CASE("the listeners of ordinary users are not those of the system") {
+  for (const int type : {SOCK_STREAM, SOCK_DGRAM}) {
+    const Descriptor socket(::socket(AF_INET, type, 0));
+    sockaddr_in own{.sin_family = AF_INET, .sin_addr = {htonl(0x7f000009)}};
+    socklen_t size = sizeof own;
+    REQUIRE(::bind(socket.get(), reinterpret_cast<sockaddr*>(&own), size) == 0);
+    REQUIRE((type == SOCK_DGRAM || ::listen(socket.get(), 1) == 0));
+    REQUIRE(::getsockname(socket.get(), reinterpret_cast<sockaddr*>(&own), &size) == 0);
+    const Listener listener{0x7f000009,
+                            type == SOCK_DGRAM ? std::uint8_t{IPPROTO_UDP} : std::uint8_t{IPPROTO_TCP},
+                            ntohs(own.sin_port)};
+    CHECK(read_listeners(Owners::kSystem).contains(listener) == (::geteuid() < 1000));
+    if (::fchown(socket.get(), 4321, 4321) != 0) continue;  // it needs root
+    CHECK(read_listeners().contains(listener));
+    CHECK_FALSE(read_listeners(Owners::kSystem).contains(listener));
+  }
+}
+
 }  // namespace
 }  // namespace coxswain::netfilter

@@ -57,7 +57,7 @@ std::set<Ipv4Address> addresses_for(const Wish& wish, const std::vector<Node>& n
 
 class PortSharing {
  public:
-  PortSharing(const Cluster& cluster, const PortRules& rules, const std::set<netfilter::Listener>& listeners,
+  PortSharing(const Cluster& cluster, const PortRules& rules, const Listeners& listeners,
               const std::set<Ipv4Address>& own)
       : cluster_(cluster), rules_(rules), listeners_(listeners), own_(own), oldest_first_(cluster.nodes) {
     std::ranges::sort(oldest_first_, {},
@@ -66,8 +66,12 @@ class PortSharing {
     for (const Node& node : cluster.nodes) nodes.insert(ipv4_text(node.address));
     const auto is_node = [&](const std::string& ip) { return nodes.contains(ip); };
     // A port that a status lists at a node's address takes precedence over the same port at any other
-    // address.
-    for (const ServicePtr& service : cluster.outward) {
+    // address. Our own Services come first, because a node can claim the address of another provider.
+    std::vector<ServicePtr> own_first = cluster.outward;
+    std::ranges::stable_partition(own_first, [](const ServicePtr& service) {
+      return service->spec.loadBalancerClass.value_or(kClass) == kClass;
+    });
+    for (const ServicePtr& service : own_first) {
       for (const LoadBalancerIngress& address : service->status.loadBalancer.ingress) {
         if (!is_node(address.ip)) continue;
         for (const auto& port : address.ports)
@@ -131,12 +135,14 @@ class PortSharing {
     const std::uint8_t code = protocol == "TCP"   ? IPPROTO_TCP
                               : protocol == "UDP" ? IPPROTO_UDP
                                                   : IPPROTO_SCTP;
+    const auto holder = holders_.find(port);
+    const bool is_held = holder != holders_.end() && holder->second->metadata.uid == service.metadata.uid;
     for (const Ipv4Address address : own_) {
-      if (netfilter::is_listening(listeners_, {address, code, static_cast<std::uint16_t>(number)}))
+      if (netfilter::is_listening(is_held ? listeners_.of_system : listeners_.all,
+                                  {address, code, static_cast<std::uint16_t>(number)}))
         return "belongs to a program on " + ipv4_text(address) + choose;
     }
-    const auto holder = holders_.find(port);
-    if (holder == holders_.end() || holder->second->metadata.uid == service.metadata.uid) return {};
+    if (holder == holders_.end() || is_held) return {};
     // A Service in another namespace is not named, because the user may have no permission to see it.
     const auto& other = holder->second->metadata;
     return (other.namespace_ == service.metadata.namespace_ ? "belongs to the Service " + other.name
@@ -146,7 +152,7 @@ class PortSharing {
 
   const Cluster& cluster_;
   const PortRules& rules_;
-  const std::set<netfilter::Listener>& listeners_;
+  const Listeners& listeners_;
   const std::set<Ipv4Address>& own_;
   std::vector<Node> oldest_first_;
   std::map<Port, const Service*> holders_;
@@ -164,7 +170,9 @@ class NodeProvider final : public Provider {
     for (const Node& node : cluster.nodes) {
       if (netfilter::is_own_address(node.address)) own.insert(node.address);
     }
-    return share_ports(cluster, rules_, netfilter::read_listeners(), own);
+    return share_ports(cluster, rules_,
+                       {netfilter::read_listeners(), netfilter::read_listeners(netfilter::Owners::kSystem)},
+                       own);
   }
 
   // There is nothing to delete: the load balancer exists only in the status of the Service.
@@ -177,8 +185,7 @@ class NodeProvider final : public Provider {
 }  // namespace
 
 std::vector<BalancerAssignment> share_ports(const Cluster& cluster, const PortRules& rules,
-                                            const std::set<netfilter::Listener>& listeners,
-                                            const std::set<Ipv4Address>& own) {
+                                            const Listeners& listeners, const std::set<Ipv4Address>& own) {
   PortSharing sharing(cluster, rules, listeners, own);
   std::vector<BalancerAssignment> out;
   for (const Wish& wish : cluster.wishes) out.push_back(sharing.grant(wish));

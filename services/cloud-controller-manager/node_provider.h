@@ -22,10 +22,15 @@ struct PortRules {
   Ipv4Range cluster_ips = Ipv4Range::parse("10.96.0.0/16");
 };
 
-// Pure. `listeners` are the listening sockets of this machine, and `own` are the addresses of its nodes.
+// The listening sockets of this machine.
+struct Listeners {
+  std::set<netfilter::Listener> all;        // no load balancer gets these ports
+  std::set<netfilter::Listener> of_system;  // a load balancer loses these ports
+};
+
+// Pure. `own` are the addresses of the nodes of this machine.
 std::vector<BalancerAssignment> share_ports(const Cluster& cluster, const PortRules& rules,
-                                            const std::set<netfilter::Listener>& listeners,
-                                            const std::set<Ipv4Address>& own);
+                                            const Listeners& listeners, const std::set<Ipv4Address>& own);
 
 std::unique_ptr<Provider> make_node_provider(PortRules rules);
 

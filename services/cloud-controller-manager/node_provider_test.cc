@@ -33,10 +33,13 @@ Cluster cluster_of(const std::vector<ServicePtr>& services) {
 }
 
 // Returns each Service's ports and problem. Host processes listen on port 5432, and on loopback port 631.
+// An ordinary user listens on port 8080.
 std::vector<std::string> outcome(const Cluster& cluster) {
   std::vector<std::string> out;
   for (const BalancerAssignment& grant :
-       share_ports(cluster, {}, {{0, 6, 5432}, {0x7f000001, 6, 631}}, {kFirst})) {
+       share_ports(cluster, {},
+                   {.all = {{0, 6, 5432}, {0, 6, 8080}, {0x7f000001, 6, 631}}, .of_system = {{0, 6, 5432}}},
+                   {kFirst})) {
     std::string text;
     if (!grant.addresses.empty())
       for (const auto& port : grant.addresses[0].ports) text += std::to_string(port.port) + " ";
@@ -68,6 +71,23 @@ TEST_CASE("no load balancer gets a port of the machine or of the cluster") {
                Catch::StartsWith("|port " + std::to_string(port) + "/TCP of the nodes " + why));
   }
   CHECK(outcome(cluster_of({balanced("a", {631})}))[0] == "631 |");
+}
+
+TEST_CASE("an ordinary user of the machine keeps a port, but cannot take one from a load balancer") {
+  CHECK_THAT(outcome(cluster_of({balanced("a", {8080})}))[0], Catch::Contains("belongs to a program"));
+  CHECK(outcome(cluster_of({balanced("a", {8080}, {8080})}))[0] == "8080 |");
+  CHECK_THAT(outcome(cluster_of({balanced("a", {5432}, {5432})}))[0],
+             Catch::Contains("belongs to a program"));
+}
+
+TEST_CASE("a node that claims the address of another provider takes no port") {
+  const auto foreign = balanced("a", {81}, {81}), own = balanced("b", {81}, {81});
+  foreign->spec.loadBalancerClass = "example.com/other";
+  foreign->status.loadBalancer.ingress[0].ip = "192.0.2.2";
+  own->status.loadBalancer.ingress[0].ip = "192.0.2.1";
+  Cluster cluster = cluster_of({foreign, own});
+  cluster.wishes.erase(cluster.wishes.begin());
+  CHECK(outcome(cluster)[0] == "81 |");
 }
 
 TEST_CASE("a Service keeps its port, and the oldest Service gets a free port") {

@@ -52,6 +52,7 @@ Result<std::unique_ptr<Server>> Server::listen(const std::string& address, std::
   if (!ipv4)
     return make_error(ErrorCode::kInvalidArgument, "\"" + address + "\" is not a valid IPv4 address");
   std::unique_ptr<Server> server(new Server(names, settings));
+  server->client_ranges_ = clients;
   for (const Ipv4Address other : others)
     server->others_.push_back(address_of(other, settings.port_of_others));
   COX_ASSIGN_OR_RETURN(server->udp_, open_queues(SOCK_DGRAM, *ipv4, port, clients));
@@ -63,6 +64,13 @@ Result<std::unique_ptr<Server>> Server::listen(const std::string& address, std::
                         std::string("cannot wait for DNS queries: ") + std::strerror(errno));
   }
   return server;
+}
+
+// Only the programs of this node can send from outside of the clients' networks. They share their slots,
+// because each of them has all addresses of 127.0.0.0/8.
+Ipv4Address Server::payer_of(Ipv4Address sender) const {
+  const auto has_sender = [sender](const Ipv4Range& range) { return range.contains(sender); };
+  return client_ranges_.empty() || std::ranges::any_of(client_ranges_, has_sender) ? sender : INADDR_LOOPBACK;
 }
 
 // Registers the socket with epoll. Closing the socket removes the registration.
@@ -181,7 +189,7 @@ void Server::note_answer(const Waiting& waiting) {
 
 void Server::forward(Waiting waiting) {
   const Id id = next_id_++;
-  const Places::Outcome place = waiting_places_.take(ipv4_of(waiting.client), id);
+  const Places::Outcome place = waiting_places_.take(payer_of(ipv4_of(waiting.client)), id);
   if (!place.taken) return fail(waiting);
   if (place.displaced) fail(end_waiting(*place.displaced));
   waiting.first_server = waiting.is_probe ? 0 : first_server();
@@ -213,7 +221,7 @@ void Server::ask_next(Id id) {
 Server::Waiting Server::end_waiting(Id id) {
   Waiting waiting = std::move(waiting_.at(id));
   waiting_.erase(id);
-  waiting_places_.give_back(ipv4_of(waiting.client), id);
+  waiting_places_.give_back(payer_of(ipv4_of(waiting.client)), id);
   return waiting;
 }
 
@@ -245,7 +253,7 @@ bool Server::accept_client(const Descriptor& socket) {
       ::accept4(socket.get(), reinterpret_cast<sockaddr*>(&from), &size, SOCK_CLOEXEC | SOCK_NONBLOCK));
   if (!client) return false;
   const Id id = next_id_++;
-  const Places::Outcome place = client_places_.take(ipv4_of(from), id);
+  const Places::Outcome place = client_places_.take(payer_of(ipv4_of(from)), id);
   if (!place.taken) return true;
   if (place.displaced) clients_.erase(*place.displaced);
   clients_.emplace(id, Client{ipv4_of(from),
@@ -269,7 +277,7 @@ void Server::wait_or_end(Id id, bool goes_on) {
   const Connection& connection = *client.connection;
   if (goes_on && wait_for(connection.socket(), (connection.writes() ? EPOLLOUT : EPOLLIN) | EPOLLONESHOT, id))
     return;
-  client_places_.give_back(client.address, id);
+  client_places_.give_back(payer_of(client.address), id);
   clients_.erase(id);
 }
 

@@ -76,6 +76,7 @@ class Server {
   };
 
   Server(const Names& names, const Settings& settings);
+  Ipv4Address payer_of(Ipv4Address sender) const;
   bool wait_for(int socket, std::uint32_t events, Id id);
   void do_round();
   void handle(Id id);
@@ -113,6 +114,7 @@ class Server {
   Id next_id_ = 2 * kQueues;
   std::map<Id, Waiting> waiting_;
   std::map<Id, Client> clients_;
+  std::vector<Ipv4Range> client_ranges_;
   Places waiting_places_, client_places_;
   // The time spent on each queue in this round.
   std::array<std::chrono::steady_clock::duration, kQueues> spent_{};

@@ -92,12 +92,12 @@ struct Node {
   std::jthread thread;
 
   explicit Node(Settings settings = {}, const std::vector<std::uint32_t>& others = {},
-                std::int64_t patience_ms = 60'000) {
+                std::int64_t patience_ms = 60'000, const std::vector<Ipv4Range>& clients = {}) {
     settings.answer_ms = settings.step_ms = patience_ms;
     raise_descriptor_limit();
     for (int i = 0; i < 20 && server == nullptr; ++i) {  // another process may use the port for UDP
       port = ReservedPort();
-      auto made = Server::listen("127.0.0.1", port.number(), names, others, {}, settings);
+      auto made = Server::listen("127.0.0.1", port.number(), names, others, clients, settings);
       if (made.ok()) server = std::move(*made);
     }
     REQUIRE(server != nullptr);
@@ -193,6 +193,17 @@ TEST_CASE("pods that hold all TCP connections make room for another pod") {
   int served = 0;
   for (const Descriptor& connection : held) served += is_served(connection) ? 1 : 0;
   CHECK(served <= 3);
+}
+
+TEST_CASE("the programs of the node share their slots, whatever their addresses are") {
+  Node node({.connections = {.all = 4, .of_sender = 2}}, {}, 60'000, {Ipv4Range::parse("127.0.1.0/24")});
+  node.start();
+  std::vector<Descriptor> held;
+  for (const std::uint32_t address : {2u, 3u, 4u, 5u}) {
+    held.push_back(node.connect(SOCK_STREAM, address));
+    CHECK(is_served(held.back()) == (address < 4));
+  }
+  CHECK(is_served(node.connect(SOCK_STREAM, 0x101)));
 }
 
 TEST_CASE("pods whose queries wait for other name servers make room for another pod") {

@@ -11,7 +11,7 @@ namespace coxswain::dns {
 struct OwnEndpoint {
   std::string node_name;
   std::string node_ip;
-  std::uint16_t port = 10053;
+  std::uint16_t port = 653;  // below 1024, so that no user of the node can take it while the daemon restarts
   std::string cluster_ip = "10.96.0.10";
 };
 

@@ -158,13 +158,13 @@ TEST_CASE("a Service keeps its node port even if another Service has the node's 
 
 TEST_CASE("no Service captures the UDP port of the name server") {
   for (const std::string spec :
-       {R"("type":"NodePort","ports":[{"name":"http","protocol":"UDP","port":80,"nodePort":10053}])",
-        R"("externalIPs":["192.0.2.200"],"ports":[{"name":"http","protocol":"UDP","port":10053}])"}) {
+       {R"("type":"NodePort","ports":[{"name":"http","protocol":"UDP","port":80,"nodePort":653}])",
+        R"("externalIPs":["192.0.2.200"],"ports":[{"name":"http","protocol":"UDP","port":653}])"}) {
     INFO(spec);
     Node node({web(spec)});
     const auto complaints = node.proxy.take_complaints();
     REQUIRE(complaints.size() == 1);
-    CHECK(complaints[0].message.find("port 10053 is reserved") != std::string::npos);
+    CHECK(complaints[0].message.find("port 653 is reserved") != std::string::npos);
   }
 }
 

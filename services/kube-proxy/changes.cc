@@ -67,6 +67,8 @@ void from_json(const json::Value& value, NodeView& node) {
   node.pods = Range::parse(value.get_string_path({"spec", "podCIDR"}));
   for (const json::Value& entry : json::list_at_path(value, {"status", "addresses"})) {
     if (const auto address = parse_ipv4(entry.get_string("address"))) node.addresses.push_back(*address);
+    // A node could report thousands of addresses, which would slow every change of the rules on all nodes.
+    if (node.addresses.size() == 64) break;
   }
 }
 
@@ -151,7 +153,7 @@ ProxySettings ClusterChanges::settings() const {
   for (const InterfaceAddress& each : own) out.own.insert(each.ipv4);
   out.nodes = out.own;
   if (!services_.lister().by_index(has_outside_address, "yes").empty())
-    out.listeners = netfilter::read_listeners();
+    out.listeners = netfilter::read_listeners(netfilter::Owners::kSystem);
   const auto nodes = nodes_.lister().list();
   for (const auto& node : nodes) add_node(node->metadata.name, node->addresses, out);
   if (const auto self = nodes_.lister().get(options_.node_name)) out.zone = self->zone;

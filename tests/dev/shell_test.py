@@ -259,6 +259,18 @@ def test_a_folder_that_other_users_can_change_is_refused(m):
         check("belongs to another user" in m.run("home_prepare").stderr, "a file of another user")
 
 
+def test_a_new_folder_below_that_of_other_users_is_refused(m):
+    shared = m.dir / "shared"
+    shared.mkdir()
+    for mode, owner, is_safe in ((0o777, os.geteuid(), False), (0o755, 65534, False), (0o1777, os.geteuid(), True)):
+        if owner != os.geteuid() and os.geteuid() != 0:
+            continue
+        os.chown(shared, owner, -1)
+        shared.chmod(mode)
+        done = m.run("home_prepare", COXSWAIN_HOME=str(shared / "a/coxswain"))
+        check((done.returncode == 0) == is_safe and (is_safe or f"other users can change {shared}," in done.stderr), f"{mode:o}: {done}")
+
+
 def test_settings_are_remembered(m):
     """COXSWAIN_PORT is often not set in the next shell."""
     show = 'echo "$COXSWAIN_PORT $COXSWAIN_PEER_PORT $COXSWAIN_DOCKER"'
@@ -494,6 +506,10 @@ def test_running_containers_are_seen_while_other_processes_end(m):
     check(m.run("docker_containers_run").returncode != 0, "none runs")
     with subprocess.Popen(["dockerd", "-c", "read", "-address", argument], executable="/bin/bash", stdin=subprocess.PIPE, user="nobody") as other:
         check(m.run("docker_containers_run").returncode != 0, "a program of another user counts for nothing")
+        other.kill()
+    with subprocess.Popen(["dockerd", "-pc", "read", "-address", argument], executable="/bin/bash", stdin=subprocess.PIPE,
+                          preexec_fn=lambda: os.setresuid(65534, 0, 0)) as other:
+        check(m.run("docker_containers_run").returncode != 0, "nor does a setuid program")
         other.kill()
     with subprocess.Popen(["/usr/bin/containerd-shim", "-c", "read", "-address", argument], executable="/bin/bash", stdin=subprocess.PIPE) as shim:
         m.output('grep() { command grep "$@" /proc/ended/cmdline; }; docker_containers_run')
@@ -736,7 +752,7 @@ def test_kube_proxy_and_the_kubelet_know_all_ports_of_the_cluster(m):
         return lists[0]
 
     m.home.mkdir()
-    usual = {2379, 2380, 2381, 2382, 2383, 2384, 6443, 10053, 10248, 10250, 10253, 10254, 10256, 10257, 10258, 10259}
+    usual = {2379, 2380, 2381, 2382, 2383, 2384, 6443, 653, 10248, 10250, 10253, 10254, 10256, 10257, 10258, 10259}
     check(reserved() == usual, f"{reserved()}")
     moved = {"COXSWAIN_PORT": "7443", "COXSWAIN_PEER_PORT": "3380"}
     check(reserved(**moved) == usual | {7443, 3380}, f"{reserved(**moved)}")

@@ -51,7 +51,7 @@ def all_daemons(s):
     start_in_own_network(s)
     with contextlib.ExitStack() as stack:
         pids = {name: stack.enter_context(running(s, command_of(s, name))) for name in HEALTH_PORTS}
-        for name, port in (*HEALTH_PORTS.items(), ("kubelet", 10250), ("coxswain-dns", 10053)):
+        for name, port in (*HEALTH_PORTS.items(), ("kubelet", 10250), ("coxswain-dns", 653)):
             wait_until(f"{name} listens at {port}", 30, lambda: port in listeners(pids[name]))
         wait_until("kube-proxy has written its rules", 30, lambda: get(10256, "/healthz") == 200)
         yield {"api-server": s.process.pid, **pids}

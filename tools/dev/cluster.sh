@@ -104,7 +104,7 @@ daemon_port() {
 # other machines may add to it (kube-proxy's own list).
 reserved_ports() {
   local name address
-  printf '%s\n' 2379 2380 2381 2382 2383 2384 6443 10053 "$KUBELET_PORT" "$COXSWAIN_PORT"
+  printf '%s\n' 653 2379 2380 2381 2382 2383 2384 6443 "$KUBELET_PORT" "$COXSWAIN_PORT"
   for name in $(daemons); do say "$(daemon_port "$name")"; done
   for name in $(api_servers); do
     address=$(peer_address "$name")

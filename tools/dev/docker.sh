@@ -17,7 +17,8 @@ docker_socket() {
 docker_answers() { [ -S "$1" ] && ask --unix-socket "$1" http://localhost/_ping >/dev/null 2>&1; }
 
 # A one-line script that prints the pid of a foreign dockerd in this network namespace. Our own dockerd uses the folder $run.
-OTHER_DOCKERD='for process in /proc/[0-9]*; do [ "$(cat "$process/comm")" = dockerd ] && [ "$(stat -c %u "$process")" = 0 ] && '\
+# The real uid counts, because every user can start a setuid program under any name.
+OTHER_DOCKERD='for process in /proc/[0-9]*; do [ "$(cat "$process/comm")" = dockerd ] && grep -qP "^Uid:\t0\t" "$process/status" && '\
 '[ "$(readlink "$process/ns/net")" = "$(readlink /proc/self/ns/net)" ] && '\
 '! tr "\0" "\n" <"$process/cmdline" | grep -qxF "$run/dockerd-own.pid" && basename "$process" && break; done 2>/dev/null'
 
@@ -29,7 +30,7 @@ OTHER_DOCKERD='for process in /proc/[0-9]*; do [ "$(cat "$process/comm")" = dock
 # running without it (--live-restore).
 DOCKERD='run=$0
 other=$('$OTHER_DOCKERD')
-if [ -n "$other" ] && ! grep -lszxF -f - /proc/[0-9]*/cmdline <<<"$run/docker/containerd/containerd.sock" | xargs -r stat -c %u | grep -qx 0; then '\
+if [ -n "$other" ] && ! grep -lszxF -f - /proc/[0-9]*/cmdline <<<"$run/docker/containerd/containerd.sock" | sed s/cmdline/status/ | xargs -r cat | grep -qP "^Uid:\t0\t"; then '\
 'echo "another Docker runs on this machine (process $other), and a second one would damage the network of its containers" >&2; exit 1; fi
 while [[ $(readlink "/proc/$(cat "$run/docker/containerd/containerd.pid")/exe") == */containerd ]]; do sleep 0.1; done 2>/dev/null
 rm -f "$run/dockerd-own.pid" "$run/docker/containerd/containerd.pid"
@@ -131,7 +132,7 @@ docker_network_restore() {
 docker_shims() {
   local process
   grep -lzxF -f - /proc/[0-9]*/cmdline 2>/dev/null <<<"$RUN/docker/containerd/containerd.sock" | while IFS=/ read -r _ _ process _; do
-    [ "$(stat -c %u "/proc/$process" 2>/dev/null)" != 0 ] || printf '%s\n' "$process"
+    ! grep -sqP '^Uid:\t0\t' "/proc/$process/status" || printf '%s\n' "$process"
   done
 }
 

@@ -64,13 +64,26 @@ home_check_owner() {
 a folder that does not exist yet. If this is your cluster, look for files that you do not know, then make root the owner: chown and chmod go-w"
 }
 
+# home_check_parents: exits with an error when another user could replace the data directory. The user who has called sudo, and
+# the owner of these scripts, can become root anyway.
+home_check_parents() {
+  local parent=$COXSWAIN_HOME
+  while [ "$parent" != / ]; do
+    parent=$(dirname "$parent")
+    [ -z "$(find "$parent" -maxdepth 0 \( ! -uid 0 ! -uid "$(id -u)" ! -uid "${SUDO_UID:-0}" ! -uid "$(stat -c %u "$COXSWAIN_ROOT")" -o \
+      ! -perm -1000 \( -perm -002 -o -perm -020 ! -gid "$(id -g)" ! -gid "${SUDO_GID:-0}" \) \) 2>/dev/null)" ] ||
+      fail "other users can change $parent, so they could replace $COXSWAIN_HOME and become root. Set COXSWAIN_HOME to a folder elsewhere"
+  done
+}
+
 # home_prepare: creates the data directory, or checks that an existing one is private and contains only a cluster. It never
 # changes the mode of a folder that already exists, because other programs may need it.
 home_prepare() {
   local dir=$COXSWAIN_HOME
   home_check_owner
+  [ -e "$dir" ] || mkdir -p "$(dirname "$dir")"
+  home_is_ours || home_check_parents
   if [ ! -e "$dir" ]; then
-    mkdir -p "$(dirname "$dir")"
     mkdir -m 700 "$dir"
   elif [ ! -d "$dir" ]; then
     fail "COXSWAIN_HOME is $dir, which is not a folder; choose another path"

@@ -294,6 +294,7 @@ std::string lost_host_port(const v1::Pod& pod,
   for (const api::HostPort& port : api::host_ports(pod.spec)) wanted.emplace(port.protocol, port.port);
   if (wanted.empty()) return {};
   for (const auto& service : services) {
+    if (service->spec.type == "ExternalName") continue;  // its node ports are neither allocated nor routed
     for (const auto& port : service->spec.ports) {
       if (port.nodePort == 0 || !wanted.contains({port.protocol, port.nodePort})) continue;
       return "host port " + std::to_string(port.nodePort) +

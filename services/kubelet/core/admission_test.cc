@@ -131,7 +131,7 @@ TEST_CASE("a host port is refused if a daemon uses it, and causes a warning if a
       "Predicate NodePorts failed: host port 6443 is reserved for the cluster's own daemons: choose another "
       "hostPort");
   CHECK_FALSE(takes_daemon_port(with_port(R"("hostPort":6444)"), daemons));
-  CHECK(takes_daemon_port(with_port(R"("hostPort":10053,"protocol":"UDP")"), api::kDaemonPorts));
+  CHECK(takes_daemon_port(with_port(R"("hostPort":653,"protocol":"UDP")"), api::kDaemonPorts));
   CHECK_FALSE(takes_daemon_port(with_port(R"("hostPort":6443)", R"("hostNetwork":true,)"), daemons));
 
   const auto service = std::make_shared<const v1::Service>(parsed<v1::Service>(
@@ -141,6 +141,9 @@ TEST_CASE("a host port is refused if a daemon uses it, and causes a warning if a
   CHECK(lost_host_port(with_port(R"("hostPort":30080,"protocol":"UDP")"), {service}).empty());
   CHECK(lost_host_port(with_port(R"("hostPort":80)"), {service}).empty());
   CHECK(lost_host_port(with_port(R"("protocol":"TCP")"), {service}).empty());
+  const auto alias = std::make_shared<v1::Service>(*service);
+  alias->spec.type = "ExternalName";
+  CHECK(lost_host_port(with_port(R"("hostPort":30080)"), {alias}).empty());
 }
 
 TEST_CASE("a pod cannot make its node ask for thousands of tokens") {

@@ -11,7 +11,7 @@
 
 namespace coxswain::kubelet::policies {
 
-inline constexpr std::uint16_t kTestDnsPort = 10053;
+inline constexpr std::uint16_t kTestDnsPort = 653;
 inline Address ip(const std::string& text) { return parse_ipv4(text).value(); }
 
 struct World {

@@ -107,7 +107,7 @@ struct TwoNodes : World {
               "-110; }; "
               "add chain ip services late { type nat hook postrouting priority 100; }; "
               "add rule ip services early ip daddr 10.96.0.5 tcp dport 80 dnat to 10.244.0.2:5432; "
-              "add rule ip services early ip daddr 10.96.0.10 udp dport 53 dnat to 192.0.2.10:10053; "
+              "add rule ip services early ip daddr 10.96.0.10 udp dport 53 dnat to 192.0.2.10:653; "
               "add rule ip services late ip saddr 10.244.0.2 ip daddr 10.244.0.2 masquerade'"));
     for (const std::size_t node : {0, 1}) {
       const auto open = [&]() -> Result<void> {
