@@ -68,6 +68,8 @@ Connection::Connection(Descriptor socket, const Client& client, SSL_CTX* context
 
 Connection::~Connection() { SSL_free(tls_); }
 
+bool Connection::is_in_handshake() const { return tls_ != nullptr && SSL_is_init_finished(tls_) == 0; }
+
 bool Connection::watch(const Descriptor& socket) const {
   // Without a limit, the kernel would keep megabytes for a receiver that does not read.
   const int yes = 1, most_unsent = 64 * 1024;

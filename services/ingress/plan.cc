@@ -22,6 +22,8 @@ constexpr std::size_t kMostBackendsOfNamespace = 1'000;
 // Each backend has its own endpoint list, so a slice's ports and endpoints count once per backend that uses
 // it.
 constexpr std::size_t kMostEndpointsOfNamespace = 100'000;
+// Each plan looks at all of them, and the endpoints of all namespaces wait for it.
+constexpr std::size_t kMostPartsOfNamespace = 20'000;
 constexpr std::size_t kMostOwnerBytes = 900'000;  // a ConfigMap holds 1 MiB
 constexpr std::uint16_t kSshPort = 22;
 constexpr char kNginx[] = "nginx.ingress.kubernetes.io/";
@@ -90,6 +92,7 @@ class TableMaker {
       const auto& meta = report.ingress->metadata;
       return std::tie(meta.creationTimestamp.unix_ms, meta.namespace_, meta.name);
     });
+    std::vector<Report> surplus = take_surplus();
     for (const Report& report : out_.reports) keep_hosts(*report.ingress);
     for (Report& report : out_.reports) claim_hosts(report);
     for (Report& report : out_.reports) {
@@ -110,6 +113,7 @@ class TableMaker {
       out_.table.sites[""] = {.ns = ingress.metadata.namespace_,
                               .fallback = backend(*ingress.spec.defaultBackend, report)};
     }
+    std::ranges::move(surplus, std::back_inserter(out_.reports));
     return std::move(out_);
   }
 
@@ -118,6 +122,39 @@ class TableMaker {
     std::vector<Endpoint> endpoints;
     std::string problem;
   };
+
+  // Returns the newer Ingresses of the namespaces that have too many rules, paths and TLS hosts.
+  std::vector<Report> take_surplus() {
+    std::map<std::string_view, std::size_t> parts_of;
+    std::vector<Report> kept, surplus;
+    for (Report& report : out_.reports) {
+      const auto& spec = report.ingress->spec;
+      std::size_t& parts = parts_of[report.ingress->metadata.namespace_];
+      parts += spec.rules.size() + spec.tls.size();
+      if (parts <= kMostPartsOfNamespace) {
+        for (const auto& rule : spec.rules) parts += rule.http ? rule.http->paths.size() : 0;
+        for (const auto& tls : spec.tls) parts += tls.hosts.size();
+      }
+      if (parts > kMostPartsOfNamespace)
+        complain(report, "the Ingresses of a namespace can have at most " +
+                             std::to_string(kMostPartsOfNamespace) +
+                             " rules, paths and TLS hosts together: remove some");
+      (parts > kMostPartsOfNamespace ? surplus : kept).push_back(std::move(report));
+    }
+    // Other rules must not serve the paths that an ignored Ingress protects.
+    std::set<std::string_view> closed;
+    for (const Report& report : surplus)
+      if (access_limit(*report.ingress) != nullptr) closed.insert(report.ingress->metadata.namespace_);
+    for (Report& report : kept) {
+      if (!closed.contains(report.ingress->metadata.namespace_)) continue;
+      limited_.insert(report.ingress.get());
+      complain(report,
+               "its paths are closed, because an Ingress that limits access exceeds the limits of this "
+               "namespace: see the events of the newest Ingresses");
+    }
+    out_.reports = std::move(kept);
+    return surplus;
+  }
 
   void give(const std::string& host, const std::string& ns) {
     if (!out_.table.sites.try_emplace(host, Site{.ns = ns}).second) return;

@@ -143,7 +143,7 @@ TEST_CASE("a host is closed if ingress-nginx would protect more than whole segme
 
 TEST_CASE("a large annotation is not read again for each path") {
   World world;
-  world.add("a", std::vector(20'000, rule("a.test", "Prefix", "/", "2")));
+  world.add("a", std::vector(10'000, rule("a.test", "Prefix", "/", "2")));
   auto& annotations = std::const_pointer_cast<Ingress>(world.ingresses.back())->metadata.annotations;
   annotations["nginx.ingress.kubernetes.io/allowlist-source-range"] = std::string(250'000, '0');
   const std::clock_t began = std::clock();
@@ -221,6 +221,22 @@ TEST_CASE("the limit on backends applies to each namespace separately") {
   };
   CHECK(world.route("b.test", "/") == 1);
   CHECK(searches == 1'001);
+}
+
+TEST_CASE("a namespace has a limited number of names, so that it cannot delay the endpoints of others") {
+  World world;
+  world.add("a", {rule("a.test", "Prefix", "/", "1")});
+  world.add("a", {rule("more.test", "Prefix", "/", "1")},
+            R"("tls":[{"hosts":[)" + join(std::vector<std::string>(20'000, "\"x\""), ",") + "]}],");
+  world.add("b", {rule("b.test", "Prefix", "/", "2")});
+  CHECK(world.route("a.test", "/") == 1);
+  CHECK(world.route("b.test", "/") == 2);
+  const Report last = world.plan().reports.back();
+  CHECK_FALSE(last.served);
+  CHECK_THAT(last.problems.at(0), Catch::Contains("20000 rules, paths and TLS hosts"));
+  std::const_pointer_cast<Ingress>(world.ingresses[1])
+      ->metadata.annotations["nginx.ingress.kubernetes.io/auth-type"] = "basic";
+  CHECK(world.route("a.test", "/") == 503);
 }
 
 TEST_CASE("a namespace has a limited number of endpoints") {
