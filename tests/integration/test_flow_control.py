@@ -95,6 +95,36 @@ def test_large_yaml_lists_yield_their_workers(s):
     equal([line.split()[1] for line in lines if " name: m" in line], names, "the listed objects")
 
 
+def test_dry_runs_of_a_collection_yield_their_workers(s):
+    rule = {**RULE, "verbs": ["list", "deletecollection"]}
+    bob, eve, jane = (user(s, name, rule) for name in ("bob", "eve", "jane"))
+    for number in range(150):
+        s.put_map(f"m{number}", {f"k{key}": "" for key in range(2_000)})
+    accept = {"Accept": "application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1"}
+    with concurrent.futures.ThreadPoolExecutor() as pool:
+        answers = [pool.submit(s.call, "DELETE", MAPS + "?dryRun=All", None, accept, context) for context in (bob, bob, eve, eve)]
+        waits = []
+        while not all(answer.done() for answer in answers):
+            began = time.monotonic()
+            equal(s.call("GET", f"{MAPS}?labelSelector=none", context=jane).status, 200, "a list that needs a worker")
+            waits.append(time.monotonic() - began)
+    check(max(waits) < max(sum(waits) / 3, 0.1), f"the other user waits for only a part of the dry runs: {waits}")
+    equal(len(answers[0].result().json()["items"]), 150, "the objects")
+
+
+def test_small_patches_of_large_objects_take_turns_and_all_succeed(s):
+    bob = user(s, "bob", {**RULE, "verbs": ["patch"]})
+    for number in range(24):
+        s.put_map(f"m{number}", {"v": "x" * 900_000})
+    headers = {"Content-Type": "application/merge-patch+json", "Accept": "application/json;as=PartialObjectMetadata;g=meta.k8s.io;v=v1"}
+    writers = [s.connect(bob) for _ in range(24)]
+    for writer in writers:
+        writer.connect()
+    for number, writer in enumerate(writers):
+        writer.request("PATCH", f"{MAPS}/m{number}", json.dumps({"metadata": {"labels": {"a": "b"}}}), headers)
+    equal({writer.getresponse().status for writer in writers}, {200}, "the patches that have waited for each other")
+
+
 def test_a_flood_of_lists_waits_and_delays_nothing_else(s):
     bob, jane = user(s, "bob", RULE), user(s, "jane", RULE)
     for number in range(100):

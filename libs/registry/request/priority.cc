@@ -188,7 +188,8 @@ void when_seated(const CallPtr& call, Call::Handler go_on) {
   const std::int64_t objects = objects_of(*call);
   const bool is_watch = call->info.verb == "watch", is_large = objects >= kLargeList;
   ticket.request.seats = is_watch ? 1 : seats_for(objects);
-  if ((call->info.verb == "list" || (is_large && (is_watch || call->handler == handle_insight))) &&
+  const bool scans = is_watch || call->info.verb == "deletecollection" || call->handler == handle_insight;
+  if ((call->info.verb == "list" || (is_large && scans)) &&
       payer_of_request(call->request()).rank != http::Rank::kControlPlane)
     return pace_list(call, is_large, go_on);
   take_seats(call, go_on);

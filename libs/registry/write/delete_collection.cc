@@ -46,7 +46,13 @@ struct Sweep : std::enable_shared_from_this<Sweep> {
   std::atomic<bool> met{false};
 
   void run() {
+    // A dry run never waits for the store, so it must give its worker to others by itself.
+    constexpr std::int64_t kSliceMs = 20;
+    const std::int64_t until_ms = call->core.clock.now_ms() + kSliceMs;
     while (next < victims.size()) {
+      if (options.dry_run && call->exchange->closed()) return;
+      if (call->core.clock.now_ms() >= until_ms)
+        return go_on_in_turn(call, [self = shared_from_this()] { self->run(); });
       if (!has_recent_access(*call))
         return with_recent_access(call, [self = shared_from_this()] { self->run(); });
       met = false;

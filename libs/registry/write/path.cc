@@ -9,6 +9,7 @@
 #include "libs/registry/history/history.h"
 #include "libs/registry/request/definition.h"
 #include "libs/registry/request/fairness.h"
+#include "libs/registry/request/payer.h"
 #include "libs/registry/request/recent_access.h"
 #include "libs/registry/request/respond.h"
 #include "libs/registry/request/webhook_reviews.h"
@@ -71,6 +72,7 @@ struct RunningWrite : std::enable_shared_from_this<RunningWrite> {
   store::Revision asked_about = 0;         // the object's revision at the last webhook calls
   WriteTurns::Turn turn;                   // null until the write is known to change a shared object
   std::shared_ptr<TimedTurn> object_turn;  // null unless writers compete for the object; taken before `turn`
+  WriteTurns::Turn large_turn;             // see needs_large_turn(); taken before the other two
   std::shared_ptr<Attempt> passing;        // the attempt whose steps are running, or null
   std::size_t next_step = 0;               // an index into kSteps
   History* const history = history_of(call->core.store);
@@ -138,6 +140,7 @@ struct RunningWrite : std::enable_shared_from_this<RunningWrite> {
   void end_attempt(const std::shared_ptr<Attempt>& attempt, const api::ApiResult<void>& passed) {
     if (has_open_review(*call)) {
       release_shared();  // the webhook may take long
+      large_turn.reset();
       object_turn.reset();
       return send_open_review(call, [self = shared_from_this()] { self->resume(); });
     }
@@ -152,6 +155,7 @@ struct RunningWrite : std::enable_shared_from_this<RunningWrite> {
     // Ends the write if its client has disconnected. Its lock would expire at once, so it could keep racing
     // with other writes.
     if (object_turn != nullptr && call->exchange->closed()) return end(too_many_conflicts());
+    if (needs_large_turn(*attempt) && !take_turn("\n" + call->payer, &RunningWrite::hold_large)) return;
     if (needs_object_turn(*attempt)) {
       release_shared();
       if (!take_turn(std::string(attempt->current->key), &RunningWrite::hold_object)) return;
@@ -189,8 +193,19 @@ struct RunningWrite : std::enable_shared_from_this<RunningWrite> {
   }
 
   void end(api::ApiResult<Written> result) {
+    large_turn.reset();
     object_turn.reset();
     write.done(std::move(result));
+  }
+
+  // A small patch of a large object puts the whole object into the queue of the store. Each user has one such
+  // write in that queue, so that the writes of others, such as those of Leases, do not wait behind many.
+  bool needs_large_turn(const Attempt& attempt) const {
+    constexpr std::size_t kLargeBytes = 128 << 10;
+    const std::size_t bytes = attempt.current == nullptr ? 0 : attempt.current->value.size();
+    return bytes >= kLargeBytes && call->request().body.size() < bytes / 4 && !write.dry_run &&
+           attempt.questions.empty() && large_turn == nullptr && object_turn == nullptr && turn == nullptr &&
+           !call->from_inside && payer_of_call(*call).rank != http::Rank::kControlPlane;
   }
 
   // A client that changes an object without a pause could win every race, and so prevent the deletion of its
@@ -212,6 +227,7 @@ struct RunningWrite : std::enable_shared_from_this<RunningWrite> {
     quota_holds.pause.reset();
     turn.reset();
   }
+  void hold_large(WriteTurns::Turn held) { large_turn = std::move(held); }
   void hold_shared(WriteTurns::Turn held) { turn = std::move(held); }
   void hold_object(WriteTurns::Turn held) {
     object_turn = TimedTurn::begin(std::move(held), *call->exchange);
@@ -262,6 +278,7 @@ struct RunningWrite : std::enable_shared_from_this<RunningWrite> {
   // The last webhook response starts the next attempt. If another writer has changed the object meanwhile,
   // the plugins call their webhooks again.
   void ask(const Attempt& attempt) {
+    large_turn.reset();
     release_shared();  // the webhooks may take long
     const store::Revision revision = attempt.current == nullptr ? 0 : attempt.current->mod_revision;
     if (const store::Revision before = std::exchange(asked_about, revision);
@@ -285,6 +302,7 @@ struct RunningWrite : std::enable_shared_from_this<RunningWrite> {
   }
 
   void finish(const std::shared_ptr<Attempt>& attempt, Result<store::TxnResult> result) {
+    if (!result.ok() || result->succeeded) large_turn.reset();
     if (!result.ok()) return write.done(status_of_store_error(result.error()));
     if (result->succeeded) {
       if (call->audit != nullptr) call->audit->mark_changed();
