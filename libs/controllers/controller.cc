@@ -43,7 +43,7 @@ bool Controller::process_one(std::stop_token stop) {
   if (!contain(options_.name, [&] { result = reconcile_(*key); }))
     result = api::Status(500, "InternalError", "the reconciliation threw an exception; the log has its text");
   if (result.ok()) {
-    queue_.forget(*key);
+    if (!result->keeps_backoff) queue_.forget(*key);
     if (result->after_ms >= 0) queue_.add_after(*key, result->after_ms);
   } else {
     // A conflict only means that the cache was behind. That is normal, and the next event resolves it.

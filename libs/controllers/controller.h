@@ -27,8 +27,12 @@ namespace coxswain {
 
 struct Requeue {
   std::int64_t after_ms = -1;  // < 0: reconcile again only after a change
+  bool keeps_backoff = false;
   static Requeue none() { return {}; }
   static Requeue after(std::int64_t ms) { return {ms}; }
+  // For a reconciliation that has tried nothing. That is no success, so the back-off of earlier failures
+  // stays.
+  static Requeue postponed(std::int64_t ms) { return {ms, true}; }
 };
 using ReconcileResult = api::ApiResult<Requeue>;
 using ReconcileFunction = std::function<ReconcileResult(const std::string& key)>;

@@ -155,6 +155,19 @@ TEST_CASE("controller retries a key after an exception") {
   CHECK(calls == 2);
 }
 
+TEST_CASE("a postponed reconciliation does not reset the back-off") {
+  std::atomic<int> calls{0};
+  Controller controller({.name = "t", .queue = {.backoff_min_ms = 1}},
+                        [&](const std::string&) -> ReconcileResult {
+                          if (++calls % 2 == 0) return Requeue::postponed(0);
+                          return api::Status{};
+                        });
+  controller.start();
+  controller.enqueue("k");
+  for (int i = 0; i < 10'000 && calls < 8; ++i) sleep_for_ms(2, {});
+  CHECK(controller.queue().failures("k") >= 4);
+}
+
 TEST_CASE("controller retries failures and never runs a key twice at once") {
   std::atomic<int> running{0}, calls{0};
   std::atomic<bool> overlapped{false};

@@ -6,6 +6,7 @@
 #include <cstdio>
 
 #include "libs/common/base/clock.h"
+#include "libs/common/base/utf8.h"
 
 namespace coxswain {
 namespace {
@@ -61,7 +62,11 @@ void log_at(LogLevel level, std::string_view message, std::initializer_list<LogF
     line += ' ';
     line += key;
     line += '=';
-    append_quoted(line, value);
+    // Errors can quote what users have written. Long ones would push all other lines out of the log.
+    constexpr std::size_t kMostValueBytes = 8 << 10;
+    append_quoted(line, value.size() <= kMostValueBytes
+                            ? value
+                            : std::string(utf8_start(value, kMostValueBytes)) + "...");
   }
   line += '\n';
   std::fwrite(line.data(), 1, line.size(), stderr);  // one call, so that the lines of two threads never mix

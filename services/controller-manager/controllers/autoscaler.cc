@@ -64,7 +64,7 @@ class Autoscalers {
     const std::uint64_t spec = fnv1a_64(json::write(to_json(scaler->spec)));
     const std::int64_t due_ms = memory.looked_ms + (spec == memory.spec ? kScalerPeriodMs : kChangedScalerMs);
     const std::int64_t now_ms = context_.clock.now_ms();
-    if (!memory.uid.empty() && now_ms < due_ms) return Requeue::after(due_ms - now_ms);
+    if (!memory.uid.empty() && now_ms < due_ms) return Requeue::postponed(due_ms - now_ms);
 
     ScalingPlan plan = scale(*scaler, std::move(memory.history));
     {

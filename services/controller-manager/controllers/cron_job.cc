@@ -197,7 +197,7 @@ ReconcileResult CronJobs::reconcile(const std::string& key) {
     return Requeue::none();
   }
   const auto shown = writes_.shown(key, cron_job->metadata.resourceVersion, context_.clock.now_ms());
-  if (shown == OwnWrites::Shown::kNotYet) return Requeue::after(kWaitMs);
+  if (shown == OwnWrites::Shown::kNotYet) return Requeue::postponed(kWaitMs);
   const std::vector<JobPointer> jobs = jobs_of(key, *cron_job);
   const auto gone = find_gone(*cron_job, jobs);
   if (!gone.ok()) return gone.error();

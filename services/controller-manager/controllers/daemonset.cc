@@ -125,7 +125,7 @@ ReconcileResult DaemonSets::sync(const std::string& key, const DaemonSet& set, c
   DaemonSetPlan plan =
       plan_daemonset(set, nodes(placement), pods, revision, failed, context_.clock.unix_ms());
   ReconcileResult result =
-      settled ? apply(set, placement, revision, plan) : Requeue::after(PodControl::kUnsettledMs);
+      settled ? apply(set, placement, revision, plan) : Requeue::postponed(PodControl::kUnsettledMs);
   plan.status.collisionCount = revisions.collisions;
   if (!settled) plan.status.observedGeneration = set.status.observedGeneration;
   const auto written =

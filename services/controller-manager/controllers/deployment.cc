@@ -95,12 +95,12 @@ ReconcileResult Deployments::create_set(const Deployment& d, const ReplicaSet& s
   const auto* owner = controller_of(existing->metadata.ownerReferences);
   const bool ours = owner != nullptr && owner->uid == d.metadata.uid;
   if (ours && comparable_template(existing->spec.template_) == comparable_template(d.spec.template_)) {
-    return Requeue::after(50);
+    return Requeue::postponed(50);
   }
   const std::int64_t wait_ms =
       collision_wait_ms(d.status.collisionCount.value_or(0), existing->metadata.creationTimestamp.unix_ms,
                         context_.clock.unix_ms());
-  if (ours && wait_ms > 0) return Requeue::after(wait_ms);
+  if (ours && wait_ms > 0) return Requeue::postponed(wait_ms);
   return count_collision(d);
 }
 

@@ -148,7 +148,7 @@ ReconcileResult Slices::update(const std::string& service,
   // Wait until the informer shows new slices: their names are generated, so the server would accept a
   // duplicate. The slice's watch event starts the next round, and the timer covers a lost event.
   constexpr std::int64_t kLookAgainMs = 10'000;
-  if (!expectations_.satisfied(service, clock_.now_ms())) return Requeue::after(kLookAgainMs);
+  if (!expectations_.satisfied(service, clock_.now_ms())) return Requeue::postponed(kLookAgainMs);
   expectations_.forget(service);
   return write(service, plan(of(service)));
 }
@@ -308,7 +308,7 @@ ReconcileResult ServiceEndpoints::reconcile(const std::string& key) {
     return slices_.remove_all(key);
   }
   if (service->spec.type == "ExternalName") return slices_.remove_all(key);
-  if (const std::int64_t wait_ms = slices_.wait_ms(key); wait_ms > 0) return Requeue::after(wait_ms);
+  if (const std::int64_t wait_ms = slices_.wait_ms(key); wait_ms > 0) return Requeue::postponed(wait_ms);
   if (service->spec.selector.empty())
     return retry_of(slices_.drop_lost_addresses(key, pods_, Slices::Which::kAll));
   return retry_of(publish(*service));
@@ -320,7 +320,7 @@ ReconcileResult Mirror::reconcile(const std::string& key) {
   const bool wanted = service && key != kApiService && service->spec.selector.empty() &&
                       service->spec.type != "ExternalName" && endpoints && wants_mirror(*endpoints);
   if (!wanted) return slices_.remove_all(key);
-  if (const std::int64_t wait_ms = slices_.wait_ms(key); wait_ms > 0) return Requeue::after(wait_ms);
+  if (const std::int64_t wait_ms = slices_.wait_ms(key); wait_ms > 0) return Requeue::postponed(wait_ms);
   return retry_of(
       slices_.update(key, [&](const auto& existing) { return plan_mirror(*endpoints, existing); }));
 }

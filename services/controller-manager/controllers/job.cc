@@ -217,10 +217,10 @@ ReconcileResult Jobs::reconcile(const std::string& key) {
   }
   const std::int64_t now_ms = context_.clock.now_ms();
   const OwnWrites::Shown shown = writes_.shown(key, job->metadata.resourceVersion, now_ms);
-  if (shown == OwnWrites::Shown::kNotYet) return Requeue::after(kLongestPauseMs);
+  if (shown == OwnWrites::Shown::kNotYet) return Requeue::postponed(kLongestPauseMs);
   if (shown == OwnWrites::Shown::kNever) forget(key);
   const std::shared_ptr<Memory> memory = memory_of(key, job->metadata.uid);
-  if (now_ms < memory->not_before_ms) return Requeue::after(memory->not_before_ms - now_ms);
+  if (now_ms < memory->not_before_ms) return Requeue::postponed(memory->not_before_ms - now_ms);
   // Checked before the pods are read: a pod that arrives in between is counted at the next round.
   const bool settled = control_.settled(key);
   const auto claimed = claim(context_.client, claimant(*job), pods_, kJobFinalizer, claimable_for_job);

@@ -1,5 +1,6 @@
 #include "services/controller-manager/controllers/replica_keeper.h"
 
+#include "libs/common/base/utf8.h"
 #include "libs/controllers/conditions.h"
 #include "libs/controllers/status_writer.h"
 
@@ -45,7 +46,7 @@ ReconcileResult ReplicaKeeper::write_status(const ReplicaSet& set, api::apps::v1
     failure.type = "ReplicaFailure";
     failure.status = "True";
     failure.reason = "FailedCreate";
-    failure.message = managed.error().message;
+    failure.message = utf8_start(managed.error().message, 8 << 10);
     set_condition(status.conditions, std::move(failure), context_.clock.unix_ms());
   }
   if (sets_.kind.kind != ReplicaSet::kKind) status.terminatingReplicas.reset();

@@ -111,7 +111,7 @@ class ResourceQuotas {
     const client::NamespacedName id = client::split_key(key);
     const std::int64_t began_ms = context_.clock.now_ms();
     if (const std::int64_t wait_ms = pauses_.remaining_ms(key, began_ms); wait_ms > 0)
-      return Requeue::after(wait_ms);
+      return Requeue::postponed(wait_ms);
     const auto quota = context_.client.get_json(kQuotas, id.ns, id.name);
     if (!quota.ok()) return ignore_not_found(quota.error());
     QuotaSum sum(*quota, context_.clock.unix_ms() - kQuotaClockSkewMs);

@@ -188,7 +188,7 @@ ReconcileResult StatefulSets::sync(const std::string& key, const StatefulSet& se
   const FailedPlaces failed = failures_.remember(key, pods);
   StatefulSetPlan plan = plan_statefulset(set, pods, names, failed, context_.clock.unix_ms());
   ReconcileResult result =
-      settled ? apply(set, plan, revisions, current) : Requeue::after(PodControl::kUnsettledMs);
+      settled ? apply(set, plan, revisions, current) : Requeue::postponed(PodControl::kUnsettledMs);
   plan.status.collisionCount = revisions.collisions.value_or(0);
   auto written = write_status(set, plan.status);
   if (!result.ok()) return result;
