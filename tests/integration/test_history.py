@@ -105,6 +105,9 @@ def test_heartbeats_are_left_out_and_events_are_kept(s):
     for value in "12":
         revision(patch(s, lease, {"metadata": {"annotations": {"renewTime": value}}}))
     equal([len(story(s, "l", kind="lease")), len(story(s, "n", kind="node"))], [5, 3], "the recorded changes")
+    make(s, "configmaps", "kube-system", "coxswain-ingress-hosts")
+    revision(patch(s, "/api/v1/namespaces/kube-system/configmaps/coxswain-ingress-hosts", {"data": {"a": "b"}}))
+    equal([item["object"]["name"] for item in ask(s, "changes", namespace="kube-system")["items"]].count("coxswain-ingress-hosts"), 1, "the hosts of Ingresses")
     make(s, "events", "default", "e", involvedObject={"kind": "Pod", "name": "p", "namespace": "default"})
     equal([ask(s, "changes", namespace="default", limit=1, **kind)["items"][0]["object"]["name"] for kind in ({}, {"kind": "events"})], ["l", "e"], "Events")
 

@@ -44,6 +44,8 @@ bool is_recorded(const store::Event& event) {
     return without_heartbeats(event.previous->value, part, time) !=
            without_heartbeats(event.entry->value, part, time);
   };
+  // Each tenant can make coxswain-ingress rewrite this large object, which would count for kube-system.
+  if (key == "/registry/core/configmaps/kube-system/coxswain-ingress-hosts") return false;
   if (key.starts_with("/registry/coordination.k8s.io/leases/"))
     return differs_beyond("spec", R"("renewTime":)");
   return !key.starts_with("/registry/core/nodes/") || differs_beyond("status", R"("lastHeartbeatTime":)");

@@ -62,7 +62,7 @@ void add_gap(const Query& query, Gap gap, Coverage& coverage) {
 }
 
 // Returns false if the scan is to end. Otherwise `rest` no longer has the revisions of the segment.
-bool scan_segment(std::string_view file, const Summary& summary, Query& rest, const Visit& visit,
+bool scan_segment(std::vector<Block> blocks, const Summary& summary, Query& rest, const Visit& visit,
                   Coverage& coverage) {
   // Reports the revisions that are passed without a block.
   const auto skip_to = [&](Revision revision) {
@@ -72,7 +72,6 @@ bool scan_segment(std::string_view file, const Summary& summary, Query& rest, co
             coverage);
     cursor = revision;
   };
-  std::vector<Block> blocks = split_blocks(file, summary.after);
   if (rest.newest_first) std::ranges::reverse(blocks);
   for (const Block& block : blocks) {
     if (block.upto <= rest.after || block.after >= rest.upto || block.upto > summary.upto) continue;
@@ -409,8 +408,12 @@ Result<bool> Archive::scan(const Query& query, const Visit& visit, Coverage& cov
       rest.newest_first ? rest.upto = segment.summary.after : rest.after = segment.summary.upto;
       continue;
     }
-    if (!scan_segment(read_or_nothing(step.file.get(), 0, block_bytes), segment.summary, rest, visit,
-                      coverage))
+    const ReadAt read = [&step](std::uint64_t offset, std::uint64_t size) {
+      return read_or_nothing(step.file.get(), offset, size);
+    };
+    std::deque<std::string> buffers;
+    if (!scan_segment(read_blocks(read, block_bytes, segment.summary.after, buffers), segment.summary, rest,
+                      visit, coverage))
       return false;
   }
   return true;

@@ -316,6 +316,40 @@ TEST_CASE("A flood loses its own values, and does not displace other owners") {
   CHECK(world.env.list("/h")->size() < 40);
 }
 
+TEST_CASE("A tenant that outruns the recorder loses its own values") {
+  for (const std::int64_t lag_ms : {1'000, 60'000}) {
+    World world(1, 1 << 30);
+    for (int i = 0; i < 20; ++i) {
+      world.write({{Op::Type::kPut, "/b/1", std::string(500'000, 'x') + std::to_string(i)}}, "flooder");
+      world.write({{Op::Type::kPut, "/a/1", "kept"}}, "victim");
+    }
+    world.clock.advance_ms(lag_ms);
+    world.settle();
+    CHECK(world.all({.prefix = "/b/"}).back().after->value.empty() == (lag_ms == 60'000));
+    for (const Change& change : world.all({.prefix = "/a/"})) CHECK(change.after->value == "kept");
+  }
+}
+
+TEST_CASE("A query reads no large values of other keys") {
+  World world(1);
+  std::string file;
+  for (Revision revision = 1; revision <= 20; ++revision) {
+    const Change change{revision, 0, "", nullptr,
+                        make_entry(revision == 7 ? "/a/1" : "/b/1", world.noise(200'000), 1, 1, 1)};
+    file += encode_block(revision - 1, revision, 0, {&change, 1}).value();
+  }
+  std::size_t bytes_read = 0, found = 0;
+  std::deque<std::string> buffers;
+  const ReadAt read = [&](std::uint64_t offset, std::uint64_t size) {
+    return bytes_read += size, file.substr(offset, size);
+  };
+  for (const Block& block : read_blocks(read, file.size(), 0, buffers))
+    for (const Change& change : read_block(block, {.prefix = "/a/"}).value_or({}))
+      found += change.after->value.size();
+  CHECK(found == 200'000);
+  CHECK(bytes_read < file.size() / 10);
+}
+
 TEST_CASE("The archive gives its space to the store, and continues later") {
   World world(1);
   for (int i = 0; i < 20; ++i) world.put("/a/1", world.noise(1'000));

@@ -1,6 +1,7 @@
 #include "libs/store/archive/recorder.h"
 
 #include <algorithm>
+#include <map>
 
 #include "libs/common/base/strings.h"
 #include "libs/store/env/small_file.h"
@@ -18,6 +19,7 @@ constexpr std::int64_t kProgressMs = 30'000;
 constexpr std::int64_t kOwnNoteMs = 200, kSharedNoteMs = 3'000;
 constexpr std::size_t kBlockBytes = 256 << 10, kMostPendingBytes = 8 << 20, kEventsPerPoll = 256;
 constexpr std::size_t kMostNotes = 32'768, kNotesRowBytes = 128 << 10;
+constexpr std::int64_t kMostLagMs = 30'000;
 constexpr int kBlocksPerStep = 64;
 constexpr const char* kIdentityFile = "ID";
 constexpr const char* kIdentityTitle = "coxswain history 1";
@@ -284,6 +286,31 @@ bool Recorder::collect() {
   return has_more;
 }
 
+// A tenant can change large objects faster than they can be recorded. The store would then compact the
+// changes of all tenants before they are read. So when the recorder is far behind, that tenant loses its
+// values.
+void Recorder::shed_values() {
+  if (pending_bytes_ < kMostPendingBytes) return;
+  const std::int64_t late_ms = options_.clock->unix_ms() - kMostLagMs;
+  if (std::ranges::none_of(pending_, [late_ms](const Pending& one) { return one.change.unix_ms < late_ms; }))
+    return;
+  const auto owner_of = [this](const Pending& one) {
+    return options_.archive.owner_of(one.change.key(), one.change.author);
+  };
+  std::map<std::string, std::size_t, std::less<>> bytes;
+  for (const Pending& one : pending_) bytes[std::string(owner_of(one))] += bytes_of(one.change);
+  const auto& [top, top_bytes] =
+      *std::ranges::max_element(bytes, {}, [](const auto& one) { return one.second; });
+  if (top_bytes < pending_bytes_ / 4) return;
+  for (Pending& one : pending_) {
+    if (owner_of(one) != top) continue;
+    pending_bytes_ -= bytes_of(one.change);
+    for (EntryPtr* version : {&one.change.before, &one.change.after})
+      if (*version != nullptr) *version = with_value(**version, "");
+    pending_bytes_ += bytes_of(one.change);
+  }
+}
+
 // Writes at most one block, and returns whether it has.
 Result<bool> Recorder::flush(const Edit& edit, bool all) {
   const std::int64_t now_ms = options_.clock->now_ms();
@@ -292,6 +319,7 @@ Result<bool> Recorder::flush(const Edit& edit, bool all) {
   std::size_t bytes = 0;
   std::unique_lock lock(mutex_);
   all |= pending_bytes_ >= kMostPendingBytes;
+  shed_values();
   Revision upto = seen_;
   for (const Pending& one : pending_) {
     const bool is_ready = all || !one.change.author.empty() || now_ms - one.seen_ms >= patience_ms;

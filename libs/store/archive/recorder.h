@@ -88,6 +88,7 @@ class Recorder {
   Result<void> connect();
   bool collect();                     // needs mutex_; returns whether the watch may have more
   bool apply_note(const Note& note);  // needs mutex_; returns whether the revision is pending
+  void shed_values();                 // needs mutex_
   Result<bool> flush(const Edit& edit, bool all);
   void share_notes();
   Result<bool> protect(const Protection& protection);

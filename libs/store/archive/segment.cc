@@ -203,6 +203,34 @@ std::vector<Block> split_blocks(std::string_view file, Revision after) {
   return blocks;
 }
 
+std::vector<Block> read_blocks(const ReadAt& read, std::uint64_t size, Revision after,
+                               std::deque<std::string>& buffers) {
+  constexpr std::uint64_t kLeastRead = 4 << 10, kMostRead = 256 << 10;
+  std::vector<Block> blocks;
+  for (std::uint64_t offset = 0, ahead = kLeastRead; offset < size; after = blocks.back().upto) {
+    const std::string_view piece = buffers.emplace_back(read(offset, std::min(ahead, size - offset)));
+    if (const std::vector<Block> small = split_blocks(piece, after); !small.empty()) {
+      blocks.insert(blocks.end(), small.begin(), small.end());
+      for (const Block& block : small) offset += block.bytes.size();
+      ahead = std::min(2 * ahead, kMostRead);
+      continue;
+    }
+    const std::optional<Header> header = read_header(kBlockMagic, piece);
+    if (!header || header->block.after < after) break;
+    const std::uint64_t values_at = offset + kHeaderBytes + header->index_bytes;
+    if (values_at + header->value_bytes > size) break;
+    Block& block = blocks.emplace_back(header->block);
+    block.index =
+        kHeaderBytes + header->index_bytes <= piece.size()
+            ? piece.substr(kHeaderBytes, header->index_bytes)
+            : std::string_view(buffers.emplace_back(read(offset + kHeaderBytes, header->index_bytes)));
+    block.read_values = [read, values_at, bytes = header->value_bytes] { return read(values_at, bytes); };
+    offset = values_at + header->value_bytes;
+    ahead = kLeastRead;
+  }
+  return blocks;
+}
+
 Result<std::vector<Change>> read_block(const Block& block, const Query& query) {
   COX_ASSIGN_OR_RETURN(const std::string index, expand(block.index, block.index_checksum));
   COX_ASSIGN_OR_RETURN(std::vector<Row> rows, read_rows(block, index));
@@ -210,7 +238,9 @@ Result<std::vector<Change>> read_block(const Block& block, const Query& query) {
                 [&](const Row& row) { return !query.selects(row.key, row.type, row.revision, row.unix_ms); });
   std::string values;
   if (query.with_values && !rows.empty()) {
-    COX_ASSIGN_OR_RETURN(values, expand(block.values, block.values_checksum));
+    const std::string packed = block.read_values ? block.read_values() : "";
+    COX_ASSIGN_OR_RETURN(
+        values, expand(block.read_values ? std::string_view(packed) : block.values, block.values_checksum));
   }
   std::vector<Change> changes;
   for (const Row& row : rows) {

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <deque>
 #include <functional>
 #include <map>
 #include <optional>
@@ -25,6 +26,7 @@ struct Block {
   std::string_view bytes;          // the whole block
   std::string_view index, values;  // compressed
   std::uint32_t index_checksum = 0, values_checksum = 0;
+  std::function<std::string()> read_values = nullptr;  // if it is set, `bytes` and `values` are empty
 
   bool is_intact() const;
 };
@@ -34,6 +36,12 @@ Result<std::string> encode_block(Revision after, Revision upto, std::int64_t uni
                                  std::span<const Change> changes);
 // Returns the blocks up to the first damaged header. Their revisions ascend, and begin at `after` or later.
 std::vector<Block> split_blocks(std::string_view file, Revision after);
+// Like split_blocks(), for the first `size` bytes of a file. The values of large blocks are read only when
+// read_block() needs them, so the large objects of one tenant do not slow the queries of others. The views
+// point into `buffers`.
+using ReadAt = std::function<std::string(std::uint64_t offset, std::uint64_t size)>;
+std::vector<Block> read_blocks(const ReadAt& read, std::uint64_t size, Revision after,
+                               std::deque<std::string>& buffers);
 // Returns the selected changes, the oldest first. Fails with kCorruption.
 Result<std::vector<Change>> read_block(const Block& block, const Query& query);
 
