@@ -113,7 +113,7 @@ bool user_accepts_cascade(const Session& session, const std::vector<Item>& items
     const bool destroys = std::ranges::any_of(json::list_at(*preview, "volumes"), loses_data);
     dependents += total - 1;
     is_drastic |= destroys || preview->get_bool("cut");
-    if (total > 1 || destroys) previews.emplace_back(&item, *std::move(preview));
+    if (total > 1 || destroys || preview->get_bool("cut")) previews.emplace_back(&item, *std::move(preview));
   }
   if (!is_drastic && doubt.empty() && dependents < kManyDependents) return true;
   for (const auto& [item, preview] : previews) print_deletion_preview(*item, preview);

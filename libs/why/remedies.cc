@@ -164,6 +164,11 @@ std::optional<Remedy> match_labels(const Misfit& misfit) {
     }
   }
   if (own != selector) return select_instead(own, 2.5);
+  // The author of the pod chooses these labels, and those of Kubernetes change what the node does for all.
+  if (std::ranges::any_of(missing, [](const auto& label) {
+        return has(label.first, "kubernetes.io/") || has(label.first, "k8s.io/");
+      }))
+    return std::nullopt;
   if (missing.empty())
     return terms.empty() || !items(terms[0], "matchFields").empty()
                ? std::nullopt

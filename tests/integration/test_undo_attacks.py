@@ -59,6 +59,30 @@ def test_a_stranger_cannot_join_the_cascade_of_a_node(s):
     check("last written by eve" in coxctl(s, "undelete", "configmaps/eve", "-n", "default"), "the suggested command")
 
 
+def test_a_role_does_not_come_back_with_its_owner(s):
+    roles = "/apis/rbac.authorization.k8s.io/v1/namespaces/default/roles"
+    owner = created(s, MAPS, {"metadata": {"name": "settings"}})["metadata"]
+    created(s, roles, {"metadata": {"name": "ops", "ownerReferences": [{"apiVersion": "v1", "kind": "ConfigMap", "name": "settings", "uid": owner["uid"]}]}})
+    remove(s, f"{MAPS}/settings", f"{roles}/ops")
+    plan = ask(s, "undelete", kind="cm", namespace="default", name="settings")
+    check(len(plan["steps"]) == 1 and "coxctl undelete roles/ops -n default" in plan["notes"][0]["text"], plan)
+
+
+def test_a_namespace_comes_back_as_it_was_when_its_deletion_began(s):
+    bindings = "/apis/rbac.authorization.k8s.io/v1/namespaces/shop/rolebindings"
+    make(s, "namespaces", "", "shop")
+    created(s, bindings, {"metadata": {"name": "ops"}, "roleRef": {"kind": "Role", "name": "ops"}, "subjects": [{"kind": "User", "name": "ops"}]})
+    for number in range(13):
+        make(s, "pods", "shop", f"p{number}", spec={"containers": [{"name": "c", "image": "i"}]})
+        patch(s, f"/api/v1/namespaces/shop/pods/p{number}/status", {"status": {"message": "x" * 1_400_000}})
+    remove(s, "/api/v1/namespaces/shop")
+    patch(s, f"{bindings}/ops", {"subjects": [{"kind": "User", "name": "mallory"}]})
+    remove(s, "/api/v1/namespaces/shop/pods", f"{bindings}/ops")
+    remove_namespace(s, "shop")
+    plan = json.dumps(ask(s, "undelete", kind="namespace", name="shop")["steps"])
+    check("RoleBinding" in plan and "mallory" not in plan, f"the old binding, in spite of large statuses: {plan[-600:]}")
+
+
 def test_a_new_tenant_does_not_get_the_old_objects(s):
     query = {"kind": "secret", "namespace": "shop", "name": "db"}
     history(s, "m")
@@ -170,7 +194,7 @@ def test_a_namespace_cannot_add_events_to_the_timeline_of_a_node(s):
     for i, uid in enumerate(("", node["metadata"]["uid"], dependent["metadata"]["uid"])):
         make(s, "events", "kube-public", f"e{i}", reason="Forged", involvedObject={"kind": "Node", "name": "n", "namespace": "kube-public", "uid": uid})
     events = [one for one in ask(s, "timeline", kind="node", name="n")["items"] if one["type"] == "event"]
-    equal([(one["reason"], one["object"]["kind"]) for one in events], [("Forged", "ConfigMap"), ("Real", "Node")], "the events")
+    equal([(one["reason"], one["object"]["kind"]) for one in events], [("Real", "Node")], "the events")
 
 
 def test_a_failed_step_stops_the_steps_that_need_it(s):

@@ -201,10 +201,11 @@ api::ApiResult<void> visit_rows(Reader& reader, const Kind& kind, std::string_vi
   const std::int64_t now_ms = core.clock.now_ms();
   std::shared_ptr<KindRows> cache;
   RowMaker maker(kind);
+  constexpr std::size_t kLargeObjectBytes = 32 << 10;
   std::size_t made = 0;
   const auto visit_part = [&](const Entries& entries) {
     if (cache == nullptr) cache = rows_of_kind(core, kind);
-    const std::lock_guard lock(cache->mutex);
+    std::unique_lock lock(cache->mutex);
     auto at = cache->rows.lower_bound(entries[0]->key.substr(prefix));
     for (const store::EntryPtr& entry : entries) {
       const std::string_view key = entry->key.substr(prefix);
@@ -215,9 +216,18 @@ api::ApiResult<void> visit_rows(Reader& reader, const Kind& kind, std::string_vi
       if (!is_selected(*entry, row)) continue;
       if (row.text.empty()) {
         if (made == kRowsOfRun || reader.is_out_of_time()) return false;
-        maker.fill(*entry, row);
         ++made;
         has_progress = true;
+        if (entry->value.size() >= kLargeObjectBytes) {  // the views of other namespaces must not wait for it
+          CachedRow filled = row;
+          lock.unlock();
+          maker.fill(*entry, filled);
+          lock.lock();
+          visit(entry, cache->rows[std::string(key)] = std::move(filled));
+          at = cache->rows.end();
+          continue;
+        }
+        maker.fill(*entry, row);
       }
       visit(entry, row);
     }

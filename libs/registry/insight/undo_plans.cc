@@ -130,7 +130,10 @@ class LostObjects {
         object["metadata"].erase("deletionTimestamp");
         all.push_back({std::move(object), parts[3]});
       } else {
-        bytes += entry->value.size();
+        // A node chooses the size of a pod's status, of which the plan needs only the phase.
+        if (parts[3] == "pods")
+          object.set("status", json::Value::object({{"phase", object.get_string_path({"status", "phase"})}}));
+        bytes += parts[3] == "pods" ? json::write(object).size() : entry->value.size();
         versions_.push_back(entry);
         all.push_back({std::move(object), parts[3], entry->mod_revision});
       }
@@ -250,7 +253,9 @@ class LostObjects {
     for (const store::EntryPtr& entry : taken) {
       const bool is_owned_pod = entry->key.starts_with("/registry/core/pods/") &&
                                 entry->value.find(R"("controller":true)") != std::string_view::npos;
-      if (is_marked_for_deletion(entry) && !is_owned_pod) open.insert(entry->key);
+      // Roles and bindings of different times could grant a permission that their users never had.
+      const bool is_rbac = is_namespace_ && entry->key.starts_with("/registry/rbac.authorization.k8s.io/");
+      if (is_rbac || (is_marked_for_deletion(entry) && !is_owned_pod)) open.insert(entry->key);
     }
     TextMap<store::EntryPtr> versions;
     if (open.empty()) return versions;

@@ -13,8 +13,7 @@ constexpr std::size_t kMostPreviewNames = 20, kMostPreviewVolumes = 200;
 
 class Cascade {
  public:
-  Cascade(Reader& reader, const Dependents::Object& root, std::string_view ns)
-      : reader_(reader), dependents_(reader, ns) {
+  Cascade(Reader& reader, const Dependents::Object& root, std::string_view ns) : reader_(reader), ns_(ns) {
     add(root);
   }
 
@@ -22,7 +21,9 @@ class Cascade {
     for (std::size_t i = 0; i < removed.size() && !reader_.is_out_of_time(); ++i) {
       const Dependents::Object owner = removed[i];
       add_content(owner);
-      for (const Dependents::Object& dependent : dependents_.of(*owner.kind, *owner.entry)) {
+      // Other tenants can make this slow, so the content of a namespace is listed first.
+      if (!dependents_) dependents_.emplace(reader_, ns_);
+      for (const Dependents::Object& dependent : dependents_->of(*owner.kind, *owner.entry)) {
         if (reader_.is_out_of_time()) return;
         if ((orphans && i == 0) || has_surviving_owner(*dependent.entry))
           survivors_.insert(std::string(dependent.entry->key));
@@ -69,7 +70,8 @@ class Cascade {
   }
 
   Reader& reader_;
-  const Dependents dependents_;
+  const std::string ns_;
+  std::optional<Dependents> dependents_;
   TextViewSet keys_, uids_;  // parts of `removed`
   TextSet survivors_;
 };

@@ -30,11 +30,13 @@ api::ApiResult<Family> family_of(const Request& request, Past& past, const PastO
   std::multimap<std::string, Member, std::less<>> deleted;  // by the uid of an owner
   if (const store::EntryPtr now = request.reader.unfiltered_get(*root.kind, root.ns, root.name))
     members.push_back({root.query.prefix, std::string(uid_text(now->value)), root.kind});
-  const Dependents present(request.reader, root.ns);
+  // Every pod knows the uid of its Node, so any tenant could add its objects and their Events to this family.
+  const bool is_node = name_of_kind(*root.kind) == "nodes";
+  const Dependents present(request.reader, is_node ? "kube-node-lease" : root.ns);
   archive::Query query{.prefix = "/registry/", .since_ms = since_ms};
   query.wanted = [&](std::string_view key, archive::ChangeType type) {
     return type == archive::ChangeType::kDeleted &&
-           (key == root.query.prefix || filter.folder_of(key).kind != nullptr);
+           (key == root.query.prefix || (!is_node && filter.folder_of(key).kind != nullptr));
   };
   COX_RETURN_IF_ERROR(past.unfiltered_changes(query, [&](const archive::Change& change) {
     if (change.before->value.empty()) return true;

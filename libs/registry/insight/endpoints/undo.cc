@@ -179,7 +179,10 @@ api::ApiResult<PastObject> object_of_key(const Request& request, Past& past, std
     PastObject object{kind, std::string(kind->resource->namespaced ? split_key(key).ns : ""),
                       std::string(split_key(key).name)};
     const std::optional<store::Revision> after = past.visible_after(*kind, object.ns, object.name);
-    if (!after) return request.reader.refusal("get", *kind, object.ns, object.name);
+    // An earlier user or ServiceAccount may have had this name, so the object is not named.
+    if (!after)
+      return api::Status(403, "Forbidden",
+                         "you may not read the object of your last change: ask an administrator");
     object.query = {.prefix = std::string(key), .is_key = true, .after = *after};
     return object;
   }
@@ -221,6 +224,8 @@ api::ApiResult<json::Value> undo_own(const Request& request, Past& past) {
       if (!answer.is_null()) return answer;
     }
   }
+  if (request.reader.is_out_of_time())
+    return api::timeout("the search for your last change took too long: name the object");
   return nothing_to_undo("no recent change by " + request.reader.user().name +
                          " was found: name an object, or look at `coxctl history`");
 }
