@@ -44,7 +44,9 @@ std::vector<std::string> audit_row(const json::Value& event) {
           event.get_string("verb") + (is_dry_run ? " (dry run)" : ""),
           event.get_string_path({"objectRef", "namespace"}),
           audited_object(event),
-          code == nullptr ? "<client left>" : json::write(*code),
+          code != nullptr                                  ? json::write(*code)
+          : event.get_string("stage") == "RequestReceived" ? "<no answer>"
+                                                           : "<client left>",
           sources.empty() || !sources[0].is_string() ? "" : sources[0].as_string(),
           agent.substr(0, agent.find(' '))};
 }
@@ -129,7 +131,8 @@ Command audit_command() {
                     {"--until", &o->until,
                      "Only events up to this time in UTC, like 2026-12-30 or 2026-12-30T09:15"},
                     {"--reads", &o->reads, "Also show recorded reads, by default those of Secrets"},
-                    {"--refused", &o->refused, "Show requests that were refused with 401 or 403"},
+                    {"--refused", &o->refused,
+                     "Show requests that were refused for their credentials, permissions or URL"},
                     {"--limit",
                      &o->limit,
                      "How many events to show, at most 1000",

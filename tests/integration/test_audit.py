@@ -61,6 +61,21 @@ def test_writes_and_upgrades_through_a_proxy_are_recorded_when_they_arrive(s):
         check(read.headers["Audit-Id"] not in (s.data / "audit/audit.log").read_text(), "a plain read is left out")
 
 
+def test_the_search_finds_writes_through_a_proxy(s):
+    answer = s.call("DELETE", f"{DEFAULT}/pods/http:p:8080/proxy/")
+    arrival, end = events_of(s, answer)
+    equal(len(coxctl_audit(s, "pod/p")), 1, "a name with a port")
+    with open(s.data / "audit/audit.log", "a") as log:
+        print(json.dumps({**arrival, "auditID": "unanswered"}), file=log)
+        print(json.dumps({**end, "auditID": "refused by the pod", "responseStatus": {"code": 403}}), file=log)
+    equal((len(coxctl_audit(s, "pod/p")), coxctl_audit(s, "pod/p", "--refused")), (3, []), "what the pod answers does not matter")
+
+
+def test_a_malformed_request_that_uses_up_the_share_of_refusals_is_found(s):
+    events_of(s, s.call("DELETE", MAPS, headers={"Impersonate-Group": "g"}), "refused.log")
+    equal(len(coxctl_audit(s, "--refused")), 1, "the request")
+
+
 def test_changes_are_recorded_by_default(s):
     alice = user(s, "alice", {"apiGroups": [""], "resources": ["configmaps"], "verbs": ["*"]})
     made = s.call("POST", f"{DEFAULT}/configmaps", {"metadata": {"generateName": "m-"}},

@@ -18,9 +18,33 @@ namespace {
 
 constexpr std::int64_t kMostFoundEvents = 1'000;
 
-bool is_searched(const json::Value& event, const http::Request& query) {
+bool is_proxied(const json::Value& event) {
+  return event.get_string_path({"objectRef", "subresource"}) == "proxy";
+}
+
+bool is_arrival(const json::Value& event) { return event.get_string("stage") == "RequestReceived"; }
+
+// The name in the URL of a proxy is [SCHEME:]NAME[:PORT].
+std::string referenced(const json::Value& event, std::string_view field) {
+  const std::string value = event.get_string_path({"objectRef", field});
+  if (field != "name" || value.empty() || !is_proxied(event)) return value;
+  const std::vector<std::string> parts = split(value, ':');
+  return parts[parts.size() == 3 ? 1 : 0];
+}
+
+// Behind a proxy, the status is that of the pod, which may have acted before it has answered 403.
+bool has_refusing_status(const json::Value& event) {
+  if (is_proxied(event) && event.get_string_path({"annotations", "authorization.k8s.io/decision"}) == "allow")
+    return false;
+  const json::Value* status = json::object_at(event, "responseStatus");
+  return status != nullptr && (status->get_int("code") == 401 || status->get_int("code") == 403);
+}
+
+bool is_searched(const json::Value& event, const http::Request& query, bool is_in_refusals) {
   for (const char* field : {"apiGroup", "resource", "namespace", "name"}) {
-    const std::string value = event.get_string_path({"objectRef", field});
+    if (query.query_value("resource") == "events" && field == std::string_view("apiGroup"))
+      continue;  // two groups serve them
+    const std::string value = referenced(event, field);
     // A request for a whole collection may concern the object, too.
     const bool is_collection =
         value.empty() && std::string_view(field).starts_with("name") && event.get_string("verb") != "create";
@@ -32,11 +56,9 @@ bool is_searched(const json::Value& event, const http::Request& query) {
   if (!user.empty() && user != event.get_string_path({"user", "username"}) &&
       user != event.get_string_path({"impersonatedUser", "username"}))
     return false;
-  const json::Value* status = json::object_at(event, "responseStatus");
-  const std::int64_t code = status == nullptr ? 0 : status->get_int("code");
   const std::string verb = event.get_string("verb"),
                     subresource = event.get_string_path({"objectRef", "subresource"});
-  const bool is_refused = code == 401 || code == 403;
+  const bool is_refused = is_in_refusals || has_refusing_status(event);
   // The deletion of a collection may have deleted some objects before it was refused.
   if (query_bool(query, "refused") ? !is_refused : is_refused && verb != "deletecollection") return false;
   const std::string uri = event.get_string("requestURI"), path = uri.substr(0, uri.find('?'));
@@ -45,18 +67,26 @@ bool is_searched(const json::Value& event, const http::Request& query) {
     return false;
   const std::string_view until = query.query_value("until");
   if (event.get_string("stageTimestamp").substr(0, until.size()) > until) return false;
-  return event.get_string("stage") != "RequestReceived";
+  // A pod can delay its answer forever, so the arrival may be the only event of a write.
+  return !is_arrival(event) || is_proxied(event);
 }
 
 // Returns the last `limit` matches.
-std::deque<json::Value> search_file(const Call& call, const std::string& path, std::size_t limit) {
+std::deque<json::Value> search_file(const Call& call, const AuditFile& audit_file, int age,
+                                    std::size_t limit) {
   const http::Request& query = call.request();
   std::deque<json::Value> found;
-  std::ifstream file(path);
+  const bool is_refusals = &audit_file == &call.core.options.auditor->settings.refusals;
+  std::ifstream file(audit_file.name(age));
   for (std::string line; std::getline(file, line) && !call.exchange->closed() && !call.core.stopping;) {
     if (line.find(query.query_value("resource")) == std::string::npos) continue;
     Result<json::Value> event = json::parse(line);
-    if (!event.ok() || !event->is_object() || !is_searched(*event, query)) continue;
+    if (!event.ok() || !event->is_object()) continue;
+    // Most answers follow their arrival at once. keep_latest() handles the others.
+    if (!found.empty() && is_arrival(found.back()) &&
+        found.back().get_string("auditID") == event->get_string("auditID"))
+      found.pop_back();
+    if (!is_searched(*event, query, is_refusals)) continue;
     for (const char* large : {"requestObject", "responseObject"}) event->erase(large);
     found.push_back(*std::move(event));
     if (found.size() > limit) found.pop_front();
@@ -67,7 +97,7 @@ std::deque<json::Value> search_file(const Call& call, const std::string& path, s
 json::Array search_rotated_files(const Call& call, const AuditFile& file, std::size_t limit) {
   json::Array events;
   for (int age = 0; !file.path.empty() && age <= file.backups && events.size() < limit; ++age) {
-    std::deque<json::Value> older = search_file(call, file.name(age), limit - events.size());
+    std::deque<json::Value> older = search_file(call, file, age, limit - events.size());
     events.insert(events.begin(), std::make_move_iterator(older.begin()),
                   std::make_move_iterator(older.end()));
   }
@@ -75,6 +105,12 @@ json::Array search_rotated_files(const Call& call, const AuditFile& file, std::s
 }
 
 void keep_latest(json::Array& events, std::size_t limit) {
+  std::set<std::string> answered;
+  for (const json::Value& event : events)
+    if (!is_arrival(event)) answered.insert(event.get_string("auditID"));
+  std::erase_if(events, [&](const json::Value& event) {
+    return is_arrival(event) && answered.contains(event.get_string("auditID"));
+  });
   std::ranges::stable_sort(events, {},
                            [](const json::Value& event) { return event.get_string("stageTimestamp"); });
   events.erase(events.begin(), events.end() - static_cast<std::ptrdiff_t>(std::min(limit, events.size())));
