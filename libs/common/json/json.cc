@@ -626,15 +626,21 @@ int depth(const Value& value) {
 }
 
 std::string write_pretty(const Value& value) {
-  // Deep in a document, the indentation is many times the size of a value. Output that reaches this size is
-  // written compactly instead.
-  constexpr std::size_t kMaxBytes = 16 * 1024 * 1024;
+  // Deep in a document, the indentation is many times the size of a value. Such a document is written
+  // compactly instead.
+  constexpr std::size_t kFreeBytes = 256 << 10, kMostBytes = 16 << 20, kMostGrowth = 8;
   std::string out;
-  StringStream stream(out, kMaxBytes);
-  rapidjson::PrettyWriter<StringStream> writer(stream);
-  writer.SetIndent(' ', 2);
-  emit(value, writer);
-  return out.size() < kMaxBytes ? out : write(value);
+  const auto fits_in = [&](std::size_t bytes) {
+    out.clear();
+    StringStream stream(out, bytes);
+    rapidjson::PrettyWriter<StringStream> writer(stream);
+    writer.SetIndent(' ', 2);
+    emit(value, writer);
+    return out.size() < bytes;
+  };
+  if (fits_in(kFreeBytes)) return out;
+  std::string compact = write(value);
+  return fits_in(std::min(kMostBytes, kFreeBytes + kMostGrowth * compact.size())) ? out : compact;
 }
 
 }  // namespace coxswain::json

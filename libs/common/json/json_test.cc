@@ -252,7 +252,7 @@ TEST_CASE("threads that search a large object for the first time at once find ev
 
 TEST_CASE("indentation does not make a document many times larger") {
   Value value = Value::array();
-  for (int i = 0; i < 300'000; ++i) value.push_back(0);
+  for (int i = 0; i < 10'000; ++i) value.push_back(0);
   for (int i = 0; i < 60; ++i) value = Value::array({std::move(value)});
   CHECK(json::write_pretty(value) == json::write(value));
   CHECK(json::write_pretty(Value::array({1})) == "[\n  1\n]");

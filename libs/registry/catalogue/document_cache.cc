@@ -6,11 +6,16 @@
 
 namespace coxswain::registry {
 
-DocumentCache::Document DocumentCache::get(const std::string& key, const std::function<std::string()>& make) {
+DocumentCache::Document DocumentCache::get(const std::string& key, const std::function<std::string()>& make,
+                                           std::string_view known_etags) {
   {
     const std::lock_guard lock(mutex_);
-    const auto at = documents_.find(key);
-    if (at != documents_.end()) return at->second;
+    if (const auto at = entries_.find(key); at != entries_.end()) {
+      const Document& kept = at->second.document;
+      if (kept.bytes != nullptr) return kept;
+      if (known_etags.find(kept.etag) != std::string_view::npos)
+        return {std::make_shared<const std::string>(), kept.etag};
+    }
   }
   // The lock is not held here, so that building a large document does not delay requests for small ones.
   std::string bytes = make();
@@ -18,11 +23,15 @@ DocumentCache::Document DocumentCache::get(const std::string& key, const std::fu
   Document document;
   document.bytes = std::make_shared<const std::string>(std::move(bytes));
   document.etag = "\"" + hex_encode(std::to_string(fnv1a_64(*document.bytes))) + "\"";
-  // Large documents are not cached: OpenAPI documents take megabytes, and clients rarely request them.
-  constexpr std::size_t kLargestKept = 128 * 1024;
-  if (document.bytes->size() >= kLargestKept) return document;
+  // OpenAPI documents take megabytes, and most clients keep them. So a large document is only cached when
+  // clients ask for it again and again, which would keep the workers busy.
+  constexpr std::size_t kLargeBytes = 128 * 1024;
+  constexpr int kMostBuilds = 8;
   const std::lock_guard lock(mutex_);
-  return documents_.try_emplace(key, document).first->second;
+  Entry& entry = entries_[key];
+  entry.document.etag = document.etag;
+  if (++entry.builds >= kMostBuilds || document.bytes->size() < kLargeBytes) entry.document = document;
+  return document;
 }
 
 }  // namespace coxswain::registry

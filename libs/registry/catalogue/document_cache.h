@@ -7,6 +7,7 @@
 #include <memory>
 #include <mutex>
 #include <string>
+#include <string_view>
 
 namespace coxswain::registry {
 
@@ -17,11 +18,17 @@ class DocumentCache {
     std::string etag;
   };
   // `make` returns an empty text when there is no such document.
-  Document get(const std::string& key, const std::function<std::string()>& make);
+  // If `known_etags` has the ETag of the document, its bytes may be empty.
+  Document get(const std::string& key, const std::function<std::string()>& make,
+               std::string_view known_etags = {});
 
  private:
+  struct Entry {
+    Document document;  // a large one may have only its ETag
+    int builds = 0;
+  };
   std::mutex mutex_;
-  std::map<std::string, Document> documents_;  // guarded by mutex_
+  std::map<std::string, Entry> entries_;  // guarded by mutex_
 };
 
 }  // namespace coxswain::registry

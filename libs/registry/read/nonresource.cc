@@ -59,12 +59,19 @@ std::string metrics_text(const Core& core) {
   return out;
 }
 
+std::string_view known_etags(const Call& call) {
+  return http::find_header(call.request().headers, "If-None-Match");
+}
+
 DocumentCache::Document cached(const CallPtr& call, const std::string& key,
                                const std::function<json::Value()>& make) {
-  return call->catalogue->documents().get(key, [&make] {
-    const json::Value value = make();
-    return value.is_null() ? std::string() : json::write(value) + "\n";
-  });
+  return call->catalogue->documents().get(
+      key,
+      [&make] {
+        const json::Value value = make();
+        return value.is_null() ? std::string() : json::write(value) + "\n";
+      },
+      known_etags(*call));
 }
 
 // Returns the list of API groups, including the groups of APIServices. If `only` is set, returns just that
@@ -105,8 +112,7 @@ void respond_document(const CallPtr& call, const DocumentCache::Document& docume
   response.headers.emplace_back("Content-Type", std::move(content_type));
   response.headers.emplace_back("ETag", document.etag);
   response.headers.emplace_back("Vary", "Accept");
-  const std::string_view known = http::find_header(call->request().headers, "If-None-Match");
-  if (!known.empty() && known.find(document.etag) != std::string_view::npos) {
+  if (known_etags(*call).find(document.etag) != std::string_view::npos) {
     response.status = 304;
   } else if (is_packed_for_browser(call->request(), document.bytes->size())) {
     response.headers.emplace_back("Content-Encoding", "gzip");
@@ -243,10 +249,13 @@ DocumentCache::Document openapi_v3_document(const CallPtr& call, const std::stri
   const auto make = [&] { return openapi_document(*call->catalogue, path); };
   if (!protobuf) return cached(call, path, make);
   // A path can contain "#", but it always begins with a slash.
-  return call->catalogue->documents().get("protobuf" + path, [&] {
-    const json::Value document = make();
-    return document.is_null() ? std::string() : api::openapi::openapi_v3_protobuf(document);
-  });
+  return call->catalogue->documents().get(
+      "protobuf" + path,
+      [&] {
+        const json::Value document = make();
+        return document.is_null() ? std::string() : api::openapi::openapi_v3_protobuf(document);
+      },
+      known_etags(*call));
 }
 
 DocumentCache::Document openapi_v2_document(const Call& call, bool protobuf) {
@@ -264,10 +273,13 @@ DocumentCache::Document openapi_v2_document(const Call& call, bool protobuf) {
     }
   }
   return call.core.extensions->documents(extensions, call.catalogue)
-      ->get(protobuf ? "/openapi/v2#protobuf" : "/openapi/v2", [&] {
-        return api::openapi::write_openapi_v2(discoverable(*call.catalogue), custom_schemas(), parts,
-                                              protobuf, describe_subresource);
-      });
+      ->get(
+          protobuf ? "/openapi/v2#protobuf" : "/openapi/v2",
+          [&] {
+            return api::openapi::write_openapi_v2(discoverable(*call.catalogue), custom_schemas(), parts,
+                                                  protobuf, describe_subresource);
+          },
+          known_etags(call));
 }
 
 bool handle_openapi(const CallPtr& call, std::string_view path) {
@@ -285,6 +297,7 @@ bool handle_openapi(const CallPtr& call, std::string_view path) {
     return true;
   }
   const auto answer = [call, key = std::string(path), protobuf] {
+    if (call->exchange->closed()) return;
     if (key == "/openapi/v3") return respond_document(call, openapi_index(call), "application/json");
     if (key != "/openapi/v2")
       return respond_document(call, openapi_v3_document(call, key, protobuf),
