@@ -37,6 +37,7 @@ class Connection final : public Guest, public Responder, public std::enable_shar
     std::string name;     // "127.0.0.1:4711"
     std::string address;  // see address_group()
     bool tls = false;
+    bool is_balancer = false;  // a listed load balancer itself, and not one of its clients
   };
   Connection(IoLoop& loop, boost::asio::ip::tcp::socket socket, std::unique_ptr<Transport> transport,
              Client client);

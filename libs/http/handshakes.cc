@@ -61,7 +61,9 @@ void Handshakes::add(Socket socket, Connection::Client client) {
 void Handshakes::wait(const NewcomerPtr& newcomer, Socket::wait_type what) {
   newcomer->socket.async_wait(what, [this, newcomer](const boost::system::error_code& error) {
     if (error || newcomer->closed) return;
-    (newcomer->transport != nullptr ? going_on_ : beginning_).add(newcomer->client.address, newcomer);
+    // A balancer that waits too long for its health check would close the connections of all its clients.
+    (newcomer->transport != nullptr || newcomer->client.is_balancer ? going_on_ : beginning_)
+        .add(newcomer->client.address, newcomer);
     newcomer->has_sent = true;
     if (newcomer->transport == nullptr) newcomer->since_ms = system_clock().now_ms();
     serve_soon();

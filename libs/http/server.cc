@@ -298,6 +298,7 @@ class ServerImpl final : public Server {
     client.name = join_host_port(host, port);
     client.address = address_group(host);
     client.tls = tls_ != nullptr;
+    client.is_balancer = proxy_sources_.contains(host);
     client.id = shared_.places.arrive(client.address);
     if (client.id == 0) return;
     if (target == nullptr) {

@@ -169,6 +169,12 @@ TEST_CASE("IPv6 clients are grouped by their /64 network") {
   CHECK(address_group("::ffff:10.0.0.1") != address_group("::ffff:10.0.0.2"));
 }
 
+TEST_CASE("the address with the most slots is the busiest, however old the others are") {
+  BusiestAddress count;
+  for (const char* address : {"member", "a", "b", "b", "a"}) count.add(address);
+  CHECK(count.get() == "b");
+}
+
 TEST_CASE("names differ if their sizes or any of their bytes do") {
   for (std::size_t size = 0; size <= 20; ++size) {
     const std::string name(size, 'a');

@@ -132,10 +132,13 @@ void Door::arrive(int fd, const std::string& ip) {
   Silent one{fd, address_group(ip), std::chrono::steady_clock::now()};
   const auto same = [&one](const Silent& other) { return other.address == one.address; };
   const auto of_address = static_cast<std::size_t>(std::count_if(silent_.begin(), silent_.end(), same));
+  BusiestAddress count;
+  for (const Silent& other : silent_) count.add(other.address);
+  const std::string busiest(count.get());
   if (of_address >= limits_.silent_of_address)
     close_oldest(&one.address);
   else if (silent_.size() >= limits_.silent)
-    close_oldest(nullptr);
+    close_oldest(&busiest);
   silent_.push_back(std::move(one));
 }
 

@@ -11,6 +11,7 @@
 #include <set>
 #include <thread>
 
+#include "libs/common/base/address_group.h"
 #include "libs/common/base/check.h"
 #include "libs/common/base/wire.h"
 #include "libs/store/engine/rows.h"
@@ -263,9 +264,17 @@ bool TlsTransportImpl::make_room(const std::string& address) {
     return static_cast<std::size_t>(std::count_if(works_.begin(), works_.end(), own)) < kMostOwn;
   }
   stop_oldest(kMostStrangersOfAddress, [&address](const Work& work) { return work.address == address; });
-  // Threads that were told to stop take a moment to end.
-  return stop_oldest(kMostStrangers, [](const Work& work) { return !work.address.empty(); }) <
-         2 * kMostStrangers;
+  // A member needs only one slot, so it is not displaced by strangers with a few addresses.
+  std::size_t strangers = 0;
+  BusiestAddress count;
+  for (const auto& work : works_) {
+    if (work->done || work->address.empty()) continue;
+    ++strangers;
+    if (!work->held.stopped()) count.add(work->address);
+  }
+  if (strangers >= kMostStrangers && !count.get().empty())
+    stop_oldest(1, [&count](const Work& work) { return work.address == count.get(); });
+  return strangers < 2 * kMostStrangers;  // threads that were told to stop take a moment to end
 }
 
 // The client has proved that it is a member, so it no longer occupies a slot for unauthenticated clients.
