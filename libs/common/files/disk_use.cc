@@ -83,8 +83,15 @@ Result<DiskUse> disk_use(const std::string& folder, std::int64_t enough, const s
   if (!top && errno == ENOENT) return DiskUse();
   if (!top) return make_error(ErrorCode::kIo, "cannot open " + folder + ": " + std::strerror(errno));
   Counter counter(enough, stop);
+  struct stat own {};
+  if (::fstat(top.get(), &own) != 0) own = {};
   counter.count(std::move(top), 1);
-  return counter.use();
+  // A folder grows with its names, and never shrinks. Its first block is free, so an empty volume uses
+  // nothing.
+  DiskUse use = counter.use();
+  use.bytes +=
+      std::clamp<std::int64_t>(own.st_blocks * kBlockBytes - own.st_blksize, 0, INT64_MAX - use.bytes);
+  return use;
 }
 
 }  // namespace coxswain

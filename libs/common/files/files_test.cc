@@ -177,6 +177,22 @@ TEST_CASE("files: unmounting a bind mount does not propagate to the host's mount
   CHECK(fs::exists(disk + "/file"));
 }
 
+TEST_CASE("files: an atomic write follows no link at its temporary name") {
+  const Scratch scratch;
+  std::filesystem::create_symlink(scratch.path + "/private", scratch.path + "/file.tmp");
+  CHECK(write_file_atomic(scratch.path + "/file", "text", 0600).ok());
+  CHECK_FALSE(std::filesystem::exists(scratch.path + "/private"));
+}
+
+TEST_CASE("files: the names in the top folder count") {
+  const Scratch scratch;
+  const std::string folder = scratch.folder("volume");
+  for (int i = 0; i < 1000; ++i) std::ofstream(folder + "/" + std::string(200, 'x') + std::to_string(i));
+  struct stat own {};
+  REQUIRE(::stat(folder.c_str(), &own) == 0);
+  CHECK(disk_use(folder, 1 << 30).value().bytes >= own.st_blocks * 512 - own.st_blksize);
+}
+
 TEST_CASE("files: the disk usage of a folder is measured") {
   const Scratch scratch;
   const std::string folder = scratch.folder("volume");

@@ -19,7 +19,8 @@ namespace {
 
 // On failure, returns false and sets errno.
 bool write_whole(const std::string& path, const std::string& bytes, int mode, bool synced) {
-  const int fd = ::open(path.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, mode);
+  ::unlink(path.c_str());  // another user may have put a link there
+  const int fd = ::open(path.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, mode);
   if (fd < 0) return false;
   Descriptor file(fd);
   if (::fchmod(fd, static_cast<mode_t>(mode)) != 0) return false;

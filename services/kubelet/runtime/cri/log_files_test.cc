@@ -41,6 +41,11 @@ TEST_CASE("records become the text that the program has written") {
             .feed("t stdout F " + std::string(2 << 20, 'x') + "\nt stdout F next\n") == "next\n");
 }
 
+TEST_CASE("a program cannot begin a line with a timestamp of its own") {
+  CHECK(LogRecords(parse_log_record, {.timestamps = true})
+            .feed("1 stdout P a\n2 stderr F \n3 stdout F 9 b\n") == "1 a\n3 9 b\n");
+}
+
 TEST_CASE("a log keeps five files, which are read as one stream") {
   const LogFolder folder;
   CHECK(folder.read({}).empty());

@@ -91,7 +91,7 @@ class StreamDemux {
           part.remove_prefix(in_time_ ? part.size() : space + 1);
         }
         if (part.empty()) continue;
-        in_line_[stream_] = part.back() != '\n';
+        in_line_ = part.back() != '\n';
         if (!sink(part)) return false;
         continue;
       }
@@ -100,7 +100,7 @@ class StreamDemux {
       bytes.remove_prefix(std::min(want, bytes.size()));
       if (header_.size() < 8) return true;
       stream_ = header_[0] == 2;  // stderr
-      in_time_ = stamped_ && in_line_[stream_];
+      in_time_ = stamped_ && in_line_;
       for (int i = 4; i < 8; ++i)
         left_ = left_ << 8 | static_cast<unsigned char>(header_[static_cast<std::size_t>(i)]);
       header_.clear();
@@ -112,7 +112,7 @@ class StreamDemux {
  private:
   const bool raw_, stamped_;
   std::string header_;
-  bool in_line_[2] = {false, false};  // the last frame of stdout and of stderr ended in the middle of a line
+  bool in_line_ = false;  // the last frame of either stream ended in the middle of a line
   std::size_t stream_ = 0;
   bool in_time_ = false;  // inside a timestamp that is left out
   std::size_t left_ = 0;

@@ -231,7 +231,7 @@ TEST_CASE("a long line keeps one timestamp, although Docker stamps each of its p
   const std::string log = frame(1, "T1 long ") + frame(2, "T2 error\n") + frame(1, "T3 line") +
                           frame(1, "T4 ends\n") + frame(1, "T5 next\n");
   for (const auto& [stamped, wanted] : {std::pair{true,
-                                                  "T1 long T2 error\nline"
+                                                  "T1 long error\nT3 line"
                                                   "ends\nT5 next\n"},
                                         {false, "T1 long T2 error\nT3 lineT4 ends\nT5 next\n"}}) {
     for (std::size_t step : {1, 5, 1000}) {

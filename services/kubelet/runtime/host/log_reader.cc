@@ -103,9 +103,8 @@ void LogRecords::take(std::string_view line, std::string& out) {
     if (!parse_rfc3339(record->time, &unix_ms) || unix_ms / 1000 < since_unix_s_) return;
     since_unix_s_ = 0;
   }
-  bool& in_line = in_line_[record->is_stderr];
-  if (timestamps_ && !in_line) out.append(record->time).append(" ");
-  in_line = !record->text.ends_with('\n');
+  if (timestamps_ && !in_line_) out.append(record->time).append(" ");
+  in_line_ = !record->text.ends_with('\n');
   out += record->text;
 }
 

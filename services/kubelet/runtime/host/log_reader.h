@@ -42,7 +42,9 @@ class LogRecords {
   std::int64_t since_unix_s_;  // reset to 0 at the first record that is new enough
   std::string record_;         // the incomplete record
   bool too_long_ = false;
-  bool in_line_[2] = {false, false};  // whether the last record of stdout or stderr was a part of a line
+  // Whether the output ends inside a line. With a flag for each stream, a container could begin a line
+  // without a timestamp, and print one itself.
+  bool in_line_ = false;
 };
 
 struct OpenLog {
