@@ -46,16 +46,6 @@ http::Headers end_to_end(const http::Headers& all, bool upgrades,
   return out;
 }
 
-// Browsers cannot set headers for a WebSocket, so clients put their token among its protocols.
-std::string without_token(const std::string& protocols) {
-  std::vector<std::string> kept;
-  for (const std::string& protocol : split(protocols, ',')) {
-    if (!trim(protocol).starts_with("base64url.bearer.authorization.k8s.io."))
-      kept.emplace_back(trim(protocol));
-  }
-  return join(kept, ", ");
-}
-
 // "[::1]:4711" -> "::1"
 std::string host_of(const std::string& address) {
   const std::string host = address.substr(0, address.rfind(':'));
@@ -80,6 +70,15 @@ http::Headers headers_for_backend(const http::Request& request, bool upgrades) {
     out.emplace_back("X-Forwarded-For",
                      (earlier.empty() ? "" : earlier + ", ") + host_of(request.remote_address));
   return out;
+}
+
+std::string without_token(const std::string& protocols) {
+  std::vector<std::string> kept;
+  for (const std::string& protocol : split(protocols, ',')) {
+    if (!trim(protocol).starts_with("base64url.bearer.authorization.k8s.io."))
+      kept.emplace_back(trim(protocol));
+  }
+  return join(kept, ", ");
 }
 
 http::Headers headers_for_client(const http::Headers& answer, bool upgrades) {

@@ -6,6 +6,7 @@
 #include "libs/common/base/strings.h"
 #include "libs/http/websocket.h"
 #include "libs/registry/backends/backend_stream.h"
+#include "libs/registry/backends/relayed_headers.h"
 #include "libs/registry/request/respond.h"
 #include "libs/registry/subresources/pod_on_node.h"
 
@@ -27,7 +28,9 @@ http::Headers passed_headers(const http::Headers& all) {
   for (const http::Header& header : all) {
     if (std::any_of(kPassedHeaders.begin(), kPassedHeaders.end(),
                     [&](std::string_view name) { return iequals(name, header.first); }))
-      out.push_back(header);
+      out.emplace_back(header.first, iequals(header.first, "Sec-WebSocket-Protocol")
+                                         ? without_token(header.second)
+                                         : header.second);
   }
   return out;
 }

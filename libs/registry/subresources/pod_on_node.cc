@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "libs/common/base/strings.h"
+#include "libs/common/base/utf8.h"
 #include "libs/common/json/members.h"
 #include "libs/registry/documents/stored_object.h"
 #include "libs/registry/request/respond.h"
@@ -66,13 +67,16 @@ api::ApiResult<http::ClientOptions> find_kubelet(const Core& core, const std::st
 
 api::Status refusal_of_kubelet(const Call& call, const http::ClientResponse& response) {
   constexpr std::size_t kMostBytes = 16 << 10;  // parsed JSON can take much more memory than its text
-  const std::string why(trim(std::string_view(response.body).substr(0, kMostBytes)));
+  const std::string why = utf8_repaired(trim(std::string_view(response.body).substr(0, kMostBytes)));
   if (const Result<json::Value> parsed = json::parse(why);
       parsed.ok() && parsed->get_string("kind") == "Status") {
     // The node controls this body and its status code, so they are not trusted. The client must get an error
     // in any case.
     api::Status status = api::Status::from_json(*parsed);
-    if (status.code < 400 || status.code > 599) status = api::internal_error(status.message);
+    // A 401 would make the client discard its own credentials.
+    if (status.code < 400 || status.code > 599 || status.code == 401)
+      status = api::internal_error(status.message);
+    status.retry_after_seconds = std::min(status.retry_after_seconds, 10);
     return status;
   }
   if (response.status == 404) return api::not_found({"", "pods"}, call.info.name);
