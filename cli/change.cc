@@ -147,6 +147,7 @@ int Change::report(Answer answer, const std::string& operation) {
 }
 
 int Change::edit(client::ApiClient* api, Item item, const Edit& edit) {
+  json::Value earlier;
   for (int tries = 1;; ++tries) {
     if (!item.object.is_object()) return fail(own_error("the server has not sent " + item.label()));
     Item edited = item;
@@ -155,7 +156,10 @@ int Change::edit(client::ApiClient* api, Item item, const Edit& edit) {
     json::Value body = api::merge_patch_between(item.object, edited.object);
     std::string version = options_.resource_version;
     if (body.as_object().empty() && version.empty()) return report(std::move(item.object), *operation);
-    const bool may_repeat = version.empty() && replaces_a_list(body);
+    // A node could prevent its taint by changing its status all the time. So the last try has no precondition
+    // if the conflicts were about other fields.
+    const bool is_same = std::exchange(earlier, body) == body;
+    const bool may_repeat = version.empty() && replaces_a_list(body) && !(tries == kEditTries && is_same);
     if (may_repeat) version = item.object.get_string_path({"metadata", "resourceVersion"});
     if (!version.empty()) member_at(body, {"metadata"}).set("resourceVersion", version);
     Answer answer = patch(api, item, client::PatchType::kMerge, body);

@@ -101,13 +101,21 @@ class ClusterDump {
     const std::string path = options_.folder + "/" + name;
     for (std::size_t end = path.find('/', 1); end != std::string::npos; end = path.find('/', end + 1))
       ::mkdir(path.substr(0, end).c_str(), 0700);
-    file_ = ::fdopen(::open(path.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_NOFOLLOW | O_CLOEXEC, 0600), "w");
+    // In the folder of another user, links could lead the dump to that user.
+    struct stat folder {};
+    const bool is_own =
+        ::stat(options_.folder.c_str(), &folder) == 0 && (folder.st_uid == ::geteuid() || folder.st_uid == 0);
+    file_ = !is_own
+                ? nullptr
+                : ::fdopen(::open(path.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_NOFOLLOW | O_CLOEXEC, 0600),
+                           "w");
     if (file_ != nullptr) {
       write_content();
       const bool has_failed = std::ferror(file_) != 0;
       if (std::fclose(file_) == 0 && !has_failed) return;
     }
-    code_ = fail(make_error(ErrorCode::kIo, "cannot write " + path + ": choose another --output-directory"));
+    code_ = fail(
+        make_error(ErrorCode::kIo, "cannot write " + path + ": choose a new --output-directory of your own"));
     has_stopped_ = true;
   }
 

@@ -264,6 +264,14 @@ Result<std::string> find_pinned_ca(const NodeOptions& options) {
         "the CA of " + options.server +
             " does not have the hash of --ca-cert-hash, so the token was not sent. This is another "
             "cluster, or an impostor: check the output of `coxctl node token`");
+  // The hash covers only the key, so a machine on the path could have changed the rest of the certificate.
+  COX_ASSIGN_OR_RETURN(const http::ClientResponse verified,
+                       download_ca({.base_url = options.server, .ca_pem = ca->pem}, "/cacerts"));
+  if (verified.body != answer.body)
+    return make_error(
+        ErrorCode::kUnauthenticated,
+        "the CA of " + options.server +
+            " was changed on its way, so the token was not sent: check the network, and try again");
   return ca->pem;
 }
 

@@ -98,7 +98,7 @@ def test_no_run_can_be_given_the_origin_of_an_earlier_page(t):
     with subprocess.Popen(command, stdout=subprocess.PIPE, text=True) as process:
         port = urllib.parse.urlparse(process.stdout.readline().split()[-1]).port
         process.terminate()
-        check(f"ssh -N -L {port}:127.0.0.1:{port} " in process.stdout.read(), "it says how another machine reaches the random port")
+        check(f"ssh -N -o ExitOnForwardFailure=yes -L 127.0.0.1:{port}:127.0.0.1:{port} " in process.stdout.read(), "it says how another machine reaches the random port")
 
 
 def test_a_link_that_was_never_opened_leaves_no_file(t):
