@@ -7,11 +7,11 @@ namespace coxswain::cli {
 #undef COXSWAIN_LISTED
 
 std::vector<Command> all_commands() {
-  return {
-#define COXSWAIN_LISTED(name) name##_command(),
+  std::vector<Command> commands;  // a list in braces would copy each command
+#define COXSWAIN_LISTED(name) commands.push_back(name##_command());
 #include "lists/cli_commands.inc"
 #undef COXSWAIN_LISTED
-  };
+  return commands;
 }
 
 }  // namespace coxswain::cli

@@ -74,11 +74,21 @@ void add_rare(flags::Syntax& syntax, GlobalOptions& g) {
   syntax.flags.insert(syntax.flags.end(), std::begin(rare), std::end(rare));
 }
 
+bool is_among(const Command& command, const std::vector<std::string>& words) {
+  return std::ranges::any_of(words, [&](const std::string& word) { return command.has_name(word); });
+}
+
+// Without `words`, it describes all commands. Otherwise, it has only the names of those that `words` lacks.
 flags::Syntax syntax_of(const Command& command, GlobalOptions& global,
                         const std::vector<std::string>& words) {
   flags::Syntax syntax{command.name, command.summary, command.examples};
   for (const Argument& argument : command.arguments) syntax.flags.push_back(flag_of(argument));
   for (const Command& below : command.commands) {
+    // The flags of all commands would take a millisecond at each start.
+    if (!words.empty() && !is_among(below, words)) {
+      syntax.commands.push_back({below.name, below.summary});
+      continue;
+    }
     syntax.commands.push_back(syntax_of(below, global, words));
     if (!below.alias.empty() && std::ranges::count(words, below.alias) > 0)
       syntax.commands.emplace_back(syntax.commands.back()).name = below.alias;
@@ -88,8 +98,7 @@ flags::Syntax syntax_of(const Command& command, GlobalOptions& global,
   if (command.all_namespaces)
     syntax.flags.push_back(
         {"-A,--all-namespaces", &global.all_namespaces, "Show the objects of all namespaces"});
-  const bool is_named =
-      std::ranges::any_of(words, [&](const std::string& word) { return command.has_name(word); });
+  const bool is_named = is_among(command, words);
   if (command.connects && (is_named || !syntax.needs_command)) add_common(syntax, global);
   if (command.connects && is_named) add_rare(syntax, global);
   return syntax;
