@@ -106,6 +106,7 @@ class Page:
         target = browser.call("Target.createTarget", url="about:blank", browserContextId=profile)["targetId"]
         self.session = browser.call("Target.attachToTarget", targetId=target, flatten=True)["sessionId"]
         browser.pages[self.session] = self
+        self.lost_request = False
         for domain in ("Runtime", "Log", "Network"):
             self.call(domain + ".enable")
         if FILES:
@@ -124,6 +125,8 @@ class Page:
             self.requests.append((event["request"]["url"], event["request"]["headers"].get("Accept", "")))
         elif method == "Network.loadingFinished":
             self.received += event["encodedDataLength"]
+        elif method == "Network.loadingFailed" and "NETWORK_CHANGED" in event["errorText"]:
+            self.lost_request = True
         elif method == "Fetch.requestPaused":
             path = pathlib.Path(FILES, urllib.parse.urlparse(event["request"]["url"]).path.removeprefix("/console/"))
             self.browser.send("Fetch.fulfillRequest", self.session, requestId=event["requestId"], responseCode=200,
@@ -141,8 +144,16 @@ class Page:
     def open(self, url):
         self.call("Page.navigate", url=url)
 
+    def has_loaded(self):
+        """Chromium aborts its requests whenever a pod of another test adds a network interface. The page is then loaded again."""
+        loaded = self.run("Boolean(document.querySelector('.page'))")
+        if not loaded and self.lost_request:
+            self.lost_request = False
+            self.call("Page.reload")
+        return loaded
+
     def go(self, route):
-        self.wait("Boolean(document.querySelector('.page'))")
+        wait_until("the page has loaded", SECONDS, self.has_loaded, 0.02)
         self.run(f"new Promise(done => {{addEventListener('hashchange', () => done()); location.hash = {json.dumps(route)}}})")
 
     def resize(self, width, height, scale=1):
