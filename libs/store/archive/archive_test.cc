@@ -316,17 +316,25 @@ TEST_CASE("A flood loses its own values, and does not displace other owners") {
   CHECK(world.env.list("/h")->size() < 40);
 }
 
-TEST_CASE("A tenant that outruns the recorder loses its own values") {
-  for (const std::int64_t lag_ms : {1'000, 60'000}) {
+TEST_CASE("A tenant that outruns the recorder loses its own values, but a pause costs none") {
+  for (const int writes : {20, 60}) {
     World world(1, 1 << 30);
-    for (int i = 0; i < 20; ++i) {
-      world.write({{Op::Type::kPut, "/b/1", std::string(500'000, 'x') + std::to_string(i)}}, "flooder");
-      world.write({{Op::Type::kPut, "/a/1", "kept"}}, "victim");
-    }
-    world.clock.advance_ms(lag_ms);
+    world.options.most_backlog_bytes = 20 << 20;
+    world.restart();
     world.settle();
-    CHECK(world.all({.prefix = "/b/"}).back().after->value.empty() == (lag_ms == 60'000));
-    for (const Change& change : world.all({.prefix = "/a/"})) CHECK(change.after->value == "kept");
+    for (int i = 0; i < writes; ++i) {
+      world.write({{Op::Type::kPut, "/b/1", std::string(500'000, 'x') + std::to_string(i)}}, "flooder");
+      for (int k = 0; k < 100; ++k) world.put("/noise", "x");
+    }
+    for (int i = 0; i < 20; ++i)
+      world.write({{Op::Type::kPut, "/a/" + std::to_string(i), std::string(500'000, 'y')}}, "victim");
+    world.clock.advance_ms(60'000);
+    world.settle();
+    CHECK(world.all({.prefix = "/b/"}).front().after->value.empty() == (writes == 60));
+    for (const Change& change : world.all({.prefix = "/a/"})) CHECK(change.after->value.size() == 500'000);
+    world.write({{Op::Type::kPut, "/b/1", "kept"}}, "flooder");
+    world.settle();
+    CHECK(world.all({.prefix = "/b/"}).front().after->value.size() == 4);
   }
 }
 
@@ -334,8 +342,10 @@ TEST_CASE("A query reads no large values of other keys") {
   World world(1);
   std::string file;
   for (Revision revision = 1; revision <= 20; ++revision) {
+    // The first blocks grow as fast as the reader's read-ahead.
+    const std::size_t size = revision < 7 ? 2'000u << revision : 200'000;
     const Change change{revision, 0, "", nullptr,
-                        make_entry(revision == 7 ? "/a/1" : "/b/1", world.noise(200'000), 1, 1, 1)};
+                        make_entry(revision == 7 ? "/a/1" : "/b/1", world.noise(size), 1, 1, 1)};
     file += encode_block(revision - 1, revision, 0, {&change, 1}).value();
   }
   std::size_t bytes_read = 0, found = 0;
@@ -347,7 +357,7 @@ TEST_CASE("A query reads no large values of other keys") {
     for (const Change& change : read_block(block, {.prefix = "/a/"}).value_or({}))
       found += change.after->value.size();
   CHECK(found == 200'000);
-  CHECK(bytes_read < file.size() / 10);
+  CHECK(bytes_read < file.size() / 5);
 }
 
 TEST_CASE("The archive gives its space to the store, and continues later") {

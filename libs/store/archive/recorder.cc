@@ -1,7 +1,6 @@
 #include "libs/store/archive/recorder.h"
 
 #include <algorithm>
-#include <map>
 
 #include "libs/common/base/strings.h"
 #include "libs/store/env/small_file.h"
@@ -19,7 +18,6 @@ constexpr std::int64_t kProgressMs = 30'000;
 constexpr std::int64_t kOwnNoteMs = 200, kSharedNoteMs = 3'000;
 constexpr std::size_t kBlockBytes = 256 << 10, kMostPendingBytes = 8 << 20, kEventsPerPoll = 256;
 constexpr std::size_t kMostNotes = 32'768, kNotesRowBytes = 128 << 10;
-constexpr std::int64_t kMostLagMs = 30'000;
 constexpr int kBlocksPerStep = 64;
 constexpr const char* kIdentityFile = "ID";
 constexpr const char* kIdentityTitle = "coxswain history 1";
@@ -277,6 +275,7 @@ bool Recorder::collect() {
     seen_ = std::max(seen_, batch->progress);
     watch_error_.reset();
   }
+  if (!has_more) backlog_bytes_.clear();
   std::erase_if(early_notes_, [this](Note& note) {
     if (note.revision > seen_) return false;
     if (apply_note(note) && options_.is_shared && outbox_.size() < kMostNotes)
@@ -287,27 +286,27 @@ bool Recorder::collect() {
 }
 
 // A tenant can change large objects faster than they can be recorded. The store would then compact the
-// changes of all tenants before they are read. So when the recorder is far behind, that tenant loses its
-// values.
+// changes of all tenants before they are read. So that tenant loses its values until the recorder has caught
+// up. The decision counts bytes and not time, because a pause of this process must not cost any values.
 void Recorder::shed_values() {
-  if (pending_bytes_ < kMostPendingBytes) return;
-  const std::int64_t late_ms = options_.clock->unix_ms() - kMostLagMs;
-  if (std::ranges::none_of(pending_, [late_ms](const Pending& one) { return one.change.unix_ms < late_ms; }))
-    return;
-  const auto owner_of = [this](const Pending& one) {
-    return options_.archive.owner_of(one.change.key(), one.change.author);
-  };
-  std::map<std::string, std::size_t, std::less<>> bytes;
-  for (const Pending& one : pending_) bytes[std::string(owner_of(one))] += bytes_of(one.change);
-  const auto& [top, top_bytes] =
-      *std::ranges::max_element(bytes, {}, [](const auto& one) { return one.second; });
-  if (top_bytes < pending_bytes_ / 4) return;
+  if (backlog_bytes_.empty()) return;
   for (Pending& one : pending_) {
-    if (owner_of(one) != top) continue;
+    const auto owner = backlog_bytes_.find(options_.archive.owner_of(one.change.key(), one.change.author));
+    if (owner == backlog_bytes_.end() || owner->second <= options_.most_backlog_bytes) continue;
     pending_bytes_ -= bytes_of(one.change);
     for (EntryPtr* version : {&one.change.before, &one.change.after})
-      if (*version != nullptr) *version = with_value(**version, "");
+      if (*version != nullptr && !(*version)->value.empty()) *version = with_value(**version, "");
     pending_bytes_ += bytes_of(one.change);
+  }
+}
+
+void Recorder::count_backlog(const std::vector<Change>& written) {
+  for (const Change& change : written) {
+    const std::string owner(options_.archive.owner_of(change.key(), change.author));
+    std::size_t& bytes = backlog_bytes_[owner];
+    if (bytes <= options_.most_backlog_bytes && (bytes += bytes_of(change)) > options_.most_backlog_bytes)
+      options_.on_event("the history cannot keep up with the changes of " + owner +
+                        ", and records them without their values until it has caught up");
   }
 }
 
@@ -318,7 +317,8 @@ Result<bool> Recorder::flush(const Edit& edit, bool all) {
   std::vector<Change> changes;
   std::size_t bytes = 0;
   std::unique_lock lock(mutex_);
-  all |= pending_bytes_ >= kMostPendingBytes;
+  const bool is_behind = pending_bytes_ >= kMostPendingBytes;
+  all |= is_behind;
   shed_values();
   Revision upto = seen_;
   for (const Pending& one : pending_) {
@@ -344,6 +344,7 @@ Result<bool> Recorder::flush(const Edit& edit, bool all) {
   pending_.erase(pending_.begin(), pending_.begin() + std::ssize(changes));
   pending_bytes_ -= bytes;
   written_ = upto;
+  if (is_behind) count_backlog(changes);
   return true;
 }
 

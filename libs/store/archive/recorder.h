@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "libs/common/base/clock.h"
+#include "libs/common/base/text_map.h"
 #include "libs/store/archive/archive.h"
 #include "libs/store/archive/notes.h"
 
@@ -28,6 +29,8 @@ struct RecorderOptions {
   ArchiveOptions archive;
   const Clock* clock = nullptr;  // not owned
   bool is_shared = false;        // other processes write to the store, and exchange their notes through it
+  // An owner loses its values after it has kept the recorder behind the store with this many bytes.
+  std::size_t most_backlog_bytes = 128 << 20;
   std::function<bool(const Event&)> keeps;
   // Returns one line that no other cluster has. It fails while the cluster is being created.
   std::function<Result<std::string>()> cluster_id;
@@ -89,6 +92,7 @@ class Recorder {
   bool collect();                     // needs mutex_; returns whether the watch may have more
   bool apply_note(const Note& note);  // needs mutex_; returns whether the revision is pending
   void shed_values();                 // needs mutex_
+  void count_backlog(const std::vector<Change>& written);  // needs mutex_
   Result<bool> flush(const Edit& edit, bool all);
   void share_notes();
   Result<bool> protect(const Protection& protection);
@@ -124,7 +128,8 @@ class Recorder {
   Revision seen_ = 0;
   std::deque<Pending> pending_;
   std::size_t pending_bytes_ = 0;
-  std::vector<Note> early_notes_;  // their changes have not been seen yet
+  TextMap<std::size_t> backlog_bytes_;  // by owner, since the recorder has last caught up with the store
+  std::vector<Note> early_notes_;       // their changes have not been seen yet
   std::vector<Note> outbox_;
 };
 

@@ -205,14 +205,17 @@ std::vector<Block> split_blocks(std::string_view file, Revision after) {
 
 std::vector<Block> read_blocks(const ReadAt& read, std::uint64_t size, Revision after,
                                std::deque<std::string>& buffers) {
-  constexpr std::uint64_t kLeastRead = 4 << 10, kMostRead = 256 << 10;
+  constexpr std::uint64_t kLeastRead = 4 << 10, kMostRead = 256 << 10, kMostSmallBlock = 16 << 10;
   std::vector<Block> blocks;
   for (std::uint64_t offset = 0, ahead = kLeastRead; offset < size; after = blocks.back().upto) {
     const std::string_view piece = buffers.emplace_back(read(offset, std::min(ahead, size - offset)));
     if (const std::vector<Block> small = split_blocks(piece, after); !small.empty()) {
       blocks.insert(blocks.end(), small.begin(), small.end());
-      for (const Block& block : small) offset += block.bytes.size();
       ahead = std::min(2 * ahead, kMostRead);
+      for (const Block& block : small) {
+        offset += block.bytes.size();
+        if (block.bytes.size() > kMostSmallBlock) ahead = kLeastRead;
+      }
       continue;
     }
     const std::optional<Header> header = read_header(kBlockMagic, piece);
