@@ -81,7 +81,7 @@ def test_a_watch_ends_with_its_permission_or_credential(s):
 
 
 def test_large_bindings_that_change_together_all_take_effect(s):
-    """They are indexed a few at a time, so that they cannot delay revocations."""
+    """They are indexed a few at a time, and none may be forgotten."""
     bindings = "/apis/rbac.authorization.k8s.io/v1/namespaces/default/rolebindings"
 
     def bind(i):
@@ -91,6 +91,26 @@ def test_large_bindings_that_change_together_all_take_effect(s):
         list(pool.map(bind, range(16)))
     for i in range(16):
         wait_until(f"binding {i} counts", 60, lambda: s.call("GET", MAPS, headers={"Impersonate-User": f"{i}-0"}).status == 200)
+
+
+def test_relabelled_bindings_keep_their_effect(s):
+    bindings = f"{RBAC}/namespaces/default/rolebindings"
+
+    def status(i):
+        return s.call("GET", MAPS, headers={"Impersonate-User": f"{i}-0"}).status
+    for i in range(16):
+        created(s, bindings, {"metadata": {"name": f"b{i}"}, "roleRef": {"kind": "ClusterRole", "name": "cluster-admin"},
+                              "subjects": [{"kind": "User", "name": f"{i}-{k}"} for k in range(10_000)]})
+    wait_until("all bindings count", 60, lambda: {status(i) for i in range(16)} == {200})
+    with concurrent.futures.ThreadPoolExecutor(4) as pool:
+        patches = [pool.submit(patch, s, f"{bindings}/b{i % 16}", {"metadata": {"labels": {"a": str(i)}}}) for i in range(32)]
+        quiet_since = time.monotonic()
+        while time.monotonic() < quiet_since + 0.7:  # The index pauses for up to 0.5 s.
+            if not patches[-1].done():
+                quiet_since = time.monotonic()
+            equal({status(i) for i in range(16)}, {200}, "the answers during the patches")
+    patch(s, f"{bindings}/b0", {"subjects": None})
+    wait_until("a change of the subjects counts", 60, lambda: status(0) == 403)
 
 
 def test_a_withheld_body_does_not_preserve_a_permission(s):

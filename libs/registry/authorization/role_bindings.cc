@@ -274,9 +274,10 @@ void RoleBindings::apply(Changes& changes) {
   }
   std::ranges::sort(bindings, {}, &ChangedBinding::cost);
   std::size_t small = 0;
-  for (std::size_t cost = 0;
-       small < bindings.size() && (cost += bindings[small].cost) <= kMostSubjectsAtOnce;)
-    ++small;
+  for (std::size_t cost = 0; small < bindings.size(); ++small) {
+    cost += bindings[small].cost;
+    if (cost > kMostSubjectsAtOnce) break;
+  }
   const std::span<ChangedBinding> large = std::span(bindings).subspan(small);
   for (const ChangedBinding& binding : large) {
     if (!binding.has_changed_role) continue;

@@ -36,8 +36,8 @@ class RoleBindings {
     struct Lists;
     const std::unique_ptr<Lists> lists_;
   };
-  // Meanwhile, no user has a permission that neither revision grants, such as that of a new binding to the
-  // old rules of a role. Call it from one thread at a time.
+  // Moves the changes into the index. While it does, no user has a permission that neither revision grants,
+  // such as that of a new binding to the old rules of a role. Call it from one thread at a time.
   void apply(Changes& changes);
   // Applies a single change.
   void set(std::string_view resource, std::string_view ns, std::string_view name, const json::Value* object);

@@ -109,13 +109,20 @@ TEST_CASE("10,000 random decisions agree with a naive evaluator while roles and 
   RbacObjects objects;
   int allowed = 0;
   for (int i = 0; i < 10'000; ++i) {
-    const std::string ns = any.one({"", "a", "b"}), name = any.one({"a", "b", "c"});
-    const std::string resource =
-        std::string(ns.empty() ? "cluster" : "") + any.one({"roles", "rolebindings"});
-    const json::Value object = resource.ends_with("roles") ? any.role(!ns.empty()) : any.binding(!ns.empty());
-    const bool deletes = any.random->below(6) == 0;
-    index.set(resource, ns, name, deletes ? nullptr : &object);
-    objects[{resource, ns, name}] = deletes ? json::Value() : object;
+    RoleBindings::Changes changes;
+    std::set<RbacKey> changed;
+    for (std::uint64_t left = 1 + any.random->below(3); left > 0; --left) {
+      const std::string ns = any.one({"", "a", "b"}), name = any.one({"a", "b", "c"});
+      const std::string resource =
+          std::string(ns.empty() ? "cluster" : "") + any.one({"roles", "rolebindings"});
+      if (!changed.insert({resource, ns, name}).second) continue;
+      const json::Value object =
+          resource.ends_with("roles") ? any.role(!ns.empty()) : any.binding(!ns.empty());
+      const bool deletes = any.random->below(6) == 0;
+      changes.add(resource, ns, name, deletes ? nullptr : &object);
+      objects[{resource, ns, name}] = deletes ? json::Value() : object;
+    }
+    index.apply(changes);
 
     const UserInfo user{any.one({"a", "b", "system:serviceaccount:a:b", "system:serviceaccount:b:b"}),
                         {any.one({"a", "b", "c"})}};

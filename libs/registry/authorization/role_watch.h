@@ -21,13 +21,13 @@ class RoleWatch {
   void stop() { follower_.stop(); }
 
  private:
-  // Returns false if changes are left, because the large ones have more than `most_bytes` together.
+  // Returns false if changes are left, because those of a namespace, or all large ones, exceed `most_bytes`.
   Result<bool> read_some(std::size_t most_bytes);
   Result<PrefixFollower::Next> look();
 
   store::Store& store_;
   RoleBindings& roles_;
-  TextMap<store::Revision> known_;  // by the key in the store
+  TextMap<store::EntryPtr> known_;  // the version that `roles_` has, or null; by the key in the store
   PrefixFollower follower_;         // last, because its thread uses the other members
 };
 
