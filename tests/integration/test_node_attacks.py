@@ -122,6 +122,27 @@ def test_a_node_cannot_write_versions_of_a_pod_by_shortening_its_grace_period(s)
           [200, 403, 200, 200], "the deletions")
 
 
+def test_a_node_cannot_write_versions_of_a_pod_by_deleting_it_again(s):
+    pod(s, "default", "p", nodeName="n")
+    path = "/api/v1/namespaces/default/pods/p"
+    eviction = {"apiVersion": "policy/v1", "kind": "Eviction", "metadata": {"name": "p"}}
+    equal(s.call("POST", path + "/eviction", eviction, KUBELET).status, 201, "the first eviction")
+    equal(patch_as(s, KUBELET, path + "/status", {"status": {"conditions": None}}), 200, "the removal of the condition")
+    before = s.call("GET", path).json()
+    equal(s.call("POST", path + "/eviction", eviction, KUBELET).status, 201, "the second eviction")
+    equal([s.call("DELETE", f"{path}?propagationPolicy={policy}", headers=KUBELET).status for policy in ("Orphan", "Foreground")], [403, 403], "the deletions")
+    equal(s.call("GET", path).json(), before, "the pod")
+    s.call("DELETE", path + "?propagationPolicy=Foreground")
+    equal(s.call("DELETE", path + "?gracePeriodSeconds=0", headers=KUBELET).status, 200, "the kubelet's deletion after that of a user")
+
+
+def test_a_node_leaves_room_for_the_writes_of_others(s):
+    make(s, "nodes", "", "n", metadata={"labels": {"rack": "7"}}), pod(s, "default", "p", nodeName="n")
+    conditions = [{"type": f"{i}" + "x" * 7_000, "status": "True"} for i in range(100)]
+    for path, status in ((NODE, {"conditions": conditions}), ("/api/v1/namespaces/default/pods/p", {"message": "x" * 1_400_000})):
+        equal(patch_as(s, KUBELET, path + "/status", {"status": status}), 413, path)
+
+
 def test_a_node_cannot_erase_the_managers_of_its_node(s):
     make(s, "nodes", "", "n", metadata={"labels": {"rack": "7"}})
     conditions = [{"type": f"{i}" + "x" * 450} for i in range(2_000)]

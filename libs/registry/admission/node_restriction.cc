@@ -169,7 +169,8 @@ std::string refuse_for_pod(AdmissionView& view, const Operation& operation, cons
   if (is_new && !is_controlled_by_node(view, pod, node))
     return self + "can only create pods with a controller owner reference set to itself";
   // A finalizer would keep the pod, and so its deleted namespace, even after the node is gone.
-  if ((is_new || operation.subresource == "status") && changes_list(operation, {"metadata", "finalizers"}))
+  // A deletion adds or removes one with its propagationPolicy.
+  if (changes_list(operation, {"metadata", "finalizers"}))
     return self + "is not allowed to modify finalizers";
   if (prolongs_grace_period(operation))
     return self + "can not give a pod a longer grace period than its terminationGracePeriodSeconds";

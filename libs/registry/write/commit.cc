@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "libs/common/json/paths.h"
 #include "libs/registry/authorization/node_access.h"
 #include "libs/registry/custom/definition.h"
 #include "libs/registry/documents/stored_managers.h"
@@ -69,6 +70,15 @@ std::size_t freed_by_finalizers(const Attempt& attempt) {
   return before - std::min(before, bytes(attempt.operation.object));
 }
 
+// A node must leave room for others. Otherwise their next write would drop the managedFields.
+bool leaves_no_room(const Attempt& attempt, std::size_t bytes) {
+  constexpr std::size_t kMostBytes = 1 << 20, kMostStatusBytes = 128 << 10;
+  const Operation& operation = attempt.operation;
+  if (bytes <= kMostBytes || operation.action == Action::kDelete || !node_of(*operation.user)) return false;
+  return operation.resource == "nodes" ||
+         json::write(json::member_or_null(operation.object, "status")).size() > kMostStatusBytes;
+}
+
 // An object that is too large already may still become smaller. If its managedFields make an object too
 // large, they are dropped, as in Kubernetes, except in a server-side apply.
 api::ApiResult<void> check_size(Attempt& attempt, std::size_t bytes_without_managers) {
@@ -78,6 +88,9 @@ api::ApiResult<void> check_size(Attempt& attempt, std::size_t bytes_without_mana
   const std::size_t before =
       old == nullptr ? 0 : old->value.size() - std::to_string(old->mod_revision).size();
   const std::size_t bytes = bytes_without_managers + managed_fields_bytes(managed_fields(attempt));
+  if (bytes > before && leaves_no_room(attempt, bytes))
+    return api::request_too_large(
+        "a node may not make an object larger than 1 MiB, including its managedFields");
   // The managedFields of daemons, and the finalizers that a deletion adds, use the space that largest()
   // reserves. A user must not replace them with other content.
   const bool content_fits =

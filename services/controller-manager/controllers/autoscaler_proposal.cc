@@ -202,6 +202,7 @@ ScaledPod read_scaled_pod(const json::Value& pod) {
     if (condition.get_string("type") != "Ready") continue;
     out.ready = condition.get_string("status");
     out.ready_changed_ms = unix_ms_of(condition.get_string("lastTransitionTime"));
+    break;  // as in PodView, the first one counts
   }
   for (const std::string_view list : {"containers", "initContainers"}) {
     for (const json::Value& container : json::list_at_path(pod, {"spec", list})) {

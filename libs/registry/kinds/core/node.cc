@@ -22,6 +22,7 @@ std::string status_text(const json::Value& object) {
   for (const json::Value& condition : list_at_path(object, {"status", "conditions"})) {
     if (condition.get_string("type") != "Ready") continue;
     text = condition.get_string("status") == "True" ? "Ready" : "NotReady";
+    break;  // a node can repeat the condition, but patches change the first one
   }
   const json::Value* spec = object.find("spec");
   if (spec != nullptr && spec->get_bool("unschedulable")) text += ",SchedulingDisabled";

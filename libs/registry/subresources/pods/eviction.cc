@@ -1,5 +1,6 @@
 // pods/eviction: a deletion that the PodDisruptionBudget of the pod must allow. The budget is charged in the
 // same transaction, so evictions on several api-servers cannot exceed it together.
+#include "libs/registry/authorization/node_access.h"
 #include "libs/registry/documents/conditions.h"
 #include "libs/registry/request/respond.h"
 #include "libs/registry/subresources/pods/eviction_budget.h"
@@ -45,6 +46,9 @@ api::ApiResult<void> obey_budgets(Attempt& attempt) {
   COX_ASSIGN_OR_RETURN(const json::Value changed, ask_budgets(budgets, attempt.old, now_unix_ms));
   if (attempt.operation.dry_run) return {};
   if (!changed.is_null()) change_too(attempt, "policy", "poddisruptionbudgets", changed);
+  // A node could remove the condition and evict again, and so fill the history of the pod's namespace.
+  if (node_of(*attempt.operation.user) && attempt.old.find_path({"metadata", "deletionTimestamp"}) != nullptr)
+    return {};
   mark_disrupted(attempt.operation.object, now_unix_ms);
   return {};
 }
