@@ -59,13 +59,16 @@ def test_a_stranger_cannot_join_the_cascade_of_a_node(s):
     check("last written by eve" in coxctl(s, "undelete", "configmaps/eve", "-n", "default"), "the suggested command")
 
 
-def test_a_role_does_not_come_back_with_its_owner(s):
+def test_roles_and_bindings_do_not_come_back_with_their_owner(s):
     roles = "/apis/rbac.authorization.k8s.io/v1/namespaces/default/roles"
     owner = created(s, MAPS, {"metadata": {"name": "settings"}})["metadata"]
-    created(s, roles, {"metadata": {"name": "ops", "ownerReferences": [{"apiVersion": "v1", "kind": "ConfigMap", "name": "settings", "uid": owner["uid"]}]}})
-    remove(s, f"{MAPS}/settings", f"{roles}/ops")
+    bindings = roles.replace("roles", "rolebindings")
+    metadata = {"name": "ops", "ownerReferences": [{"apiVersion": "v1", "kind": "ConfigMap", "name": "settings", "uid": owner["uid"]}]}
+    created(s, roles, {"metadata": metadata})
+    created(s, bindings, {"metadata": metadata, "roleRef": {"kind": "Role", "name": "ops"}})
+    remove(s, f"{MAPS}/settings", f"{roles}/ops", f"{bindings}/ops")
     plan = ask(s, "undelete", kind="cm", namespace="default", name="settings")
-    check(len(plan["steps"]) == 1 and "coxctl undelete roles/ops -n default" in plan["notes"][0]["text"], plan)
+    check(len(plan["steps"]) == 1 and all(f"coxctl undelete {kind}/ops -n default" in str(plan["notes"]) for kind in ("roles", "rolebindings")), plan)
 
 
 def test_a_namespace_comes_back_as_it_was_when_its_deletion_began(s):

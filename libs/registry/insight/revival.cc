@@ -202,11 +202,16 @@ class RevivalPlanner {
            "is left out, because any user of a namespace can name a cluster-wide owner. If you trust it, run "
            "`coxctl undelete " +
                shell_word(label) + " -n " + ns + "`");
-    } else if (!is_root && type_of(object) == "Role.rbac.authorization.k8s.io" &&
+    } else if (!is_root &&
+               (type_of(object) == "Role.rbac.authorization.k8s.io" ||
+                type_of(object) == "RoleBinding.rbac.authorization.k8s.io") &&
                type_of(all_[0].object) != "Namespace") {
-      // A tenant can give a powerful Role an owner, and bind its name while it is deleted.
-      note(one, "is left out, because it may have new bindings. Read them, and then run `coxctl undelete " +
-                    shell_word(one.plural + "/" + meta_of(object, "name")) + " -n " + ns + "`");
+      // A tenant can give a powerful Role an owner, and bind its name while it is deleted. It can also hide a
+      // binding in this way.
+      note(one,
+           "is left out, because it may now grant more than before. Read the roles and bindings of its "
+           "namespace, and then run `coxctl undelete " +
+               shell_word(one.plural + "/" + meta_of(object, "name")) + " -n " + ns + "`");
     } else if (!is_root && has_finished(object)) {
       note(one, "had finished, and is not run again");
     } else if (is_root && is_recreated_by_owner(object) &&
