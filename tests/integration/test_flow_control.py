@@ -112,7 +112,7 @@ def test_dry_runs_of_a_collection_yield_their_workers(s):
     equal(len(answers[0].result().json()["items"]), 150, "the objects")
 
 
-def test_small_patches_of_large_objects_take_turns_and_all_succeed(s):
+def test_concurrent_small_patches_of_large_objects_all_succeed(s):
     bob = user(s, "bob", {**RULE, "verbs": ["patch"]})
     for number in range(24):
         s.put_map(f"m{number}", {"v": "x" * 900_000})

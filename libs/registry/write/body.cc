@@ -7,9 +7,10 @@
 namespace coxswain::registry {
 
 std::size_t most_default_bytes_of_update(const Call& call) {
+  constexpr std::size_t kRoomForControlPlane = 2 << 20;
   const bool has_more_room = is_administrator(call.user) || call.user.name == pki::kControllerManagerUser ||
                              call.user.name == "system:kube-scheduler";
-  return kMaxDefaultBytesWithStatus + (has_more_room ? 2 << 20 : 0);
+  return kMaxDefaultBytesWithStatus + (has_more_room ? kRoomForControlPlane : 0);
 }
 
 api::ApiResult<json::Value> read_body(Call& call) {

@@ -10,8 +10,9 @@ namespace coxswain::registry {
 
 // Decodes the body as an object of the request's resource. Fails with 415 or 400.
 api::ApiResult<json::Value> read_body(Call& call);
-// The limit for the defaults of an object that exists, and so includes its status. The server adds defaults,
-// so an object can be stored above that limit. The control plane has more room, to change such an object.
+// Returns how much memory the defaults of an updated object may take. Administrators, the controller-manager
+// and the scheduler get more than other users, so they can still change an object that another user has
+// filled.
 std::size_t most_default_bytes_of_update(const Call& call);
 
 // Decodes the body of a subresource, such as a Binding, Eviction or Scale. `type` is its OpenAPI name. The

@@ -155,7 +155,7 @@ struct RunningWrite : std::enable_shared_from_this<RunningWrite> {
     // Ends the write if its client has disconnected. Its lock would expire at once, so it could keep racing
     // with other writes.
     if (object_turn != nullptr && call->exchange->closed()) return end(too_many_conflicts());
-    if (needs_large_turn(*attempt) && !take_turn("\n" + call->payer, &RunningWrite::hold_large)) return;
+    if (needs_large_turn(*attempt) && !take_turn(key_of_large_turn(), &RunningWrite::hold_large)) return;
     if (needs_object_turn(*attempt)) {
       release_shared();
       if (!take_turn(std::string(attempt->current->key), &RunningWrite::hold_object)) return;
@@ -203,10 +203,13 @@ struct RunningWrite : std::enable_shared_from_this<RunningWrite> {
   bool needs_large_turn(const Attempt& attempt) const {
     constexpr std::size_t kLargeBytes = 128 << 10;
     const std::size_t bytes = attempt.current == nullptr ? 0 : attempt.current->value.size();
-    return bytes >= kLargeBytes && call->request().body.size() < bytes / 4 && !write.dry_run &&
-           attempt.questions.empty() && large_turn == nullptr && object_turn == nullptr && turn == nullptr &&
-           !call->from_inside && payer_of_call(*call).rank != http::Rank::kControlPlane;
+    return bytes >= kLargeBytes && !write.dry_run && attempt.questions.empty() && large_turn == nullptr &&
+           object_turn == nullptr && turn == nullptr && !call->from_inside &&
+           payer_of_call(*call).rank != http::Rank::kControlPlane;
   }
+
+  // No key of an object and no namespace begins with a line break.
+  std::string key_of_large_turn() const { return "\n" + call->payer; }
 
   // A client that changes an object without a pause could win every race, and so prevent the deletion of its
   // pod. So a write that keeps losing locks the object, even during its webhook calls. Other writers then
