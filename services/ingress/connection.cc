@@ -68,7 +68,9 @@ Connection::Connection(Descriptor socket, const Client& client, SSL_CTX* context
 
 Connection::~Connection() { SSL_free(tls_); }
 
-bool Connection::is_in_handshake() const { return tls_ != nullptr && SSL_is_init_finished(tls_) == 0; }
+bool Connection::is_reading_hello() const {
+  return tls_ != nullptr && SSL_get_state(tls_) == TLS_ST_SR_CLNT_HELLO;
+}
 
 bool Connection::watch(const Descriptor& socket) const {
   // Without a limit, the kernel would keep megabytes for a receiver that does not read.

@@ -29,7 +29,7 @@ class Connection {
   };
   State work(const Table& table, std::int64_t now_ms);
   const std::string& address() const { return address_; }  // the client's address
-  bool is_in_handshake() const;
+  bool is_reading_hello() const;  // the client has announced a ClientHello, but has not sent all of it
   bool is_late(std::int64_t now_ms) const;
   void time_out(std::int64_t now_ms);  // call work() next
 

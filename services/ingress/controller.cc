@@ -152,7 +152,7 @@ class Ingresses {
           report.problems.push_back(closed[door]);
       }
       if (is_recorded || own.ports.empty()) publish(report.ingress, own);
-      warn_of_expiry(*report.ingress);
+      if (report.served) warn_of_expiry(*report.ingress);
       tell(report, before[client::key_of(*report.ingress)]);
     }
     // These Ingresses have another class now. Their new controller may write the same address, so the address

@@ -21,8 +21,9 @@ namespace {
 constexpr std::uint64_t kWakeId = ~std::uint64_t{0}, kFirstDoorId = kWakeId - 2;
 constexpr int kLookEveryMs = 1'000;
 constexpr int kClientsInTurn = 64;
-// With nine bytes, a client can make OpenSSL allocate 190 KiB for its handshake.
-constexpr std::size_t kMostHandshakes = 768;
+// With nine bytes, a client can make OpenSSL allocate 190 KiB for a ClientHello. Real clients send theirs at
+// once.
+constexpr std::size_t kMostUnfinishedHellos = 128;
 
 }  // namespace
 
@@ -111,8 +112,6 @@ void Server::accept_clients(std::size_t door) {
         std::make_unique<Connection>(std::move(socket), client, context_.get(), epoll_.get(), id, now_ms_);
     by_address_.add(id, client.address);
     make_due(id);
-    if (client.tls) handshakes_.add(id, client.address);
-    if (handshakes_.size() > kMostHandshakes) close(handshakes_.first_to_go());
     if (connections_.size() > most_connections_) close(by_address_.first_to_go());
   }
 }
@@ -127,19 +126,21 @@ std::int64_t Server::work(std::uint64_t id) {
   if (found == connections_.end()) return 0;
   const auto began = std::chrono::steady_clock::now();
   const Connection::State state = found->second->work(*table_, now_ms_);
-  if (!found->second->is_in_handshake()) handshakes_.remove(id);
+  hellos_.remove(id);
+  if (found->second->is_reading_hello()) hellos_.add(id, found->second->address());
   if (state == Connection::State::kBusy) make_due(id);
   if (state == Connection::State::kClosed)
     close(id);
   else
     by_address_.refresh(id);
+  if (hellos_.size() > kMostUnfinishedHellos) close(hellos_.first_to_go());
   return (std::chrono::steady_clock::now() - began) / std::chrono::microseconds(1);
 }
 
 void Server::close(std::uint64_t id) {
   connections_.erase(id);
   by_address_.remove(id);
-  handshakes_.remove(id);
+  hellos_.remove(id);
 }
 
 void Server::look_for_late_ones() {

@@ -53,7 +53,7 @@ class Server {
   Doors doors_;
   std::map<std::uint64_t, std::unique_ptr<Connection>> connections_;
   http::ConnectionGroups by_address_;
-  http::ConnectionGroups handshakes_;  // the connections whose TLS handshakes have not ended
+  http::ConnectionGroups hellos_;  // the connections with an incomplete ClientHello
   TimeSlices due_;
   std::uint64_t last_id_ = 0;
   std::int64_t now_ms_ = 0, looked_ms_ = 0;

@@ -1,4 +1,5 @@
 """Load balancers and Ingresses, as a client on another machine sees them. The flow starts their two optional daemons."""
+import contextlib
 import hashlib
 import http.client
 import http.server
@@ -6,6 +7,7 @@ import json
 import os
 import pathlib
 import re
+import select
 import socket
 import ssl
 import subprocess
@@ -206,6 +208,16 @@ def test_tls_follows_its_secret(c):
         seen = json.loads(wait_until(f"the certificate with {key[0]}", 20, lambda: outside("https://echo.test/", *options)))
         check((seen["X-Forwarded-For"], seen["X-Forwarded-Proto"]) == (CLIENT, "https"), f"the backend learns of the client: {seen}")
     check(fails("https://web.test/", "-k", "--resolve", f"web.test:443:{NODE_IP}") == 35, "a host without a certificate gets no handshake")
+
+
+def test_clients_that_announce_a_large_hello_are_limited(c):
+    with contextlib.ExitStack() as stack:
+        silent, *clients = [stack.enter_context(socket.create_connection((NODE_IP, 443), 5)) for _ in range(200)]
+        for client in clients:
+            client.sendall(bytes.fromhex("160301000401020000"))
+        # Without the limit, all of them would stay until their time-out of 10 s.
+        check(select.select(clients, [], [], 5)[0], "some of these clients are closed")
+        check(not select.select([silent], [], [], 0)[0], "an older client that has not begun stays")
 
 
 def test_why_reports_an_expired_certificate(c):
