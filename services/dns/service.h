@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <string>
 
+#include "libs/api/rules/host_ports.h"
 #include "libs/client/api_client.h"
 
 namespace coxswain::dns {
@@ -11,7 +12,7 @@ namespace coxswain::dns {
 struct OwnEndpoint {
   std::string node_name;
   std::string node_ip;
-  std::uint16_t port = 653;  // below 1024, so that no user of the node can take it while the daemon restarts
+  std::uint16_t port = api::kDnsPort;
   std::string cluster_ip = "10.96.0.10";
 };
 

@@ -61,6 +61,7 @@ struct NodeView : client::NodeKind {
 };
 
 void from_json(const json::Value& value, NodeView& node) {
+  constexpr std::size_t kMostAddresses = 64;
   node.metadata.name = value.get_string_path({"metadata", "name"});
   node.metadata.resourceVersion = value.get_string_path({"metadata", "resourceVersion"});
   node.zone = value.get_string_path({"metadata", "labels", "topology.kubernetes.io/zone"});
@@ -68,7 +69,7 @@ void from_json(const json::Value& value, NodeView& node) {
   for (const json::Value& entry : json::list_at_path(value, {"status", "addresses"})) {
     if (const auto address = parse_ipv4(entry.get_string("address"))) node.addresses.push_back(*address);
     // A node could report thousands of addresses, which would slow every change of the rules on all nodes.
-    if (node.addresses.size() == 64) break;
+    if (node.addresses.size() == kMostAddresses) break;
   }
 }
 

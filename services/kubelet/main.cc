@@ -70,7 +70,7 @@ struct Flags {
   std::vector<std::uint16_t> reserved_ports{api::kDaemonPorts.begin(), api::kDaemonPorts.end()};
   std::vector<std::string> allowed_sysctls;
   int port = 10250, max_pods = 110;
-  std::uint16_t dns_port = 653;
+  std::uint16_t dns_port = api::kDnsPort;
 };
 
 PodManagerOptions pod_options(const Flags& flags, const Machine& machine) {

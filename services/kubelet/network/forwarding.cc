@@ -68,9 +68,11 @@ void keep_out_of_host_port_proxies(const ForwardingOptions& options, Transaction
     out.push_back(AddElement{"published", key_of_port(port), "", ""});
   const Rule drop{LoadProtocol{1}, LoadField{PacketField::kDestinationPort, 2}, InSet{"published", 0},
                   Verdict{Verdict::kDrop, ""}};
+  // The node's own programs, and the containers of Docker's default network, need that proxy.
+  const Rule from_outside =
+      arrives_at("lo", false) + arrives_at("loopback0", false) + arrives_at("docker0", false);
   for (const Rule& address : {Rule{LoadField{PacketField::kDestinationAddress, 0}}, load_any_address()})
-    out.push_back(
-        AddRule{"input", arrives_at("lo", false) + arrives_at("loopback0", false) + address + drop});
+    out.push_back(AddRule{"input", connection_is_new() + from_outside + address + drop});
 }
 
 // The reply must come back through this node, even when both pods are on the same bridge.

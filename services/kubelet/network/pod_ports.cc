@@ -149,6 +149,7 @@ Transaction rules_inside(const Range& pods, bool uses_docker_dns, bool own_rules
                   AddChain{"input", Hook{Hook::kInput, Hook::kFilter, 0}},
                   AddRule{"input", to_docker + protocol_is(IPPROTO_TCP) + Rule{Reject{Reject::kTcpReset}}}};
   // The kernel would look for the gateway that a redirect names, and a pod can send redirects to itself.
+  // ICMP has its type in the place of the source port.
   out.push_back(AddRule{
       "input",
       protocol_is(IPPROTO_ICMP) +
