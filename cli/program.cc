@@ -78,7 +78,7 @@ bool is_among(const Command& command, const std::vector<std::string>& words) {
   return std::ranges::any_of(words, [&](const std::string& word) { return command.has_name(word); });
 }
 
-// Without `words`, it describes all commands. Otherwise, it has only the names of those that `words` lacks.
+// Only the commands in `words` get their flags. All commands do if `words` is empty.
 flags::Syntax syntax_of(const Command& command, GlobalOptions& global,
                         const std::vector<std::string>& words) {
   flags::Syntax syntax{command.name, command.summary, command.examples};

@@ -96,19 +96,21 @@ class ClusterDump {
     return false;
   }
 
+  // In a folder that other users can change, their files or links could receive the dump.
+  static bool is_private(const std::string& folder) {
+    struct stat about {};
+    if (::stat(folder.c_str(), &about) != 0 || (about.st_uid != ::geteuid() && about.st_uid != 0))
+      return false;
+    return (about.st_mode & S_IWOTH) == 0 && ((about.st_mode & S_IWGRP) == 0 || about.st_gid == ::getegid());
+  }
+
   void write_file(const std::string& name, const std::function<void()>& write_content) {
     if (options_.folder.empty()) return write_content();
     const std::string path = options_.folder + "/" + name;
     for (std::size_t end = path.find('/', 1); end != std::string::npos; end = path.find('/', end + 1))
       ::mkdir(path.substr(0, end).c_str(), 0700);
-    // In the folder of another user, links could lead the dump to that user.
-    struct stat folder {};
-    const bool is_own =
-        ::stat(options_.folder.c_str(), &folder) == 0 && (folder.st_uid == ::geteuid() || folder.st_uid == 0);
-    file_ = !is_own
-                ? nullptr
-                : ::fdopen(::open(path.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_NOFOLLOW | O_CLOEXEC, 0600),
-                           "w");
+    const int flags = O_WRONLY | O_CREAT | O_TRUNC | O_NOFOLLOW | O_CLOEXEC;
+    file_ = is_private(options_.folder) ? ::fdopen(::open(path.c_str(), flags, 0600), "w") : nullptr;
     if (file_ != nullptr) {
       write_content();
       const bool has_failed = std::ferror(file_) != 0;

@@ -132,6 +132,7 @@ Result<Descriptor> take_node_dir(const std::string& data_dir) {
   std::error_code error;
   std::filesystem::create_directories(std::filesystem::path(data_dir).parent_path(), error);
   ::mkdir(data_dir.c_str(), 0700);
+  COX_RETURN_IF_ERROR(check_parents(data_dir));
   Descriptor dir(::open(data_dir.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
   struct stat about {};
   if (!dir || ::fstat(dir.get(), &about) != 0)
@@ -145,7 +146,6 @@ Result<Descriptor> take_node_dir(const std::string& data_dir) {
     return make_error(ErrorCode::kConflict,
                       "another join or leave uses " + data_dir + ": wait until it has finished");
   if (!std::filesystem::exists(data_dir + kNodeMarker, error)) {
-    COX_RETURN_IF_ERROR(check_parents(data_dir));
     for (const auto& entry : std::filesystem::directory_iterator(data_dir, error)) {
       if (entry.path().filename() == "lost+found") continue;
       return make_error(ErrorCode::kConflict,

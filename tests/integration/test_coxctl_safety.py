@@ -57,6 +57,13 @@ def test_the_name_of_a_pod_does_not_stop_a_dump(s):
     equal((done.stderr, (s.home / "dump/kube-system/pods.json").exists()), (b"", True), "the errors, and the file of a later namespace")
 
 
+def test_no_dump_goes_into_a_folder_that_other_users_can_change(s):
+    (s.home / "shared").mkdir()
+    (s.home / "shared").chmod(0o1777)
+    done = coxctl(s, "cluster-info", "dump", "--output-directory", "shared")
+    equal((done.returncode, list((s.home / "shared").rglob("*.json"))), (1, []), "the exit code and the files")
+
+
 def test_an_ingress_cannot_make_describe_read_a_service_for_each_path(s):
     equal(s.call("POST", "/api/v1/namespaces/default/services", {"metadata": {"name": "s"}, "spec": {"ports": [{"port": 1}]}}).status, 201, "a Service")
     paths = [{"path": "/", "pathType": "Prefix", "backend": {"service": {"name": "s", "port": {"number": n}}}} for n in range(1, 20)]

@@ -247,6 +247,9 @@ def test_wrong_tokens_and_a_wrong_hash(s):
     equal(who(s, **bearer(s, token)), f"system:bootstrap:{token[:6]}", "the user of the token")
     refused(join(s, "a", "worker", token, server, "sha256:" + "0" * 64), "the token was not sent")
     check(not (s.home / "a").exists(), "nothing is written for an impostor")
+    (s.home / "shared").mkdir()
+    (s.home / "shared").chmod(0o777)
+    refused(join(s, "shared/a", "worker", token, server, ca_hash), "other users can change")
     refused(join(s, "a", "worker", "", server, ca_hash), "needs a token")
     for wrong in (token[:7] + "0" * 16, "000000" + token[6:]):
         refused(join(s, "a", "worker", wrong, server, ca_hash), "wrong or has expired")

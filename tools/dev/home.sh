@@ -80,9 +80,9 @@ home_check_parents() {
 # changes the mode of a folder that already exists, because other programs may need it.
 home_prepare() {
   local dir=$COXSWAIN_HOME
-  home_check_owner
   [ -e "$dir" ] || mkdir -p "$(dirname "$dir")"
-  home_is_ours || home_check_parents
+  home_check_parents  # first, so that the folder cannot be replaced after its own check
+  home_check_owner
   if [ ! -e "$dir" ]; then
     mkdir -m 700 "$dir"
   elif [ ! -d "$dir" ]; then

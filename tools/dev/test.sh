@@ -1,8 +1,8 @@
 # Tests, sanitizer builds, fuzzing and benchmarks.
 
 # tests_run DIR [CTEST ARGS]: runs tests, several at a time. With REPEAT_FAILED=yes, as in CI, the tests that failed run once
-# more, one at a time, because a busy machine can be too slow for tests that wait. Failures from a sanitizer, the simulation or
-# chaos tests are not retried, because such a bug may not show up twice.
+# more, one at a time, because a busy machine can be too slow for tests that wait. Failures from a sanitizer, the simulation, the random
+# decisions of RBAC or chaos tests are not retried, because such a bug may not show up twice.
 tests_run() {
   local dir=$1 results=$1/Testing/Temporary failed first
   shift
@@ -11,7 +11,7 @@ tests_run() {
   [ "${REPEAT_FAILED:-}" = yes ] && [ -s "$results/LastTestsFailed.log" ] || return 8
   failed=$(sed 's/^[0-9]*://' "$results/LastTestsFailed.log")
   ! grep -Eq '^(simulation|chaos)' <<<"$failed" || return 8
-  ! grep -Eq 'Sanitizer: |runtime error: ' "$results/LastTest.log" || return 8
+  ! grep -Eq 'Sanitizer: |runtime error: |role_bindings_test.cc:[0-9]+: FAILED' "$results/LastTest.log" || return 8
   first=$(tests_first_failures "$results")
   say "These tests run once more, one at a time: ${failed//$'\n'/ }"
   # --rerun-failed would select the tests by their numbers, which differ when -E has left out tests.
