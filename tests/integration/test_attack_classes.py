@@ -151,6 +151,18 @@ def attack_kubelet_redirect(s):
     equal(paths, ["/exec/default/web/c", "/containerLogs/default/web/c", "/x"], "the requests to the kubelet")
 
 
+def attack_false_kubelet(s):
+    protocols = []
+
+    def refuse(request):
+        protocols.append(request.headers["Sec-WebSocket-Protocol"])
+        request.reply(json.dumps({"kind": "Status", "code": 401, "details": {"retryAfterSeconds": 2_000_000_000}}).encode(), 401)
+
+    kubelet(s).handle = refuse
+    answer = s.call("POST", EXEC, None, {**UPGRADE, "Sec-WebSocket-Protocol": "a, base64url.bearer.authorization.k8s.io.secret"})
+    equal((protocols, answer.status, answer.headers["Retry-After"]), (["a"], 500, None), "what the kubelet and the client get")
+
+
 def use_exec(s):
     def shout(request):
         request.wfile.write(b"HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: SPDY/3.1\r\n\r\n")

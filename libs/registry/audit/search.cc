@@ -25,7 +25,7 @@ bool is_proxied(const json::Value& event) {
 bool is_arrival(const json::Value& event) { return event.get_string("stage") == "RequestReceived"; }
 
 // The name in the URL of a proxy is [SCHEME:]NAME[:PORT].
-std::string referenced(const json::Value& event, std::string_view field) {
+std::string field_of_object(const json::Value& event, std::string_view field) {
   const std::string value = event.get_string_path({"objectRef", field});
   if (field != "name" || value.empty() || !is_proxied(event)) return value;
   const std::vector<std::string> parts = split(value, ':');
@@ -44,7 +44,7 @@ bool is_searched(const json::Value& event, const http::Request& query, bool is_i
   for (const char* field : {"apiGroup", "resource", "namespace", "name"}) {
     if (query.query_value("resource") == "events" && field == std::string_view("apiGroup"))
       continue;  // two groups serve them
-    const std::string value = referenced(event, field);
+    const std::string value = field_of_object(event, field);
     // A request for a whole collection may concern the object, too.
     const bool is_collection =
         value.empty() && std::string_view(field).starts_with("name") && event.get_string("verb") != "create";

@@ -16,7 +16,7 @@ bool is_foreign_write(const http::Request& head) {
          is_foreign_body_type(http::find_header(head.headers, "Content-Type"));
 }
 
-// A gateway decides for itself.
+// A proxy in front of the api-server, which sets X-Forwarded-For, must check the origin itself.
 bool is_caused_by_foreign_page(const http::Request& head) {
   return http::is_caused_by_other_origin(head) && !head.peer.common_name.empty() && !http::is_forwarded(head);
 }
