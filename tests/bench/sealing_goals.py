@@ -41,6 +41,7 @@ def measure_rotation(programs, count, rounds):
             rate = count / statistics.median(rotation_seconds(server) for _ in range(rounds))
             writes, _, slowest = load.communicate(b"\n")[0].decode().split()
         row(f"rotation of {count:,} Secrets", f"{rate:,.0f}/s, beside {writes} writes/s (slowest: {slowest} ms)", "5,000/s", rate >= 5000)
+        return rate
     finally:
         server.remove()
 
