@@ -87,7 +87,8 @@ struct Writer {
   void operator()(const LoadConnection& e) {
     expression("ct", [&] {
       out.u32(NFTA_CT_DREG, reg(e.to));
-      out.u32(NFTA_CT_KEY, e.what == LoadConnection::kState ? NFT_CT_STATE : NFT_CT_STATUS);
+      constexpr nft_ct_keys kKeys[] = {NFT_CT_STATE, NFT_CT_STATUS, NFT_CT_DIRECTION};
+      out.u32(NFTA_CT_KEY, kKeys[e.what]);
     });
   }
   void operator()(const LoadAddressType& e) {
@@ -266,7 +267,8 @@ struct Text {
   std::string operator()(const LoadPriority& e) { return "priority =>" + r(e.to); }
   std::string operator()(const SetPriority& e) { return "set priority" + r(e.from); }
   std::string operator()(const LoadConnection& e) {
-    return (e.what == LoadConnection::kState ? "ct state =>" : "ct status =>") + r(e.to);
+    constexpr const char* kNames[] = {"ct state =>", "ct status =>", "ct direction =>"};
+    return kNames[e.what] + r(e.to);
   }
   std::string operator()(const LoadAddressType& e) {
     return "type of " + std::string(name_of(e.address)) + " =>" + r(e.to);
@@ -416,6 +418,11 @@ Rule connection_is_new() { return state_is_one_of(kNew); }
 Rule packet_is_first() {
   return {LoadConnection{LoadConnection::kStatus, 0}, Bits{0, host_order_32(IPS_CONFIRMED), host_order_32(0)},
           Compare{Compare::kEqual, 0, host_order_32(0)}};
+}
+
+Rule packet_is_from_client() {
+  const std::string original(1, '\0');
+  return {LoadConnection{LoadConnection::kDirection, 0}, Compare{Compare::kEqual, 0, original}};
 }
 
 Rule packet_is_tcp_syn() {

@@ -62,7 +62,7 @@ struct SetPriority {
   bool operator==(const SetPriority&) const = default;
 };
 struct LoadConnection {  // conntrack's view of the packet's connection, as bits
-  enum What { kState, kStatus } what;
+  enum What { kState, kStatus, kDirection } what;
   int to;
   bool operator==(const LoadConnection&) const = default;
 };
@@ -232,8 +232,9 @@ Rule arrives_at(std::string interface, bool there = true);  // matches the input
 Rule packet_is_invalid();
 // Matches new, invalid and untracked packets, which do not belong to an accepted connection.
 Rule connection_is_unknown();
-Rule connection_is_new();  // matches all packets until the first reply
-Rule packet_is_first();    // matches only the first packet of a connection
+Rule connection_is_new();      // matches all packets until the first reply
+Rule packet_is_first();        // matches only the first packet of a connection
+Rule packet_is_from_client();  // matches the packets that are not replies
 Rule packet_is_tcp_syn();
 Rule destination_is_translated();
 Rule mark_is_set(std::uint32_t bit);

@@ -72,7 +72,7 @@ void keep_out_of_host_port_proxies(const ForwardingOptions& options, Transaction
   const Rule from_outside =
       arrives_at("lo", false) + arrives_at("loopback0", false) + arrives_at("docker0", false);
   for (const Rule& address : {Rule{LoadField{PacketField::kDestinationAddress, 0}}, load_any_address()})
-    out.push_back(AddRule{"input", connection_is_new() + from_outside + address + drop});
+    out.push_back(AddRule{"input", packet_is_from_client() + from_outside + address + drop});
 }
 
 // The reply must come back through this node, even when both pods are on the same bridge.
