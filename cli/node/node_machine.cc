@@ -120,8 +120,10 @@ Result<void> check_parents(const std::string& data_dir) {
     const bool is_open =
         (about.st_mode & S_IWOTH) != 0 || ((about.st_mode & S_IWGRP) != 0 && about.st_gid != ::getegid());
     if ((about.st_uid != 0 && about.st_uid != ::geteuid()) || (is_open && (about.st_mode & S_ISVTX) == 0))
-      return make_error(ErrorCode::kPermissionDenied,
-                        "other users can change " + path.string() + ": choose a --data-dir elsewhere");
+      return make_error(
+          ErrorCode::kPermissionDenied,
+          "other users can change " + path.string() +
+              ": make root its owner and run `chmod go-w` on it, or choose a --data-dir elsewhere");
   }
   return {};
 }

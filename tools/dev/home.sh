@@ -70,8 +70,9 @@ home_check_parents() {
   local parent=$COXSWAIN_HOME
   while [ "$parent" != / ]; do
     parent=$(dirname "$parent")
-    [ -z "$(find "$parent" -maxdepth 0 \( ! -uid 0 ! -uid "$(id -u)" ! -uid "${SUDO_UID:-0}" ! -uid "$(stat -c %u "$COXSWAIN_ROOT")" -o \
-      ! -perm -1000 \( -perm -002 -o -perm -020 ! -gid "$(id -g)" ! -gid "${SUDO_GID:-0}" \) \) 2>/dev/null)" ] ||
+    # The folder must be found, because its owner could rename it for a moment.
+    [ -n "$(find "$parent" -maxdepth 0 \( -uid 0 -o -uid "$(id -u)" -o -uid "${SUDO_UID:-0}" -o -uid "$(stat -c %u "$COXSWAIN_ROOT")" \) \
+      \( -perm -1000 -o ! -perm -002 \( ! -perm -020 -o -gid "$(id -g)" -o -gid "${SUDO_GID:-0}" \) \) 2>/dev/null)" ] ||
       fail "other users can change $parent, so they could replace $COXSWAIN_HOME and become root. Set COXSWAIN_HOME to a folder elsewhere"
   done
 }
@@ -82,9 +83,13 @@ home_prepare() {
   local dir=$COXSWAIN_HOME
   [ -e "$dir" ] || mkdir -p "$(dirname "$dir")"
   home_check_parents  # first, so that the folder cannot be replaced after its own check
+  # In a parent such as /tmp, another user can create or rename the folder at any time, until it is known to be ours.
+  [ -e "$dir" ] || mkdir -m 700 "$dir"
+  local ours
+  ours=$(find "$dir" -maxdepth 0 \( -uid 0 -o -uid "$(id -u)" \) 2>/dev/null) || true
   home_check_owner
-  if [ ! -e "$dir" ]; then
-    mkdir -m 700 "$dir"
+  if [ -z "$ours" ]; then
+    fail "another user has created $dir just now. Set COXSWAIN_HOME to a folder elsewhere"
   elif [ ! -d "$dir" ]; then
     fail "COXSWAIN_HOME is $dir, which is not a folder; choose another path"
   elif home_is_ours; then
