@@ -141,6 +141,10 @@ def test_a_node_leaves_room_for_the_writes_of_others(s):
     conditions = [{"type": f"{i}" + "x" * 7_000, "status": "True"} for i in range(100)]
     for path, status in ((NODE, {"conditions": conditions}), ("/api/v1/namespaces/default/pods/p", {"message": "x" * 1_400_000})):
         equal(patch_as(s, KUBELET, path + "/status", {"status": status}), 413, path)
+    conditions = [{"type": f"a{i}." + ("x" * 59 + ".") * 3 + "io/" + "y" * 60, "status": "True"} for i in range(300)]
+    body = {"apiVersion": "v1", "kind": "Pod", "metadata": {"name": "p"}, "status": {"conditions": conditions}}
+    statuses = {s.call("PATCH", f"{path}/status?fieldManager=m{i}", body, {**KUBELET, "Content-Type": "application/apply-patch+yaml"}).status for i in range(20)}
+    check(statuses == {200, 413} and len(s.call("GET", path).body) < 1_100_000, f"the applies of many managers: {statuses}")
 
 
 def test_a_node_cannot_erase_the_managers_of_its_node(s):

@@ -75,7 +75,8 @@ bool leaves_no_room(const Attempt& attempt, std::size_t bytes) {
   constexpr std::size_t kMostBytes = 1 << 20, kMostStatusBytes = 128 << 10;
   const Operation& operation = attempt.operation;
   if (bytes <= kMostBytes || operation.action == Action::kDelete || !node_of(*operation.user)) return false;
-  return operation.resource == "nodes" ||
+  // Each apply under a new name adds a manager, even if the status stays the same.
+  return operation.resource == "nodes" || attempt.managers.applied ||
          json::write(json::member_or_null(operation.object, "status")).size() > kMostStatusBytes;
 }
 
