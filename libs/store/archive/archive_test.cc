@@ -316,7 +316,7 @@ TEST_CASE("A flood loses its own values, and does not displace other owners") {
   CHECK(world.env.list("/h")->size() < 40);
 }
 
-TEST_CASE("A tenant that outruns the recorder loses its own values, but a pause costs none") {
+TEST_CASE("A tenant that outruns the recorder loses its own values, but an idle minute costs none") {
   for (const int writes : {20, 60}) {
     World world(1, 1 << 30);
     world.options.most_backlog_bytes = 20 << 20;

@@ -18,6 +18,7 @@ constexpr std::int64_t kProgressMs = 30'000;
 constexpr std::int64_t kOwnNoteMs = 200, kSharedNoteMs = 3'000;
 constexpr std::size_t kBlockBytes = 256 << 10, kMostPendingBytes = 8 << 20, kEventsPerPoll = 256;
 constexpr std::size_t kMostNotes = 32'768, kNotesRowBytes = 128 << 10;
+constexpr std::size_t kAlwaysKeptBytes = 4 << 10;  // values up to this size are cheap to record
 constexpr int kBlocksPerStep = 64;
 constexpr const char* kIdentityFile = "ID";
 constexpr const char* kIdentityTitle = "coxswain history 1";
@@ -286,8 +287,9 @@ bool Recorder::collect() {
 }
 
 // A tenant can change large objects faster than they can be recorded. The store would then compact the
-// changes of all tenants before they are read. So that tenant loses its values until the recorder has caught
-// up. The decision counts bytes and not time, because a pause of this process must not cost any values.
+// changes of all tenants before they are read. So that tenant loses its large values until the recorder has
+// caught up. The decision counts bytes and not time, because a pause of this process is not the fault of a
+// tenant.
 void Recorder::shed_values() {
   if (backlog_bytes_.empty()) return;
   for (Pending& one : pending_) {
@@ -295,7 +297,8 @@ void Recorder::shed_values() {
     if (owner == backlog_bytes_.end() || owner->second <= options_.most_backlog_bytes) continue;
     pending_bytes_ -= bytes_of(one.change);
     for (EntryPtr* version : {&one.change.before, &one.change.after})
-      if (*version != nullptr && !(*version)->value.empty()) *version = with_value(**version, "");
+      if (*version != nullptr && (*version)->value.size() > kAlwaysKeptBytes)
+        *version = with_value(**version, "");
     pending_bytes_ += bytes_of(one.change);
   }
 }
@@ -306,7 +309,7 @@ void Recorder::count_backlog(const std::vector<Change>& written) {
     std::size_t& bytes = backlog_bytes_[owner];
     if (bytes <= options_.most_backlog_bytes && (bytes += bytes_of(change)) > options_.most_backlog_bytes)
       options_.on_event("the history cannot keep up with the changes of " + owner +
-                        ", and records them without their values until it has caught up");
+                        ", and records them without their large values until it has caught up");
   }
 }
 
