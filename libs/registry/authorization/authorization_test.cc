@@ -309,14 +309,19 @@ TEST_CASE("neither a node nor a user can make a pod too large for other writers"
   cluster.json(
       "POST", kPods, 201,
       R"({"metadata":{"name":"p","annotations":{"a":"1"}},"spec":{"nodeName":"n1","containers":[{"name":"c","image":"i"}]}})");
-  const auto fill = [&](std::size_t bytes) {
-    const std::string pod = R"({"metadata":{"name":"p","annotations":{"a":"1"}},"status":{"message":")" +
-                            std::string(bytes, 'x') + "\"}}";
-    return cluster.as("system:node:n1", "PUT", target + "/status", pod, {"system:nodes"}).substr(0, 3);
+  const auto filled = [](std::size_t bytes) {
+    return R"({"metadata":{"name":"p","annotations":{"a":"1"}},"status":{"message":")" +
+           std::string(bytes, 'x') + "\"}}";
   };
+  const auto fill_as_node = [&](std::size_t bytes) {
+    return cluster.as("system:node:n1", "PUT", target + "/status", filled(bytes), {"system:nodes"})
+        .substr(0, 3);
+  };
+  CHECK(fill_as_node(1'000'000) == "200");
+  CHECK(fill_as_node(1'100'000) == "413");
   constexpr std::size_t kMost = 1536 << 10;
-  CHECK(fill(kMost - 8'000) == "413");
-  REQUIRE(fill(kMost - 20'000) == "200");
+  cluster.json("PUT", target + "/status", 413, filled(kMost - 4'000));
+  cluster.json("PUT", target + "/status", 200, filled(kMost - 20'000));
   cluster.json("PATCH", target, 413, R"({"metadata":{"managedFields":[{}],"annotations":{"a":"12"}}})",
                merge);
   cluster.json("PATCH", target, 200, R"({"metadata":{"annotations":{"a":"2"}}})", merge);
