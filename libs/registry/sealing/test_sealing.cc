@@ -11,8 +11,12 @@ std::string secret_at(store::Revision revision, const std::string& text) {
 }
 
 bool soon(const std::function<bool()>& holds) {
-  for (int i = 0; i < 6000 && !holds(); ++i) std::this_thread::sleep_for(std::chrono::milliseconds(5));
-  return holds();
+  // A condition that has held is not checked again, because the keeper may already have taken its next step.
+  for (int i = 0; i < 6000; ++i) {
+    if (holds()) return true;
+    std::this_thread::sleep_for(std::chrono::milliseconds(5));
+  }
+  return false;
 }
 
 std::string key_line(char filler) { return base64_encode(std::string(32, filler)) + "\n"; }
