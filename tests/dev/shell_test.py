@@ -279,6 +279,12 @@ def test_settings_are_remembered(m):
     check(m.output(show) == "7443 2380 /run/other.sock\n", "then those of the last ./dev up")
     check((m.home / "settings").stat().st_mode & 0o777 == 0o600, "the file is private")
     check(m.output(show, COXSWAIN_DOCKER="", COXSWAIN_PORT="8443") == "8443 2380 \n", "or those of this shell")
+    m.home.chmod(0o777)
+    check(m.output(show) == "6443 2380 \n", "but not those in a folder that other users can change")
+    m.home.chmod(0o700)
+    if os.geteuid() == 0:
+        os.chown(m.home, 65534, -1)
+        check(m.output(show) == "6443 2380 \n", "or in the folder of another user")
 
 
 def test_purge_removes_the_clusters_files_only(m):

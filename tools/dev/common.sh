@@ -21,9 +21,11 @@ GIVEN=${COXSWAIN_GIVEN-$GIVEN}
 
 DEFAULT_HOME=/var/lib/coxswain
 COXSWAIN_HOME=$(absolute "${COXSWAIN_HOME:-$DEFAULT_HOME}")
+# Another user could offer a folder with settings, and remove it before it is checked. `cd` keeps the check and the read in one folder.
+SAVED_SETTINGS=$({ cd "$COXSWAIN_HOME" && find . -maxdepth 0 \( -uid 0 -o -uid "$EUID" \) ! -perm -002 -exec cat settings \;; } 2>/dev/null) || true
 # setting NAME DEFAULT: prints the environment variable, else the value from the last ./dev up, else the default.
 setting() {
-  local value=${!1-$(sed -n "s/^$1=//p" "$COXSWAIN_HOME/settings" 2>/dev/null)}
+  local value=${!1-$(sed -n "s/^$1=//p" <<<"$SAVED_SETTINGS")}
   printf '%s' "${value:-$2}"
 }
 COXSWAIN_PORT=$(setting COXSWAIN_PORT 6443)
