@@ -104,6 +104,19 @@ bool has_only_full_names(std::string_view extension) {
   return value.ok();
 }
 
+// Returns whether all extensions are well-formed, and `is_good` accepts those with the identifier `wanted`.
+bool check_extensions(std::string_view list, std::string_view wanted, bool (*is_good)(std::string_view)) {
+  Reader extensions(list);
+  while (!extensions.at_end()) {
+    Reader extension(extensions.element(kSequence));
+    const std::string_view identifier = extension.element(kIdentifier);
+    if (extension.next_is(kBoolean)) extension.element(kBoolean);
+    const std::string_view value = extension.element(kOctets);
+    if (!extension.ok() || (identifier == wanted && !is_good(value))) return false;
+  }
+  return true;
+}
+
 // `fields` are those that follow the key.
 bool has_cheap_extensions(Reader fields) {
   constexpr char kExtensions = '\xa3';
@@ -112,15 +125,8 @@ bool has_cheap_extensions(Reader fields) {
     if (fields.next_is(unique_id)) fields.element(unique_id);
   if (fields.at_end()) return fields.ok();
   Reader wrapper(fields.element(kExtensions));
-  Reader extensions(wrapper.element(kSequence));
-  while (!extensions.at_end()) {
-    Reader extension(extensions.element(kSequence));
-    const std::string_view identifier = extension.element(kIdentifier);
-    if (extension.next_is(kBoolean)) extension.element(kBoolean);
-    const std::string_view value = extension.element(kOctets);
-    if (!extension.ok() || (identifier == kDistributionPoints && !has_only_full_names(value))) return false;
-  }
-  return wrapper.ok();
+  return check_extensions(wrapper.element(kSequence), kDistributionPoints, has_only_full_names) &&
+         wrapper.ok();
 }
 
 // OpenSSL parses the elements of an ASN.1 list even if its tag marks it as primitive.
@@ -180,15 +186,8 @@ bool has_whole_names(std::string_view alternative_names) {
 
 bool are_plain_extensions(Reader values) {
   constexpr std::string_view kAlternativeNames = "\x55\x1d\x11";
-  Reader extensions(values.element(kSequence));
-  while (!extensions.at_end()) {
-    Reader extension(extensions.element(kSequence));
-    const std::string_view identifier = extension.element(kIdentifier);
-    if (extension.next_is(kBoolean)) extension.element(kBoolean);
-    const std::string_view value = extension.element(kOctets);
-    if (!extension.ok() || (identifier == kAlternativeNames && !has_whole_names(value))) return false;
-  }
-  return values.ok() && values.at_end();
+  return check_extensions(values.element(kSequence), kAlternativeNames, has_whole_names) && values.ok() &&
+         values.at_end();
 }
 
 // OpenSSL reads the first list of extensions, also under an old identifier of Microsoft. Go reads all lists
