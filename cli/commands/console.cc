@@ -102,7 +102,7 @@ streams::Outcome<int> run_console(const GlobalOptions& global, const ConsoleFlag
   const std::string link = "http://" + gate.address + "/console/#code=" + gate.code;
   say("The console is at " + link + "\nThis link works once. Press Ctrl-C to stop.\n");
   if (!flags.open || std::getenv("SSH_CONNECTION") != nullptr)
-    // Another user there can see the port, and take it first. By default, ssh would go on with ::1.
+    // Another user of that machine could take the port first. By default, ssh would then listen only on ::1.
     say("If your browser is on another machine, first run this there: ssh -N -o ExitOnForwardFailure=yes -L "
         "127.0.0.1:" +
         std::to_string(listening.port) + ":" + gate.address + " USER@THIS-MACHINE\n");

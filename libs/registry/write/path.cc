@@ -198,8 +198,9 @@ struct RunningWrite : std::enable_shared_from_this<RunningWrite> {
     write.done(std::move(result));
   }
 
-  // A small patch of a large object puts the whole object into the queue of the store. Each user has one such
-  // write in that queue, so that the writes of others, such as those of Leases, do not wait behind many.
+  // Even a small patch of a large object puts the whole object into the queue of the store. Each user has one
+  // update of a large object in that queue, so that the writes of others, such as those of Leases, do not
+  // wait behind many.
   bool needs_large_turn(const Attempt& attempt) const {
     constexpr std::size_t kLargeBytes = 128 << 10;
     const std::size_t bytes = attempt.current == nullptr ? 0 : attempt.current->value.size();
