@@ -34,7 +34,10 @@ bool name_part_form(std::string_view text) {
                      [](char c) { return alnum(c) || c == '-' || c == '_' || c == '.'; });
 }
 
-std::string at_most(std::size_t limit) { return "must be no more than " + std::to_string(limit) + " bytes"; }
+// Kubernetes names the unit of labels and annotations differently from that of other names.
+std::string at_most(std::size_t limit, const char* unit = "characters") {
+  return "must be no more than " + std::to_string(limit) + " " + unit;
+}
 
 constexpr const char* kLabel =
     "a lowercase RFC 1123 label must consist of lower case alphanumeric characters or '-', and must "
@@ -101,7 +104,7 @@ NameErrors check_path_segment(std::string_view text) {
   // Kubernetes has no limit here. But a name appears in paths and continue tokens, whose length is limited.
   // Events of older clients have names of up to 270 bytes.
   constexpr std::size_t kMostBytes = 1024;
-  if (text.size() > kMostBytes) errors.push_back(at_most(kMostBytes));
+  if (text.size() > kMostBytes) errors.push_back(at_most(kMostBytes, "bytes"));
   return errors;
 }
 
@@ -111,7 +114,7 @@ NameErrors check_qualified_name(std::string_view text) {
   const std::size_t slash = text.find('/');
   if (slash != std::string_view::npos) {
     if (text.find('/', slash + 1) != std::string_view::npos) {
-      return {std::string("a qualified name ") + kNamePart +
+      return {std::string("a valid label key ") + kNamePart +
               " with an optional DNS subdomain prefix and '/' (e.g. 'example.com/MyName')"};
     }
     const std::string_view prefix = text.substr(0, slash);
@@ -126,7 +129,7 @@ NameErrors check_qualified_name(std::string_view text) {
   if (name.empty())
     errors.emplace_back("name part must be non-empty");
   else if (name.size() > 63)
-    errors.push_back("name part " + at_most(63));
+    errors.push_back("name part " + at_most(63, "bytes"));
   if (!name_part_form(name)) errors.push_back(std::string("name part ") + kNamePart);
   return errors;
 }
@@ -135,7 +138,7 @@ NameErrors check_annotation_key(std::string_view text) { return check_qualified_
 
 NameErrors check_label_value(std::string_view text) {
   NameErrors errors;
-  if (text.size() > 63) errors.push_back(at_most(63));
+  if (text.size() > 63) errors.push_back(at_most(63, "bytes"));
   if (!text.empty() && !name_part_form(text)) errors.emplace_back(kLabelValue);
   return errors;
 }
@@ -170,7 +173,7 @@ NameErrors check_config_map_key(std::string_view text) {
 
 NameErrors check_port_name(std::string_view text) {
   NameErrors errors;
-  if (text.size() > 15) errors.emplace_back("must be no more than 15 characters");
+  if (text.size() > 15) errors.push_back(at_most(15));
   if (!std::all_of(text.begin(), text.end(), [](char c) { return lower_alnum(c) || c == '-'; })) {
     errors.emplace_back("must contain only alpha-numeric characters (a-z, 0-9), and hyphens (-)");
   }
@@ -192,8 +195,18 @@ NameErrors check_port_number(std::int64_t port) {
 bool is_ipv4(std::string_view text) { return is_address(AF_INET, text); }
 bool is_ipv6(std::string_view text) { return is_address(AF_INET6, text); }
 
+bool has_leading_zeros(std::string_view text) {
+  if (text.size() > INET6_ADDRSTRLEN) return false;
+  std::vector<std::string> numbers = split(text, '.');
+  for (std::string& number : numbers) {
+    while (number.size() > 1 && number.front() == '0') number.erase(0, 1);
+  }
+  return !is_ipv4(text) && is_ipv4(join(numbers, "."));
+}
+
 NameErrors check_ip(std::string_view text) {
   if (is_ipv4(text) || is_ipv6(text)) return {};
+  if (has_leading_zeros(text)) return {"must not have leading 0s"};
   return {"must be a valid IP address, (e.g. 10.9.8.7 or 2001:db8::ffff)"};
 }
 

@@ -16,7 +16,7 @@ TEST_CASE("names: valid names are accepted and invalid names are refused") {
       {check_dns1123_label, "A", "a lowercase RFC 1123 label"},
       {check_dns1123_label, "a.b", "must not contain dots"},
       {check_dns1123_label, "-a", "a lowercase RFC 1123 label"},
-      {check_dns1123_label, std::string(64, 'a'), "must be no more than 63 bytes"},
+      {check_dns1123_label, std::string(64, 'a'), "must be no more than 63 characters"},
       {check_dns1123_subdomain, "a.b-c", nullptr},
       {check_dns1123_subdomain, "a..b", "a lowercase RFC 1123 subdomain"},
       {check_dns1123_subdomain, "", "a lowercase RFC 1123 subdomain"},

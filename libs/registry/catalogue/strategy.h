@@ -109,8 +109,6 @@ struct Strategy {
   // Defaults that the schema's static ones cannot express (imagePullPolicy from the tag...). Must be
   // idempotent: also runs on updates and on status writes.
   void (*default_object)(json::Value& object) = nullptr;
-  // The part of prepare_create that plugins must see even if prepare_create runs after them.
-  void (*default_new_object)(json::Value& object) = nullptr;
   // Whether prepare_create must run after the plugins that change the object. It always does if webhooks or
   // policies see the write. Built-in plugins must not change the result.
   bool (*prepares_after_mutation)(const json::Value& object) = nullptr;

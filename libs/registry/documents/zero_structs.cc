@@ -77,7 +77,14 @@ bool has_omitempty(const schema::Field& field) {
 // These feature gates are off in Kubernetes, and Coxswain does not implement their fields. Clients may fail
 // on such a field, because it is not validated.
 bool is_switched_off(const schema::Field& field) {
-  return field.feature_gate == "GenericWorkload" || field.feature_gate == "VolumeLimitScaling";
+  static constexpr std::string_view kGates[] = {"ClusterTrustBundleProjection",
+                                                "DRAListTypeAttributes",
+                                                "DRANodeAllocatableResources",
+                                                "GenericWorkload",
+                                                "ImageVolumeWithDigest",
+                                                "PodCertificateProjection",
+                                                "VolumeLimitScaling"};
+  return !field.feature_gate.empty() && std::ranges::count(kGates, field.feature_gate) != 0;
 }
 
 // Like means_absent(), but a by-value struct may have members that are zero themselves.

@@ -61,7 +61,7 @@ void required_text(const json::Value& event, const char* key, std::size_t limit,
 
 // An event without eventTime must be in the namespace of its involvedObject. An event with eventTime must
 // name its reporter, action and reason.
-void validate_always(const json::Value& event, FieldErrors& errors) {
+void validate_always(const json::Value& event, const char* controller_path, FieldErrors& errors) {
   const std::string ns = event.get_string_path({"metadata", "namespace"});
   const std::string involved = event.get_string_path({"involvedObject", "namespace"});
   const auto mismatch = [&] {
@@ -72,8 +72,8 @@ void validate_always(const json::Value& event, FieldErrors& errors) {
   } else {
     if (involved.empty() && ns != "default" && ns != "kube-system") mismatch();
     const std::string controller = event.get_string("reportingComponent");
-    if (controller.empty()) errors.required("reportingController");
-    errors.invalid_each("reportingController", controller, api::check_qualified_name(controller));
+    if (controller.empty()) errors.required(controller_path);
+    errors.invalid_each(controller_path, controller, api::check_qualified_name(controller));
     required_text(event, "reportingInstance", 128, errors);
     required_text(event, "action", 128, errors);
     required_text(event, "reason", 128, errors);
@@ -126,7 +126,7 @@ json::Value core_event_of(json::Value event) { return rename(std::move(event), t
 json::Value new_event_of(json::Value event) { return rename(std::move(event), false); }
 
 void validate_event(const json::Value* old, const json::Value& event, bool strict, FieldErrors& errors) {
-  validate_always(event, errors);
+  validate_always(event, strict ? "reportingController" : "reportingComponent", errors);
   if (!strict) return;
   if (old == nullptr)
     validate_new(event, errors);

@@ -60,6 +60,19 @@ void warn_of_spelling(std::string_view text, const std::string& path, Warnings& 
                 "\" should be in RFC 5952 canonical format (\"" + canonical + "\")");
 }
 
+struct PodPart {
+  const json::Value* pod;  // a pod, a template, or null
+  const char* prefix;
+};
+
+PodPart pod_part_of(std::string_view kind, const json::Value& object) {
+  if (kind == "Pod") return {&object, ""};
+  if (kind == "PodTemplate") return {object.find("template"), "template."};
+  if (kind == "CronJob")
+    return {object.find_path({"spec", "jobTemplate", "spec", "template"}), "spec.jobTemplate.spec.template."};
+  return {object.find_path({"spec", "template"}), "spec.template."};
+}
+
 }  // namespace
 
 void validate_address_fields(std::span<const std::string_view> fields, const std::string& prefix,
@@ -82,6 +95,15 @@ void validate_address_fields(std::span<const std::string_view> fields, const std
     if (!is_stored(address)) errors.invalid(path, address, ambiguity);
   };
   for (const std::string_view field : fields) visit_field(object, field, path, check);
+}
+
+void validate_pod_addresses(std::string_view kind, const json::Value* old, const json::Value& object,
+                            FieldErrors& errors, Warnings& warnings) {
+  static constexpr std::string_view kFields[] = {"spec.hostAliases[].ip", "spec.dnsConfig.nameservers[]"};
+  const PodPart now = pod_part_of(kind, object);
+  if (now.pod == nullptr) return;
+  validate_address_fields(kFields, now.prefix, old == nullptr ? nullptr : pod_part_of(kind, *old).pod,
+                          *now.pod, errors, warnings);
 }
 
 }  // namespace coxswain::registry

@@ -14,4 +14,8 @@ void validate_address_fields(std::span<const std::string_view> fields, const std
                              const json::Value* old, const json::Value& object, FieldErrors& errors,
                              Warnings& warnings);
 
+// Applies these rules to a pod, or to the pod template of a built-in kind. Other objects always pass.
+void validate_pod_addresses(std::string_view kind, const json::Value* old, const json::Value& object,
+                            FieldErrors& errors, Warnings& warnings);
+
 }  // namespace coxswain::registry

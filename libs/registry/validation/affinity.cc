@@ -177,7 +177,7 @@ void validate_spread_keys(const json::Value& constraint, const std::string& path
     const std::string at = indexed(path + ".matchLabelKeys", i);
     errors.invalid_each(at, keys[i], api::check_qualified_name(keys[i].as_string()));
     if (repeated.count(keys[i].as_string()) != 0)
-      errors.invalid(at, keys[i], "exists in both matchLabelKeys and labelSelector");
+      errors.invalid(indexed(path, i), keys[i], "exists in both matchLabelKeys and labelSelector");
   }
 }
 

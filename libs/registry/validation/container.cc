@@ -38,6 +38,16 @@ void validate_key_ref(const json::Value& reference, const std::string& path, Fie
     errors.invalid_each(path + ".key", key, api::check_config_map_key(key));
 }
 
+void validate_file_key_ref(const json::Value& reference, const std::string& path, FieldErrors& errors) {
+  for (const char* member : {"key", "volumeName", "path"})
+    if (reference.get_string(member).empty()) errors.required(path + "." + member);
+  if (const std::string key = reference.get_string("key"); !key.empty())
+    errors.invalid_each(path + ".key", key, api::check_env_var_name(key));
+  if (const std::string volume = reference.get_string("volumeName"); !volume.empty())
+    errors.invalid_each(path + ".volumeName", volume, api::check_dns1123_label(volume));
+  validate_no_backsteps(reference.get_string("path"), path + ".path", errors);
+}
+
 void validate_value_from(const json::Value& variable, const std::string& path, FieldErrors& errors) {
   const json::Value* source = object_at(variable, "valueFrom");
   if (source == nullptr) return;
@@ -56,10 +66,14 @@ void validate_value_from(const json::Value& variable, const std::string& path, F
     ++count;
     validate_key_ref(*reference, path + "." + kind, errors);
   }
-  if (object_at(*source, "fileKeyRef") != nullptr) ++count;
+  if (const json::Value* reference = object_at(*source, "fileKeyRef")) {
+    ++count;
+    validate_file_key_ref(*reference, path + ".fileKeyRef", errors);
+  }
   if (count == 0) {
-    errors.invalid(
-        path, "", "must specify one of: `fieldRef`, `resourceFieldRef`, `configMapKeyRef` or `secretKeyRef`");
+    errors.invalid(path, "",
+                   "must specify one of: `fieldRef`, `resourceFieldRef`, `configMapKeyRef`, `secretKeyRef` "
+                   "or `fileKeyRef`");
   } else if (!variable.get_string("value").empty()) {
     errors.invalid(path, "", "may not be specified when `value` is not empty");
   } else if (count > 1) {
@@ -114,36 +128,11 @@ void validate_resize_policy(const json::Value& container, const std::string& pat
     errors.one_of(path, resource, {"cpu", "memory"});
     errors.one_of(path, restart, {"NotRequired", "RestartContainer"});
     if (scope.restart_policy == "Never" && restart != "NotRequired")
-      errors.invalid(path, restart, "must be 'NotRequired' when `restartPolicy` is 'Never'");
+      errors.invalid(path, restart, "must be 'NotRequired' when pod `restartPolicy` is 'Never'");
   }
-}
-
-void validate_file_key_ref(const json::Value& reference, const std::string& path, FieldErrors& errors) {
-  for (const char* member : {"key", "volumeName", "path"})
-    if (reference.get_string(member).empty()) errors.required(path + "." + member);
-  if (const std::string key = reference.get_string("key"); !key.empty())
-    errors.invalid_each(path + ".key", key, api::check_env_var_name(key));
-  if (const std::string volume = reference.get_string("volumeName"); !volume.empty())
-    errors.invalid_each(path + ".volumeName", volume, api::check_dns1123_label(volume));
-  validate_no_backsteps(reference.get_string("path"), path + ".path", errors);
 }
 
 }  // namespace
-
-void validate_new_container(const json::Value& container, const std::string& path, FieldErrors& errors) {
-  if (!list_at(container, "restartPolicyRules").empty() && container.find("restartPolicy") == nullptr)
-    errors.required(path + ".restartPolicy", "must specify restartPolicy when restart rules are used");
-  const std::string signal = container.get_string_path({"lifecycle", "stopSignal"});
-  if (!signal.empty() && !signal_number(signal))
-    errors.invalid(path + ".lifecycle.stopSignal", signal, "must be a signal of Linux, such as SIGTERM");
-  std::size_t index = 0;
-  for (const json::Value& variable : list_at(container, "env")) {
-    if (const json::Value* reference = variable.find_path({"valueFrom", "fileKeyRef"});
-        reference && reference->is_object())
-      validate_file_key_ref(*reference, indexed(path + ".env", index) + ".valueFrom.fileKeyRef", errors);
-    ++index;
-  }
-}
 
 void validate_container(const json::Value& container, const std::string& path, const PodScope& scope,
                         FieldErrors& errors) {
@@ -154,7 +143,7 @@ void validate_container(const json::Value& container, const std::string& path, c
     errors.invalid_each(path + ".name", name, api::check_dns1123_label(name));
   if (container.get_string("image").empty()) errors.required(path + ".image");
   errors.one_of(path + ".terminationMessagePolicy", container.get_string("terminationMessagePolicy"),
-                {"FallbackToLogsOnError", "File"});
+                {"File", "FallbackToLogsOnError"});
   for (const char* member : {"terminationMessagePath", "workingDir"})
     validate_file_name(container.get_string(member), path + "." + member, errors);
   validate_ports(container, path, errors);
@@ -166,6 +155,11 @@ void validate_container(const json::Value& container, const std::string& path, c
   if (const json::Value* resources = object_at(container, "resources"))
     validate_resources(*resources, path + ".resources", scope.claims, errors);
   validate_resize_policy(container, path + ".resizePolicy", scope, errors);
+  if (!scope.host_users && !list_at(container, "volumeDevices").empty())
+    errors.forbidden(path + ".volumeDevices", "when `hostUsers` is false");
+  const std::string signal = container.get_string_path({"lifecycle", "stopSignal"});
+  if (!signal.empty() && !signal_number(signal))
+    errors.invalid(path + ".lifecycle.stopSignal", signal, "must be a signal of Linux, such as SIGTERM");
   validate_container_security(container, path, scope.host_users, errors);
 }
 

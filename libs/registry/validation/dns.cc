@@ -10,12 +10,16 @@ constexpr std::size_t kMaxNameservers = 3;
 constexpr std::size_t kMaxSearches = 32;
 constexpr std::size_t kMaxSearchBytes = 2048;
 
-// A subdomain whose labels may hold, and begin with, underscores.
+// A subdomain whose labels may contain underscores, and begin with one.
 bool search_domain(std::string_view text) {
-  if (text.size() > 253) return false;
-  std::string plain(text);
-  for (char& c : plain) c = c == '_' ? 'a' : c;
-  return api::check_dns1123_subdomain(plain).empty();
+  std::string plain;
+  for (std::size_t i = 0; i < text.size(); ++i) {
+    if (text[i] != '_')
+      plain += text[i];
+    else if (i != 0 && text[i - 1] != '.')
+      plain += '-';
+  }
+  return text.size() <= 253 && api::check_dns1123_subdomain(plain).empty();
 }
 
 void validate_searches(const json::Value& config, const std::string& path, FieldErrors& errors) {
@@ -35,9 +39,9 @@ void validate_searches(const json::Value& config, const std::string& path, Field
     if (!search_domain(search)) {
       errors.invalid(indexed(path, i), search,
                      "a lowercase RFC 1123 subdomain must consist of lower case alphanumeric characters, "
-                     "'-' or '.', and must start and end with an alphanumeric character (e.g. "
+                     "'_', '-' or '.', and must start and end with an alphanumeric character (e.g. "
                      "'example.com', regex used for validation is "
-                     "'[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*')");
+                     "'_?[a-z0-9]([-_a-z0-9]*[a-z0-9])?(\\._?[a-z0-9]([-_a-z0-9]*[a-z0-9])?)*')");
     }
   }
 }

@@ -85,6 +85,10 @@ void FieldErrors::port(const std::string& path, std::int64_t value) {
 void FieldErrors::one_of(const std::string& path, const std::string& value,
                          std::initializer_list<std::string_view> supported) {
   if (value.empty()) return required(path);
+  listed(path, value, supported);
+}
+void FieldErrors::listed(const std::string& path, const std::string& value,
+                         std::initializer_list<std::string_view> supported) {
   if (std::find(supported.begin(), supported.end(), value) == supported.end())
     not_supported(path, value, supported);
 }

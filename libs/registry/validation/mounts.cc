@@ -70,6 +70,7 @@ void validate_devices(const json::Value& container, const std::string& path, con
     }
     if (place.empty()) errors.required(at + ".devicePath");
     validate_file_name(place, at + ".devicePath", errors);
+    validate_no_backsteps(place, at + ".devicePath", errors);
     if (!place.empty() && !places.insert(place).second)
       errors.invalid(at + ".devicePath", place, "must be unique");
     if (mounted.count(name) != 0)

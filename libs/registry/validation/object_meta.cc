@@ -9,18 +9,15 @@ namespace {
 
 void validate_owners(const json::Value& metadata, FieldErrors& errors) {
   std::string controller;
-  std::size_t index = 0;
   for (const json::Value& owner : list_at(metadata, "ownerReferences")) {
-    const std::string path = indexed("metadata.ownerReferences", index++);
-    const std::string version = owner.get_string("apiVersion");
-    if (version.empty())
-      errors.required(path + ".apiVersion", "must not be empty");
-    else if (std::count(version.begin(), version.end(), '/') > 1) {
-      errors.invalid(path + ".apiVersion", version, "must be <group>/<version> or <version>");
-    }
+    const std::string path = "metadata.ownerReferences", version = owner.get_string("apiVersion");
+    if (version.empty() || version.ends_with('/') || std::ranges::count(version, '/') > 1)
+      errors.invalid(path + ".apiVersion", version, "version must not be empty");
     for (const char* key : {"kind", "name", "uid"}) {
-      if (owner.get_string(key).empty()) errors.required(path + "." + key, "must not be empty");
+      if (owner.get_string(key).empty()) errors.invalid(path + "." + key, "", "must not be empty");
     }
+    if (version == "v1" && owner.get_string("kind") == "Event")
+      errors.invalid(path, owner, "/v1, Kind=Event is disallowed from being an owner");
     if (!owner.get_bool("controller")) continue;
     const std::string name = owner.get_string("kind") + "/" + owner.get_string("name");
     if (!controller.empty()) {

@@ -37,7 +37,7 @@ constexpr Source kSources[] = {{"hostPath"},
                                {"csi"}};
 
 void validate_secret(const json::Value& source, const char* member, const std::string& path,
-                     bool checks_names, FieldErrors& errors) {
+                     FieldErrors& errors) {
   const json::Value* secret = object_at(source, member);
   if (secret == nullptr) return;
   const std::string at = path + "." + member;
@@ -45,11 +45,11 @@ void validate_secret(const json::Value& source, const char* member, const std::s
   const std::string ns = secret->get_string("namespace");
   if (name.empty())
     errors.required(at + ".name");
-  else if (checks_names)
+  else
     errors.invalid_each(at + ".name", name, api::check_dns1123_subdomain(name));
   if (ns.empty())
     errors.required(at + ".namespace");
-  else if (checks_names)
+  else
     errors.invalid_each(at + ".namespace", ns, api::check_dns1123_label(ns));
 }
 
@@ -58,7 +58,7 @@ void validate_csi(const json::Value& source, const std::string& path, FieldError
   if (source.get_string("volumeHandle").empty()) errors.required(path + ".volumeHandle");
   for (const char* member : {"controllerPublishSecretRef", "controllerExpandSecretRef",
                              "nodePublishSecretRef", "nodeExpandSecretRef"}) {
-    validate_secret(source, member, path, true, errors);
+    validate_secret(source, member, path, errors);
   }
 }
 
@@ -74,7 +74,10 @@ void validate_storage(std::string_view name, const json::Value& source, const st
   if (name == "csi") return validate_csi(source, path, errors);
   if (name == "local") return validate_local(source, path, errors);
   validate_volume_source(name, source, path, errors);
-  if (name == "cinder" || name == "storageos") validate_secret(source, "secretRef", path, false, errors);
+  const json::Value* secret = object_at(source, "secretRef");
+  if (secret != nullptr && (name == "cinder" || name == "storageos") &&
+      secret->get_string("namespace").empty())
+    errors.required(path + ".secretRef.namespace");
   const json::Value* ns = source.find("secretNamespace");
   if (name == "azureFile" && ns != nullptr && source.get_string("secretNamespace").empty())
     errors.required(path + ".secretNamespace");

@@ -3,7 +3,7 @@
 
 #include "libs/common/base/parts_of.h"
 #include "libs/common/base/strings.h"
-#include "libs/registry/validation/ratcheted_pod_rules.h"
+#include "libs/registry/validation/pod_parts.h"
 
 namespace coxswain::registry {
 namespace {

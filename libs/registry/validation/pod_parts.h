@@ -39,6 +39,11 @@ void validate_volume_source(std::string_view kind, const json::Value& source, co
                             FieldErrors& errors);
 void validate_projected(const json::Value& source, const std::string& path, FieldErrors& errors);
 
+// Accepts more than valid names, because charts use placeholders such as `regCred` for optional objects. The
+// kubelet treats such objects as missing. The name is still safe in a URL.
+void validate_object_name(const json::Value& holder, const char* member, const std::string& path,
+                          FieldErrors& errors);
+
 // --- references.cc -------------------------------------------------------------------------------
 enum class FieldRefUse : std::uint8_t { kEnvironment, kVolume };
 void validate_field_ref(const json::Value& reference, FieldRefUse use, const std::string& path,
@@ -54,8 +59,6 @@ void validate_non_reserved_path(const std::string& target, const std::string& pa
 // --- container.cc, mounts.cc, handlers.cc ------------------------------------------------------------
 void validate_container(const json::Value& container, const std::string& path, const PodScope& scope,
                         FieldErrors& errors);
-// The rules that do not apply to updates of pods, because earlier releases did not check them.
-void validate_new_container(const json::Value& container, const std::string& path, FieldErrors& errors);
 void validate_mounts(const json::Value& container, const std::string& path, const PodScope& scope,
                      FieldErrors& errors);
 // lifecycle and the three probes.
@@ -74,6 +77,10 @@ void validate_pod_security(const json::Value& spec, const std::string& path, Fie
 // --- affinity.cc -----------------------------------------------------------------------------------
 void validate_affinity(const json::Value& spec, const std::string& path, FieldErrors& errors);
 void validate_topology_spread(const json::Value& spec, const std::string& path, FieldErrors& errors);
+
+// --- pod_os.cc ---------------------------------------------------------------------------------------
+// Validates `windowsOptions`, and the fields that `os` forbids.
+void validate_pod_os(const json::Value& spec, const std::string& path, FieldErrors& errors);
 
 // --- dns.cc ------------------------------------------------------------------------------------------
 void validate_pod_dns(const json::Value& spec, const std::string& path, FieldErrors& errors);

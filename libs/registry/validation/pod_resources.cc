@@ -36,17 +36,18 @@ void validate_pod_resources(const json::Value& spec, const std::string& spec_pat
       return errors.too_many(path + "." + list, amounts->as_object().size(), kMostPodResources);
   }
   validate_resources(*resources, path, {}, errors);
-  const api::Amounts requested = api::container_amounts(spec, "requests");
   for (const std::string list : {"requests", "limits"}) {
+    const api::Amounts sums = api::container_amounts(spec, list);
     for (const auto& [name, amount] : api::amounts_of(resources->find(list))) {
       const std::string at = keyed(path + "." + list, name);
-      const auto sum = requested.find(name);
+      const auto sum = sums.find(name);
       if (!api::is_pod_level_resource(name))
         errors.not_supported(at, name, {"cpu", "hugepages-", "memory"});
-      else if (sum != requested.end() && sum->second > amount)
-        errors.invalid(
-            at, amount.to_string(),
-            "must be greater than or equal to aggregate container requests of " + sum->second.to_string());
+      else if (sum != sums.end() && sum->second > amount &&
+               (list == "requests" || !is_overcommit_allowed(name)))
+        errors.invalid(at, amount.to_string(),
+                       "must be greater than or equal to aggregate container " + list + " of " +
+                           sum->second.to_string());
     }
   }
   validate_container_limits(spec, path, api::amounts_of(resources->find("limits")), errors);

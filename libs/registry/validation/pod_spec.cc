@@ -4,6 +4,7 @@
 #include "libs/api/rules/sidecar.h"
 #include "libs/common/base/strings.h"
 #include "libs/common/base/text_map.h"
+#include "libs/registry/validation/pod_annotations.h"
 #include "libs/registry/validation/pod_parts.h"
 #include "libs/registry/validation/pod_resources.h"
 
@@ -41,11 +42,15 @@ void validate_restart_rule(const json::Value& rule, const std::string& path, Fie
 
 void validate_restart_policy(const json::Value& container, const std::string& path, FieldErrors& errors) {
   constexpr std::size_t kMostRules = 20;
-  if (container.find("restartPolicy") == nullptr) return;
+  const json::Array& rules = list_at(container, "restartPolicyRules");
+  if (container.find("restartPolicy") == nullptr) {
+    if (!rules.empty())
+      errors.required(path + ".restartPolicy", "must specify restartPolicy when restart rules are used");
+    return;
+  }
   const std::string policy = container.get_string("restartPolicy");
   if (policy != "Always" && policy != "Never" && policy != "OnFailure")
     errors.not_supported(path + ".restartPolicy", policy, {"Always", "Never", "OnFailure"});
-  const json::Array& rules = list_at(container, "restartPolicyRules");
   if (rules.size() > kMostRules)
     return errors.too_many(path + ".restartPolicyRules", rules.size(), kMostRules);
   for (std::size_t i = 0; i < rules.size(); ++i)
@@ -70,6 +75,19 @@ void validate_containers(const json::Value& spec, const std::string& path, const
     validate_host_ports(containers[i], indexed(path + ".containers", i), host_ports, errors);
 }
 
+void validate_plain_init_container(const json::Value& container, const std::string& path,
+                                   FieldErrors& errors) {
+  for (const char* member : {"lifecycle", "livenessProbe", "readinessProbe", "startupProbe"}) {
+    if (object_at(container, member) != nullptr) errors.forbidden(path + "." + member, kNotForInit);
+  }
+  const json::Array& policies = list_at(container, "resizePolicy");
+  for (std::size_t i = 0; i < policies.size(); ++i) {
+    if (policies[i].get_string("restartPolicy") == "RestartContainer")
+      errors.invalid(indexed(path + ".resizePolicy", i) + ".restartPolicy", "RestartContainer",
+                     "must not be set to 'RestartContainer' for non-sidecar initContainers");
+  }
+}
+
 void validate_init_containers(const json::Value& spec, const std::string& path, const PodScope& scope,
                               FieldErrors& errors) {
   std::set<std::string> names;
@@ -86,9 +104,7 @@ void validate_init_containers(const json::Value& spec, const std::string& path, 
     if (api::is_sidecar(container)) {
       validate_handlers(container, at, scope, errors);
     } else {
-      for (const char* member : {"lifecycle", "livenessProbe", "readinessProbe", "startupProbe"}) {
-        if (object_at(container, member) != nullptr) errors.forbidden(at + "." + member, kNotForInit);
-      }
+      validate_plain_init_container(container, at, errors);
     }
   }
 }
@@ -131,7 +147,7 @@ void validate_gates(const json::Value& spec, const std::string& path, FieldError
 void validate_host_users(const json::Value& spec, const std::string& path, FieldErrors& errors) {
   const json::Value* users = spec.find("hostUsers");
   if (users == nullptr || !(*users == json::Value(false))) return;
-  constexpr const char* kWhy = "when `pod.Spec.HostUsers` is false";
+  constexpr const char* kWhy = "when `hostUsers` is false";
   if (spec.get_bool("hostNetwork")) errors.forbidden(path + ".hostNetwork", kWhy);
   if (spec.get_bool("hostPID")) errors.forbidden(path + ".HostPID", kWhy);
   if (spec.get_bool("hostIPC")) errors.forbidden(path + ".HostIPC", kWhy);
@@ -180,6 +196,10 @@ void validate_claims(const json::Value& spec, const std::string& path, FieldErro
     } else if (!by_name && !by_template) {
       errors.invalid(at, claim, "must specify one of: `resourceClaimName`, `resourceClaimTemplateName`");
     }
+    for (const char* member : {"resourceClaimName", "resourceClaimTemplateName"}) {
+      if (const json::Value* other = claim.find(member); other != nullptr && other->is_string())
+        errors.invalid_each(at + "." + member, *other, api::check_dns1123_subdomain(other->as_string()));
+    }
   }
 }
 
@@ -198,12 +218,8 @@ void validate_rest(const json::Value& spec, const std::string& path, const Contr
     validate_names(spec, path, errors,
                    {{"hostname", api::check_dns1123_label}, {"subdomain", api::check_dns1123_label}});
   std::size_t index = 0;
-  for (const json::Value& secret : list_at(spec, "imagePullSecrets")) {
-    const std::string at = indexed(path + ".imagePullSecrets", index++) + ".name";
-    // Some charts write an empty name or a placeholder such as `regCred`. The kubelet skips these.
-    const std::string name = secret.get_string("name");
-    if (!name.empty()) errors.invalid_each(at, name, api::check_config_map_key(name));
-  }
+  for (const json::Value& secret : list_at(spec, "imagePullSecrets"))
+    validate_object_name(secret, "name", indexed(path + ".imagePullSecrets", index++), errors);
   validate_tolerations(spec, path, errors);
   validate_host_aliases(spec, path, errors);
   validate_names(spec, path, errors,
@@ -217,9 +233,45 @@ void validate_rest(const json::Value& spec, const std::string& path, const Contr
   if (const json::Value* os = object_at(spec, "os")) {
     const std::string name = os->get_string("name");
     if (name.empty())
-      errors.required(path + ".os.name", "cannot be empty");
+      errors.required(path + ".os.name");
     else
       errors.one_of(path + ".os", name, {"linux", "windows"});
+  }
+}
+
+void validate_hostname_override(const json::Value& spec, const std::string& path, FieldErrors& errors) {
+  constexpr std::size_t kMostBytes = 64;
+  const json::Value* name = spec.find("hostnameOverride");
+  if (name == nullptr || !name->is_string()) return;
+  const std::string at = path + ".hostnameOverride";
+  for (const std::string other : {"setHostnameAsFQDN", "hostNetwork"})
+    if (spec.get_bool(other)) errors.forbidden(at, "may not be specified when " + other + " is true");
+  if (name->as_string().size() > kMostBytes) errors.too_long(at, kMostBytes);
+  errors.invalid_each(at, *name, api::check_dns1123_subdomain(name->as_string()));
+}
+
+// The volumes are indexed only for the few pods that have a fileKeyRef.
+void validate_env_file_volumes(const json::Value& spec, const std::string& path,
+                               const ControllerFields& added, FieldErrors& errors) {
+  TextMap<bool> is_empty_dir;
+  for (const char* list : {"containers", "initContainers", "ephemeralContainers"}) {
+    const json::Array& containers = list_at(spec, list);
+    for (std::size_t i = 0; i < containers.size(); ++i) {
+      const json::Array& variables = list_at(containers[i], "env");
+      for (std::size_t j = 0; j < variables.size(); ++j) {
+        const std::string name = variables[j].get_string_path({"valueFrom", "fileKeyRef", "volumeName"});
+        if (name.empty()) continue;
+        if (is_empty_dir.empty())
+          for (const json::Value* volume : volumes_of(spec, added))
+            is_empty_dir[volume->get_string("name")] = volume->find("emptyDir") != nullptr;
+        const std::string at =
+            indexed(indexed(path + "." + list, i) + ".env", j) + ".valueFrom.fileKeyRef.volumeName";
+        if (!is_empty_dir.contains(name))
+          errors.not_found(at, name);
+        else if (!is_empty_dir[name])
+          errors.invalid(at, name, "referenced volume must be of type emptyDir");
+      }
+    }
   }
 }
 
@@ -251,55 +303,10 @@ void validate_spec(const json::Value& spec, const std::string& path, const std::
   validate_gates(spec, path, errors);
   validate_topology_spread(spec, path, errors);
   validate_rest(spec, path, added, errors);
-}
-
-void validate_hostname_override(const json::Value& spec, const std::string& path, FieldErrors& errors) {
-  constexpr std::size_t kMostBytes = 64;
-  const json::Value* name = spec.find("hostnameOverride");
-  if (name == nullptr || !name->is_string()) return;
-  const std::string at = path + ".hostnameOverride";
-  for (const std::string other : {"setHostnameAsFQDN", "hostNetwork"})
-    if (spec.get_bool(other)) errors.forbidden(at, "may not be specified when " + other + " is true");
-  if (name->as_string().size() > kMostBytes) errors.too_long(at, kMostBytes);
-  errors.invalid_each(at, *name, api::check_dns1123_subdomain(name->as_string()));
-}
-
-// The volumes are indexed only for the few pods that have a fileKeyRef.
-void validate_env_file_volumes(const json::Value& spec, const std::string& path,
-                               const ControllerFields& added, FieldErrors& errors) {
-  TextMap<bool> is_empty_dir;
-  for (const char* list : {"containers", "initContainers"}) {
-    const json::Array& containers = list_at(spec, list);
-    for (std::size_t i = 0; i < containers.size(); ++i) {
-      const json::Array& variables = list_at(containers[i], "env");
-      for (std::size_t j = 0; j < variables.size(); ++j) {
-        const std::string name = variables[j].get_string_path({"valueFrom", "fileKeyRef", "volumeName"});
-        if (name.empty()) continue;
-        if (is_empty_dir.empty())
-          for (const json::Value* volume : volumes_of(spec, added))
-            is_empty_dir[volume->get_string("name")] = volume->find("emptyDir") != nullptr;
-        const std::string at =
-            indexed(indexed(path + "." + list, i) + ".env", j) + ".valueFrom.fileKeyRef.volumeName";
-        if (!is_empty_dir.contains(name))
-          errors.not_found(at, name);
-        else if (!is_empty_dir[name])
-          errors.invalid(at, name, "referenced volume must be of type emptyDir");
-      }
-    }
-  }
-}
-
-// Earlier releases have stored pods that break these rules. Their updates must still pass.
-void validate_new_spec(const json::Value& spec, const std::string& path, const ControllerFields& added,
-                       FieldErrors& errors) {
   validate_pod_resources(spec, path, errors);
   validate_hostname_override(spec, path, errors);
   validate_env_file_volumes(spec, path, added, errors);
-  for (const char* list : {"containers", "initContainers"}) {
-    std::size_t index = 0;
-    for (const json::Value& container : list_at(spec, list))
-      validate_new_container(container, indexed(path + "." + list, index++), errors);
-  }
+  validate_pod_os(spec, path, errors);
 }
 
 const json::Value& spec_of(const json::Value& object) {
@@ -313,6 +320,7 @@ const json::Value& spec_of(const json::Value& object) {
 void validate_pod(const json::Value& pod, FieldErrors& errors) {
   const json::Value& spec = spec_of(pod);
   validate_spec(spec, "spec", pod.get_string_path({"metadata", "name"}), true, {}, errors);
+  validate_pod_annotations(pod, "", errors);
   for (const char* list : {"containers", "initContainers"}) {
     std::size_t index = 0;
     for (const json::Value& container : list_at(spec, list)) {
@@ -327,7 +335,6 @@ void validate_pod(const json::Value& pod, FieldErrors& errors) {
 void validate_new_pod(const json::Value& pod, FieldErrors& errors) {
   validate_pod(pod, errors);
   const json::Value& spec = spec_of(pod);
-  validate_new_spec(spec, "spec", {}, errors);
   if (!list_at(spec, "ephemeralContainers").empty())
     errors.forbidden("spec.ephemeralContainers", "cannot be set on create");
   if (!spec.get_string("nodeName").empty() && !list_at(spec, "schedulingGates").empty())
@@ -342,7 +349,7 @@ void validate_pod_template(const json::Value& pod_template, const std::string& p
   }
   const json::Value& spec = spec_of(pod_template);
   validate_spec(spec, path + ".spec", {}, false, added, errors);
-  validate_new_spec(spec, path + ".spec", added, errors);
+  validate_pod_annotations(pod_template, path + ".", errors);
   if (!list_at(spec, "ephemeralContainers").empty())
     errors.forbidden(path + ".spec.ephemeralContainers", "ephemeral containers not allowed in pod template");
 }

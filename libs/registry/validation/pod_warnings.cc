@@ -28,8 +28,8 @@ void warn_of_variables(const json::Value& container, const std::string& path, Wa
     if (value != reference &&
         ::memmem(value.data(), value.size(), reference.data(), reference.size()) != nullptr)
       continue;  // it extends the earlier value
-    out.push_back(at + ": hides previous definition of \"" + name +
-                  "\", which may be dropped when using apply");
+    out.push_back(at + ": hides previous definition of " + quoted_start(name) +
+                  ", which may be dropped when using apply");
   }
 }
 
@@ -93,6 +93,18 @@ void warn_of_null_selector(const json::Value* holder, const std::string& path, W
     out.push_back(path + ".labelSelector: a null labelSelector results in matching no pod");
 }
 
+// In a required term, such a value is an error.
+void warn_of_label_values(const json::Value* term, const std::string& path, Warnings& out) {
+  for_items(term, path, "matchExpressions", out, [&](const json::Value& expression, const std::string& at) {
+    for_items(&expression, at, "values", out, [&](const json::Value& value, const std::string& place) {
+      if (!value.is_string()) return;
+      const std::string text = utf8_repaired(value.as_string().substr(0, kMostQuotedBytes));
+      for (const std::string& why : api::check_label_value(text))
+        out.push_back(place + ": " + text + " is invalid, " + why);
+    });
+  });
+}
+
 void warn_of_placement(const json::Value& spec, const std::string& path, Warnings& out) {
   constexpr const char* kRequired = "requiredDuringSchedulingIgnoredDuringExecution";
   constexpr const char* kPreferred = "preferredDuringSchedulingIgnoredDuringExecution";
@@ -115,6 +127,7 @@ void warn_of_placement(const json::Value& spec, const std::string& path, Warning
   for_items(affinity->find("nodeAffinity"), nodes, kPreferred, out,
             [&](const json::Value& term, const std::string& at) {
               warn_of_node_term(term.find("preference"), at + ".preference", out);
+              warn_of_label_values(term.find("preference"), at + ".preference", out);
             });
   for (const char* name : {"podAffinity", "podAntiAffinity"}) {
     for_items(affinity->find(name), path + ".affinity." + name, kRequired, out,

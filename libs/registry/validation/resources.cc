@@ -101,7 +101,7 @@ void count_kinds(const json::Value* amounts, bool& compute, bool& pages) {
 
 void validate_claims(const json::Value& resources, const std::string& path,
                      const std::set<std::string>& claims, FieldErrors& errors) {
-  std::set<std::string> seen;
+  std::set<std::string> seen, with_request;
   std::size_t index = 0;
   for (const json::Value& claim : list_at(resources, "claims")) {
     const std::string at = indexed(path + ".claims", index++);
@@ -113,7 +113,11 @@ void validate_claims(const json::Value& resources, const std::string& path,
     }
     if (!request.empty()) errors.invalid_each(at + ".request", request, api::check_dns1123_label(request));
     const std::string key = request.empty() ? name : name + "/" + request;
-    if (seen.count(name) != 0 || !seen.insert(key).second) errors.duplicate(at, key);
+    if (seen.contains(name) || (request.empty() && with_request.contains(name)))
+      errors.duplicate(at, name);
+    else if (!seen.insert(key).second)
+      errors.duplicate(at, key);
+    if (!request.empty()) with_request.insert(name);
     if (claims.count(name) == 0) errors.not_found(at, name);
   }
 }

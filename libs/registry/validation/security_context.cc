@@ -160,7 +160,7 @@ void validate_pod_security(const json::Value& spec, const std::string& path, Fie
   validate_seccomp(*context, at, errors);
   validate_app_armor(*context, at, errors);
   known_value(*context, "supplementalGroupsPolicy", at, {"Merge", "Strict"}, errors);
-  known_value(*context, "seLinuxChangePolicy", at, {"MountOption", "Recursive"}, errors);
+  known_value(*context, "seLinuxChangePolicy", at, {"Recursive"}, errors);
 }
 
 }  // namespace coxswain::registry

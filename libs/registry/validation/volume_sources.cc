@@ -3,6 +3,7 @@
 
 #include "libs/api/meta/quantity.h"
 #include "libs/common/base/strings.h"
+#include "libs/common/regex/regex.h"
 #include "libs/registry/validation/pod_parts.h"
 
 namespace coxswain::registry {
@@ -95,11 +96,21 @@ void validate_host_path(const json::Value& source, const std::string& path, Fiel
   }
 }
 
+void validate_iscsi_name(const std::string& name, const std::string& path, FieldErrors& errors) {
+  static const Regex form =
+      Regex::compile(
+          R"(^iqn\.\d{4}-\d{2}\.[[:alnum:].-]+:[^,;*&$|\s]+$|^eui.[[:alnum:]]{16}$|^naa.[[:alnum:]]{32}$)")
+          .value();
+  if (!name.starts_with("iqn") && !name.starts_with("eui") && !name.starts_with("naa"))
+    errors.invalid(path, name, "must be valid format starting with iqn, eui, or naa");
+  else if (!form.search(name))
+    errors.invalid(path, name, "must be valid format");
+}
+
 void validate_iscsi(const json::Value& source, const std::string& path, FieldErrors& errors) {
-  const std::string iqn = source.get_string("iqn");
-  const std::string kind = iqn.substr(0, 3);
-  if (!iqn.empty() && kind != "iqn" && kind != "eui" && kind != "naa")
-    errors.invalid(path + ".iqn", iqn, "must be valid format starting with iqn, eui, or naa");
+  if (is_set(source, "iqn")) validate_iscsi_name(source.get_string("iqn"), path + ".iqn", errors);
+  if (source.find("initiatorName") != nullptr)
+    validate_iscsi_name(source.get_string("initiatorName"), path + ".initiatorname", errors);
   const std::int64_t lun = source.get_int("lun");
   if (lun < 0 || lun > 255) errors.invalid(path + ".lun", static_cast<long>(lun), kPartition);
   const bool chap = source.get_bool("chapAuthDiscovery") || source.get_bool("chapAuthSession");
@@ -127,12 +138,11 @@ void validate_csi(const json::Value& source, const std::string& path, FieldError
   validate_csi_driver_name(source.get_string("driver"), path + ".driver", errors);
   const json::Value* secret = object_at(source, "nodePublishSecretRef");
   if (secret == nullptr) return;
-  const std::string at = path + ".nodePublishSecretRef.name";
   const std::string name = secret->get_string("name");
   if (name.empty())
-    errors.required(at);
+    errors.required(path + ".nodePublishSecretRef.name");
   else
-    errors.invalid_each(at, name, api::check_dns1123_subdomain(name));
+    errors.invalid_each(path + ".name", name, api::check_dns1123_subdomain(name));
 }
 
 void validate_empty_dir(const json::Value& source, const std::string& path, FieldErrors& errors) {
@@ -167,36 +177,7 @@ void validate_token(const json::Value& token, const std::string& at, const std::
     validate_non_reserved_path(token.get_string("path"), path + ".path", errors);
 }
 
-void validate_trust_bundle(const json::Value& bundle, const std::string& at, const std::string& path,
-                           std::set<std::string>& taken, FieldErrors& errors) {
-  const bool by_name = bundle.find("name") != nullptr;
-  const bool by_signer = bundle.find("signerName") != nullptr;
-  if (by_name && by_signer)
-    errors.invalid(at, bundle, "only one of name and signerName may be used");
-  else if (by_name && bundle.get_string("name").empty())
-    errors.required(at + ".name", "must be a valid object name");
-  else if (by_signer && bundle.get_string("signerName").empty())
-    errors.required(at + ".signerName", "must be a valid signer name");
-  else if (!by_name && !by_signer)
-    errors.required(at, "either name or signerName must be specified");
-  if (by_name && !by_signer && bundle.find("labelSelector") != nullptr) {
-    errors.invalid(at + ".labelSelector", *bundle.find("labelSelector"),
-                   "labelSelector must be unset if name is specified");
-  }
-  const std::string target = bundle.get_string("path");
-  if (target.empty()) errors.required(at + ".path");
-  validate_non_reserved_path(target, at + ".path", errors);
-  claim_path(target, target, taken, path, errors);
-}
-
 using SourceCheck = void (*)(const json::Value&, const std::string&, FieldErrors&);
-
-// The kubelet requests the object by this name, so an invalid name could change the URL of that request.
-void validate_object_name(const json::Value& source, const char* member, const std::string& path,
-                          FieldErrors& errors) {
-  const std::string name = source.get_string(member);
-  if (!name.empty()) errors.invalid_each(path + "." + member, name, api::check_dns1123_subdomain(name));
-}
 
 void validate_mapped(const json::Value& source, const std::string& path, FieldErrors& errors) {
   validate_object_name(source, "secretName", path, errors);
@@ -231,10 +212,51 @@ void validate_flocker(const json::Value& source, const std::string& path, FieldE
     errors.invalid(path + ".datasetName", name, "must not contain '/'");
 }
 void validate_quobyte(const json::Value& source, const std::string& path, FieldErrors& errors) {
-  if (source.get_string("registry").empty()) {
-    errors.required(path + ".registry", "must be a host:port pair or multiple pairs separated by commas");
-  } else if (source.get_string("tenant").size() >= 65) {
+  constexpr const char* kPairs = "must be a host:port pair or multiple pairs separated by commas";
+  static const Regex pairs = Regex::compile(R"(^((\[[^],]*\]|[^:,]*):[^:,]*(,|$))+$)").value();
+  const std::string registry = source.get_string("registry");
+  if (registry.empty())
+    errors.required(path + ".registry", kPairs);
+  else if (source.get_string("tenant").size() >= 65)
     errors.required(path + ".tenant", "must be a UUID and may not exceed a length of 64 characters");
+  else if (!pairs.search(registry))
+    errors.invalid(path + ".registry", registry, kPairs);
+}
+void validate_secret_name(const json::Value& source, const std::string& path, FieldErrors& errors) {
+  const json::Value* secret = object_at(source, "secretRef");
+  if (secret != nullptr && !is_set(*secret, "name")) errors.required(path + ".secretRef.name");
+}
+void validate_storageos(const json::Value& source, const std::string& path, FieldErrors& errors) {
+  for (const char* member : {"volumeName", "volumeNamespace"}) {
+    if (const std::string name = source.get_string(member); !name.empty())
+      errors.invalid_each(path + "." + member, name, api::check_dns1123_label(name));
+  }
+  validate_secret_name(source, path, errors);
+}
+void validate_glusterfs(const json::Value& source, const std::string& path, FieldErrors& errors) {
+  if (const json::Value* ns = source.find("endpointsNamespace"); ns != nullptr && ns->is_string())
+    errors.invalid_each(path + ".endpointsNamespace", *ns, api::check_dns1123_label(ns->as_string()));
+}
+void validate_flex(const json::Value& source, const std::string& path, FieldErrors& errors) {
+  const json::Value* options = object_at(source, "options");
+  if (options == nullptr) return;
+  for (const auto& [key, value] : options->as_object()) {
+    const std::string domain = "." + to_lower(key.substr(0, key.find('/')));
+    if (domain.ends_with(".kubernetes.io") || domain.ends_with(".k8s.io"))
+      errors.invalid(keyed(path + ".options", key), key, "kubernetes.io and k8s.io namespaces are reserved");
+  }
+}
+void validate_azure_disk(const json::Value& source, const std::string& path, FieldErrors& errors) {
+  const std::string kind = source.get_string("kind"), uri = source.get_string("diskURI");
+  errors.listed(path + ".cachingMode", source.get_string("cachingMode"), {"None", "ReadOnly", "ReadWrite"});
+  errors.listed(path + ".kind", kind, {"Dedicated", "Managed", "Shared"});
+  if (kind == "Managed" && !uri.starts_with("/subscriptions/")) {
+    errors.not_supported(
+        path + ".diskURI", uri,
+        {"/subscriptions/{sub-id}/resourcegroups/{group-name}/providers/microsoft.compute/disks/{disk-id}"});
+  } else if (kind != "Managed" && !uri.starts_with("https://")) {
+    errors.not_supported(path + ".diskURI", uri,
+                         {"https://{account-name}.blob.core.windows.net/{container-name}/{disk-name}.vhd"});
   }
 }
 void validate_ephemeral(const json::Value& source, const std::string& path, FieldErrors& errors) {
@@ -273,6 +295,11 @@ constexpr Check kChecks[] = {{"emptyDir", validate_empty_dir},
                              {"iscsi", validate_iscsi},
                              {"flocker", validate_flocker},
                              {"quobyte", validate_quobyte},
+                             {"cinder", validate_secret_name},
+                             {"storageos", validate_storageos},
+                             {"glusterfs", validate_glusterfs},
+                             {"flexVolume", validate_flex},
+                             {"azureDisk", validate_azure_disk},
                              {"downwardAPI", validate_downward},
                              {"fc", validate_fc},
                              {"projected", validate_projected},
@@ -281,6 +308,12 @@ constexpr Check kChecks[] = {{"emptyDir", validate_empty_dir},
                              {"image", validate_image}};
 
 }  // namespace
+
+void validate_object_name(const json::Value& holder, const char* member, const std::string& path,
+                          FieldErrors& errors) {
+  const std::string name = holder.get_string(member);
+  if (!name.empty()) errors.invalid_each(path + "." + member, name, api::check_config_map_key(name));
+}
 
 void validate_csi_driver_name(const std::string& name, const std::string& path, FieldErrors& errors) {
   constexpr std::size_t kMostBytes = 63;
@@ -330,10 +363,6 @@ void validate_projected(const json::Value& projected, const std::string& path, F
     if (const json::Value* token = object_at(source, "serviceAccountToken")) {
       ++kinds;
       validate_token(*token, at + ".serviceAccountToken", path, errors);
-    }
-    if (const json::Value* bundle = object_at(source, "clusterTrustBundle")) {
-      ++kinds;
-      validate_trust_bundle(*bundle, at + ".clusterTrustBundle", path, taken, errors);
     }
     if (kinds > 1) errors.forbidden(at, "may not specify more than 1 volume type per source");
   }

@@ -7,13 +7,14 @@ namespace {
 
 // The sources in the order in which Kubernetes checks them. The second source of a volume gets the error.
 struct Source {
-  std::string_view name;  // the field name
-  const char* path;       // the error path when another source is set, too
+  std::string_view name;          // the field name
+  const char* path;               // the error path when another source is set, too
+  const char* checked = nullptr;  // the path for errors inside this source; null: `name`
 };
 constexpr Source kSources[] = {{"emptyDir", "emptyDir"},
                                {"hostPath", "hostPath"},
                                {"gitRepo", "gitRepo"},
-                               {"gcePersistentDisk", "gcePersistentDisk"},
+                               {"gcePersistentDisk", "gcePersistentDisk", "persistentDisk"},
                                {"awsElasticBlockStore", "awsElasticBlockStore"},
                                {"secret", "secret"},
                                {"nfs", "nfs"},
@@ -58,7 +59,9 @@ void validate_sources(const json::Value& volume, const std::string& path, FieldE
     if (++sources > 1)
       errors.forbidden(path + "." + source.path, "may not specify more than 1 volume type");
     else
-      validate_volume_source(source.name, *value, (path + ".").append(source.name), errors);
+      validate_volume_source(source.name, *value,
+                             (path + ".").append(source.checked == nullptr ? source.name : source.checked),
+                             errors);
   }
   if (sources == 0) errors.required(path, "must specify a volume type");
 }

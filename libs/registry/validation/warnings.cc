@@ -4,23 +4,37 @@
 
 namespace coxswain::registry {
 
-std::string deprecation_of_label(std::string_view label) {
-  static constexpr std::pair<std::string_view, const char*> kReasons[] = {
-      {"beta.kubernetes.io/arch", R"(deprecated since v1.14; use "kubernetes.io/arch" instead)"},
-      {"beta.kubernetes.io/os", R"(deprecated since v1.14; use "kubernetes.io/os" instead)"},
-      {"beta.kubernetes.io/instance-type",
-       R"(deprecated since v1.17; use "node.kubernetes.io/instance-type" instead)"},
-      {"failure-domain.beta.kubernetes.io/region",
-       R"(deprecated since v1.17; use "topology.kubernetes.io/region" instead)"},
-      {"failure-domain.beta.kubernetes.io/zone",
-       R"(deprecated since v1.17; use "topology.kubernetes.io/zone" instead)"},
-      {"app.kubernetes.io/created-by", "deprecated since v1.9"},
-      {"scheduler.alpha.kubernetes.io/preferAvoidPods",
-       "deprecated since v1.22; use Taints and Tolerations instead"},
-      {"node-role.kubernetes.io/master", R"(use "node-role.kubernetes.io/control-plane" instead)"}};
-  for (const auto& [deprecated, reason] : kReasons) {
-    if (label == deprecated) return reason;
+namespace {
+
+struct RenamedLabel {
+  std::string_view before, now, since;
+};
+constexpr RenamedLabel kRenamedLabels[] = {
+    {"beta.kubernetes.io/arch", "kubernetes.io/arch", "v1.14"},
+    {"beta.kubernetes.io/os", "kubernetes.io/os", "v1.14"},
+    {"beta.kubernetes.io/instance-type", "node.kubernetes.io/instance-type", "v1.17"},
+    {"failure-domain.beta.kubernetes.io/region", "topology.kubernetes.io/region", "v1.17"},
+    {"failure-domain.beta.kubernetes.io/zone", "topology.kubernetes.io/zone", "v1.17"}};
+
+}  // namespace
+
+std::string_view successor_of_label(std::string_view label) {
+  for (const RenamedLabel& renamed : kRenamedLabels) {
+    if (label == renamed.before) return renamed.now;
   }
+  return label;
+}
+
+std::string deprecation_of_label(std::string_view label) {
+  for (const auto& [before, now, since] : kRenamedLabels) {
+    if (label == before)
+      return "deprecated since " + std::string(since) + "; use \"" + std::string(now) + "\" instead";
+  }
+  if (label == "app.kubernetes.io/created-by") return "deprecated since v1.9";
+  if (label == "scheduler.alpha.kubernetes.io/preferAvoidPods")
+    return "deprecated since v1.22; use Taints and Tolerations instead";
+  if (label == "node-role.kubernetes.io/master")
+    return R"(use "node-role.kubernetes.io/control-plane" instead)";
   return {};
 }
 

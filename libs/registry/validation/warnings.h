@@ -26,6 +26,8 @@ void for_items(const json::Value* holder, const std::string& path, const char* l
 // `prefix` is "" for a pod, and the path of a template with a dot, such as "spec.template.".
 void pod_warnings(const json::Value& pod, const std::string& prefix, Warnings& out);
 
+// Returns the final name of a beta label of nodes. Other labels are returned unchanged.
+std::string_view successor_of_label(std::string_view label);
 // Returns why a label of nodes should no longer be used, or "".
 std::string deprecation_of_label(std::string_view label);
 void warn_of_label_field(const json::Value& holder, const std::string& path, const char* field,

@@ -45,7 +45,7 @@ void complete_new(Attempt& attempt) {
   Call& call = attempt.call;
   json::Value& metadata = attempt.operation.object["metadata"];
   for (const char* member :
-       {"selfLink", "deletionTimestamp", "deletionGracePeriodSeconds", "generation", "resourceVersion"}) {
+       {"selfLink", "deletionTimestamp", "deletionGracePeriodSeconds", "resourceVersion"}) {
     metadata.erase(member);
   }
   Remembered& remembered = attempt.remembered;
@@ -64,13 +64,11 @@ void complete_new(Attempt& attempt) {
   // The name label of a namespace is a default. With a forged one, a client could evade a namespaceSelector.
   if (!remembered.name_suffix.empty())
     apply_defaults(attempt.resource(), attempt.strategy(), attempt.operation.object);
-  if (attempt.strategy().default_new_object != nullptr)
-    attempt.strategy().default_new_object(attempt.operation.object);
 }
 
 // --- changed objects -------------------------------------------------------------------------------
 
-// The uid and the deletionTimestamp may be omitted, but not changed. An object that is being deleted keeps
+// The uid and the fields of a deletion may be omitted, but not changed. An object that is being deleted keeps
 // its deletionTimestamp, whatever a client sends. A different creationTimestamp is ignored, because users
 // apply files that were saved from an object that they have since deleted.
 void check_unchanged(const json::Value& old, const json::Value& object, Causes& causes) {
@@ -81,6 +79,9 @@ void check_unchanged(const json::Value& old, const json::Value& object, Causes& 
       continue;
     FieldErrors(causes).invalid(std::string("metadata.") + member, now, "field is immutable");
   }
+  if (const json::Value* grace = object.find_path({"metadata", "deletionGracePeriodSeconds"}))
+    FieldErrors(causes).immutable("metadata.deletionGracePeriodSeconds",
+                                  old.find_path({"metadata", "deletionGracePeriodSeconds"}), grace);
 }
 
 // Members that only the server sets keep their old values.
@@ -89,7 +90,7 @@ void restore_metadata(const json::Value& old, json::Value& object) {
   json::Value& metadata = object["metadata"];
   if (!metadata.is_object()) metadata = json::Value::object();
   for (const char* key : {"name", "namespace", "uid", "creationTimestamp", "deletionTimestamp",
-                          "deletionGracePeriodSeconds", "generation", "generateName", "resourceVersion"}) {
+                          "deletionGracePeriodSeconds", "generation", "resourceVersion"}) {
     copy_member(*before, metadata, key);
   }
   metadata.erase("selfLink");

@@ -35,13 +35,14 @@ api::ApiResult<void> decode(Attempt& attempt) {
   Operation& operation = attempt.operation;
   COX_ASSIGN_OR_RETURN(operation.object, read_body(attempt.call));
   COX_RETURN_IF_ERROR(check_target(attempt, operation.object));
-  json::Value& metadata = operation.object["metadata"];
-  if (!metadata.is_object()) metadata = json::Value::object();
-  if (metadata.get_string("name").empty()) metadata.set("name", operation.name);
+  if (operation.object.get_string_path({"metadata", "name"}).empty()) {
+    return api::bad_request("the name of the object (" + operation.name +
+                            " based on URL) was undeterminable: name must be provided");
+  }
   if (creates(attempt)) {
     COX_RETURN_IF_ERROR(create_instead(attempt));
     COX_RETURN_IF_ERROR(check_uid(attempt, operation.object));  // refuses any uid, because no object exists
-    if (attempt.resource().namespaced) metadata.set("namespace", operation.ns);
+    if (attempt.resource().namespaced) operation.object["metadata"].set("namespace", operation.ns);
     return {};
   }
   COX_RETURN_IF_ERROR(read_old(attempt));

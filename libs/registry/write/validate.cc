@@ -9,9 +9,8 @@
 #include "libs/registry/documents/entry_limit.h"
 #include "libs/registry/documents/metadata_rules.h"
 #include "libs/registry/documents/schema_walk.h"
-#include "libs/registry/kinds/object_parts.h"
 #include "libs/registry/validation/address_fields.h"
-#include "libs/registry/validation/ratcheted_pod_rules.h"
+#include "libs/registry/validation/stored_mistakes.h"
 #include "libs/registry/write/admission.h"
 #include "libs/registry/write/claims.h"
 #include "libs/registry/write/deletion.h"
@@ -71,14 +70,10 @@ bool only_frees(const Attempt& attempt) {
          same_without("finalizers", *old.find("metadata"), *object.find("metadata"));
 }
 
-void run_rules_of_kind(const Attempt& attempt, Causes& causes) {
+void run_strategy(const Attempt& attempt, const Context& context, const json::Value& object, Causes& causes) {
   const Strategy& strategy = attempt.strategy();
-  const Context context = attempt.call.context();
   const json::Value* old = attempt.operation.old;
-  const json::Value& object = attempt.operation.object;
-  if (const CustomKind* kind = custom_kind(attempt.resource())) {
-    kind->check(old, object, attempt.rules == Rules::kStatus, causes, attempt.call.warnings);
-  } else if (attempt.rules == Rules::kStatus) {
+  if (attempt.rules == Rules::kStatus) {
     if (strategy.validate_status_update != nullptr)
       strategy.validate_status_update(context, *old, object, causes);
   } else if (old != nullptr && strategy.validate_update != nullptr) {
@@ -86,18 +81,40 @@ void run_rules_of_kind(const Attempt& attempt, Causes& causes) {
   } else if (strategy.validate_create != nullptr) {
     strategy.validate_create(context, object, causes);
   }
-  if (attempt.resource().custom) return;
-  FieldErrors errors(causes);
+}
+
+// An earlier release may have stored an object that breaks a newer rule. That must not block its updates.
+// Subresources such as `resize` are excluded, because their rules deliberately refuse some stored objects.
+void forgive_stored_mistakes(const Attempt& attempt, Causes& causes) {
+  if (causes.empty() || attempt.operation.old == nullptr) return;
+  if (attempt.rules != Rules::kStatus && !attempt.operation.subresource.empty()) return;
+  Causes stored;
+  check_metadata(attempt.resource(), attempt.strategy(), attempt.old, stored);
+  if (!attempt.resource().custom) {
+    Context silent = attempt.call.context();
+    silent.warnings = nullptr;
+    run_strategy(attempt, silent, attempt.old, stored);
+  }
+  causes = without_stored_mistakes(std::move(causes), stored);
+}
+
+void run_rules_of_kind(const Attempt& attempt, Causes& causes) {
+  const Strategy& strategy = attempt.strategy();
+  const json::Value* old = attempt.operation.old;
+  const json::Value& object = attempt.operation.object;
   Warnings& warnings = attempt.call.warnings;
   const bool is_status = attempt.rules == Rules::kStatus;
-  if (causes.empty())
-    validate_address_fields(is_status ? strategy.status_address_fields : strategy.address_fields, "", old,
-                            object, errors, warnings);
-  // A write to the status of a pod can change its annotations.
-  if (!is_status || part_of(part_of(*old, "metadata"), "annotations") !=
-                        part_of(part_of(object, "metadata"), "annotations"))
-    validate_ratcheted_pod_rules(attempt.resource().kind, old, object, errors, warnings);
-  if (!is_status && causes.empty() && strategy.warn != nullptr) strategy.warn(old, object, warnings);
+  if (const CustomKind* kind = custom_kind(attempt.resource()))
+    return kind->check(old, object, is_status, causes, warnings);
+  run_strategy(attempt, attempt.call.context(), object, causes);
+  forgive_stored_mistakes(attempt, causes);
+  if (!causes.empty()) return;
+  FieldErrors errors(causes);
+  validate_address_fields(is_status ? strategy.status_address_fields : strategy.address_fields, "", old,
+                          object, errors, warnings);
+  if (is_status) return;
+  validate_pod_addresses(attempt.resource().kind, old, object, errors, warnings);
+  if (causes.empty() && strategy.warn != nullptr) strategy.warn(old, object, warnings);
 }
 
 // Whether the object is a request body whose types were checked when it was decoded, and that only the
@@ -113,6 +130,7 @@ api::ApiResult<void> check_object(Attempt& attempt) {
   Causes& causes = attempt.causes;
   const json::Value& object = attempt.operation.object;
   check_metadata(attempt.resource(), attempt.strategy(), object, causes);
+  forgive_stored_mistakes(attempt, causes);
   check_entry_limit(*attempt.resource().type, attempt.operation.old, object, attempt.rules == Rules::kStatus,
                     causes);
   if (!has_checked_types(attempt)) check_schema(*attempt.resource().type, object, causes);

@@ -16,6 +16,16 @@ const std::string kSetWithoutZeros =
     R"("selector":{"matchLabels":{"a":""}},"template":{"metadata":{"labels":{"a":""}},)"
     R"("spec":{"containers":[{"name":"c","image":"i:1"}]}}}})";
 
+// Replaces an object behind the api-server's back.
+void store_as_earlier_release(Cluster& cluster, const std::string& key, json::Value object) {
+  object["metadata"].erase("managedFields");
+  object["metadata"].erase("resourceVersion");
+  Encoded encoded = encode(object);
+  store::Txn txn;
+  txn.ops.push_back({store::Op::Type::kPut, key, std::move(encoded.bytes), encoded.splice_at});
+  REQUIRE(cluster.store->txn_wait(std::move(txn)).ok());
+}
+
 }  // namespace
 
 TEST_CASE("zero values: a write that only adds or removes them changes nothing") {
@@ -49,13 +59,7 @@ TEST_CASE("zero values: an object that an earlier release stored with them can b
   json::Value old = cluster.json("POST", kStatefulSets, 201, kSetWithoutZeros);
   old["spec"]["selector"].set("matchExpressions", json::Value::array());
   old["spec"].erase("serviceName");
-  old["metadata"].erase("managedFields");
-  old["metadata"].erase("resourceVersion");
-  Encoded encoded = encode(old);
-  store::Txn txn;
-  txn.ops.push_back({store::Op::Type::kPut, "/registry/apps/statefulsets/default/s", std::move(encoded.bytes),
-                     encoded.splice_at});
-  REQUIRE(cluster.store->txn_wait(std::move(txn)).ok());
+  store_as_earlier_release(cluster, "/registry/apps/statefulsets/default/s", old);
   REQUIRE(cluster.json("GET", kStatefulSets + "/s", 200).find_path({"spec", "serviceName"}) == nullptr);
   CHECK(cluster.json("PUT", kStatefulSets + "/s", 200, kSetWithoutZeros)["metadata"].get_int("generation") ==
         1);
@@ -67,16 +71,25 @@ TEST_CASE("a pod that an earlier release stored with an unrounded quantity can b
   json::Value old = cluster.json("POST", pods, 201, R"({"metadata":{"name":"p"},"spec":{"containers":[
       {"name":"c","image":"i","resources":{"requests":{"cpu":"1m"}}}]}})");
   old["spec"]["containers"].as_array().front()["resources"]["requests"].set("cpu", "100u");
-  old["metadata"].erase("managedFields");
-  Encoded encoded = encode(old);
-  store::Txn txn;
-  txn.ops.push_back(
-      {store::Op::Type::kPut, "/registry/core/pods/default/p", std::move(encoded.bytes), encoded.splice_at});
-  REQUIRE(cluster.store->txn_wait(std::move(txn)).ok());
+  store_as_earlier_release(cluster, "/registry/core/pods/default/p", old);
   json::Value pod = cluster.json("GET", pods + "/p", 200);
   REQUIRE_THAT(json::write(pod), Catch::Contains("100u"));
   pod["metadata"]["labels"].set("a", "b");
   CHECK(cluster.json("PUT", pods + "/p", 200, json::write(pod))["metadata"].get_int("generation") == 1);
+}
+
+TEST_CASE("a workload that breaks a newer rule can be updated, but gets no further mistake") {
+  Cluster cluster;
+  json::Value old = cluster.json("POST", kStatefulSets, 201, kSetWithoutZeros);
+  old["spec"]["template"]["spec"].set("os", json::Value::object({{"name", "windows"}}));
+  old["spec"]["template"]["spec"].set("hostPID", true);
+  store_as_earlier_release(cluster, "/registry/apps/statefulsets/default/s", old);
+  const auto patch = [&](int code, const std::string& body) {
+    return cluster.json("PATCH", kStatefulSets + "/s", code, body, "application/merge-patch+json");
+  };
+  patch(200, R"({"spec":{"replicas":2}})");
+  const json::Value refusal = patch(422, R"({"spec":{"template":{"spec":{"hostIPC":true}}}})");
+  CHECK_THAT(refusal.get_string("message"), Catch::Contains("hostIPC") && !Catch::Contains("hostPID"));
 }
 
 }  // namespace coxswain::registry

@@ -25,7 +25,6 @@ api::ApiResult<json::Value> valid_pod(const Kind& pods, const json::Value& given
     return api::bad_request("each pod needs metadata.namespace");
   pod["metadata"].set("name", "new");
   apply_defaults(*pods.resource, *pods.strategy, pod);
-  pods.strategy->default_new_object(pod);
   Causes causes;
   check_schema(*pods.resource->type, pod, causes);
   FieldErrors errors(causes);

@@ -9,6 +9,8 @@ namespace {
 void rules(const json::Value& object, FieldErrors& errors) {
   if (object.find("data") == nullptr || object.find("data")->is_null())
     errors.required("data", "data is mandatory");
+  else if (!object.find("data")->is_object())
+    errors.required("data", "data must be a valid JSON object");
   errors.non_negative("revision", object.get_int("revision"));
 }
 

@@ -50,7 +50,7 @@ void validate_strategy(const json::Value& spec, FieldErrors& errors) {
     else
       validate_rolling(*rolling, path + ".rollingUpdate", errors);
   } else {
-    errors.not_supported(path + ".type", type, {"Recreate", "RollingUpdate"});
+    errors.not_supported(path, strategy, {"Recreate", "RollingUpdate"});
   }
 }
 

@@ -1,9 +1,15 @@
 // Leases.
-#include "libs/api/meta/names.h"
 #include "libs/registry/kinds/kind.h"
 
 namespace coxswain::registry {
 namespace {
+
+// Kubernetes drops these fields, because the feature gate CoordinatedLeaderElection is off.
+void default_object(json::Value& object) {
+  json::Value* spec = object.find("spec");
+  if (spec == nullptr) return;
+  for (const char* field : {"strategy", "preferredHolder"}) spec->erase(field);
+}
 
 void rules(const json::Value& object, FieldErrors& errors) {
   const json::Value* spec = object_at(object, "spec");
@@ -16,13 +22,6 @@ void rules(const json::Value& object, FieldErrors& errors) {
     errors.invalid("spec.leaseTransitions", static_cast<long>(*transitions),
                    "must be greater than or equal to 0");
   }
-  const std::string strategy = spec->get_string("strategy");
-  if (strategy.find('/') != std::string::npos)
-    errors.invalid_each("spec.strategy.strategy", strategy, api::check_qualified_name(strategy));
-  else if (spec->find("strategy") != nullptr && strategy != "OldestEmulationVersion")
-    errors.not_supported("spec.strategy.strategy", strategy, {"OldestEmulationVersion"});
-  if (!spec->get_string("preferredHolder").empty() && strategy.empty())
-    errors.forbidden("spec.preferredHolder", "may only be specified if `strategy` is defined");
 }
 
 json::Value table_cell(const json::Value& object, std::string_view column, std::int64_t) {
@@ -37,6 +36,7 @@ Kind coordination_lease() {
           "Lease",
           {.allow_create_on_update = true,
            .allow_unconditional_update = false,
+           .default_object = default_object,
            .validate_create = validate<rules>,
            .table_cell = table_cell}};
 }

@@ -48,7 +48,7 @@ std::string roles(const json::Value& object) {
 }
 
 json::Value table_cell(const json::Value& object, std::string_view column, std::int64_t) {
-  const auto info = [&](const char* key) -> json::Value {
+  const auto info = [&](const char* key) -> std::string {
     const std::string value = object.get_string_path({"status", "nodeInfo", key});
     return value.empty() ? "<unknown>" : value;
   };
@@ -57,7 +57,10 @@ json::Value table_cell(const json::Value& object, std::string_view column, std::
   if (column == "Internal-IP") return address(object, "InternalIP");
   if (column == "External-IP") return address(object, "ExternalIP");
   if (column == "OS-Image") return info("osImage");
-  if (column == "Kernel-Version") return info("kernelVersion");
+  if (column == "Kernel-Version") {
+    const std::string machine = object.get_string_path({"status", "nodeInfo", "architecture"});
+    return info("kernelVersion") + (machine.empty() ? "" : " (" + machine + ")");
+  }
   if (column == "Container-Runtime") return info("containerRuntimeVersion");
   return nullptr;
 }
@@ -85,6 +88,9 @@ void default_pod_cidrs(json::Value& object) {
 
 void default_object(json::Value& object) {
   default_pod_cidrs(object);
+  // Kubernetes has removed the dynamic configuration of kubelets.
+  if (json::Value* spec = object.find("spec")) spec->erase("configSource");
+  if (json::Value* status = object.find("status")) status->erase("config");
   const json::Value* capacity = object.find_path({"status", "capacity"});
   if (capacity == nullptr || !capacity->is_object() || capacity->as_object().size() > kMostEntries) return;
   if (object.find_path({"status", "allocatable"}) == nullptr)
@@ -114,6 +120,9 @@ void validate_taints(const json::Value& node, FieldErrors& errors) {
 void validate_amounts(const json::Value& node, FieldErrors& errors) {
   const json::Value* status = object_at(node, "status");
   if (status == nullptr) return;
+  if (const json::Value* swap = status->find_path({"nodeInfo", "swap", "capacity"});
+      swap != nullptr && swap->type() == json::Type::kInt && swap->as_int() <= 0)
+    errors.invalid("metadata.nodeSwapStatus.capacity", *swap, "must be greater than zero");
   for (const char* part : {"capacity", "allocatable"}) {
     const json::Value* amounts = object_at(*status, part);
     if (amounts == nullptr) continue;
@@ -161,12 +170,8 @@ const json::Array& pod_cidrs(const json::Value& node) { return list_at_path(node
 
 void validate_pod_cidrs(const json::Value& object, FieldErrors& errors) {
   const json::Array& cidrs = pod_cidrs(object);
-  std::set<std::string> seen;
   for (std::size_t i = 0; i < cidrs.size(); ++i) {
-    if (!cidrs[i].is_string()) continue;
-    const std::string at = indexed("spec.podCIDRs", i);
-    validate_cidr(cidrs[i].as_string(), at, errors);
-    if (!seen.insert(cidrs[i].as_string()).second) errors.duplicate(at, cidrs[i]);
+    if (cidrs[i].is_string()) validate_cidr(cidrs[i].as_string(), indexed("spec.podCIDRs", i), errors);
   }
   const auto v6 = [](const json::Value& cidr) {
     return cidr.is_string() && cidr.as_string().find(':') != std::string::npos;
@@ -240,8 +245,6 @@ void validate_update(const Context&, const json::Value& old, const json::Value& 
 constexpr std::string_view kAddressFields[] = {"spec.podCIDRs[]"};
 
 void warn(const json::Value*, const json::Value& object, Warnings& out) {
-  if (object.find_path({"spec", "configSource"}) != nullptr)
-    out.emplace_back("spec.configSource: the feature is removed");
   if (!object.get_string_path({"spec", "externalID"}).empty())
     out.emplace_back("spec.externalID: this field is deprecated, and is unused by Kubernetes");
 }

@@ -67,6 +67,22 @@ json::Value source_of(const json::Value& object) {
   return spec;
 }
 
+// Whether two node affinities are equal, except that beta labels may have got their final names.
+bool is_same_affinity(const json::Value& before, const json::Value& now) {
+  const auto same_requirement = [](const json::Value& old, const json::Value& next) {
+    const std::string key = next.get_string("key");
+    return same_but_for(old, next, {"key"}) &&
+           (key == old.get_string("key") || key == successor_of_label(old.get_string("key")));
+  };
+  const auto same_term = [&](const json::Value& old, const json::Value& next) {
+    return list_at(old, "matchFields") == list_at(next, "matchFields") &&
+           std::ranges::equal(list_at(old, "matchExpressions"), list_at(next, "matchExpressions"),
+                              same_requirement);
+  };
+  return std::ranges::equal(list_at_path(before, {"required", "nodeSelectorTerms"}),
+                            list_at_path(now, {"required", "nodeSelectorTerms"}), same_term);
+}
+
 void validate_update(const Context&, const json::Value& old, const json::Value& object, Causes& out) {
   FieldErrors errors(out);
   rules(object, errors);
@@ -86,7 +102,7 @@ void validate_update(const Context&, const json::Value& old, const json::Value& 
   errors.immutable("volumeMode", old_spec.find("volumeMode"), spec.find("volumeMode"));
   const json::Value* affinity = old_spec.find("nodeAffinity");
   const json::Value* new_affinity = spec.find("nodeAffinity");
-  if (affinity != nullptr && (new_affinity == nullptr || !(*affinity == *new_affinity))) {
+  if (affinity != nullptr && (new_affinity == nullptr || !is_same_affinity(*affinity, *new_affinity))) {
     errors.invalid("nodeAffinity", new_affinity == nullptr ? json::Value() : *new_affinity,
                    "field is immutable, except for updating from beta label to GA");
   }

@@ -9,12 +9,16 @@
 #include "libs/api/rules/qos.h"
 #include "libs/api/rules/sidecar.h"
 #include "libs/common/base/clock.h"
+#include "libs/common/base/strings.h"
+#include "libs/common/base/text_map.h"
 #include "libs/registry/documents/table.h"
 #include "libs/registry/kinds/core/pod_app_armor.h"
 #include "libs/registry/kinds/core/pod_label_keys.h"
 #include "libs/registry/kinds/core/pod_update_rules.h"
 #include "libs/registry/kinds/kind.h"
+#include "libs/registry/kinds/object_parts.h"
 #include "libs/registry/kinds/pod_template.h"
+#include "libs/registry/validation/pod_annotations.h"
 #include "libs/registry/validation/pod_resources.h"
 #include "libs/registry/validation/validation.h"
 
@@ -34,6 +38,38 @@ void default_requests(json::Value& container) {
     if (requests.find(limit.first) == nullptr) requests.as_object().append(limit.first, limit.second);
   }
   container["resources"].set("requests", std::move(requests));
+}
+
+// The number of pod-level "requests" or "limits".
+std::size_t count_of(const json::Value& spec, const char* list) {
+  const json::Value* amounts = spec.find_path({"resources", list});
+  return amounts != nullptr && amounts->is_object() ? amounts->as_object().size() : 0;
+}
+
+// Huge pages cannot be overcommitted, so a pod with resources of its own gets the limits of its containers.
+void default_pod_pages(json::Value& spec) {
+  for (const auto& [name, amount] : api::container_amounts(spec, "limits")) {
+    if (name.starts_with("hugepages-") && spec.find_path({"resources", "requests", name}) == nullptr &&
+        spec.find_path({"resources", "limits", name}) == nullptr &&
+        count_of(spec, "limits") <= kMostPodResources)
+      spec["resources"]["limits"].set(name, amount.to_string());
+  }
+}
+
+// With pod-level limits, the pod-level requests default to the containers' requests, or else to the limits.
+void default_pod_resources(json::Value& spec) {
+  const std::size_t requests = count_of(spec, "requests"), limits = count_of(spec, "limits");
+  if (requests + limits == 0) return;
+  if (std::max(requests, limits) > kMostPodResources) return;  // the validation refuses this pod
+  default_pod_pages(spec);
+  if (count_of(spec, "limits") == 0) return;
+  const api::Amounts sum = api::container_amounts(spec, "requests");
+  for (const char* name : {"cpu", "memory"}) {
+    const auto found = sum.find(name);
+    if (found != sum.end() && spec.find_path({"resources", "requests", name}) == nullptr)
+      spec["resources"]["requests"].set(name, found->second.to_string());
+  }
+  default_requests(spec);
 }
 
 // In the host's network a container port is a host port.
@@ -79,35 +115,15 @@ void default_object(json::Value& object) {
       if (spec->get_bool("hostNetwork")) default_host_ports(container);
     }
   }
-}
-
-// With pod-level limits, the pod-level requests default to the containers' requests, or else to the limits.
-void default_pod_requests(json::Value& spec) {
-  const json::Value* limits = spec.find_path({"resources", "limits"});
-  if (limits == nullptr || !limits->is_object() || limits->as_object().empty()) return;
-  if (limits->as_object().size() > kMostPodResources) return;  // the validation refuses this pod
-  const api::Amounts sum = api::container_amounts(spec, "requests");
-  for (const char* name : {"cpu", "memory"}) {
-    const auto found = sum.find(name);
-    if (found != sum.end() && spec.find_path({"resources", "requests", name}) == nullptr)
-      spec["resources"]["requests"].set(name, found->second.to_string());
-  }
-  default_requests(spec);
-}
-
-void default_new_pod(json::Value& pod) {
-  if (json::Value* spec = pod.find("spec")) default_pod_requests(*spec);
+  default_pod_resources(*spec);
 }
 
 // Pod-level requests are derived from the containers' requests, to which a LimitRange can add.
-bool has_pod_limits(const json::Value& pod) {
-  const json::Value* limits = pod.find_path({"spec", "resources", "limits"});
-  return limits != nullptr && limits->is_object() && !limits->as_object().empty();
-}
+bool has_pod_limits(const json::Value& pod) { return count_of(spec_of(pod), "limits") != 0; }
 
 void prepare_create(const Context& context, json::Value& object) {
   if (object.find("spec") == nullptr) object.set("spec", json::Value::object());
-  default_pod_requests(*object.find("spec"));
+  default_pod_resources(*object.find("spec"));
   merge_label_keys(object);
   copy_app_armor_annotations(context, object);
   const char* qos = api::qos_class(*object.find("spec"));
@@ -127,6 +143,13 @@ void prepare_create(const Context& context, json::Value& object) {
 }
 
 void validate_create(const Context& context, const json::Value& object, Causes& out) {
+  const api::NameErrors as_host = api::check_dns1123_label(object.get_string_path({"metadata", "name"}));
+  if (!as_host.empty()) {
+    add_warning(context,
+                "metadata.name: this is used in the Pod's hostname, which can result in surprising behavior; "
+                "a DNS label is recommended: [" +
+                    join(as_host, " ") + "]");
+  }
   warn_of_pod(context, &object, "");
   FieldErrors errors(out);
   validate_new_pod(object, errors);
@@ -155,16 +178,39 @@ void validate_update(const Context&, const json::Value& old, const json::Value& 
   if (before != nullptr && now != nullptr) validate_pod_update(*before, *now, errors);
 }
 
+// Clients that are older than `observedGeneration` drop it when they send a status back.
+void keep_observed_generations(const json::Value& old, json::Value& status) {
+  constexpr const char* kField = "observedGeneration";
+  const auto keep = [&](std::int64_t stored, json::Value& holder) {
+    if (stored != 0 && holder.is_object() && holder.get_int(kField) == 0) holder.set(kField, stored);
+  };
+  keep(old.get_int(kField), status);
+  json::Value* conditions = status.find("conditions");
+  if (conditions == nullptr || !conditions->is_array()) return;
+  TextMap<std::int64_t> by_type;
+  for (json::Value& condition : conditions->as_array()) {
+    if (condition.get_int(kField) != 0) continue;
+    if (by_type.empty())
+      for (const json::Value& stored : list_at(old, "conditions"))
+        by_type.emplace(stored.get_string("type"), stored.get_int(kField));
+    if (const auto found = by_type.find(condition.get_string("type")); found != by_type.end())
+      keep(found->second, condition);
+  }
+}
+
 // A status update may omit qosClass, which is immutable.
 void prepare_status(const Context&, const json::Value& old, json::Value& object) {
   const std::string qos = old.get_string_path({"status", "qosClass"});
   if (!qos.empty() && object.get_string_path({"status", "qosClass"}).empty())
     object["status"].set("qosClass", qos);
+  if (json::Value* status = object.find("status")) keep_observed_generations(status_of(old), *status);
 }
 
 void validate_status(const Context&, const json::Value& old, const json::Value& object, Causes& out) {
   FieldErrors errors(out);
   validate_mirror_update(old, object, errors);
+  if (part_of(part_of(old, "metadata"), "annotations") != part_of(part_of(object, "metadata"), "annotations"))
+    validate_pod_annotations(object, "", errors);
   validate_pod_status(old, object, errors);
 }
 
@@ -373,7 +419,6 @@ Kind core_pod() {
           {.has_generation = true,
            .deletion_returns_object = true,
            .default_object = default_object,
-           .default_new_object = default_new_pod,
            .prepares_after_mutation = has_pod_limits,
            .prepare_create = prepare_create,
            .validate_create = validate_create,

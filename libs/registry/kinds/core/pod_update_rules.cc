@@ -1,13 +1,13 @@
 #include "libs/registry/kinds/core/pod_update_rules.h"
-#include "libs/registry/kinds/object_parts.h"
 
 #include <algorithm>
 #include <map>
 #include <set>
 
 #include "libs/api/rules/restart_rules.h"
-#include "libs/common/base/text_map.h"
 #include "libs/registry/documents/zero_structs.h"
+#include "libs/registry/kinds/core/pod_device_statuses.h"
+#include "libs/registry/kinds/object_parts.h"
 #include "libs/registry/validation/pod_parts.h"
 #include "libs/registry/validation/validation.h"
 
@@ -74,16 +74,17 @@ void validate_removed_gates(const json::Value& before, const json::Value& now, F
   }
 }
 
-// Are all requirements of `before` still there?
-bool contains_all(const json::Array& now, const json::Array& before) {
-  const auto identity = [](const json::Value& requirement) {
-    return json::write(json::Value::array(
-        {requirement.get_string("key"), requirement.get_string("operator"), list_at(requirement, "values")}));
-  };
-  std::set<std::string> kept;
-  for (const json::Value& requirement : now) kept.insert(identity(requirement));
-  return std::all_of(before.begin(), before.end(),
-                     [&](const json::Value& requirement) { return kept.count(identity(requirement)) != 0; });
+// Whether a term only has further requirements at the ends of its lists. An empty term matches no node, so
+// any requirement would widen it.
+bool is_narrowed(const json::Value& before, const json::Value& now) {
+  std::size_t old_count = 0, count = 0;
+  for (const char* list : {"matchExpressions", "matchFields"}) {
+    const json::Array &old = list_at(before, list), &next = list_at(now, list);
+    if (next.size() < old.size() || !std::equal(old.begin(), old.end(), next.begin())) return false;
+    old_count += old.size();
+    count += next.size();
+  }
+  return old_count != 0 || count == 0;
 }
 
 // While a pod has scheduling gates, its choice of nodes may be narrowed, but never widened.
@@ -113,9 +114,7 @@ void validate_gated(const json::Value& before, const json::Value& now, FieldErro
                           "no additions/deletions to non-empty NodeSelectorTerms list are allowed");
   }
   for (std::size_t i = 0; i < old_terms.size(); ++i) {
-    if (contains_all(list_at(new_terms[i], "matchExpressions"), list_at(old_terms[i], "matchExpressions")) &&
-        contains_all(list_at(new_terms[i], "matchFields"), list_at(old_terms[i], "matchFields")))
-      continue;
+    if (is_narrowed(old_terms[i], new_terms[i])) continue;
     errors.invalid(indexed(path, i), new_terms[i], "only additions are allowed (no mutations or deletions)");
   }
 }
@@ -200,12 +199,10 @@ void validate_states(const json::Value& old, const json::Value& pod, const char*
 void validate_ips(const json::Value& status, const char* list, FieldErrors& errors) {
   const json::Array& ips = list_at(status, list);
   const std::string path = std::string("status.") + list;
-  std::set<std::string> seen;
   int v4 = 0;
   for (std::size_t i = 0; i < ips.size(); ++i) {
     const std::string ip = ips[i].get_string("ip");
     errors.invalid_each(indexed(path, i), ip, api::check_ip(ip));
-    if (!seen.insert(ip).second) errors.duplicate(indexed(path, i), ips[i]);
     v4 += api::is_ipv4(ip) ? 1 : 0;
   }
   if (ips.size() > 2 || (ips.size() == 2 && v4 != 1)) {
@@ -247,23 +244,6 @@ void validate_generations(const json::Value& pod, FieldErrors& errors) {
   }
 }
 
-void validate_claim_statuses(const json::Value& pod, FieldErrors& errors) {
-  TextSet claims, seen;
-  for (const json::Value& claim : list_at_path(pod, {"spec", "resourceClaims"}))
-    claims.insert(claim.get_string("name"));
-  std::size_t index = 0;
-  for (const json::Value& status : list_at_path(pod, {"status", "resourceClaimStatuses"})) {
-    const std::string at = indexed("status.resourceClaimStatuses", index++);
-    const std::string name = status.get_string("name");
-    if (!claims.contains(name))
-      errors.invalid(at + ".name", name, "must match the name of an entry in `spec.resourceClaims`");
-    if (!seen.insert(name).second) errors.duplicate(at + ".name", name);
-    if (const json::Value* claim = status.find("resourceClaimName"); claim && claim->is_string())
-      errors.invalid_each(at + ".resourceClaimName", *claim,
-                          api::check_dns1123_subdomain(claim->as_string()));
-  }
-}
-
 }  // namespace
 
 void validate_pod_update(const json::Value& old_spec, const json::Value& spec, FieldErrors& errors) {
@@ -291,8 +271,11 @@ void validate_pod_status(const json::Value& old, const json::Value& pod, FieldEr
                         api::check_qualified_name(type));
   }
   const std::string nominated = status->get_string("nominatedNodeName");
-  if (!nominated.empty() && nominated != old.get_string_path({"status", "nominatedNodeName"}))
+  if (!nominated.empty() && nominated != old.get_string_path({"status", "nominatedNodeName"})) {
     errors.invalid_each("status.nominatedNodeName", nominated, api::check_dns1123_subdomain(nominated));
+    if (!old.get_string_path({"spec", "nodeName"}).empty())
+      errors.forbidden("status.nominatedNodeName", "may not be set on pods that are already bound to a node");
+  }
   errors.immutable("status.qosClass", old.find_path({"status", "qosClass"}), status->find("qosClass"));
   validate_states(old, pod, "containerStatuses", errors);
   validate_states(old, pod, "initContainerStatuses", errors);
@@ -302,13 +285,9 @@ void validate_pod_status(const json::Value& old, const json::Value& pod, FieldEr
   if (!hosts.empty() && hosts[0].get_string("ip") != status->get_string("hostIP"))
     errors.invalid("status.hostIPs[0].ip", hosts[0].get_string("ip"), "must be equal to `hostIP`");
   validate_ips(*status, "hostIPs", errors);
-  // An earlier release may have stored a status that breaks these rules. It must not block the kubelet.
-  for (const auto rule : {validate_claim_statuses, validate_status_users, validate_generations}) {
-    Causes causes;
-    FieldErrors old_errors(causes);
-    rule(old, old_errors);
-    if (causes.empty()) rule(pod, errors);
-  }
+  validate_status_users(pod, errors);
+  validate_generations(pod, errors);
+  validate_device_statuses(pod, errors);
 }
 
 }  // namespace coxswain::registry

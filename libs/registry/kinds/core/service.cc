@@ -7,6 +7,7 @@
 #include "libs/registry/kinds/chosen_addresses.h"
 #include "libs/registry/kinds/core/service_rules.h"
 #include "libs/registry/kinds/kind.h"
+#include "libs/registry/kinds/object_parts.h"
 #include "libs/registry/kinds/pod_template.h"
 #include "libs/registry/system/service_addresses.h"
 
@@ -24,7 +25,7 @@ void default_ip_mode(json::Value& object) {
 }
 
 void default_object(json::Value& object) {
-  json::Value& spec = object["spec"];
+  json::Value& spec = object_in(object, "spec");
   if (!spec.is_object()) return;
   const auto set = [](json::Value& target, const char* key, const char* value) {
     if (target.get_string(key).empty()) target.set(key, value);
@@ -39,7 +40,9 @@ void default_object(json::Value& object) {
              json::Value::object({{"clientIP", json::Value::object({{"timeoutSeconds", kTimeoutSeconds}})}}));
   }
   if (spec.get_string("sessionAffinity") == "None") spec.erase("sessionAffinityConfig");
-  if (type != "ExternalName" && spec.find("internalTrafficPolicy") == nullptr)
+  if (type == "ExternalName")
+    spec.erase("internalTrafficPolicy");
+  else if (spec.find("internalTrafficPolicy") == nullptr)
     spec.set("internalTrafficPolicy", "Cluster");
   if (reachable_from_outside(spec)) set(spec, "externalTrafficPolicy", "Cluster");
   default_ip_mode(object);
@@ -75,8 +78,6 @@ void prepare_update(const Context&, const json::Value& old, json::Value& object)
   if (spec == nullptr || before == nullptr) return;
   if (reachable_from_outside(*before) && !reachable_from_outside(*spec))
     drop_if_same(*spec, *before, "externalTrafficPolicy");
-  if (spec->get_string("type") == "ExternalName" && before->get_string("type") != "ExternalName")
-    drop_if_same(*spec, *before, "internalTrafficPolicy");
   if (spec->get_string("type") == "LoadBalancer") return;
   if (before->get_string("type") == "LoadBalancer") {
     drop_if_same(*spec, *before, "allocateLoadBalancerNodePorts");

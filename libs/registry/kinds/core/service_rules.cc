@@ -1,6 +1,7 @@
 #include "libs/registry/kinds/core/service_rules.h"
 #include "libs/registry/kinds/object_parts.h"
 
+#include <ranges>
 #include <set>
 
 #include "libs/common/base/strings.h"
@@ -165,6 +166,25 @@ void validate_load_balancer(const json::Value& spec, FieldErrors& errors) {
     errors.forbidden("spec.loadBalancerClass", kOnlyLoadBalancer);
 }
 
+// These annotations are the older forms of `loadBalancerSourceRanges` and of the topology mode.
+void validate_old_annotations(const json::Value& object, FieldErrors& errors) {
+  constexpr const char* kRanges = "service.beta.kubernetes.io/load-balancer-source-ranges";
+  constexpr const char* kMode = "service.kubernetes.io/topology-mode";
+  const std::string hints = "service.kubernetes.io/topology-aware-hints";
+  const json::Value& annotations = part_of(part_of(object, "metadata"), "annotations");
+  const json::Value *mode = annotations.find(kMode), *old_mode = annotations.find(hints);
+  if (mode != nullptr && old_mode != nullptr && *mode != *old_mode)
+    errors.invalid(keyed("metadata.annotations", kMode), *mode,
+                   "must match annotations[" + hints + "] when both are specified");
+  if (annotations.find(kRanges) == nullptr || !list_at(spec_of(object), "loadBalancerSourceRanges").empty())
+    return;
+  const std::string at = keyed("metadata.annotations", kRanges), ranges = annotations.get_string(kRanges);
+  if (spec_of(object).get_string("type") != "LoadBalancer") errors.forbidden(at, kOnlyLoadBalancer);
+  if (trim(ranges).empty()) return;
+  for (const auto range : std::views::split(ranges, ','))
+    validate_cidr(std::string(trim(std::string_view(range.begin(), range.end()))), at, errors);
+}
+
 void validate_traffic(const json::Value& spec, FieldErrors& errors) {
   const std::string outside = spec.get_string("externalTrafficPolicy");
   if (reachable_from_outside(spec)) {
@@ -194,7 +214,7 @@ void validate_traffic(const json::Value& spec, FieldErrors& errors) {
     const std::string& text = spread->as_string();
     if (text != "PreferClose" && text != "PreferSameNode" && text != "PreferSameZone") {
       errors.not_supported("spec.trafficDistribution", text,
-                           {"PreferClose", "PreferSameNode", "PreferSameZone"});
+                           {"PreferClose", "PreferSameZone", "PreferSameNode"});
     }
   }
 }
@@ -220,6 +240,7 @@ void validate_service(const json::Value& object, FieldErrors& errors) {
   validate_port_numbers(spec, errors);
   validate_load_balancer(spec, errors);
   validate_traffic(spec, errors);
+  validate_old_annotations(object, errors);
 }
 
 void validate_service_update(const json::Value& old_spec, const json::Value& spec, FieldErrors& errors) {

@@ -17,7 +17,8 @@ void validate_slice_address(const std::string& type, const std::string& address,
     if (address.find('.') == std::string::npos && !address.empty()) {
       errors.invalid(path, address, "should be a domain with at least two segments separated by dots");
     } else {
-      errors.invalid_each(path, address, api::check_dns1123_subdomain(address));
+      const std::string name = address.substr(0, address.size() - (address.ends_with('.') ? 1 : 0));
+      errors.invalid_each(path, name, api::check_dns1123_subdomain(name));
     }
     return;
   }
@@ -27,8 +28,7 @@ void validate_slice_address(const std::string& type, const std::string& address,
       api::check_ip(address).empty())  // Kubernetes names the list for an address of the other family
     errors.invalid(path.substr(0, path.rfind('[')), address, "must be an " + type + " address");
   else if (!fits)
-    errors.invalid(path, address,
-                   type == "IPv4" ? "must be a valid IPv4 address" : "must be a valid IPv6 address");
+    errors.invalid_each(path, address, api::check_ip(address));
   if (!special && api::check_ip(address).empty()) validate_non_special_ip(address, path, errors);
 }
 
@@ -55,7 +55,6 @@ void validate_endpoint(const json::Value& endpoint, const std::string& type, boo
       validate_slice_address(type, addresses[i].as_string(), special, indexed(path + ".addresses", i),
                              errors);
   }
-  validate_labels(endpoint.find("deprecatedTopology"), path + ".deprecatedTopology", errors);
   if (const json::Value* node = endpoint.find("nodeName"); node != nullptr && node->is_string())
     errors.invalid_each(path + ".nodeName", *node, api::check_dns1123_subdomain(node->as_string()));
   if (const json::Value* host = endpoint.find("hostname"); host != nullptr && host->is_string())
@@ -110,8 +109,11 @@ void validate_update(const Context&, const json::Value& old, const json::Value& 
   check(&old, object, errors);
 }
 
-// Ports are TCP unless they say otherwise, and always have a name, even an empty one.
+// Ports are TCP unless they say otherwise, and always have a name, even an empty one. Only the removed
+// version v1beta1 could write `deprecatedTopology`.
 void default_object(json::Value& object) {
+  if (json::Value* endpoints = object.find("endpoints"); endpoints != nullptr && endpoints->is_array())
+    for (json::Value& endpoint : endpoints->as_array()) endpoint.erase("deprecatedTopology");
   json::Value* ports = object.find("ports");
   if (ports == nullptr || !ports->is_array()) return;
   for (json::Value& port : ports->as_array()) {

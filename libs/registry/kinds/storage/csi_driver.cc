@@ -68,15 +68,13 @@ void rules(const json::Value& object, FieldErrors& errors) {
   }
 }
 
-void validate_create(const Context& context, const json::Value& object, Causes& out) {
-  const json::Value& spec = spec_of(object);
-  if (context.warnings != nullptr && !list_at(spec, "tokenRequests").empty() &&
-      spec.find("serviceAccountTokenInSecrets") == nullptr) {
-    context.warnings->push_back(
-        "spec.serviceAccountTokenInSecrets is unset; if supported by this CSI driver, set to true to prevent "
-        "possible logging of tokens in volume attributes");
-  }
-  validate<rules>(context, object, out);
+void warn(const json::Value* old, const json::Value& object, Warnings& out) {
+  const json::Array& requests = list_at(spec_of(object), "tokenRequests");
+  if (requests.empty() || spec_of(object).find("serviceAccountTokenInSecrets") != nullptr) return;
+  if (old != nullptr && list_at(spec_of(*old), "tokenRequests") == requests) return;
+  out.emplace_back(
+      "spec.serviceAccountTokenInSecrets is unset; if supported by this CSI driver, set to true to prevent "
+      "possible logging of tokens in volume attributes");
 }
 
 void validate_update(const Context&, const json::Value& old, const json::Value& object, Causes& out) {
@@ -118,9 +116,10 @@ Kind storage_csi_driver() {
            .missing_effect = "no volume of this driver is mounted",
            .default_object = default_object,
            .prepare_create = prepare_create,
-           .validate_create = validate_create,
+           .validate_create = validate<rules>,
            .validate_update = validate_update,
-           .table_cell = table_cell}};
+           .table_cell = table_cell,
+           .warn = warn}};
 }
 
 }  // namespace coxswain::registry

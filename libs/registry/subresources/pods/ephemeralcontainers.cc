@@ -37,13 +37,6 @@ void validate_only_additions(const json::Value& old_spec, const json::Value& spe
     } else if (!(*found->second == old)) {
       errors.forbidden(path, "existing ephemeral containers " + json::write(name) + " may not be changed\n");
     }
-    now.erase(name);
-  }
-  std::size_t index = 0;
-  for (const json::Value& container : list_at(spec, "ephemeralContainers")) {
-    if (now.contains(container.get_string("name")))
-      validate_new_container(container, indexed(path, index), errors);
-    ++index;
   }
 }
 
