@@ -2632,7 +2632,7 @@ components:
         storageos: {$ref: "#/components/schemas/io.k8s.api.core.v1.StorageOSPersistentVolumeSource", x-pointer: true, x-protobuf: 21, x-protobuf-inline: [2], description: "StorageOS volume. No longer supported."}
         csi: {$ref: "#/components/schemas/io.k8s.api.core.v1.CSIPersistentVolumeSource", x-pointer: true, x-protobuf: 22, x-protobuf-inline: [2], description: "Volume of a CSI driver."}
         accessModes: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.PersistentVolumeAccessMode"}, x-protobuf: 3, description: "How the volume can be mounted: ReadWriteOnce (by one node), ReadOnlyMany, ReadWriteMany or ReadWriteOncePod (by one pod)."}
-        claimRef: {$ref: "#/components/schemas/io.k8s.api.core.v1.ObjectReference", x-pointer: true, x-protobuf: 4, description: "PersistentVolumeClaim that the volume is bound to or reserved for."}
+        claimRef: {$ref: "#/components/schemas/io.k8s.api.core.v1.ObjectReference", x-pointer: true, x-kubernetes-map-type: granular, x-protobuf: 4, description: "PersistentVolumeClaim that the volume is bound to or reserved for."}
         persistentVolumeReclaimPolicy: {$ref: "#/components/schemas/io.k8s.api.core.v1.PersistentVolumeReclaimPolicy", x-protobuf: 5, description: "What happens to the volume after its claim is deleted: Retain (the default), Delete or Recycle."}
         storageClassName: {type: string, x-protobuf: 6, description: "StorageClass of the volume. Only claims of the same class can be bound to the volume."}
         mountOptions: {type: array, items: {type: string}, x-protobuf: 7, description: "Mount options of the volume, such as ro."}

@@ -101,11 +101,12 @@ class SchemaWriter {
     if (field.keeps_zero) out += ", .keeps_zero = true";
     if (field.patch_strategy.find("merge") != std::string::npos) out += ", .patch_merge = true";
     if (field.patch_strategy.find("retainKeys") != std::string::npos) out += ", .patch_retain_keys = true";
+    if (field.patch_strategy == "replace") out += ", .patch_replace = true";
     if (!field.patch_merge_key.empty()) out += ", .patch_merge_key = " + quote(field.patch_merge_key);
     if (field.list_type == "set") out += ", .list_type = ListType::kSet";
     if (field.list_type == "map") out += ", .list_type = ListType::kMap";
     if (!field.list_map_keys.empty()) out += ", .list_map_keys = " + lists_.reference(field.list_map_keys);
-    if (field.map_atomic) out += ", .map_atomic = true";
+    if (!field.map_type.empty()) out += ", .map_" + field.map_type + " = true";
     if (!field.default_json.empty()) out += ", .default_json = " + quote(field.default_json);
     if (!field.values.empty()) out += ", .values = " + lists_.reference(field.values);
     if (field.protobuf != 0) out += ", .protobuf_number = " + std::to_string(field.protobuf);

@@ -132,7 +132,7 @@ Field read_field(const std::string& name, const YAML::Node& node) {
   field.patch_merge_key = text_of(node, "x-kubernetes-patch-merge-key");
   field.list_type = choice_of(node, "x-kubernetes-list-type", {"atomic", "set", "map"});
   field.list_map_keys = list_of(node, "x-kubernetes-list-map-keys");
-  field.map_atomic = choice_of(node, "x-kubernetes-map-type", {"atomic", "granular"}) == "atomic";
+  field.map_type = choice_of(node, "x-kubernetes-map-type", {"atomic", "granular"});
   field.feature_gate = text_of(node, "x-feature-gate");
   field.description = text_of(node, "description");
   if (node["x-protobuf"]) field.protobuf = node["x-protobuf"].as<int>();

@@ -41,7 +41,7 @@ struct Field {
   std::string patch_merge_key;
   std::string list_type;
   std::vector<std::string> list_map_keys;
-  bool map_atomic = false;
+  std::string map_type;
   int protobuf = 0;
   // The field numbers of the enclosing messages, one byte each. The outermost is the highest byte.
   int protobuf_inline = 0;

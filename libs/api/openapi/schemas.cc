@@ -90,6 +90,7 @@ json::Value field_schema(const Field& field, Dialect dialect) {
     out.set("x-kubernetes-patch-strategy",
             field.patch_merge ? (field.patch_retain_keys ? "merge,retainKeys" : "merge") : "retainKeys");
   }
+  if (field.patch_replace) out.set("x-kubernetes-patch-strategy", "replace");
   if (!field.patch_merge_key.empty()) out.set("x-kubernetes-patch-merge-key", field.patch_merge_key);
   if (field.container == Container::kList) {
     static constexpr const char* kNames[] = {"atomic", "set", "map"};
@@ -100,7 +101,8 @@ json::Value field_schema(const Field& field, Dialect dialect) {
     for (const std::string_view key : field.list_map_keys) keys.push_back(key);
     out.set("x-kubernetes-list-map-keys", std::move(keys));
   }
-  if (field.map_atomic) out.set("x-kubernetes-map-type", "atomic");
+  if (field.map_atomic || field.map_granular)
+    out.set("x-kubernetes-map-type", field.map_atomic ? "atomic" : "granular");
   return out;
 }
 

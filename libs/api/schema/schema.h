@@ -55,10 +55,12 @@ struct Field {
   bool keeps_zero = false;         // optional, but answers show its zero value
   bool patch_merge = false;        // patchStrategy: merge
   bool patch_retain_keys = false;  // patchStrategy: retainKeys
+  bool patch_replace = false;      // patchStrategy: replace
   std::string_view patch_merge_key;
   ListType list_type = ListType::kAtomic;
   std::span<const std::string_view> list_map_keys;
   bool map_atomic = false;                   // x-kubernetes-map-type: atomic (struct or map)
+  bool map_granular = false;                 // overrides the map_atomic of `type`
   std::string_view default_json;             // static default, JSON text; empty: none
   std::span<const std::string_view> values;  // known values of a string enumeration; not exhaustive
   std::int32_t protobuf_number = 0;          // 0: not in protobuf
