@@ -1,8 +1,10 @@
 #include <algorithm>
+#include <optional>
 
 #include "libs/api/patch/patch.h"
 #include "libs/common/base/parts_of.h"
 #include "libs/common/base/strings.h"
+#include "libs/common/json/paths.h"
 
 namespace coxswain::api {
 namespace {
@@ -39,12 +41,20 @@ bool parse_pointer(const std::string& text, Path& out) {
   return true;
 }
 
+// Returns the position that `part` names among `count` positions. A negative index counts from the end.
+std::optional<std::size_t> position_of(const std::string& part, std::size_t count) {
+  const std::optional<std::int64_t> index = parse_int64(part);
+  const auto size = static_cast<std::int64_t>(count);
+  if (!index || *index < -size || *index >= size) return std::nullopt;
+  return static_cast<std::size_t>(*index < 0 ? *index + size : *index);
+}
+
 // An existing element; nullptr when `part` is not an index or is out of range.
 json::Value* child(json::Value& parent, const std::string& part) {
   if (parent.is_object()) return parent.find(part);
-  if (!parent.is_array() || (part.size() > 1 && part[0] == '0')) return nullptr;
-  const auto index = parse_uint64(part);
-  return index && *index < parent.as_array().size() ? &parent.as_array()[*index] : nullptr;
+  if (!parent.is_array()) return nullptr;
+  const auto index = position_of(part, parent.as_array().size());
+  return index ? &parent.as_array()[*index] : nullptr;
 }
 
 json::Value* locate(json::Value& root, const Path& path, std::size_t count) {
@@ -58,7 +68,7 @@ struct Operation {
   std::string path_text;
   Path path;
   Path from;
-  const json::Value* value = nullptr;
+  const json::Value* value = nullptr;  // never null after decode()
 };
 
 ApiResult<Operation> decode(const json::Value& source, std::size_t index) {
@@ -77,14 +87,12 @@ ApiResult<Operation> decode(const json::Value& source, std::size_t index) {
     return malformed("\"path\" must be a JSON pointer");
   }
   out.path_text = path->as_string();
-  out.value = source.find("value");
+  out.value = &json::member_or_null(source, "value");
   if (out.op == "move" || out.op == "copy") {
     const json::Value* from = source.find("from");
     if (from == nullptr || !from->is_string() || !parse_pointer(from->as_string(), out.from)) {
       return malformed("\"from\" must be a JSON pointer");
     }
-  } else if (out.value == nullptr && (out.op == "add" || out.op == "replace")) {
-    return malformed("\"value\" is missing");
   }
   return out;
 }
@@ -139,9 +147,8 @@ class Applier {
       items.push_back(std::move(value));
       return true;
     }
-    const auto index = parse_uint64(last);
-    if (!index || *index > items.size() || (last.size() > 1 && last[0] == '0')) return false;
-    if (!shift(items, *index)) return false;
+    const auto index = position_of(last, items.size() + 1);
+    if (!index || !shift(items, *index)) return false;
     items.insert(items.begin() + static_cast<std::ptrdiff_t>(*index), std::move(value));
     return true;
   }
@@ -187,11 +194,16 @@ class Applier {
     return settle(operation, add(operation.path, std::move(value)));
   }
 
+  // Whether the last part of a path that is not empty names a member of an object that exists.
+  bool ends_in_object(const Path& path) {
+    const json::Value* parent = locate(document_, path, path.size() - 1);
+    return parent != nullptr && parent->is_object();
+  }
+
   ApiResult<void> test(const Operation& operation) {
     const json::Value* target = locate(document_, operation.path, operation.path.size());
-    static const json::Value null;
-    const json::Value& found = target == nullptr ? null : *target;
-    if (found == (operation.value == nullptr ? null : *operation.value)) return {};
+    if (target == nullptr && !ends_in_object(operation.path)) return settle(operation, false);
+    if (target == nullptr ? operation.value->is_null() : *target == *operation.value) return {};
     return does_not_apply("testing value " + operation.path_text + " failed: test failed");
   }
 
@@ -199,8 +211,7 @@ class Applier {
     json::Value* target = locate(document_, operation.path, operation.path.size());
     if (target == nullptr) {
       // As in Kubernetes, a member that is missing is added. An element of a list has to be there.
-      const json::Value* parent = locate(document_, operation.path, operation.path.size() - 1);
-      if (parent == nullptr || !parent->is_object()) return settle(operation, false);
+      if (!ends_in_object(operation.path)) return settle(operation, false);
       return insert(operation, *operation.value);
     }
     if (operation.path.size() + depth_of(*operation.value) > kMaxPatchedDepth) {

@@ -3,6 +3,16 @@
 namespace coxswain::api {
 namespace {
 
+// Unlike RFC 7386, Kubernetes also drops the null members of the objects in a list.
+void drop_null_members(json::Value& value) {
+  if (value.is_array()) {
+    for (json::Value& item : value.as_array()) drop_null_members(item);
+  } else if (value.is_object()) {
+    value.as_object().erase_if([](const json::Member& member) { return member.second.is_null(); });
+    for (json::Member& member : value.as_object()) drop_null_members(member.second);
+  }
+}
+
 void merge(const json::Value& patch, json::Value& target) {
   if (!target.is_object()) target = json::Value::object();
   for (const json::Member& member : patch.as_object()) {
@@ -11,7 +21,9 @@ void merge(const json::Value& patch, json::Value& target) {
     } else if (member.second.is_object()) {
       merge(member.second, target[member.first]);
     } else {
-      target.set(member.first, member.second);
+      json::Value value = member.second;
+      drop_null_members(value);
+      target.set(member.first, std::move(value));
     }
   }
 }

@@ -18,11 +18,12 @@ inline constexpr std::size_t kMaxPatchWork = 4'000'000;
 // more than once. This happens for Service ports with the same number and different protocols.
 inline constexpr std::size_t kMaxPatchRepetitions = 100'000;
 
-// Applies a JSON patch (RFC 6902). Fails with 400 if the patch is malformed, with 413 if it has too many
-// operations, and with 422 if it copies too much or an operation fails, including `test`.
+// Applies a JSON patch (RFC 6902). As in Kubernetes, an index may be negative, and a missing value is null.
+// Fails with 400 if the patch is malformed, with 413 if it has too many operations, and with 422 if it copies
+// too much or an operation fails, including `test`.
 ApiResult<json::Value> apply_json_patch(const json::Value& patch, json::Value document);
 
-// RFC 7386. The patch must be an object (400).
+// RFC 7386, except that null members are dropped inside of lists, too. The patch must be an object (400).
 ApiResult<json::Value> apply_merge_patch(const json::Value& patch, json::Value document);
 
 // Kubernetes' strategic merge patch: lists merge by the merge keys of `type` (null: nothing is known,
@@ -32,5 +33,9 @@ ApiResult<json::Value> apply_merge_patch(const json::Value& patch, json::Value d
 // Objects in Place Using kubectl patch"; design proposal "preserve order in strategic merge patch".
 ApiResult<json::Value> apply_strategic_merge_patch(const json::Value& patch, json::Value document,
                                                    const schema::Type* type);
+
+// Turns numbers such as 2.0 and 1e3 into integers, as Kubernetes does in strategic merge patches and in apply
+// configurations.
+void make_integers(json::Value& value);
 
 }  // namespace coxswain::api

@@ -105,9 +105,11 @@ TEST_CASE("JSON patch") {
       {"bad escape", R"({})", R"([{"op":"remove","path":"/a~2"}])", "400 JSON pointer"},
       {"no slash", R"({})", R"([{"op":"remove","path":"a"}])", "400 JSON pointer"},
       {"unknown op", R"({})", R"([{"op":"frob","path":"/a"}])", "400 unknown op"},
-      {"no value", R"({})", R"([{"op":"add","path":"/a"}])", "400 value"},
+      {"no value", R"({})", R"([{"op":"add","path":"/a"}])", R"({"a":null})"},
       {"not a list", R"({})", R"({"op":"add"})", "400 array"},
-      {"leading zero", R"({"a":[1,2]})", R"([{"op":"remove","path":"/a/01"}])", "422 missing path"},
+      {"leading zero", R"({"a":[1,2]})", R"([{"op":"remove","path":"/a/01"}])", R"({"a":[1]})"},
+      {"negative index", R"({"a":[1,2]})", R"([{"op":"remove","path":"/a/-2"}])", R"({"a":[2]})"},
+      {"before the start", R"({"a":[1,2]})", R"([{"op":"remove","path":"/a/-3"}])", "422 missing path"},
   };
   for (const Case& c : cases)
     run(c, [](const json::Value& p, const json::Value& d) { return apply_json_patch(p, d); });

@@ -3,6 +3,7 @@
 #include <cstdint>
 #include <map>
 #include <set>
+#include <span>
 
 #include "libs/api/patch/patch.h"
 #include "libs/common/json/identity.h"
@@ -38,6 +39,7 @@ Status bad_order() { return bad_request("invalid patch format of setElementOrder
 struct Meta {
   const schema::Type* type = nullptr;  // the element type, if it is a struct
   bool merge = false;
+  bool replace = false;  // a struct that is replaced as a whole
   std::string_view key;
 };
 
@@ -49,6 +51,7 @@ Meta meta_of(const schema::Type* type, std::string_view member) {
   if (field->kind == schema::Kind::kStruct && field->container != schema::Container::kMap)
     meta.type = field->type;
   meta.merge = field->patch_merge && field->container == schema::Container::kList;
+  meta.replace = field->patch_replace;
   meta.key = field->patch_merge_key;
   return meta;
 }
@@ -84,7 +87,7 @@ std::string identity(const json::Value& item, std::string_view key) {
 class Positions {
  public:
   Positions() = default;
-  Positions(const json::Array& items, std::string_view key) {
+  Positions(std::span<const json::Value> items, std::string_view key) {
     sorted_.reserve(items.size());
     for (const json::Value& item : items)
       sorted_.emplace_back(identity(item, key), static_cast<std::uint32_t>(sorted_.size()));
@@ -268,13 +271,18 @@ ApiResult<void> merge_list(json::Value& original, const json::Value& patch, cons
   const bool objects = holds_objects(original, patch);
   if (objects && meta.key.empty()) return unprocessable("cannot merge lists without merge key");
   const std::string_view key = objects ? meta.key : std::string_view();
-  const Positions server_order(items, key);
+  const std::size_t size_before = items.size();
+  Positions server_order(items, key);
   if (objects) {
     // Stored elements without a merge key are kept. Otherwise the client that wrote them could block all
     // patches of the list.
     const std::ptrdiff_t stored_without_key = count_without_key(items, key);
     COX_RETURN_IF_ERROR(merge_elements(items, patch.as_array(), meta, repetitions));
     if (count_without_key(items, key) > stored_without_key) return require_keys(items, key);
+    // With an explicit order, Kubernetes lets as many new elements as were deleted count as the last ones of
+    // the server. So a renamed variable stays after those that others have added, and can refer to them.
+    if (order != nullptr)
+      server_order = Positions(std::span(items).first(std::min(size_before, items.size())), key);
   } else {
     merge_primitives(items, patch.as_array());
   }
@@ -362,7 +370,7 @@ ApiResult<void> merge_member(json::Value& original, const json::Member& change, 
                              Repetitions& repetitions) {
   json::Value* before = original.find(change.first);
   const Meta meta = meta_of(type, change.first);
-  if (before != nullptr && before->is_object() && change.second.is_object()) {
+  if (before != nullptr && before->is_object() && change.second.is_object() && !meta.replace) {
     return merge_object(*before, change.second, meta.type, repetitions);
   }
   if (before != nullptr && before->is_array() && change.second.is_array() && meta.merge) {
@@ -435,6 +443,8 @@ bool has_whole_double(const json::Value& value) {
   return false;
 }
 
+}  // namespace
+
 void make_integers(json::Value& value) {
   if (value.is_array()) {
     for (json::Value& item : value.as_array()) make_integers(item);
@@ -444,8 +454,6 @@ void make_integers(json::Value& value) {
     value = static_cast<std::int64_t>(value.as_double());
   }
 }
-
-}  // namespace
 
 ApiResult<json::Value> apply_strategic_merge_patch(const json::Value& patch, json::Value document,
                                                    const schema::Type* type) {

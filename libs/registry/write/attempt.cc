@@ -76,7 +76,8 @@ api::ApiResult<void> check_uid(const Attempt& attempt, const json::Value& body) 
 
 api::ApiResult<void> check_revision(const Attempt& attempt, const json::Value& object) {
   const std::string revision = object.get_string_path({"metadata", "resourceVersion"});
-  if (revision.empty() || revision == std::to_string(attempt.current->mod_revision)) return {};
+  if (revision.empty() || revision == "0" || revision == std::to_string(attempt.current->mod_revision))
+    return {};
   return modified(attempt);
 }
 

@@ -74,7 +74,7 @@ api::ApiResult<void> check_target(const Attempt& attempt, const json::Value& bod
 api::ApiResult<void> check_uid(const Attempt& attempt, const json::Value& body);
 
 // Returns 409 if the resourceVersion of `object` is not the stored one. A missing resourceVersion is
-// accepted.
+// accepted, and so is "0".
 api::ApiResult<void> check_revision(const Attempt& attempt, const json::Value& object);
 
 // Returns the 409 for a conflict with another writer.
