@@ -156,8 +156,6 @@ void prune_parts(const Shape& shape, const FieldSet& given_up, const FieldSet* o
     if (goes[i] || last->is_leaf()) continue;
     json::Value& inner = value.is_array() ? value.as_array()[i] : (value.as_object().begin() + i)->second;
     prune_parts(part.shape, *last, kept, is_metadata(part), inner);
-    // A list or map that has become empty is removed too, because Go would omit it from the JSON.
-    goes[i] = part.shape.as_in_go(&inner) == nullptr;
   }
   if (std::find(goes.begin(), goes.end(), true) != goes.end()) erase_marked(goes, value);
 }

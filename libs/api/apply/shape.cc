@@ -126,6 +126,7 @@ Form Shape::form(const json::Value& value) const {
     return field_->list_type == schema::ListType::kSet ? Form::kSet : Form::kKeyedList;
   }
   if (value.is_array() || (field_ != nullptr && field_->map_atomic)) return Form::kAtomic;
+  if (field_ != nullptr && field_->map_granular) return Form::kObject;
   if (type_ != nullptr) return type_->map_atomic ? Form::kAtomic : Form::kObject;
   if (is_map()) return Form::kObject;
   // Without a schema, objects are maps, and lists are atomic.

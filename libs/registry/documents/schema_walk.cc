@@ -73,7 +73,7 @@ json::Value zero_value(schema::Kind kind) {
   return kind == kStruct ? json::Value::object() : json::Value();
 }
 
-// Go's decoder reads null in a list as the zero value of an element.
+// Go's decoder reads null in a list or a map as the zero value of an element.
 void zero_null_elements(const schema::Field& field, json::Value& value) {
   const auto fill = [&](json::Value& list) {
     if (!list.is_array()) return;
@@ -81,19 +81,18 @@ void zero_null_elements(const schema::Field& field, json::Value& value) {
       if (element.is_null()) element = zero_value(field.kind);
   };
   if (field.container == schema::Container::kList) return fill(value);
-  if (field.container != schema::Container::kMapOfList || !value.is_object()) return;
+  if (field.container == schema::Container::kOne || !value.is_object()) return;
+  const bool has_lists = field.container == schema::Container::kMapOfList;
   for (json::Member& member : value.as_object()) {
-    if (member.second.is_null()) member.second = json::Value::array();
-    fill(member.second);
+    if (member.second.is_null()) member.second = has_lists ? json::Value::array() : zero_value(field.kind);
+    if (has_lists) fill(member.second);
   }
 }
 
-// Go's decoder reads null in a map as an empty string, and skips line breaks in base64.
-void decode_text_as_go(const schema::Field& field, json::Value& value) {
+// Go's decoder skips line breaks in base64.
+void drop_line_breaks(const schema::Field& field, json::Value& value) {
   for_each_value(field, value, DocumentPath{}, [&](json::Value& text, const DocumentPath&) {
-    if (text.is_null() && field.container == schema::Container::kMap) text = "";
-    if (text.is_string() && field.kind == schema::Kind::kBytes)
-      std::erase_if(text.as_string(), [](char c) { return c == '\n' || c == '\r'; });
+    if (text.is_string()) std::erase_if(text.as_string(), [](char c) { return c == '\n' || c == '\r'; });
   });
 }
 
@@ -110,8 +109,7 @@ void prune_at(const schema::Type& type, json::Value& object, const DocumentPath&
     }
     if (member.second.is_null()) return true;
     zero_null_elements(*field, member.second);  // first, so that the defaults of these elements are counted
-    if (field->kind == schema::Kind::kString || field->kind == schema::Kind::kBytes)
-      decode_text_as_go(*field, member.second);
+    if (field->kind == schema::Kind::kBytes) drop_line_breaks(*field, member.second);
     if ((field->kind == schema::Kind::kStruct && field->type != nullptr) ||
         holds_schema(*field, member.second)) {
       for_each_value(

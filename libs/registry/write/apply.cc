@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "libs/api/apply/merge.h"
+#include "libs/api/patch/patch.h"
 #include "libs/api/yaml/repeated_keys.h"
 #include "libs/api/yaml/yaml.h"
 #include "libs/common/base/utf8.h"
@@ -79,6 +80,7 @@ api::ApiResult<json::Value> read_configuration(Call& call, const api::apply::Kin
                                                std::string_view api_version, std::string_view kind) {
   std::vector<std::string> duplicates;
   COX_ASSIGN_OR_RETURN(json::Value configuration, parse_body(call.request().body, duplicates));
+  api::make_integers(configuration);
   if (configuration.get_string("apiVersion") != api_version || configuration.get_string("kind") != kind)
     return api::bad_request("invalid object type: " + kind_text(configuration));
   const json::Value* list = configuration.find_path({"metadata", "managedFields"});

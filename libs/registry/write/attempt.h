@@ -50,6 +50,7 @@ struct Attempt {
     std::optional<std::string> list;  // the list after the write; nullopt keeps the stored list
     bool changed = false;             // `list` differs from `stored` in more than its times
     bool applied = false;             // the write is a server-side apply
+    bool recorded = false;            // `list` already has the changes of this write
   } managers;
   SeenObjects own_seen;
   // While the attempt is in a group (commit_group.h), this points to the objects of the group.

@@ -103,6 +103,7 @@ class RequestWriter {
 void keep(Attempt& attempt, api::apply::ManagedFields result) {
   attempt.managers.list = std::move(result.text);
   attempt.managers.changed |= result.owners_changed;
+  attempt.managers.recorded = true;
 }
 
 }  // namespace
@@ -137,7 +138,7 @@ api::ApiResult<void> take_managed_fields(Attempt& attempt) {
 }
 
 api::ApiResult<void> record_manager(Attempt& attempt) {
-  if (attempt.managers.applied) return {};
+  if (attempt.managers.recorded) return {};
   const Operation& operation = attempt.operation;
   keep(attempt, api::apply::record_update(schema_for_apply(attempt.call), operation.old, operation.object,
                                           managed_fields(attempt), RequestWriter(attempt).get()));

@@ -19,8 +19,8 @@ std::string_view managed_fields(const Attempt& attempt);
 // the request is for a subresource. Returns 422 if the request's fieldManager is invalid.
 api::ApiResult<void> take_managed_fields(Attempt& attempt);
 
-// Records the request's field manager as the owner of the changed fields. Does nothing after an apply.
-// It fails only to wait for the conversion webhook.
+// Records the request's field manager as the owner of the changed fields. Does nothing after an apply, or
+// when it is called again. It fails only to wait for the conversion webhook.
 api::ApiResult<void> record_manager(Attempt& attempt);
 
 // Merges a validated configuration with `old` into `operation.object`. Returns 409 for a conflict with other

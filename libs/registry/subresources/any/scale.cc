@@ -128,14 +128,27 @@ api::ApiResult<void> apply_replicas(Attempt& attempt, std::optional<std::int64_t
   return {};
 }
 
+// A Scale omits zero, so scaling to zero counts as removing the field. It then has no owner, and the next
+// apply starts the workload again without a conflict.
+api::ApiResult<void> update_replicas(Attempt& attempt, const json::Value& current, std::int64_t count) {
+  attempt.operation.object = attempt.old;
+  if (count == 0) {
+    if (current.find("spec")->get_int("replicas") != 0)
+      remove_replicas(attempt.resource(), attempt.operation.object);
+    COX_RETURN_IF_ERROR(record_manager(attempt));
+  }
+  set_replicas(attempt.resource(), count, attempt.operation.object);
+  return {};
+}
+
 api::ApiResult<void> decode(Attempt& attempt) {
   std::optional<PatchType> type;
   if (attempt.call.info.verb == "patch") {
     COX_ASSIGN_OR_RETURN(type, read_patch_type(attempt.call));
   }
   COX_RETURN_IF_ERROR(read_old(attempt));
-  COX_ASSIGN_OR_RETURN(const json::Value wanted,
-                       wanted_scale(attempt.call, type, complete_scale(attempt.resource(), attempt.old)));
+  const json::Value current = complete_scale(attempt.resource(), attempt.old);
+  COX_ASSIGN_OR_RETURN(const json::Value wanted, wanted_scale(attempt.call, type, current));
   COX_RETURN_IF_ERROR(check_target(attempt, wanted));
   COX_RETURN_IF_ERROR(check_uid(attempt, wanted));
   COX_RETURN_IF_ERROR(check_revision(attempt, wanted));
@@ -149,9 +162,7 @@ api::ApiResult<void> decode(Attempt& attempt) {
   }
   if (type == PatchType::kApply)
     return apply_replicas(attempt, replicas == nullptr ? std::nullopt : std::optional(count));
-  attempt.operation.object = attempt.old;
-  set_replicas(attempt.resource(), count, attempt.operation.object);
-  return {};
+  return update_replicas(attempt, current, count);
 }
 
 void handle_write(const CallPtr& call) {
