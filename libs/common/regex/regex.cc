@@ -3,6 +3,7 @@
 #include <re2/re2.h>
 
 #include <algorithm>
+#include <optional>
 #include <string>
 
 namespace coxswain {
@@ -89,14 +90,53 @@ Error refusal(re2::RE2::ErrorCode code, std::string_view part) {
                                                      "`");
 }
 
+// Go also accepts `(?<name>`. Older versions of RE2 know only `(?P<name>`.
+std::string with_older_group_names(std::string_view pattern) {
+  static const re2::RE2 group(R"(\(\?<(\w+>))");
+  std::string text(pattern);
+  re2::RE2::GlobalReplace(&text, group, R"((?P<\1)");
+  return text;
+}
+
+// A pattern, and the number of characters that a text must have to match it.
+struct Counted {
+  std::string pattern;
+  std::size_t least = 0, most = SIZE_MAX;
+};
+
+// RE2 copies a class for each repetition, so `^[\pL\pN]{1,128}$` would not fit into kMaxBytes. Such patterns
+// are common, for example for the tags of cloud providers. This one becomes `^[\pL\pN]*$` and a length.
+std::optional<Counted> as_counted_class(std::string_view pattern) {
+  static const re2::RE2 shape(
+      R"(\^(\(?)(\[(?:\\.|[^\]\\])+\]|\\[pP]\{\w+\}|\\[pP]\w)\{(0|[1-9]\d*),([1-9]\d*)\}(\)?)\$)");
+  std::string open, characters, close;
+  Counted out;
+  if (!re2::RE2::FullMatch(re2::StringPiece(pattern.data(), pattern.size()), shape, &open, &characters,
+                           &out.least, &out.most, &close) ||
+      out.least > out.most || out.most > kLargestCount)
+    return std::nullopt;
+  out.pattern = "^" + open + characters + "*" + close + "$";
+  return out;
+}
+
 }  // namespace
 
 struct Regex::Compiled {
-  Compiled(std::string_view pattern, int bytes, std::size_t unicode_classes)
-      : re(re2::StringPiece(pattern.data(), pattern.size()), options(bytes)),
-        least_size(unicode_classes * kSizeOfUnicodeClass) {}
+  Compiled(const Counted& counted, int bytes, std::size_t unicode_classes)
+      : re(counted.pattern, options(bytes)),
+        least_size(unicode_classes * kSizeOfUnicodeClass),
+        least_length(counted.least),
+        most_length(counted.most) {}
+
+  bool allows_length_of(std::string_view text) const {
+    if (most_length == SIZE_MAX) return true;
+    const std::size_t length = std::ranges::count_if(text, [](char c) { return (c & 0xc0) != 0x80; });
+    return length >= least_length && length <= most_length;
+  }
+
   re2::RE2 re;
   const std::size_t least_size;
+  const std::size_t least_length, most_length;  // in characters
 };
 
 Result<Regex> Regex::compile(std::string_view pattern) {
@@ -104,11 +144,16 @@ Result<Regex> Regex::compile(std::string_view pattern) {
   if (pattern.size() > kMaxTextBytes || classes > kMaxUnicodeClasses ||
       repetitions_in(pattern) > kMaxRepetitions)
     return refusal(re2::RE2::ErrorPatternTooLarge, pattern);
+  const Counted counted =
+      (classes == 0 ? std::nullopt : as_counted_class(pattern)).value_or(Counted{std::string(pattern)});
   for (int bytes = kLeastBytes;; bytes *= kStep) {
     Regex made;
-    made.compiled_ = std::make_shared<const Compiled>(pattern, bytes, classes);
+    made.compiled_ = std::make_shared<const Compiled>(counted, bytes, classes);
     const re2::RE2& re = made.compiled_->re;
     if (re.ok()) return made;
+    if (re.error_code() == re2::RE2::ErrorBadPerlOp) {
+      if (const std::string older = with_older_group_names(pattern); older != pattern) return compile(older);
+    }
     if (re.error_code() != re2::RE2::ErrorPatternTooLarge || bytes >= kMaxBytes)
       return refusal(re.error_code(), re.error_arg());
   }
@@ -123,7 +168,7 @@ Result<Regex> Regex::compile_small(std::string_view pattern) {
 bool Regex::has_valid_syntax(std::string_view pattern) {
   // RE2 has no public parser. With so little memory, it gives up as soon as it has parsed the pattern.
   constexpr int kTooFewBytes = 16;
-  const re2::RE2 re(re2::StringPiece(pattern.data(), pattern.size()), options(kTooFewBytes));
+  const re2::RE2 re(with_older_group_names(pattern), options(kTooFewBytes));
   return re.ok() || re.error_code() == re2::RE2::ErrorPatternTooLarge;
 }
 
@@ -137,14 +182,16 @@ std::size_t Regex::syntax_work(std::string_view pattern) {
 }
 
 bool Regex::search(std::string_view text) const {
-  return re2::RE2::PartialMatch(re2::StringPiece(text.data(), text.size()), compiled_->re);
+  return compiled_->allows_length_of(text) &&
+         re2::RE2::PartialMatch(re2::StringPiece(text.data(), text.size()), compiled_->re);
 }
 
 std::string_view Regex::find(std::string_view text, std::size_t from) const {
   if (text.data() == nullptr) text = "";  // an empty match must differ from no match
   re2::StringPiece found;
   const re2::StringPiece whole(text.data(), text.size());
-  if (from > text.size() || !compiled_->re.Match(whole, from, text.size(), re2::RE2::UNANCHORED, &found, 1))
+  if (from > text.size() || !compiled_->allows_length_of(text) ||
+      !compiled_->re.Match(whole, from, text.size(), re2::RE2::UNANCHORED, &found, 1))
     return {};
   return {found.data(), found.size()};
 }

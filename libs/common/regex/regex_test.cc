@@ -32,6 +32,17 @@ TEST_CASE("too many repetitions are refused before RE2 reads the pattern") {
   CHECK_FALSE(Regex::compile_small(std::string(5'000, 'a')).ok());
 }
 
+TEST_CASE("a large class can be repeated often if that is the whole pattern") {
+  const Regex word = *Regex::compile(R"(^([\pL\]]{2,1000})$)");
+  CHECK(word.search("ü]"));
+  CHECK_FALSE(word.search("ü"));
+  CHECK_FALSE(word.search("a1"));
+  CHECK(word.find(std::string(1'000, 'a')).size() == 1'000);
+  CHECK(word.find(std::string(1'001, 'a')).data() == nullptr);
+  for (const char* pattern : {"^\\pL{2,1}$", "^\\pL{1,1001}$", "^(\\pL{1,2}$"})
+    CHECK_FALSE(Regex::compile(pattern).ok());
+}
+
 TEST_CASE("a regular expression does not backtrack") {
   CHECK_FALSE(Regex::compile("^(a+)+$")->search(std::string(10'000, 'a') + "b"));
 }
