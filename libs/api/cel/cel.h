@@ -53,6 +53,8 @@ class Environment {
   // Whether literal patterns are compiled only when they run, because even a short one can take 60 ms. Their
   // syntax is still checked, except for very large ones.
   bool defers_patterns = false;
+  // The largest size that the cost estimate assumes for a text in a computed list, such as that of split().
+  std::uint64_t computed_item_size = kUnbounded;
   Checks checks = Checks::kEither;
 
  private:

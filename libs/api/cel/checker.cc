@@ -138,6 +138,11 @@ std::uint64_t result_size(Size rule, const SyntaxNode& call, const std::vector<T
     }
     case Size::kCounted:
       return call.children[0].op == Op::kLiteral ? call.children[0].value.natural : kUnbounded;
+    case Size::kSliced: {
+      const SyntaxNode &start = call.children[1], &end = call.children[2];
+      const std::uint64_t last = end.op == Op::kLiteral ? std::min(end.value.natural, first) : first;
+      return last - (start.op == Op::kLiteral ? std::min(start.value.natural, last) : 0);
+    }
     case Size::kJoined:
       return times(first, plus(arguments[0]->element ? arguments[0]->element->max_size : kUnbounded, second));
     default:
@@ -159,6 +164,14 @@ TypePtr result_of(const Overload& overload, const Parameters& parameters, const 
   const bool limited = last.op == Op::kLiteral && last.value.kind == Kind::kInt && last.value.integer >= 0;
   return list_type(with_max_size(type->element, size),
                    limited ? static_cast<std::uint64_t>(last.value.integer) : size);
+}
+
+// Returns the type that the cost estimate uses for an item of `list`.
+TypePtr estimated_item(const SyntaxNode& list, const TypePtr& item, const Environment& environment) {
+  const bool is_computed =
+      list.op != Op::kVariable && list.op != Op::kLocal && list.op != Op::kSelect && list.op != Op::kIndex;
+  if (!is_computed || item->element) return item;
+  return with_max_size(item, std::min(item->max_size, environment.computed_item_size));
 }
 
 struct MacroForm {
@@ -420,7 +433,7 @@ Checked Checker::index(SyntaxNode& node) {
   if (owner.kind == Kind::kList || owner.kind == Kind::kMap) {
     if (!common_type(owner.key ? owner.key : simple_type(Kind::kInt), types[1]))
       return no_overload(node, types);
-    type = owner.element;
+    type = estimated_item(node.children[0], owner.element, environment_);
   } else if (!is_vague(owner)) {
     return no_overload(node, types);
   } else if (is_strict_ && owner.kind == Kind::kDyn) {
@@ -490,7 +503,9 @@ Checked Checker::function(SyntaxNode& node) {
     result.type = both ? both : with_max_size(dyn(), std::max(result.type->max_size, type->max_size));
     const FunctionDefinition& definition = *overload.definition;
     const std::uint64_t first = definition.size == Size::kJoined ? type->max_size : size_at(arguments, 0);
-    result.cost = std::max(result.cost, cost_of(definition.cost, first, size_at(arguments, 1)));
+    // Kubernetes estimates a search only for the method matches(), and not for the function.
+    const Cost rule = definition.cost == Cost::kRegex && !node.is_method ? Cost::kUnit : definition.cost;
+    result.cost = std::max(result.cost, cost_of(rule, first, size_at(arguments, 1)));
   }
   if (fitting.empty()) return no_overload(node, arguments);
   node.overloads = compiled_.arena.copy(std::span<const Overload* const>(fitting));
@@ -683,7 +698,8 @@ Checked Checker::macro(SyntaxNode& node, const MacroForm& form) {
   const Checked target = check(node.children[0]);
   const std::optional<std::array<TypePtr, 2>> types = variable_types(node, target.type);
   if (!types) return {simple_type(Kind::kError)};
-  for (std::size_t i = 0; i < variables.size(); ++i) locals_.emplace_back(variables[i].name, (*types)[i]);
+  for (std::size_t i = 0; i < variables.size(); ++i)
+    locals_.emplace_back(variables[i].name, estimated_item(node.children[0], (*types)[i], environment_));
   compiled_.locals = std::max(compiled_.locals, locals_.size());
   const std::uint64_t test = form.expressions == 2 ? condition(node.children[node.children.size() - 2]) : 0;
   const Checked body = check(node.children.back());

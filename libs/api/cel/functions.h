@@ -33,7 +33,17 @@ enum class Cost : std::uint8_t {
 std::uint64_t cost_of(Cost rule, std::uint64_t a, std::uint64_t b);
 
 // How large the result can be, when it is a text, a list or a map.
-enum class Size : std::uint8_t { kAny, kSmall, kFirst, kFirstTwice, kBoth, kReplaced, kJoined, kCounted };
+enum class Size : std::uint8_t {
+  kAny,
+  kSmall,
+  kFirst,
+  kFirstTwice,
+  kBoth,
+  kReplaced,
+  kJoined,
+  kCounted,
+  kSliced
+};
 
 std::uint64_t plus(std::uint64_t a, std::uint64_t b);  // plus() and times() saturate
 std::uint64_t times(std::uint64_t a, std::uint64_t b);

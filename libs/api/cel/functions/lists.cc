@@ -135,7 +135,7 @@ constexpr FunctionDefinition kFunctions[] = {
     {"(list<$>).max() $", with_items<extreme<1>>, Cost::kItems, Size::kAny, kOrderedTypes},
     {"(list<A>).indexOf(A) int", with_items<index_of<false>>, Cost::kItems},
     {"(list<A>).lastIndexOf(A) int", with_items<index_of<true>>, Cost::kItems},
-    {"(list<A>).slice(int, int) list<A>", slice, Cost::kUnit, Size::kFirst},
+    {"(list<A>).slice(int, int) list<A>", slice, Cost::kUnit, Size::kSliced},
     // Like Kubernetes, the estimate ignores the inner lists. The limit at run time counts all items.
     {"(list<list<A>>).flatten() list<A>", flatten, Cost::kItems, Size::kFirst},
     {"(list<dyn>).flatten(int) list<dyn>", flatten, Cost::kItems, Size::kFirst},
