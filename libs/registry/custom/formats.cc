@@ -4,6 +4,7 @@
 #include <chrono>
 #include <string>
 
+#include "libs/api/cel/functions.h"
 #include "libs/api/meta/names.h"
 #include "libs/api/rules/cidr.h"
 #include "libs/common/base/strings.h"
@@ -19,8 +20,6 @@ bool matches(std::string_view text) {
 }
 
 constexpr char kObjectId[] = "(?i)^[0-9a-f]{24}$";
-constexpr char kUri[] =
-    R"(^(\*|[a-zA-Z][a-zA-Z0-9+.-]*:(//[^\x00-\x20\x7f/?]*([/?][^\x00-\x1f\x7f]*)?|/?([^/\x00-\x1f\x7f][^\x00-\x1f\x7f]*)?)|/[^\x00-\x1f\x7f]*)$)";
 constexpr char kEmail[] =
     R"(^\s*(("[^"]*"|[^\s@<>(),:;"\[\]\\]+)@[^\s@<>(),:;"\\]+|[^<>]*<[^\s@<>]+@[^\s@<>]+>)\s*$)";
 constexpr char kHostName[] =
@@ -68,6 +67,23 @@ bool is_host_name(std::string_view text) {
 
 bool is_digit(char c) { return c >= '0' && c <= '9'; }
 
+// Kubernetes reads 010.0.0.1 as 10.0.0.1 in the formats ipv4 and cidr.
+std::string without_leading_zeros(std::string_view address) {
+  std::string out;
+  for (std::size_t i = 0; i < address.size(); ++i) {
+    const bool starts_number = out.empty() || out.back() == '.' || out.back() == '/';
+    if (!starts_number || address[i] != '0' || i + 1 == address.size() || !is_digit(address[i + 1]))
+      out += address[i];
+  }
+  return out;
+}
+
+// An IPv6 address that ends in an IPv4 address counts, too.
+bool is_dotted_address(std::string_view text) {
+  const std::string address = without_leading_zeros(text);
+  return api::is_ipv4(address) || (api::is_ipv6(address) && address.find('.') != std::string::npos);
+}
+
 template <std::size_t kDigits>
 bool is_isbn(std::string_view text) {
   std::size_t digits = 0, sum = 0;
@@ -105,12 +121,12 @@ constexpr Format kFormats[] = {
     {"duration", matches<kDuration>},
     {"byte", [](std::string_view text) { return !text.empty() && base64_decode(text).has_value(); }},
     {"password", [](std::string_view) { return true; }},
-    {"uri", matches<kUri>},
+    {"uri", api::cel::is_request_uri},
     {"email", matches<kEmail>},
     {"hostname", is_host_name},
-    {"ipv4", api::is_ipv4},
+    {"ipv4", is_dotted_address},
     {"ipv6", api::is_ipv6},
-    {"cidr", [](std::string_view text) { return api::parse_cidr(text).has_value(); }},
+    {"cidr", [](std::string_view text) { return api::parse_cidr(without_leading_zeros(text)).has_value(); }},
     {"mac", matches<kMac>},
     {"uuid", matches<kUuid>},
     {"uuid3", matches<kUuid3>},

@@ -4,6 +4,7 @@
 
 #include "libs/registry/documents/document_path.h"
 #include "libs/registry/documents/schema_walk.h"
+#include "libs/registry/documents/zero_structs.h"
 
 namespace coxswain::registry::custom {
 namespace {
@@ -38,6 +39,8 @@ void prune_at(const SchemaNode& node, json::Value& value, bool is_object, bool k
     if (is_object && is_object_member(member.first)) {
       if (member.second.is_null()) return true;
       if (member.first == "metadata") prune_metadata(member.second, here, out);
+      if (member.first == "metadata" && node.embedded && out.unreadable.empty())
+        omit_empty_fields(metadata_type(), member.second);
       return false;
     }
     const SchemaNode* child = node.member(member.first);

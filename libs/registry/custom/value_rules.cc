@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <charconv>
 #include <cmath>
+#include <optional>
 #include <utility>
 
 #include "libs/common/base/strings.h"
@@ -73,6 +74,14 @@ std::string identity_of(const SchemaNode& list, const json::Value& item) {
   else
     json::write_identity(item, text);
   return text;
+}
+
+bool has_duplicates(const SchemaNode& node, const json::Value* list) {
+  TextSet seen;
+  return list != nullptr && list->is_array() &&
+         std::ranges::any_of(list->as_array(), [&](const json::Value& item) {
+           return !seen.insert(identity_of(node, item)).second;
+         });
 }
 
 std::int64_t characters_of(std::string_view text) {
@@ -168,7 +177,7 @@ class Checker {
     const RareKeywords& details = *node.details;
     if (!value.is_null()) check_alternatives(details, value, place);
     if (value.is_string()) check_string(details, value, place);
-    if (value.is_number()) check_number(details, value, place);
+    if (value.is_number()) check_number(node, value, place);
     if (value.is_array())
       check_size(value.as_array().size(), details.min_items, details.max_items, " items", place);
     if (!details.choices.empty()) check_choices(details.choices, value, place);
@@ -226,22 +235,27 @@ class Checker {
     if (has_format != nullptr && !has_format(text)) wrong_type(place, details.format, text);
   }
 
-  void check_number(const RareKeywords& details, const json::Value& value, const DocumentPath& place) {
+  void check_number(const SchemaNode& node, const json::Value& value, const DocumentPath& place) {
+    const RareKeywords& details = *node.details;
     // A long double holds every 64-bit integer exactly.
     const long double number = value.type() == json::Type::kInt ? static_cast<long double>(value.as_int())
                                                                 : static_cast<long double>(value.as_double());
-    if (details.format == "int32" && (number < INT32_MIN || number > INT32_MAX) && fail()) {
+    if (node.type == ValueType::kInteger && details.format == "int32" &&
+        (number < INT32_MIN || number > INT32_MAX) && fail()) {
       FieldErrors(*out_).invalid(
           kNoField, "", "Checked value must be of type integer with format int32 in " + place.text());
     }
     constexpr long double kBeyondFloat = 0x1.ffffffp127L;  // smaller numbers are rounded to a finite float
-    if (details.format == "float" && std::fabs(number) >= kBeyondFloat && fail()) {
+    if (node.type == ValueType::kNumber && details.format == "float" && std::fabs(number) >= kBeyondFloat &&
+        fail()) {
       FieldErrors(*out_).invalid(kNoField, "",
                                  "Checked value must be of type number with format float in " + place.text());
     }
     if (details.multiple_of) {
       const long double times = *details.multiple_of > 0 ? number / *details.multiple_of : 0.5L;
-      if (std::fabs(times - std::round(times)) > 1e-9L)
+      // A factor such as 0.1 is not exact, and its error grows with the quotient.
+      const long double error = is_whole(*details.multiple_of) ? 0 : std::fabs(times) * 1e-15L;
+      if (std::fabs(times - std::round(times)) > 1e-9L + error)
         should(place, value, "be a multiple of ", number_text(*details.multiple_of));
     }
     if (const auto least = details.minimum;
@@ -315,11 +329,14 @@ class Checker {
     if (!spend((list.as_array().size() + old_items) * keys)) return;
     const OldItems before(node, old);
     TextMap<int> seen;
+    std::optional<bool> had_duplicates;  // such a list is older than its type, and may still be changed
     std::size_t index = 0;
     for (const json::Value& item : list.as_array()) {
       const DocumentPath here = place.element(index++);
       check(*node.items, item, before.find(item), here);
-      if (node.list_type == ListType::kAtomic || ++seen[identity_of(node, item)] != 2 || !fail()) continue;
+      if (node.list_type == ListType::kAtomic || ++seen[identity_of(node, item)] != 2) continue;
+      if (!had_duplicates) had_duplicates = has_duplicates(node, old);
+      if (*had_duplicates || !fail()) continue;
       FieldErrors(*out_).duplicate(here.text(),
                                    node.list_type == ListType::kMap ? keys_of(node, item) : item);
     }
