@@ -66,9 +66,10 @@ constexpr Row kPathRows[] = {
     {"delete", 5, Shape::kOperation}, {"patch", 8, Shape::kOperation}, {"parameters", 9, Shape::kParameters},
 };
 constexpr Row kOperationRows[] = {
-    {"description", 3, Shape::kText},      {"operationId", 5, Shape::kText},
-    {"produces", 6, Shape::kTexts},        {"consumes", 7, Shape::kTexts},
-    {"parameters", 8, Shape::kParameters}, {"responses", 9, Shape::kResponses},
+    {"tags", 1, Shape::kTexts},          {"description", 3, Shape::kText},
+    {"operationId", 5, Shape::kText},    {"produces", 6, Shape::kTexts},
+    {"consumes", 7, Shape::kTexts},      {"parameters", 8, Shape::kParameters},
+    {"responses", 9, Shape::kResponses},
 };
 constexpr Row kBodyRows[] = {
     {"description", 1, Shape::kText}, {"name", 2, Shape::kText},     {"in", 3, Shape::kText},

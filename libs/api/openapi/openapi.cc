@@ -1,6 +1,7 @@
 #include "libs/api/openapi/openapi.h"
 
 #include <algorithm>
+#include <cctype>
 #include <map>
 
 #include "libs/api/openapi/discovery.h"
@@ -37,15 +38,51 @@ struct Operation {
   const char* action;  // x-kubernetes-action
   const char* verb;    // the verb that the resource must support
   bool collection;
+  const char* name;  // the first word of the operationId
 };
 
-constexpr Operation kOperations[] = {{"get", "list", "list", true},
-                                     {"post", "post", "create", true},
-                                     {"delete", "deletecollection", "deletecollection", true},
-                                     {"get", "get", "get", false},
-                                     {"put", "put", "update", false},
-                                     {"patch", "patch", "patch", false},
-                                     {"delete", "delete", "delete", false}};
+constexpr Operation kOperations[] = {{"get", "list", "list", true, "list"},
+                                     {"post", "post", "create", true, "create"},
+                                     {"delete", "deletecollection", "deletecollection", true, "delete"},
+                                     {"get", "get", "get", false, "read"},
+                                     {"put", "put", "update", false, "replace"},
+                                     {"patch", "patch", "patch", false, "patch"},
+                                     {"delete", "delete", "delete", false, "delete"}};
+
+// "cert-manager.io" becomes "CertManagerIo".
+std::string camel_case(std::string_view text) {
+  std::string out;
+  bool starts_word = true;
+  for (const unsigned char c : text) {
+    if (std::isalnum(c) != 0) out += static_cast<char>(starts_word ? std::toupper(c) : c);
+    starts_word = std::isalnum(c) == 0;
+  }
+  return out;
+}
+
+// Returns an operation with only its tag and its operationId, such as "apps_v1" and
+// "readAppsV1NamespacedDeploymentScale". Client generators name their classes and methods after them.
+json::Value named_operation(const Operation& how, const Resource& resource, std::string_view path,
+                            bool connects = false) {
+  constexpr std::string_view kOwnDomain = ".k8s.io", kName = "/{name}/";
+  std::string_view domain = resource.group.empty() ? "core" : resource.group;
+  if (domain.ends_with(kOwnDomain)) domain.remove_suffix(kOwnDomain.size());
+  const std::string group = camel_case(domain);
+  const bool in_namespace = path.find("{namespace}") != path.npos;
+  std::string id = (connects ? "connect" : how.name) + group + camel_case(resource.version);
+  if (connects) id += camel_case(how.method);
+  if (std::string_view(how.verb) == "deletecollection") id += "Collection";
+  id.append(in_namespace ? "Namespaced" : "").append(resource.kind);
+  if (const std::size_t at = path.find(kName); at != path.npos) {
+    const std::string_view subresource = path.substr(at + kName.size());
+    id += camel_case(subresource.substr(0, subresource.find('/')));
+  }
+  if (path.ends_with("{path}")) id += "WithPath";
+  if (resource.namespaced && !in_namespace) id += "ForAllNamespaces";
+  const std::string tag =
+      to_lower(group.substr(0, 1)) + group.substr(1) + "_" + std::string(resource.version);
+  return json::Value::object({{"tags", json::Value::array({tag})}, {"operationId", std::move(id)}});
+}
 
 class DocumentWriter {
  public:
@@ -207,8 +244,7 @@ class DocumentWriter {
 
   json::Value operation(const Operation& how, const Resource& resource, const schema::Type& type,
                         const std::string& path) const {
-    json::Value out = json::Value::object();
-    out.set("operationId", std::string(how.action) + path);
+    json::Value out = named_operation(how, resource, path);
     if (json::Value list = parameters(how); !list.as_array().empty()) out.set("parameters", std::move(list));
     add_body(how, resource, type, out);
     const std::string_view verb = how.verb;
@@ -221,15 +257,17 @@ class DocumentWriter {
       ok.set("content", content("application/json", answer));
     else
       ok.set("schema", reference_to(answer, dialect_));
-    out["responses"].set("200", std::move(ok));
+    out["responses"].set("200", ok);
+    if (verb == "create" || verb == "update" || verb == "patch")
+      out["responses"].set("201", std::move(ok)).set("description", "Created");
     out.set("x-kubernetes-action", how.action);
     return out;
   }
 
   // An operation that answers with bytes instead of an API object, such as that of pods/log or pods/exec.
-  json::Value stream_operation(const Operation& how, const SubresourceInfo& info,
+  json::Value stream_operation(const Operation& how, const Resource& resource, const SubresourceInfo& info,
                                const std::string& path) const {
-    json::Value out = json::Value::object({{"operationId", std::string(how.action) + path}});
+    json::Value out = named_operation(how, resource, path, info.connects);
     json::Value ok = json::Value::object({{"description", "OK"}});
     (dialect_ == Dialect::kV3 ? ok["content"]["*/*"] : ok)
         .set("schema", json::Value::object({{"type", "string"}}));
@@ -261,8 +299,8 @@ class DocumentWriter {
       json::Value item = json::Value::object();
       for (const Operation& how : kOperations) {
         if (std::ranges::count(info.verbs, std::string_view(how.verb)) == 0) continue;
-        item.set(how.method,
-                 has_objects ? operation(how, resource, *type, at) : stream_operation(how, info, at))
+        item.set(how.method, has_objects ? operation(how, resource, *type, at)
+                                         : stream_operation(how, resource, info, at))
             .set("x-kubernetes-group-version-kind", kind);
       }
       if (!info.query_kind.empty()) item.set("parameters", query_parameters(type_of(info, info.query_kind)));
