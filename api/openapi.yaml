@@ -4975,7 +4975,7 @@ components:
          categories: [api-extensions], verbs: [create, delete, deletecollection, get, list, patch, update, watch], subresources: [status], served: true,
          columns: [
            {name: Name, type: string, format: name, path: ".metadata.name"},
-           {name: Created At, type: date, path: ".metadata.creationTimestamp"}]}
+           {name: Created At, type: string, path: ".metadata.creationTimestamp"}]}
       type: object
       properties:
         apiVersion: {type: string, description: "Group and version of this object's schema, for example apps/v1."}

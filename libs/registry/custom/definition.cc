@@ -303,7 +303,9 @@ Definition::Definition(store::EntryPtr stored, const json::Value& object)
       plural(object.get_string_path({"spec", "names", "plural"})),
       namespaced(object.get_string_path({"spec", "scope"}) == "Namespaced"),
       names(value_at(object, {"status", "acceptedNames"})),
-      webhook(value_at(object, {"spec", "conversion", "webhook"})),
+      webhook(object.get_string_path({"spec", "conversion", "strategy"}) == "Webhook"
+                  ? value_at(object, {"spec", "conversion", "webhook"})
+                  : json::Value()),
       unchanged_since(value_at(object, {"metadata"}).get_int("generation") == 1 ? entry->create_revision
                                                                                 : entry->mod_revision),
       short_names(texts_at(names, "shortNames")),

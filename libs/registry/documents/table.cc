@@ -121,11 +121,12 @@ json::Value evaluate_json_path(const json::Value& object, std::string_view path)
 json::Value table_column_definitions(const api::schema::Resource& resource) {
   json::Array columns;
   for (const api::schema::PrinterColumn& column : resource.columns) {
-    columns.push_back(json::Value::object({{"name", column.name},
-                                           {"type", column.type == "date" ? "string" : column.type},
-                                           {"format", column.format},
-                                           {"description", column.description},
-                                           {"priority", column.priority}}));
+    columns.push_back(
+        json::Value::object({{"name", column.name},
+                             {"type", column.type == "date" && !resource.custom ? "string" : column.type},
+                             {"format", column.format},
+                             {"description", column.description},
+                             {"priority", column.priority}}));
   }
   if (columns.empty()) {
     columns.push_back(json::Value::object({{"name", "Name"},

@@ -105,9 +105,12 @@ api::ApiResult<Page> read_page(const Call& call, const ListOptions& options, con
   }
 }
 
-json::Value list_metadata(const Page& page) {
+json::Value list_metadata(const Call& call, const Page& page) {
   json::Value metadata = json::Value::object({{"resourceVersion", std::to_string(page.revision)}});
-  if (!page.continue_token.empty()) metadata.set("continue", page.continue_token);
+  // Kubernetes always sends the token in a list of custom objects, and untyped clients rely on that.
+  const bool always = call.resource->custom && call.output.shape != Output::Shape::kTable &&
+                      call.output.shape != Output::Shape::kPartial;
+  if (always || !page.continue_token.empty()) metadata.set("continue", page.continue_token);
   if (page.remaining > 0) metadata.set("remainingItemCount", page.remaining);
   return metadata;
 }
@@ -116,9 +119,10 @@ void respond_raw_list(const CallPtr& call, Page page) {
   http::Response response;
   response.headers.emplace_back("Content-Type", "application/json");
   response.body.reserve(page.entries.size() * 2 + 2);
-  response.body.push_back(http::Chunk::of(
-      "{\"kind\":\"" + std::string(call->resource->list_kind) + "\",\"apiVersion\":\"" +
-      api_version(*call->resource) + "\",\"metadata\":" + json::write(list_metadata(page)) + ",\"items\":["));
+  response.body.push_back(http::Chunk::of("{\"kind\":\"" + std::string(call->resource->list_kind) +
+                                          "\",\"apiVersion\":\"" + api_version(*call->resource) +
+                                          "\",\"metadata\":" + json::write(list_metadata(*call, page)) +
+                                          ",\"items\":["));
   const std::string omitted = omitted_start_of_items(*call->resource);
   for (std::size_t i = 0; i < page.entries.size(); ++i) {
     if (i % kStoredObjectsAtOnce == 0) give_way_if_one_of_many(*call);
@@ -143,7 +147,7 @@ json::Value shaped_list_head(const CallPtr& call, const Page& page) {
     head.set("kind", partial ? std::string_view("PartialObjectMetadataList") : call->resource->list_kind);
     head.set("apiVersion", partial ? std::string("meta.k8s.io/v1") : api_version(*call->resource));
   }
-  head.set("metadata", list_metadata(page));
+  head.set("metadata", list_metadata(*call, page));
   head.erase("rows");
   return head;
 }

@@ -33,6 +33,15 @@ json::Value storage_form(Attempt& attempt, json::Value object) {
   return strategy.to_storage == nullptr ? std::move(object) : strategy.to_storage(std::move(object));
 }
 
+// Returns the answer of a dry run. As in a real write, a custom object loses the fields that its storage
+// version does not have, and gets the defaults of that version.
+json::Value as_if_stored(const Attempt& attempt, json::Value object) {
+  if (const CustomKind* kind = custom_kind(attempt.resource()); kind && kind->definition.webhook.is_null())
+    object = kind->served_form(kind->stored_form(std::move(object)));
+  set_managed_fields(managed_fields(attempt), object);
+  return object;
+}
+
 // Puts the object's own condition and operation first in the transaction, so that its result is the first
 // one.
 void add_object(store::Txn& txn, const std::string& key, store::Revision revision, Op::Type type,
@@ -115,8 +124,8 @@ Outcome plan_create(Attempt& attempt) {
     if (attempt.call.core.store.get(key).ok())
       return api::already_exists(attempt.call.group_resource(), operation.name);
     COX_RETURN_IF_ERROR(check_size(attempt, encode(storage_form(attempt, operation.object)).bytes.size()));
-    set_managed_fields(managed_fields(attempt), operation.object);
-    return std::optional(Written{.object = std::move(operation.object), .created = true});
+    return std::optional(
+        Written{.object = as_if_stored(attempt, std::move(operation.object)), .created = true});
   }
   add_companions(attempt);
   open_namespace(attempt);
@@ -191,8 +200,7 @@ Outcome plan_update(Attempt& attempt) {
     operation.object = nullptr;
     Result<json::Value> answer = json::parse(answer_text);
     if (!answer.ok()) return api::bad_request("the object could not be stored: " + answer.error().message);
-    set_managed_fields(managed_fields(attempt), *answer);
-    return std::optional(Written{.object = std::move(*answer)});
+    return std::optional(Written{.object = as_if_stored(attempt, std::move(*answer))});
   }
   if (operation.object.find_path({"metadata", "deletionTimestamp"}) != nullptr) close_namespace(attempt);
   attempt.txn.deletes = advances_deletion(attempt.old, operation.object);

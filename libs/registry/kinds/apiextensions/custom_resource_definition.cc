@@ -26,6 +26,9 @@ void default_object(json::Value& object) {
   if (!spec->get_bool("preserveUnknownFields")) spec->erase("preserveUnknownFields");
   if (spec->find("conversion") == nullptr)
     spec->set("conversion", json::Value::object({{"strategy", "None"}}));
+  if (const json::Value* webhook = spec->find_path({"conversion", "webhook"});
+      webhook != nullptr && *webhook == json::Value::object())
+    spec->find("conversion")->erase("webhook");
   if (json::Value* config = spec->find_path({"conversion", "webhook", "clientConfig"}))
     default_webhook_client(*config);
   json::Value* names = spec->find("names");
