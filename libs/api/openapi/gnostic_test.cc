@@ -76,7 +76,7 @@ TEST_CASE("operations keep their kind, action and parameters in protobuf") {
     dry_run = dry_run || only(query, 4) == "dryRun";
   }
   CHECK(dry_run);
-  CHECK(fields(only(patch, 9), 1).size() == 1);
+  CHECK(fields(only(patch, 9), 1).size() == 2);  // the answers 200 and 201
 }
 
 TEST_CASE("a v3 document keeps its schemas and operations in protobuf") {
