@@ -1,8 +1,10 @@
 #include "libs/http/curl_server.h"
 
 #include <curl/curl.h>
+#include <openssl/err.h>
 #include <openssl/ssl.h>
 #include <openssl/x509_vfy.h>
+#include <openssl/x509v3.h>
 
 #include <algorithm>
 #include <map>
@@ -39,25 +41,65 @@ bool subject_has(X509* certificate, int nid, const std::string& wanted) {
   return std::find(names.begin(), names.end(), wanted) != names.end();
 }
 
+bool has_wanted_subject(X509* certificate, const ClientOptions& options) {
+  if (options.server_common_name.empty()) return true;
+  return subject_has(certificate, NID_commonName, options.server_common_name) &&
+         (options.server_organization.empty() ||
+          subject_has(certificate, NID_organizationName, options.server_organization));
+}
+
+// A CA with name constraints does not count, because nothing here checks them.
+bool is_signed_by(X509* certificate, X509* ca) {
+  return X509_check_ca(ca) == 1 && X509_get_ext_by_NID(ca, NID_name_constraints, -1) < 0 &&
+         X509_cmp_current_time(X509_get0_notBefore(ca)) < 0 &&
+         X509_cmp_current_time(X509_get0_notAfter(ca)) > 0 &&
+         X509_verify(certificate, X509_get0_pubkey(ca)) == 1;
+}
+
+// OpenSSL takes a certificate that has the subject of its CA for a self-signed one. Go accepts it, so the
+// charts of webhooks create such certificates. OpenSSL's other checks still run after this one.
+int accept_subject_of_ca(int is_valid, X509_STORE_CTX* store) {
+  if (is_valid == 1 || X509_STORE_CTX_get_error(store) != X509_V_ERR_DEPTH_ZERO_SELF_SIGNED_CERT)
+    return is_valid;
+  X509* certificate = X509_STORE_CTX_get0_cert(store);
+  STACK_OF(X509)* trusted = X509_STORE_CTX_get1_certs(store, X509_get_issuer_name(certificate));
+  bool is_signed = false;
+  ERR_set_mark();
+  for (int i = 0; i < sk_X509_num(trusted) && !is_signed; ++i)
+    is_signed = is_signed_by(certificate, sk_X509_value(trusted, i));
+  ERR_pop_to_mark();
+  sk_X509_pop_free(trusted, X509_free);
+  if (is_signed) X509_STORE_CTX_set_error(store, X509_V_OK);
+  return is_signed ? 1 : 0;
+}
+
+// After the handshake, libcurl refuses a certificate whose issuer it cannot print. The self-signed
+// certificates of cert-manager have an empty one. This changes only this connection's copy.
+void name_empty_issuer(X509* certificate) {
+  X509_NAME* issuer = X509_get_issuer_name(certificate);
+  constexpr unsigned char kName[] = "unnamed";
+  if (X509_NAME_entry_count(issuer) == 0)
+    X509_NAME_add_entry_by_NID(issuer, NID_commonName, MBSTRING_ASC, kName, -1, -1, 0);
+}
+
 // Runs OpenSSL's checks of the server's certificate, then checks the subject. Returns 1 if it is trusted.
+// libcurl checks the host name afterwards.
 int verify_server(X509_STORE_CTX* store, void* user) {
-  const auto& options = *static_cast<const ClientOptions*>(user);
+  X509_STORE_CTX_set_verify_cb(store, accept_subject_of_ca);
   if (X509_verify_cert(store) != 1) return 0;
   X509* certificate = X509_STORE_CTX_get0_cert(store);
-  if (subject_has(certificate, NID_commonName, options.server_common_name) &&
-      (options.server_organization.empty() ||
-       subject_has(certificate, NID_organizationName, options.server_organization))) {
-    return 1;
+  if (!has_wanted_subject(certificate, *static_cast<const ClientOptions*>(user))) {
+    X509_STORE_CTX_set_error(store, X509_V_ERR_APPLICATION_VERIFICATION);
+    return 0;
   }
-  X509_STORE_CTX_set_error(store, X509_V_ERR_APPLICATION_VERIFICATION);
-  return 0;
+  name_empty_issuer(certificate);
+  return 1;
 }
 
 CURLcode on_tls_context(CURL*, void* context, void* user) {
   auto* const tls_context = static_cast<SSL_CTX*>(context);
   if (!tls::harden(tls_context)) return CURLE_OUT_OF_MEMORY;  // the server may be an untrusted pod
   SSL_CTX_set_mode(tls_context, SSL_MODE_RELEASE_BUFFERS);    // most connections are watches that wait
-  if (static_cast<const ClientOptions*>(user)->server_common_name.empty()) return CURLE_OK;
   // A kept connection may outlive `user`. That is safe, because harden() forbids a second handshake.
   SSL_CTX_set_cert_verify_callback(tls_context, verify_server, user);
   return CURLE_OK;

@@ -32,8 +32,9 @@ def respond_to(review, script):
 class Scripted:
     def __init__(self, address, folder):
         certificate, key = folder / "backend.crt", folder / "backend.key"
+        # The subject is empty, as in the self-signed certificates that cert-manager issues for most operators.
         subprocess.run(["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-days", "1",
-                        "-subj", "/CN=backend", "-addext", f"subjectAltName=IP:{address}", "-keyout", key, "-out", certificate],
+                        "-subj", "/", "-addext", f"subjectAltName=critical,IP:{address}", "-keyout", key, "-out", certificate],
                        check=True, capture_output=True)
         self.scripts = {}  # by the names of the case and of the hook
         self.calls = collections.defaultdict(list)  # by the name of the case

@@ -393,6 +393,39 @@ def test_selectors_choose_namespaces_and_objects(s):
     equal(s.put_map("m", {}).status, 201, "without the label")
 
 
+def test_the_certificate_of_a_webhook_may_have_the_subject_of_its_ca(s):
+    (s.home / "empty.cnf").write_text("")
+
+    def certificate(name, subject, *extensions, ca=None):
+        files = s.home / f"{name}.crt", s.home / f"{name}.key"
+        extensions += ("subjectKeyIdentifier=none", "authorityKeyIdentifier=none")
+        subprocess.run(["openssl", "req", "-config", s.home / "empty.cnf", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256",
+                        "-nodes", "-days", "1", "-subj", subject, "-out", files[0], "-keyout", files[1],
+                        *(["-CA", ca[0], "-CAkey", ca[1]] if ca else []), *(f"-addext={one}" for one in extensions)],
+                       check=True, capture_output=True)
+        return files
+
+    def is_trusted(served, trusted):
+        hooks = Webhooks(s)
+        backend = Backend(hooks.review, "127.0.0.1", served)
+        config = {"url": f"https://127.0.0.1:{backend.port}/a", "caBundle": base64.b64encode(trusted[0].read_bytes()).decode()}
+        hooks.add("validating", "a", lambda request: None, rule("configmaps"), clientConfig=config)
+        status = s.call("POST", MAPS + "?dryRun=All", {"metadata": {"name": "a"}}).status
+        s.call("DELETE", CONFIGURATIONS % "validating" + "/a")
+        equal(len(hooks.seen), int(status == 201), "the calls")
+        return status == 201
+
+    is_ca, here = "basicConstraints=CA:TRUE", "subjectAltName=critical,IP:127.0.0.1"
+    for subject in ("/", "/CN=webhook"):
+        ca, own = certificate("ca", subject, is_ca), certificate("own", subject, here, "basicConstraints=CA:FALSE")
+        check(is_trusted(own, own), "a self-signed certificate in the bundle")
+        check(is_trusted(certificate("a", subject, here, ca=ca), ca), "a certificate of the CA")
+        check(not is_trusted(own, ca), "a self-signed certificate outside of the bundle")
+        check(not is_trusted(certificate("a", subject, here, ca=own), own), "a certificate whose issuer is no CA")
+        check(not is_trusted(certificate("a", subject, "subjectAltName=IP:127.0.0.2", ca=ca), ca), "another host")
+        check(not is_trusted(certificate("a", subject, here, "extendedKeyUsage=clientAuth", ca=ca), ca), "another purpose")
+
+
 @starts_itself
 def test_a_webhook_behind_a_service(s):
     start_in_own_network(s)
