@@ -393,6 +393,12 @@ def test_selectors_choose_namespaces_and_objects(s):
     equal(s.put_map("m", {}).status, 201, "without the label")
 
 
+def test_a_short_timeout_ends_the_request_and_evades_no_webhook(s):
+    Webhooks(s).add("validating", "slow", lambda request: time.sleep(5), rule("configmaps"), failurePolicy="Ignore")
+    refused(s.call("POST", MAPS + "?timeout=500ms", {"metadata": {"name": "a"}}), 504)
+    equal(s.call("GET", MAPS + "/a").status, 404, "the object")
+
+
 def test_the_certificate_of_a_webhook_may_have_the_subject_of_its_ca(s):
     (s.home / "empty.cnf").write_text("")
 

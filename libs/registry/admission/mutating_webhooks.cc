@@ -39,6 +39,7 @@ api::ApiResult<void> apply(const Webhook& webhook, json::Array patch, AdmissionR
 }
 
 api::ApiResult<void> mutate(AdmissionView& view, AdmissionRequest& request) {
+  if (is_hidden_from_webhooks(request)) return {};
   for (const auto& configuration : view.list(kAdmissionGroup, kConfigurations, "")) {
     for (const json::Value& settings : json::list_at(*configuration, "webhooks")) {
       const Webhook webhook{*configuration, settings, true};

@@ -100,8 +100,9 @@ struct AdmissionPlugin {
   std::string (*validate)(AdmissionView&, const Operation& operation) = nullptr;
 
   // Rules that administrators configure with objects of kAdmissionGroup. These functions run after the
-  // built-in ones, and only if such an object exists. They see neither requests for these objects, which must
-  // always be repairable, nor the server's requests to itself. Their errors reach the client unchanged.
+  // built-in ones, and only if such an object exists. They see neither requests for policies and bindings,
+  // which must always be repairable, nor the server's requests to itself. Their errors reach the client
+  // unchanged.
   api::ApiResult<void> (*mutate_request)(AdmissionView&, AdmissionRequest& request) = nullptr;
   api::ApiResult<void> (*validate_request)(AdmissionView&, const AdmissionRequest& request) = nullptr;
 };

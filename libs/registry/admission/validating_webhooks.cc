@@ -11,6 +11,7 @@ constexpr std::string_view kConfigurations = "validatingwebhookconfigurations";
 
 // The client gets the warnings of all webhooks, and the first denial.
 api::ApiResult<void> validate(AdmissionView& view, const AdmissionRequest& request) {
+  if (is_hidden_from_webhooks(request)) return {};
   std::vector<std::pair<Webhook, const CatalogueEntry*>> matched;
   for (const auto& configuration : view.list(kAdmissionGroup, kConfigurations, "")) {
     for (const json::Value& settings : json::list_at(*configuration, "webhooks")) {

@@ -56,6 +56,22 @@ Error invalid_answer(const std::string& why) {
   return make_error(ErrorCode::kInvalidArgument, "received invalid webhook response: " + why);
 }
 
+bool has_patch(const json::Value& response) {
+  return !response.get_string("patch").empty() || !json::list_at(response, "patch").empty();
+}
+
+// Go reads bytes from base64 with line breaks, and from a list of numbers, which Rust's kube library sends.
+std::optional<std::string> patch_text(const json::Value& response) {
+  std::string text = response.get_string("patch");
+  std::erase_if(text, [](char c) { return c == '\n' || c == '\r'; });
+  if (!text.empty()) return base64_decode(text);
+  for (const json::Value& byte : json::list_at(response, "patch")) {
+    if (byte.type() != json::Type::kInt || byte.as_int() < 0 || byte.as_int() > 255) return std::nullopt;
+    text += static_cast<char>(byte.as_int());
+  }
+  return text;
+}
+
 // Checks the rules for responses that AdmissionReview v1 has in addition to those of v1beta1.
 Result<void> check_v1(const Webhook& webhook, const std::string& uid, const json::Value& review,
                       const json::Value& response) {
@@ -67,26 +83,26 @@ Result<void> check_v1(const Webhook& webhook, const std::string& uid, const json
                           std::string(utf8_start(review.get_string("apiVersion"), 256)) +
                           ", Kind=" + std::string(utf8_start(review.get_string("kind"), 256)));
   }
-  const bool has_patch = !response.get_string("patch").empty();
+  const bool patches = has_patch(response);
   const std::string type = response.get_string("patchType");
-  if (!webhook.is_mutating && (has_patch || !type.empty()))
+  if (!webhook.is_mutating && (patches || !type.empty()))
     return invalid_answer("validating webhook may not return response." +
-                          std::string(has_patch ? "patch" : "patchType"));
-  if (has_patch && type.empty())
+                          std::string(patches ? "patch" : "patchType"));
+  if (patches && type.empty())
     return invalid_answer("webhook returned response.patch but not response.patchType");
-  if (!has_patch && !type.empty())
+  if (!patches && !type.empty())
     return invalid_answer("webhook returned response.patchType but not response.patch");
-  if (has_patch && type != "JSONPatch")
+  if (patches && type != "JSONPatch")
     return invalid_answer("unsupported patch type " + json::write_start(type, 256));
   return {};
 }
 
-Result<json::Array> read_patch(const std::string& encoded) {
+Result<json::Array> read_patch(const json::Value& response) {
   const auto undecodable = [](const std::string& why) {
     return make_error(ErrorCode::kInvalidArgument, "received undecodable patch in webhook response: " + why);
   };
-  if (encoded.empty()) return json::Array();
-  const std::optional<std::string> text = base64_decode(encoded);
+  if (!has_patch(response)) return json::Array();
+  const std::optional<std::string> text = patch_text(response);
   if (!text) return undecodable("it is not base64");
   Result<json::Value> patch = parse_json(*text);
   if (!patch.ok()) return undecodable(patch.error().message);
@@ -100,6 +116,10 @@ Result<json::Array> read_patch(const std::string& encoded) {
 std::string Webhook::key() const {
   return (is_mutating ? "mutating/" : "validating/") + configuration.get_string_path({"metadata", "name"}) +
          "/" + name();
+}
+
+bool is_hidden_from_webhooks(const AdmissionRequest& request) {
+  return request.entry->resource->group == kAdmissionGroup;
 }
 
 api::ApiResult<const CatalogueEntry*> match_webhook(AdmissionView& view, const Webhook& webhook,
@@ -191,7 +211,7 @@ Result<WebhookVerdict> read_verdict(const Webhook& webhook, const std::string& r
   if (!response->get_bool("allowed")) {
     verdict.denial = denial_of(webhook, json::object_at(*response, "status"));
   } else if (webhook.is_mutating) {
-    COX_ASSIGN_OR_RETURN(verdict.patch, read_patch(response->get_string("patch")));
+    COX_ASSIGN_OR_RETURN(verdict.patch, read_patch(*response));
   }
   return verdict;
 }

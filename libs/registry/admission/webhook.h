@@ -21,6 +21,9 @@ struct Webhook {
   std::string key() const;  // unique among all webhooks
 };
 
+// A webhook must not be able to prevent its own repair, so only policies see the configurations of webhooks.
+bool is_hidden_from_webhooks(const AdmissionRequest& request);
+
 // Returns the version of the resource in which the webhook gets this request, or null if it does not match.
 api::ApiResult<const CatalogueEntry*> match_webhook(AdmissionView& view, const Webhook& webhook,
                                                     const AdmissionRequest& request);

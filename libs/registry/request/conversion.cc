@@ -118,14 +118,11 @@ void send_conversion_review(const Call& call, std::string review, std::shared_pt
   const std::size_t tree_bytes =
       review.size() + size.values * sizeof(json::Value) + size.keys * sizeof(std::string);
   const json::Value* config = custom_kind(*call.resource)->definition.webhook.find("clientConfig");
-  // Rounded up, so that the deadline has passed when the call times out.
-  const std::int64_t seconds =
-      std::clamp<std::int64_t>(time_left_ms(call).value_or(30'000) / 1000 + 1, 1, 30);
   call.core.webhooks.call(
       payer_of_call(call),
       {.client_config = config == nullptr ? json::Value() : *config,
        .body = std::move(review),
-       .timeout_seconds = static_cast<int>(seconds),
+       .timeout_seconds = seconds_until_deadline(call, 30),
        .max_answer_bytes = max_answer_bytes,
        .more_values = size.values,
        .hold = &hold,

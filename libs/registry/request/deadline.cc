@@ -18,6 +18,11 @@ std::optional<std::int64_t> time_left_ms(const Call& call) {
          call.core.clock.now_ms();
 }
 
+int seconds_until_deadline(const Call& call, int most) {
+  const std::optional<std::int64_t> left_ms = time_left_ms(call);
+  return left_ms ? static_cast<int>(std::clamp<std::int64_t>(*left_ms / 1000 + 1, 1, most)) : most;
+}
+
 api::Status deadline_exceeded() {
   return api::timeout("request did not complete within the allotted timeout");
 }

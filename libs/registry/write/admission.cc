@@ -10,6 +10,7 @@
 #include "libs/registry/catalogue/catalogue.h"
 #include "libs/registry/documents/stored_object.h"
 #include "libs/registry/request/authorization.h"
+#include "libs/registry/request/deadline.h"
 #include "libs/registry/request/payer.h"
 #include "libs/registry/request/respond.h"
 #include "libs/registry/request/webhook_reviews.h"
@@ -132,11 +133,15 @@ class View : public AdmissionView {
     if (const auto known = answers.find(key); known != answers.end()) {
       const json::Value& answer = known->second;
       if (const json::Value* refusal = answer.find("refusal")) failed_ = api::Status::from_json(*refusal);
+      // The client chooses the deadline, so this must not count as a failure that a webhook ignores.
+      if (answer.find("failure") != nullptr && time_left_ms(attempt_.call).value_or(1) <= 0)
+        failed_ = deadline_exceeded();
       return {answer.find("review"), answer.get_string("failure")};
     }
     Call& call = attempt_.call;
     call.on_worker = true;  // the webhook's response may be large even for a small request
     const auto made = std::make_shared<WebhookCall>(make());
+    made->timeout_seconds = seconds_until_deadline(call, made->timeout_seconds);
     made->hold = &attempt_.remembered.holds[key];
     ask({key, [&call, made](Question::Answer answer) {
            call.core.webhooks.call(
@@ -277,7 +282,9 @@ bool has_configured_admission(const Call& call, SeenObjects* seen) {
   static const std::string prefix = "/registry/" + std::string(kAdmissionGroup) + "/";
   // Internal requests skip webhooks: the server could not restart if its system objects needed a webhook that
   // runs in a pod.
-  if (call.from_inside || call.resource->group == kAdmissionGroup) return false;
+  if (call.from_inside) return false;
+  if (call.resource->group == kAdmissionGroup && !call.resource->plural.ends_with("webhookconfigurations"))
+    return false;
   if (seen != nullptr && seen->has_admission_objects) return *seen->has_admission_objects;
   const bool has_objects = call.core.store.count(prefix) > 0;
   if (seen != nullptr) seen->has_admission_objects = has_objects;

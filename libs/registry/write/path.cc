@@ -39,10 +39,9 @@ api::Status too_many_conflicts() {
                                 1);
 }
 
-// Increments the generation, and removes a terminating object when nothing blocks its deletion any more.
+// Removes a terminating object when nothing blocks its deletion any more.
 api::ApiResult<void> complete(Attempt& attempt) {
   if (attempt.operation.action != Action::kUpdate) return {};
-  count_generation(attempt);
   attempt.removes = nothing_holds(attempt.strategy(), attempt.operation.object);
   return {};
 }

@@ -13,6 +13,7 @@
 #include "libs/registry/validation/stored_mistakes.h"
 #include "libs/registry/write/admission.h"
 #include "libs/registry/write/claims.h"
+#include "libs/registry/write/defaults.h"
 #include "libs/registry/write/deletion.h"
 
 namespace coxswain::registry {
@@ -145,6 +146,7 @@ api::ApiResult<void> check_object(Attempt& attempt) {
 
 api::ApiResult<void> validate(Attempt& attempt) {
   if (attempt.rules != Rules::kOwn) COX_RETURN_IF_ERROR(check_object(attempt));
+  count_generation(attempt);  // policies compare the generations to see whether the spec changes
   return run_validating_plugins(attempt);
 }
 
