@@ -67,7 +67,6 @@ json::Array built_in_cells(const api::schema::Resource& resource, const Strategy
       }
     } else {
       cell = evaluate_json_path(object, column.json_path);
-      if (column.type == "date") cell = human_age(&cell, now_unix_ms);
     }
     if (cell.is_null()) {
       if (column.type == "integer")
@@ -121,12 +120,11 @@ json::Value evaluate_json_path(const json::Value& object, std::string_view path)
 json::Value table_column_definitions(const api::schema::Resource& resource) {
   json::Array columns;
   for (const api::schema::PrinterColumn& column : resource.columns) {
-    columns.push_back(
-        json::Value::object({{"name", column.name},
-                             {"type", column.type == "date" && !resource.custom ? "string" : column.type},
-                             {"format", column.format},
-                             {"description", column.description},
-                             {"priority", column.priority}}));
+    columns.push_back(json::Value::object({{"name", column.name},
+                                           {"type", column.type},
+                                           {"format", column.format},
+                                           {"description", column.description},
+                                           {"priority", column.priority}}));
   }
   if (columns.empty()) {
     columns.push_back(json::Value::object({{"name", "Name"},

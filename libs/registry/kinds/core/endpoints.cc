@@ -76,7 +76,7 @@ json::Value table_cell(const json::Value& object, std::string_view column, std::
       items.count(addresses.size() - shown);
     }
   }
-  return items.text("<none>");
+  return items.text(list_at(object, "subsets").empty() ? "<none>" : "");
 }
 
 constexpr std::string_view kAddressFields[] = {"subsets[].addresses[].ip",

@@ -58,8 +58,8 @@ json::Value table_cell(const json::Value& object, std::string_view column, std::
   if (column == "External-IP") return address(object, "ExternalIP");
   if (column == "OS-Image") return info("osImage");
   if (column == "Kernel-Version") {
-    const std::string machine = object.get_string_path({"status", "nodeInfo", "architecture"});
-    return info("kernelVersion") + (machine.empty() ? "" : " (" + machine + ")");
+    const std::string architecture = object.get_string_path({"status", "nodeInfo", "architecture"});
+    return info("kernelVersion") + (architecture.empty() ? "" : " (" + architecture + ")");
   }
   if (column == "Container-Runtime") return info("containerRuntimeVersion");
   return nullptr;

@@ -286,6 +286,7 @@ std::string count_init(const json::Value& object, Counts& counts, Counts& sideca
 
 void count_containers(const json::Value& object, Counts& counts) {
   bool running = false;
+  std::string failure;
   const json::Array& statuses = list_at_path(object, {"status", "containerStatuses"});
   for (auto status = statuses.rbegin(); status != statuses.rend(); ++status) {
     count_restarts(*status, counts);
@@ -294,13 +295,19 @@ void count_containers(const json::Value& object, Counts& counts) {
       counts.reason = waiting;
     } else if (const json::Value* terminated = state(*status, "terminated")) {
       counts.reason = end_of(*terminated);
+      if (terminated->get_int("exitCode") != 0) failure = counts.reason;
     } else if (status->get_bool("ready") && state(*status, "running") != nullptr) {
       running = true;
       ++counts.ready;
     }
   }
-  if (counts.reason == "Completed" && running)
-    counts.reason = has_condition(object, "Ready") ? "Running" : "NotReady";
+  if (counts.reason != "Completed") return;
+  if (running && has_condition(object, "Ready"))
+    counts.reason = "Running";
+  else if (!failure.empty())
+    counts.reason = failure;
+  else if (running)
+    counts.reason = "NotReady";
 }
 
 Counts count(const json::Value& object) {

@@ -85,7 +85,7 @@ constexpr api::schema::PrinterColumn kScaleColumns[] = {
     {"Name", "string", "name", "Name of the object.", ".metadata.name"},
     {"Desired", "integer", "", "The wanted number of replicas.", ".spec.replicas"},
     {"Available", "integer", "", "The current number of replicas.", ".status.replicas"},
-    {"Age", "date", "", "Time since the object was created.", ".metadata.creationTimestamp"}};
+    {"Age", "string", "", "Time since the object was created.", ""}};
 
 void take_replicas(const api::schema::Resource& resource, const json::Value& scale, json::Value& object) {
   const json::Value* spec = scale.find("spec");
