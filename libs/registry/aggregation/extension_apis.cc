@@ -4,9 +4,11 @@
 #include <tuple>
 #include <utility>
 
+#include "libs/api/openapi/discovery.h"
 #include "libs/common/base/text_map.h"
 #include "libs/common/json/members.h"
 #include "libs/common/json/string_list.h"
+#include "libs/registry/aggregation/local_api_services.h"
 
 namespace coxswain::registry {
 namespace {
@@ -24,14 +26,26 @@ Value response_kind(const Value& resource, const std::string& group, const std::
                         {"kind", resource.get_string("kind")}});
 }
 
+std::string name_of(const Value& group, bool is_aggregated) {
+  return is_aggregated ? group.get_string_path({"metadata", "name"}) : group.get_string("name");
+}
+
 Value& group_in(json::Array& groups, const std::string& name, bool is_aggregated) {
   for (Value& group : groups) {
-    if ((is_aggregated ? group.get_string_path({"metadata", "name"}) : group.get_string("name")) == name)
-      return group;
+    if (name_of(group, is_aggregated) == name) return group;
   }
   Value named = Value::object({{"name", name}});
   return groups.emplace_back(is_aggregated ? Value::object({{"metadata", std::move(named)}})
                                            : std::move(named));
+}
+
+// kubectl takes the first group that has a resource with the name that the user has typed.
+void sort_groups(const TextMap<std::int64_t>& priorities, bool is_aggregated, json::Array& groups) {
+  std::ranges::sort(groups, {}, [&](const Value& group) {
+    std::string name = name_of(group, is_aggregated);
+    const std::int64_t priority = priorities.find(name)->second;
+    return std::pair(-priority, std::move(name));
+  });
 }
 
 }  // namespace
@@ -71,7 +85,13 @@ Value resources_for_discovery(const Value& list, const std::string& group, const
 void add_to_discovery(const std::vector<ExtensionApi>& apis, Value& document) {
   const bool is_aggregated = document.get_string("kind") == "APIGroupDiscoveryList";
   json::Array& groups = document[is_aggregated ? "items" : "groups"].as_array();
+  TextMap<std::int64_t> priorities;
+  for (const Value& group : groups) {
+    const std::string name = name_of(group, is_aggregated);
+    priorities[name] = priority_of_local_group(name);
+  }
   for (const ExtensionApi& api : apis) {
+    priorities[api.group] = std::max(priorities[api.group], api.spec.get_int("groupPriorityMinimum"));
     Value& group = group_in(groups, api.group, is_aggregated);
     const json::Array& known = json::list_at(group, "versions");
     const auto is_same = [&](const Value& one) { return one.get_string("version") == api.version; };
@@ -87,6 +107,7 @@ void add_to_discovery(const std::vector<ExtensionApi>& apis, Value& document) {
     }
     group["versions"].push_back(std::move(version));
   }
+  sort_groups(priorities, is_aggregated, groups);
 }
 
 const ExtensionApi* ExtensionApis::Snapshot::find(std::string_view group, std::string_view version) const {
@@ -111,10 +132,12 @@ void ExtensionApis::publish(std::vector<ExtensionApi> apis) {
   for (const ExtensionApi& api : apis)
     of_group[api.group] = std::max(of_group[api.group], api.spec.get_int("groupPriorityMinimum"));
   const auto rank = [&](const ExtensionApi& api) {
-    return std::tuple(-of_group[api.group], std::string_view(api.group), -api.spec.get_int("versionPriority"),
-                      std::string_view(api.version));
+    return std::tuple(-of_group[api.group], std::string_view(api.group),
+                      -api.spec.get_int("versionPriority"));
   };
-  std::sort(apis.begin(), apis.end(), [&](const auto& a, const auto& b) { return rank(a) < rank(b); });
+  std::sort(apis.begin(), apis.end(), [&](const auto& a, const auto& b) {
+    return rank(a) == rank(b) ? api::openapi::is_preferred(a.version, b.version) : rank(a) < rank(b);
+  });
   const std::lock_guard lock(mutex_);
   if (snapshot_ != nullptr && snapshot_->apis == apis) return;
   snapshot_ = apis.empty() ? nullptr : std::make_shared<const Snapshot>(Snapshot{std::move(apis)});

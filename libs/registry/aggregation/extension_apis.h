@@ -30,8 +30,8 @@ struct ExtensionApi {
 json::Value resources_for_discovery(const json::Value& list, const std::string& group,
                                     const std::string& version);
 
-// Adds the extension APIs to an APIGroupList or APIGroupDiscoveryList. `apis` are in the order of their
-// priorities. Pure.
+// Adds the extension APIs to an APIGroupList or APIGroupDiscoveryList, and sorts all groups by their
+// priorities. `apis` are in the order of their priorities. Pure.
 void add_to_discovery(const std::vector<ExtensionApi>& apis, json::Value& document);
 
 // The files of a client certificate, the CA that has signed it, and the other CAs that the api-server

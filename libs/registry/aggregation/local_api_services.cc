@@ -13,6 +13,7 @@ struct GroupPriority {
 
 // The group priorities that Kubernetes uses.
 constexpr GroupPriority kGroupPriorities[] = {{"v1.", 18000, 1},
+                                              {"v1.apiregistration.k8s.io", 18000},
                                               {"v1.apps", 17800},
                                               {"v1.events.k8s.io", 17750},
                                               {"v1.authentication.k8s.io", 17700},
@@ -42,6 +43,8 @@ GroupPriority priority_of_version(std::string_view name) {
 }
 
 }  // namespace
+
+int priority_of_local_group(const std::string& group) { return priority_of_version("v1." + group).group; }
 
 std::map<std::string, json::Value> local_api_services(const Catalogue& catalogue) {
   std::map<std::string, json::Value> all;

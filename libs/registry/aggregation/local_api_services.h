@@ -12,6 +12,8 @@ inline constexpr const char* kApiServicesPath = "/apis/apiregistration.k8s.io/v1
 // Its value is "onstart" for a built-in group, and "true" for a custom one.
 inline constexpr const char* kAutomanagedLabel = "kube-aggregator.kubernetes.io/automanaged";
 
+int priority_of_local_group(const std::string& group);
+
 // Returns the APIServices by name.
 std::map<std::string, json::Value> local_api_services(const Catalogue& catalogue);
 

@@ -36,6 +36,8 @@ void respond_version(const CallPtr& call) {
   respond_json(call, 200,
                json::Value::object({{"major", kKubernetesRelease.substr(0, 1)},
                                     {"minor", kKubernetesRelease.substr(2)},
+                                    {"emulationMajor", kKubernetesRelease.substr(0, 1)},
+                                    {"emulationMinor", kKubernetesRelease.substr(2)},
                                     {"gitVersion", version},
                                     {"gitCommit", ""},
                                     {"gitTreeState", "clean"},
@@ -81,7 +83,7 @@ DocumentCache::Document cached_groups(const CallPtr& call, const std::string& ke
                                       const std::string& only = {}) {
   const auto make_all = [&](const ExtensionApis::Snapshot* extensions) {
     json::Value list = make();
-    if (extensions != nullptr) add_to_discovery(extensions->apis, list);
+    add_to_discovery(extensions == nullptr ? std::vector<ExtensionApi>() : extensions->apis, list);
     if (only.empty()) return json::write(list) + "\n";
     for (json::Value& group : list["groups"].as_array()) {
       if (group.get_string("name") != only) continue;
@@ -127,7 +129,8 @@ void respond_document(const CallPtr& call, const DocumentCache::Document& docume
 bool wants_aggregated(const http::Request& request) {
   const std::string_view accept = http::find_header(request.headers, "Accept");
   return accept.find("as=APIGroupDiscoveryList") != std::string_view::npos &&
-         accept.find("v=v2;") != std::string_view::npos &&
+         (accept.find("v=v2;") != std::string_view::npos || accept.find("v=v2,") != std::string_view::npos ||
+          accept.ends_with("v=v2")) &&
          accept.find("g=apidiscovery.k8s.io") != std::string_view::npos;
 }
 
