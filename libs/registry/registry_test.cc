@@ -97,7 +97,7 @@ TEST_CASE("bad requests change nothing and say what is wrong") {
       {"GET", kMaps + "?fieldSelector=spec.x%3D1", "", "", 400, "field label not supported"},
       {"GET", kMaps + "?limit=x", "", "", 400, "limit"},
       {"GET", kMaps + "?continue=zzz", "", "", 400, "continue"},
-      {"GET", kMaps + "?resourceVersion=abc", "", "", 422, "resourceVersion"},
+      {"GET", kMaps + "?resourceVersion=abc", "", "", 400, "resource version"},
       {"GET", kMaps + "?resourceVersion=99999", "", "", 504, "Too large resource version"},
       {"GET", kMaps + "?resourceVersionMatch=Exact", "", "", 422, "resourceVersionMatch"},
       {"GET", "/api/v1/nothing", "", "", 404, "could not find"},

@@ -85,20 +85,16 @@ api::ApiResult<ListOptions> parse_list_options(const http::Request& request, boo
   const std::string_view revision = request.query_value("resourceVersion");
   if (!revision.empty()) {
     const std::optional<std::int64_t> parsed = parse_int64(revision);
-    if (!parsed || *parsed < 0) {
-      api::StatusCauses causes;
-      FieldErrors(causes).invalid("resourceVersion", revision,
-                                  "must be a resource version of this server or 0");
-      return invalid_options(std::move(causes));
-    }
+    if (!parsed || *parsed < 0)
+      return api::bad_request("invalid resource version: it must be a resource version of this server, or 0");
     options.revision = *parsed;
     options.revision_set = true;
   }
   COX_RETURN_IF_ERROR(parse_match(request, is_watch, options));
   if (const std::string_view limit = request.query_value("limit"); !limit.empty()) {
     const std::optional<std::int64_t> parsed = parse_int64(limit);
-    if (!parsed || *parsed < 0) return api::bad_request("limit must be a non-negative integer");
-    options.limit = static_cast<std::size_t>(*parsed);
+    if (!parsed) return api::bad_request("limit must be an integer");
+    options.limit = static_cast<std::size_t>(std::max<std::int64_t>(*parsed, 0));
   }
   // With a limit and a resourceVersion, resourceVersionMatch defaults to Exact.
   if (!is_watch && options.limit != 0 && options.revision != 0 &&
