@@ -10,6 +10,7 @@ import copy
 import json
 import pathlib
 import re
+import secrets
 import tempfile
 import time
 import types
@@ -19,7 +20,7 @@ from run import HERE, Cluster, Server, cluster_of
 import casefile
 from session import Session
 
-NAME = "compared"
+NAME = "compared-" + secrets.token_hex(3)  # without controllers, the objects of an earlier run may never go away
 VALUES_BY_TYPE = {"string": ["", "a", "A b/"], "integer": [0, 1, -1, 70000], "number": [0, -1.5], "boolean": [False, True],
                   "Quantity": ["1", "0", "-1", "1500u"], "IntOrString": [1, 0, -1, "50%", "a", ""], "Time": ["2030-01-01T00:00:00Z"],
                   "MicroTime": ["2030-01-01T00:00:00.000000Z"], "RawExtension": [{"a": 1}, 1], "JSON": [{"a": 1}, 1]}

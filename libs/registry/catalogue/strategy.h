@@ -92,12 +92,12 @@ struct Strategy {
   bool status_keeps_metadata =
       false;  // a write to the status cannot change labels, annotations or finalizers
   NameRule name_rule = NameRule::kDnsSubdomain;
-  bool has_generation = false;             // metadata.generation: 1, then +1 when spec changes
-  bool generation_of_annotations = false;  // annotation changes also increment it (Deployment)
-  bool allow_create_on_update = false;     // PUT of an absent name creates it (as for a Lease)
-  bool allow_unconditional_update = true;  // PUT without resourceVersion
-  bool deletion_returns_object = false;    // DELETE is answered with the object instead of a Status
-  bool orphans_by_default = false;         // a deletion without a propagation policy orphans the dependents
+  bool has_generation = false;                   // metadata.generation: 1, then +1 when spec changes
+  const char* generation_of_metadata = nullptr;  // "annotations" or "labels", if their changes count, too
+  bool allow_create_on_update = false;           // PUT of an absent name creates it (as for a Lease)
+  bool allow_unconditional_update = true;        // PUT without resourceVersion
+  bool deletion_returns_object = false;          // DELETE is answered with the object instead of a Status
+  bool orphans_by_default = false;  // a deletion without a propagation policy orphans the dependents
 
   // The Kubernetes behaviour that is not implemented yet, such as "no pods are created". A user who creates
   // an object gets it as a warning. It is null if nothing is missing.

@@ -8,6 +8,7 @@
 #include "libs/registry/custom/definition.h"
 #include "libs/registry/documents/incoming_object.h"
 #include "libs/registry/documents/zero_structs.h"
+#include "libs/registry/kinds/object_parts.h"
 #include "libs/registry/request/admit_request.h"
 #include "libs/registry/validation/field_errors.h"
 #include "libs/registry/write/admission.h"
@@ -155,11 +156,8 @@ bool same_spec(const json::Value& a, const json::Value& b, bool with_status) {
   });
 }
 
-bool same_annotations(const json::Value& a, const json::Value& b) {
-  static const json::Value none = json::Value::object();
-  const json::Value* before = a.find_path({"metadata", "annotations"});
-  const json::Value* now = b.find_path({"metadata", "annotations"});
-  return (before == nullptr ? none : *before) == (now == nullptr ? none : *now);
+bool same_in_metadata(const json::Value& a, const json::Value& b, const char* map) {
+  return map == nullptr || part_of(part_of(a, "metadata"), map) == part_of(part_of(b, "metadata"), map);
 }
 
 // --- the step --------------------------------------------------------------------------------------
@@ -226,9 +224,10 @@ void count_generation(Attempt& attempt) {
   if (!strategy.has_generation || attempt.rules != Rules::kObject || attempt.operation.old == nullptr) return;
   const json::Value& old = attempt.old;
   json::Value& object = attempt.operation.object;
-  const bool annotated = strategy.generation_of_annotations && !same_annotations(old, object);
   const CustomKind* kind = custom_kind(attempt.resource());
-  if (!annotated && same_spec(old, object, kind != nullptr && !kind->has_status)) return;
+  if (same_in_metadata(old, object, strategy.generation_of_metadata) &&
+      same_spec(old, object, kind != nullptr && !kind->has_status))
+    return;
   object["metadata"].set("generation", old.find("metadata")->get_int("generation") + 1);
 }
 

@@ -95,7 +95,7 @@ Kind apps_deployment() {
   return {"apps",
           "Deployment",
           {.has_generation = true,
-           .generation_of_annotations = true,
+           .generation_of_metadata = "annotations",
            .default_object = default_object,
            .prepare_create = clear_status,
            .validate_create = validate_new_workload<rules>,

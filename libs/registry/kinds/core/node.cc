@@ -120,9 +120,6 @@ void validate_taints(const json::Value& node, FieldErrors& errors) {
 void validate_amounts(const json::Value& node, FieldErrors& errors) {
   const json::Value* status = object_at(node, "status");
   if (status == nullptr) return;
-  if (const json::Value* swap = status->find_path({"nodeInfo", "swap", "capacity"});
-      swap != nullptr && swap->type() == json::Type::kInt && swap->as_int() <= 0)
-    errors.invalid("metadata.nodeSwapStatus.capacity", *swap, "must be greater than zero");
   for (const char* part : {"capacity", "allocatable"}) {
     const json::Value* amounts = object_at(*status, part);
     if (amounts == nullptr) continue;
@@ -221,6 +218,10 @@ void rules(const json::Value& object, FieldErrors& errors) {
   validate_addresses(nullptr, object, errors);
   validate_pod_cidrs(object, errors);
   validate_declared_features(object, errors);
+  if (const json::Value* swap = object.find_path({"status", "nodeInfo", "swap"});
+      swap != nullptr && swap->get_int("capacity", 1) <= 0)
+    errors.invalid("metadata.nodeSwapStatus.capacity", swap->get_int("capacity"),
+                   "must be greater than zero");
 }
 
 void validate_update(const Context&, const json::Value& old, const json::Value& object, Causes& out) {

@@ -154,6 +154,7 @@ Kind discovery_endpoint_slice() {
   return {"discovery.k8s.io",
           "EndpointSlice",
           {.has_generation = true,
+           .generation_of_metadata = "labels",
            .default_object = default_object,
            .validate_create = validate_create,
            .validate_update = validate_update,
