@@ -228,7 +228,9 @@ TEST_CASE("an object that is being deleted can lose its finalizers, whatever els
   const std::string merge = "application/merge-patch+json";
   json::Value stored = cluster.json("POST", "/api/v1/nodes", 201,
                                     R"({"metadata":{"name":"n","finalizers":["x.io/a","x.io/b"]}})");
-  stored["spec"] = json::parse(R"({"taints":[{"key":"k","effect":"Unknown"}]})").value();
+  // Updates would be forgiven a few stored mistakes, but not more than a refusal can list.
+  stored["spec"]["taints"] =
+      json::Array(api::StatusCauses::kMax + 1, json::Value::object({{"key", "k"}, {"effect", "Unknown"}}));
   stored["metadata"]["resourceVersion"] = std::to_string(cluster.store->revision() + 1);
   const store::Op put{store::Op::Type::kPut, "/registry/core/nodes/n", json::write(stored), store::kNoSplice};
   REQUIRE(cluster.store->txn_wait({{}, {put}}).ok());

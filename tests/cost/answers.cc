@@ -61,7 +61,8 @@ void read_admission(json::Value review) {
 
 void read_conversion(json::Value review) {
   constexpr const char* kText = R"({"metadata":{"name":"ws.a.b"},"status":{"acceptedNames":{"kind":"W"}},
-    "spec":{"group":"a.b","names":{"plural":"ws"},"conversion":{"webhook":{"conversionReviewVersions":["v1beta1"]}},
+    "spec":{"group":"a.b","names":{"plural":"ws"},
+    "conversion":{"strategy":"Webhook","webhook":{"conversionReviewVersions":["v1beta1"]}},
     "versions":[{"name":"v2","storage":true,"schema":{"openAPIV3Schema":{"type":"object","properties":{"list":{
     "type":"array","items":{"type":"object","properties":{"size":{"type":"integer","default":1}}}}}}}}]}})";
   static const registry::Definition definition(store::make_entry("k", kText, 1, 1, 1), *json::parse(kText));

@@ -164,10 +164,10 @@ def test_large_objects_with_finalizers_leave_a_full_store(s):
         names.append(f"m{len(names)}")
         check(len(names) < 1000, "the store refuses new objects at last")
     steps = 0
-    while patch(names[steps % len(names)], {"data": {f"k{steps}": "x" * 3_500}}) == 200:
+    while (status := patch(names[steps % len(names)], {"data": {f"k{steps}": "x" * 3_500}})) == 200:
         steps += 1
         check(steps < 1000, "the store refuses changes at last")
-    check(steps > 0, "some changes were accepted")
+    equal(status, 507, "the last change is refused for lack of space")
     for name in names:
         equal(delete(s, f"{MAPS}/{name}").status, 200, f"{name} is marked")
         equal(patch(name, {"metadata": {"finalizers": ["example.com/b"]}}), 200, f"{name} loses a finalizer")

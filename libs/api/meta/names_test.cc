@@ -23,7 +23,7 @@ TEST_CASE("names: valid names are accepted and invalid names are refused") {
       {check_dns1035_label, "1a", "a DNS-1035 label"},
       {check_qualified_name, "example.com/My_Name.1", nullptr},
       {check_qualified_name, "/x", "prefix part must be non-empty"},
-      {check_qualified_name, "a/b/c", "a qualified name"},
+      {check_qualified_name, "a/b/c", "a valid label key"},
       {check_qualified_name, "a/", "name part must be non-empty"},
       {check_qualified_name, "a b", "name part must consist"},
       {check_label_value, "", nullptr},

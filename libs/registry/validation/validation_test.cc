@@ -59,7 +59,7 @@ TEST_CASE("metadata errors") {
       {R"({"name":"a","namespace":"d","finalizers":["x y"]})", "metadata.finalizers", "FieldValueInvalid",
        "name part"},
       {R"({"name":"a","namespace":"d","ownerReferences":[{"apiVersion":"v1","kind":"K","name":"n"}]})",
-       "metadata.ownerReferences[0].uid", "FieldValueRequired", "must not be empty"},
+       "metadata.ownerReferences.uid", "FieldValueInvalid", "must not be empty"},
   };
   for (const Case& c : cases) {
     expect(c, [](const json::Value& metadata, FieldErrors& errors) {

@@ -7,7 +7,6 @@
 
 #include "libs/api/rules/pod_amounts.h"
 #include "libs/api/rules/qos.h"
-#include "libs/api/rules/sidecar.h"
 
 namespace coxswain::registry {
 namespace {
@@ -56,45 +55,25 @@ bool validate_order(const json::Value& old_spec, const json::Value& spec, const 
   return errors.count() == before;
 }
 
-struct Change {
-  bool any = false;
-  bool of_others = false;  // a resource other than CPU and memory has changed
-};
-
-// `old` and `now` are containers or pod specs. `what` is the start of the error message.
-Change validate_amounts(const json::Value& old, const json::Value& now, const std::string& path,
-                        const std::string& what, FieldErrors& errors) {
-  Change out;
+// `old` and `now` are containers or pod specs. `what` is the start of the error message. Returns whether a
+// resource other than CPU and memory has changed.
+bool validate_amounts(const json::Value& old, const json::Value& now, const std::string& path,
+                      const std::string& what, FieldErrors& errors) {
+  bool of_others = false;
   for (const char* list : {"requests", "limits"}) {
     api::Amounts before = api::amounts_of(old.find_path({"resources", list}));
     api::Amounts after = api::amounts_of(now.find_path({"resources", list}));
     if (!std::all_of(before.begin(), before.end(),
                      [&](const auto& amount) { return after.contains(amount.first); }))
       errors.forbidden(path + ".resources." + list, what + " " + list + " cannot be removed");
-    out.any = out.any || before != after;
     for (const char* name : {"cpu", "memory"}) {
       before.erase(name);
       after.erase(name);
     }
-    out.of_others = out.of_others || before != after;
+    of_others = of_others || before != after;
   }
-  if (json::list_at_path(old, {"resources", "claims"}) != json::list_at_path(now, {"resources", "claims"}))
-    out.of_others = true;
-  return out;
-}
-
-void validate_init_container(const json::Value& old, const json::Value& now, const std::string& path,
-                             FieldErrors& errors) {
-  const Change change = validate_amounts(old, now, path, "resource", errors);
-  if (change.of_others)
-    errors.forbidden(path, "only cpu and memory resources for init or sidecar containers are mutable");
-  const json::Array& policies = json::list_at(now, "resizePolicy");
-  const bool restarts = std::any_of(policies.begin(), policies.end(), [](const json::Value& policy) {
-    return policy.get_string("restartPolicy") == "RestartContainer";
-  });
-  if (change.any && restarts && !api::is_sidecar(now))
-    errors.forbidden(
-        path, "non-sidecar init containers with a resize policy of RestartContainer cannot be resized");
+  return of_others ||
+         json::list_at_path(old, {"resources", "claims"}) != json::list_at_path(now, {"resources", "claims"});
 }
 
 }  // namespace
@@ -123,17 +102,20 @@ void validate_pod_resize(const json::Value& old_spec, const json::Value& spec, F
     errors.invalid("spec", qos, "Pod QOS Class may not change as a result of resizing");
   if (json::object_at(old_spec, "resources") != nullptr && json::object_at(spec, "resources") == nullptr)
     errors.forbidden("spec.resources", "pod-level resources cannot be removed");
-  else if (validate_amounts(old_spec, spec, "spec", "pod-level resource", errors).of_others)
+  else if (validate_amounts(old_spec, spec, "spec", "pod-level resource", errors))
     errors.forbidden("spec", "only cpu and memory resources are mutable at pod-level");
   const bool in_order = validate_order(old_spec, spec, "containers", errors);
   if (!validate_order(old_spec, spec, "initContainers", errors) || !in_order) return;
   const json::Array &old_init = json::list_at(old_spec, "initContainers"),
                     &init = json::list_at(spec, "initContainers");
-  for (std::size_t i = 0; i < init.size(); ++i)
-    validate_init_container(old_init[i], init[i], indexed("spec.initContainers", i), errors);
+  for (std::size_t i = 0; i < init.size(); ++i) {
+    const std::string at = indexed("spec.initContainers", i);
+    if (validate_amounts(old_init[i], init[i], at, "resource", errors))
+      errors.forbidden(at, "only cpu and memory resources for init or sidecar containers are mutable");
+  }
   const json::Array &old = json::list_at(old_spec, "containers"), &now = json::list_at(spec, "containers");
   for (std::size_t i = 0; i < now.size(); ++i) {
-    if (validate_amounts(old[i], now[i], indexed("spec.containers", i), "resource", errors).of_others)
+    if (validate_amounts(old[i], now[i], indexed("spec.containers", i), "resource", errors))
       errors.forbidden("spec", "only cpu and memory resources are mutable");
   }
 }

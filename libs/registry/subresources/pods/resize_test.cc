@@ -16,8 +16,7 @@ const std::string kStrategic = "application/strategic-merge-patch+json";
 
 void make_pod(Cluster& cluster, const std::string& more = "") {
   cluster.json("POST", kDefault + "/pods", 201, R"({"metadata":{"name":"p"},"spec":{)" + more + R"(
-    "initContainers":[{"name":"first","image":"i:1","resources":{"requests":{"cpu":"10m"}},
-                       "resizePolicy":[{"resourceName":"cpu","restartPolicy":"RestartContainer"}]}],
+    "initContainers":[{"name":"first","image":"i:1","resources":{"requests":{"cpu":"10m"}}}],
     "containers":[{"name":"c","image":"i:1","resources":{"requests":{"cpu":"100m"},"limits":{"memory":"1Gi"}}}]}})");
 }
 
@@ -68,8 +67,8 @@ TEST_CASE("resize refuses changes that are impossible in a running pod") {
        "containers may not be added or removed on resize"},
       {R"({"spec":{"containers":[{"$patch":"replace"},{"name":"d","image":"i"}]}})",
        "spec.containers[0].name: Forbidden: containers may not be renamed or reordered on resize"},
-      {R"({"spec":{"initContainers":[{"name":"first","resources":{"requests":{"cpu":"20m"}}}]}})",
-       "non-sidecar init containers with a resize policy of RestartContainer cannot be resized"},
+      {R"({"spec":{"initContainers":[{"name":"first","resizePolicy":[{"resourceName":"cpu","restartPolicy":"RestartContainer"}]}]}})",
+       "must not be set to 'RestartContainer' for non-sidecar initContainers"},
       {R"({"spec":{"initContainers":[{"name":"first","resources":{"limits":{"cpu":"10m","memory":"1Gi"}}}],
                    "containers":[{"name":"c","resources":{"limits":{"cpu":"100m"}}}]}})",
        "Pod QOS Class may not change as a result of resizing"},
