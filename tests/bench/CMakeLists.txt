@@ -18,7 +18,7 @@ foreach(name IN ITEMS failover stuck_watchers big_snapshot compare api_goals ins
   set_tests_properties(bench_${name} PROPERTIES TIMEOUT 300 LABELS integration)
 endforeach()
 # These tests compare speeds with their goals, so they need the whole machine.
-foreach(name IN ITEMS fairness_goal security_numbers)
+foreach(name IN ITEMS api_numbers fairness_goal security_numbers)
   add_test(NAME ${name} COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/${name}.py ${CMAKE_BINARY_DIR})
   set_tests_properties(${name} PROPERTIES TIMEOUT 600 LABELS integration RUN_SERIAL TRUE)
 endforeach()

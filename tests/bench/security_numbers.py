@@ -3,7 +3,7 @@
 
 usage: security_numbers.py BUILD_DIR
 
-The goals are for a quiet machine, but the speed of the machines of CI drifts by a third. security_goals.py and sealing_goals.py report the exact numbers.
+security_goals.py and sealing_goals.py report the exact numbers.
 """
 import contextlib
 import itertools
@@ -13,11 +13,9 @@ import subprocess
 import sys
 import types
 
-from processes import check
+from goal_check import check_goals
 from sealing_goals import measure_rotation
 from security_goals import access, allow_many_files, audit, run, started
-
-ATTEMPTS, ALLOWANCE = 3, 2
 
 
 def audit_cost(options):
@@ -38,22 +36,11 @@ def handshakes(options):
     yield "resumed TLS handshakes, per second", 3_000 / seconds, "at least 1500"
 
 
-def is_near(number, goal):
-    bound = float(goal.split()[-1])
-    return number <= bound * ALLOWANCE if goal.startswith("at most") else number >= bound / ALLOWANCE
-
-
 def main():
     options = types.SimpleNamespace(build=pathlib.Path(sys.argv[1]).resolve(), quick=False)
     allow_many_files()
     for group in (access, audit_cost, sealing, handshakes):
-        for _ in range(ATTEMPTS):
-            results = [(work, number, goal) for work, number, goal in group(options) if goal]
-            print(*(f"{work}: {number:.2f} ({goal})" for work, number, goal in results), sep="\n", flush=True)
-            if all(is_near(number, goal) for _, number, goal in results):
-                break
-        else:
-            check(False, f"{group.__name__} misses a goal by more than a factor of {ALLOWANCE}")
+        check_goals(group.__name__, lambda: group(options))
 
 
 if __name__ == "__main__":

@@ -1,0 +1,46 @@
+#!/usr/bin/env python3
+"""Fails if writes, reads, policies, watches or selectors miss their goals by more than a factor of two.
+
+usage: api_numbers.py BUILD_DIR
+
+api_goals.py reports the exact numbers. Goals that are relative to kube-apiserver use its rates in docs/benchmarks.md.
+"""
+import pathlib
+import sys
+import types
+
+from api_goals import Bench, applies, config_maps, idle_watches, pods, policies, selectors
+from goal_check import check_goals
+from processes import Server, check
+
+GOALS = {"create a ConfigMap, us of CPU time": "at most 150",
+         "GET, per second": "at least 35000",
+         "GET with resourceVersion=0, per second": "at least 35000",
+         "create a pod, per second": "at least 9000",
+         "LIST 10,000 pods, ms": "at most 20",
+         "an apply that changes a Deployment with 100 fields, per second": "at least 2740",
+         "each of 20 policies, us of CPU time": "at most 10",
+         "an idle watch over HTTP/2, KiB": "at most 8",
+         "a later LIST with `app=none` over 300,000 objects, ms": "at most 10"}
+
+
+def main():
+    options = types.SimpleNamespace(build=pathlib.Path(sys.argv[1]).resolve(), quick=False)
+    unmeasured = set(GOALS)
+
+    def measure(group):
+        server = Server(str(options.build / "bin/api-server"))
+        try:
+            results = [(work, number, GOALS.get(work)) for work, number in group(Bench(options, server.start()))]
+        finally:
+            server.remove()
+        unmeasured.difference_update(work for work, _, _ in results)
+        return results
+
+    for group in (config_maps, pods, applies, policies, idle_watches, selectors):
+        check_goals(group.__name__, lambda: measure(group))
+    check(not unmeasured, f"api_goals.py measures {unmeasured}")
+
+
+if __name__ == "__main__":
+    main()
