@@ -91,6 +91,9 @@ api::ApiResult<ListOptions> parse_list_options(const http::Request& request, boo
     options.revision_set = true;
   }
   COX_RETURN_IF_ERROR(parse_match(request, is_watch, options));
+  if (const std::string_view seconds = request.query_value("timeoutSeconds");
+      !seconds.empty() && !parse_int64(seconds))
+    return api::bad_request("timeoutSeconds must be an integer");
   if (const std::string_view limit = request.query_value("limit"); !limit.empty()) {
     const std::optional<std::int64_t> parsed = parse_int64(limit);
     if (!parsed) return api::bad_request("limit must be an integer");
