@@ -176,6 +176,7 @@ json::Value scaler_v2_of(json::Value scaler) {
       all.push_back(cpu_metric("target", utilization.is_null() ? json::Value(80) : utilization));
   }
   if (json::Value* status = scaler.find("status"); status != nullptr && status->is_object()) {
+    if (status->get_int("currentReplicas") == 0) status->erase("currentReplicas");
     if (const json::Value* found = status->find("currentCPUUtilizationPercentage")) {
       const json::Value utilization = *found;
       status->erase("currentCPUUtilizationPercentage");
@@ -218,6 +219,8 @@ json::Value scaler_v1_of(json::Value scaler) {
       if (used != nullptr && metric.get_string_path({"resource", "name"}) == "cpu")
         status->set("currentCPUUtilizationPercentage", *used);
     }
+    // Only autoscaling/v2 may leave out a zero. The Python client refuses a list in which one is missing.
+    if (status->find("currentReplicas") == nullptr) status->set("currentReplicas", 0);
     status->erase("currentMetrics");
     status->erase("conditions");
     if (!metrics.empty()) put_annotation(scaler, kCurrentMetrics, convert_metrics(metrics, true, true));
