@@ -372,7 +372,9 @@ TEST_CASE("bodies of subresources are objects of their kind") {
   for (const Row& row : rows) {
     for (const char* body : {"[]", "1", "null", "{", R"({"kind":"Pod"})", R"({"metadata":{"name":7}})"}) {
       INFO(row.target << " " << body);
-      if (row.target == kPods + "/p" && std::string(body).find("metadata") != std::string::npos) continue;
+      const std::string_view text = body;
+      const bool is_valid_options = text == "null" || text.find("metadata") != text.npos;
+      if (row.target == kPods + "/p" && is_valid_options) continue;
       CHECK(cluster.send(row.method, row.target, body)->status() == 400);
     }
     CHECK(cluster.send(row.method, row.target, "{}", "text/html")->status() == 415);

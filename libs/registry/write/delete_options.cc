@@ -43,6 +43,7 @@ api::ApiResult<void> check_options(DeleteOptions& options) {
 }
 
 api::ApiResult<void> read_options_body(const Call& call, DeleteOptions& options) {
+  if (trim(call.request().body) == "null") return {};  // from a client that encodes absent options
   COX_ASSIGN_OR_RETURN(const json::Value body,
                        read_subresource_body(call, "io.k8s.apimachinery.pkg.apis.meta.v1.DeleteOptions"));
   return read_delete_options(body, options);

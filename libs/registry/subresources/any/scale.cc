@@ -149,6 +149,8 @@ api::ApiResult<void> decode(Attempt& attempt) {
   COX_RETURN_IF_ERROR(read_old(attempt));
   const json::Value current = complete_scale(attempt.resource(), attempt.old);
   COX_ASSIGN_OR_RETURN(const json::Value wanted, wanted_scale(attempt.call, type, current));
+  // A Scale without `replicas` means zero, but a client that has lost its body must not stop a workload.
+  if (!type && wanted.as_object().empty()) return api::bad_request("the body is empty: send a Scale");
   COX_RETURN_IF_ERROR(check_target(attempt, wanted));
   COX_RETURN_IF_ERROR(check_uid(attempt, wanted));
   COX_RETURN_IF_ERROR(check_revision(attempt, wanted));
