@@ -3834,7 +3834,7 @@ components:
       type: object
       properties:
         type: {$ref: "#/components/schemas/io.k8s.api.flowcontrol.v1.LimitResponseType", x-required: true, x-protobuf: 1, description: "Action for requests over the concurrency limit: Queue lets them wait, and Reject responds with HTTP 429."}
-        queuing: {$ref: "#/components/schemas/io.k8s.api.flowcontrol.v1.QueuingConfiguration", x-required: true, x-pointer: true, x-protobuf: 2, description: "Queue settings, used when type is Queue."}
+        queuing: {$ref: "#/components/schemas/io.k8s.api.flowcontrol.v1.QueuingConfiguration", x-pointer: true, x-protobuf: 2, description: "Queue settings, used when type is Queue."}
     io.k8s.api.flowcontrol.v1.LimitResponseType:
       {type: string, x-values: [Queue, Reject]}
     io.k8s.api.flowcontrol.v1.LimitedPriorityLevelConfiguration:
@@ -3897,7 +3897,7 @@ components:
       type: object
       properties:
         type: {$ref: "#/components/schemas/io.k8s.api.flowcontrol.v1.PriorityLevelEnablement", x-required: true, x-protobuf: 1, description: "Type of the priority level: Limited or Exempt. Requests of an Exempt level are never queued."}
-        limited: {$ref: "#/components/schemas/io.k8s.api.flowcontrol.v1.LimitedPriorityLevelConfiguration", x-required: true, x-pointer: true, x-protobuf: 2, description: "Concurrency limit of the priority level, used when type is Limited."}
+        limited: {$ref: "#/components/schemas/io.k8s.api.flowcontrol.v1.LimitedPriorityLevelConfiguration", x-pointer: true, x-protobuf: 2, description: "Concurrency limit of the priority level, used when type is Limited."}
         exempt: {$ref: "#/components/schemas/io.k8s.api.flowcontrol.v1.ExemptPriorityLevelConfiguration", x-pointer: true, x-protobuf: 3, description: "Settings of the priority level, used when type is Exempt."}
     io.k8s.api.flowcontrol.v1.PriorityLevelConfigurationStatus:
       description: "Last observed state of the priority level."

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cctype>
 #include <map>
+#include <span>
 
 #include "libs/api/openapi/discovery.h"
 #include "libs/api/openapi/extension_part.h"
@@ -48,6 +49,9 @@ constexpr Operation kOperations[] = {{"get", "list", "list", true, "list"},
                                      {"put", "put", "update", false, "replace"},
                                      {"patch", "patch", "patch", false, "patch"},
                                      {"delete", "delete", "delete", false, "delete"}};
+// The operations of the deprecated paths below /watch/.
+constexpr Operation kWatches[] = {{"get", "watchlist", "watch", true, "watch"},
+                                  {"get", "watch", "watch", false, "watch"}};
 
 // "cert-manager.io" becomes "CertManagerIo".
 std::string camel_case(std::string_view text) {
@@ -73,6 +77,7 @@ json::Value named_operation(const Operation& how, const Resource& resource, std:
   if (connects) id += camel_case(how.method);
   if (std::string_view(how.verb) == "deletecollection") id += "Collection";
   id.append(in_namespace ? "Namespaced" : "").append(resource.kind);
+  if (std::string_view(how.action) == "watchlist") id += "List";
   if (const std::size_t at = path.find(kName); at != path.npos) {
     const std::string_view subresource = path.substr(at + kName.size());
     id += camel_case(subresource.substr(0, subresource.find('/')));
@@ -94,17 +99,30 @@ class DocumentWriter {
         resource.group.empty() ? "/api/v1"
                                : "/apis/" + std::string(resource.group) + "/" + std::string(resource.version);
     const std::string scope = resource.namespaced ? "/namespaces/{namespace}" : "";
-    const std::string collection = base + scope + "/" + std::string(resource.plural);
-    add_path(collection, resource, resource.kind, true);
-    add_path(collection + "/{name}", resource, resource.kind, false);
-    if (resource.namespaced)
-      add_path(base + "/" + std::string(resource.plural), resource, resource.kind, true, true);
+    const std::string plural = "/" + std::string(resource.plural), collection = base + scope + plural;
+    const auto add_paths = [&](const std::string& root, std::span<const Operation> operations) {
+      add_path(root + scope + plural, resource, operations, true);
+      add_path(root + scope + plural + "/{name}", resource, operations, false);
+      // Only the first operation, which reads the collection, works across namespaces.
+      if (resource.namespaced) add_path(root + plural, resource, operations.first(1), true);
+    };
+    add_paths(base, kOperations);
+    if (!custom_.has(resource)) add_paths(base + "/watch", kWatches);
     if (describe_ != nullptr) {
       for (const std::string_view name : resource.subresources)
         add_subresource(collection + "/{name}/" + std::string(name), resource, describe_(resource, name));
     }
     roots_.push_back(custom_.has(resource) ? resource.type->find("metadata")->type : resource.type);
     resources_.push_back(&resource);
+  }
+
+  // Clients that build their methods from the v2 document ask for the version with this path.
+  void add_version() {
+    json::Value& get = paths_["/version/"].set(
+        "get",
+        json::Value::object({{"tags", json::Value::array({"version"})}, {"operationId", "getCodeVersion"}}));
+    get["responses"].set("200", json::Value::object({{"description", "OK"},
+                                                     {"schema", json::Value::object({{"type", "object"}})}}));
   }
 
   json::Value paths() { return std::move(paths_); }
@@ -186,7 +204,7 @@ class DocumentWriter {
       out.push_back(parameter("gracePeriodSeconds", "query", "integer"));
       out.push_back(parameter("propagationPolicy", "query", "string"));
     }
-    if (verb == "list" || verb == "deletecollection") {
+    if (verb == "list" || verb == "watch" || verb == "deletecollection") {
       for (const char* name :
            {"continue", "fieldSelector", "labelSelector", "resourceVersion", "resourceVersionMatch"}) {
         out.push_back(parameter(name, "query", "string"));
@@ -207,7 +225,10 @@ class DocumentWriter {
   void add_body(const Operation& operation, const Resource& resource, const schema::Type& body_type,
                 json::Value& out) const {
     const std::string_view verb = operation.verb;
-    if (verb != "create" && verb != "update" && verb != "patch") return;
+    const bool deletes = verb.starts_with("delete");
+    if (!deletes && verb != "create" && verb != "update" && verb != "patch") return;
+    const std::string body_name =
+        deletes ? std::string(kMeta) + "DeleteOptions" : std::string(body_type.name);
     static constexpr const char* kPatches[] = {"application/json-patch+json", "application/merge-patch+json",
                                                "application/strategic-merge-patch+json",
                                                "application/apply-patch+yaml"};
@@ -215,9 +236,9 @@ class DocumentWriter {
       return !custom_.has(resource) || type != "application/strategic-merge-patch+json";
     };
     if (dialect_ == Dialect::kV2) {
-      json::Value body = json::Value::object({{"name", "body"}, {"in", "body"}, {"required", true}});
+      json::Value body = json::Value::object({{"name", "body"}, {"in", "body"}, {"required", !deletes}});
       body.set("schema", verb == "patch" ? json::Value::object({{"type", "object"}})
-                                         : reference_to(body_type.name, dialect_));
+                                         : reference_to(body_name, dialect_));
       out["parameters"].push_back(std::move(body));
       json::Value consumes = json::Value::array();
       if (verb == "patch") {
@@ -236,9 +257,9 @@ class DocumentWriter {
         if (takes(type)) media[type].set("schema", json::Value::object({{"type", "object"}}));
       }
     } else {
-      media = content("*/*", body_type.name);
+      media = content("*/*", body_name);
     }
-    out["requestBody"] = json::Value::object({{"required", true}});
+    out["requestBody"] = json::Value::object({{"required", !deletes}});
     out["requestBody"].set("content", std::move(media));
   }
 
@@ -248,7 +269,8 @@ class DocumentWriter {
     if (json::Value list = parameters(how); !list.as_array().empty()) out.set("parameters", std::move(list));
     add_body(how, resource, type, out);
     const std::string_view verb = how.verb;
-    const std::string answer = verb == "list" ? list_type_name(resource)
+    const std::string answer = verb == "list"    ? list_type_name(resource)
+                               : verb == "watch" ? std::string(kMeta) + "WatchEvent"
                                : verb == "delete" || verb == "deletecollection"
                                    ? std::string(kMeta) + "Status"
                                    : std::string(type.name);
@@ -310,14 +332,14 @@ class DocumentWriter {
     if (info.is_proxy) add_at(path + "/{path}");
   }
 
-  void add_path(const std::string& path, const Resource& resource, std::string_view kind, bool collection,
-                bool only_list = false) {
+  void add_path(const std::string& path, const Resource& resource, std::span<const Operation> operations,
+                bool collection) {
     json::Value item = json::Value::object();
-    for (const Operation& how : kOperations) {
+    for (const Operation& how : operations) {
       if (how.collection != collection || !has_verb(resource, how.verb)) continue;
-      if (only_list && std::string_view(how.verb) != "list") continue;
       item.set(how.method, operation(how, resource, *resource.type, path))
-          .set("x-kubernetes-group-version-kind", group_version_kind(resource.group, resource.version, kind));
+          .set("x-kubernetes-group-version-kind",
+               group_version_kind(resource.group, resource.version, resource.kind));
     }
     set_path(path, std::move(item));
   }
@@ -402,6 +424,7 @@ json::Value openapi_v2(const Resources& resources, const CustomSchemas& custom,
                        DescribeSubresource describe) {
   DocumentWriter writer(Dialect::kV2, custom, describe);
   for (const Resource* resource : resources) writer.add(*resource);
+  writer.add_version();
   json::Value out = json::Value::object({{"swagger", "2.0"}});
   out.set("info", info());
   out.set("paths", writer.paths());
