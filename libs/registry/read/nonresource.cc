@@ -1,6 +1,7 @@
 #include "libs/registry/read/nonresource.h"
 
 #include <algorithm>
+#include <set>
 
 #include "libs/api/openapi/discovery.h"
 #include "libs/api/openapi/gnostic.h"
@@ -313,21 +314,38 @@ bool handle_openapi(const CallPtr& call, std::string_view path) {
 }
 
 void respond_root(const CallPtr& call) {
-  json::Value paths = json::Value::array();
-  for (const char* path : {"/api", "/apis", "/flagz", "/healthz", "/livez", "/metrics", "/metrics/slis",
-                           "/openapi/v2", "/openapi/v3", "/readyz", "/statusz", "/store/v1", "/version"}) {
-    paths.push_back(path);
-  }
-  respond_json(call, 200, json::Value::object({{"paths", std::move(paths)}}));
+  const auto make = [&] {
+    std::set<std::string> paths = {"/.well-known/openid-configuration",
+                                   "/api",
+                                   "/apis",
+                                   "/flagz",
+                                   "/healthz",
+                                   "/livez",
+                                   "/metrics",
+                                   "/metrics/slis",
+                                   "/openapi/v2",
+                                   "/openapi/v3",
+                                   "/openid/v1/jwks",
+                                   "/readyz",
+                                   "/statusz",
+                                   "/store/v1",
+                                   "/version"};
+    for (const api::schema::Resource* resource : call->catalogue->served()) {
+      const std::string path = "/" + api::openapi::group_version_path(resource->group, resource->version);
+      paths.insert({path, path.substr(0, path.rfind('/'))});
+    }
+    return json::Value::object({{"paths", json::Array(paths.begin(), paths.end())}});
+  };
+  respond_document(call, cached(call, "/", make), "application/json");
 }
 
-void respond_openid(const CallPtr& call, const Result<json::Value>& document) {
+void respond_openid(const CallPtr& call, const Result<json::Value>& document, std::string_view type) {
   if (!document.ok()) return respond_status(call, api::internal_error(document.error().message));
-  respond_json(call, 200, *document);
+  respond_text(call, 200, json::write(*document) + "\n", type);
 }
 
 void respond_public_keys(const CallPtr& call) {
-  respond_openid(call, call->core.account_tokens.public_keys());
+  respond_openid(call, call->core.account_tokens.public_keys(), "application/jwk-set+json");
 }
 
 }  // namespace
@@ -357,7 +375,7 @@ void handle_nonresource(const CallPtr& call) {
     return respond_text(call, 200, request.has_query("clients") ? proxy.client_ca_pem : proxy.serving_ca_pem);
   }
   if (path == "/.well-known/openid-configuration")
-    return respond_openid(call, call->core.account_tokens.discovery());
+    return respond_openid(call, call->core.account_tokens.discovery(), "application/json");
   if (path == "/openid/v1/jwks") return after_signing_key(call, respond_public_keys);
   if (path == "/metrics") return respond_text(call, 200, metrics_text(call->core), metrics::kContentType);
   if (path == "/metrics/slis")
