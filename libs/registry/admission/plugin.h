@@ -86,6 +86,8 @@ class AdmissionView {
   virtual void continue_on_worker() = 0;
 
   const Context& context;
+  // A validating plugin that refuses a write can name a cause, by which programs tell its refusals apart.
+  std::string_view cause;
 };
 
 struct AdmissionPlugin {

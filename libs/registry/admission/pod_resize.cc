@@ -1,4 +1,4 @@
-// Refuses to resize a pod to more than its node can allocate.
+// Refuses to resize a pod to more than its node can allocate, or on a node that does not run Linux.
 #include "libs/api/rules/pod_amounts.h"
 #include "libs/registry/admission/plugin.h"
 
@@ -15,6 +15,11 @@ std::string refuse(AdmissionView& view, const Operation& operation) {
   if (name.empty() || spec == *operation.old->find("spec")) return {};
   const json::Value* node = view.find("", "nodes", "", name);
   if (node == nullptr) return "node \"" + name + "\" not found";
+  if (const std::string os = node->get_string_path({"metadata", "labels", "kubernetes.io/os"});
+      !os.empty() && os != "linux") {
+    view.cause = "UnsupportedPlatform";
+    return "pod resize is only supported on linux nodes, node \"" + name + "\" is \"" + os + "\"";
+  }
   api::Amounts allocatable = api::amounts_of(node->find_path({"status", "allocatable"}));
   api::Amounts requests = api::pod_amounts_with_overhead(spec, "requests");
   std::string missing;
@@ -26,7 +31,9 @@ std::string refuse(AdmissionView& view, const Operation& operation) {
     missing += (missing.empty() ? "" : "; ") + resource + ", requested: " + shown(requests[resource]) +
                ", allocatable: " + shown(allocatable[resource]);
   }
-  return missing.empty() ? "" : "node didn't have enough allocatable resources: " + missing;
+  if (missing.empty()) return {};
+  view.cause = "NodeCapacity";
+  return "node didn't have enough allocatable resources: " + missing;
 }
 
 }  // namespace

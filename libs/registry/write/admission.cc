@@ -332,7 +332,10 @@ api::ApiResult<void> run_validating_plugins(Attempt& attempt) {
     const std::size_t questions = attempt.questions.size();
     const std::string why = plugin.validate(view, attempt.operation);
     if (!view.failed().ok()) return view.failed();
-    if (!why.empty() && attempt.questions.size() == questions) return refused(attempt, why);
+    if (why.empty() || attempt.questions.size() != questions) continue;
+    api::Status status = refused(attempt, why);
+    if (!view.cause.empty()) status.causes.push_back({.reason = std::string(view.cause)});
+    return status;
   }
   if (!attempt.is_shown) return {};
   ShownWrite shown(attempt, false);
