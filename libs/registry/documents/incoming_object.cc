@@ -53,7 +53,8 @@ api::ApiResult<void> check_kind(const schema::Resource& resource, json::Value& o
   if (!object.is_object())
     return api::bad_request("the body must be an object, not " + std::string(json::to_string(object.type())));
   const std::string wanted_version = api_version(resource);
-  const std::string version = object.get_string("apiVersion");
+  std::string version = object.get_string("apiVersion");
+  if (version == "/v1") version = "v1";  // some clients join the empty core group and the version
   const std::string kind = object.get_string("kind");
   if ((!kind.empty() && kind != resource.kind) || (!version.empty() && version != wanted_version)) {
     return api::bad_request("the API version in the data (" + version + ", Kind=" + kind +
