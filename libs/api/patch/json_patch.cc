@@ -273,7 +273,7 @@ ApiResult<json::Value> apply_json_patch(const json::Value& patch, json::Value do
   if (!patch.is_array()) return bad_request("error decoding patch: must be an array of operations");
   const json::Array& operations = patch.as_array();
   if (operations.size() > kMaxPatchOperations) {
-    return request_too_large("the allowed maximum operations in a JSON patch is " +
+    return request_too_large("The allowed maximum operations in a JSON patch is " +
                              std::to_string(kMaxPatchOperations) + ", got " +
                              std::to_string(operations.size()));
   }

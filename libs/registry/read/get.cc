@@ -6,6 +6,10 @@
 namespace coxswain::registry {
 
 void handle_get(const CallPtr& call) {
+  // Old clients expect an export to lack the fields that belong to this cluster, so it is not ignored.
+  if (query_bool(call->request(), "export"))
+    return respond_status(
+        call, api::bad_request("the export parameter, deprecated since v1.14, is no longer supported"));
   // The local data is fresh enough (freshness.h), so the response has its latest version.
   if (const std::string_view text = call->request().query_value("resourceVersion"); !text.empty()) {
     const std::optional<std::int64_t> revision = parse_int64(text);

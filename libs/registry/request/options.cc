@@ -1,6 +1,7 @@
 #include "libs/registry/request/options.h"
 
 #include "libs/api/rules/go_numbers.h"
+#include "libs/common/base/utf8.h"
 #include "libs/registry/request/deadline.h"
 #include "libs/registry/subresources/subresource.h"
 #include "libs/registry/validation/field_errors.h"
@@ -50,7 +51,9 @@ api::ApiResult<void> read_options(Call& call, const http::Request& head) {
   const std::string_view include = head.query_value("includeObject");
   if (call.output.shape == Output::Shape::kTable && !include.empty() && include != "Metadata" &&
       include != "Object" && include != "None")
-    return api::bad_request("includeObject must be 'Metadata', 'Object', 'None', or empty");
+    return api::bad_request(
+        "includeObject: Invalid value: " + json::write_start(utf8_repaired(include), 256) +
+        ": must be 'Metadata', 'Object', 'None', or empty");
   for (const auto& [key, value] : head.query) {
     if (key != "dryRun" || value.empty()) continue;
     call.dry_run = true;

@@ -16,6 +16,10 @@ namespace {
 api::ApiResult<DeleteOptions> options_of(const Call& call) {
   COX_ASSIGN_OR_RETURN(const json::Value eviction,
                        read_subresource_body(call, "io.k8s.api.policy.v1.Eviction"));
+  if (const std::string version = eviction.get_string("apiVersion");
+      !version.empty() && version != "policy/v1" && version != "policy/v1beta1")
+    return api::bad_request("no kind \"Eviction\" is registered for version " +
+                            json::write_start(version, 256));
   const std::string name = eviction.get_string_path({"metadata", "name"});
   if (!name.empty() && name != call.info.name) {
     return api::bad_request("name in URL does not match name in Eviction object");
