@@ -132,6 +132,26 @@ void default_lifetime(json::Value& request) {
     seconds = kDefaultSeconds;
 }
 
+// The metadata of the request is optional, but it must not name another account.
+api::ApiResult<void> check_account(const Call& call, const json::Value& request,
+                                   const std::string& account_uid) {
+  Causes causes;
+  for (const auto& [member, wanted] :
+       {std::pair("name", call.info.name), std::pair("namespace", call.info.ns)}) {
+    const std::string given = request.get_string_path({"metadata", member});
+    if (!given.empty() && given != wanted)
+      FieldErrors(causes).invalid(std::string("metadata.") + member, given,
+                                  std::string("must match the service account ") + member + " if specified");
+  }
+  if (!causes.empty())
+    return api::invalid({"authentication.k8s.io", "TokenRequest"}, call.info.name, std::move(causes));
+  const std::string uid = request.get_string_path({"metadata", "uid"});
+  if (uid.empty() || uid == account_uid) return {};
+  return api::conflict({"authentication.k8s.io", "TokenRequest"}, call.info.name,
+                       "the UID in the token request (" + uid +
+                           ") does not match the UID of the service account (" + account_uid + ")");
+}
+
 api::ApiResult<json::Value> make(const Call& call) {
   COX_ASSIGN_OR_RETURN(json::Value request,
                        read_subresource_body(call, "io.k8s.api.authentication.v1.TokenRequest"));
@@ -142,10 +162,7 @@ api::ApiResult<json::Value> make(const Call& call) {
   claims.ns = call.info.ns;
   claims.account = call.info.name;
   claims.account_uid = account.get_string_path({"metadata", "uid"});
-  if (const std::string uid = request.get_string_path({"metadata", "uid"});
-      !uid.empty() && uid != claims.account_uid)
-    return api::conflict({"authentication.k8s.io", "TokenRequest"}, call.info.name,
-                         "the UID in the token request does not match the UID of the service account");
+  COX_RETURN_IF_ERROR(check_account(call, request, claims.account_uid));
   claims.audiences = json::strings_in(json::list_at_path(request, {"spec", "audiences"}));
   if (claims.audiences.empty()) claims.audiences = {kTokenIssuer};
   default_lifetime(request);
@@ -171,8 +188,10 @@ api::ApiResult<json::Value> make(const Call& call) {
   if (!token.ok()) return api::internal_error(token.error().message);
   request.set("kind", "TokenRequest");
   request.set("apiVersion", "authentication.k8s.io/v1");
-  json::Value metadata = json::Value::object({{"name", call.info.name}, {"namespace", call.info.ns}});
-  request.set("metadata", std::move(metadata));
+  request.set("metadata", json::Value::object({{"name", call.info.name},
+                                               {"namespace", call.info.ns},
+                                               {"uid", claims.account_uid},
+                                               {"creationTimestamp", format_rfc3339(call.now_unix_ms)}}));
   json::Value& spec = request["spec"];
   spec.set("audiences", json::list_of_strings(claims.audiences));
   request.set("status", json::Value::object(
