@@ -2,6 +2,8 @@
 
 #include <algorithm>
 #include <cstdio>
+#include <functional>
+#include <map>
 #include <optional>
 #include <unordered_map>
 #include <utility>
@@ -86,6 +88,11 @@ class Compiler {
   CelRules::Compiled compile(const json::Value& schema, const SchemaNode& root, const DocumentPath& place) {
     walk(schema, root, {.is_root = true}, place);
     if (total_cost_ > kMostSchemaCost) {
+      for (const auto& [cost, path] : costliest_) {
+        errors_.forbidden(
+            path,
+            "contributed to estimated rule cost total exceeding cost limit for entire OpenAPIv3 schema");
+      }
       errors_.forbidden(
           place.text(),
           too_costly("x-kubernetes-validations estimated rule cost total for entire OpenAPIv3 schema",
@@ -160,12 +167,18 @@ class Compiler {
     if (program->result_type()->kind != (is_rule ? cel::Kind::kBool : cel::Kind::kString))
       return error(is_rule ? "cel expression must evaluate to a bool"
                            : "messageExpression must evaluate to a string");
-    const std::uint64_t cost = times(program->max_cost(), values);
+    add_cost(times(program->max_cost(), values), key, place.member(key));
+    return program;
+  }
+
+  void add_cost(std::uint64_t cost, const std::string& key, const DocumentPath& place) {
+    constexpr std::size_t kNamedRules = 4;
     total_cost_ += std::min(cost, UINT64_MAX - total_cost_);
     if (cost > kMostRuleCost)
-      errors_.forbidden(place.member(key).text(),
-                        too_costly("estimated " + key + " cost", cost, kMostRuleCost));
-    return program;
+      errors_.forbidden(place.text(), too_costly("estimated " + key + " cost", cost, kMostRuleCost));
+    if (cost < kMostSchemaCost / 100) return;
+    costliest_.emplace(cost, place.text());
+    if (costliest_.size() > kNamedRules) costliest_.erase(std::prev(costliest_.end()));
   }
 
   Rule compile_rule(const json::Value& settings, const json::Value& schema, const SchemaNode& node,
@@ -228,6 +241,7 @@ class Compiler {
   cel::SchemaTypes types_;
   CelRules::Compiled compiled_;
   std::uint64_t total_cost_ = 0;
+  std::multimap<std::uint64_t, std::string, std::greater<>> costliest_;  // the paths of expressions, by cost
 };
 
 // The innermost value that can be compared with its old version: the value itself, or the list that contains

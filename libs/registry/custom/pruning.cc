@@ -9,7 +9,7 @@
 namespace coxswain::registry::custom {
 namespace {
 
-void prune_metadata(json::Value& metadata, const DocumentPath& place, Pruned& out) {
+void prune_metadata(json::Value& metadata, bool embedded, const DocumentPath& place, Pruned& out) {
   std::vector<std::string> unknown;
   prune_unknown(metadata_type(), metadata, unknown);
   for (const std::string& path : unknown) {
@@ -18,8 +18,11 @@ void prune_metadata(json::Value& metadata, const DocumentPath& place, Pruned& ou
   if (!out.unreadable.empty()) return;
   Causes wrong;
   check_schema(metadata_type(), metadata, wrong);
-  if (!metadata.is_object()) out.unreadable = place.text() + ": must be an object";
-  if (!wrong.empty()) out.unreadable = place.text() + ": " + wrong.front().message;
+  if (metadata.is_object() && wrong.empty()) return;
+  constexpr std::size_t kShownBytes = 256;
+  out.unreadable = place.text() + ": ";
+  if (embedded) out.unreadable += "Invalid value: " + json::write_start(metadata, kShownBytes) + ": ";
+  out.unreadable += wrong.empty() ? "must be an object" : wrong.front().message;
 }
 
 // `keeps` is true if the value is an item of a list that preserves unknown fields.
@@ -38,15 +41,17 @@ void prune_at(const SchemaNode& node, json::Value& value, bool is_object, bool k
     const DocumentPath here = place.member(member.first);
     if (is_object && is_object_member(member.first)) {
       if (member.second.is_null()) return true;
-      if (member.first == "metadata") prune_metadata(member.second, here, out);
+      if (member.first == "metadata") prune_metadata(member.second, node.embedded, here, out);
       if (member.first == "metadata" && node.embedded && out.unreadable.empty())
         omit_empty_fields(metadata_type(), member.second);
       return false;
     }
     const SchemaNode* child = node.member(member.first);
     if (child == nullptr) {
-      if (!keeps && out.unknown.size() < kMaxUnknownFields) out.unknown.push_back(here.text());
-      return !keeps;
+      if (keeps) return false;
+      if (out.unknown.size() < kMaxUnknownFields) out.unknown.push_back(here.text());
+      out.outside_metadata = true;
+      return true;
     }
     if (member.second.is_null()) return !child->nullable && child->default_value() == nullptr;
     prune_at(*child, member.second, child->embedded, false, here, out);

@@ -13,6 +13,7 @@ namespace coxswain::registry::custom {
 struct Pruned {
   std::vector<std::string> unknown;  // the paths of the first fields that were removed, sorted
   std::string unreadable;            // the first metadata that has a value of a wrong type; empty: none
+  bool outside_metadata = false;     // whether a field was removed that is not part of any metadata
 };
 
 // Removes the fields that the schema does not have, and nulls that it does not allow. `is_object`: the value

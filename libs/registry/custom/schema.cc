@@ -80,12 +80,20 @@ std::unique_ptr<const RareKeywords> compile_details(const json::Value& schema) {
   return out;
 }
 
+// The schema of embedded metadata may describe fields that metadata does not have. They get no defaults.
+void drop_unknown_defaults(SchemaNode& metadata) {
+  std::erase_if(metadata.defaulted, [&](std::uint32_t index) {
+    return metadata_type().find(metadata.properties[index].name) == nullptr;
+  });
+}
+
 void compile_children(const json::Value& schema, SchemaNode& node) {
   if (const json::Value* properties = json::object_at(schema, "properties")) {
     node.properties.reserve(properties->as_object().size());
     for (const json::Member& member : properties->as_object()) {
       node.properties.push_back(compile(member.second));
       node.properties.back().name = member.first;
+      if (node.embedded && member.first == "metadata") drop_unknown_defaults(node.properties.back());
     }
     std::sort(node.properties.begin(), node.properties.end(),
               [](const SchemaNode& a, const SchemaNode& b) { return a.name < b.name; });
@@ -102,14 +110,21 @@ void compile_children(const json::Value& schema, SchemaNode& node) {
 
 Error bad_path(std::string why) { return make_error(ErrorCode::kInvalidArgument, std::move(why)); }
 
+// Returns the character that a backslash followed by `letter` stands for.
+char unescaped(char letter) {
+  constexpr std::string_view kLetters = "abfnrtv", kControls = "\a\b\f\n\r\t\v";
+  const std::size_t index = kLetters.find(letter);
+  return index == std::string_view::npos ? letter : kControls[index];
+}
+
 // Takes `['name']` off the front of `path`.
 Result<std::string> take_quoted(std::string_view& path) {
   if (!path.starts_with("['")) return bad_path("expected single quoted string");
   std::string name;
   std::size_t at = 2;
   for (; at < path.size() && path[at] != '\''; ++at) {
-    if (path[at] == '\\' && at + 1 < path.size()) ++at;
-    name += path[at];
+    const bool is_escape = path[at] == '\\' && at + 1 < path.size();
+    name += is_escape ? unescaped(path[++at]) : path[at];
   }
   if (path.substr(at, 2) != "']") return bad_path("unexpected end of JSON path");
   path.remove_prefix(at + 2);

@@ -130,15 +130,14 @@ class Rules {
       const DocumentPath at = place.member("default");
       json::Value copy = *value;
       const Pruned pruned = prune(node, copy, node.embedded);
-      if (!in_metadata && !pruned.unknown.empty())
+      if (!in_metadata && pruned.outside_metadata)
         errors_.invalid(at.text(), *value, "must not have unknown fields");
       if (!pruned.unreadable.empty())
         errors_.invalid(at.text(), *value, "must result in valid metadata: " + pruned.unreadable);
       check_value(node, *value, nullptr, at, cost_.steps_for_defaults, out_);
     }
-    if (!node.has_defaults || !out_.empty()) return;
+    if (!node.has_defaults || out_.full()) return;
     for (const SchemaNode& property : node.properties) {
-      if (!out_.empty()) return;  // a check that has taken too long is not repeated
       check_defaults(property, in_metadata || (node.embedded && is_object_member(property.name)),
                      place.member("properties").entry(property.name));
     }

@@ -123,7 +123,9 @@ void check_embedded(const json::Value& object, const DocumentPath& place, Status
 class Checker {
  public:
   // `out` is null when only the verdict is needed, as for the alternatives of oneOf.
-  Checker(StatusCauses* out, std::size_t& steps) : out_(out), steps_(steps) {}
+  // `root` is the place at which the check begins.
+  Checker(StatusCauses* out, std::size_t& steps, const DocumentPath& root)
+      : out_(out), steps_(steps), root_(root) {}
 
   void check(const SchemaNode& node, const json::Value& value, const json::Value* old,
              const DocumentPath& place) {
@@ -149,24 +151,30 @@ class Checker {
     return false;
   }
 
+  // The text of a message names the field from the root of the check: `size` for `status.size`.
+  std::string name_of(const DocumentPath& place) const {
+    std::string path = place.text();
+    path.erase(0, root_.text().size());
+    if (path.starts_with('.')) path.erase(0, 1);
+    return path;
+  }
+
   void wrong_type(const DocumentPath& place, std::string_view wanted, std::string_view found) {
     if (!fail()) return;
-    const std::string path = place.text();
     const std::string shown = json::write_start(found.substr(0, kShownBytes), kShownBytes);
     out_->push_back({"FieldValueTypeInvalid",
-                     "Invalid value: " + shown + ": " + path + " in body must be of type " +
+                     "Invalid value: " + shown + ": " + name_of(place) + " in body must be of type " +
                          std::string(wanted) + ": " + shown,
-                     path});
+                     place.text()});
   }
 
   // Reports the error "PATH in body should TEXT".
   void should(const DocumentPath& place, const json::Value& value, std::string_view text,
               std::string_view limit = {}, std::string_view end = {}) {
     if (!fail()) return;
-    const std::string path = place.text();
     FieldErrors(*out_).invalid(
-        path, value,
-        (path + " in body should ").append(text).append(limit.substr(0, kShownBytes)).append(end));
+        place.text(), value,
+        (name_of(place) + " in body should ").append(text).append(limit.substr(0, kShownBytes)).append(end));
   }
 
   void must(const DocumentPath& place, const std::string& text) {
@@ -269,7 +277,7 @@ class Checker {
   }
 
   std::size_t failures_of(const SchemaNode& node, const json::Value& value, const DocumentPath& place) {
-    Checker trial(nullptr, steps_);
+    Checker trial(nullptr, steps_, root_);
     trial.check(node, value, nullptr, place);
     return trial.failures_;
   }
@@ -354,12 +362,13 @@ class Checker {
         check(*child, member.second, old == nullptr ? nullptr : old->find(member.first), here);
       else if (fail())
         FieldErrors(*out_).invalid(place.text(), member.first,
-                                   here.text() + " in body is a forbidden property");
+                                   name_of(here) + " in body is a forbidden property");
     }
   }
 
   StatusCauses* const out_;
   std::size_t& steps_;
+  const DocumentPath& root_;
   std::size_t failures_ = 0;
 };
 
@@ -373,7 +382,8 @@ void check_value(const SchemaNode& schema, const json::Value& value, const json:
 
 void check_value(const SchemaNode& schema, const json::Value& value, const json::Value* old,
                  const DocumentPath& place, std::size_t& steps, StatusCauses& out) {
-  Checker(&out, steps).check(schema, value, old, place);
+  if (steps > kMostSteps) return;  // an earlier call has reported this
+  Checker(&out, steps, place).check(schema, value, old, place);
   if (steps > kMostSteps)
     FieldErrors(out).forbidden(kNoField,
                                "checking this object against its schema takes too long: make the "
