@@ -56,7 +56,17 @@ api::ApiResult<void> check_kind(const schema::Resource& resource, json::Value& o
   std::string version = object.get_string("apiVersion");
   if (version == "/v1") version = "v1";  // some clients join the empty core group and the version
   const std::string kind = object.get_string("kind");
-  if ((!kind.empty() && kind != resource.kind) || (!version.empty() && version != wanted_version)) {
+  if (!version.empty() && version != wanted_version) {
+    return api::bad_request("the API version in the data (" + version +
+                            ") does not match the expected API version (" + wanted_version + ")");
+  }
+  if (!kind.empty() && kind != resource.kind) {
+    if (resource.custom) {
+      api::StatusCauses causes;
+      FieldErrors(causes).invalid("kind", kind, "must be " + std::string(resource.kind));
+      return api::invalid({std::string(resource.group), kind}, object.get_string_path({"metadata", "name"}),
+                          std::move(causes));
+    }
     return api::bad_request("the API version in the data (" + version + ", Kind=" + kind +
                             ") does not match the expected API version (" + wanted_version +
                             ", Kind=" + std::string(resource.kind) + ")");
@@ -201,9 +211,6 @@ api::ApiResult<json::Value> apply_patch(const api::schema::Type& type, PatchType
 api::ApiResult<json::Value> apply_patch(const schema::Resource& resource, PatchType type,
                                         std::string_view patch, const json::Value& current,
                                         std::vector<std::string>* duplicates) {
-  if (type == PatchType::kStrategic && custom_kind(resource) != nullptr)
-    return api::unsupported_media_type(
-        "application/json-patch+json, application/merge-patch+json, application/apply-patch+yaml");
   Result<json::Value> parsed = parse_json(patch, duplicates);
   if (!parsed.ok()) return api::bad_request("the patch is not valid JSON: " + parsed.error().message);
   COX_ASSIGN_OR_RETURN(json::Value patched, apply_patch(*resource.type, type, *parsed, current));

@@ -20,6 +20,7 @@
 #include "libs/registry/read/health.h"
 #include "libs/registry/read/status_pages.h"
 #include "libs/registry/request/fairness.h"
+#include "libs/registry/request/media.h"
 #include "libs/registry/request/recent_access.h"
 #include "libs/registry/request/respond.h"
 #include "libs/registry/request/signing_key_wait.h"
@@ -127,6 +128,19 @@ void respond_document(const CallPtr& call, const DocumentCache::Document& docume
   respond_raw(call, std::move(response));
 }
 
+// Only the JSON form is cached, because hardly any client asks for YAML.
+void respond_discovery(const CallPtr& call, const DocumentCache::Document& document) {
+  const std::optional<Output> output = negotiate(http::find_header(call->request().headers, "Accept"));
+  if (document.bytes == nullptr || !output || output->type != BodyType::kYaml)
+    return respond_document(call, document, "application/json");
+  call->output = *output;
+  continue_on_worker(call, lane_of(*call), [call, bytes = document.bytes] {
+    const Result<json::Value> parsed = json::parse(*bytes);
+    if (!parsed.ok()) return respond_status(call, api::internal_error(parsed.error().message));
+    respond_json(call, 200, *parsed);
+  });
+}
+
 bool wants_aggregated(const http::Request& request) {
   const std::string_view accept = http::find_header(request.headers, "Accept");
   return accept.find("as=APIGroupDiscoveryList") != std::string_view::npos &&
@@ -214,7 +228,7 @@ bool handle_discovery(const CallPtr& call, std::string_view path) {
     document = cached_groups(
         call, key, [&] { return api::openapi::api_group_list(served); }, parts.size() == 2 ? parts[1] : "");
   }
-  respond_document(call, document, "application/json");
+  respond_discovery(call, document);
   return true;
 }
 

@@ -35,7 +35,7 @@ api::ApiResult<void> find_target(Call& call) {
   const bool one_object = !info.name.empty() || info.verb == "create" || info.verb == "deletecollection";
   if (call.resource->namespaced && info.ns.empty() && one_object) {
     // The path of a namespaced object must name its namespace.
-    return info.verb == "create" || info.verb == "deletecollection"
+    return info.name.empty() && !call.resource->custom
                ? api::method_not_allowed(call.group_resource(), info.verb)
                : api::page_not_found();
   }

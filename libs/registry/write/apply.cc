@@ -71,6 +71,10 @@ api::ApiResult<void> begin_creation(Attempt& attempt, const json::Value& configu
 
 api::ApiResult<PatchType> read_patch_type(const Call& call) {
   const std::optional<PatchType> type = patch_type(http::find_header(call.request().headers, "Content-Type"));
+  if (call.resource->custom && (!type || type == PatchType::kStrategic)) {
+    return api::unsupported_media_type(
+        "application/json-patch+json, application/merge-patch+json, application/apply-patch+yaml");
+  }
   if (!type) return api::unsupported_media_type(std::string(kSupportedPatchTypes));
   COX_RETURN_IF_ERROR(check_patch_options(call, *type == PatchType::kApply));
   return *type;
