@@ -5,6 +5,7 @@
 
 #include "libs/api/schema/schema.h"
 #include "libs/common/base/clock.h"
+#include "libs/common/base/strings.h"
 #include "libs/common/base/text_map.h"
 #include "libs/common/json/members.h"
 #include "libs/common/json/string_list.h"
@@ -89,6 +90,18 @@ void set_approval(const json::Value& definition, json::Value& status, std::int64
       kReasons[static_cast<int>(approval.state)], approval.message, now_unix_ms);
 }
 
+void set_established(const json::Value& definition, bool has_names, json::Value& status,
+                     std::int64_t now_unix_ms) {
+  if (!has_names)
+    set(status, "Established", false, "NotAccepted", "not all names are accepted", now_unix_ms);
+  else if (has_invalid_ca_bundle(definition))
+    set(status, "Established", false, "InvalidCABundle", "The conversion webhook CABundle is invalid",
+        now_unix_ms);
+  else
+    set(status, "Established", true, "InitialNamesAccepted", "the initial names have been accepted",
+        now_unix_ms);
+}
+
 json::Value plan_status(const json::Value& definition, TakenNames& taken, std::int64_t now_unix_ms) {
   json::Value status = part_of(definition, {"status"});
   json::Value accepted = part_of(definition, {"status", "acceptedNames"});
@@ -101,10 +114,7 @@ json::Value plan_status(const json::Value& definition, TakenNames& taken, std::i
   const bool free = conflict.reason.empty();
   set(status, "NamesAccepted", free, free ? "NoConflicts" : conflict.reason,
       free ? "no conflicts found" : conflict.message, now_unix_ms);
-  if (!is_established(definition)) {
-    set(status, "Established", free, free ? "InitialNamesAccepted" : "NotAccepted",
-        free ? "the initial names have been accepted" : "not all names are accepted", now_unix_ms);
-  }
+  if (!is_established(definition)) set_established(definition, free, status, now_unix_ms);
   set_approval(definition, status, now_unix_ms);
   return status;
 }
@@ -134,6 +144,14 @@ bool is_established(const json::Value& definition) {
   return false;
 }
 
+bool has_invalid_ca_bundle(const json::Value& definition) {
+  const std::string bundle =
+      definition.get_string_path({"spec", "conversion", "webhook", "clientConfig", "caBundle"});
+  // The certificates are not parsed here, because a hostile one can take seconds.
+  return !bundle.empty() &&
+         base64_decode(bundle).value_or("").find("-----BEGIN CERTIFICATE-----") == std::string::npos;
+}
+
 bool is_built_in_group(std::string_view group) {
   const auto resources = api::schema::tables().resources;
   return std::any_of(resources.begin(), resources.end(),
@@ -149,6 +167,8 @@ json::Value summary_of(const json::Value& definition) {
   };
   copy("metadata", {"name", "resourceVersion", "deletionTimestamp", "finalizers"});
   copy("spec", {"group", "names"});
+  // Only an invalid caBundle matters, and a valid one would take kilobytes.
+  if (has_invalid_ca_bundle(definition)) copy("spec", {"conversion"});
   summary.set("status", part_of(definition, {"status"}));
   if (const json::Value* approval = definition.find_path({"metadata", "annotations", kApprovalAnnotation}))
     summary["metadata"]["annotations"].set(kApprovalAnnotation, *approval);

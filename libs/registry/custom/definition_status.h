@@ -23,6 +23,9 @@ Approval approval_of(const json::Value& definition);
 
 bool is_established(const json::Value& definition);
 
+// Whether the conversion webhook has a caBundle without a certificate, such as a placeholder.
+bool has_invalid_ca_bundle(const json::Value& definition);
+
 // Whether Coxswain has built-in kinds in this group. Definitions cannot add kinds to such a group.
 bool is_built_in_group(std::string_view group);
 

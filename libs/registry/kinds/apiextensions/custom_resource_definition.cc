@@ -230,6 +230,12 @@ void validate_update(const Context& context, const json::Value& old, const json:
   if (is_established(old)) {
     immutable("spec.scope", {"spec", "scope"});
     immutable("spec.names.kind", {"spec", "names", "kind"});
+    // Applying a manifest again must not replace an injected certificate by the manifest's placeholder.
+    if (has_invalid_ca_bundle(object) && !has_invalid_ca_bundle(old)) {
+      errors.invalid("spec.conversion.webhookClientConfig.caBundle",
+                     part_of(object, {"spec", "conversion", "webhook", "clientConfig", "caBundle"}),
+                     "unable to load root certificates: unable to parse bytes as PEM block");
+    }
   }
   immutable("spec.group", {"spec", "group"});
   immutable("spec.names.plural", {"spec", "names", "plural"});
