@@ -167,6 +167,7 @@ def test_large_objects_with_finalizers_leave_a_full_store(s):
     while (status := patch(names[steps % len(names)], {"data": {f"k{steps}": "x" * 3_500}})) == 200:
         steps += 1
         check(steps < 1000, "the store refuses changes at last")
+    # There may be no accepted change, because the store notices its size late, and can have taken one more large object.
     equal(status, 507, "the last change is refused for lack of space")
     for name in names:
         equal(delete(s, f"{MAPS}/{name}").status, 200, f"{name} is marked")

@@ -16,7 +16,7 @@ std::string shown(const Mistake& mistake, std::string_view source) {
   const std::string_view before = source.substr(0, mistake.position);
   const std::size_t start = before.rfind('\n') + 1;  // 0 on the first line
   const std::string_view left = before.substr(start);
-  const auto column = std::count_if(left.begin(), left.end(), [](char c) { return (c & 0xc0) != 0x80; });
+  const std::size_t column = utf8_length(left);
   std::string text = "ERROR: <input>:" + std::to_string(std::count(before.begin(), before.end(), '\n') + 1) +
                      ":" + std::to_string(column + 1) + ": " + mistake.message;
   std::string line(source.substr(start, source.find('\n', start) - start));

@@ -195,18 +195,19 @@ NameErrors check_port_number(std::int64_t port) {
 bool is_ipv4(std::string_view text) { return is_address(AF_INET, text); }
 bool is_ipv6(std::string_view text) { return is_address(AF_INET6, text); }
 
-bool has_leading_zeros(std::string_view text) {
-  if (text.size() > INET6_ADDRSTRLEN) return false;
-  std::vector<std::string> numbers = split(text, '.');
-  for (std::string& number : numbers) {
-    while (number.size() > 1 && number.front() == '0') number.erase(0, 1);
+std::string without_leading_zeros(std::string_view address) {
+  std::string out;
+  for (std::size_t i = 0; i < address.size(); ++i) {
+    const bool starts_number = out.empty() || out.back() == '.' || out.back() == '/';
+    const bool digit_follows = i + 1 < address.size() && address[i + 1] >= '0' && address[i + 1] <= '9';
+    if (!starts_number || address[i] != '0' || !digit_follows) out += address[i];
   }
-  return !is_ipv4(text) && is_ipv4(join(numbers, "."));
+  return out;
 }
 
 NameErrors check_ip(std::string_view text) {
   if (is_ipv4(text) || is_ipv6(text)) return {};
-  if (has_leading_zeros(text)) return {"must not have leading 0s"};
+  if (is_ipv4(without_leading_zeros(text))) return {"must not have leading 0s"};
   return {"must be a valid IP address, (e.g. 10.9.8.7 or 2001:db8::ffff)"};
 }
 

@@ -24,8 +24,8 @@ NameErrors check_config_map_key(std::string_view text);  // max. 253 bytes of [-
 NameErrors check_port_name(std::string_view text);       // max. 15 bytes, at least one letter
 NameErrors check_port_number(std::int64_t port);         // 1-65535
 NameErrors check_ip(std::string_view text);              // IPv4 or IPv6
-// Whether the text would be an IPv4 address without its leading zeros, which some programs read as octal.
-bool has_leading_zeros(std::string_view text);
+// Turns 010.0.0.1/08 into 10.0.0.1/8. Some programs read such numbers as octal, and others as decimal.
+std::string without_leading_zeros(std::string_view address);
 bool is_ipv4(std::string_view text);
 bool is_ipv6(std::string_view text);
 

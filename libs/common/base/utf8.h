@@ -26,6 +26,13 @@ inline std::size_t utf8_character(std::string_view text) {
   return size;
 }
 
+// The number of characters in a text that is valid UTF-8.
+inline std::size_t utf8_length(std::string_view text) {
+  std::size_t length = 0;
+  for (const char c : text) length += (c & 0xc0) != 0x80 ? 1 : 0;
+  return length;
+}
+
 // Returns `text` with each invalid byte replaced by U+FFFD, as Go does when it writes JSON.
 inline std::string utf8_repaired(std::string_view text) {
   std::string out;

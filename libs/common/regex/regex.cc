@@ -6,6 +6,8 @@
 #include <optional>
 #include <string>
 
+#include "libs/common/base/utf8.h"
+
 namespace coxswain {
 namespace {
 
@@ -130,7 +132,7 @@ struct Regex::Compiled {
 
   bool allows_length_of(std::string_view text) const {
     if (most_length == SIZE_MAX) return true;
-    const std::size_t length = std::ranges::count_if(text, [](char c) { return (c & 0xc0) != 0x80; });
+    const std::size_t length = utf8_length(text);
     return length >= least_length && length <= most_length;
   }
 

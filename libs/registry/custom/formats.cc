@@ -67,20 +67,10 @@ bool is_host_name(std::string_view text) {
 
 bool is_digit(char c) { return c >= '0' && c <= '9'; }
 
-// Kubernetes reads 010.0.0.1 as 10.0.0.1 in the formats ipv4 and cidr.
-std::string without_leading_zeros(std::string_view address) {
-  std::string out;
-  for (std::size_t i = 0; i < address.size(); ++i) {
-    const bool starts_number = out.empty() || out.back() == '.' || out.back() == '/';
-    if (!starts_number || address[i] != '0' || i + 1 == address.size() || !is_digit(address[i + 1]))
-      out += address[i];
-  }
-  return out;
-}
-
-// An IPv6 address that ends in an IPv4 address counts, too.
+// Kubernetes reads 010.0.0.1 as 10.0.0.1 in the formats ipv4 and cidr. An IPv6 address that ends in an IPv4
+// address counts, too.
 bool is_dotted_address(std::string_view text) {
-  const std::string address = without_leading_zeros(text);
+  const std::string address = api::without_leading_zeros(text);
   return api::is_ipv4(address) || (api::is_ipv6(address) && address.find('.') != std::string::npos);
 }
 
@@ -126,7 +116,8 @@ constexpr Format kFormats[] = {
     {"hostname", is_host_name},
     {"ipv4", is_dotted_address},
     {"ipv6", api::is_ipv6},
-    {"cidr", [](std::string_view text) { return api::parse_cidr(without_leading_zeros(text)).has_value(); }},
+    {"cidr",
+     [](std::string_view text) { return api::parse_cidr(api::without_leading_zeros(text)).has_value(); }},
     {"mac", matches<kMac>},
     {"uuid", matches<kUuid>},
     {"uuid3", matches<kUuid3>},

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "libs/common/base/strings.h"
+#include "libs/common/base/utf8.h"
 #include "libs/common/json/identity.h"
 #include "libs/registry/custom/formats.h"
 #include "libs/registry/validation/validation.h"
@@ -82,11 +83,6 @@ bool has_duplicates(const SchemaNode& node, const json::Value* list) {
          std::ranges::any_of(list->as_array(), [&](const json::Value& item) {
            return !seen.insert(identity_of(node, item)).second;
          });
-}
-
-std::int64_t characters_of(std::string_view text) {
-  return std::count_if(text.begin(), text.end(),
-                       [](char c) { return (static_cast<unsigned char>(c) & 0xc0) != 0x80; });
 }
 
 void check_embedded(const json::Value& object, const DocumentPath& place, StatusCauses& out) {
@@ -226,14 +222,14 @@ class Checker {
   void check_string(const RareKeywords& details, const json::Value& value, const DocumentPath& place) {
     const std::string& text = value.as_string();
     if (!spend(text.size() / 16)) return;
-    if (details.max_length && characters_of(text) > *details.max_length) {
+    if (details.max_length && static_cast<std::int64_t>(utf8_length(text)) > *details.max_length) {
       if (fail()) {
         out_->push_back({"FieldValueTooLong",
                          "Too long: may not be more than " + std::to_string(*details.max_length) +
                              (*details.max_length == 1 ? " byte" : " bytes"),
                          place.text()});
       }
-    } else if (details.min_length && characters_of(text) < *details.min_length) {
+    } else if (details.min_length && static_cast<std::int64_t>(utf8_length(text)) < *details.min_length) {
       should(place, value, "be at least ", std::to_string(*details.min_length), " chars long");
     } else if (const Pattern* pattern = details.pattern.get()) {
       if (spend(text.size() * pattern->size() / 64) && !pattern->found_in(text))

@@ -20,7 +20,7 @@ void validate_cidr(const std::string& cidr, const std::string& path, FieldErrors
   const std::optional<std::uint64_t> length =
       slash == std::string::npos ? std::nullopt : parse_uint64(std::string_view(cidr).substr(slash + 1));
   if (length && ((api::is_ipv4(ip) && *length <= 32) || (api::is_ipv6(ip) && *length <= 128))) return;
-  if (length && api::has_leading_zeros(ip))
+  if (length && *length <= 32 && api::is_ipv4(api::without_leading_zeros(ip)))
     return errors.invalid(path, cidr, "must not have leading 0s in IP or prefix length");
   errors.invalid(path, cidr, "must be a valid CIDR value, (e.g. 10.9.8.0/24 or 2001:db8::/64)");
 }

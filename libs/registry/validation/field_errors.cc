@@ -83,14 +83,13 @@ void FieldErrors::port(const std::string& path, std::int64_t value) {
   invalid_each(path, json::Value(static_cast<long>(value)), api::check_port_number(value));
 }
 void FieldErrors::one_of(const std::string& path, const std::string& value,
-                         std::initializer_list<std::string_view> supported) {
+                         std::initializer_list<std::string_view> values) {
   if (value.empty()) return required(path);
-  listed(path, value, supported);
+  supported(path, value, values);
 }
-void FieldErrors::listed(const std::string& path, const std::string& value,
-                         std::initializer_list<std::string_view> supported) {
-  if (std::find(supported.begin(), supported.end(), value) == supported.end())
-    not_supported(path, value, supported);
+void FieldErrors::supported(const std::string& path, const std::string& value,
+                            std::initializer_list<std::string_view> values) {
+  if (std::find(values.begin(), values.end(), value) == values.end()) not_supported(path, value, values);
 }
 void FieldErrors::immutable(const std::string& path, const json::Value* before, const json::Value* now) {
   static const json::Value null;

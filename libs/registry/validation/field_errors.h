@@ -38,9 +38,9 @@ class FieldErrors {
   // Adds a cause when `value` is not listed; an empty value is Required.
   void one_of(const std::string& path, const std::string& value,
               std::initializer_list<std::string_view> supported);
-  // Like one_of(), but an empty value is NotSupported, too.
-  void listed(const std::string& path, const std::string& value,
-              std::initializer_list<std::string_view> supported);
+  // Adds the cause NotSupported when `value` is not listed, even if it is empty.
+  void supported(const std::string& path, const std::string& value,
+                 std::initializer_list<std::string_view> supported);
   void immutable(const std::string& path, const json::Value* before, const json::Value* now);
 
  private:

@@ -3,6 +3,7 @@
 
 #include "libs/common/base/parts_of.h"
 #include "libs/common/base/strings.h"
+#include "libs/common/base/utf8.h"
 #include "libs/registry/validation/pod_parts.h"
 
 namespace coxswain::registry {
@@ -13,8 +14,7 @@ constexpr const char* kNotOnWindows = "cannot be set for a windows pod";
 // Whether the text is a NetBIOS name or a DNS name.
 bool is_windows_domain(std::string_view domain) {
   if (domain.empty() || domain.front() == '.') return false;
-  const auto characters = std::ranges::count_if(domain, [](char c) { return (c & 0xc0) != 0x80; });
-  if (characters <= 15) return domain.find_first_of("/:*?\"<>|") == std::string_view::npos;
+  if (utf8_length(domain) <= 15) return domain.find_first_of("/:*?\"<>|") == std::string_view::npos;
   for (const std::string_view label : PartsOf(domain, '.')) {
     if (!api::check_dns1123_label(to_lower(label)).empty()) return false;
   }

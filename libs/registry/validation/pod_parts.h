@@ -41,8 +41,8 @@ void validate_projected(const json::Value& source, const std::string& path, Fiel
 
 // Accepts more than valid names, because charts use placeholders such as `regCred` for optional objects. The
 // kubelet treats such objects as missing. The name is still safe in a URL.
-void validate_object_name(const json::Value& holder, const char* member, const std::string& path,
-                          FieldErrors& errors);
+void validate_name_or_placeholder(const json::Value& holder, const char* member, const std::string& path,
+                                  FieldErrors& errors);
 
 // --- references.cc -------------------------------------------------------------------------------
 enum class FieldRefUse : std::uint8_t { kEnvironment, kVolume };

@@ -219,7 +219,7 @@ void validate_rest(const json::Value& spec, const std::string& path, const Contr
                    {{"hostname", api::check_dns1123_label}, {"subdomain", api::check_dns1123_label}});
   std::size_t index = 0;
   for (const json::Value& secret : list_at(spec, "imagePullSecrets"))
-    validate_object_name(secret, "name", indexed(path + ".imagePullSecrets", index++), errors);
+    validate_name_or_placeholder(secret, "name", indexed(path + ".imagePullSecrets", index++), errors);
   validate_tolerations(spec, path, errors);
   validate_host_aliases(spec, path, errors);
   validate_names(spec, path, errors,

@@ -180,8 +180,8 @@ void validate_token(const json::Value& token, const std::string& at, const std::
 using SourceCheck = void (*)(const json::Value&, const std::string&, FieldErrors&);
 
 void validate_mapped(const json::Value& source, const std::string& path, FieldErrors& errors) {
-  validate_object_name(source, "secretName", path, errors);
-  validate_object_name(source, "name", path, errors);
+  validate_name_or_placeholder(source, "secretName", path, errors);
+  validate_name_or_placeholder(source, "name", path, errors);
   validate_mode(source, "defaultMode", path, errors);
   validate_items(source, path, errors);
 }
@@ -248,8 +248,9 @@ void validate_flex(const json::Value& source, const std::string& path, FieldErro
 }
 void validate_azure_disk(const json::Value& source, const std::string& path, FieldErrors& errors) {
   const std::string kind = source.get_string("kind"), uri = source.get_string("diskURI");
-  errors.listed(path + ".cachingMode", source.get_string("cachingMode"), {"None", "ReadOnly", "ReadWrite"});
-  errors.listed(path + ".kind", kind, {"Dedicated", "Managed", "Shared"});
+  errors.supported(path + ".cachingMode", source.get_string("cachingMode"),
+                   {"None", "ReadOnly", "ReadWrite"});
+  errors.supported(path + ".kind", kind, {"Dedicated", "Managed", "Shared"});
   if (kind == "Managed" && !uri.starts_with("/subscriptions/")) {
     errors.not_supported(
         path + ".diskURI", uri,
@@ -309,8 +310,8 @@ constexpr Check kChecks[] = {{"emptyDir", validate_empty_dir},
 
 }  // namespace
 
-void validate_object_name(const json::Value& holder, const char* member, const std::string& path,
-                          FieldErrors& errors) {
+void validate_name_or_placeholder(const json::Value& holder, const char* member, const std::string& path,
+                                  FieldErrors& errors) {
   const std::string name = holder.get_string(member);
   if (!name.empty()) errors.invalid_each(path + "." + member, name, api::check_config_map_key(name));
 }
@@ -348,7 +349,7 @@ void validate_projected(const json::Value& projected, const std::string& path, F
       ++kinds;
       const std::string name = mapped->get_string("name");
       if (name.empty()) errors.required(at + "." + kind + ".name");
-      validate_object_name(*mapped, "name", at + "." + kind, errors);
+      validate_name_or_placeholder(*mapped, "name", at + "." + kind, errors);
       validate_items(*mapped, at + "." + kind, errors);
       for (const json::Value& item : list_at(*mapped, "items"))
         claim_path(item.get_string("path"), name, taken, path, errors);

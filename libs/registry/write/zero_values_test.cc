@@ -1,4 +1,5 @@
 // Manifests often have zero values such as `annotations: {}`, and clients written in Go leave them out.
+// Earlier releases have stored such values, and other ones that are refused today.
 #include "libs/registry/documents/stored_object.h"
 #include "libs/registry/test_cluster.h"
 
@@ -90,6 +91,17 @@ TEST_CASE("a workload that breaks a newer rule can be updated, but gets no furth
   patch(200, R"({"spec":{"replicas":2}})");
   const json::Value refusal = patch(422, R"({"spec":{"template":{"spec":{"hostIPC":true}}}})");
   CHECK_THAT(refusal.get_string("message"), Catch::Contains("hostIPC") && !Catch::Contains("hostPID"));
+}
+
+TEST_CASE("a stored ambiguous address may stay, but no other one may be added") {
+  Cluster cluster;
+  json::Value old = cluster.json("POST", kStatefulSets, 201, kSetWithoutZeros);
+  old["spec"]["template"]["spec"]["hostAliases"].push_back(json::Value::object({{"ip", "::ffff:1.2.3.4"}}));
+  store_as_earlier_release(cluster, "/registry/apps/statefulsets/default/s", old);
+  const std::string strategic = "application/strategic-merge-patch+json";
+  cluster.json("PATCH", kStatefulSets + "/s", 200, R"({"spec":{"replicas":2}})", strategic);
+  cluster.json("PATCH", kStatefulSets + "/s", 422,
+               R"({"spec":{"template":{"spec":{"hostAliases":[{"ip":"::ffff:1.2.3.5"}]}}}})", strategic);
 }
 
 }  // namespace coxswain::registry

@@ -50,7 +50,7 @@ std::string scientific_text(double number, int width) {
   } else {
     text = fixed_text(number, 0);
   }
-  const auto characters = std::count_if(text.begin(), text.end(), [](char c) { return (c & 0xc0) != 0x80; });
+  const auto characters = static_cast<std::int64_t>(utf8_length(text));
   return std::string(static_cast<std::size_t>(width > characters ? width - characters : 0), ' ') + text;
 }
 

@@ -36,7 +36,7 @@ void validate_named_rule(const json::Value& rule, const std::string& path, Field
 
 void validate_match_resources(const json::Value& resources, bool is_mutating, const std::string& path,
                               FieldErrors& errors) {
-  errors.listed(path + ".matchPolicy", resources.get_string("matchPolicy"), {"Equivalent", "Exact"});
+  errors.supported(path + ".matchPolicy", resources.get_string("matchPolicy"), {"Equivalent", "Exact"});
   for (const char* member : {"namespaceSelector", "objectSelector"}) {
     if (const json::Value* selector = object_at(resources, member))
       validate_label_selector(*selector, path + "." + member, errors);
@@ -142,7 +142,7 @@ void validate_match_conditions(const json::Value& holder, const CompiledPolicy& 
 }
 
 CompiledPolicy validate_policy_spec(const json::Value& spec, bool is_mutating, FieldErrors& errors) {
-  errors.listed("spec.failurePolicy", spec.get_string("failurePolicy"), {"Fail", "Ignore"});
+  errors.supported("spec.failurePolicy", spec.get_string("failurePolicy"), {"Fail", "Ignore"});
   if (const json::Value* kind = object_at(spec, "paramKind")) validate_param_kind(*kind, errors);
   if (const json::Value* constraints = object_at(spec, "matchConstraints")) {
     validate_match_resources(*constraints, is_mutating, "spec.matchConstraints", errors);

@@ -21,8 +21,8 @@ void validate_validations(const json::Array& validations, const CompiledPolicy& 
       errors.invalid(path + ".message", message, "must be non-empty if specified");
     if (trim(message).find('\n') != std::string_view::npos)
       errors.invalid(path + ".message", message, "must not contain line breaks");
-    errors.listed(path + ".reason", validations[i].get_string("reason", "Invalid"),
-                  {"Forbidden", "Invalid", "RequestEntityTooLarge"});
+    errors.supported(path + ".reason", validations[i].get_string("reason", "Invalid"),
+                     {"Forbidden", "Invalid", "RequestEntityTooLarge"});
   }
 }
 

@@ -15,7 +15,7 @@ void validate_binding(const Context&, const json::Value& binding, Causes& out) {
   if (actions.empty()) errors.required(path, "at least one validation action is required");
   TextViewSet seen;
   for (std::size_t i = 0; i < actions.size(); ++i) {
-    errors.listed(indexed(path, i), actions[i], {"Audit", "Deny", "Warn"});
+    errors.supported(indexed(path, i), actions[i], {"Audit", "Deny", "Warn"});
     if (!seen.insert(actions[i]).second) errors.duplicate(indexed(path, i), actions[i]);
   }
   if (seen.contains("Deny") && seen.contains("Warn")) {

@@ -87,7 +87,7 @@ void validate_health(const json::Value& resource, const TextSet* requested, cons
   std::size_t index = 0;
   for (const json::Value& device : list_at(resource, "resources")) {
     const std::string at = indexed(path + ".resources", index++), id = device.get_string("resourceID");
-    errors.listed(at + ".health", device.get_string("health"), {"Healthy", "Unhealthy", "Unknown"});
+    errors.supported(at + ".health", device.get_string("health"), {"Healthy", "Unhealthy", "Unknown"});
     const std::size_t bytes = device.get_string("message").size();
     if (bytes == 0 && device.find("message") != nullptr)
       errors.required(at + ".message", "must be non-empty if specified");
