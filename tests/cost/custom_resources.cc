@@ -134,6 +134,12 @@ void add_objects(std::vector<Row>& rows) {
   add_list("custom object: a rule over all items",
            "'items':{'type':'string'},'x-kubernetes-validations':[{'rule':'self.map(a, a + a).size() > 0'}]",
            "'", "'");
+  // The stored item has one long text. The update has many short items with the key of that item.
+  rows.push_back(
+      object_row("custom object: duplicates of a large item",
+                 "{'type':'array','x-kubernetes-list-type':'map','x-kubernetes-list-map-keys':['k']," + item +
+                     ",'s':{'type':'array','x-kubernetes-list-type':'set','items':{'type':'string'}}}}}",
+                 "[{'k':'a','s':['", always("x"), always("','a','a']},{'k':'a','s':['"), "']}]"));
   rows.push_back(object_row("custom object: a map",
                             "{'type':'object','additionalProperties':{'type':'string'}}", "{",
                             numbered("'k", "':'v'"), numbered("'k", "':'w'"), "}"));

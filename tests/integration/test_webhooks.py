@@ -402,11 +402,11 @@ def test_a_short_timeout_ends_the_request_and_evades_no_webhook(s):
 def test_the_certificate_of_a_webhook_may_have_the_subject_of_its_ca(s):
     (s.home / "empty.cnf").write_text("")
 
-    def certificate(name, subject, *extensions, ca=None):
+    def certificate(name, subject, *extensions, ca=None, curve="P-256", digest="sha256"):
         files = s.home / f"{name}.crt", s.home / f"{name}.key"
         extensions += ("subjectKeyIdentifier=none", "authorityKeyIdentifier=none")
-        subprocess.run(["openssl", "req", "-config", s.home / "empty.cnf", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256",
-                        "-nodes", "-days", "1", "-subj", subject, "-out", files[0], "-keyout", files[1],
+        subprocess.run(["openssl", "req", "-config", s.home / "empty.cnf", "-x509", "-newkey", "ec", "-pkeyopt", f"ec_paramgen_curve:{curve}",
+                        f"-{digest}", "-nodes", "-days", "1", "-subj", subject, "-out", files[0], "-keyout", files[1],
                         *(["-CA", ca[0], "-CAkey", ca[1]] if ca else []), *(f"-addext={one}" for one in extensions)],
                        check=True, capture_output=True)
         return files
@@ -430,6 +430,9 @@ def test_the_certificate_of_a_webhook_may_have_the_subject_of_its_ca(s):
         check(not is_trusted(certificate("a", subject, here, ca=own), own), "a certificate whose issuer is no CA")
         check(not is_trusted(certificate("a", subject, "subjectAltName=IP:127.0.0.2", ca=ca), ca), "another host")
         check(not is_trusted(certificate("a", subject, here, "extendedKeyUsage=clientAuth", ca=ca), ca), "another purpose")
+        check(not is_trusted(certificate("a", subject, here, ca=ca, digest="sha1"), ca), "a weak signature")
+        for other in (certificate("weak", subject, is_ca, curve="P-192"), certificate("clients", subject, is_ca, "extendedKeyUsage=clientAuth")):
+            check(not is_trusted(certificate("a", subject, here, ca=other), other), f"the CA {other[0].stem}")
 
 
 @starts_itself

@@ -277,10 +277,10 @@ class Runner {
       }
     }
     if (value.is_array() && node.items != nullptr && node.items->has_rules) {
-      const OldItems before(node, old);
+      OldItems before(node, old);
       std::size_t index = 0;
       for (const json::Value& item : value.as_array())
-        walk(*node.items, item, before.find(item), change, place.element(index++));
+        walk(*node.items, item, before.take(item), change, place.element(index++));
     }
     if (!value.is_object()) return;
     for (const auto& [key, member] : value.as_object()) {

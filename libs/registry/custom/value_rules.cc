@@ -331,13 +331,13 @@ class Checker {
     const std::size_t keys = node.list_type == ListType::kMap ? node.details->map_keys.size() : 1;
     const std::size_t old_items = old != nullptr && old->is_array() ? old->as_array().size() : 0;
     if (!spend((list.as_array().size() + old_items) * keys)) return;
-    const OldItems before(node, old);
+    OldItems before(node, old);
     TextMap<int> seen;
     std::optional<bool> had_duplicates;  // such a list is older than its type, and may still be changed
     std::size_t index = 0;
     for (const json::Value& item : list.as_array()) {
       const DocumentPath here = place.element(index++);
-      check(*node.items, item, before.find(item), here);
+      check(*node.items, item, before.take(item), here);
       if (node.list_type == ListType::kAtomic || ++seen[identity_of(node, item)] != 2) continue;
       if (!had_duplicates) had_duplicates = has_duplicates(node, old);
       if (*had_duplicates || !fail()) continue;
@@ -391,10 +391,10 @@ OldItems::OldItems(const SchemaNode& list, const json::Value* old) : list_(list)
   for (const json::Value& item : old->as_array()) by_identity_.try_emplace(identity_of(list, item), &item);
 }
 
-const json::Value* OldItems::find(const json::Value& item) const {
+const json::Value* OldItems::take(const json::Value& item) {
   if (by_identity_.empty()) return nullptr;
   const auto found = by_identity_.find(identity_of(list_, item));
-  return found == by_identity_.end() ? nullptr : found->second;
+  return found == by_identity_.end() ? nullptr : std::exchange(found->second, nullptr);
 }
 
 }  // namespace coxswain::registry::custom

@@ -24,7 +24,9 @@ void check_value(const SchemaNode& schema, const json::Value& value, const json:
 class OldItems {
  public:
   OldItems(const SchemaNode& list, const json::Value* old);
-  const json::Value* find(const json::Value& item) const;  // returns null for a new item
+  // Returns null for a new item. Each old item is returned only once, because thousands of small duplicates
+  // could otherwise cause the work for one large old item again and again.
+  const json::Value* take(const json::Value& item);
 
  private:
   const SchemaNode& list_;
