@@ -100,6 +100,10 @@ def test_a_quota_follows_its_namespace(s):
         equal(s.call("PATCH", f"{QUOTAS}/q/status", {"status": {"hard": {"pods": "99"}, "used": None}}, MERGE).status, 200, "a wrong status")
         wait_used(s, before)
         equal(status_of(s, f"{QUOTAS}/q")["hard"], hard, "and its limits")
+        # Deletions that keep losing their races leave such a usage. It must not stay until the next periodic count.
+        time.sleep(0.5)
+        equal(s.call("PATCH", f"{QUOTAS}/q/status", {"status": {"used": {"pods": "5"}}}, MERGE).status, 200, "a usage that is too high")
+        wait_used(s, before)
 
 
 def test_pipelined_and_other_writes_keep_a_quota_exact(s):
@@ -181,6 +185,18 @@ def test_evictions_obey_a_budget(s):
         for name in pods():
             run(s, name)
         allows(2)
+
+
+def test_a_service_never_gets_an_address_that_is_reserved_at_the_same_moment(s):
+    connections = [s.connect(), s.connect()]
+    with concurrent.futures.ThreadPoolExecutor(2) as clients:
+        for i in range(500):
+            ip = f"10.96.{1 + i // 250}.{1 + i % 250}"
+            requests = [(f"{CORE}/services", {"metadata": {"name": f"s{i}"}, "spec": {"clusterIP": ip, "ports": [{"port": 1}]}}),
+                        ("/apis/networking.k8s.io/v1/ipaddresses", {"metadata": {"name": ip}, "spec": {"parentRef": {
+                            "group": "example.com", "resource": "gateways", "name": "g"}}})]
+            answers = clients.map(lambda request, connection: s.call("POST", *request, connection=connection).status, requests, connections)
+            equal(list(answers).count(201), 1, f"the owners of {ip}")
 
 
 @starts_itself

@@ -71,8 +71,12 @@ api::ApiResult<void> take_claims(Attempt& attempt) {
     if (had.count(claim) != 0) continue;
     txn.compares.push_back({claim_key(claim), 0});
     txn.ops.push_back({store::Op::Type::kPut, claim_key(claim), operation.ns + "/" + operation.name});
-    if (json::Value record = record_of(attempt, claim); !record.is_null())
-      add_companion(attempt, std::move(record));
+    json::Value record = record_of(attempt, claim);
+    if (record.is_null()) continue;
+    const std::string key = companion_key(record);
+    add_companion(attempt, std::move(record));
+    // A user may have created the record since allocate(). This compare then fails, and the write runs again.
+    if (is_reserved_for_another(attempt, claim)) txn.compares.push_back({key, 0});
   }
   for (const std::string& claim : before) {
     if (has.count(claim) != 0) continue;

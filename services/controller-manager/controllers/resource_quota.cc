@@ -1,5 +1,6 @@
 // Counts the usage of a namespace's ResourceQuotas. The api-server updates these numbers with each write, so
-// this controller counts only new and changed quotas, and all of them every few minutes.
+// this controller counts only new and changed quotas, those whose usage has come to rest, and all of them
+// every few minutes.
 #include <algorithm>
 #include <mutex>
 
@@ -15,6 +16,9 @@ namespace {
 
 constexpr std::int64_t kRecountMs = 5 * 60'000;
 constexpr std::int64_t kUnknownKindMs = 5'000;
+constexpr std::int64_t kRestMs = 2'000;
+// Ends the key of a quota that is counted once its usage has not changed for kRestMs. No name contains it.
+constexpr std::string_view kAtRest = " at rest";
 // A recount includes an overdue pod for this long, because an api-server whose clock is behind still
 // subtracts the pod when it ends.
 constexpr std::int64_t kQuotaClockSkewMs = 30'000;
@@ -77,27 +81,36 @@ json::Value patch_of_limits(const json::Value& quota, const json::Value& status)
   return patch;
 }
 
-// Any user can cause a recount with three small requests. So a long count is followed by a pause that is ten
-// times as long. Thread-safe.
+// The times before which keys are not reconciled. Thread-safe.
 class RecountPauses {
  public:
   std::int64_t remaining_ms(const std::string& key, std::int64_t now_ms) {
     const std::lock_guard lock(mutex_);
-    std::erase_if(ends_ms_, [&](const auto& pause) { return pause.second <= now_ms; });
+    if (now_ms >= next_sweep_ms_) {
+      std::erase_if(ends_ms_, [&](const auto& pause) { return pause.second <= now_ms; });
+      next_sweep_ms_ = now_ms + kRestMs;
+    }
     const auto found = ends_ms_.find(key);
     return found == ends_ms_.end() ? 0 : found->second - now_ms;
   }
 
+  void pause_until(const std::string& key, std::int64_t end_ms) {
+    const std::lock_guard lock(mutex_);
+    ends_ms_[key] = end_ms;
+  }
+
+  // Any user can cause a recount with three small requests. So a long count is followed by a pause that is
+  // ten times as long.
   void note_count(const std::string& key, std::int64_t began_ms, std::int64_t ended_ms) {
     constexpr std::int64_t kLongCountMs = 20, kLongestPauseMs = 10'000;
-    if (ended_ms - began_ms < kLongCountMs) return;
-    const std::lock_guard lock(mutex_);
-    ends_ms_[key] = ended_ms + std::min(10 * (ended_ms - began_ms), kLongestPauseMs);
+    if (ended_ms - began_ms >= kLongCountMs)
+      pause_until(key, ended_ms + std::min(10 * (ended_ms - began_ms), kLongestPauseMs));
   }
 
  private:
   std::mutex mutex_;
-  TextMap<std::int64_t> ends_ms_;  // by quota; guarded by mutex_
+  TextMap<std::int64_t> ends_ms_;   // by key; guarded by mutex_
+  std::int64_t next_sweep_ms_ = 0;  // guarded by mutex_
 };
 
 class ResourceQuotas {
@@ -106,12 +119,15 @@ class ResourceQuotas {
       : context_(context), quotas_(context.informers.get<QuotaView>().lister()) {}
 
   // The quota is read before the objects, and written only if it has not changed meanwhile. Each write of an
-  // object changes the quota, so no write can be missed.
-  ReconcileResult reconcile(const std::string& key) {
+  // object changes a quota that has been counted before, so no write can be missed then.
+  ReconcileResult reconcile(const std::string& queued) {
+    const bool at_rest = queued.ends_with(kAtRest);
+    const std::string key = queued.substr(0, queued.size() - (at_rest ? kAtRest.size() : 0));
     const client::NamespacedName id = client::split_key(key);
     const std::int64_t began_ms = context_.clock.now_ms();
-    if (const std::int64_t wait_ms = pauses_.remaining_ms(key, began_ms); wait_ms > 0)
-      return Requeue::postponed(wait_ms);
+    const std::int64_t wait_ms =
+        std::max(pauses_.remaining_ms(key, began_ms), pauses_.remaining_ms(queued, began_ms));
+    if (wait_ms > 0) return Requeue::postponed(wait_ms);
     const auto quota = context_.client.get_json(kQuotas, id.ns, id.name);
     if (!quota.ok()) return ignore_not_found(quota.error());
     QuotaSum sum(*quota, context_.clock.unix_ms() - kQuotaClockSkewMs);
@@ -124,10 +140,21 @@ class ResourceQuotas {
       const auto written = write_status(id, *quota, status);
       if (!written.ok()) return ignore_not_found(written.error());
     }
+    if (at_rest) return Requeue::none();
     // A quota may name a kind that is not served yet. Once the kind is served, the api-server refuses to
     // create its objects until this controller has counted them.
     const std::int64_t pause_ms = sum.lacks_count() ? kUnknownKindMs : kRecountMs;
     return Requeue::after(std::max(pause_ms, 100 * (context_.clock.now_ms() - began_ms)));
+  }
+
+  // The usage can be wrong after many concurrent writes: a deletion that keeps losing its race skips the
+  // quota, and so do the writes during the first count. A recount can only succeed when the writes pause.
+  std::vector<std::string> after_change(const client::Change<QuotaView>& change) const {
+    if (change.type == client::ChangeType::kDeleted) return {};
+    std::string key = client::key_of(*change.object);
+    if (change.old_object && change.old_object->limits == change.object->limits)
+      pauses_.pause_until(key.append(kAtRest), context_.clock.now_ms() + kRestMs);
+    return {key};
   }
 
   // Quotas do not count a pod whose deletion is long overdue. So the api-server subtracts nothing when
@@ -196,21 +223,15 @@ class ResourceQuotas {
 
   Context& context_;
   const client::Lister<QuotaView>& quotas_;
-  RecountPauses pauses_;
+  mutable RecountPauses pauses_;
 };
-
-std::vector<std::string> when_limits_change(const client::Change<QuotaView>& change) {
-  if (change.type == client::ChangeType::kDeleted) return {};
-  if (change.old_object && change.old_object->limits == change.object->limits) return {};
-  return {client::key_of(*change.object)};
-}
 
 }  // namespace
 
 std::unique_ptr<Loop> make_resource_quota(Context& context) {
   return build_controller<ResourceQuotas>(
              context, {.name = "resourcequota", .workers = 2, .queue = {.backoff_max_ms = 10'000}})
-      .watches<QuotaView>(when_limits_change)
+      .watches<QuotaView>(&ResourceQuotas::after_change)
       .watches<PodView>(&ResourceQuotas::after_late_end)
       .loop();
 }
