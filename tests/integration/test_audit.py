@@ -61,6 +61,13 @@ def test_writes_and_upgrades_through_a_proxy_are_recorded_when_they_arrive(s):
         check(read.headers["Audit-Id"] not in (s.data / "audit/audit.log").read_text(), "a plain read is left out")
 
 
+def test_an_event_names_the_constraint_of_an_impersonation(s):
+    plain = user(s, "plain", {"apiGroups": [""], "resources": ["users"], "verbs": ["impersonate"]})
+    for context, wanted in ((None, {"impersonationConstraint": "impersonate:user-info"}), (plain, None)):
+        answer = s.call("DELETE", MAPS, headers={"Impersonate-User": "jane"}, context=context)
+        equal(events_of(s, answer, "refused.log")[0].get("authenticationMetadata"), wanted, "the constraint")
+
+
 def test_the_search_finds_writes_through_a_proxy(s):
     answer = s.call("DELETE", f"{DEFAULT}/pods/http:p:8080/proxy/")
     arrival, end = events_of(s, answer)

@@ -326,4 +326,5 @@ def test_the_name_server_of_a_node_cannot_block_deletions(s):
         equal(s.call("POST", "/apis/discovery.k8s.io/v1/namespaces/kube-system/endpointslices", body, context=sender).status, status, metadata)
 
 
-main(globals())
+if __name__ == "__main__":
+    main(globals())

@@ -166,6 +166,10 @@ AuditRecord::AuditRecord(const Call& call, const http::Request& head, const Acce
   add_text(head_, R"(,"verb":)", access.verb);
   add_user(head_, R"(,"user":)", sender_of(call));
   if (call.impersonator != nullptr) add_user(head_, R"(,"impersonatedUser":)", call.user);
+  if (!call.impersonation_mode.empty()) {
+    head_.append(R"(,"authenticationMetadata":{"impersonationConstraint":"impersonate:)");
+    head_.append(call.impersonation_mode).append("\"}");
+  }
   head_.append(R"(,"sourceIPs":[")").append(source_ip(head.remote_address)).append("\"]");
   add_text(head_, R"(,"userAgent":)", http::find_header(head.headers, "User-Agent"));
   if (has_object_) {

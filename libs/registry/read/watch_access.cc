@@ -66,6 +66,7 @@ bool has_newer_namespace(const Call& watch, store::Revision revision) {
 
 bool may_watch_any_namespace(const Call& watch) {
   const CallPtr probe = probe_of(watch);
+  probe->info.ns.clear();  // a constrained impersonation must hold in all namespaces, too
   if (!identify(*probe, probe->request()).ok()) return false;
   const std::string name = selected_name(probe->info, probe->request());
   Access access = access_to(probe->info, name);

@@ -35,6 +35,7 @@ struct Call {
   Handler handler = nullptr;                         // the handler that routing has chosen
   UserInfo user;
   std::unique_ptr<const UserInfo> impersonator;  // the sender, if it impersonates `user`
+  std::string_view impersonation_mode;           // "" unless the impersonation is constrained
   std::shared_ptr<AuditRecord> audit;            // null if the request is not recorded
   std::shared_ptr<WebhookReviews> reviews;       // null without an authorization webhook
   std::shared_ptr<FlowTicket> ticket;            // null if no FlowSchema applies

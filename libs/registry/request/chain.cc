@@ -27,12 +27,12 @@ namespace {
 // Sets `decision` if the request is allowed or forbidden, and not if it fails before that.
 api::ApiResult<void> pass_head_steps(Call& call, const http::Request& head,
                                      std::optional<AccessDecision>& decision) {
+  call.info = parse_request_info(*call.catalogue, head);
   if (api::ApiResult<void> known = identify(call, head); !known.ok()) {
     // The message tells the audit log whom the sender tried to impersonate.
     if (known.error().code == 403) decision = AccessDecision{false, known.error().message};
     return known;
   }
-  call.info = parse_request_info(*call.catalogue, head);
   COX_RETURN_IF_ERROR(refuse_foreign_page(call, head));
   COX_RETURN_IF_ERROR(check_room(call, head));
   if (api::ApiResult<void> allowed = authorize(call, head, decision.emplace().reason); !allowed.ok()) {
@@ -123,9 +123,8 @@ api::ApiResult<void> pass_head(Call& call, const http::Request& head) {
     call.reviews = std::make_shared<WebhookReviews>();
   std::optional<AccessDecision> decision;
   api::ApiResult<void> passed = pass_head_steps(call, head, decision);
-  // Refused requests are recorded, too. They may not have reached the step that reads their URL.
-  if (!passed.ok() && !call.info.is_resource) call.info = parse_request_info(*call.catalogue, head);
   if (has_open_review(call)) return {};  // pass_body() asks the webhook, and repeats these steps
+  // Refused requests are recorded, too.
   if (call.audit == nullptr)
     call.audit = AuditRecord::begin(call, head, !passed.ok(), decision);
   else if (!passed.ok() && (passed.error().code == 401 || passed.error().code == 403))

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <iterator>
 
-#include "libs/api/meta/names.h"
 #include "libs/common/base/clock.h"
 #include "libs/common/base/strings.h"
 #include "libs/common/pki/joining.h"
@@ -12,7 +11,7 @@
 #include "libs/registry/authentication/external_tokens.h"
 #include "libs/registry/read/nonresource.h"
 #include "libs/registry/request/account_part.h"
-#include "libs/registry/request/authorization.h"
+#include "libs/registry/request/impersonation.h"
 
 namespace coxswain::registry {
 namespace {
@@ -46,25 +45,6 @@ std::optional<TokenUser> user_of_bootstrap_token(Core& core, std::string_view to
   return TokenUser{*std::move(user), {kTokenIssuer}};
 }
 
-// Returns the namespace and the name of a ServiceAccount, or empty strings for another user.
-std::pair<std::string_view, std::string_view> split_account_user(std::string_view user) {
-  const std::string_view rest =
-      user.starts_with(kAccountUserPrefix) ? user.substr(kAccountUserPrefix.size()) : "";
-  const std::size_t colon = rest.find(':');
-  if (colon == std::string_view::npos || colon == 0 || colon + 1 == rest.size() || colon != rest.rfind(':'))
-    return {};
-  return {rest.substr(0, colon), rest.substr(colon + 1)};
-}
-
-// The permission that is needed to impersonate this user. A name that no ServiceAccount can have belongs to
-// an ordinary user, as in Kubernetes.
-Access impersonation_of(std::string_view user) {
-  const auto [ns, name] = split_account_user(user);
-  if (ns.empty() || !api::check_dns1123_label(ns).empty() || !api::check_dns1123_subdomain(name).empty())
-    return {.verb = "impersonate", .resource = "users", .name = user};
-  return {.verb = "impersonate", .resource = "serviceaccounts", .ns = ns, .name = name};
-}
-
 // The ServiceAccounts of a namespace share one payer, because users can create any number of them. kube-proxy
 // and coxswain-dns have the same user names on all nodes, so they are charged per node: one node must not use
 // up the per-user limits of the other nodes.
@@ -73,74 +53,6 @@ std::string payer_of(const UserInfo& user) {
     if (group.starts_with(pki::kOnNodeGroupPrefix)) return user.name + " " + group;
   if (!user.name.starts_with(kAccountUserPrefix)) return user.name;
   return std::string(kAccountUserPrefix) + std::string(split_account_user(user.name).first);
-}
-
-api::ApiResult<void> check_impersonation(const Call& call, const Access& access) {
-  // With authorization off, only administrators may impersonate, so that no user can become an administrator.
-  if (call.core.options.authorize ? may(call, call.user, access) : is_administrator(call.user)) return {};
-  return api::forbidden({std::string(access.group), std::string(access.resource)},
-                        std::string(access.name.substr(0, 256)), describe_refusal(call.user.name, access));
-}
-
-// Authorizes the header Impersonate-`part`, and adds its value to the identity.
-api::ApiResult<void> impersonate_part(const Call& call, const std::string& part, const std::string& value,
-                                      UserInfo& user, UserDetails& details) {
-  constexpr std::string_view kExtra = "extra-", kGroup = "authentication.k8s.io";
-  const std::string key = part.starts_with(kExtra) ? url_decode(part.substr(kExtra.size())).value_or("") : "";
-  // The identity must be valid UTF-8, because it is stored in CertificateSigningRequests and sent to webhooks
-  // as JSON.
-  if (!json::is_utf8(value) || !json::is_utf8(key))
-    return api::bad_request("an impersonated identity must be UTF-8");
-  Access access{.verb = "impersonate", .group = kGroup, .name = value};
-  if (part == "user") {
-    access = impersonation_of(value);
-    user.name = value;
-  } else if (part == "group") {
-    access = {.verb = "impersonate", .resource = "groups", .name = value};
-    user.groups.push_back(value);
-  } else if (part == "uid") {
-    access.resource = "uids";
-    details.uid = value;
-  } else if (!key.empty()) {
-    access.resource = "userextras";
-    access.subresource = key;
-    details.extra.emplace_back(key, value);
-  } else {
-    return api::bad_request("unknown header Impersonate-" + part.substr(0, 64));
-  }
-  return check_impersonation(call, access);
-}
-
-// Implements `kubectl --as USER --as-group GROUP`: the request runs as that user, if its sender may
-// impersonate the user.
-api::ApiResult<void> impersonate(Call& call, const http::Request& head) {
-  constexpr std::string_view kPrefix = "Impersonate-";
-  UserInfo other;
-  UserDetails details;
-  int users = 0, uids = 0;
-  for (const auto& [name, value] : head.headers) {
-    if (!iequals(std::string_view(name).substr(0, kPrefix.size()), kPrefix)) continue;
-    const std::string part = to_lower(name.substr(kPrefix.size()));
-    // Each header is authorized on an I/O thread. For a ServiceAccount, that searches the Roles of its
-    // namespace, which the sender can make large. All other headers need cluster-wide roles.
-    if ((part == "user" && ++users > 1) || (part == "uid" && ++uids > 1))
-      return api::bad_request("a request may have only one header " + name);
-    COX_RETURN_IF_ERROR(impersonate_part(call, part, value, other, details));
-  }
-  if (!details.uid.empty() || !details.extra.empty())
-    other.details = std::make_shared<UserDetails>(std::move(details));
-  if (other.name.empty()) {
-    if (other.groups.empty() && other.details == nullptr) return {};
-    return api::bad_request(
-        "requested groups, a uid or extra fields to impersonate without impersonating a user");
-  }
-  if (other.groups.empty() && !impersonation_of(other.name).ns.empty())
-    other.groups = account_groups(impersonation_of(other.name).ns);
-  const auto has = [&](const char* group) { return std::ranges::count(other.groups, group) != 0; };
-  const char* implied = other.name == "system:anonymous" ? "system:unauthenticated" : "system:authenticated";
-  if (!has(implied) && !has("system:unauthenticated")) other.groups.emplace_back(implied);
-  call.impersonator = std::make_unique<const UserInfo>(std::exchange(call.user, std::move(other)));
-  return {};
 }
 
 std::optional<TokenUser> user_of_account_token(Core& core, std::string_view token,

@@ -29,7 +29,7 @@ api::ApiResult<TokenUser> user_of_token(Core& core, std::string_view token,
 // paths such as health and version are allowed (401).
 //
 // With the header Impersonate-User, the request runs as that user. Fails with 403 if the sender may not
-// impersonate the user.
+// impersonate the user for the request in call.info (impersonation.h).
 api::ApiResult<void> identify(Call& call, const http::Request& head);
 
 }  // namespace coxswain::registry

@@ -38,6 +38,9 @@ void authorize_again(const CallPtr& call, Authorized done) {
   probe->on_worker = call->on_worker;
   probe->heartbeat_object_bytes = call->heartbeat_object_bytes;
   authorize_probe(probe, [call, probe, done](api::ApiResult<void> passed) {
+    // Only constrained impersonation puts a node into its group, so new roles can change the identity.
+    if (passed.ok() && call->impersonator != nullptr && probe->user.groups != call->user.groups)
+      passed = api::forbidden({}, "", "the permission to impersonate has changed: send the request again");
     call->needs_relation |= probe->needs_relation;
     if (passed.ok() && probe->needs_relation && call->on_worker) passed = require_relation(*probe);
     if (passed.ok())
