@@ -88,6 +88,9 @@ class AdmissionView {
   const Context& context;
   // A validating plugin that refuses a write can name a cause, by which programs tell its refusals apart.
   std::string_view cause;
+  // A validating plugin that adds errors here refuses the write as invalid (422).
+  Causes invalid;
+  std::string_view verb;  // of the request, such as "patch"; set for validating plugins
 };
 
 struct AdmissionPlugin {

@@ -327,11 +327,13 @@ api::ApiResult<void> mutate(Attempt& attempt) {
 api::ApiResult<void> run_validating_plugins(Attempt& attempt) {
   const Context context = attempt.call.context();
   View view(attempt, context);
+  view.verb = attempt.call.info.verb;
   for (const AdmissionPlugin& plugin : attempt.call.core.admission) {
     if (plugin.validate == nullptr) continue;
     const std::size_t questions = attempt.questions.size();
     const std::string why = plugin.validate(view, attempt.operation);
     if (!view.failed().ok()) return view.failed();
+    if (view.invalid.total() != 0) return invalid_object(attempt, std::move(view.invalid));
     if (why.empty() || attempt.questions.size() != questions) continue;
     api::Status status = refused(attempt, why);
     if (!view.cause.empty()) status.causes.push_back({.reason = std::string(view.cause)});
