@@ -75,6 +75,21 @@ def test_servers_that_hang_do_not_delay_the_check_of_another(s):
     wait_for_reason(s, "a2.test", "ServiceNotFound")
 
 
+def test_a_server_may_list_many_custom_metrics(s):
+    def metrics(request):
+        count = 50_001 if request.path.startswith("/apis/many.test/") else 20_000
+        request.reply({"kind": "APIResourceList", "resources": [
+            {"name": f"pods/metric_{i}", "singularName": "", "namespaced": True, "kind": "MetricValueList", "verbs": ["get"]}
+            for i in range(count if request.path.startswith("/apis/") else 0)]})
+
+    server = Backend(metrics, certificate=issue(s, "/CN=server", "DNS:server.default.svc"))
+    created(s, f"{DEFAULT}/services", {"metadata": {"name": "server"}, "spec": {"type": "ExternalName", "externalName": "localhost"}})
+    for group, reason in (("example.com", "Passed"), ("many.test", "FailedDiscoveryCheck")):
+        add_api(s, group, service={"namespace": "default", "name": "server", "port": server.port}, caBundle=ca_bundle(s))
+        wait_for_reason(s, group, reason)
+    equal(len(discovered(s)[0]["resources"][0]["subresources"]), 20_000, "the metrics in discovery")
+
+
 def test_a_server_serves_its_group(s):
     trust = s.call("GET", "/api/v1/namespaces/kube-system/configmaps/extension-apiserver-authentication").json()["data"]
     server = Backend(serve, certificate=issue(s, "/CN=server", "DNS:server.default.svc"),

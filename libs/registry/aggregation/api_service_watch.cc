@@ -30,7 +30,9 @@ constexpr std::int64_t kAvailableMs = 30'000, kUnavailableMs = 2'000;  // the in
 constexpr std::int64_t kAnswerMs = 5'000;
 // The pause keeps api-servers that disagree about a status from overwriting each other in a tight loop.
 constexpr std::int64_t kPauseMs = 100;
-constexpr std::size_t kMostListBytes = 1024 * 1024;
+// An adapter for custom metrics lists each metric as a resource, with about 150 bytes and seven values. The
+// memory that a list needs depends on the numbers of its values and resources, so they are limited, too.
+constexpr std::size_t kMostListBytes = 8 * 1024 * 1024, kMostListValues = 450'000, kMostResources = 50'000;
 constexpr std::size_t kMostOpenApiBytes = 8 * 1024 * 1024, kMostOpenApiValues = 250'000;
 constexpr std::size_t kMostRunningChecks = 32;
 
@@ -107,7 +109,7 @@ Result<json::Value> read_document(const http::ClientOptions& server, const std::
                        get_from_server(server, path, kMostListBytes, "", std::move(stop)));
   if (response.status != 200)
     return make_error(ErrorCode::kIo, "bad status " + std::to_string(response.status));
-  return parse_json(response.body);
+  return json::parse(response.body, {.max_values = kMostListValues});
 }
 
 Result<json::Value> read_resource_list(const http::ClientOptions& server, const json::Value& spec,
@@ -115,6 +117,9 @@ Result<json::Value> read_resource_list(const http::ClientOptions& server, const 
   COX_ASSIGN_OR_RETURN(json::Value list, read_document(server, "/" + path_of_version(spec), std::move(stop)));
   if (list.get_string("kind") != "APIResourceList" && list.find("resources") == nullptr)
     return make_error(ErrorCode::kIo, "the answer is not an APIResourceList");
+  if (json::list_at(list, "resources").size() > kMostResources)
+    return make_error(ErrorCode::kIo,
+                      "the answer lists more than " + std::to_string(kMostResources) + " resources");
   return list;
 }
 
