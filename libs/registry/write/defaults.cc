@@ -126,9 +126,16 @@ bool has_status_subresource(const api::schema::Resource& resource) {
 api::ApiResult<void> complete_changed(Attempt& attempt) {
   const json::Value& old = attempt.old;
   json::Value& object = attempt.operation.object;
+  const Strategy& strategy = attempt.strategy();
+  // Kubernetes ignores a deletionTimestamp in a write to the status of a pod, and where it ignores the
+  // labels.
+  if (attempt.rules == Rules::kStatus &&
+      (strategy.grace_period_seconds != nullptr || attempt.status_keeps_metadata())) {
+    if (json::Value* metadata = object.find("metadata"); metadata != nullptr && metadata->is_object())
+      metadata->erase("deletionTimestamp");
+  }
   check_unchanged(old, object, attempt.causes);
   restore_metadata(old, object);
-  const Strategy& strategy = attempt.strategy();
   const Context context = attempt.call.context();
   if (attempt.rules == Rules::kStatus) {
     object = status_update(old, std::move(object), attempt.status_keeps_metadata());

@@ -99,7 +99,8 @@ api::ApiResult<void> decode(Attempt& attempt, const DeleteOptions& options) {
   const bool held =
       !finalizers.empty() || (strategy.may_be_removed != nullptr && !strategy.may_be_removed(object));
   attempt.removes = grace_seconds == 0 && !held;
-  if (attempt.removes) {
+  // Controllers expect a deletionTimestamp in the last state of a pod, even if it is removed at once.
+  if (attempt.removes && strategy.grace_period_seconds == nullptr) {
     if (json::Value* metadata = object.find("metadata")) metadata->erase("finalizers");
   } else {
     mark(attempt, grace_seconds, std::move(finalizers));
