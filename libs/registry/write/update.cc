@@ -23,11 +23,9 @@ api::ApiResult<void> check_own_revision(const Attempt& attempt) {
   return check_revision(attempt, object);
 }
 
-// Some kinds are created by a PUT of a name that does not exist.
+// Some kinds are created by a PUT of a name that does not exist, whatever the resourceVersion is.
 bool creates(const Attempt& attempt) {
   if (!attempt.strategy().allow_create_on_update || !attempt.operation.subresource.empty()) return false;
-  const std::string revision = attempt.operation.object.get_string_path({"metadata", "resourceVersion"});
-  if (!revision.empty() && revision != "0") return false;
   const Result<store::EntryPtr> current = attempt.call.core.store.get(attempt.key());
   return !current.ok() && current.error().code == ErrorCode::kNotFound;
 }

@@ -228,6 +228,7 @@ Kind core_service() {
   return {"",
           "Service",
           {.name_rule = NameRule::kDnsLabel,
+           .allow_create_on_update = true,
            .deletion_returns_object = true,
            .default_object = default_object,
            .prepare_create = prepare_create,
