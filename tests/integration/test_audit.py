@@ -330,6 +330,28 @@ def test_admission_adds_annotations(s):
 
 
 @starts_itself
+def test_mutating_webhooks_are_recorded_without_the_values_of_secrets(s):
+    start_with_rule(s, {"level": "Request"})
+    operations = [{"op": "add", "path": "/data", "value": {"k": "c2VjcmV0"}}]
+    response = {"allowed": True, "patchType": "JSONPatch", "patch": base64.b64encode(json.dumps(operations).encode()).decode()}
+    hook = Backend(lambda request: request.reply({"response": response}), certificate=issue(s, "/CN=hook"))
+    created(s, "/apis/admissionregistration.k8s.io/v1/mutatingwebhookconfigurations", {"metadata": {"name": "m"}, "webhooks": [{
+        "name": "m.example.com", "sideEffects": "None", "admissionReviewVersions": ["v1beta1"], "reinvocationPolicy": "Never",
+        "rules": [{"apiGroups": [""], "apiVersions": ["v1"], "resources": ["configmaps", "secrets"], "operations": ["CREATE"]}],
+        "clientConfig": {"url": f"https://127.0.0.1:{hook.port}", "caBundle": ca_bundle(s)}}]})
+
+    def notes_of(resource):
+        notes = events_of(s, s.call("POST", f"{DEFAULT}/{resource}", {"metadata": {"name": "a"}}))[-1]["annotations"]
+        return {key: json.loads(value) for key, value in notes.items() if ".webhook." in key}
+
+    who = {"configuration": "m", "webhook": "m.example.com"}
+    mutation = {"mutation.webhook.admission.k8s.io/round_0_index_0": {**who, "mutated": True}}
+    change = {"patch.webhook.admission.k8s.io/round_0_index_0": {**who, "patch": operations, "patchType": "JSONPatch"}}
+    equal(notes_of("configmaps"), {**mutation, **change}, "a ConfigMap")
+    equal(notes_of("secrets"), mutation, "a Secret")
+
+
+@starts_itself
 def test_the_log_is_rotated_and_searched(s):
     start_with_rule(s, {"level": "Request"}, "--audit-log-maxsize", "1", "--audit-log-maxbackup", "2")
     for i in range(60):

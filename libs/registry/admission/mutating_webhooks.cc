@@ -6,6 +6,7 @@
 #include "libs/api/patch/patch.h"
 #include "libs/common/json/members.h"
 #include "libs/registry/admission/webhook.h"
+#include "libs/registry/audit/record.h"
 
 namespace coxswain::registry {
 namespace {
@@ -38,19 +39,47 @@ api::ApiResult<void> apply(const Webhook& webhook, json::Array patch, AdmissionR
   return change_object(request, version, *patched, needs_managers);
 }
 
+// Sets the audit annotation of Kubernetes for one call. `index` counts the webhooks of all configurations.
+void annotate(AuditRecord& audit, std::string_view subject, const Webhook& webhook,
+              const AdmissionRequest& request, std::size_t index, const json::Value& details) {
+  json::Value value =
+      json::Value::object({{"configuration", webhook.configuration.get_string_path({"metadata", "name"})},
+                           {"webhook", webhook.name()}});
+  for (const auto& [name, detail] : details.as_object()) value.set(name, detail);
+  audit.annotate(std::string(subject) + ".webhook.admission.k8s.io/round_" +
+                     (request.is_second_round ? "1" : "0") + "_index_" + std::to_string(index),
+                 json::write(value));
+}
+
+// Applies the verdict, and tells the audit log, which may be null, what the webhook has done.
+api::ApiResult<void> follow(WebhookVerdict verdict, const Webhook& webhook, std::size_t index,
+                            AdmissionRequest& request, const CatalogueEntry& version, AuditRecord* audit) {
+  if (audit != nullptr && audit->records_request() && !verdict.patch.empty())
+    annotate(*audit, "patch", webhook, request, index,
+             json::Value::object({{"patch", verdict.patch}, {"patchType", "JSONPatch"}}));
+  const int changes = request.changes;
+  api::ApiResult<void> result =
+      verdict.denial ? *verdict.denial : apply(webhook, std::move(verdict.patch), request, version);
+  if (audit != nullptr)
+    annotate(*audit, "mutation", webhook, request, index,
+             json::Value::object({{"mutated", request.changes != changes}}));
+  return result;
+}
+
 api::ApiResult<void> mutate(AdmissionView& view, AdmissionRequest& request) {
   if (is_hidden_from_webhooks(request)) return {};
+  std::size_t next_index = 0;
   for (const auto& configuration : view.list(kAdmissionGroup, kConfigurations, "")) {
     for (const json::Value& settings : json::list_at(*configuration, "webhooks")) {
       const Webhook webhook{*configuration, settings, true};
+      const std::size_t index = next_index++;
       COX_ASSIGN_OR_RETURN(const CatalogueEntry* const version, match_webhook(view, webhook, request));
       if (version == nullptr || !has_turn(request, webhook.key(), settings.get_string("reinvocationPolicy")))
         continue;
       COX_RETURN_IF_ERROR(convert_objects(request, *version));
       std::optional<WebhookVerdict> verdict = consult_webhook(view, webhook, request, *version);
       if (!verdict) return {};
-      if (verdict->denial) return *verdict->denial;
-      COX_RETURN_IF_ERROR(apply(webhook, std::move(verdict->patch), request, *version));
+      COX_RETURN_IF_ERROR(follow(*std::move(verdict), webhook, index, request, *version, view.context.audit));
       end_turn(request, webhook.key());
     }
   }

@@ -27,6 +27,8 @@ class AuditRecord {
   void set_name(std::string_view name);
   static constexpr std::size_t kAnnotationBytes = 4096;  // longer values are cut off
   void annotate(std::string_view key, std::string_view value);
+  // Whether the log may have parts of the request's object. This is never true for a Secret.
+  bool records_request() const { return decision_.level >= AuditLevel::kRequest; }
 
   // For a request that is authorized after its body has arrived.
   void mark_allowed();
