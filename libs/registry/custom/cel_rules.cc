@@ -247,12 +247,13 @@ class Compiler {
 // The innermost value that can be compared with its old version: the value itself, or the list that contains
 // it.
 struct Change {
+  const SchemaNode* node = nullptr;
   const json::Value* value = nullptr;
   const json::Value* old = nullptr;
   std::optional<bool> same = {};
 
   bool is_none() {
-    if (!same) same = old != nullptr && *old == *value;
+    if (!same) same = old != nullptr && is_unchanged(*node, *value, *old);
     return *same;
   }
 };
@@ -269,7 +270,7 @@ class Runner {
             const DocumentPath& place) {
     if (!node.has_rules || value.is_null() || stopped_) return;
     if (old != nullptr && old->is_null()) old = nullptr;
-    Change own{&value, old};
+    Change own{&node, &value, old};
     Change& change = old == nullptr ? above : own;
     if (const auto found = rules_.by_node.find(&node); found != rules_.by_node.end()) {
       for (const Rule& rule : found->second) {

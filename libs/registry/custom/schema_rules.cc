@@ -28,7 +28,8 @@ bool is_among(std::string_view word, std::initializer_list<std::string_view> wor
 bool is_set(const json::Value& schema, std::string_view key) {
   const json::Value* value = schema.find(key);
   if (value == nullptr || value->is_null()) return false;
-  if (is_among(key, {"default", "additionalProperties", "additionalItems", "items", "not", "$ref"}))
+  if (is_among(key, {"default", "additionalProperties", "additionalItems", "items", "not", "$ref",
+                     "dependencies"}))
     return true;
   if (value->is_array()) return !value->as_array().empty();
   if (value->is_object()) return !value->as_object().empty();
@@ -125,11 +126,15 @@ class Rules {
     }
   }
 
-  void check_defaults(const SchemaNode& node, bool in_metadata, const DocumentPath& place) {
+  void check_defaults(const SchemaNode& node, bool in_metadata, const DocumentPath& place,
+                      bool is_root = false) {
     if (const json::Value* value = node.default_value()) {
       const DocumentPath at = place.member("default");
       json::Value copy = *value;
-      const Pruned pruned = prune(node, copy, node.embedded);
+      const Pruned pruned = prune(node, copy, is_root || node.embedded);
+      for (const char* key : {"apiVersion", "kind"}) {
+        if (is_root && !node.embedded && value->find(key) == nullptr) errors_.required(at.member(key).text());
+      }
       if (!in_metadata && pruned.outside_metadata)
         errors_.invalid(at.text(), *value, "must not have unknown fields");
       if (!pruned.unreadable.empty())
@@ -152,6 +157,8 @@ class Rules {
       if (is_set(schema, key))
         errors_.forbidden(place.member(key).text(), std::string(key) + " is not supported");
     }
+    if (is_set(schema, "$schema"))
+      errors_.invalid(place.text(), "", "OpenAPIV3Schema 'schema' is not supported");
     if (schema.get_bool("uniqueItems")) {
       errors_.forbidden(place.member("uniqueItems").text(),
                         "uniqueItems cannot be set to true since the runtime complexity becomes quadratic");
@@ -415,7 +422,7 @@ void check_root_schema(const json::Value& schema, const SchemaNode& compiled, bo
   for_each_alternative(schema, place, [&](const json::Value& each, const DocumentPath& at) {
     rules.check_complete(each, &compiled, place, at);
   });
-  if (out.empty()) rules.check_defaults(compiled, false, place);
+  if (out.empty()) rules.check_defaults(compiled, false, place, true);
   if (out.empty()) check_cel_rules(schema, compiled, place, cost, out);
 }
 

@@ -85,6 +85,28 @@ bool has_duplicates(const SchemaNode& node, const json::Value* list) {
          });
 }
 
+bool has_same_keys(const SchemaNode& list, const json::Value& item, const json::Value& other) {
+  return std::ranges::all_of(list.details->map_keys, [&](const std::string& key) {
+    const json::Value *left = item.find(key), *right = other.find(key);
+    return left == nullptr || right == nullptr ? left == right : *left == *right;
+  });
+}
+
+bool is_unchanged_map_list(const SchemaNode& node, const json::Value& list, const json::Value& old) {
+  if (list.as_array().size() != old.as_array().size()) return false;
+  std::optional<OldItems> moved;  // built only when an item has moved, because that is rare
+  std::size_t index = 0;
+  for (const json::Value& item : list.as_array()) {
+    const json::Value* before = &old.as_array()[index++];
+    if (!has_same_keys(node, item, *before)) {
+      if (!moved) moved.emplace(node, &old);
+      before = moved->take(item);
+    }
+    if (before == nullptr || !is_unchanged(*node.items, item, *before)) return false;
+  }
+  return !moved || !has_duplicates(node, &list);  // a duplicate would hide that another item is gone
+}
+
 void check_embedded(const json::Value& object, const DocumentPath& place, StatusCauses& out) {
   FieldErrors errors(out);
   for (const std::string_view key : {"apiVersion", "kind"}) {
@@ -125,7 +147,7 @@ class Checker {
 
   void check(const SchemaNode& node, const json::Value& value, const json::Value* old,
              const DocumentPath& place) {
-    if (!spend(1) || (old != nullptr && *old == value)) return;
+    if (!spend(1) || (old != nullptr && is_unchanged(node, value, *old))) return;
     if (!has_type(node, value)) wrong_type(place, to_string(node.type), json::to_string(value.type()));
     if (node.details != nullptr) check_details(node, value, place);
     if (value.is_array()) check_items(node, value, old, place);
@@ -384,6 +406,19 @@ void check_value(const SchemaNode& schema, const json::Value& value, const json:
     FieldErrors(out).forbidden(kNoField,
                                "checking this object against its schema takes too long: make the "
                                "object smaller, or the schema simpler");
+}
+
+bool is_unchanged(const SchemaNode& schema, const json::Value& value, const json::Value& old) {
+  if (schema.list_type == ListType::kMap && schema.items != nullptr && value.is_array() && old.is_array())
+    return is_unchanged_map_list(schema, value, old);
+  if (!value.is_object() || !old.is_object()) return value == old;
+  return value.as_object().size() == old.as_object().size() &&
+         std::ranges::all_of(value.as_object(), [&](const json::Member& member) {
+           const json::Value* before = old.find(member.first);
+           if (before == nullptr) return false;
+           const SchemaNode* child = schema.member(member.first);
+           return child == nullptr ? member.second == *before : is_unchanged(*child, member.second, *before);
+         });
 }
 
 OldItems::OldItems(const SchemaNode& list, const json::Value* old) : list_(list) {

@@ -20,6 +20,9 @@ void check_value(const SchemaNode& schema, const json::Value& value, const json:
 void check_value(const SchemaNode& schema, const json::Value& value, const json::Value* old,
                  const DocumentPath& place, std::size_t& steps, api::StatusCauses& out);
 
+// Whether `value` equals `old`, apart from the order of the items in lists of the type "map".
+bool is_unchanged(const SchemaNode& schema, const json::Value& value, const json::Value& old);
+
 // Finds the old value of each item of a list. Only items of a list of the type "map" have an old value.
 class OldItems {
  public:

@@ -57,6 +57,11 @@ void prepare_create(const Context&, json::Value& object) {
 
 void prepare_update(const Context&, const json::Value&, json::Value& object) { add_stored_version(object); }
 
+// Tools that migrate objects clear the list, and expect that only the storage version remains.
+void prepare_status_update(const Context&, const json::Value&, json::Value& object) {
+  if (json::list_at_path(object, {"status", "storedVersions"}).empty()) add_stored_version(object);
+}
+
 void check_names(const json::Value& names, const std::string& path, FieldErrors& errors) {
   const auto label = [&](const std::string& at, const std::string& name, bool mixed_case) {
     const api::NameErrors wrong = api::check_dns1035_label(mixed_case ? to_lower(name) : name);
@@ -273,6 +278,7 @@ Kind apiextensions_custom_resource_definition() {
            .validate_create = validate_create,
            .prepare_update = prepare_update,
            .validate_update = validate_update,
+           .prepare_status_update = prepare_status_update,
            .validate_status_update = validate_status_update,
            .on_terminating = on_terminating,
            .may_be_removed = may_be_removed}};
