@@ -44,8 +44,9 @@ constexpr std::size_t kPackAbove = 128 * 1024;  // as kube-apiserver does
 }  // namespace
 
 // On loopback, gzip costs more than it saves: an 18 MB list takes 0.2 s to compress and 10 ms to send.
+// Linux gives a client 127.0.0.1 for every address in 127.0.0.0/8, unless the client chooses another one.
 bool will_pack(const Request& request, std::size_t bytes) {
-  if (bytes <= kPackAbove || request.remote_address.starts_with("127.") ||
+  if (bytes <= kPackAbove || request.remote_address.starts_with("127.0.0.1:") ||
       request.remote_address.starts_with("[::1]"))
     return false;
   for (const std::string& part : split(find_header(request.headers, "Accept-Encoding"), ',')) {

@@ -24,12 +24,12 @@ from session import Session  # noqa: E402
 
 
 class Cluster:
-    def __init__(self, address, context, token=None):
-        self.address, self.context = address, context
+    def __init__(self, address, context, token=None, source=None):
+        self.address, self.context, self.source = address, context, source
         self.headers = {"Authorization": f"Bearer {token}"} if token else {}
 
     def connect(self, timeout):
-        return http.client.HTTPSConnection(self.address, context=self.context, timeout=timeout)
+        return http.client.HTTPSConnection(self.address, context=self.context, timeout=timeout, source_address=self.source)
 
 
 def cluster_of(kubeconfig, folder):
@@ -91,7 +91,8 @@ def main():
         else:
             server = Server(options.api_server)
             stack.callback(server.remove)
-            cluster = Cluster(f"127.0.0.1:{server.start().port}", server.tls())
+            # The server treats every address but 127.0.0.1 as remote, and compresses large answers only for remote clients.
+            cluster = Cluster(f"127.0.0.1:{server.start().port}", server.tls(), source=("127.0.0.2", 0))
         backend = Scripted(options.backend_address, folder)
         pool = concurrent.futures.ThreadPoolExecutor(options.jobs)
         stack.callback(pool.shutdown, cancel_futures=True)
