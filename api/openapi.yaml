@@ -1963,8 +1963,8 @@ components:
         series: {$ref: "#/components/schemas/io.k8s.api.core.v1.EventSeries", x-pointer: true, x-protobuf: 11, description: "Count and latest time of a recurring event. Unset for a single occurrence."}
         action: {type: string, x-protobuf: 12, description: "Action that the reporting component took or failed to take."}
         related: {$ref: "#/components/schemas/io.k8s.api.core.v1.ObjectReference", x-pointer: true, x-protobuf: 13, description: "Second object that is involved in the event."}
-        reportingComponent: {type: string, x-protobuf: 14, description: "Controller that reported the event."}
-        reportingInstance: {type: string, x-protobuf: 15, description: "Instance of the controller that reported the event."}
+        reportingComponent: {type: string, x-keeps-zero: true, x-protobuf: 14, description: "Controller that reported the event."}
+        reportingInstance: {type: string, x-keeps-zero: true, x-protobuf: 15, description: "Instance of the controller that reported the event."}
     io.k8s.api.core.v1.EventSeries:
       description: "Count and latest time of a recurring event. Unset for a single occurrence."
       type: object

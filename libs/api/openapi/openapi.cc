@@ -153,6 +153,10 @@ class DocumentWriter {
     }
     for (const auto& [name, kind] : subresource_kinds_)
       out.find(name)->set("x-kubernetes-group-version-kind", json::Value::array({kind}));
+    for (const char* kind : {"Status", "APIResourceList", "APIGroup"}) {
+      out.find(std::string(kMeta) + kind)
+          ->set("x-kubernetes-group-version-kind", json::Value::array({group_version_kind("", "v1", kind)}));
+    }
     add_scalars(out);
     return out;
   }

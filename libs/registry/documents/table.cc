@@ -156,8 +156,8 @@ static void erase_applied_values(std::string& text, std::size_t metadata) {
 }
 
 json::Value partial_metadata(const json::Value& object, bool is_beta) {
-  json::Value out = json::Value::object({{"kind", "PartialObjectMetadata"},
-                                         {"apiVersion", is_beta ? "meta.k8s.io/v1beta1" : "meta.k8s.io/v1"}});
+  json::Value out =
+      json::Value::object({{"kind", "PartialObjectMetadata"}, {"apiVersion", meta_api_version(is_beta)}});
   const json::Value* metadata = object.find("metadata");
   out.set("metadata", metadata == nullptr ? json::Value::object() : *metadata);
   if (object.get_string("kind") == "Secret" && object.get_string("apiVersion") == "v1" &&
@@ -211,7 +211,7 @@ api::ApiResult<std::string_view> TableRowWriter::row(std::string_view stored) {
 
 json::Value table_head(const api::schema::Resource& resource, const std::string& revision, bool is_beta) {
   return json::Value::object({{"kind", "Table"},
-                              {"apiVersion", is_beta ? "meta.k8s.io/v1beta1" : "meta.k8s.io/v1"},
+                              {"apiVersion", meta_api_version(is_beta)},
                               {"metadata", json::Value::object({{"resourceVersion", revision}})},
                               {"columnDefinitions", table_column_definitions(resource)},
                               {"rows", json::Value::array()}});

@@ -28,6 +28,9 @@ json::Value table_column_definitions(const api::schema::Resource& resource);
 json::Value table_row(const api::schema::Resource& resource, const Strategy& strategy,
                       const json::Value& object, std::string_view include_object, std::int64_t now_unix_ms,
                       bool is_beta = false);
+constexpr const char* meta_api_version(bool is_beta) {
+  return is_beta ? "meta.k8s.io/v1beta1" : "meta.k8s.io/v1";
+}
 json::Value partial_metadata(const json::Value& object, bool is_beta = false);
 // Like partial_metadata(), but from stored text to text, without parsing.
 std::string partial_metadata_text(std::string_view stored);

@@ -123,7 +123,14 @@ void validate_change(const json::Value& old, const json::Value& event, FieldErro
 }  // namespace
 
 json::Value core_event_of(json::Value event) { return rename(std::move(event), true); }
-json::Value new_event_of(json::Value event) { return rename(std::move(event), false); }
+
+json::Value new_event_of(json::Value event) {
+  // Only the core group shows these fields when they are empty.
+  for (const char* key : {"reportingComponent", "reportingInstance"}) {
+    if (event.get_string(key).empty()) event.erase(key);
+  }
+  return rename(std::move(event), false);
+}
 
 void validate_event(const json::Value* old, const json::Value& event, bool strict, FieldErrors& errors) {
   validate_always(event, strict ? "reportingController" : "reportingComponent", errors);

@@ -145,7 +145,8 @@ json::Value shaped_list_head(const CallPtr& call, const Page& page) {
             : json::Value::object();
   if (!table) {
     head.set("kind", partial ? std::string_view("PartialObjectMetadataList") : call->resource->list_kind);
-    head.set("apiVersion", partial ? std::string("meta.k8s.io/v1") : api_version(*call->resource));
+    head.set("apiVersion", partial ? std::string(meta_api_version(call->output.is_beta_table))
+                                   : api_version(*call->resource));
   }
   head.set("metadata", list_metadata(*call, page));
   head.erase("rows");
@@ -203,7 +204,7 @@ void write_shaped_list(const CallPtr& call, const std::shared_ptr<ShapedList>& s
     json::Value object = served_form(*call->resource, *call->strategy, std::move(*read));
     const bool has_room = table     ? list.add(table_row(*call->resource, *call->strategy, object, include,
                                                          call->now_unix_ms, call->output.is_beta_table))
-                          : partial ? list.add(partial_metadata(object))
+                          : partial ? list.add(partial_metadata(object, call->output.is_beta_table))
                                     : list.add(as_list_item(*call->resource, std::move(object)));
     if (!has_room) return respond_status(call, no_room());
   }

@@ -125,7 +125,8 @@ struct Watch : std::enable_shared_from_this<Watch> {
   }
 
   json::Value shaped(json::Value object) {
-    if (call->output.shape == Output::Shape::kPartial) return partial_metadata(object);
+    if (call->output.shape == Output::Shape::kPartial)
+      return partial_metadata(object, call->output.is_beta_table);
     if (!table) return object;
     json::Value result = table_head(*call->resource, object.get_string_path({"metadata", "resourceVersion"}),
                                     call->output.is_beta_table);
@@ -241,7 +242,7 @@ struct Watch : std::enable_shared_from_this<Watch> {
                             {"object", partial_metadata(object, call->output.is_beta_table)}})}));
       object = std::move(head);
     } else if (call->output.shape == Output::Shape::kPartial) {
-      object = partial_metadata(object);
+      object = partial_metadata(object, call->output.is_beta_table);
     }
     bookmarked = revision;
     frame_object("BOOKMARK", std::move(object), out);
@@ -661,7 +662,7 @@ void choose_format(Watch& watch) {
   watch.yaml = output.type == BodyType::kYaml;
   const bool from_text = watch.call->strategy->from_storage == nullptr && !watch.yaml;
   watch.raw = from_text && output.shape == Output::Shape::kFull;
-  watch.cuts = from_text && output.shape == Output::Shape::kPartial;
+  watch.cuts = from_text && output.shape == Output::Shape::kPartial && !output.is_beta_table;
   if (output.type == BodyType::kProtobuf) watch.encoder = encoder_of(*watch.call);
 }
 

@@ -18,8 +18,11 @@ void count(const Call& call, int code) {
                           call.core.clock.now_ms() - call.started_ms);
 }
 
-void add_ids(const Call& call, http::Headers& headers) {
-  headers.reserve(headers.size() + 3);
+void add_common_headers(const Call& call, http::Headers& headers) {
+  headers.reserve(headers.size() + 4);
+  // An answer depends on its user, so a shared cache must not keep it.
+  if (http::find_header(headers, "Cache-Control").empty())
+    headers.emplace_back("Cache-Control", "no-cache, private");
   add_priority_headers(call, headers);
   headers.emplace_back("Audit-Id", call.audit != nullptr ? call.audit->id : make_uuid(system_random()));
 }
@@ -27,7 +30,7 @@ void add_ids(const Call& call, http::Headers& headers) {
 void record_answer(const Call& call, http::Response& response) {
   leave_seats(call);
   count(call, response.status);
-  add_ids(call, response.headers);
+  add_common_headers(call, response.headers);
   if (call.audit != nullptr)
     call.audit->answered(call.exchange == nullptr ? nullptr : &call.request(), response);
 }
@@ -88,13 +91,13 @@ void begin_stream(const CallPtr& call, std::string content_type) {
 
 void begin_stream(const CallPtr& call, int code, http::Headers headers) {
   add_warnings(call->warnings, headers);
-  add_ids(*call, headers);
+  add_common_headers(*call, headers);
   record_stream(*call, code);
   call->exchange->begin(code, std::move(headers));
 }
 
 bool begin_upgrade(const CallPtr& call, http::Headers headers, http::Upgradable::OnBytes on_bytes) {
-  add_ids(*call, headers);
+  add_common_headers(*call, headers);
   if (!http::upgrade(*call->exchange, std::move(headers), std::move(on_bytes))) return false;
   record_stream(*call, 101);
   return true;

@@ -110,8 +110,8 @@ RequestInfo parse_request_info(const Catalogue& catalogue, const http::Request& 
   // Kubernetes treats a Namespace as being in its own namespace only for authorization, not for storage.
   info.is_resource = true;
   info.verb = verb_of(request, info, watch_path);
-  // POST .../bindings is how old schedulers bind.
-  if (info.group.empty() && info.resource == "bindings"sv && info.verb == "create"sv && !info.ns.empty()) {
+  // POST .../bindings is how old schedulers bind. Other methods get the 405 of that subresource.
+  if (info.group.empty() && info.resource == "bindings"sv && info.name.empty() && !info.ns.empty()) {
     info.resource = "pods";
     info.subresource = "binding";
   }

@@ -100,7 +100,7 @@ bool answers_from_text(const Call& call) {
   const Output& output = call.output;
   if (call.strategy->from_storage != nullptr || view_of(call) != nullptr) return false;
   return output.type == BodyType::kProtobuf ||
-         (output.shape == Output::Shape::kPartial && output.is_compact_json());
+         (output.shape == Output::Shape::kPartial && output.is_compact_json() && !output.is_beta_table);
 }
 
 api::protobuf::Encoder encoder_of(const Call& call) {
@@ -148,7 +148,7 @@ void respond_object(const CallPtr& call, int code, const json::Value& object) {
       respond_json(call, code, object);
       return;
     case Output::Shape::kPartial:
-      respond_json(call, code, partial_metadata(object));
+      respond_json(call, code, partial_metadata(object, call->output.is_beta_table));
       return;
     case Output::Shape::kTable: {
       const std::string revision = object.get_string_path({"metadata", "resourceVersion"});

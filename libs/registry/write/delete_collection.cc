@@ -23,7 +23,8 @@ json::Value list_head(const Call& call, store::Revision revision) {
   const bool partial = wants_metadata(call);
   return json::Value::object(
       {{"kind", partial ? std::string_view("PartialObjectMetadataList") : call.resource->list_kind},
-       {"apiVersion", partial ? std::string("meta.k8s.io/v1") : api_version(*call.resource)},
+       {"apiVersion",
+        partial ? std::string(meta_api_version(call.output.is_beta_table)) : api_version(*call.resource)},
        {"metadata", json::Value::object({{"resourceVersion", std::to_string(revision)}})}});
 }
 
@@ -110,7 +111,7 @@ struct Sweep : std::enable_shared_from_this<Sweep> {
       }
       object = served_form(*call->resource, *call->strategy, std::move(*stored));
     }
-    if (wants_metadata(*call)) object = partial_metadata(object);
+    if (wants_metadata(*call)) object = partial_metadata(object, call->output.is_beta_table);
     if (deleted.add(as_list_item(*call->resource, std::move(object)))) return true;
     api::Status refused = no_room();
     refused.message =
