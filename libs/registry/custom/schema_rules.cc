@@ -28,8 +28,7 @@ bool is_among(std::string_view word, std::initializer_list<std::string_view> wor
 bool is_set(const json::Value& schema, std::string_view key) {
   const json::Value* value = schema.find(key);
   if (value == nullptr || value->is_null()) return false;
-  if (is_among(key, {"default", "additionalProperties", "additionalItems", "items", "not", "$ref",
-                     "dependencies"}))
+  if (is_among(key, {"default", "additionalProperties", "additionalItems", "items", "not", "$ref"}))
     return true;
   if (value->is_array()) return !value->as_array().empty();
   if (value->is_object()) return !value->as_object().empty();
