@@ -10,19 +10,18 @@ namespace {
 bool wants_table(const Call& call) { return call.output.shape == Output::Shape::kTable; }
 
 json::Value in_wanted_shape(const Call& call, const ComputedKind& kind, json::Value object) {
-  if (call.output.shape == Output::Shape::kPartial)
-    return partial_metadata(object, call.output.is_beta_table);
+  if (call.output.shape == Output::Shape::kPartial) return partial_metadata(object, call.output.is_beta);
   if (!wants_table(call)) return object;
   return table_row(kind.resource, kind.strategy, object, call.request().query_value("includeObject"),
-                   call.now_unix_ms, call.output.is_beta_table);
+                   call.now_unix_ms, call.output.is_beta);
 }
 
 json::Value head_of_computed_list(const Call& call, const ComputedKind& kind) {
   const bool is_partial = call.output.shape == Output::Shape::kPartial;
   json::Value head = json::Value::object(
       {{"kind", is_partial ? "PartialObjectMetadataList" : kind.resource.list_kind},
-       {"apiVersion", is_partial ? meta_api_version(call.output.is_beta_table) : kind.api_version}});
-  if (wants_table(call)) head = table_head(kind.resource, "", call.output.is_beta_table);
+       {"apiVersion", is_partial ? meta_api_version(call.output.is_beta) : kind.api_version}});
+  if (wants_table(call)) head = table_head(kind.resource, "", call.output.is_beta);
   head.set("metadata", json::Value::object());
   head.erase("rows");
   return head;

@@ -140,13 +140,12 @@ void respond_raw_list(const CallPtr& call, Page page) {
 json::Value shaped_list_head(const CallPtr& call, const Page& page) {
   const bool table = call->output.shape == Output::Shape::kTable;
   const bool partial = call->output.shape == Output::Shape::kPartial;
-  json::Value head =
-      table ? table_head(*call->resource, std::to_string(page.revision), call->output.is_beta_table)
-            : json::Value::object();
+  json::Value head = table ? table_head(*call->resource, std::to_string(page.revision), call->output.is_beta)
+                           : json::Value::object();
   if (!table) {
     head.set("kind", partial ? std::string_view("PartialObjectMetadataList") : call->resource->list_kind);
-    head.set("apiVersion", partial ? std::string(meta_api_version(call->output.is_beta_table))
-                                   : api_version(*call->resource));
+    head.set("apiVersion",
+             partial ? std::string(meta_api_version(call->output.is_beta)) : api_version(*call->resource));
   }
   head.set("metadata", list_metadata(*call, page));
   head.erase("rows");
@@ -172,7 +171,7 @@ void write_shaped_list(const CallPtr& call, const std::shared_ptr<ShapedList>& s
   const std::string_view include = call->request().query_value("includeObject");
   ListWriter& list = shaped->writer;
   std::optional<TableRowWriter> rows;  // for the Tables that kubectl asks for
-  if (table && !call->output.is_beta_table && call->output.is_compact_json() &&
+  if (table && !call->output.is_beta && call->output.is_compact_json() &&
       (include.empty() || include == "Metadata"))
     rows.emplace(*call->resource, *call->strategy, call->now_unix_ms);
   const std::size_t objects_at_once =
@@ -203,8 +202,8 @@ void write_shaped_list(const CallPtr& call, const std::shared_ptr<ShapedList>& s
     if (!read.ok()) return respond_status(call, read.error());
     json::Value object = served_form(*call->resource, *call->strategy, std::move(*read));
     const bool has_room = table     ? list.add(table_row(*call->resource, *call->strategy, object, include,
-                                                         call->now_unix_ms, call->output.is_beta_table))
-                          : partial ? list.add(partial_metadata(object, call->output.is_beta_table))
+                                                         call->now_unix_ms, call->output.is_beta))
+                          : partial ? list.add(partial_metadata(object, call->output.is_beta))
                                     : list.add(as_list_item(*call->resource, std::move(object)));
     if (!has_room) return respond_status(call, no_room());
   }

@@ -125,17 +125,16 @@ struct Watch : std::enable_shared_from_this<Watch> {
   }
 
   json::Value shaped(json::Value object) {
-    if (call->output.shape == Output::Shape::kPartial)
-      return partial_metadata(object, call->output.is_beta_table);
+    if (call->output.shape == Output::Shape::kPartial) return partial_metadata(object, call->output.is_beta);
     if (!table) return object;
     json::Value result = table_head(*call->resource, object.get_string_path({"metadata", "resourceVersion"}),
-                                    call->output.is_beta_table);
+                                    call->output.is_beta);
     // Only the first event of a watch has the column definitions.
     if (!first_row) result.set("columnDefinitions", nullptr);
     first_row = false;
     result["rows"].push_back(table_row(*call->resource, *call->strategy, object,
                                        call->request().query_value("includeObject"),
-                                       call->core.clock.unix_ms(), call->output.is_beta_table));
+                                       call->core.clock.unix_ms(), call->output.is_beta));
     return result;
   }
 
@@ -236,13 +235,13 @@ struct Watch : std::enable_shared_from_this<Watch> {
                                               {"apiVersion", api_version(*call->resource)},
                                               {"metadata", std::move(metadata)}});
     if (table) {
-      json::Value head = table_head(*call->resource, std::to_string(revision), call->output.is_beta_table);
+      json::Value head = table_head(*call->resource, std::to_string(revision), call->output.is_beta);
       head.set("rows", json::Value::array({json::Value::object(
                            {{"cells", json::Value::array()},
-                            {"object", partial_metadata(object, call->output.is_beta_table)}})}));
+                            {"object", partial_metadata(object, call->output.is_beta)}})}));
       object = std::move(head);
     } else if (call->output.shape == Output::Shape::kPartial) {
-      object = partial_metadata(object, call->output.is_beta_table);
+      object = partial_metadata(object, call->output.is_beta);
     }
     bookmarked = revision;
     frame_object("BOOKMARK", std::move(object), out);
@@ -662,7 +661,7 @@ void choose_format(Watch& watch) {
   watch.yaml = output.type == BodyType::kYaml;
   const bool from_text = watch.call->strategy->from_storage == nullptr && !watch.yaml;
   watch.raw = from_text && output.shape == Output::Shape::kFull;
-  watch.cuts = from_text && output.shape == Output::Shape::kPartial && !output.is_beta_table;
+  watch.cuts = from_text && output.shape == Output::Shape::kPartial && !output.is_beta;
   if (output.type == BodyType::kProtobuf) watch.encoder = encoder_of(*watch.call);
 }
 

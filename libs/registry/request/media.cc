@@ -51,11 +51,11 @@ std::optional<Output> output_of(const MediaType& media) {
     return std::nullopt;
   if (media.as == "Table") {
     output.shape = Output::Shape::kTable;
-    output.is_beta_table = media.version == "v1beta1";
+    output.is_beta = media.version == "v1beta1";
   } else if (media.as == "PartialObjectMetadata" || media.as == "PartialObjectMetadataList") {
     output.shape = Output::Shape::kPartial;
     // The protobuf message of a list of v1beta1 has other field numbers, and is not built in.
-    output.is_beta_table = media.version == "v1beta1" && output.type != BodyType::kProtobuf;
+    output.is_beta = media.version == "v1beta1" && output.type != BodyType::kProtobuf;
   } else {
     return std::nullopt;
   }

@@ -100,7 +100,7 @@ bool answers_from_text(const Call& call) {
   const Output& output = call.output;
   if (call.strategy->from_storage != nullptr || view_of(call) != nullptr) return false;
   return output.type == BodyType::kProtobuf ||
-         (output.shape == Output::Shape::kPartial && output.is_compact_json() && !output.is_beta_table);
+         (output.shape == Output::Shape::kPartial && output.is_compact_json() && !output.is_beta);
 }
 
 api::protobuf::Encoder encoder_of(const Call& call) {
@@ -148,14 +148,14 @@ void respond_object(const CallPtr& call, int code, const json::Value& object) {
       respond_json(call, code, object);
       return;
     case Output::Shape::kPartial:
-      respond_json(call, code, partial_metadata(object, call->output.is_beta_table));
+      respond_json(call, code, partial_metadata(object, call->output.is_beta));
       return;
     case Output::Shape::kTable: {
       const std::string revision = object.get_string_path({"metadata", "resourceVersion"});
-      json::Value table = table_head(*call->resource, revision, call->output.is_beta_table);
+      json::Value table = table_head(*call->resource, revision, call->output.is_beta);
       table["rows"].push_back(table_row(*call->resource, *call->strategy, object,
                                         call->request().query_value("includeObject"), call->now_unix_ms,
-                                        call->output.is_beta_table));
+                                        call->output.is_beta));
       respond_json(call, code, table);
       return;
     }

@@ -24,7 +24,7 @@ json::Value list_head(const Call& call, store::Revision revision) {
   return json::Value::object(
       {{"kind", partial ? std::string_view("PartialObjectMetadataList") : call.resource->list_kind},
        {"apiVersion",
-        partial ? std::string(meta_api_version(call.output.is_beta_table)) : api_version(*call.resource)},
+        partial ? std::string(meta_api_version(call.output.is_beta)) : api_version(*call.resource)},
        {"metadata", json::Value::object({{"resourceVersion", std::to_string(revision)}})}});
 }
 
@@ -111,7 +111,7 @@ struct Sweep : std::enable_shared_from_this<Sweep> {
       }
       object = served_form(*call->resource, *call->strategy, std::move(*stored));
     }
-    if (wants_metadata(*call)) object = partial_metadata(object, call->output.is_beta_table);
+    if (wants_metadata(*call)) object = partial_metadata(object, call->output.is_beta);
     if (deleted.add(as_list_item(*call->resource, std::move(object)))) return true;
     api::Status refused = no_room();
     refused.message =
