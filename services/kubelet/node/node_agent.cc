@@ -159,18 +159,21 @@ v1::Node NodeAgent::make_node(const NodeAgentOptions& options, const std::string
   return out;
 }
 
+// An existing Node is only read. A webhook can refuse any write, and its server may be one of the pods that
+// wait for this node's network.
 bool NodeAgent::ensure_registered() {
   if (registered_) return true;
-  auto made = client_.create(make_node(options_, pod_cidr_));
-  if (made.ok() || client::is_already_exists(made.error())) {
+  auto node = client_.get<v1::Node>("", options_.node_name);
+  if (!node.ok() && client::is_not_found(node.error())) node = client_.create(make_node(options_, pod_cidr_));
+  if (node.ok() || client::is_already_exists(node.error())) {
     registered_ = true;
     complained_ = false;
     return true;
   }
-  if (!complained_) log_error("cannot register the node yet", {{"error", made.error().message}});
+  if (!complained_) log_error("cannot register the node yet", {{"error", node.error().message}});
   complained_ = true;
-  if (!network_ready_ && !client::is_connection_error(made.error()))
-    on_network_(false, "the node cannot register: " + made.error().message);
+  if (!network_ready_ && !client::is_connection_error(node.error()))
+    on_network_(false, "the node cannot register: " + node.error().message);
   return false;
 }
 
@@ -181,11 +184,12 @@ void NodeAgent::report() {
       registered_ = false;  // the Node object was deleted: register again
     return;
   }
-  add_missing_labels(client_, *node, make_node(options_, pod_cidr_));
   is_shown_ready_ = is_ready(node->status);
   if (!network_ready_ && node->spec.podCIDR.empty()) on_network_(false, network_problem_);
   auto info = runtime_.info();
   if (info.ok() && !node->spec.podCIDR.empty() && !network_ready_) set_up_network(node->spec.podCIDR);
+  // All writes come after the network is set up, because each of them may wait for a webhook.
+  add_missing_labels(client_, *node, make_node(options_, pod_cidr_));
   std::string problem;
   if (!info.ok()) {
     problem = "container runtime is down: " + info.error().message;

@@ -102,3 +102,37 @@ def test_packets_for_pods_of_another_node_go_there(c):
     wait_until("this node has a route there", 15, is_routed)
     c.kubectl("delete", "node", OTHER)
     wait_until("the route goes with the node", 15, lambda: not is_routed())
+
+
+# The scheduler and the controller-manager keep their Leases in kube-system, and later tests need both.
+DEAD_WEBHOOK = """apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingWebhookConfiguration
+metadata: {name: dead}
+webhooks:
+- name: dead.example.com
+  sideEffects: None
+  admissionReviewVersions: [v1]
+  clientConfig: {url: "https://127.0.0.1:1/"}
+  rules: [{apiGroups: ["*"], apiVersions: ["*"], resources: ["*/*"], operations: ["*"]}]
+  namespaceSelector: {matchExpressions: [{key: kubernetes.io/metadata.name, operator: NotIn, values: [kube-system]}]}
+"""
+
+
+def test_pods_start_after_a_reboot_while_a_webhook_refuses_all_writes(c):
+    """One of these pods may be the server of the webhook. It gets no token, because the webhook would refuse that, too."""
+    ns = "lockout"
+    c.apply(namespace(ns) + "---" + pod("backend", ns, "  automountServiceAccountToken: false\n" + BODY))
+    uid = c.wait_ready(ns, "app=backend", 1)[0]["metadata"]["uid"]
+    c.kill("kubelet", signal.SIGKILL)
+    c.kubectl("label", "node", NODE, "beta.kubernetes.io/os-")  # the kubelet will try to add it again
+    c.apply(DEAD_WEBHOOK)
+    try:
+        for one in c.engine.containers("pod-uid", uid, running=True):
+            c.engine.kill(one)
+        wait_until("the pod has stopped", 20, lambda: not c.engine.containers("pod-uid", uid, running=True))
+        c.start_daemon("kubelet")
+        wait_until("the sandbox and the container run again", 40, lambda: len(c.engine.containers("pod-uid", uid, running=True)) == 2)
+    finally:
+        c.kubectl("delete", "validatingwebhookconfiguration", "dead")
+    wait_until("the status catches up", 40, lambda: any(p["status"]["containerStatuses"][0]["restartCount"] for p in c.ready_pods(ns)))
+    c.kubectl("delete", "namespace", ns, "--timeout=60s")
