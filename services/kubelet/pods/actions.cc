@@ -261,7 +261,7 @@ bool PodActions::create_sandbox(PodEntry& entry, const Action& action) {
     entry.memory.volumes_ready = entry.volumes_are_usable = false;  // the downward API may show the address
     return true;
   }
-  health_.failed(made.error());
+  if (problem.message.empty()) health_.failed(made.error());  // otherwise the runtime was not asked
   pod_api_.event(*entry.pod, "", true, "FailedCreatePodSandBox",
                  "Failed to create pod sandbox: " + made.error().message);
   entry.memory.sandbox = {

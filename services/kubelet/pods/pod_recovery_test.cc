@@ -134,6 +134,7 @@ TEST_CASE("a kubelet that has not read its Node yet reports no failure of the po
     node.manager->set_network_ready(false, "no podCIDR");
     CHECK(node.eventually(
         [&] { return node.cluster.all_events().find("not ready: no podCIDR") != std::string::npos; }));
+    CHECK(node.manager->runtime_ok());
   }
   SECTION("the Node has one") {}
   node.manager->set_network_ready(true, "");
