@@ -1077,10 +1077,10 @@ def test_suggested_commands_match_the_state_of_the_example(m):
               'coxctl() { case "$*" in *replicas*) echo $REPLICAS ;; *nodePort*) echo $PORT ;; *metadata.name*) [ -z "$REPLICAS" ] || echo frontend ;; esac; }; '
               "example_up; cluster_summary")
     for replicas, port, answers, there, missing in (
-            ("3", "30080", "yes", ["curl http://192.0.2.7:30080/", "logs -l app=frontend", "--replicas=5"], ["installs the example"]),
+            ("3", "30080", "yes", ["curl http://192.0.2.7:30080/", "logs -l app=frontend", "--replicas=5"], ["installs the example", "doctor"]),
             ("3", "31000", "yes", ["curl http://192.0.2.7:31000/"], ["30080"]),
             ("0", "30080", "yes", ["scaled it to 0", "--replicas=5"], ["curl", "logs", "delete pod"]),
-            ("3", "30080", "no", ["no answer", "--replicas=5"], ["curl", "logs"]),
+            ("3", "30080", "no", ["no answer", "bin/coxctl doctor", "--replicas=5"], ["curl", "logs", "The cluster is up."]),
             ("", "", "yes", ["removed it", "kubectl apply -f - "], ["curl", "scale", "guestbook logs"])):
         said = m.output(script, REPLICAS=replicas, PORT=port, ANSWERS=answers)
         check(all(text in said for text in there) and not any(text in said for text in missing), f"{replicas} {port} {answers}: {said}")

@@ -308,12 +308,16 @@ build_cluster() {
 }
 
 cluster_summary() {
-  local conf kubectl=kubectl
+  local conf coxctl kubectl=kubectl state="The cluster is up."
   conf=$(quoted "$(kubeconfig_for_caller)")
-  command -v kubectl >/dev/null || kubectl=$(quoted "$BUILD_DIR/bin/coxctl")
+  coxctl=$(quoted "$BUILD_DIR/bin/coxctl")
+  command -v kubectl >/dev/null || kubectl=$coxctl
+  [ -z "${EXAMPLE_PROBLEM:-}" ] || state="The daemons are running, but $EXAMPLE_PROBLEM. To find out why, run:
+  KUBECONFIG=$conf $coxctl doctor
+"
   cat <<TEXT
 
-The cluster is up.
+$state
   kubeconfig   $conf${EXAMPLE_URL:+
   example      $EXAMPLE_URL    (use this address, not localhost)}
 

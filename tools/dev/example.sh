@@ -44,10 +44,10 @@ example_url() {
 example_answers() { [[ $(ask "$1") == *'served by'* ]]; }
 
 # example_up: applies the example once for each cluster. Later runs keep the user's changes to it. A problem with the example is only
-# a warning. Sets EXAMPLE_URL if the example answers.
+# a warning. Sets EXAMPLE_URL if the example answers, and EXAMPLE_PROBLEM after a warning.
 example_up() {
   local output applied=$COXSWAIN_HOME/example-applied seconds=60 replicas url
-  EXAMPLE_URL=
+  EXAMPLE_URL='' EXAMPLE_PROBLEM=''
   example_image
   [ -d "$COXSWAIN_HOME/example-guestbook" ] || mkdir -m 700 "$COXSWAIN_HOME/example-guestbook"
   if [ -e "$applied" ]; then
@@ -56,7 +56,8 @@ example_up() {
     touch "$applied"
   else
     stage_done "not applied"
-    warn "the cluster is up, but examples/guestbook/guestbook.yaml could not be applied: $output"
+    EXAMPLE_PROBLEM="the example could not be applied"
+    warn "examples/guestbook/guestbook.yaml could not be applied: $output"
     return
   fi
   replicas=$(example_field deployment '{.spec.replicas}')
@@ -70,7 +71,8 @@ example_up() {
     stage_done "answers at $url"
   else
     stage_done "no answer"
-    warn "the cluster is up, but the example does not answer at $url; see: kubectl get pods -n guestbook"
+    EXAMPLE_PROBLEM="the example does not answer at $url"
+    warn "$EXAMPLE_PROBLEM; see: coxctl doctor"
   fi
 }
 
