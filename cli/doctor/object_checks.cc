@@ -98,22 +98,24 @@ void check_webhooks(const std::string& kind, const Value& configuration, const C
     if (service == facts.services.end() || service->second == ServiceState::kUnknown ||
         service->second == ServiceState::kServes)
       continue;
-    out.problem({"Webhooks need the Service " + plain_name(service->first) +
+    // Findings with the same text share one command, so the text names the configuration.
+    out.problem({"The " + kind + " " + plain_name(meta(configuration, "name")) + " needs the Service " +
+                     plain_name(service->first) +
                      (service->second == ServiceState::kMissing ? ", which does not exist."
                                                                 : ", which has no ready endpoints."),
                  "The api-server refuses all requests that these webhooks match.",
                  "Repair that Service. Until then, you can set failurePolicy to Ignore: `kubectl edit " +
-                     kind + " " + arguments_for(configuration) + "`.",
+                     to_lower(kind) + " " + arguments_for(configuration) + "`.",
                  webhook.get_string("name")});
   }
 }
 
 void check_mutating(const Value& configuration, const ClusterFacts& facts, Findings& out) {
-  check_webhooks("mutatingwebhookconfiguration", configuration, facts, out);
+  check_webhooks("MutatingWebhookConfiguration", configuration, facts, out);
 }
 
 void check_validating(const Value& configuration, const ClusterFacts& facts, Findings& out) {
-  check_webhooks("validatingwebhookconfiguration", configuration, facts, out);
+  check_webhooks("ValidatingWebhookConfiguration", configuration, facts, out);
 }
 
 // "Pods of the Deployment shop/web": the beginning of a finding, which groups the pods by their owner.

@@ -96,18 +96,21 @@ def test_broken_objects_are_explained(s):
         create(s, PODS, f"web-{number}", {"containerStatuses": [waiting]}, owned, spec={"nodeName": "n1", "containers": containers})
     create(s, PODS, "big", {"conditions": [{"type": "PodScheduled", "status": "False", "message": "2 Insufficient cpu"}]},
            spec={"containers": containers})
-    create(s, "/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations", "guard", webhooks=[
-        {"name": "guard.example.com", "sideEffects": "None", "admissionReviewVersions": ["v1"],
-         "clientConfig": {"service": {"namespace": "default", "name": "guard"}}}])
+    for kind in ("mutating", "validating"):
+        create(s, f"/apis/admissionregistration.k8s.io/v1/{kind}webhookconfigurations", "guard", webhooks=[
+            {"name": "guard.example.com", "sideEffects": "None", "admissionReviewVersions": ["v1"],
+             "clientConfig": {"service": {"namespace": "default", "name": "guard"}}}])
     create(s, "/apis/apiregistration.k8s.io/v1/apiservices", "v1.example.com", spec={
         "group": "example.com", "version": "v1", "groupPriorityMinimum": 1, "versionPriority": 1, "insecureSkipTLSVerify": True,
         "service": {"namespace": "default", "name": "gone"}})
     wait_until("the APIService fails", 30, lambda: b'"False"' in s.call("GET", "/apis/apiregistration.k8s.io/v1/apiservices/v1.example.com").body)
     says(doctor(s), "Nodes are not ready.\n  which:   n2\n  message: no ^[]0;runtime", "No scheduler has renewed its Lease",
          "Pods of the Deployment default/web cannot pull the image ngnix.\n  which:   web-0, web-1, web-2 and 2 more",
-         "2 Insufficient cpu", "the Service default/guard, which does not exist", "The APIService v1.example.com is not available")
+         "2 Insufficient cpu", "the Service default/guard, which does not exist", "The APIService v1.example.com is not available",
+         "`kubectl edit mutatingwebhookconfiguration guard`", "`kubectl edit validatingwebhookconfiguration guard`")
     findings = json.loads(doctor(s, "--cluster", "-o", "json", "-n", "kube-system"))["findings"]
-    equal([f["check"] for f in findings], ["leaders", "api-services", "webhooks", "nodes"], "the findings without other namespaces")
+    equal([f["check"] for f in findings], ["leaders", "api-services", "webhooks", "webhooks", "nodes"],
+          "the findings without other namespaces")
 
 
 def test_stuck_deletions_a_wrong_clock_and_a_silent_api(s):
