@@ -46,6 +46,10 @@ void check_api_service(Inquiry& q, const Value& api_service);
 // Examines the Service that `user` sends its requests to. Returns it if it exists and can be read.
 const Value* check_backend(Inquiry& q, const Value& user, const std::string& ns, const std::string& name);
 
+// webhooks.cc
+void check_webhooks(Inquiry& q, const Value& configuration);
+void check_definition(Inquiry& q, const Value& definition);  // a CustomResourceDefinition
+
 // infrastructure.cc
 void check_node(Inquiry& q, const Value& node);
 bool check_node_of(Inquiry& q,

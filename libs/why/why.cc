@@ -30,6 +30,11 @@ constexpr Rule kRules[] = {
     {"PodDisruptionBudget", "poddisruptionbudgets.policy", check_budget},
     {"Node", "nodes", check_node},
     {"APIService", "apiservices.apiregistration.k8s.io", check_api_service},
+    {"MutatingWebhookConfiguration", "mutatingwebhookconfigurations.admissionregistration.k8s.io",
+     check_webhooks},
+    {"ValidatingWebhookConfiguration", "validatingwebhookconfigurations.admissionregistration.k8s.io",
+     check_webhooks},
+    {"CustomResourceDefinition", "customresourcedefinitions.apiextensions.k8s.io", check_definition},
 };
 
 // Whether a workload controls the object. That workload decides whether the object matters: old Jobs do not.

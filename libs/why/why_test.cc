@@ -42,6 +42,8 @@ const std::map<std::string, std::string> kGroups = {
     {"PodDisruptionBudget", "policy"},
     {"APIService", "apiregistration.k8s.io"},
     {"ValidatingWebhookConfiguration", "admissionregistration.k8s.io"},
+    {"MutatingWebhookConfiguration", "admissionregistration.k8s.io"},
+    {"CustomResourceDefinition", "apiextensions.k8s.io"},
     {"Lease", "coordination.k8s.io"},
     {"Widget", "example.com"}};
 const std::set<std::string> kWithoutNamespace = {"Node",
@@ -50,7 +52,9 @@ const std::set<std::string> kWithoutNamespace = {"Node",
                                                  "StorageClass",
                                                  "PersistentVolume",
                                                  "APIService",
-                                                 "ValidatingWebhookConfiguration"};
+                                                 "ValidatingWebhookConfiguration",
+                                                 "MutatingWebhookConfiguration",
+                                                 "CustomResourceDefinition"};
 
 class FakeCluster : public Source {
  public:
