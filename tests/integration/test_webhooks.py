@@ -319,6 +319,8 @@ def test_the_advice_for_a_dead_webhook_works(s):
         equal(s.call("PUT", CONFIGURATIONS % kind + "/dead", configuration).status, 200, "following the advice")
     answer = s.put_map("m", {})
     equal((answer.status, answer.headers["Warning"]), (201, None), "the request afterwards")
+    check(any("a webhook call failed" in line and "mutating/dead/dead.example.com" in line for line in s.log.read_text().splitlines()),
+          f"the log names the webhook: {s.log.read_text()}")
 
 
 def test_the_server_starts_while_a_webhook_for_everything_is_gone(s):

@@ -160,12 +160,13 @@ std::optional<WebhookVerdict> consult_webhook(AdmissionView& view, const Webhook
     document.set("oldObject", with_managers(std::move(document["oldObject"]), request.old_managers));
     text = json::write(document);
     const json::Value* client_config = webhook.settings.find("clientConfig");
-    return WebhookCall{.client_config = client_config == nullptr ? json::Value() : *client_config,
-                       .body = R"({"kind":"AdmissionReview","apiVersion":"admission.k8s.io/)" +
-                               review_version + R"(","request":{"uid":")" + uid + "\"," + text.substr(1) +
-                               "}",
-                       .timeout_seconds = static_cast<int>(
-                           std::clamp<std::int64_t>(webhook.settings.get_int("timeoutSeconds", 10), 1, 30))};
+    return WebhookCall{
+        .client_config = client_config == nullptr ? json::Value() : *client_config,
+        .body = R"({"kind":"AdmissionReview","apiVersion":"admission.k8s.io/)" + review_version +
+                R"(","request":{"uid":")" + uid + "\"," + text.substr(1) + "}",
+        .timeout_seconds =
+            static_cast<int>(std::clamp<std::int64_t>(webhook.settings.get_int("timeoutSeconds", 10), 1, 30)),
+        .name = webhook.key()};
   });
   if (answer.review == nullptr && answer.failure.empty()) return std::nullopt;
   Result<WebhookVerdict> verdict =

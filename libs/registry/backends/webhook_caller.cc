@@ -37,7 +37,7 @@ struct AnswerHold {
 struct OpenCall {
   http::ClientOptions server;
   http::ClientRequest request;
-  std::string url;  // used in error messages
+  std::string name, url;  // used in the log and in error messages
   std::unique_ptr<http::AsyncClient> client;
   UserPlaces::Place place;
   WebhookCaller::Done done;
@@ -99,8 +99,9 @@ class WebhookCaller::Impl {
           make_error(ErrorCode::kResourceExhausted, "too many large objects are waiting for webhooks"));
     }
     if (call.hold != nullptr) *call.hold = open->hold;
+    open->name = std::move(call.name);
     if (const Result<void> prepared = prepare(std::move(call), *open); !prepared.ok()) {
-      log_failure(prepared.error());
+      log_failure(*open, prepared.error());
       return done(prepared.error());
     }
     open->done = std::move(done);
@@ -170,9 +171,9 @@ class WebhookCaller::Impl {
   }
 
   // Failures are logged, because clients do not notice them with the failurePolicy Ignore.
-  void log_failure(const Error& error) {
+  void log_failure(const OpenCall& open, const Error& error) {
     if (error.code != ErrorCode::kCancelled && throttle_.due())
-      log_warning("a webhook call failed", {{"error", error.message}});
+      log_warning("a webhook call failed", {{"webhook", open.name}, {"error", error.message}});
   }
 
   // Returns false if the call must end.
@@ -192,11 +193,11 @@ class WebhookCaller::Impl {
     open.held_body.release();
     if (!response.ok() || open.refusal) open.hold->bytes.release();
     contain("answer of a webhook", [&] {
-      if (!response.ok()) log_failure(response.error());
-      if (open.refusal) log_failure(*open.refusal);
+      if (!response.ok()) log_failure(open, response.error());
+      if (open.refusal) log_failure(open, *open.refusal);
       if (response.ok() && response->status > 299)
         log_failure(
-            make_error(ErrorCode::kIo, open.url + " has answered " + std::to_string(response->status)));
+            open, make_error(ErrorCode::kIo, open.url + " has answered " + std::to_string(response->status)));
       const Done done = std::exchange(open.done, nullptr);
       done(read_answer(open, response));
     });

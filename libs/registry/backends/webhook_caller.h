@@ -40,6 +40,7 @@ struct WebhookCall {
   // The memory of the caller's parsed objects. It counts against the user's memory budget for as long as the
   // response does.
   std::size_t parsed_bytes = 0;
+  std::string name = {};  // identifies the webhook in the log
 };
 
 class WebhookCaller {

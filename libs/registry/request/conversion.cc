@@ -126,8 +126,8 @@ void send_conversion_review(const Call& call, std::string review, std::shared_pt
        .max_answer_bytes = max_answer_bytes,
        .more_values = size.values,
        .hold = &hold,
-       .parsed_bytes = std::min(2 * tree_bytes, kMostCharged)},  // the request and the response
-
+       .parsed_bytes = std::min(2 * tree_bytes, kMostCharged),  // the request and the response
+       .name = "conversion/" + custom_kind(*call.resource)->definition.name},
       std::move(done));
 }
 

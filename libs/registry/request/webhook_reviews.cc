@@ -57,7 +57,8 @@ void send_open_review(const CallPtr& call, std::function<void()> again,
   WebhookCall request{.body = review,
                       .timeout_seconds = 10,
                       .max_answer_bytes = kMostBytes,
-                      .server = &webhook.settings.server};
+                      .server = &webhook.settings.server,
+                      .name = "authorization"};
   call->core.webhooks.call(
       payer_of_call(*call), std::move(request),
       [&reviews, &webhook, call, review, again, refuse](const Result<json::Value>& answer) {
