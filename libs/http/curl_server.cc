@@ -49,7 +49,7 @@ bool has_wanted_subject(X509* certificate, const ClientOptions& options) {
 }
 
 // Makes the checks of the CA and of the signature that OpenSSL makes for a chain. A CA with name constraints
-// does not count, because nothing here checks them.
+// or an unknown critical extension does not count, because nothing here checks them.
 bool is_signed_by(X509* certificate, X509* ca) {
   constexpr int kLeastBits = 112;
   int bits = 0;
@@ -57,6 +57,7 @@ bool is_signed_by(X509* certificate, X509* ca) {
          EVP_PKEY_get_security_bits(X509_get0_pubkey(ca)) >= kLeastBits &&
          X509_check_purpose(ca, X509_PURPOSE_SSL_SERVER, 1) == 1 && X509_check_ca(ca) == 1 &&
          X509_get_ext_by_NID(ca, NID_name_constraints, -1) < 0 &&
+         (X509_get_extension_flags(ca) & EXFLAG_CRITICAL) == 0 &&
          X509_cmp_current_time(X509_get0_notBefore(ca)) < 0 &&
          X509_cmp_current_time(X509_get0_notAfter(ca)) > 0 &&
          X509_verify(certificate, X509_get0_pubkey(ca)) == 1;

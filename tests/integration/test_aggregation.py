@@ -90,6 +90,22 @@ def test_a_server_may_list_many_custom_metrics(s):
     equal(len(discovered(s)[0]["resources"][0]["subresources"]), 20_000, "the metrics in discovery")
 
 
+def test_discovery_leaves_out_the_largest_lists_that_do_not_fit(s):
+    def long_names(request):
+        count = int(request.path.removeprefix("/apis/n").split(".")[0]) if request.path.startswith("/apis/") else 0
+        request.reply({"kind": "APIResourceList", "resources": [{"name": str(i) + "x" * 100_000} for i in range(count)]})
+
+    server = Backend(long_names, certificate=issue(s, "/CN=server", "DNS:server.default.svc"))
+    created(s, f"{DEFAULT}/services", {"metadata": {"name": "server"}, "spec": {"type": "ExternalName", "externalName": "localhost"}})
+    for group in ("n70.test", "n60.test", "n50.test"):
+        add_api(s, group, service={"namespace": "default", "name": "server", "port": server.port}, caBundle=ca_bundle(s))
+        wait_for_reason(s, group, "Passed")
+    groups = s.call("GET", "/apis", None, {"Accept": "application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList"}).json()["items"]
+    found = {one["metadata"]["name"]: one["versions"][0] for one in groups if one["metadata"]["name"].endswith(".test")}
+    equal({name: (version["freshness"], len(version.get("resources", []))) for name, version in found.items()},
+          {"n50.test": ("Current", 50), "n60.test": ("Current", 60), "n70.test": ("Stale", 0)}, "aggregated discovery")
+
+
 def test_a_server_serves_its_group(s):
     trust = s.call("GET", "/api/v1/namespaces/kube-system/configmaps/extension-apiserver-authentication").json()["data"]
     server = Backend(serve, certificate=issue(s, "/CN=server", "DNS:server.default.svc"),

@@ -433,7 +433,8 @@ def test_the_certificate_of_a_webhook_may_have_the_subject_of_its_ca(s):
         check(not is_trusted(certificate("a", subject, "subjectAltName=IP:127.0.0.2", ca=ca), ca), "another host")
         check(not is_trusted(certificate("a", subject, here, "extendedKeyUsage=clientAuth", ca=ca), ca), "another purpose")
         check(not is_trusted(certificate("a", subject, here, ca=ca, digest="sha1"), ca), "a weak signature")
-        for other in (certificate("weak", subject, is_ca, curve="P-192"), certificate("clients", subject, is_ca, "extendedKeyUsage=clientAuth")):
+        for other in (certificate("weak", subject, is_ca, curve="P-192"), certificate("clients", subject, is_ca, "extendedKeyUsage=clientAuth"),
+                      certificate("odd", subject, is_ca, "1.2.3.4=critical,ASN1:NULL")):
             check(not is_trusted(certificate("a", subject, here, ca=other), other), f"the CA {other[0].stem}")
 
 

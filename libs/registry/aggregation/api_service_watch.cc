@@ -33,6 +33,7 @@ constexpr std::int64_t kPauseMs = 100;
 // An adapter for custom metrics lists each metric as a resource, with about 150 bytes and seven values. The
 // memory that a list needs depends on the numbers of its values and resources, so they are limited, too.
 constexpr std::size_t kMostListBytes = 8 * 1024 * 1024, kMostListValues = 450'000, kMostResources = 50'000;
+constexpr std::size_t kMostDiscoveryBytes = 16 * 1024 * 1024;  // for all servers together
 constexpr std::size_t kMostOpenApiBytes = 8 * 1024 * 1024, kMostOpenApiValues = 250'000;
 constexpr std::size_t kMostRunningChecks = 32;
 
@@ -123,6 +124,11 @@ Result<json::Value> read_resource_list(const http::ClientOptions& server, const 
   return list;
 }
 
+// An unchanged text keeps its pointer, because a new one would discard the cached discovery documents.
+void set_text(std::shared_ptr<const std::string>& kept, std::string text) {
+  if (kept == nullptr || *kept != text) kept = std::make_shared<const std::string>(std::move(text));
+}
+
 }  // namespace
 
 // Each server is asked on a thread of its own, so that one that hangs does not delay the others.
@@ -139,7 +145,8 @@ struct ApiServiceWatch::Check {
                     "failing or missing response from " + server.base_url + ": " + list.error().message)};
       return;
     }
-    found.resources = resources_for_discovery(*list, spec.get_string("group"), spec.get_string("version"));
+    set_text(found.resources, json::write(resources_for_discovery(*list, spec.get_string("group"),
+                                                                  spec.get_string("version"))));
     found.condition = available(true, "Passed", "all checks passed");
     if (const Result<json::Value> index = read_document(server, "/openapi/v3", stop); index.ok())
       found.has_openapi = index->find_path({"paths", path_of_version(spec)}) != nullptr;
@@ -161,9 +168,7 @@ struct ApiServiceWatch::Check {
     std::string part = json::write(
         api::openapi::extension_part(*document, spec.get_string("group"), spec.get_string("version")));
     if (part.size() > kMostOpenApiBytes) return;
-    // A new pointer would discard the cached discovery documents.
-    if (found.openapi_v2 == nullptr || *found.openapi_v2 != part)
-      found.openapi_v2 = std::make_shared<const std::string>(std::move(part));
+    set_text(found.openapi_v2, std::move(part));
     found.openapi_v2_etag = http::find_header(response->headers, "ETag");
   }
 };
@@ -277,16 +282,16 @@ void ApiServiceWatch::start_check(Known& known) {
 
 // Drops the largest parts until the rest fits, so that one server cannot displace the smaller parts of
 // others.
-void ApiServiceWatch::limit_openapi_v2() {
+void ApiServiceWatch::limit_sum(std::shared_ptr<const std::string> Findings::*part, std::size_t most_bytes) {
   std::multimap<std::size_t, Findings*> by_size;
   for (auto& [key, known] : known_) {
-    if (known.found.openapi_v2 != nullptr) by_size.emplace(known.found.openapi_v2->size(), &known.found);
+    if (known.found.*part != nullptr) by_size.emplace((known.found.*part)->size(), &known.found);
   }
   std::size_t total = 0;
   for (const auto& [size, found] : by_size) {
     total += size;
-    if (total <= kMostOpenApiBytes) continue;
-    found->openapi_v2 = nullptr;
+    if (total <= most_bytes) continue;
+    found->*part = nullptr;
     found->openapi_v2_etag.clear();  // there may be room at the next check
   }
 }
@@ -333,7 +338,8 @@ Result<PrefixFollower::Next> ApiServiceWatch::look(const std::stop_token& stop) 
   for (auto& [key, known] : known_) {
     if (known.running != nullptr && known.running->is_done) end_check(known, std::move(known.running->found));
   }
-  limit_openapi_v2();
+  limit_sum(&Findings::resources, kMostDiscoveryBytes);
+  limit_sum(&Findings::openapi_v2, kMostOpenApiBytes);
   start_due_checks();
   publish();
   PrefixFollower::Next next{.earliest_ms = kPauseMs};

@@ -33,7 +33,7 @@ class ApiServiceWatch {
   // The result of a check. ExtensionApi explains the members.
   struct Findings {
     json::Value condition;  // null: not checked yet
-    json::Value resources;
+    std::shared_ptr<const std::string> resources{};
     bool has_openapi = false;
     std::shared_ptr<const std::string> openapi_v2;
     std::string openapi_v2_etag;
@@ -47,7 +47,7 @@ class ApiServiceWatch {
   };
   Result<PrefixFollower::Next> look(const std::stop_token& stop);
   void publish() const;
-  void limit_openapi_v2();
+  void limit_sum(std::shared_ptr<const std::string> Findings::*part, std::size_t most_bytes);
   void start_due_checks();
   void start_check(Known& known);
   static void end_check(Known& known, Findings found);

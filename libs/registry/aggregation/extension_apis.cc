@@ -1,6 +1,7 @@
 #include "libs/registry/aggregation/extension_apis.h"
 
 #include <algorithm>
+#include <charconv>
 #include <tuple>
 #include <utility>
 
@@ -99,8 +100,8 @@ void add_to_discovery(const std::vector<ExtensionApi>& apis, Value& document) {
     if (std::any_of(known.begin(), known.end(), is_same)) continue;
     Value version = Value::object({{"version", api.version}});
     if (is_aggregated) {
-      if (!api.resources.is_null()) version.set("resources", api.resources);
-      version.set("freshness", api.resources.is_null() ? "Stale" : "Current");
+      if (api.resources != nullptr) version.set("resources", std::int64_t{&api - apis.data()});
+      version.set("freshness", api.resources == nullptr ? "Stale" : "Current");
     } else {
       version.set("groupVersion", api.group + "/" + api.version);
       if (group.find("preferredVersion") == nullptr) group.set("preferredVersion", version);
@@ -108,6 +109,24 @@ void add_to_discovery(const std::vector<ExtensionApi>& apis, Value& document) {
     group["versions"].push_back(std::move(version));
   }
   sort_groups(priorities, is_aggregated, groups);
+}
+
+std::string write_discovery(const std::vector<ExtensionApi>& apis, const Value& document) {
+  constexpr std::string_view kMember = R"("resources":)";  // cannot occur in a string, which escapes quotes
+  const std::string text = json::write(document);
+  std::string out;
+  std::string_view rest = text;
+  for (std::size_t at = rest.find(kMember); at != std::string_view::npos; at = rest.find(kMember)) {
+    out.append(rest.substr(0, at + kMember.size()));
+    rest.remove_prefix(at + kMember.size());
+    std::size_t index = 0;
+    const auto [end, error] = std::from_chars(rest.data(), rest.data() + rest.size(), index);
+    if (error != std::errc() || index >= apis.size()) continue;
+    out.append(*apis[index].resources);
+    rest.remove_prefix(static_cast<std::size_t>(end - rest.data()));
+  }
+  out.append(rest).push_back('\n');
+  return out;
 }
 
 const ExtensionApi* ExtensionApis::Snapshot::find(std::string_view group, std::string_view version) const {

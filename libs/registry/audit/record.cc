@@ -195,7 +195,12 @@ void AuditRecord::annotate(std::string_view key, std::string_view value) {
   if (key.starts_with("authorization.k8s.io/"))
     return;  // a webhook with this name must not forge the decision
   const std::lock_guard lock(mutex_);
-  if (!value.empty() && annotations_.size() < kAuditAnnotations)
+  if (value.empty()) return;
+  // Mutating webhooks run first. Their notes must leave room for those of Pod Security and of policies.
+  const bool is_of_webhook_call = key.find(".webhook.admission.k8s.io/round_") != std::string_view::npos;
+  if (++(is_of_webhook_call ? notes_of_webhook_calls_ : other_notes_) > kAuditAnnotations)
+    annotations_[kAuditTruncated] = "true";
+  else
     annotations_[std::string(key.substr(0, 2 * kAuditNameBytes))] = value.substr(0, kAnnotationBytes);
 }
 

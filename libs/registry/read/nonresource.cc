@@ -85,8 +85,10 @@ DocumentCache::Document cached_groups(const CallPtr& call, const std::string& ke
                                       const std::string& only = {}) {
   const auto make_all = [&](const ExtensionApis::Snapshot* extensions) {
     json::Value list = make();
-    add_to_discovery(extensions == nullptr ? std::vector<ExtensionApi>() : extensions->apis, list);
-    if (only.empty()) return json::write(list) + "\n";
+    const std::vector<ExtensionApi> none;
+    const std::vector<ExtensionApi>& apis = extensions == nullptr ? none : extensions->apis;
+    add_to_discovery(apis, list);
+    if (only.empty()) return write_discovery(apis, list);
     for (json::Value& group : list["groups"].as_array()) {
       if (group.get_string("name") != only) continue;
       group.set("kind", "APIGroup");

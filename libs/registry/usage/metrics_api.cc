@@ -184,9 +184,11 @@ void add_metrics_api(std::vector<ExtensionApi>& apis) {
     return api.group == kMetricsGroup && api.version == kMetricsVersion;
   };
   if (std::any_of(apis.begin(), apis.end(), is_it)) return;
+  // A new pointer would discard the cached discovery documents.
+  static const auto resources = std::make_shared<const std::string>(
+      json::write(resources_for_discovery(metrics_resource_list(), kMetricsGroup, kMetricsVersion)));
   apis.push_back({kMetricsGroup, kMetricsVersion,
-                  json::Value::object({{"groupPriorityMinimum", 100}, {"versionPriority", 100}}),
-                  resources_for_discovery(metrics_resource_list(), kMetricsGroup, kMetricsVersion)});
+                  json::Value::object({{"groupPriorityMinimum", 100}, {"versionPriority", 100}}), resources});
 }
 
 bool route_to_metrics_api(Call& call) {
