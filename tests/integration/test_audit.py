@@ -351,14 +351,15 @@ def test_mutating_webhooks_are_recorded_without_the_values_of_secrets(s):
     equal(notes_of("secrets"), mutation, "a Secret")
 
     created(s, "/apis/admissionregistration.k8s.io/v1/mutatingwebhookconfigurations", {"metadata": {"name": "many"}, "webhooks": [{
-        "name": f"m{i}.example.com", "sideEffects": "None", "admissionReviewVersions": ["v1"],
+        "name": f"m{i}.example.com", "sideEffects": "None", "admissionReviewVersions": ["v1beta1"],
         "rules": [{"apiGroups": [""], "apiVersions": ["v1"], "resources": ["pods"], "operations": ["CREATE"]}],
-        "clientConfig": {"url": f"https://127.0.0.1:{hook.port}", "caBundle": ca_bundle(s)}, "failurePolicy": "Ignore"} for i in range(40)]})
+        "clientConfig": {"url": f"https://127.0.0.1:{hook.port}", "caBundle": ca_bundle(s)}} for i in range(40)]})
+    patch(s, DEFAULT, {"metadata": {"labels": {"pod-security.kubernetes.io/audit": "restricted"}}})
     response.clear()
     response["allowed"] = True
     pod = {"metadata": {"name": "a"}, "spec": {"containers": [{"name": "c", "image": "i"}]}}
     notes = events_of(s, s.call("POST", f"{DEFAULT}/pods", pod))[-1]["annotations"]
-    check({"pod-security.kubernetes.io/enforce-policy", "audit.k8s.io/truncated"} <= set(notes), f"after 40 webhooks: {sorted(notes)}")
+    check({"pod-security.kubernetes.io/audit-violations", "audit.k8s.io/truncated"} <= set(notes), f"after 40 webhooks: {sorted(notes)}")
 
 
 @starts_itself

@@ -101,9 +101,17 @@ def test_a_quota_follows_its_namespace(s):
         wait_used(s, before)
         equal(status_of(s, f"{QUOTAS}/q")["hard"], hard, "and its limits")
         # Deletions that keep losing their races leave such a usage. It must not stay until the next periodic count.
-        time.sleep(0.5)
-        equal(s.call("PATCH", f"{QUOTAS}/q/status", {"status": {"used": {"pods": "5"}}}, MERGE).status, 200, "a usage that is too high")
-        wait_used(s, before)
+        def raise_usage(pods):
+            equal(s.call("PATCH", f"{QUOTAS}/q/status", {"status": {"used": {"pods": str(pods)}}}, MERGE).status, 200, "a usage that is too high")
+
+        def is_corrected_despite_a_write():
+            patch = {"metadata": {"labels": {"time": str(time.monotonic_ns())}}}
+            return s.call("PATCH", f"{QUOTAS}/q", patch, MERGE).json()["status"]["used"] == before
+
+        time.sleep(3)  # the last change of the limits causes a count, too
+        for pods in range(1, 21):
+            raise_usage(pods)
+        wait_until("the usage is corrected", 20, is_corrected_despite_a_write, 0.7)
 
 
 def test_pipelined_and_other_writes_keep_a_quota_exact(s):
@@ -185,6 +193,14 @@ def test_evictions_obey_a_budget(s):
         for name in pods():
             run(s, name)
         allows(2)
+
+
+def test_two_puts_of_a_missing_object_both_succeed(s):
+    connections = [s.connect(), s.connect()]
+    with concurrent.futures.ThreadPoolExecutor(2) as clients:
+        for name in (f"e{i}" for i in range(50)):
+            answers = [clients.submit(s.call, "PUT", f"{CORE}/endpoints/{name}", {"metadata": {"name": name}}, connection=one) for one in connections]
+            equal(sorted(answer.result().status for answer in answers), [200, 201], "one creates, and the other updates")
 
 
 def test_a_service_never_gets_an_address_that_is_reserved_at_the_same_moment(s):

@@ -198,10 +198,12 @@ void AuditRecord::annotate(std::string_view key, std::string_view value) {
   if (value.empty()) return;
   // Mutating webhooks run first. Their notes must leave room for those of Pod Security and of policies.
   const bool is_of_webhook_call = key.find(".webhook.admission.k8s.io/round_") != std::string_view::npos;
-  if (++(is_of_webhook_call ? notes_of_webhook_calls_ : other_notes_) > kAuditAnnotations)
-    annotations_[kAuditTruncated] = "true";
+  std::size_t& notes = is_of_webhook_call ? notes_of_webhook_calls_ : other_notes_;
+  const std::string name(key.substr(0, 2 * kAuditNameBytes));
+  if (annotations_.contains(name) || ++notes <= kAuditAnnotations)
+    annotations_[name] = value.substr(0, kAnnotationBytes);
   else
-    annotations_[std::string(key.substr(0, 2 * kAuditNameBytes))] = value.substr(0, kAnnotationBytes);
+    annotations_[kAuditTruncated] = "true";
 }
 
 void AuditRecord::mark_allowed() {

@@ -67,7 +67,7 @@ class AuditRecord {
   std::string name_;
   std::optional<std::string> secrets_ns_;  // of mark_secret_read(); empty if there were several namespaces
   std::map<std::string, std::string> annotations_;
-  std::size_t notes_of_webhook_calls_ = 0, other_notes_ = 0;  // the calls of annotate()
+  std::size_t notes_of_webhook_calls_ = 0, other_notes_ = 0;  // the new keys that annotate() was given
   std::optional<AccessDecision> authorization_;
   int code_ = 0;  // 0: there was no answer
   bool is_complete_ = false;

@@ -314,9 +314,8 @@ struct RunningWrite : std::enable_shared_from_this<RunningWrite> {
       object_turn.reset();
       return answer(attempt, committed(*attempt, *result));
     }
-    // If another writer has created the object meanwhile, an apply updates the object instead of creating it.
-    if (attempt->operation.action == Action::kCreate && result->failed_compare == 0 &&
-        !attempt->managers.applied) {
+    // If another writer has created the object meanwhile, an apply or a PUT updates it instead.
+    if (write.action == Action::kCreate && result->failed_compare == 0) {
       if (remembered.name_suffix.empty())
         return write.done(api::already_exists(call->group_resource(), attempt->operation.name));
       remembered.name_suffix.clear();

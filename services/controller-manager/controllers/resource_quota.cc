@@ -1,8 +1,9 @@
 // Counts the usage of a namespace's ResourceQuotas. The api-server updates these numbers with each write, so
-// this controller counts only new and changed quotas, those whose usage has come to rest, and all of them
+// this controller counts only new and changed quotas, those that had a burst of writes, and all of them
 // every few minutes.
 #include <algorithm>
 #include <mutex>
+#include <utility>
 
 #include "libs/client/discovery.h"
 #include "libs/common/base/text_map.h"
@@ -17,7 +18,8 @@ namespace {
 constexpr std::int64_t kRecountMs = 5 * 60'000;
 constexpr std::int64_t kUnknownKindMs = 5'000;
 constexpr std::int64_t kRestMs = 2'000;
-// Ends the key of a quota that is counted once its usage has not changed for kRestMs. No name contains it.
+constexpr int kBurst = 4;  // changes in one second; a deletion skips the quota after losing this many races
+// Ends the key of a quota that is counted kRestMs after its last burst of writes. No name contains it.
 constexpr std::string_view kAtRest = " at rest";
 // A recount includes an overdue pod for this long, because an api-server whose clock is behind still
 // subtracts the pod when it ends.
@@ -113,6 +115,21 @@ class RecountPauses {
   std::int64_t next_sweep_ms_ = 0;  // guarded by mutex_
 };
 
+// Counts the changes of each quota in the current second. Thread-safe.
+class RecentChanges {
+ public:
+  int add(const std::string& key, std::int64_t now_ms) {
+    const std::lock_guard lock(mutex_);
+    if (std::exchange(second_, now_ms / 1000) != now_ms / 1000) counts_.clear();
+    return ++counts_[key];
+  }
+
+ private:
+  std::mutex mutex_;
+  TextMap<int> counts_;      // by key; guarded by mutex_
+  std::int64_t second_ = 0;  // guarded by mutex_
+};
+
 class ResourceQuotas {
  public:
   explicit ResourceQuotas(Context& context)
@@ -148,13 +165,18 @@ class ResourceQuotas {
   }
 
   // The usage can be wrong after many concurrent writes: a deletion that keeps losing its race skips the
-  // quota, and so do the writes during the first count. A recount can only succeed when the writes pause.
+  // quota, and so do the writes during the first count. A recount cannot succeed during a burst. Single
+  // writes neither cause one nor delay it.
   std::vector<std::string> after_change(const client::Change<QuotaView>& change) const {
     if (change.type == client::ChangeType::kDeleted) return {};
-    std::string key = client::key_of(*change.object);
-    if (change.old_object && change.old_object->limits == change.object->limits)
-      pauses_.pause_until(key.append(kAtRest), context_.clock.now_ms() + kRestMs);
-    return {key};
+    const std::string key = client::key_of(*change.object), at_rest = key + std::string(kAtRest);
+    if (!change.old_object) return {key};
+    const bool has_new_limits = change.old_object->limits != change.object->limits;
+    const std::int64_t now_ms = context_.clock.now_ms();
+    if (!has_new_limits && changes_.add(key, now_ms) < kBurst) return {};
+    pauses_.pause_until(at_rest, now_ms + kRestMs);
+    if (has_new_limits) return {key, at_rest};
+    return {at_rest};
   }
 
   // Quotas do not count a pod whose deletion is long overdue. So the api-server subtracts nothing when
@@ -224,6 +246,7 @@ class ResourceQuotas {
   Context& context_;
   const client::Lister<QuotaView>& quotas_;
   mutable RecountPauses pauses_;
+  mutable RecentChanges changes_;
 };
 
 }  // namespace
