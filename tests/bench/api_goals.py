@@ -226,6 +226,8 @@ def selectors(b):
     for selector in ("app=none", "!app"):
         for which, count in (("the first", 1), ("a later", 20)):
             yield f"{which} LIST with `{selector}` over 300,000 objects, ms", b.list_ms(f"{CORE}/configmaps?labelSelector={selector}", count)
+    for selector in ("metadata.name=none", "metadata.namespace!=default"):
+        yield f"a LIST of all namespaces with `{selector}`, ms", b.list_ms(f"/api/v1/configmaps?fieldSelector={selector}", 1)
 
 
 def definitions(b):

@@ -118,9 +118,10 @@ std::uint32_t sieve_term(std::string_view key, std::string_view value) {
   return 31 * fnv1a_32(key) + fnv1a_32(value.substr(0, kMostHashed));
 }
 
-void list_terms(const Selectable& selectable, std::string_view text, store::Terms& out) {
+void list_terms(const Selectable& selectable, const store::Entry& entry, store::Terms& out) {
+  out.push_back(sieve_term("metadata.name", split_key(entry.key).name));
   for (std::size_t i = 0; i < selectable.labels(); ++i) {
-    const auto [key, value] = selectable.label_at(text, i);
+    const auto [key, value] = selectable.label_at(entry.value, i);
     out.insert(out.end(), {sieve_term(key), sieve_term(key, value)});
   }
   for (const auto& [name, value] : selectable.fields()) out.push_back(sieve_term(name, value));
@@ -138,11 +139,12 @@ void add_trait(TraitKind kind, std::string_view key, std::string_view value, sto
   out.push_back(hash_text({text, static_cast<std::size_t>(end - text)}));
 }
 
-void list_traits(const Selectable& selectable, std::string_view text, store::Traits& out) {
+void list_traits(const Selectable& selectable, const store::Entry& entry, store::Traits& out) {
   constexpr std::size_t kMostLabels = 20;
+  add_trait(TraitKind::kField, "metadata.namespace", split_key(entry.key).ns, out);
   for (const auto& [name, value] : selectable.fields()) add_trait(TraitKind::kField, name, value, out);
   for (std::size_t i = 0; i < std::min(selectable.labels(), kMostLabels); ++i) {
-    const auto [key, value] = selectable.label_at(text, i);
+    const auto [key, value] = selectable.label_at(entry.value, i);
     add_trait(TraitKind::kLabel, key, "", out);
     add_trait(TraitKind::kLabelValue, key, value, out);
   }
@@ -152,7 +154,7 @@ store::Traits unwanted_traits(std::span<const api::Requirement> labels,
                               std::span<const api::FieldTerm> fields) {
   store::Traits traits;
   for (const api::FieldTerm& term : fields) {
-    if (!term.equals && !term.field.starts_with("metadata."))
+    if (!term.equals && term.field != "metadata.name")
       add_trait(TraitKind::kField, term.field, term.value, traits);
   }
   for (const api::Requirement& label : labels) {
@@ -215,14 +217,14 @@ store::Sieve Selection::sieve(const api::schema::Resource& resource, const Strat
   // A conversion webhook may change the labels before such a selector sees them.
   if (reads_custom_fields_) return sieve;
   sieve.describe = [&resource, &strategy](const store::Entry& entry, store::Terms& out) {
-    list_terms(*selectable_of(resource, strategy, entry), entry.value, out);
+    list_terms(*selectable_of(resource, strategy, entry), entry, out);
   };
   sieve.list_traits = [&resource, &strategy](const store::Entry& entry, store::Traits& out) {
-    list_traits(*selectable_of(resource, strategy, entry), entry.value, out);
+    list_traits(*selectable_of(resource, strategy, entry), entry, out);
   };
   sieve.unwanted = unwanted_traits(labels_, fields_);
   for (const api::FieldTerm& term : fields_) {
-    if (term.equals && !term.value.empty() && !term.field.starts_with("metadata."))
+    if (term.equals && !term.value.empty() && term.field != "metadata.namespace")
       sieve.wanted.push_back({sieve_term(term.field, term.value)});
   }
   for (const api::Requirement& requirement : labels_) {
@@ -245,8 +247,8 @@ store::Sieve preparing_sieve(const api::schema::Resource& resource, const Strate
   const auto describer = [&resource, &strategy](auto list) {
     return [&resource, &strategy, list](const store::Entry& entry, auto& out) {
       if (resource.field_selectors.empty() && entry.attachment() == nullptr)
-        return list(Selectable(entry.value, {}), entry.value, out);
-      list(*selectable_of(resource, strategy, entry), entry.value, out);
+        return list(Selectable(entry.value, {}), entry, out);
+      list(*selectable_of(resource, strategy, entry), entry, out);
     };
   };
   return {.describe = describer(list_terms),

@@ -1,6 +1,7 @@
 #include "libs/registry/system/sieve_upkeep.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "libs/common/base/cpu_time.h"
 #include "libs/common/base/sleep.h"
@@ -28,16 +29,20 @@ void keep_sieves_prepared(const store::Store& store, const CurrentCatalogue& cat
   // Below these numbers, a list does the same work itself in about 10 ms or less.
   constexpr std::int64_t kLeastObjects = 20'000, kLeastWrites = 100;
   constexpr std::int64_t kSliceUs = 20'000, kPauseFactor = 24, kBusyMs = 100, kIdleMs = 5'000;
-  store::Revision prepared = 0;
+  // Each write adds to the time, so that the thread keeps pace with a client that creates many objects.
+  constexpr std::int64_t kUsPerWrite = 1, kMostCreditUs = 500'000;
+  store::Revision prepared = 0, credited = 0;
   for (std::int64_t pause_ms = kIdleMs; sleep_for_ms(pause_ms, stop);) {
     pause_ms = std::min(2 * pause_ms, kIdleMs);
     contain("preparation for selectors", [&] {
       const store::Revision revision = store.revision();
       if (revision - prepared < kLeastWrites || store.count("/registry/") < kLeastObjects) return;
       const std::int64_t began_us = thread_cpu_us();
-      const auto has_time = [&] { return thread_cpu_us() - began_us < kSliceUs; };
+      const std::int64_t writes = std::max<std::int64_t>(revision - std::exchange(credited, revision), 0);
+      const std::int64_t credit_us = std::min(writes * kUsPerWrite, kMostCreditUs);
+      const auto has_time = [&] { return thread_cpu_us() - began_us < kSliceUs + credit_us; };
       if (prepare_sieves(store, *catalogue.get(), kLeastObjects, has_time)) prepared = revision;
-      pause_ms = std::max(kBusyMs, (thread_cpu_us() - began_us) * kPauseFactor / 1000);
+      pause_ms = std::max(kBusyMs, (thread_cpu_us() - began_us - credit_us) * kPauseFactor / 1000);
     });
   }
 }

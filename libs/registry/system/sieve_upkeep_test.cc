@@ -31,12 +31,22 @@ TEST_CASE("a prepared index leaves no work to the first selector, and hides no o
   };
   CHECK(selected("rare%3Dx") == 1);
   CHECK(selected("!app") == 1);
+  const auto by_field = [&](const std::string& selector) {
+    return cluster.json("GET", "/api/v1/configmaps?fieldSelector=" + selector, 200)["items"]
+        .as_array()
+        .size();
+  };
+  CHECK(by_field("metadata.name%3D150") == 1);
+  CHECK(by_field("metadata.name%3Dnone") == 0);
+  CHECK(by_field("metadata.namespace!%3Ddefault") + 600 <=
+        static_cast<std::size_t>(cluster.store->count("/registry/core/configmaps/")));
   CHECK((*cluster.store->get(prefix + "400"))->attachment() == nullptr);  // the lists have skipped it
   put(500, "rare");
   CHECK_FALSE(prepare(500, 0));
   CHECK(prepare(500, 1));
   CHECK(selected("rare") == 2);
   CHECK(selected("!app") == 2);
+  CHECK(by_field("metadata.namespace!%3Dother") >= 600);
 }
 
 }  // namespace

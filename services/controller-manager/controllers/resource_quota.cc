@@ -98,7 +98,8 @@ class RecountPauses {
 
   void pause_until(const std::string& key, std::int64_t end_ms) {
     const std::lock_guard lock(mutex_);
-    ends_ms_[key] = end_ms;
+    std::int64_t& end = ends_ms_[key];
+    end = std::max(end, end_ms);
   }
 
   // Any user can cause a recount with three small requests. So a long count is followed by a pause that is
@@ -156,6 +157,10 @@ class ResourceQuotas {
     if (const json::Value* before = quota->find("status"); before == nullptr || !(*before == status)) {
       const auto written = write_status(id, *quota, status);
       if (!written.ok()) return ignore_not_found(written.error());
+    } else if (at_rest) {
+      // Most bursts leave the usage right. Checking that may take 1 % of the time.
+      const std::int64_t now_ms = context_.clock.now_ms();
+      pauses_.pause_until(queued, now_ms + std::min(100 * (now_ms - began_ms), kRecountMs));
     }
     if (at_rest) return Requeue::none();
     // A quota may name a kind that is not served yet. Once the kind is served, the api-server refuses to
