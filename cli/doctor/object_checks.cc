@@ -80,7 +80,8 @@ void without_nodes(Findings& out) {
 
 void check_api_service(const Value& service, const ClusterFacts&, Findings& out) {
   const Value available = condition_of(service, "Available");
-  if (available.get_string("status") != "False") return;
+  // An APIService of a built-in group is ignored, so it blocks nothing.
+  if (available.get_string("status") != "False" || available.get_string("reason") == "BuiltInGroup") return;
   const std::string backend = client::object_key(service.get_string_path({"spec", "service", "namespace"}),
                                                  service.get_string_path({"spec", "service", "name"}));
   out.problem({"The APIService " + plain_name(meta(service, "name")) + " is not available.",

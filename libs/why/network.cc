@@ -399,6 +399,12 @@ void check_ingress(Inquiry& q, const Value& ingress) {
 
 void check_api_service(Inquiry& q, const Value& api_service) {
   if (!is_false(api_service, "Available")) return;
+  if (text(condition(api_service, "Available"), "reason") == "BuiltInGroup") {
+    q.add(Level::kNote, "APIServiceIgnored", api_service,
+          "The " + title_of(api_service) + " is ignored, because the api-server serves its group.")
+        .step("You can delete it.", command_on(api_service, "delete"));
+    return;
+  }
   const std::size_t before = q.findings.size();
   check_backend(q, api_service, text(api_service, "spec.service.namespace"),
                 text(api_service, "spec.service.name"));

@@ -29,6 +29,9 @@ void follow_webhook(Inquiry& q, const std::string& name, bool has_failed, Findin
               ? "Repair the webhook's backend. If its program was uninstalled, delete this configuration."
               : "Read which requests the webhook checks.",
           command_on(configuration, "get", {"-o", "yaml"}));
+      if (has_failed)
+        finding.step("If the webhook blocks its own pods, set its failurePolicy to Ignore until they run.",
+                     command_on(configuration, "edit"));
       return;
     }
   }

@@ -356,7 +356,7 @@ def test_mutating_webhooks_are_recorded_without_the_values_of_secrets(s):
         "clientConfig": {"url": f"https://127.0.0.1:{hook.port}", "caBundle": ca_bundle(s)}} for i in range(40)]})
     patch(s, DEFAULT, {"metadata": {"labels": {"pod-security.kubernetes.io/audit": "restricted"}}})
     response.clear()
-    response["allowed"] = True
+    response.update(allowed=True, auditAnnotations={"seen": "yes"})
     pod = {"metadata": {"name": "a"}, "spec": {"containers": [{"name": "c", "image": "i"}]}}
     notes = events_of(s, s.call("POST", f"{DEFAULT}/pods", pod))[-1]["annotations"]
     check({"pod-security.kubernetes.io/audit-violations", "audit.k8s.io/truncated"} <= set(notes), f"after 40 webhooks: {sorted(notes)}")

@@ -48,7 +48,7 @@ void annotate(AuditRecord& audit, std::string_view subject, const Webhook& webho
   for (const auto& [name, detail] : details.as_object()) value.set(name, detail);
   audit.annotate(std::string(subject) + ".webhook.admission.k8s.io/round_" +
                      (request.is_second_round ? "1" : "0") + "_index_" + std::to_string(index),
-                 json::write(value));
+                 json::write(value), AuditRecord::Source::kWebhookCall);
 }
 
 // Applies the verdict, and tells the audit log, which may be null, what the webhook has done.

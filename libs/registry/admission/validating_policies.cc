@@ -73,7 +73,8 @@ std::vector<Violation> violations_of(PolicyWork& work, const AdmissionRequest& r
     const Result<json::Value> value = run.run(policy.annotations[i]);
     if (!value.ok()) return end_with(value.error().message, true);
     if (AuditRecord* audit = work.view.context.audit; audit != nullptr && value->is_string())
-      audit->annotate(invocation.policy_name() + "/" + annotations[i].get_string("key"), value->as_string());
+      audit->annotate(invocation.policy_name() + "/" + annotations[i].get_string("key"), value->as_string(),
+                      AuditRecord::Source::kPolicy);
   }
   return found;
 }

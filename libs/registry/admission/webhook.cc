@@ -44,11 +44,13 @@ api::Status denial_of(const Webhook& webhook, const json::Value* given) {
 // `review` is null if the call has failed.
 void annotate_call(AuditRecord& audit, const Webhook& webhook, const json::Value* review) {
   if (review == nullptr)
-    return audit.annotate(webhook.name() + "/failure-policy", webhook.settings.get_string("failurePolicy"));
+    return audit.annotate(webhook.name() + "/failure-policy", webhook.settings.get_string("failurePolicy"),
+                          AuditRecord::Source::kWebhookCall);
   const json::Value* given = review->find_path({"response", "auditAnnotations"});
   if (given == nullptr || !given->is_object()) return;
   for (const auto& [key, value] : given->as_object()) {
-    if (value.is_string()) audit.annotate(webhook.name() + "/" + key, value.as_string());
+    if (value.is_string())
+      audit.annotate(webhook.name() + "/" + key, value.as_string(), AuditRecord::Source::kWebhook);
   }
 }
 

@@ -1,7 +1,10 @@
 #include "libs/registry/aggregation/api_service_watch.h"
 
+#include <malloc.h>
+
 #include <algorithm>
 #include <atomic>
+#include <mutex>
 #include <thread>
 #include <utility>
 #include <vector>
@@ -104,24 +107,54 @@ Result<http::ClientResponse> get_from_server(const http::ClientOptions& server, 
   return client->send(request, std::move(stop));
 }
 
-Result<json::Value> read_document(const http::ClientOptions& server, const std::string& path,
+Result<std::string> read_document(const http::ClientOptions& server, const std::string& path,
                                   std::stop_token stop) {
-  COX_ASSIGN_OR_RETURN(const http::ClientResponse response,
+  COX_ASSIGN_OR_RETURN(http::ClientResponse response,
                        get_from_server(server, path, kMostListBytes, "", std::move(stop)));
   if (response.status != 200)
     return make_error(ErrorCode::kIo, "bad status " + std::to_string(response.status));
-  return json::parse(response.body, {.max_values = kMostListValues});
+  return std::move(response.body);
 }
 
-Result<json::Value> read_resource_list(const http::ClientOptions& server, const json::Value& spec,
-                                       std::stop_token stop) {
-  COX_ASSIGN_OR_RETURN(json::Value list, read_document(server, "/" + path_of_version(spec), std::move(stop)));
+// A parsed document takes twenty times its size, and each check has a heap of its own. So large documents are
+// parsed one at a time, and their memory is then returned to the system.
+template <class Work>
+auto with_room_for(const std::string& document, Work work) {
+  constexpr std::size_t kLargeBytes = 256 * 1024;
+  if (document.size() < kLargeBytes) return work();
+  static std::mutex mutex;
+  const std::lock_guard lock(mutex);
+  auto result = work();
+  malloc_trim(0);
+  return result;
+}
+
+Result<std::string> resources_in(const std::string& document, const json::Value& spec) {
+  COX_ASSIGN_OR_RETURN(const json::Value list, json::parse(document, {.max_values = kMostListValues}));
   if (list.get_string("kind") != "APIResourceList" && list.find("resources") == nullptr)
     return make_error(ErrorCode::kIo, "the answer is not an APIResourceList");
   if (json::list_at(list, "resources").size() > kMostResources)
     return make_error(ErrorCode::kIo,
                       "the answer lists more than " + std::to_string(kMostResources) + " resources");
-  return list;
+  return json::write(resources_for_discovery(list, spec.get_string("group"), spec.get_string("version")));
+}
+
+Result<std::string> read_resources(const http::ClientOptions& server, const json::Value& spec,
+                                   std::stop_token stop) {
+  COX_ASSIGN_OR_RETURN(const std::string list,
+                       read_document(server, "/" + path_of_version(spec), std::move(stop)));
+  return with_room_for(list, [&] { return resources_in(list, spec); });
+}
+
+bool lists_version(const std::string& openapi_index, const json::Value& spec) {
+  const Result<json::Value> index = json::parse(openapi_index, {.max_values = kMostListValues});
+  return index.ok() && index->find_path({"paths", path_of_version(spec)}) != nullptr;
+}
+
+Result<std::string> part_of_openapi_v2(const std::string& text, const json::Value& spec) {
+  COX_ASSIGN_OR_RETURN(const json::Value document, json::parse(text, {.max_values = kMostOpenApiValues}));
+  return json::write(
+      api::openapi::extension_part(document, spec.get_string("group"), spec.get_string("version")));
 }
 
 // An unchanged text keeps its pointer, because a new one would discard the cached discovery documents.
@@ -138,18 +171,17 @@ struct ApiServiceWatch::Check {
   std::jthread thread;  // last, because it uses the other members
 
   void ask(const http::ClientOptions& server, const json::Value& spec, const std::stop_token& stop) {
-    const Result<json::Value> list = read_resource_list(server, spec, stop);
+    Result<std::string> list = read_resources(server, spec, stop);
     if (!list.ok()) {
       found = {
           available(false, "FailedDiscoveryCheck",
                     "failing or missing response from " + server.base_url + ": " + list.error().message)};
       return;
     }
-    set_text(found.resources, json::write(resources_for_discovery(*list, spec.get_string("group"),
-                                                                  spec.get_string("version"))));
+    set_text(found.resources, *std::move(list));
     found.condition = available(true, "Passed", "all checks passed");
-    if (const Result<json::Value> index = read_document(server, "/openapi/v3", stop); index.ok())
-      found.has_openapi = index->find_path({"paths", path_of_version(spec)}) != nullptr;
+    if (const Result<std::string> index = read_document(server, "/openapi/v3", stop); index.ok())
+      found.has_openapi = with_room_for(*index, [&] { return lists_version(*index, spec); });
     read_openapi_v2(server, spec, stop);
   }
 
@@ -163,12 +195,10 @@ struct ApiServiceWatch::Check {
       found.openapi_v2_etag.clear();
     }
     if (!response.ok() || response->status != 200) return;
-    const Result<json::Value> document = json::parse(response->body, {.max_values = kMostOpenApiValues});
-    if (!document.ok()) return;
-    std::string part = json::write(
-        api::openapi::extension_part(*document, spec.get_string("group"), spec.get_string("version")));
-    if (part.size() > kMostOpenApiBytes) return;
-    set_text(found.openapi_v2, std::move(part));
+    Result<std::string> part =
+        with_room_for(response->body, [&] { return part_of_openapi_v2(response->body, spec); });
+    if (!part.ok() || part->size() > kMostOpenApiBytes) return;
+    set_text(found.openapi_v2, *std::move(part));
     found.openapi_v2_etag = http::find_header(response->headers, "ETag");
   }
 };

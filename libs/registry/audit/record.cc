@@ -191,14 +191,12 @@ void AuditRecord::set_name(std::string_view name) {
   name_ = name.substr(0, kAuditObjectNameBytes);
 }
 
-void AuditRecord::annotate(std::string_view key, std::string_view value) {
+void AuditRecord::annotate(std::string_view key, std::string_view value, Source source) {
   if (key.starts_with("authorization.k8s.io/"))
     return;  // a webhook with this name must not forge the decision
   const std::lock_guard lock(mutex_);
   if (value.empty()) return;
-  // Mutating webhooks run first. Their notes must leave room for those of Pod Security and of policies.
-  const bool is_of_webhook_call = key.find(".webhook.admission.k8s.io/round_") != std::string_view::npos;
-  std::size_t& notes = is_of_webhook_call ? notes_of_webhook_calls_ : other_notes_;
+  std::size_t& notes = new_keys_[static_cast<std::size_t>(source)];
   const std::string name(key.substr(0, 2 * kAuditNameBytes));
   if (annotations_.contains(name) || ++notes <= kAuditAnnotations)
     annotations_[name] = value.substr(0, kAnnotationBytes);

@@ -1,6 +1,7 @@
 // The audit events of one request. The request chain begins a record, and request/exit.h completes it.
 #pragma once
 
+#include <array>
 #include <atomic>
 #include <map>
 #include <optional>
@@ -26,7 +27,9 @@ class AuditRecord {
   // Records the object's name, which is not in the URL of a creation or a binding.
   void set_name(std::string_view name);
   static constexpr std::size_t kAnnotationBytes = 4096;  // longer values are cut off
-  void annotate(std::string_view key, std::string_view value);
+  // Each source has room for its own annotations, so that none can displace those of another.
+  enum class Source : std::uint8_t { kServer, kWebhookCall, kWebhook, kPolicy };
+  void annotate(std::string_view key, std::string_view value, Source source = Source::kServer);
   // Whether the log may have parts of the request's object. This is never true for a Secret.
   bool records_request() const { return decision_.level >= AuditLevel::kRequest; }
 
@@ -67,7 +70,7 @@ class AuditRecord {
   std::string name_;
   std::optional<std::string> secrets_ns_;  // of mark_secret_read(); empty if there were several namespaces
   std::map<std::string, std::string> annotations_;
-  std::size_t notes_of_webhook_calls_ = 0, other_notes_ = 0;  // the new keys that annotate() was given
+  std::array<std::size_t, 4> new_keys_{};  // the number that annotate() was given, by Source
   std::optional<AccessDecision> authorization_;
   int code_ = 0;  // 0: there was no answer
   bool is_complete_ = false;

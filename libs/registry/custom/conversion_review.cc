@@ -102,7 +102,8 @@ api::ApiResult<json::Array> converted_objects(const CustomKind& to, const std::s
   if (!answer.ok())
     return error("failed: " + answer.error().message +
                  ". Repair the server in spec.conversion.webhook of this kind's CustomResourceDefinition. "
-                 "Until then, objects can be read, updated and deleted in their stored version");
+                 "Until then, an object can be read in the version in which it is stored, and changed if "
+                 "that version has `storage: true`");
   if (const std::string failure = failure_of(to, uid, *answer); !failure.empty())
     return error("failed: " + failure);
   json::Value* list = answer->find_path({"response", "convertedObjects"});

@@ -18,7 +18,7 @@ namespace {
 constexpr std::int64_t kRecountMs = 5 * 60'000;
 constexpr std::int64_t kUnknownKindMs = 5'000;
 constexpr std::int64_t kRestMs = 2'000;
-constexpr int kBurst = 4;  // changes in one second; a deletion skips the quota after losing this many races
+constexpr int kBurst = 4;  // changes in one second; a deletion skips the quota only after losing more races
 // Ends the key of a quota that is counted kRestMs after its last burst of writes. No name contains it.
 constexpr std::string_view kAtRest = " at rest";
 // A recount includes an overdue pod for this long, because an api-server whose clock is behind still
