@@ -1,4 +1,5 @@
 """An answer of the api-server, and the expectations that a case can have of it."""
+import contextlib
 import gzip
 import json
 
@@ -18,10 +19,35 @@ def owned_paths(fields, prefix=""):
         yield from owned_paths(children, path) if children else [path.lstrip(".")]
 
 
+def read_varint(data, at):
+    end = next(i for i in range(at, len(data) + 1) if data[i] < 0x80) + 1
+    return sum((byte & 0x7F) << 7 * i for i, byte in enumerate(data[at:end])), end
+
+
+def wire_fields(data, prefix=""):
+    """Returns texts such as 2.1.1=name for a protobuf message. Without a schema, bytes count both as a text and as a message."""
+    data, at, found = data.removeprefix(b"k8s\0"), 0, []
+    while at < len(data):
+        tag, at = read_varint(data, at)
+        number, at = read_varint(data, at)
+        path = f"{prefix}{tag >> 3}"
+        if tag & 7 == 0:
+            found.append(f"{path}={number}")
+            continue
+        if tag & 7 != 2 or at + number > len(data):
+            raise ValueError("the answer is not a protobuf message")
+        value, at = data[at:at + number], at + number
+        found.append(f"{path}={value.decode(errors='replace')}")
+        with contextlib.suppress(ValueError, IndexError):
+            found += wire_fields(value, path + ".")
+    return found
+
+
 class Answer:
     def __init__(self, status, headers, data, is_stream=False):
         self.status, self.headers, self.calls = status, headers, []
-        self.text = (gzip.decompress(data) if headers.get("content-encoding") == "gzip" else data).decode(errors="replace")
+        self.data = gzip.decompress(data) if headers.get("content-encoding") == "gzip" else data
+        self.text, self.is_stream = self.data.decode(errors="replace"), is_stream
         try:
             self.body = [json.loads(line) for line in self.text.splitlines()] if is_stream else json.loads(self.text)
         except ValueError:
@@ -42,9 +68,13 @@ class Answer:
     def columns(self):
         return [column["name"] + ("*" if column["priority"] else "") for column in self.body.get("columnDefinitions", [])]
 
+    def wire(self):
+        """Returns the fields of a protobuf answer, or of the first event of a watch."""
+        return wire_fields(self.data[4:4 + int.from_bytes(self.data[:4], "big")] if self.is_stream else self.data)
+
     def view(self, name):
         views = {"causes": self.causes, "owners": self.owners, "names": self.names, "columns": self.columns,
-                 "headers": lambda: self.headers, "calls": lambda: self.calls}
+                 "wire": self.wire, "headers": lambda: self.headers, "calls": lambda: self.calls}
         return views[name]()
 
     def problems(self, expectation, variables):

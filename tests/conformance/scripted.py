@@ -38,6 +38,7 @@ class Scripted:
                        check=True, capture_output=True)
         self.scripts = {}  # by the names of the case and of the hook
         self.calls = collections.defaultdict(list)  # by the name of the case
+        self.versions = set()  # the paths of the aggregated APIs that an api-server has asked for
         backend = Backend(self.handle, address, (certificate, key))
         backend.socket.listen(128)
         self.port, self.url = backend.port, f"https://{address}:{backend.port}"
@@ -48,9 +49,12 @@ class Scripted:
         if path[0] == "hooks":
             self.webhook(request, *path[1:])
         elif path[0] == "apis" and len(path) == 3:
+            self.versions.add("/".join(path))
             resource = {"name": "echoes", "singularName": "echo", "kind": "Echo", "namespaced": False, "verbs": ["get"]}
             request.reply({"apiVersion": "v1", "kind": "APIResourceList", "groupVersion": "/".join(path[1:]),
                            "resources": [resource]}, headers=JSON)
+        elif path[:2] == ["openapi", "v3"]:
+            request.reply(self.openapi("/".join(path[2:])), headers=JSON)
         elif "echoes" in path:
             headers = {name.lower(): value for name, value in request.headers.items()}
             request.reply({"method": request.command, "path": request.path, "headers": headers, "body": request.body.decode()},
@@ -59,6 +63,11 @@ class Scripted:
             request.rfile.read()
         else:
             request.reply(b"not found", 404)
+
+    def openapi(self, version):
+        if not version:
+            return {"paths": {each: {"serverRelativeURL": f"/openapi/v3/{each}"} for each in list(self.versions)}}
+        return {"openapi": "3.0.0", "info": {"title": "echoes", "version": "1"}, "paths": {f"/{version}/echoes": {}}}
 
     def webhook(self, request, case, hook):
         review, script = json.loads(request.body), self.scripts.get((case, hook), {})
