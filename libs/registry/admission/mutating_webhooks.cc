@@ -52,8 +52,9 @@ void annotate(AuditRecord& audit, std::string_view subject, const Webhook& webho
 }
 
 // Applies the verdict, and tells the audit log, which may be null, what the webhook has done.
-api::ApiResult<void> follow(WebhookVerdict verdict, const Webhook& webhook, std::size_t index,
-                            AdmissionRequest& request, const CatalogueEntry& version, AuditRecord* audit) {
+api::ApiResult<void> apply_verdict(WebhookVerdict verdict, const Webhook& webhook, std::size_t index,
+                                   AdmissionRequest& request, const CatalogueEntry& version,
+                                   AuditRecord* audit) {
   if (audit != nullptr && audit->records_request() && !verdict.patch.empty())
     annotate(*audit, "patch", webhook, request, index,
              json::Value::object({{"patch", verdict.patch}, {"patchType", "JSONPatch"}}));
@@ -79,7 +80,8 @@ api::ApiResult<void> mutate(AdmissionView& view, AdmissionRequest& request) {
       COX_RETURN_IF_ERROR(convert_objects(request, *version));
       std::optional<WebhookVerdict> verdict = consult_webhook(view, webhook, request, *version);
       if (!verdict) return {};
-      COX_RETURN_IF_ERROR(follow(*std::move(verdict), webhook, index, request, *version, view.context.audit));
+      COX_RETURN_IF_ERROR(
+          apply_verdict(*std::move(verdict), webhook, index, request, *version, view.context.audit));
       end_turn(request, webhook.key());
     }
   }

@@ -119,7 +119,7 @@ Result<std::string> read_document(const http::ClientOptions& server, const std::
 // A parsed document takes twenty times its size, and each check has a heap of its own. So large documents are
 // parsed one at a time, and their memory is then returned to the system.
 template <class Work>
-auto with_room_for(const std::string& document, Work work) {
+auto parse_in_turn(const std::string& document, Work work) {
   constexpr std::size_t kLargeBytes = 256 * 1024;
   if (document.size() < kLargeBytes) return work();
   static std::mutex mutex;
@@ -143,7 +143,7 @@ Result<std::string> read_resources(const http::ClientOptions& server, const json
                                    std::stop_token stop) {
   COX_ASSIGN_OR_RETURN(const std::string list,
                        read_document(server, "/" + path_of_version(spec), std::move(stop)));
-  return with_room_for(list, [&] { return resources_in(list, spec); });
+  return parse_in_turn(list, [&] { return resources_in(list, spec); });
 }
 
 bool lists_version(const std::string& openapi_index, const json::Value& spec) {
@@ -181,7 +181,7 @@ struct ApiServiceWatch::Check {
     set_text(found.resources, *std::move(list));
     found.condition = available(true, "Passed", "all checks passed");
     if (const Result<std::string> index = read_document(server, "/openapi/v3", stop); index.ok())
-      found.has_openapi = with_room_for(*index, [&] { return lists_version(*index, spec); });
+      found.has_openapi = parse_in_turn(*index, [&] { return lists_version(*index, spec); });
     read_openapi_v2(server, spec, stop);
   }
 
@@ -196,7 +196,7 @@ struct ApiServiceWatch::Check {
     }
     if (!response.ok() || response->status != 200) return;
     Result<std::string> part =
-        with_room_for(response->body, [&] { return part_of_openapi_v2(response->body, spec); });
+        parse_in_turn(response->body, [&] { return part_of_openapi_v2(response->body, spec); });
     if (!part.ok() || part->size() > kMostOpenApiBytes) return;
     set_text(found.openapi_v2, *std::move(part));
     found.openapi_v2_etag = http::find_header(response->headers, "ETag");

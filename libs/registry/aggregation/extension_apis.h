@@ -17,8 +17,8 @@ struct ExtensionApi {
   std::string group;
   std::string version;
   json::Value spec;  // the APIService's spec; it has no `service` for usage/metrics_api.h
-  // The text of resources_for_discovery(), or null if its server does not answer. Parsed, it would take ten
-  // times the memory.
+  // The text of resources_for_discovery(), or null if its server does not answer or the list does not fit.
+  // Parsed, it would take ten times the memory.
   std::shared_ptr<const std::string> resources;
   bool has_openapi = false;                         // its server has a document at openapi_path()
   std::shared_ptr<const std::string> openapi_v2{};  // the text of its extension_part(), or null
@@ -34,7 +34,7 @@ json::Value resources_for_discovery(const json::Value& list, const std::string& 
 
 // Adds the extension APIs to an APIGroupList or APIGroupDiscoveryList, and sorts all groups by their
 // priorities. `apis` are in the order of their priorities. Pure.
-// The resources of an API are left out: its index in `apis` stands in their place.
+// Each member `resources` gets only the index of its API in `apis`, which write_discovery() replaces.
 void add_to_discovery(const std::vector<ExtensionApi>& apis, json::Value& document);
 
 // Returns the text of a document from add_to_discovery(), with the resources in their places. Pure.

@@ -70,7 +70,7 @@ class AuditRecord {
   std::string name_;
   std::optional<std::string> secrets_ns_;  // of mark_secret_read(); empty if there were several namespaces
   std::map<std::string, std::string> annotations_;
-  std::array<std::size_t, 4> new_keys_{};  // the number that annotate() was given, by Source
+  std::array<std::size_t, 4> new_keys_{};  // how many keys each Source has tried to add
   std::optional<AccessDecision> authorization_;
   int code_ = 0;  // 0: there was no answer
   bool is_complete_ = false;

@@ -75,7 +75,8 @@ bool has_omitempty(const schema::Field& field) {
 }
 
 // These feature gates are off in Kubernetes, and Coxswain does not implement their fields. Clients may fail
-// on such a field, because it is not validated. Strings are not looked up, so their kinds must drop them.
+// on such a field, because it is not validated. Fields that are strings never get here, so the file of their
+// kind drops them (see lease.cc).
 bool is_switched_off(const schema::Field& field) {
   static constexpr std::string_view kGates[] = {"ClusterTrustBundleProjection",
                                                 "DRAListTypeAttributes",

@@ -127,8 +127,8 @@ api::ApiResult<void> complete_changed(Attempt& attempt) {
   const json::Value& old = attempt.old;
   json::Value& object = attempt.operation.object;
   const Strategy& strategy = attempt.strategy();
-  // Kubernetes ignores a deletionTimestamp in a write to the status of a pod, and where it ignores the
-  // labels.
+  // Kubernetes ignores a deletionTimestamp in a write to the status of a pod, or of a kind whose status
+  // writes cannot change the metadata.
   if (attempt.rules == Rules::kStatus &&
       (strategy.grace_period_seconds != nullptr || attempt.status_keeps_metadata())) {
     if (json::Value* metadata = object.find("metadata"); metadata != nullptr && metadata->is_object())

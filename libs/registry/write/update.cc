@@ -23,7 +23,7 @@ api::ApiResult<void> check_own_revision(const Attempt& attempt) {
   return check_revision(attempt, object);
 }
 
-// Some kinds are created by a PUT of a name that does not exist, whatever the resourceVersion is.
+// For some kinds, a PUT creates a missing object, even if the body has a resourceVersion.
 bool creates(const Attempt& attempt) {
   if (!attempt.strategy().allow_create_on_update || !attempt.operation.subresource.empty()) return false;
   const Result<store::EntryPtr> current = attempt.call.core.store.get(attempt.key());

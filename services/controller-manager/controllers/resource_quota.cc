@@ -19,7 +19,7 @@ constexpr std::int64_t kRecountMs = 5 * 60'000;
 constexpr std::int64_t kUnknownKindMs = 5'000;
 constexpr std::int64_t kRestMs = 2'000;
 constexpr int kBurst = 4;  // changes in one second; a deletion skips the quota only after losing more races
-// Ends the key of a quota that is counted kRestMs after its last burst of writes. No name contains it.
+// A queued key with this suffix asks for the recount after a burst of writes. No name can contain it.
 constexpr std::string_view kAtRest = " at rest";
 // A recount includes an overdue pod for this long, because an api-server whose clock is behind still
 // subtracts the pod when it ends.
@@ -136,8 +136,8 @@ class ResourceQuotas {
   explicit ResourceQuotas(Context& context)
       : context_(context), quotas_(context.informers.get<QuotaView>().lister()) {}
 
-  // The quota is read before the objects, and written only if it has not changed meanwhile. Each write of an
-  // object changes a quota that has been counted before, so no write can be missed then.
+  // The quota is read before the objects, and written only if it has not changed meanwhile. Once a quota
+  // has been counted, each write of an object changes it, so no write can be missed.
   ReconcileResult reconcile(const std::string& queued) {
     const bool at_rest = queued.ends_with(kAtRest);
     const std::string key = queued.substr(0, queued.size() - (at_rest ? kAtRest.size() : 0));
@@ -158,7 +158,7 @@ class ResourceQuotas {
       const auto written = write_status(id, *quota, status);
       if (!written.ok()) return ignore_not_found(written.error());
     } else if (at_rest) {
-      // Most bursts leave the usage right. Checking that may take 1 % of the time.
+      // Most bursts leave the usage correct, so recounts that change nothing are limited to 1 % of the time.
       const std::int64_t now_ms = context_.clock.now_ms();
       pauses_.pause_until(queued, now_ms + std::min(100 * (now_ms - began_ms), kRecountMs));
     }
