@@ -22,6 +22,7 @@ GOALS = {"create a ConfigMap, us of CPU time": "at most 150",
          "each of 20 policies, us of CPU time": "at most 10",
          "an idle watch over HTTP/2, KiB": "at most 8",
          "a LIST of all namespaces with `metadata.name=none`, ms": "at most 10",
+         "the first LIST with `app=none` over 300,000 objects, ms": "at most 10",
          "a later LIST with `app=none` over 300,000 objects, ms": "at most 10"}
 
 
