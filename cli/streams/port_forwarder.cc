@@ -20,7 +20,8 @@ constexpr std::size_t kMostBytesForClients = 16 * 1024 * 1024;
 constexpr std::size_t kMostBytesForPod = 256 * 1024;
 constexpr std::size_t kMostErrorBytes = 4096;
 constexpr std::size_t kMostConnections = 250;  // further clients wait in the queue of the kernel
-constexpr std::int64_t kRouteLifeMs = 1'000;   // connections within this time share one look at the cluster
+// Connections within this time share one look at the cluster, unless one of them fails.
+constexpr std::int64_t kRouteLifeMs = 1'000;
 
 struct LocalConnection {
   Descriptor socket;
@@ -36,6 +37,8 @@ class PodConnections {
   explicit PodConnections(std::unique_ptr<PodLink> link) : link_(std::move(link)) {}
   bool is_lost() const { return is_lost_; }
   std::size_t size() const { return connections_.size(); }
+  // Returns true if a connection has failed since the last call.
+  bool take_failure() { return std::exchange(has_failure_, false); }
 
   void add(LocalConnection connection) {
     const http::Headers headers = {{"port", std::to_string(connection.remote_port)},
@@ -73,6 +76,7 @@ class PodConnections {
       LocalConnection& connection = found->second;
       connection.error += bytes.substr(0, kMostErrorBytes - connection.error.size());
       connection.error_has_ended |= last;
+      has_failure_ |= !bytes.empty();
     } else if (const auto data = connections_.find(stream - 2); data != connections_.end()) {
       data->second.unsent += bytes;
       data->second.pod_has_ended |= last;
@@ -132,7 +136,7 @@ class PodConnections {
   const std::unique_ptr<PodLink> link_;
   std::map<StreamId, LocalConnection> connections_;
   std::size_t bytes_for_clients_ = 0, next_request_ = 0;
-  bool is_lost_ = false;
+  bool is_lost_ = false, has_failure_ = false;
 };
 
 class PortForwarder {
@@ -152,6 +156,7 @@ class PortForwarder {
       for (PodConnections& pod : pods_) has_more |= pod.work(waits);
       // Earlier pods keep their connections until these end.
       pods_.remove_if([&](const PodConnections& pod) { return &pod != &pods_.back() && pod.size() == 0; });
+      if (pods_.back().take_failure()) route_until_ms_ = 0;  // the pod may be gone
       has_more |= accept_clients(waits);
       if (!has_more) ::poll(waits.data(), waits.size(), PodLink::kKeepAliveMs);
     }
@@ -176,7 +181,7 @@ class PortForwarder {
     }
     if (waiting_.empty() || search_.joinable()) return has_come;
     const bool is_lost = pods_.back().is_lost();
-    if (!is_lost && system_clock().now_ms() < route_ms_ + kRouteLifeMs) {
+    if (!is_lost && system_clock().now_ms() < route_until_ms_) {
       connect_waiting();
       return true;
     }
@@ -200,7 +205,7 @@ class PortForwarder {
       complain("Forwarding to pod/" + route.pod + " from now on\n");
     if (route.link != nullptr) pods_.emplace_back(std::move(route.link));
     route_ = std::move(route);
-    route_ms_ = system_clock().now_ms();
+    route_until_ms_ = system_clock().now_ms() + kRouteLifeMs;
     // If the link was lost during the search, the clients wait for the next one.
     if (!pods_.back().is_lost()) connect_waiting();
   }
@@ -228,7 +233,7 @@ class PortForwarder {
   const std::shared_ptr<ByteQueue> search_ended_;
   std::list<PodConnections> pods_;  // the last one is that of route_
   PortRoute route_;
-  std::int64_t route_ms_ = 0;
+  std::int64_t route_until_ms_ = 0;
   std::vector<LocalConnection> waiting_;
   Outcome<PortRoute> found_ = Error();  // belongs to search_ while that runs
   std::jthread search_;

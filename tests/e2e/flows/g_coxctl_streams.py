@@ -228,6 +228,9 @@ def test_port_forward_and_logs_follow_the_pods(c):
         new = logs.shows(rf"starting (?!{old})(\S+)\r")[1]
         logs.shows(f"(?s)stopping.*pod/{old} is gone")
         c.wait_ready(NS, "app=web", 1, 60)
+        # If the pod was replaced within a second, coxctl learns that from the first connection that fails.
+        with contextlib.suppress(subprocess.CalledProcessError):
+            c.curl(f"http://127.0.0.1:{port}/cgi-bin/who", timeout=60)
         check(c.curl(f"http://127.0.0.1:{port}/cgi-bin/who", timeout=60) == f"name={new}\n", "the same port leads to the new pod")
 
         run(c, "exec", new, "--", "kill", "1")
