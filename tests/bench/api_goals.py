@@ -21,6 +21,7 @@ import time
 
 from compare import KUBECONFIG, KubeApiserver
 from processes import Server, check, wait_until
+from sample_definitions import sample_specs
 
 CORE = "/api/v1/namespaces/default"
 RBAC = "/apis/rbac.authorization.k8s.io/v1"
@@ -231,9 +232,10 @@ def selectors(b):
 
 
 def definitions(b):
-    if b.is_peer or not b.options.definitions:
+    if b.is_peer:
         return
-    specs = [json.loads(line)["spec"] for line in b.options.definitions.read_text().splitlines()]
+    file = b.options.definitions
+    specs = [json.loads(line)["spec"] for line in file.read_text().splitlines()] if file else list(sample_specs())
     copies = [{**specs[i % len(specs)], "group": f"g{i}.example.com"} for i in range(b.size(324))]
     bodies = [json.dumps(named(f"{spec['names']['plural']}.{spec['group']}", spec=spec), separators=(",", ":")) for spec in copies]
     connection = b.server.connect(b.server.tls("jane"))
@@ -243,7 +245,7 @@ def definitions(b):
         check(answer.status == 201, f"a definition was refused: {answer.body[:500]}")
     wait_until("the last kind is served", 60, lambda: b.server.call("GET", f"/apis/{copies[-1]['group']}").status == 200, 0.01)
     yield "create 324 CustomResourceDefinitions, s", time.monotonic() - began
-    time.sleep(5)
+    time.sleep(0 if b.options.quick else 5)
     yield "memory with 324 CustomResourceDefinitions, MiB", b.memory_kib() / 1024
 
 
@@ -273,7 +275,7 @@ def main():
     parser.add_argument("--rounds", type=int, default=3)
     groups = (config_maps, one_policy, policies, pods, applies, idle_watches, selectors, definitions)
     parser.add_argument("--only", default="", help="run only the groups that match: " + ", ".join(g.__name__ for g in groups))
-    parser.add_argument("--definitions", type=pathlib.Path, help="CustomResourceDefinitions to copy, one line of JSON for each")
+    parser.add_argument("--definitions", type=pathlib.Path, help="CustomResourceDefinitions to copy, one line of JSON for each; by default, they are generated")
     parser.add_argument("--quick", action="store_true", help="only check that the benchmark runs")
     options = parser.parse_intermixed_args()
     programs = {"this build": options.build / "bin/api-server", **dict(other.split("=", 1) for other in options.others)}

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Fails if writes, reads, policies, watches or selectors miss their goals by more than a factor of two.
+"""Fails if writes, reads, policies, watches, selectors or definitions miss their goals by more than goal_check.py allows.
 
 usage: api_numbers.py BUILD_DIR
 
@@ -9,7 +9,7 @@ import pathlib
 import sys
 import types
 
-from api_goals import Bench, applies, config_maps, idle_watches, pods, policies, selectors
+from api_goals import Bench, applies, config_maps, definitions, idle_watches, pods, policies, selectors
 from goal_check import check_goals
 from processes import Server, check
 
@@ -23,11 +23,13 @@ GOALS = {"create a ConfigMap, us of CPU time": "at most 150",
          "an idle watch over HTTP/2, KiB": "at most 8",
          "a LIST of all namespaces with `metadata.name=none`, ms": "at most 10",
          "the first LIST with `app=none` over 300,000 objects, ms": "at most 10",
-         "a later LIST with `app=none` over 300,000 objects, ms": "at most 10"}
+         "a later LIST with `app=none` over 300,000 objects, ms": "at most 10",
+         "create 324 CustomResourceDefinitions, s": "at most 3",
+         "memory with 324 CustomResourceDefinitions, MiB": "at most 100"}
 
 
 def main():
-    options = types.SimpleNamespace(build=pathlib.Path(sys.argv[1]).resolve(), quick=False)
+    options = types.SimpleNamespace(build=pathlib.Path(sys.argv[1]).resolve(), quick=False, definitions=None)
     unmeasured = set(GOALS)
 
     def measure(group):
@@ -39,7 +41,7 @@ def main():
         unmeasured.difference_update(work for work, _, _ in results)
         return results
 
-    for group in (config_maps, pods, applies, policies, idle_watches, selectors):
+    for group in (config_maps, pods, applies, policies, idle_watches, selectors, definitions):
         check_goals(group.__name__, lambda: measure(group))
     check(not unmeasured, f"api_goals.py measures {unmeasured}")
 
