@@ -155,11 +155,34 @@ def test_new_limits_apply_under_steady_writes(s):
                 patch = {"spec": {"hard": {"secrets": None, **hard}}}
                 equal(s.call("PATCH", f"{QUOTAS}/q", patch, MERGE).status, 200, "the new limits")
                 wait_until(f"the limits are {hard}", 10, lambda: status_of(s, f"{QUOTAS}/q")["hard"] == hard)
-                equal(set(used(s)), set(hard), "each limit has a usage")
+                wait_until("each limit has a usage", 10, lambda: set(used(s)) == set(hard))
         finally:
             stop.set()
         created = sum(writer.result() for writer in writers)
         equal(used(s)["configmaps"].replace("k", "000"), str(created + 1), "no charge is lost")
+
+
+def test_a_new_quota_counts_the_objects_that_are_created_meanwhile(s):
+    def secrets():
+        return len(s.call("GET", f"{CORE}/secrets").json()["items"])
+
+    def write_until_refused():
+        connection = s.connect()
+        while (answer := s.call("POST", f"{CORE}/secrets", {"metadata": {"generateName": "s"}}, connection=connection)).status == 201:
+            pass
+        return answer.json()["message"]
+
+    with controllers(s), concurrent.futures.ThreadPoolExecutor(16) as clients:
+        wait_until("the controllers run", 30, lambda: s.call("GET", f"{CORE}/configmaps").json()["items"])
+        writers = [clients.submit(write_until_refused) for _ in range(16)]
+        wait_until("there is something to count", 60, lambda: secrets() > 1000)
+        # No limit can be chosen in advance, because the clients could pass it before the quota applies.
+        equal(s.call("POST", QUOTAS, {"metadata": {"name": "q"}, "spec": {"hard": {"secrets": "9M"}}}).status, 201, "the quota")
+        wait_until("the quota is counted", 30, lambda: "secrets" in used(s))
+        equal(s.call("PATCH", f"{QUOTAS}/q", {"spec": {"hard": {"secrets": "1"}}}, MERGE).status, 200, "a lower limit")
+        for writer in writers:
+            check("exceeded quota" in writer.result(), f"only the limit refuses a Secret: {writer.result()}")
+        equal(used(s)["secrets"].replace("k", "000"), str(secrets()), "the usage, before the next count can correct it")
 
 
 def test_evictions_obey_a_budget(s):

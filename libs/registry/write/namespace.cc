@@ -72,4 +72,17 @@ void close_namespace(Attempt& attempt) {
     attempt.txn.ops.push_back({store::Op::Type::kDelete, open_key(attempt.operation.name), {}});
 }
 
+api::ApiResult<void> restart_creations(Attempt& attempt) {
+  const std::string open = open_key(attempt.operation.ns);
+  const Result<store::EntryPtr> entry = attempt.call.core.store.get(open);
+  if (!entry.ok()) {
+    if (entry.error().code == ErrorCode::kNotFound) return {};
+    return status_of_store_error(entry.error());
+  }
+  // The compare keeps this write from opening a namespace that has just begun to terminate.
+  attempt.txn.compares.push_back({open, (*entry)->mod_revision});
+  attempt.txn.ops.push_back({store::Op::Type::kPut, open, attempt.operation.ns});
+  return {};
+}
+
 }  // namespace coxswain::registry

@@ -15,4 +15,7 @@ api::ApiResult<void> enter_namespace(Attempt& attempt);
 void open_namespace(Attempt& attempt);
 void close_namespace(Attempt& attempt);
 
+// Makes the creations in the namespace of this write start again, unless they are committed before it.
+api::ApiResult<void> restart_creations(Attempt& attempt);
+
 }  // namespace coxswain::registry

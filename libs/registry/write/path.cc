@@ -31,6 +31,8 @@ namespace {
 
 constexpr int kAttempts = 32;  // retries after a conflict with another writer
 constexpr int kConflictsBeforeLock = 4;
+// The pauses of a write that waits for the usage of a quota. Each is twice as long as the previous one.
+constexpr std::int64_t kFirstQuotaPauseMs = 4, kLastQuotaPauseMs = 1024;
 
 // This must not be 409. Clients take that to mean that a precondition has failed, for example that the pod to
 // delete is already gone.
@@ -66,6 +68,7 @@ struct RunningWrite : std::enable_shared_from_this<RunningWrite> {
   const std::size_t warnings;  // the number of warnings before the first attempt; each attempt starts from it
   Remembered remembered;
   QuotaHolds quota_holds;
+  std::int64_t quota_pause_ms = kFirstQuotaPauseMs;
   int attempts_left = kAttempts;
   int rounds_left = kQuestionRounds;
   store::Revision asked_about = 0;         // the object's revision at the last webhook calls
@@ -167,6 +170,7 @@ struct RunningWrite : std::enable_shared_from_this<RunningWrite> {
     if (call->audit != nullptr) call->audit->inspect(attempt->operation);
     auto charged = charge_quotas(*attempt, quota_holds, keeps_losing());
     attempt->seen = &attempt->own_seen;  // the attempt outlives its group
+    if (quota_holds.awaits_count && quota_pause_ms <= kLastQuotaPauseMs) return wait_for_count();
     if (!charged.ok()) return end(charged.error());
     std::unique_ptr<PipelinedCharge>& pipelined = *charged;
     api::ApiResult<std::optional<Written>> planned = plan_commit(*attempt);
@@ -180,6 +184,16 @@ struct RunningWrite : std::enable_shared_from_this<RunningWrite> {
     if (needs_shared_turn(*attempt) && turn == nullptr && !take_turn(write.ns, &RunningWrite::hold_shared))
       return;
     call->core.store.txn(std::move(attempt->txn), on_commit(attempt));
+  }
+
+  // The controller-manager publishes a new limit before it counts the usage. Clients do not expect to be
+  // refused during that moment, because Kubernetes publishes both together.
+  void wait_for_count() {
+    release_shared();
+    large_turn.reset();
+    object_turn.reset();
+    call->exchange->post(std::exchange(quota_pause_ms, 2 * quota_pause_ms),
+                         [self = shared_from_this()] { self->run_in_turn(); });
   }
 
   bool keeps_losing() const { return kAttempts - attempts_left >= kConflictsBeforeLock; }

@@ -5,6 +5,7 @@
 
 #include "libs/common/base/strings.h"
 #include "libs/registry/write/admission.h"
+#include "libs/registry/write/namespace.h"
 #include "libs/registry/write/other_object.h"
 #include "libs/registry/write/quota_charge.h"
 
@@ -29,6 +30,10 @@ bool may_change_use(const Attempt& attempt, const api::QuotaKind& kind) {
       break;
   }
   return attempt.removes;
+}
+
+bool is_quota(const Operation& operation) {
+  return operation.group.empty() && operation.resource == "resourcequotas";
 }
 
 std::string key_of_quota(const Attempt& attempt, const json::Value& quota) {
@@ -60,12 +65,11 @@ struct ChargedQuota {
 
 // Returns the quotas that the write changes. If `pipelined` is not null, charges their pending states, and
 // returns an error if the write cannot build on one of them.
-api::ApiResult<std::vector<ChargedQuota>> plan_charges(Attempt& attempt, const CountedWrite& write,
-                                                       const ObjectList& quotas,
+api::ApiResult<std::vector<ChargedQuota>> plan_charges(Attempt& attempt, QuotaHolds& holds,
+                                                       const CountedWrite& write, const ObjectList& quotas,
                                                        const PipelinedCharge* pipelined) {
   const Operation& operation = attempt.operation;
-  const bool removes_quota =
-      attempt.removes && operation.group.empty() && operation.resource == "resourcequotas";
+  const bool removes_quota = attempt.removes && is_quota(operation);
   std::vector<ChargedQuota> charged;
   for (const auto& stored : quotas) {
     if (removes_quota && stored->get_string_path({"metadata", "name"}) == operation.name) continue;
@@ -76,6 +80,7 @@ api::ApiResult<std::vector<ChargedQuota>> plan_charges(Attempt& attempt, const C
     }
     const json::Value& quota = base == nullptr ? *stored : base->quota;
     QuotaCharge charge = write.charge(quota);
+    holds.awaits_count = charge.is_uncounted;
     if (!charge.refused.empty()) return refused(attempt, charge.refused);
     if (charge.used.is_null() && base != nullptr) {
       const QuotaCharge of_stored = write.charge(*stored);
@@ -94,14 +99,14 @@ bool creates_duplicate(const Attempt& attempt) {
 }
 
 // `pipelined` may be null.
-api::ApiResult<void> add_charges(Attempt& attempt, const CountedWrite& write, const ObjectList& quotas,
-                                 PipelinedCharge* pipelined) {
+api::ApiResult<void> add_charges(Attempt& attempt, QuotaHolds& holds, const CountedWrite& write,
+                                 const ObjectList& quotas, PipelinedCharge* pipelined) {
   // Later writes must not build on a write that will probably fail, because they would fail with it.
   if (pipelined != nullptr && creates_duplicate(attempt)) pipelined = nullptr;
-  auto charged = plan_charges(attempt, write, quotas, pipelined);
+  auto charged = plan_charges(attempt, holds, write, quotas, pipelined);
   // The pending states may never be committed, so only the stored ones can refuse a write. If they accept
   // it, it will probably fail too.
-  if (!charged.ok() && pipelined != nullptr) return add_charges(attempt, write, quotas, nullptr);
+  if (!charged.ok() && pipelined != nullptr) return add_charges(attempt, holds, write, quotas, nullptr);
   if (!charged.ok()) return charged.error();
   for (auto& [quota, base] : *charged) {
     change_too(attempt, "", "resourcequotas", quota);
@@ -116,6 +121,10 @@ api::ApiResult<std::unique_ptr<PipelinedCharge>> charge_quotas(Attempt& attempt,
                                                                bool keeps_losing) {
   std::unique_ptr<PipelinedCharge> pipelined;
   const Operation& operation = attempt.operation;
+  holds.awaits_count = false;
+  // The controller counts after this write. It would miss an object that is committed later without a charge.
+  if (is_quota(operation) && operation.old != nullptr && enforces_more(*operation.old, operation.object))
+    COX_RETURN_IF_ERROR(restart_creations(attempt));
   const api::QuotaKind kind(operation.group, operation.resource);
   if (!may_change_use(attempt, kind)) return pipelined;
   const bool strict = !attempt.removes && operation.subresource != "status";
@@ -133,7 +142,7 @@ api::ApiResult<std::unique_ptr<PipelinedCharge>> charge_quotas(Attempt& attempt,
   const bool fits = store != nullptr && !keeps_losing && fits_pipeline(attempt, *store, *quotas);
   if (fits && !holds.pipeline->is_paused()) pipelined = std::make_unique<PipelinedCharge>(holds.pipeline);
 
-  COX_RETURN_IF_ERROR(add_charges(attempt, write, *quotas, pipelined.get()));
+  COX_RETURN_IF_ERROR(add_charges(attempt, holds, write, *quotas, pipelined.get()));
   if (!attempt.changes_others)
     pipelined.reset();
   else if (store != nullptr && !fits)

@@ -1,5 +1,6 @@
 #include "libs/registry/write/quota_charge.h"
 
+#include <algorithm>
 #include <utility>
 
 namespace coxswain::registry {
@@ -55,6 +56,12 @@ Sums add_up(const Amounts& hard, const Amounts& used, const Amounts& before, con
 
 }  // namespace
 
+bool enforces_more(const json::Value& before, const json::Value& after) {
+  const Amounts old = api::amounts_of(before.find_path({"status", "hard"}));
+  return std::ranges::any_of(api::amounts_of(after.find_path({"status", "hard"})),
+                             [&](const auto& most) { return !old.contains(most.first); });
+}
+
 CountedWrite::CountedWrite(api::QuotaKind kind, const json::Value* before, const json::Value* after,
                            bool strict, std::int64_t now_unix_ms)
     : kind_(std::move(kind)), before_(before), after_(after), strict_(strict) {
@@ -75,8 +82,9 @@ QuotaCharge CountedWrite::charge(const json::Value& quota) const {
     if (const std::string missing = kind_.missing(hard, *after_); !missing.empty())
       return {.refused = "failed quota: " + name + ": " + missing};
     for (const auto& [resource, most] : hard) {
-      if (used.find(resource) == used.end())
-        return {.refused = "status unknown for quota: " + name + ", resources: " + list_names(hard)};
+      if (used.contains(resource)) continue;
+      return {.refused = "status unknown for quota: " + name + ", resources: " + list_names(hard),
+              .is_uncounted = true};
     }
   }
   const Sums sums = add_up(hard, used, was_in ? used_before_ : none, is_in ? used_after_ : none);

@@ -10,9 +10,13 @@
 namespace coxswain::registry {
 
 struct QuotaCharge {
-  std::string refused;  // why the write is refused; empty if it is allowed
-  json::Value used;     // the quota's new status.used; null if it is unchanged
+  std::string refused;        // why the write is refused; empty if it is allowed
+  json::Value used;           // the quota's new status.used; null if it is unchanged
+  bool is_uncounted = false;  // the write is refused only because the usage is not known yet
 };
+
+// Whether the status of the quota `after` limits a resource that the status of `before` does not.
+bool enforces_more(const json::Value& before, const json::Value& after);
 
 class CountedWrite {
  public:

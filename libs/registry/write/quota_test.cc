@@ -140,3 +140,27 @@ TEST_CASE("writes under a quota do not build on a write that will probably fail"
   for (const auto& exchange : exchanges) codes.push_back(exchange->wait_done() ? exchange->status() : 0);
   CHECK(codes == std::vector{201, code, 201});
 }
+
+TEST_CASE("a creation that has not seen a new limit waits for the count, and is charged") {
+  Cluster cluster;
+  cluster.json("POST", "/api/v1/namespaces/default/resourcequotas", 201,
+               R"({"metadata":{"name":"q"},"spec":{"hard":{"configmaps":"2"}}})");
+  const store::Txn unrelated{{}, {{store::Op::Type::kPut, "unrelated", ""}}};
+  std::promise<void> release;
+  cluster.store->txn(unrelated, [until = release.get_future().share()](const auto&) { until.wait(); });
+  while (!cluster.store->get("unrelated").ok()) std::this_thread::yield();
+  const auto limit = std::make_shared<LocalExchange>(
+      make_request("PATCH", kQuota + "/status", R"({"status":{"hard":{"configmaps":"2"}}})", kMerge));
+  const auto creation = std::make_shared<LocalExchange>(make_request("POST", kMaps, map("a")));
+  cluster.registry->handle(limit);
+  cluster.registry->handle(creation);
+  release.set_value();
+  REQUIRE(limit->wait_done());
+  CHECK_FALSE(creation->wait_done(20));
+  cluster.json("GET", kMaps + "/a", 404);
+
+  cluster.json("PATCH", kQuota + "/status", 200, R"({"status":{"used":{"configmaps":"0"}}})", kMerge);
+  REQUIRE(creation->wait_done());
+  CHECK(creation->status() == 201);
+  CHECK(used(cluster) == R"({"configmaps":"1"})");
+}

@@ -59,30 +59,6 @@ constexpr client::ResourceInfo kKinds[] = {
     {"resource.k8s.io", "v1", "ResourceClaim", "resourceclaims", true},
 };
 
-// Returns a merge patch that gives `quota` the limits in `status`, or null if it has them already. The patch
-// needs no resourceVersion, because it does not set any usage that the api-server is tracking.
-json::Value patch_of_limits(const json::Value& quota, const json::Value& status) {
-  const api::Amounts before = api::amounts_of(quota.find_path({"status", "hard"}));
-  const api::Amounts after = api::amounts_of(status.find("hard"));
-  json::Object hard = api::to_json(after).as_object(), used;
-  for (const auto& [name, most] : before) {
-    if (after.contains(name)) continue;
-    hard.append(name, nullptr);
-    used.append(name, nullptr);
-  }
-  // A limit without a usage would refuse all new objects.
-  const api::Amounts tracked = api::amounts_of(quota.find_path({"status", "used"}));
-  for (const auto& [name, amount] : api::amounts_of(status.find("used"))) {
-    if (!before.contains(name) || !tracked.contains(name)) used.append(name, amount.to_string());
-  }
-  if (before == after && used.empty()) return nullptr;
-  json::Value patch = json::Value::object();
-  patch["metadata"].set("uid", quota.get_string_path({"metadata", "uid"}));
-  patch["status"].set("hard", std::move(hard));
-  patch["status"].set("used", std::move(used));
-  return patch;
-}
-
 // The times before which keys are not reconciled. Thread-safe.
 class RecountPauses {
  public:
@@ -136,8 +112,8 @@ class ResourceQuotas {
   explicit ResourceQuotas(Context& context)
       : context_(context), quotas_(context.informers.get<QuotaView>().lister()) {}
 
-  // The quota is read before the objects, and written only if it has not changed meanwhile. Once a quota
-  // has been counted, each write of an object changes it, so no write can be missed.
+  // The quota is read before the objects, and written only if it has not changed meanwhile. No new object can
+  // be missed: it changes the quota if the usage is known, and waits if the usage is not known yet.
   ReconcileResult reconcile(const std::string& queued) {
     const bool at_rest = queued.ends_with(kAtRest);
     const std::string key = queued.substr(0, queued.size() - (at_rest ? kAtRest.size() : 0));
@@ -146,22 +122,25 @@ class ResourceQuotas {
     const std::int64_t wait_ms =
         std::max(pauses_.remaining_ms(key, began_ms), pauses_.remaining_ms(queued, began_ms));
     if (wait_ms > 0) return Requeue::postponed(wait_ms);
-    const auto quota = context_.client.get_json(kQuotas, id.ns, id.name);
+    auto quota = context_.client.get_json(kQuotas, id.ns, id.name);
+    if (quota.ok() && has_new_limits(*quota)) quota = patch_status(id, patch_of_limits(*quota, {}));
     if (!quota.ok()) return ignore_not_found(quota.error());
+    if (has_new_limits(*quota)) return Requeue::postponed(0);  // a user has just added another limit
     QuotaSum sum(*quota, context_.clock.unix_ms() - kQuotaClockSkewMs);
+    api::ApiResult<void> counted;
     if (!sum.knows_all()) {
-      if (const auto counted = count(id.ns, sum); !counted.ok()) return counted.error();
+      counted = count(id.ns, sum);
       pauses_.note_count(key, began_ms, context_.clock.now_ms());
     }
-    const json::Value status = sum.status();
-    if (const json::Value* before = quota->find("status"); before == nullptr || !(*before == status)) {
-      const auto written = write_status(id, *quota, status);
+    if (const json::Value* before = quota->find("status"); before == nullptr || !(*before == sum.status())) {
+      const auto written = write_status(id, *quota, sum);
       if (!written.ok()) return ignore_not_found(written.error());
-    } else if (at_rest) {
+    } else if (at_rest && counted.ok()) {
       // Most bursts leave the usage correct, so recounts that change nothing are limited to 1 % of the time.
       const std::int64_t now_ms = context_.clock.now_ms();
       pauses_.pause_until(queued, now_ms + std::min(100 * (now_ms - began_ms), kRecountMs));
     }
+    if (!counted.ok()) return counted.error();
     if (at_rest) return Requeue::none();
     // A quota may name a kind that is not served yet. Once the kind is served, the api-server refuses to
     // create its objects until this controller has counted them.
@@ -170,17 +149,17 @@ class ResourceQuotas {
   }
 
   // The usage can be wrong after many concurrent writes: a deletion that keeps losing its race skips the
-  // quota, and so do the writes during the first count. A recount cannot succeed during a burst. Single
+  // quota, and so does one during the first count. A recount cannot succeed during a burst. Single
   // writes neither cause one nor delay it.
   std::vector<std::string> after_change(const client::Change<QuotaView>& change) const {
     if (change.type == client::ChangeType::kDeleted) return {};
     const std::string key = client::key_of(*change.object), at_rest = key + std::string(kAtRest);
     if (!change.old_object) return {key};
-    const bool has_new_limits = change.old_object->limits != change.object->limits;
+    const bool has_other_limits = change.old_object->limits != change.object->limits;
     const std::int64_t now_ms = context_.clock.now_ms();
-    if (!has_new_limits && changes_.add(key, now_ms) < kBurst) return {};
+    if (!has_other_limits && changes_.add(key, now_ms) < kBurst) return {};
     pauses_.pause_until(at_rest, now_ms + kRestMs);
-    if (has_new_limits) return {key, at_rest};
+    if (has_other_limits) return {key, at_rest};
     return {at_rest};
   }
 
@@ -200,22 +179,31 @@ class ResourceQuotas {
   // Under steady writes the update always conflicts, but new limits must still apply. The conflict is
   // returned even then, so that the count is repeated.
   api::ApiResult<void> write_status(const client::NamespacedName& id, const json::Value& quota,
-                                    const json::Value& status) {
+                                    const QuotaSum& sum) {
     json::Value update = quota;
-    update.set("status", status);
+    update.set("status", sum.status());
     const auto written = context_.client.update_json(kQuotas, id.ns, id.name, std::move(update), "status");
     if (written.ok()) return {};
     if (!client::is_conflict(written.error())) return written.error();
-    const json::Value patch = patch_of_limits(quota, status);
+    const json::Value patch = patch_of_limits(quota, sum.used());
     if (patch.is_null()) return written.error();
-    const auto patched =
-        context_.client.patch_json(kQuotas, id.ns, id.name, client::PatchType::kMerge, patch, "status");
+    const auto patched = patch_status(id, patch);
     return patched.ok() ? written.error() : patched.error();
   }
 
+  api::ApiResult<json::Value> patch_status(const client::NamespacedName& id, const json::Value& patch) {
+    return context_.client.patch_json(kQuotas, id.ns, id.name, client::PatchType::kMerge, patch, "status");
+  }
+
+  // A kind that cannot be listed does not stop the count, because no object of an uncounted kind can be
+  // created.
   api::ApiResult<void> count(const std::string& ns, QuotaSum& sum) {
-    for (const client::ResourceInfo& kind : kKinds) COX_RETURN_IF_ERROR(count_kind(kind, ns, sum));
-    if (!sum.has_others()) return {};
+    api::ApiResult<void> result;
+    const auto count_one = [&](const client::ResourceInfo& kind) {
+      if (const auto counted = count_kind(kind, ns, sum); !counted.ok()) result = counted;
+    };
+    for (const client::ResourceInfo& kind : kKinds) count_one(kind);
+    if (!sum.has_others()) return result;
     COX_ASSIGN_OR_RETURN(const client::ServedKinds served, client::discover(context_.client));
     std::vector<std::string> seen;  // a kind has the same objects in all versions
     for (const client::ServedKind& kind : served.kinds) {
@@ -227,9 +215,9 @@ class ResourceQuotas {
       if (known || !kind.namespaced || !kind.has_verb("list")) continue;
       if (std::find(seen.begin(), seen.end(), name) != seen.end()) continue;
       seen.push_back(name);
-      COX_RETURN_IF_ERROR(count_kind(kind.info(), ns, sum));
+      count_one(kind.info());
     }
-    return {};
+    return result;
   }
 
   api::ApiResult<void> count_kind(const client::ResourceInfo& info, const std::string& ns, QuotaSum& sum) {
@@ -243,7 +231,10 @@ class ResourceQuotas {
           ++objects;
           if (!number) sum.add(kind, object);
         });
-    if (!listed.ok()) return listed.error();
+    if (!listed.ok()) {
+      sum.give_up(kind);
+      return listed.error();
+    }
     if (number) sum.add_number(kind, objects);
     return {};
   }

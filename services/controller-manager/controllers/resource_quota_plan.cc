@@ -1,10 +1,42 @@
 #include "services/controller-manager/controllers/resource_quota_plan.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "libs/common/json/members.h"
 
 namespace coxswain::controllers {
+
+bool has_new_limits(const json::Value& quota) {
+  const api::Amounts before = api::amounts_of(quota.find_path({"status", "hard"}));
+  return std::ranges::any_of(api::amounts_of(quota.find_path({"spec", "hard"})),
+                             [&](const auto& most) { return !before.contains(most.first); });
+}
+
+json::Value patch_of_limits(const json::Value& quota, const api::Amounts& used) {
+  const api::Amounts before = api::amounts_of(quota.find_path({"status", "hard"}));
+  const api::Amounts after = api::amounts_of(quota.find_path({"spec", "hard"}));
+  const api::Amounts stored = api::amounts_of(quota.find_path({"status", "used"}));
+  json::Object hard = api::to_json(after).as_object(), changed_use;
+  for (const auto& [name, most] : before) {
+    if (after.contains(name)) continue;
+    hard.append(name, nullptr);
+    changed_use.append(name, nullptr);
+  }
+  for (const auto& [name, most] : after) {
+    if (before.contains(name) && stored.contains(name)) continue;
+    if (const auto counted = used.find(name); counted != used.end())
+      changed_use.append(name, counted->second.to_string());
+    else if (stored.contains(name))
+      changed_use.append(name, nullptr);
+  }
+  if (before == after && changed_use.empty()) return nullptr;
+  json::Value patch = json::Value::object();
+  patch["metadata"].set("uid", quota.get_string_path({"metadata", "uid"}));
+  patch["status"].set("hard", std::move(hard));
+  patch["status"].set("used", std::move(changed_use));
+  return patch;
+}
 
 QuotaSum::QuotaSum(const json::Value& quota, std::int64_t now_unix_ms)
     : quota_(quota),
@@ -46,6 +78,13 @@ void QuotaSum::add(const api::QuotaKind& kind, const json::Value& object) {
 void QuotaSum::add_number(const api::QuotaKind& kind, std::int64_t objects) {
   for (const auto& [name, zero] : begun_) {
     if (kind.uses(name)) used_[name].add(api::Quantity::from_int(objects));
+  }
+}
+
+void QuotaSum::give_up(const api::QuotaKind& kind) {
+  std::erase_if(used_, [&](const auto& amount) { return kind.uses(amount.first); });
+  for (const auto& [name, amount] : api::amounts_of(quota_.find_path({"status", "used"}))) {
+    if (kind.uses(name) && hard_.contains(name)) used_.emplace(name, amount);
   }
 }
 

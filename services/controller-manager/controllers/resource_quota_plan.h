@@ -9,6 +9,14 @@
 
 namespace coxswain::controllers {
 
+// Whether spec.hard limits a resource that status.hard does not have yet.
+bool has_new_limits(const json::Value& quota);
+
+// Returns a merge patch that copies spec.hard to the status, or null if it would change nothing. The patch
+// needs no resourceVersion, because it takes from `used` only what the api-server is not tracking. A new
+// limit that is missing in `used` has no usage afterwards.
+json::Value patch_of_limits(const json::Value& quota, const api::Amounts& used);
+
 class QuotaSum {
  public:
   // `quota` must outlive this object.
@@ -23,6 +31,8 @@ class QuotaSum {
   Needs begin(const api::QuotaKind& kind);
   void add(const api::QuotaKind& kind, const json::Value& object);
   void add_number(const api::QuotaKind& kind, std::int64_t objects);
+  // Forgets the partial count of a kind that could not be listed.
+  void give_up(const api::QuotaKind& kind);
   // Whether the quota limits the number of objects of a kind for which begin() was not called.
   bool has_others() const;
 
@@ -31,6 +41,7 @@ class QuotaSum {
 
   // The new status of the quota. Resources that were not counted keep their values.
   json::Value status() const;
+  const api::Amounts& used() const { return used_; }
 
  private:
   const json::Value& quota_;

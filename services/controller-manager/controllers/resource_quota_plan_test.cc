@@ -2,6 +2,8 @@
 
 #include <catch2/catch.hpp>
 
+#include "libs/common/json/paths.h"
+
 namespace coxswain::controllers {
 namespace {
 
@@ -54,6 +56,39 @@ TEST_CASE("the objects of a namespace are added up for a quota") {
       parsed(
           R"({"hard":{"pods":"5","requests.cpu":"4","configmaps":"9","count/odd.example.com":"1","count/x.y":"1"},
                    "used":{"pods":"2","requests.cpu":"500m","configmaps":"3","count/x.y":"1"}})"));
+}
+
+TEST_CASE("a kind that cannot be listed keeps its usage, or stays without one") {
+  const json::Value quota = parsed(R"({"spec":{"hard":{"pods":"5","cpu":"4","configmaps":"9"}},
+                                       "status":{"used":{"pods":"3"}}})");
+  QuotaSum sum(quota, 0);
+  const api::QuotaKind pods("", "pods"), maps("", "configmaps");
+  sum.begin(pods);
+  sum.add(pods, parsed("{}"));
+  sum.give_up(pods);
+  sum.begin(maps);
+  CHECK(api::to_json(sum.used()) == parsed(R"({"configmaps":"0","pods":"3"})"));
+}
+
+TEST_CASE("the patch for new limits leaves the tracked usage alone") {
+  struct Row {
+    const char *status, *counted, *patch;
+  };
+  for (const Row& row : {
+           Row{"{}", "{}", R"({"hard":{"pods":"2"},"used":{}})"},
+           Row{R"({"used":{"pods":"0"}})", "{}", R"({"hard":{"pods":"2"},"used":{"pods":null}})"},
+           Row{R"({"hard":{"pods":"2"}})", R"({"pods":"1"})", R"({"hard":{"pods":"2"},"used":{"pods":"1"}})"},
+           Row{R"({"hard":{"pods":"1","cpu":"1"},"used":{"pods":"0"}})", R"({"pods":"1"})",
+               R"({"hard":{"pods":"2","cpu":null},"used":{"cpu":null}})"},
+           Row{R"({"hard":{"pods":"2"},"used":{"pods":"0"}})", R"({"pods":"1"})", "null"},
+       }) {
+    INFO(row.status);
+    json::Value quota = parsed(R"({"spec":{"hard":{"pods":"2"}}})");
+    quota.set("status", parsed(row.status));
+    const json::Value counted = parsed(row.counted);
+    CHECK(json::member_or_null(patch_of_limits(quota, api::amounts_of(&counted)), "status") ==
+          parsed(row.patch));
+  }
 }
 
 TEST_CASE("changed limits of an already counted quota apply at once") {
