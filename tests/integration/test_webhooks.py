@@ -323,6 +323,22 @@ def test_the_advice_for_a_dead_webhook_works(s):
           f"the log names the webhook: {s.log.read_text()}")
 
 
+def test_each_failing_webhook_gets_its_own_line_in_a_bounded_log(s):
+    def add(name, count):
+        created(s, CONFIGURATIONS % "mutating", {"metadata": {"name": name}, "webhooks": [{
+            "name": f"w{number}.example.com", "sideEffects": "None", "admissionReviewVersions": ["v1"], "rules": [rule("configmaps")],
+            "objectSelector": {"matchLabels": {"for": name}}, "failurePolicy": "Ignore",
+            "clientConfig": {"service": {"namespace": "default", "name": "gone"}}} for number in range(count)]})
+        for number in range(3):
+            created(s, MAPS, {"metadata": {"name": f"{name}{number}", "labels": {"for": name}}})
+        return [line for line in s.log.read_text().splitlines() if "a webhook call failed" in line]
+    lines = add("a", 2)
+    equal([sum(f"mutating/a/w{number}." in line for line in lines) for number in range(2)], [1, 1], f"the lines in {lines}")
+    for name in "bcdefgh":
+        lines = add(name, 40)
+    equal(len(lines), 256, "the lines for 282 webhooks")
+
+
 def test_the_server_starts_while_a_webhook_for_everything_is_gone(s):
     created(s, CONFIGURATIONS % "mutating", {"metadata": {"name": "x"}, "webhooks": [{
         "name": "x.example.com", "sideEffects": "None", "admissionReviewVersions": ["v1"], "rules": [rule("*/*", group="*")],

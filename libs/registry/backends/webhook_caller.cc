@@ -11,9 +11,9 @@
 #include "libs/common/base/utf8.h"
 #include "libs/common/log/contain.h"
 #include "libs/common/log/log.h"
-#include "libs/common/log/throttle.h"
 #include "libs/http/async_client.h"
 #include "libs/http/byte_budget.h"
+#include "libs/registry/backends/failing_webhooks.h"
 #include "libs/registry/backends/service_address.h"
 #include "libs/registry/request/user_places.h"
 
@@ -172,7 +172,8 @@ class WebhookCaller::Impl {
 
   // Failures are logged, because clients do not notice them with the failurePolicy Ignore.
   void log_failure(const OpenCall& open, const Error& error) {
-    if (error.code != ErrorCode::kCancelled && throttle_.due())
+    if (error.code == ErrorCode::kCancelled || error.code == ErrorCode::kResourceExhausted) return;
+    if (failing_webhooks().note_failure(open.name, system_clock().now_ms()))
       log_warning("a webhook call failed", {{"webhook", open.name}, {"error", error.message}});
   }
 
@@ -193,13 +194,16 @@ class WebhookCaller::Impl {
     open.held_body.release();
     if (!response.ok() || open.refusal) open.hold->bytes.release();
     contain("answer of a webhook", [&] {
-      if (!response.ok()) log_failure(open, response.error());
-      if (open.refusal) log_failure(open, *open.refusal);
-      if (response.ok() && response->status > 299)
+      Result<json::Value> answer = read_answer(open, response);
+      if (answer.ok())
+        failing_webhooks().note_success(open.name);
+      else if (response.ok() && response->status > 299)  // an error page may quote a Secret
         log_failure(
             open, make_error(ErrorCode::kIo, open.url + " has answered " + std::to_string(response->status)));
+      else
+        log_failure(open, answer.error());
       const Done done = std::exchange(open.done, nullptr);
-      done(read_answer(open, response));
+      done(std::move(answer));
     });
     open.hold = nullptr;
     const std::lock_guard lock(mutex_);
@@ -237,7 +241,6 @@ class WebhookCaller::Impl {
       std::make_shared<http::ByteBudget>(kAllAnswerBytes, kAnswerBytesOfUser, 0);
   const std::shared_ptr<http::ByteBudget> body_bytes_ =
       std::make_shared<http::ByteBudget>(kAllBodyBytes, kBodyBytesOfUser, 0);
-  LogThrottle throttle_{10'000};
   std::stop_source stop_;
   std::mutex mutex_;
   // Guarded by mutex_.

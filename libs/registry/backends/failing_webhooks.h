@@ -1,0 +1,71 @@
+// The webhooks whose last call has failed. `coxctl doctor` reads them from /metrics, because only the
+// api-server can tell whether it reaches a webhook. Thread-safe.
+#pragma once
+
+#include <algorithm>
+#include <cstdint>
+#include <map>
+#include <mutex>
+#include <optional>
+#include <string>
+
+#include "libs/common/metrics/metrics.h"
+
+namespace coxswain::registry {
+
+class FailingWebhooks {
+ public:
+  // Returns whether to log the failure: once a minute for each webhook, and for at most kMost webhooks.
+  bool note_failure(const std::string& name, std::int64_t now_ms) {
+    const std::lock_guard lock(mutex_);
+    if (all_.size() == kMost && !all_.contains(name)) {
+      const auto oldest =
+          std::ranges::min_element(all_, {}, [](auto& one) { return one.second.quiet_until_ms; });
+      if (now_ms < oldest->second.quiet_until_ms) return false;
+      all_.erase(oldest);
+    }
+    State& state = all_[name];
+    state.failed_ms = now_ms;
+    if (now_ms < state.quiet_until_ms) return false;
+    state.quiet_until_ms = now_ms + kLogPauseMs;
+    return true;
+  }
+
+  // The entry stays, so that a webhook that fails every other call does not fill the log.
+  void note_success(const std::string& name) {
+    const std::lock_guard lock(mutex_);
+    if (const auto found = all_.find(name); found != all_.end()) found->second.failed_ms.reset();
+  }
+
+  std::string metrics_text(std::int64_t now_ms) {
+    constexpr std::string_view kName = "webhook_seconds_since_failure";
+    std::string out;
+    metrics::family(out, kName, "gauge",
+                    "The age of the last call of each webhook, if that call has failed.");
+    const std::lock_guard lock(mutex_);
+    for (const auto& [name, state] : all_) {
+      if (state.failed_ms)
+        metrics::sample(out, kName, "webhook=\"" + name + "\"", (now_ms - *state.failed_ms) / 1000);
+    }
+    return out;
+  }
+
+ private:
+  static constexpr std::size_t kMost = 256;
+  static constexpr std::int64_t kLogPauseMs = 60'000;
+
+  struct State {
+    std::optional<std::int64_t> failed_ms;
+    std::int64_t quiet_until_ms = 0;
+  };
+
+  std::mutex mutex_;
+  std::map<std::string, State> all_;  // by WebhookCall::name; guarded by mutex_
+};
+
+inline FailingWebhooks& failing_webhooks() {
+  static FailingWebhooks all;
+  return all;
+}
+
+}  // namespace coxswain::registry
