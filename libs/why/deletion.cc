@@ -113,6 +113,15 @@ void check_finalizer(Inquiry& q, const Value& object, std::size_t index, Level l
     // The name of another kind of object, such as a Role, could be a flag of the suggested command.
     Strings names;
     if (follow(q, q.list(name_of(object), ""), names)) finding.level = Level::kEffect;
+    if (Finding* conversion = check_conversion(q, object)) {
+      finding.level = Level::kEffect;
+      conversion->step(
+          "If the webhook is gone for good, turn the conversion off. Controllers may then misread the "
+          "objects.",
+          command_on(
+              object, "patch",
+              {"--type=merge", "-p", R"({"spec":{"conversion":{"strategy":"None","webhook":null}}})"}));
+    }
     finding.cause = "The CustomResourceDefinition stays until all its objects are gone.";
     return void(finding.because(names.empty() ? "" : "These are left: " + listed(names) + ".")
                     .step("List them.", command({"get", name_of(object), "-A"})));

@@ -49,6 +49,12 @@ const Value* check_backend(Inquiry& q, const Value& user, const std::string& ns,
 // webhooks.cc
 void check_webhooks(Inquiry& q, const Value& configuration);
 void check_definition(Inquiry& q, const Value& definition);  // a CustomResourceDefinition
+// Returns the finding about the definition's conversion webhook if that is down, and otherwise null.
+Finding* check_conversion(Inquiry& q, const Value& definition);
+
+// policies.cc: validating and mutating admission policies
+void check_policy(Inquiry& q, const Value& policy);
+void check_policy_binding(Inquiry& q, const Value& binding);
 
 // infrastructure.cc
 void check_node(Inquiry& q, const Value& node);

@@ -12,7 +12,7 @@ bool is_backend_down(Inquiry& q, const Value& user, const std::string& ns, const
   if (name.empty()) {
     q.add(Level::kNote, "WebhookNotChecked", user,
           "The " + title_of(user) + " calls a URL, and the server behind it was not checked.")
-        .step("Look for \"a webhook call failed\" in the log of the api-server.");
+        .step("See whether the api-server's last call has failed.", command({"doctor"}));
     return false;
   }
   const Value* service = check_backend(q, user, ns, name);
@@ -55,16 +55,21 @@ void check_webhooks(Inquiry& q, const Value& configuration) {
   }
 }
 
+Finding* check_conversion(Inquiry& q, const Value& definition) {
+  if (text(definition, "spec.conversion.strategy") != "Webhook") return nullptr;
+  const Value& service = at(definition, "spec.conversion.webhook.clientConfig.service");
+  if (!is_backend_down(q, definition, text(service, "namespace"), text(service, "name"))) return nullptr;
+  return &q.add(Level::kEffect, "ConversionUnreachable", definition,
+                "Requests that need another version of a stored object fail, because the conversion webhook "
+                "of the " +
+                    title_of(definition) + " is down.")
+              .step("Until it is repaired, request the version in which the objects are stored.",
+                    command_on(definition, "get", {"-o", "jsonpath={.status.storedVersions}"}));
+}
+
 void check_definition(Inquiry& q, const Value& definition) {
   check_conditions(q, definition);
-  if (text(definition, "spec.conversion.strategy") != "Webhook") return;
-  const Value& service = at(definition, "spec.conversion.webhook.clientConfig.service");
-  if (!is_backend_down(q, definition, text(service, "namespace"), text(service, "name"))) return;
-  q.add(Level::kEffect, "ConversionUnreachable", definition,
-        "Requests that need another version of a stored object fail, because the conversion webhook of the " +
-            title_of(definition) + " is down.")
-      .step("Until it is repaired, request the version in which the objects are stored.",
-            command_on(definition, "get", {"-o", "jsonpath={.status.storedVersions}"}));
+  check_conversion(q, definition);
 }
 
 }  // namespace coxswain::why

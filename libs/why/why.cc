@@ -34,6 +34,12 @@ constexpr Rule kRules[] = {
      check_webhooks},
     {"ValidatingWebhookConfiguration", "validatingwebhookconfigurations.admissionregistration.k8s.io",
      check_webhooks},
+    {"MutatingAdmissionPolicy", "mutatingadmissionpolicies.admissionregistration.k8s.io", check_policy},
+    {"MutatingAdmissionPolicyBinding", "mutatingadmissionpolicybindings.admissionregistration.k8s.io",
+     check_policy_binding},
+    {"ValidatingAdmissionPolicy", "validatingadmissionpolicies.admissionregistration.k8s.io", check_policy},
+    {"ValidatingAdmissionPolicyBinding", "validatingadmissionpolicybindings.admissionregistration.k8s.io",
+     check_policy_binding},
     {"CustomResourceDefinition", "customresourcedefinitions.apiextensions.k8s.io", check_definition},
 };
 

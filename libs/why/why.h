@@ -25,6 +25,12 @@ class Source {
                                                             const std::string& ns) = 0;
   // The resources that have namespaces.
   virtual std::vector<std::string> namespaced_resources() = 0;
+  struct ServedKind {
+    std::string resource;
+    bool is_namespaced = false;
+  };
+  // Returns nullopt if the kind is not served in this version.
+  virtual std::optional<ServedKind> find_kind(const std::string& api_version, const std::string& kind) = 0;
   // If this becomes true, the rules stop, and the answer says that it is incomplete.
   virtual bool is_out_of_time() = 0;
 };

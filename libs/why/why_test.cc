@@ -43,6 +43,10 @@ const std::map<std::string, std::string> kGroups = {
     {"APIService", "apiregistration.k8s.io"},
     {"ValidatingWebhookConfiguration", "admissionregistration.k8s.io"},
     {"MutatingWebhookConfiguration", "admissionregistration.k8s.io"},
+    {"ValidatingAdmissionPolicy", "admissionregistration.k8s.io"},
+    {"ValidatingAdmissionPolicyBinding", "admissionregistration.k8s.io"},
+    {"MutatingAdmissionPolicy", "admissionregistration.k8s.io"},
+    {"MutatingAdmissionPolicyBinding", "admissionregistration.k8s.io"},
     {"CustomResourceDefinition", "apiextensions.k8s.io"},
     {"Lease", "coordination.k8s.io"},
     {"Widget", "example.com"}};
@@ -54,6 +58,10 @@ const std::set<std::string> kWithoutNamespace = {"Node",
                                                  "APIService",
                                                  "ValidatingWebhookConfiguration",
                                                  "MutatingWebhookConfiguration",
+                                                 "ValidatingAdmissionPolicy",
+                                                 "ValidatingAdmissionPolicyBinding",
+                                                 "MutatingAdmissionPolicy",
+                                                 "MutatingAdmissionPolicyBinding",
                                                  "CustomResourceDefinition"};
 
 class FakeCluster : public Source {
@@ -97,6 +105,10 @@ class FakeCluster : public Source {
     return texts;
   }
   Strings namespaced_resources() override { return {namespaced_.begin(), namespaced_.end()}; }
+  std::optional<ServedKind> find_kind(const std::string& api_version, const std::string& kind) override {
+    if (api_version != "v1") return std::nullopt;
+    return ServedKind{to_lower(kind) + "s", !kWithoutNamespace.contains(kind)};
+  }
   bool is_out_of_time() override { return hidden.contains("time"); }
 
   std::set<std::string> hidden;
@@ -135,7 +147,7 @@ std::string reasons_of(const Value& answer) {
 
 TEST_CASE("The rules give the answers of the cases") {
   const std::string theme =
-      GENERATE(as<std::string>(), "pending", "pods", "workloads", "network", "deletion");
+      GENERATE(as<std::string>(), "pending", "pods", "workloads", "network", "deletion", "admission");
   const auto common = read_file("libs/why/cases/common.cases"),
              own = read_file("libs/why/cases/" + theme + ".cases");
   REQUIRE((common.ok() && own.ok()));

@@ -135,6 +135,34 @@ def test_refusals_name_who_refuses(s):
         check("because its backend is down" in findings(s, "deploy/checked", "MissingService", "WebhookUnreachable")[1]["cause"], "the backend")
 
 
+def test_the_advice_for_a_policy_without_parameters_works(s):
+    created(s, f"{ADMISSION}/validatingadmissionpolicies", {"metadata": {"name": "p"}, "spec": {
+        "paramKind": {"apiVersion": "v2", "kind": "ConfigMap"}, "validations": [{"expression": "true"}],
+        "matchConstraints": {"resourceRules": [{"apiGroups": [""], "apiVersions": ["v1"], "resources": ["configmaps"], "operations": ["CREATE"]}]}}})
+    created(s, f"{ADMISSION}/validatingadmissionpolicybindings", {"metadata": {"name": "b"}, "spec": {
+        "policyName": "p", "validationActions": ["Deny"], "paramRef": {"namespace": "default", "name": "m", "parameterNotFoundAction": "Deny"}}})
+    findings(s, "validatingadmissionpolicy/p", "MissingParamKind")
+    patch(s, f"{ADMISSION}/validatingadmissionpolicies/p", {"spec": {"paramKind": {"apiVersion": "v1"}}})
+    equal(s.put_map("m", {}).status, 422, "the policy blocks its own parameters")
+    shell(s, findings(s, "validatingadmissionpolicybinding/b", "MissingParams")[0]["next"][-1]["command"])
+    equal(s.put_map("m", {}).status, 201, "the request after following the advice")
+
+
+def test_the_advice_for_a_deleted_definition_with_a_dead_webhook_works(s):
+    definitions, widgets = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions", "/apis/example.com/%s/widgets"
+    versions = [{"name": name, "served": True, "storage": name == "v1", "schema": {"openAPIV3Schema": {"type": "object"}}} for name in ("v1", "v2")]
+    created(s, definitions, {"metadata": {"name": "widgets.example.com"}, "spec": {
+        "group": "example.com", "scope": "Cluster", "names": {"plural": "widgets", "kind": "Widget"}, "versions": versions,
+        "conversion": {"strategy": "Webhook", "webhook": {
+            "conversionReviewVersions": ["v1"], "clientConfig": {"service": {"namespace": "default", "name": "gone"}}}}}})
+    widget = {"apiVersion": "example.com/v1", "kind": "Widget", "metadata": {"name": "w", "finalizers": ["example.com/backup"]}}
+    wait_until("the kind is served", 30, lambda: s.call("POST", widgets % "v1", widget).status == 201, 0.05)
+    s.call("DELETE", f"{definitions}/widgets.example.com")
+    equal(s.call("GET", widgets % "v2").status, 500, "a controller's list in the other version")
+    shell(s, next(one for one in why(s, "crd/widgets.example.com")["findings"] if one["reason"] == "ConversionUnreachable")["next"][-1]["command"])
+    wait_until("the list works", 30, lambda: s.call("GET", widgets % "v2").status == 200, 0.05)
+
+
 def test_a_stuck_namespace_names_what_holds_it(s):
     created(s, "/api/v1/namespaces", {"metadata": {"name": "old"}})
     created(s, "/api/v1/namespaces/old/secrets", {"metadata": {"name": "held", "finalizers": ["example.com/backup"]}, "stringData": {"a": "hunter2"}})

@@ -6,6 +6,7 @@
 
 #include "libs/registry/documents/stored_object.h"
 #include "libs/registry/insight/endpoint.h"
+#include "libs/registry/request/call.h"
 
 namespace coxswain::registry::insight {
 namespace {
@@ -46,6 +47,12 @@ class CallersObjects : public why::Source {
       if (kind->resource->namespaced) names.push_back(name_of_kind(*kind));
     }
     return names;
+  }
+
+  std::optional<ServedKind> find_kind(const std::string& api_version, const std::string& kind) override {
+    const CatalogueEntry* entry = reader_.unfiltered_call().catalogue->find_kind(api_version, kind);
+    if (entry == nullptr || !entry->resource->served) return std::nullopt;
+    return ServedKind{name_of_kind(*entry), entry->resource->namespaced};
   }
 
   bool is_out_of_time() override { return reader_.is_out_of_time(); }
