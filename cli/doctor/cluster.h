@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <span>
 #include <string>
 
@@ -36,6 +37,10 @@ struct ClusterFacts {
   std::map<std::string, ServiceState> services;  // kDnsService and those of webhooks, by "NAMESPACE/NAME"
   std::optional<std::map<std::string, std::string>>
       binding_modes;  // of all StorageClasses, if they are readable
+  // The seconds since the last call of each webhook, if that call has failed. See failed_webhooks().
+  std::map<std::string, std::int64_t> failed_webhooks = {};
+  std::map<std::string, std::string> policy_bindings = {};  // the name of one binding, by "KIND/POLICY"
+  std::optional<std::set<std::string>> kinds = {};  // "apps/v1/Deployment"; read if there are bindings
 
   // Returns false if further requests would fail for the same reason as the first.
   bool is_usable() const { return api.status == 200 || api.status == 429 || api.status >= 500; }
@@ -54,6 +59,7 @@ struct ObjectCheck {
   client::ResourceInfo kind;
   void (*judge)(const json::Value& object, const ClusterFacts& facts, Findings& out);
   void (*without_objects)(Findings& out) = nullptr;
+  std::int64_t page_size = 500;
 };
 std::span<const ObjectCheck> object_checks();
 // This check applies to all kinds. It needs only the metadata, except for Namespaces.
@@ -62,6 +68,11 @@ void check_deletion(const json::Value& object, const client::ResourceInfo& kind,
 
 // Returns "NAMESPACE/NAME", or "" if the webhook has a URL or its failures are ignored.
 std::string required_service(const json::Value& webhook);
+// Returns the conversion webhook of a CustomResourceDefinition, or null if it needs none.
+const json::Value* conversion_webhook(const json::Value& definition);
+// Reads the api-server's metrics. The keys are "validating/CONFIGURATION/WEBHOOK" (or "mutating/...") and
+// "conversion/DEFINITION".
+std::map<std::string, std::int64_t> failed_webhooks(const std::string& metrics);
 // Returns 0 if the value is not a time.
 std::int64_t ms_since(const std::string& timestamp, const ClusterFacts& facts);
 

@@ -7,6 +7,7 @@
 #include "cli/doctor/cluster.h"
 #include "cli/store/members_table.h"
 #include "libs/client/discovery.h"
+#include "libs/common/base/strings.h"
 #include "libs/common/json/members.h"
 #include "libs/common/pki/validity.h"
 #include "libs/http/async_client.h"
@@ -150,7 +151,9 @@ class Examination {
       if (metrics.status == 200)
         facts_.metrics = metrics.body;
       else
-        note("the certificates of the server", api::Status(metrics.status, "", metrics.body));
+        note("the certificates and the webhook calls of the server",
+             api::Status(metrics.status, "", metrics.body));
+      facts_.failed_webhooks = failed_webhooks(facts_.metrics);
       const auto members =
           ask_members(api_, session_.config.server, connector(session_.config, kAskTimeoutMs));
       if (members.ok())
@@ -170,6 +173,23 @@ class Examination {
     };
     if (list({"storage.k8s.io", "v1", "StorageClass", "storageclasses", false}, {}, add))
       facts_.binding_modes = modes;
+    read_policy_bindings();
+  }
+
+  void read_policy_bindings() {
+    for (const std::string kind : {"MutatingAdmissionPolicy", "ValidatingAdmissionPolicy"}) {
+      const std::string binding = kind + "Binding", plural = to_lower(binding) + "s";
+      list({"admissionregistration.k8s.io", "v1", binding, plural, false}, {}, [&](const json::Value& b) {
+        facts_.policy_bindings.emplace(kind + "/" + b.get_string_path({"spec", "policyName"}),
+                                       b.get_string_path({"metadata", "name"}));
+      });
+    }
+    if (facts_.policy_bindings.empty() || !may_ask({}, "the kinds of policies' parameters")) return;
+    const auto served = client::discover(api_);
+    if (!served.ok()) return note("the kinds of policies' parameters", served.error());
+    facts_.kinds.emplace();
+    for (const client::ServedKind& kind : served->kinds)
+      facts_.kinds->insert((kind.group.empty() ? "" : kind.group + "/") + kind.version + "/" + kind.kind);
   }
 
   void read_service(const std::string& key) {
@@ -196,10 +216,11 @@ class Examination {
 
   void run_check(const ObjectCheck& check) {
     bool is_empty = true;
-    const bool is_complete = list(check.kind, {}, [&](const json::Value& object) {
+    const bool is_complete = list(check.kind, {.limit = check.page_size}, [&](const json::Value& object) {
       is_empty = false;
       for (const json::Value& webhook : json::list_at(object, "webhooks"))
         read_service(required_service(webhook));
+      if (const json::Value* webhook = conversion_webhook(object)) read_service(required_service(*webhook));
       out_.begin(check.name);
       if (check.judge != nullptr) check.judge(object, facts_, out_);
       check_deletion(object, check.kind, facts_, out_);

@@ -130,7 +130,12 @@ ClusterFacts healthy_cluster() {
       .services = {{kDnsService, ServiceState::kServes},
                    {"a/empty", ServiceState::kNoEndpoints},
                    {"a/secret", ServiceState::kUnknown}},
-      .binding_modes = {{{"late", "WaitForFirstConsumer"}, {"now", "Immediate"}}}};
+      .binding_modes = {{{"late", "WaitForFirstConsumer"}, {"now", "Immediate"}}},
+      .failed_webhooks = failed_webhooks("webhook_seconds_since_failure{webhook=\"mutating/c/now\"} 3\n"
+                                         "webhook_seconds_since_failure{webhook=\"mutating/c/old\"} 900\n"
+                                         "webhook_seconds_since_failure{webhook=\"conversion/c\"} 3\n"),
+      .policy_bindings = {{"ValidatingAdmissionPolicy/p", "b"}},
+      .kinds = {{"v1/ConfigMap"}}};
 }
 
 using C = ClusterFacts;
@@ -213,6 +218,30 @@ const ObjectCase kObjectCases[] = {
      "webhooks: [{failurePolicy: Ignore, clientConfig: {service: {namespace: a, name: empty}}}]"},
     {"mutatingwebhookconfigurations", "", "",
      "webhooks: [{clientConfig: {service: {namespace: a, name: secret}}}, {clientConfig: {url: x}}]"},
+    {"mutatingwebhookconfigurations", "problem", "was 3s ago",
+     "{metadata: {name: c}, webhooks: [{name: now}]}"},
+    {"mutatingwebhookconfigurations", "warning", "was 15m ago",
+     "{metadata: {name: c}, webhooks: [{name: old}]}"},
+    {"mutatingwebhookconfigurations", "", "",
+     "{metadata: {name: c}, webhooks: [{name: now, failurePolicy: Ignore}]}"},
+    {"validatingwebhookconfigurations", "", "", "{metadata: {name: c}, webhooks: [{name: now}]}"},
+    {"customresourcedefinitions", "problem", "a/empty",
+     "spec: {versions: [1, 2], conversion: {webhook: {clientConfig: {service: {namespace: a, name: "
+     "empty}}}}}"},
+    {"customresourcedefinitions", "", "",
+     "spec: {versions: [1], conversion: {webhook: {clientConfig: {service: {namespace: a, name: empty}}}}}"},
+    {"customresourcedefinitions", "problem", "last call",
+     "{metadata: {name: c}, spec: {versions: [1, 2], conversion: {webhook: {}}}}"},
+    {"customresourcedefinitions", "", "",
+     "{metadata: {name: c}, spec: {versions: [1, 2], conversion: {strategy: None}}}"},
+    {"validatingadmissionpolicies", "problem", "delete validatingadmissionpolicybinding b`",
+     "{metadata: {name: p}, spec: {paramKind: {apiVersion: v2, kind: ConfigMap}}}"},
+    {"validatingadmissionpolicies", "warning", "pass without",
+     "{metadata: {name: p}, spec: {failurePolicy: Ignore, paramKind: {apiVersion: v1, kind: A}}}"},
+    {"validatingadmissionpolicies", "", "",
+     "{metadata: {name: p}, spec: {paramKind: {apiVersion: v1, kind: ConfigMap}}}"},
+    {"mutatingadmissionpolicies", "", "",
+     "{metadata: {name: p}, spec: {paramKind: {apiVersion: v1, kind: A}}}"},
     {"certificatesigningrequests", "warning", "certificate approve", "metadata: {creationTimestamp: OLD}"},
     {"certificatesigningrequests", "warning", "does not sign",
      "{metadata: {creationTimestamp: OLD}, status: {conditions: [{type: Approved}]}}"},

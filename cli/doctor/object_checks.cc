@@ -1,5 +1,8 @@
 // Judges the objects of a cluster, one at a time. Pure.
+#include <algorithm>
+
 #include "cli/doctor/cluster.h"
+#include "libs/api/meta/human_duration.h"
 #include "libs/common/base/strings.h"
 #include "libs/common/json/members.h"
 
@@ -92,31 +95,90 @@ void check_api_service(const Value& service, const ClusterFacts&, Findings& out)
                "", available.get_string("message")});
 }
 
-void check_webhooks(const std::string& kind, const Value& configuration, const ClusterFacts& facts,
+// Reports a webhook that is down. `finding.what` names its owner, and `key` is its key in `failed_webhooks`.
+// The server's own calls are the witness for URLs and certificates: this machine may have another network.
+void check_webhook(const Value& webhook, const std::string& key, const ClusterFacts& facts, Finding finding,
+                   Findings& out) {
+  if (webhook.get_string("failurePolicy") == "Ignore") return;
+  const auto service = facts.services.find(required_service(webhook));
+  const ServiceState state = service == facts.services.end() ? ServiceState::kUnknown : service->second;
+  if (state == ServiceState::kMissing || state == ServiceState::kNoEndpoints) {
+    finding.what +=
+        " needs the Service " + plain_name(service->first) +
+        (state == ServiceState::kMissing ? ", which does not exist." : ", which has no ready endpoints.");
+    finding.next = "Repair that Service. " + finding.next;
+    return out.problem(std::move(finding));
+  }
+  const auto failed = facts.failed_webhooks.find(key);
+  if (failed == facts.failed_webhooks.end()) return;
+  finding.what += " has a webhook whose last call has failed.";
+  finding.message = "the call was " + api::human_duration(failed->second * 1000) + " ago";
+  finding.next =
+      "Look for \"a webhook call failed\" in the api-server's log, repair the cause, and repeat the "
+      "request. " +
+      finding.next;
+  // A webhook that is seldom called may have been repaired since.
+  failed->second * 1000 < kSlowMs ? out.problem(std::move(finding)) : out.warning(std::move(finding));
+}
+
+// `type` is "Mutating" or "Validating".
+void check_webhooks(const std::string& type, const Value& configuration, const ClusterFacts& facts,
                     Findings& out) {
+  const std::string name = meta(configuration, "name"), kind = type + "WebhookConfiguration";
   for (const Value& webhook : json::list_at(configuration, "webhooks")) {
-    const auto service = facts.services.find(required_service(webhook));
-    if (service == facts.services.end() || service->second == ServiceState::kUnknown ||
-        service->second == ServiceState::kServes)
-      continue;
     // Findings with the same text share one command, so the text names the configuration.
-    out.problem({"The " + kind + " " + plain_name(meta(configuration, "name")) + " needs the Service " +
-                     plain_name(service->first) +
-                     (service->second == ServiceState::kMissing ? ", which does not exist."
-                                                                : ", which has no ready endpoints."),
-                 "The api-server refuses all requests that these webhooks match.",
-                 "Repair that Service. Until then, you can set failurePolicy to Ignore: `kubectl edit " +
-                     to_lower(kind) + " " + arguments_for(configuration) + "`.",
-                 webhook.get_string("name")});
+    check_webhook(webhook, to_lower(type) + "/" + name + "/" + webhook.get_string("name"), facts,
+                  {"The " + kind + " " + plain_name(name),
+                   "The api-server refuses all requests that these webhooks match.",
+                   "Until then, you can set failurePolicy to Ignore: `kubectl edit " + to_lower(kind) + " " +
+                       arguments_for(configuration) + "`.",
+                   webhook.get_string("name")},
+                  out);
   }
 }
 
 void check_mutating(const Value& configuration, const ClusterFacts& facts, Findings& out) {
-  check_webhooks("MutatingWebhookConfiguration", configuration, facts, out);
+  check_webhooks("Mutating", configuration, facts, out);
 }
 
 void check_validating(const Value& configuration, const ClusterFacts& facts, Findings& out) {
-  check_webhooks("ValidatingWebhookConfiguration", configuration, facts, out);
+  check_webhooks("Validating", configuration, facts, out);
+}
+
+void check_definition(const Value& definition, const ClusterFacts& facts, Findings& out) {
+  const Value* webhook = conversion_webhook(definition);
+  if (webhook == nullptr) return;
+  check_webhook(
+      *webhook, "conversion/" + meta(definition, "name"), facts,
+      {"The CustomResourceDefinition " + plain_name(meta(definition, "name")),
+       "Requests that need another version of a stored object fail, and so can deletions of namespaces.",
+       "Until then, request the stored version: `coxctl get crd " + arguments_for(definition) +
+           " -o jsonpath={.status.storedVersions}`."},
+      out);
+}
+
+void check_policy(const std::string& kind, const Value& policy, const ClusterFacts& facts, Findings& out) {
+  const Value* params = policy.find_path({"spec", "paramKind"});
+  const auto binding = facts.policy_bindings.find(kind + "/" + meta(policy, "name"));
+  if (params == nullptr || binding == facts.policy_bindings.end() || !facts.kinds) return;
+  const std::string wanted = params->get_string("apiVersion") + "/" + params->get_string("kind");
+  if (facts.kinds->contains(wanted)) return;
+  const std::string what = "The " + kind + " " + plain_name(meta(policy, "name")) +
+                           " needs parameters of the kind " + plain_name(wanted) + ", which is not served.",
+                    repair = "Install the definition of that kind, or correct spec.paramKind.";
+  if (policy.get_string_path({"spec", "failurePolicy"}) == "Ignore")
+    return out.warning({what, "Requests pass without this policy.", repair});
+  out.problem({what, "The api-server refuses all requests that this policy matches.",
+               repair + " If the policy prevents that, save its bindings and delete them: `coxctl delete " +
+                   to_lower(kind) + "binding " + plain_name(binding->second) + "`."});
+}
+
+void check_mutating_policy(const Value& policy, const ClusterFacts& facts, Findings& out) {
+  check_policy("MutatingAdmissionPolicy", policy, facts, out);
+}
+
+void check_validating_policy(const Value& policy, const ClusterFacts& facts, Findings& out) {
+  check_policy("ValidatingAdmissionPolicy", policy, facts, out);
 }
 
 // "Pods of the Deployment shop/web": the beginning of a finding, which groups the pods by their owner.
@@ -276,6 +338,18 @@ constexpr ObjectCheck kObjectChecks[] = {
      {"admissionregistration.k8s.io", "v1", "ValidatingWebhookConfiguration",
       "validatingwebhookconfigurations", false},
      check_validating},
+    {"conversions",
+     {"apiextensions.k8s.io", "v1", "CustomResourceDefinition", "customresourcedefinitions", false},
+     check_definition,
+     nullptr,
+     20},  // one definition can have a megabyte
+    {"policies",
+     {"admissionregistration.k8s.io", "v1", "MutatingAdmissionPolicy", "mutatingadmissionpolicies", false},
+     check_mutating_policy},
+    {"policies",
+     {"admissionregistration.k8s.io", "v1", "ValidatingAdmissionPolicy", "validatingadmissionpolicies",
+      false},
+     check_validating_policy},
     {"signing-requests",
      {"certificates.k8s.io", "v1", "CertificateSigningRequest", "certificatesigningrequests", false},
      check_signing_request},
@@ -330,6 +404,22 @@ std::string required_service(const Value& webhook) {
   const Value* service = webhook.find_path({"clientConfig", "service"});
   if (service == nullptr || webhook.get_string("failurePolicy") == "Ignore") return "";
   return client::object_key(service->get_string("namespace"), service->get_string("name"));
+}
+
+const Value* conversion_webhook(const Value& definition) {
+  if (json::list_at_path(definition, {"spec", "versions"}).size() < 2) return nullptr;
+  return definition.find_path({"spec", "conversion", "webhook"});
+}
+
+std::map<std::string, std::int64_t> failed_webhooks(const std::string& metrics) {
+  std::map<std::string, std::int64_t> failed;
+  for (const std::string& line : split(metrics, '\n')) {
+    if (!line.starts_with("webhook_seconds_since_failure{")) continue;
+    const std::vector<std::string> parts = split(line, '"');
+    const std::optional<std::int64_t> seconds = parse_int64(line.substr(line.rfind(' ') + 1));
+    if (parts.size() == 3 && seconds) failed[parts[1]] = std::clamp<std::int64_t>(*seconds, 0, INT32_MAX);
+  }
+  return failed;
 }
 
 }  // namespace coxswain::cli::doctor

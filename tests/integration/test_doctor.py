@@ -6,7 +6,7 @@ import http.server
 import re
 import threading
 
-from server import *
+from backends import *
 
 PODS = "/api/v1/namespaces/default/pods"
 MERGE = {"Content-Type": "application/merge-patch+json"}
@@ -111,6 +111,42 @@ def test_broken_objects_are_explained(s):
     findings = json.loads(doctor(s, "--cluster", "-o", "json", "-n", "kube-system"))["findings"]
     equal([f["check"] for f in findings], ["leaders", "api-services", "webhooks", "webhooks", "nodes"],
           "the findings without other namespaces")
+
+
+def test_a_webhook_with_a_url_is_reported_until_a_call_succeeds(s):
+    def review(call):
+        asked = json.loads(call.body)
+        call.reply({**asked, "response": {"uid": asked["request"]["uid"], "allowed": True}})
+    make_healthy(s)
+    path = "/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations"
+    webhook = {"name": "guard.example.com", "sideEffects": "None", "admissionReviewVersions": ["v1"], "clientConfig": {"url": "https://127.0.0.1:1"},
+               "rules": [{"apiGroups": [""], "apiVersions": ["v1"], "resources": ["configmaps"], "operations": ["CREATE"]}]}
+    create(s, path, "guard", webhooks=[webhook])
+    equal(s.put_map("m", {}).status, 500, "the blocked request")
+    says(doctor(s), "ValidatingWebhookConfiguration guard has a webhook whose last call has failed.\n  which:   guard.example.com")
+    webhook["clientConfig"] = {"url": f"https://127.0.0.1:{Backend(review, certificate=issue(s, '/CN=w')).port}", "caBundle": ca_bundle(s)}
+    patch(s, path + "/guard", {"webhooks": [webhook]})
+    equal(s.put_map("m", {}).status, 201, "the request after the repair")
+    says(doctor(s, code=0), "no problems and no warnings")
+
+
+def test_dead_conversion_webhooks_and_missing_parameter_kinds_are_explained(s):
+    make_healthy(s)
+    versions = [{"name": name, "served": True, "storage": name == "v2", "schema": {"openAPIV3Schema": {"type": "object"}}} for name in ("v1", "v2")]
+    for kind, target in (("A", {"service": {"namespace": "default", "name": "gone"}}), ("B", {"url": "https://127.0.0.1:1"})):
+        create(s, "/apis/apiextensions.k8s.io/v1/customresourcedefinitions", f"{kind.lower()}s.example.com", spec={
+            "group": "example.com", "scope": "Cluster", "names": {"plural": f"{kind.lower()}s", "kind": kind}, "versions": versions,
+            "conversion": {"strategy": "Webhook", "webhook": {"conversionReviewVersions": ["v1"], "clientConfig": target}}})
+    wait_until("a conversion fails", 30, lambda: s.call(
+        "POST", "/apis/example.com/v1/bs", {"apiVersion": "example.com/v1", "kind": "B", "metadata": {"name": "b"}}).status == 500)
+    policies = "/apis/admissionregistration.k8s.io/v1/validatingadmissionpolic"
+    for name, version in (("served", "v1"), ("missing", "v3")):
+        create(s, policies + "ies", name, spec={
+            "paramKind": {"apiVersion": f"example.com/{version}", "kind": "A"}, "validations": [{"expression": "true"}],
+            "matchConstraints": {"resourceRules": [{"apiGroups": [""], "apiVersions": ["v1"], "resources": ["pods"], "operations": ["CREATE"]}]}})
+        create(s, policies + "ybindings", f"of-{name}", spec={"policyName": name, "validationActions": ["Deny"]})
+    says(doctor(s), "as.example.com needs the Service default/gone", "bs.example.com has a webhook whose last call has failed",
+         "missing needs parameters of the kind example.com/v3/A", "`coxctl delete validatingadmissionpolicybinding of-missing`", "Found 3 problems")
 
 
 def test_stuck_deletions_a_wrong_clock_and_a_silent_api(s):
