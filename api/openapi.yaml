@@ -413,7 +413,7 @@ components:
          columns: [
            {name: Name, type: string, format: name, path: ".metadata.name"},
            {name: Controller, type: string},
-           {name: Revision, type: integer, path: ".revision"},
+           {name: Revision, type: string},
            {name: Age, type: string}]}
       type: object
       properties:
@@ -494,8 +494,8 @@ components:
          columns: [
            {name: Name, type: string, format: name, path: ".metadata.name"},
            {name: Ready, type: string},
-           {name: Up-to-date, type: integer},
-           {name: Available, type: integer},
+           {name: Up-to-date, type: string},
+           {name: Available, type: string},
            {name: Age, type: string},
            {name: Containers, type: string, priority: 1},
            {name: Images, type: string, priority: 1},
@@ -561,7 +561,6 @@ components:
       x-resource:
         {group: apps, version: v1, kind: ReplicaSet, plural: replicasets, singular: replicaset, scope: Namespaced, short: [rs], categories: [all],
          verbs: [create, delete, deletecollection, get, list, patch, update, watch], subresources: [scale, status], served: true,
-         fieldSelectors: [status.replicas],
          columns: [
            {name: Name, type: string, format: name, path: ".metadata.name"},
            {name: Desired, type: integer},
@@ -1595,7 +1594,7 @@ components:
          verbs: [create, delete, deletecollection, get, list, patch, update, watch], subresources: [], served: true,
          columns: [
            {name: Name, type: string, format: name, path: ".metadata.name"},
-           {name: Data, type: integer},
+           {name: Data, type: string},
            {name: Age, type: string}]}
       type: object
       properties:
@@ -3246,7 +3245,7 @@ components:
          columns: [
            {name: Name, type: string, format: name, path: ".metadata.name"},
            {name: Type, type: string, path: ".type"},
-           {name: Data, type: integer},
+           {name: Data, type: string},
            {name: Age, type: string}]}
       type: object
       properties:
@@ -4815,7 +4814,7 @@ components:
          verbs: [create, delete, deletecollection, get, list, patch, update, watch], subresources: [], served: true,
          columns: [
            {name: Name, type: string, format: name, path: ".metadata.name"},
-           {name: Created At, type: string, path: ".metadata.creationTimestamp"}]}
+           {name: Created At, type: date, path: ".metadata.creationTimestamp"}]}
       type: object
       properties:
         apiVersion: {type: string, description: "Group and version of this object's schema, for example apps/v1."}
@@ -4864,7 +4863,7 @@ components:
          verbs: [create, delete, deletecollection, get, list, patch, update, watch], subresources: [status], served: true,
          columns: [
            {name: Name, type: string, format: name, path: ".metadata.name"},
-           {name: Attacher, type: string, path: ".spec.attacher"},
+           {name: Attacher, type: string, format: name, path: ".spec.attacher"},
            {name: PV, type: string, path: ".spec.source.persistentVolumeName"},
            {name: Node, type: string, path: ".spec.nodeName"},
            {name: Attached, type: boolean},
@@ -4975,7 +4974,7 @@ components:
          categories: [api-extensions], verbs: [create, delete, deletecollection, get, list, patch, update, watch], subresources: [status], served: true,
          columns: [
            {name: Name, type: string, format: name, path: ".metadata.name"},
-           {name: Created At, type: string, path: ".metadata.creationTimestamp"}]}
+           {name: Created At, type: date, path: ".metadata.creationTimestamp"}]}
       type: object
       properties:
         apiVersion: {type: string, description: "Group and version of this object's schema, for example apps/v1."}
