@@ -17,6 +17,8 @@ inline constexpr const char* kLocalFinalizer = "coxswain.io/local-volume";
 // These finalizers keep a deleted claim until no pod uses it, and a deleted volume until its claim is gone.
 inline constexpr const char* kClaimProtection = "kubernetes.io/pvc-protection";
 inline constexpr const char* kVolumeProtection = "kubernetes.io/pv-protection";
+// Keeps a deleted VolumeAttributesClass until no claim or volume names it.
+inline constexpr const char* kAttributesClassProtection = "kubernetes.io/vac-protection";
 // The claim annotation that names the node which the scheduler has chosen for a pod that uses the claim.
 inline constexpr const char* kSelectedNode = "volume.kubernetes.io/selected-node";
 // A label of deleted local volumes, with the name of their node. A node may list these volumes only.

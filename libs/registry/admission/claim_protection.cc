@@ -1,5 +1,6 @@
-// Adds the finalizers that keep a deleted PersistentVolumeClaim until no pod uses it, and a deleted
-// PersistentVolume until its claim is gone. The controller-manager then removes the finalizers.
+// Adds the finalizers that keep a deleted PersistentVolumeClaim until no pod uses it, a deleted
+// PersistentVolume until its claim is gone, and a deleted VolumeAttributesClass until neither names it. The
+// controller-manager then removes the finalizers.
 #include "libs/api/rules/local_volume.h"
 #include "libs/common/json/members.h"
 #include "libs/common/json/string_list.h"
@@ -8,10 +9,16 @@
 namespace coxswain::registry {
 namespace {
 
+const char* protection_of(const Operation& operation) {
+  if (operation.writes("", "persistentvolumeclaims")) return api::kClaimProtection;
+  if (operation.writes("", "persistentvolumes")) return api::kVolumeProtection;
+  if (operation.writes("storage.k8s.io", "volumeattributesclasses")) return api::kAttributesClassProtection;
+  return nullptr;
+}
+
 std::string mutate(AdmissionView&, Operation& operation) {
-  const bool is_volume = operation.writes("", "persistentvolumes");
-  if ((!is_volume && !operation.writes("", "persistentvolumeclaims")) || operation.old != nullptr) return {};
-  const char* finalizer = is_volume ? api::kVolumeProtection : api::kClaimProtection;
+  const char* finalizer = protection_of(operation);
+  if (finalizer == nullptr || operation.old != nullptr) return {};
   json::Value& finalizers = operation.object["metadata"]["finalizers"];
   if (!json::has_string(json::list_at_path(operation.object, {"metadata", "finalizers"}), finalizer))
     finalizers.push_back(finalizer);

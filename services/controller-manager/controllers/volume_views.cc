@@ -1,5 +1,7 @@
 #include "services/controller-manager/controllers/volume_views.h"
 
+#include <algorithm>
+
 #include "libs/api/rules/local_volume.h"
 #include "libs/api/rules/storage_class.h"
 #include "libs/common/json/members.h"
@@ -10,6 +12,17 @@ namespace {
 
 bool has_finalizer(const json::Value& object, std::string_view name) {
   return json::has_string(json::list_at_path(object, {"metadata", "finalizers"}), name);
+}
+
+std::vector<std::string> attributes_classes_of(const json::Value& object) {
+  std::vector<std::string> names;
+  for (const std::string& name :
+       {object.get_string_path({"spec", "volumeAttributesClassName"}),
+        object.get_string_path({"status", "currentVolumeAttributesClassName"}),
+        object.get_string_path({"status", "modifyVolumeStatus", "targetVolumeAttributesClassName"})}) {
+    if (!name.empty() && std::ranges::count(names, name) == 0) names.push_back(name);
+  }
+  return names;
 }
 
 }  // namespace
@@ -29,11 +42,13 @@ void from_json(const json::Value& value, ClaimView& claim) {
   claim.has_source = value.find_path({"spec", "dataSourceRef"}) != nullptr ||
                      value.find_path({"spec", "dataSource"}) != nullptr;
   claim.is_protected = has_finalizer(value, api::kClaimProtection);
+  claim.attributes_classes = attributes_classes_of(value);
 }
 
 void from_json(const json::Value& value, VolumeView& volume) {
   read_metadata(value, volume.metadata);
   volume.is_protected = has_finalizer(value, api::kVolumeProtection);
+  volume.attributes_classes = attributes_classes_of(value);
   volume.phase = value.get_string_path({"status", "phase"});
   if (value.find_path({"spec", "claimRef"}) != nullptr)
     volume.claim = value.get_string_path({"spec", "claimRef", "namespace"}) + "/" +
@@ -54,6 +69,11 @@ void from_json(const json::Value& value, StorageClassView& storage_class) {
   storage_class.provisioner = value.get_string("provisioner");
   storage_class.reclaim_policy = value.get_string("reclaimPolicy");
   storage_class.waits = value.get_string("volumeBindingMode") == "WaitForFirstConsumer";
+}
+
+void from_json(const json::Value& value, AttributesClassView& attributes_class) {
+  read_metadata(value, attributes_class.metadata);
+  attributes_class.is_protected = has_finalizer(value, api::kAttributesClassProtection);
 }
 
 }  // namespace coxswain::controllers

@@ -1,4 +1,4 @@
-// The controllers' views of PersistentVolumeClaims, PersistentVolumes and StorageClasses.
+// The controllers' views of PersistentVolumeClaims, PersistentVolumes and their classes.
 #pragma once
 
 #include <string>
@@ -25,9 +25,10 @@ struct ClaimView {
   api::VolumeTraits traits;
   std::string size;  // "1Gi"
   api::LabelSelector selector;
-  std::string provisioner;    // the value of kStorageProvisioner
-  bool has_source = false;    // the volume must begin as a copy of other data
-  bool is_protected = false;  // the claim has the protection finalizer
+  std::string provisioner;                      // the value of kStorageProvisioner
+  bool has_source = false;                      // the volume must begin as a copy of other data
+  bool is_protected = false;                    // the claim has the protection finalizer
+  std::vector<std::string> attributes_classes;  // the wanted, the current and the next VolumeAttributesClass
 };
 void from_json(const json::Value& value, ClaimView& claim);
 
@@ -43,8 +44,9 @@ struct VolumeView {
   std::string reclaim_policy, driver;
   std::string size;
   bool has_affinity = false, is_bound_by_controller = false;
-  std::vector<std::string> nodes;  // the host names in the node affinity
-  bool is_protected = false;       // the volume has the protection finalizer
+  std::vector<std::string> nodes;               // the host names in the node affinity
+  bool is_protected = false;                    // the volume has the protection finalizer
+  std::vector<std::string> attributes_classes;  // at most one
 };
 void from_json(const json::Value& value, VolumeView& volume);
 
@@ -57,5 +59,14 @@ struct StorageClassView {
   bool waits = false;  // volumeBindingMode: WaitForFirstConsumer
 };
 void from_json(const json::Value& value, StorageClassView& storage_class);
+
+struct AttributesClassView {
+  static constexpr std::string_view kGroup = "storage.k8s.io", kVersion = "v1",
+                                    kKind = "VolumeAttributesClass", kPlural = "volumeattributesclasses";
+  static constexpr bool kNamespaced = false;
+  MetaView metadata;
+  bool is_protected = false;  // the class has the protection finalizer
+};
+void from_json(const json::Value& value, AttributesClassView& attributes_class);
 
 }  // namespace coxswain::controllers
