@@ -11,6 +11,8 @@
 namespace coxswain::registry {
 namespace {
 
+constexpr const char* kPortProtocols[] = {"TCP", "UDP", "SCTP"};
+
 bool uses_cluster_ip(const std::string& type) { return type != "ExternalName"; }
 bool uses_node_ports(const json::Value& spec) {
   const std::string type = spec.get_string("type", "ClusterIP");
@@ -40,7 +42,7 @@ bool has_port(const std::set<std::string>& claims, std::int64_t number) {
   const auto is_claimed = [&](const char* protocol) {
     return claims.count(node_port_claim(protocol, number)) != 0;
   };
-  return is_claimed("TCP") || is_claimed("UDP") || is_claimed("SCTP");
+  return std::ranges::any_of(kPortProtocols, is_claimed);
 }
 
 // Returns the offset at which the search for a free value starts. The offsets are spread out, so that
@@ -359,8 +361,7 @@ void release_node_ports(const json::Array& before, json::Array& ports) {
 // The protocol is not validated yet, so it can be any string. Searching for a free node port for each
 // distinct string could take hours.
 bool has_known_protocol(const json::Value& port) {
-  const std::string protocol = port.get_string("protocol", "TCP");
-  return protocol == "TCP" || protocol == "UDP" || protocol == "SCTP";
+  return std::ranges::count(kPortProtocols, port.get_string("protocol", "TCP")) != 0;
 }
 
 void allocate_node_ports(const Context& context, const json::Value* old, json::Value& service,
@@ -489,19 +490,37 @@ json::Value ip_address_of_claim(const std::string& claim, std::string_view ns, s
   return address;
 }
 
-NodePortShare::NodePortShare(const ClusterSettings& settings, std::string ns, Owner owner)
+NodePortShare::NodePortShare(const ClusterSettings& settings, std::string ns, std::string name, Owner owner)
     : first_(first_kept_port(settings)),
       last_(settings.node_port_last),
       ns_(std::move(ns)),
+      name_(std::move(name)),
       owner_(std::move(owner)) {}
 
 bool NodePortShare::denies(const std::string& claim) {
   const std::vector<std::string> parts = split(claim, '/');  // as node_port_claim() makes it
-  if (parts.size() != 3 || parts[0] != "nodeport" || parse_int64(parts[2]).value_or(0) < first_) return false;
-  const auto [at, is_new] = used_.try_emplace(parts[1], 0);
-  for (std::int64_t port = first_; is_new && port <= last_; ++port)
-    at->second += owner_(node_port_claim(parts[1], port)).starts_with(ns_ + "/") ? 1 : 0;
-  return ++at->second > kKeptForNamespace;
+  if (parts.size() != 3 || parts[0] != "nodeport") return false;
+  const std::int64_t number = parse_int64(parts[2]).value_or(0);
+  for (const char* protocol : kPortProtocols) {
+    const std::string owner = owner_(node_port_claim(protocol, number));
+    if (!owner.empty() && owner != ns_ + "/" + name_) return true;
+  }
+  if (number < first_) return false;
+  if (!used_) used_ = reserved_ports_of_namespace();
+  if (used_->contains(number)) return false;
+  if (std::ssize(*used_) >= kKeptForNamespace) return true;
+  used_->insert(number);
+  return false;
+}
+
+std::set<std::int64_t> NodePortShare::reserved_ports_of_namespace() const {
+  std::set<std::int64_t> numbers;
+  for (std::int64_t number = first_; number <= last_; ++number) {
+    for (const char* protocol : kPortProtocols) {
+      if (owner_(node_port_claim(protocol, number)).starts_with(ns_ + "/")) numbers.insert(number);
+    }
+  }
+  return numbers;
 }
 
 void allocate_service_addresses(const Context& context, const json::Value* old, json::Value& service,

@@ -4,8 +4,8 @@
 
 #include <cstdint>
 #include <functional>
-#include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -35,21 +35,24 @@ inline constexpr const char* kAddressManager = "ipallocator.k8s.io";
 // Returns the IPAddress for a claim of the Service `ns`/`name`, or null if the claim is not a cluster IP.
 json::Value ip_address_of_claim(const std::string& claim, std::string_view ns, std::string_view name);
 
-// Reserves the last node ports of the range, and gives each namespace only a few of them. So no user can take
-// all ports. Each request has its own instance.
+// Decides which free claims for node ports a Service may take. A number belongs to one Service, for all
+// protocols. The last numbers of the range are reserved, and each namespace gets only a few of them. So no
+// user can take all ports. Each request has its own instance.
 class NodePortShare {
  public:
   // Returns the "namespace/name" of the object that holds a claim, or "" if the claim is free.
   using Owner = std::function<std::string(const std::string& claim)>;
-  NodePortShare(const ClusterSettings& settings, std::string ns, Owner owner);
-  // Returns true if the namespace may not have this free port. Otherwise the port is counted as used.
+  NodePortShare(const ClusterSettings& settings, std::string ns, std::string name, Owner owner);
+  // Returns true if the Service may not have this free port. Otherwise the port is counted as used.
   bool denies(const std::string& claim);
 
  private:
+  std::set<std::int64_t> reserved_ports_of_namespace() const;
+
   const std::int64_t first_, last_;  // the reserved ports
-  const std::string ns_;
+  const std::string ns_, name_;
   const Owner owner_;
-  std::map<std::string, std::int64_t> used_;  // reserved ports that the namespace has, by protocol
+  std::optional<std::set<std::int64_t>> used_;  // the reserved ports that the namespace has
 };
 
 // Sets clusterIP, clusterIPs, ipFamilies, ipFamilyPolicy and nodePort. An update keeps the old values of

@@ -42,7 +42,7 @@ api::ApiResult<void> allocate(Attempt& attempt) {
     const auto found = attempt.call.core.store.get(claim_key(claim));
     return found.ok() ? std::string((*found)->value) : std::string();
   };
-  NodePortShare share(*attempt.call.context().settings, operation.ns, owner);
+  NodePortShare share(*attempt.call.context().settings, operation.ns, operation.name, owner);
   const ClaimTaken taken = [&](const std::string& claim) {
     return !owner(claim).empty() || is_reserved_for_another(attempt, claim) || share.denies(claim);
   };
