@@ -34,7 +34,8 @@ json::Value storage_form(Attempt& attempt, json::Value object) {
 }
 
 // Returns the answer of a dry run. As in a real write, a custom object loses the fields that its storage
-// version does not have, and gets the defaults of that version.
+// version does not have, and gets the defaults of that version. With a conversion webhook,
+// convert_to_storage() has already done this.
 json::Value as_if_stored(const Attempt& attempt, json::Value object) {
   if (const CustomKind* kind = custom_kind(attempt.resource()); kind && kind->definition.webhook.is_null())
     object = kind->served_form(kind->stored_form(std::move(object)));

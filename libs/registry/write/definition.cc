@@ -106,6 +106,10 @@ api::ApiResult<void> convert_to_storage(Attempt& attempt) {
   // to its own version.
   if (kind == &storage || attempt.removes) return {};
   COX_ASSIGN_OR_RETURN(attempt.converted, convert(attempt, storage, attempt.operation.object));
+  if (!attempt.operation.dry_run) return {};
+  // A real write answers with the stored object, so a dry run must also show what the storage version loses.
+  json::Value stored = as_written(*kind, kind->stored_form(attempt.converted));
+  COX_ASSIGN_OR_RETURN(attempt.operation.object, convert(attempt, *kind, std::move(stored), "dry run"));
   return {};
 }
 

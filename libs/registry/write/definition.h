@@ -15,7 +15,8 @@ api::ApiResult<void> hold_definition(Attempt& attempt);
 // Converts a stored object to the version of the request. This may need the conversion webhook.
 api::ApiResult<json::Value> convert_from_storage(Attempt& attempt, json::Value stored);
 
-// Sets `attempt.converted` if converting to the storage version needs the webhook.
+// Sets `attempt.converted` if converting to the storage version needs the webhook. In a dry run, the
+// object is then converted back, because it is the answer.
 api::ApiResult<void> convert_to_storage(Attempt& attempt);
 
 // Implements AdmissionRequest::convert.
