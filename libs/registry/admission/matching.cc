@@ -21,22 +21,24 @@ bool lists(const json::Value& rule, std::string_view member, std::string_view wa
 
 // "pods" matches only the resource, "pods/status" one subresource, and "pods/*" the resource and all its
 // subresources.
-bool lists_resource(const json::Value& rule, std::string_view resource, std::string_view subresource) {
+bool lists_resource(const json::Value& rule, std::string_view resource, std::string_view subresource,
+                    bool needs_name) {
   for (const json::Value& item : json::list_at(rule, "resources")) {
     if (!item.is_string()) continue;
     const std::string_view text = item.as_string();
     const std::size_t slash = text.find('/');
     const std::string_view first = text.substr(0, slash);
     const std::string_view second = slash == std::string_view::npos ? "" : text.substr(slash + 1);
-    if ((first == "*" || first == resource) && (second == "*" || second == subresource)) return true;
+    if ((first == resource || (first == "*" && !needs_name)) && (second == "*" || second == subresource))
+      return true;
   }
   return false;
 }
 
 // Whether the rule matches the request, ignoring the group and the version.
-bool fits(const json::Value& rule, const AdmissionRequest& request) {
-  const Resource& resource = *request.entry->resource;
-  if (!lists_resource(rule, resource.plural, request.subresource)) return false;
+bool fits(const json::Value& rule, const AdmissionRequest& request, const Resource& resource,
+          std::string_view subresource) {
+  if (!lists_resource(rule, resource.plural, subresource, request.is_review)) return false;
   if (!lists(rule, "operations", request.operation)) return false;
   const std::string scope = rule.get_string("scope", "*");
   if (scope != "*" && scope != (resource.namespaced ? "Namespaced" : "Cluster")) return false;
@@ -75,9 +77,13 @@ bool selects(const api::LabelSelector& selector, const json::Value* object) {
 
 const CatalogueEntry* match_rules(const json::Array& rules, std::string_view match_policy,
                                   const AdmissionRequest& request) {
+  const auto names_alias = [&](const json::Value& rule) {
+    return fits(rule, request, *request.alias->resource, "") && names_version(rule, *request.alias->resource);
+  };
+  if (request.alias != nullptr && std::ranges::any_of(rules, names_alias)) return request.alias;
   const CatalogueEntry* equivalent = nullptr;
   for (const json::Value& rule : rules) {
-    if (!fits(rule, request)) continue;
+    if (!fits(rule, request, *request.entry->resource, request.subresource)) continue;
     if (names_version(rule, *request.entry->resource)) return request.entry;
     if (match_policy != "Equivalent" || equivalent != nullptr) continue;
     for (const CatalogueEntry& other : request.catalogue->entries()) {

@@ -4,6 +4,7 @@
 #include <string>
 
 #include "libs/registry/admission/test_admission.h"
+#include "libs/registry/request/bindings.h"
 
 using namespace coxswain;            // NOLINT: a test
 using namespace coxswain::registry;  // NOLINT
@@ -106,5 +107,31 @@ TEST_CASE("selectors look at the object, the old object and the namespace") {
     request.old = row.old;
     const api::ApiResult<bool> matched = match_selectors(view, parsed(row.holder), request);
     CHECK((matched.ok() ? int{*matched} : matched.error().code) == row.outcome);
+  }
+}
+
+TEST_CASE("a request matches its alias first, and a review matches only its own name") {
+  const auto rule_for = [](const std::string& resource) {
+    return parsed(R"({"operations":["*"],"apiGroups":["*"],"apiVersions":["*"],"resources":[")" + resource +
+                  R"("]})");
+  };
+  AdmissionRequest request;
+  request.operation = "CREATE";
+  request.catalogue = Catalogue::built_in().get();
+  SECTION("bindings") {
+    request.entry = request.catalogue->find("", "pods");
+    request.subresource = "binding";
+    CHECK(match_rules({rule_for("bindings")}, "Equivalent", request) == nullptr);
+    request.alias = &bindings_entry();
+    CHECK(match_rules({rule_for("pods/binding"), rule_for("bindings")}, "Exact", request) == request.alias);
+    // The permission for pods/binding is enough for this request, so it must not evade such a rule.
+    CHECK(match_rules({rule_for("pods/binding")}, "Exact", request) == request.entry);
+    CHECK(match_rules({rule_for("pods")}, "Exact", request) == nullptr);
+  }
+  SECTION("reviews") {
+    request.entry = request.catalogue->find("authentication.k8s.io", "tokenreviews");
+    request.is_review = true;
+    CHECK(match_rules({rule_for("tokenreviews")}, "Exact", request) == request.entry);
+    CHECK(match_rules({rule_for("*"), rule_for("*/*")}, "Equivalent", request) == nullptr);
   }
 }

@@ -22,6 +22,11 @@ struct AdmissionRequest {
   const Catalogue* catalogue = nullptr;
   const CatalogueEntry* entry = nullptr;  // the resource, in the version that the client uses
   std::string_view subresource;
+  // The resource in the URL, if it is another name for this subresource. Rules can match either name.
+  const CatalogueEntry* alias = nullptr;
+  // The request is a review, such as a TokenReview. Reviews contain tokens, and kubelets need them to let
+  // anyone in. So policies never see them, and webhooks only through a rule that names their resource.
+  bool is_review = false;
   // The kind of `object` and `old` for subresources that have one of their own, such as Scale.
   struct Body {
     std::string_view group;
@@ -62,8 +67,8 @@ struct AdmissionRequest {
 // Returns 500 if the webhook has failed. A plugin must return any other error, whatever its failurePolicy is.
 api::ApiResult<void> convert_objects(const AdmissionRequest& request, const CatalogueEntry& version);
 
-// In the functions below, `version` is `request.entry`, or another version of the resource that a rule names
-// (matching.h). These two return null if the request has no such object.
+// In the functions below, `version` is `request.entry`, or the alias or other version of the resource that a
+// rule names (matching.h). These two return null if the request has no such object.
 json::Value object_as(const AdmissionRequest& request, const CatalogueEntry& version);
 json::Value old_object_as(const AdmissionRequest& request, const CatalogueEntry& version);
 

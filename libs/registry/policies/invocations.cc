@@ -163,6 +163,7 @@ std::string Invocation::names() const {
 std::vector<Invocation> find_invocations(AdmissionView& view, const AdmissionRequest& request,
                                          std::string_view policies, std::string_view bindings) {
   std::vector<Invocation> found;
+  if (request.is_review) return found;
   const ObjectList& all_bindings = view.list(kAdmissionGroup, bindings, "");
   if (all_bindings.empty()) return found;
   BindingsOfPolicies by_policy(all_bindings);
@@ -181,7 +182,8 @@ api::Status forbidden_request(const AdmissionRequest& request, const std::string
   std::string name = request.name;
   if (name.empty() && request.object != nullptr)
     name = request.object->get_string_path({"metadata", "generateName"});
-  const api::schema::Resource& resource = *request.entry->resource;
+  const api::schema::Resource& resource =
+      *(request.alias != nullptr ? request.alias : request.entry)->resource;
   return api::forbidden({std::string(resource.group), std::string(resource.plural)},
                         name.empty() ? "Unknown" : name, why);
 }

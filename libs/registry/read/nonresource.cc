@@ -20,6 +20,7 @@
 #include "libs/registry/flow/flow_control.h"
 #include "libs/registry/read/health.h"
 #include "libs/registry/read/status_pages.h"
+#include "libs/registry/request/bindings.h"
 #include "libs/registry/request/fairness.h"
 #include "libs/registry/request/media.h"
 #include "libs/registry/request/recent_access.h"
@@ -152,17 +153,9 @@ bool wants_aggregated(const http::Request& request) {
          accept.find("g=apidiscovery.k8s.io") != std::string_view::npos;
 }
 
-// `bindings` is not in the catalogue, because its requests are handled as those for pods/binding.
 std::vector<const api::schema::Resource*> discoverable(const Catalogue& catalogue) {
-  static constexpr std::string_view kCreate[] = {"create"};
-  static const api::schema::Resource bindings{.version = "v1",
-                                              .kind = "Binding",
-                                              .plural = "bindings",
-                                              .singular = "binding",
-                                              .verbs = kCreate,
-                                              .type = api::schema::find_type("io.k8s.api.core.v1.Binding")};
   std::vector<const api::schema::Resource*> all = catalogue.served();
-  all.insert(all.begin(), &bindings);
+  all.insert(all.begin(), bindings_entry().resource);
   return all;
 }
 

@@ -7,6 +7,7 @@
 #include "libs/common/base/strings.h"
 #include "libs/common/base/utf8.h"
 #include "libs/common/json/members.h"
+#include "libs/registry/request/bindings.h"
 #include "libs/registry/request/respond.h"
 #include "libs/registry/request/webhook_reviews.h"
 #include "libs/registry/subresources/subresource.h"
@@ -21,6 +22,8 @@ namespace {
 namespace schema = api::schema;
 
 bool connects(const Call& call) { return call.subresource->connects(); }
+
+bool is_review(const Call& call) { return call.subresource->name.empty() && call.info.verb == "create"; }
 
 bool is_option(const schema::Field& field) { return field.name != "kind" && field.name != "apiVersion"; }
 
@@ -114,6 +117,10 @@ struct WaitingRequest : std::enable_shared_from_this<WaitingRequest> {
   api::ApiResult<void> admit(Attempt& attempt) const {
     AdmissionRequest request;
     describe_call(attempt, request);
+    if (is_for_bindings(call->info)) request.alias = &bindings_entry();
+    request.is_review = is_review(*call);
+    if (request.is_review)
+      request.body = {call->resource->group, call->resource->version, call->resource->kind};
     const schema::Type* type = type_of_body(request.body);
     if (type == nullptr) return api::internal_error("the kind of this subresource has no schema");
     json::Value object;
@@ -148,7 +155,8 @@ struct WaitingRequest : std::enable_shared_from_this<WaitingRequest> {
 
 bool is_admitted_as_request(const Call& call) {
   const Subresource* subresource = call.subresource;
-  if (subresource == nullptr || subresource->body.kind.empty()) return false;
+  if (subresource == nullptr) return false;
+  if (subresource->body.kind.empty()) return is_review(call);
   return connects(call) || call.info.verb == "create";
 }
 

@@ -1,6 +1,6 @@
 // A step of a request: runs webhooks and admission policies for requests to subresources that are not plain
-// writes of an object. These are connections, such as pods/exec, and the creation of a Binding, an Eviction
-// or a TokenRequest. Mutations are applied to the request, so its handler need not know of them.
+// writes of an object. These are connections, such as pods/exec, and the creation of a Binding, an Eviction,
+// a TokenRequest or a review. Mutations are applied to the request, so its handler need not know of them.
 #pragma once
 
 #include "libs/registry/request/call.h"

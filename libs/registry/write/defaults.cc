@@ -42,6 +42,17 @@ bool is_prepared_late(const Attempt& attempt) {
   return attempt.is_shown || (is_late != nullptr && is_late(attempt.operation.object));
 }
 
+// Removes the status of a new custom object whose kind has that subresource. Returns whether it had one.
+bool drop_new_status(Attempt& attempt) {
+  const CustomKind* kind = custom_kind(attempt.resource());
+  json::Value& object = attempt.operation.object;
+  if (kind == nullptr || !kind->has_status || attempt.operation.action != Action::kCreate ||
+      object.find("status") == nullptr)
+    return false;
+  object.erase("status");
+  return true;
+}
+
 void complete_new(Attempt& attempt) {
   Call& call = attempt.call;
   json::Value& metadata = attempt.operation.object["metadata"];
@@ -187,9 +198,8 @@ api::ApiResult<void> fill_in(Attempt& attempt, bool is_from_client) {
   if (attempt.rules == Rules::kOwn) return {};
   json::Value& object = attempt.operation.object;
   COX_RETURN_IF_ERROR(take_managed_fields(attempt));
-  const CustomKind* kind = custom_kind(attempt.resource());
-  if (kind != nullptr && kind->has_status && attempt.operation.action == Action::kCreate)
-    object.erase("status");
+  // The patch of a webhook may refer to the status that the client has sent.
+  if (!attempt.is_shown) drop_new_status(attempt);
   const bool has_rounded = apply_defaults(attempt.resource(), attempt.strategy(), object);
   drop_repeated_owners(attempt);
   // The field manager owns defaulted fields. It does not own fields that the server adds to a new object, or
@@ -222,6 +232,9 @@ api::ApiResult<void> set_defaults_again(Attempt& attempt) { return fill_in(attem
 
 void prepare_after_mutation(Attempt& attempt) {
   if (attempt.operation.action != Action::kCreate || !is_prepared_late(attempt)) return;
+  // The schema may have a default for the status.
+  if (drop_new_status(attempt))
+    apply_defaults(attempt.resource(), attempt.strategy(), attempt.operation.object);
   prepare_new(attempt);
   add_zero_structs(*attempt.resource().type, attempt.operation.object);
 }
