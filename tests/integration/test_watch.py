@@ -4,6 +4,12 @@ import gzip
 
 from server import *
 
+CONFORMANCE = pathlib.Path(__file__).resolve().parents[1] / "conformance"
+sys.path.append(str(CONFORMANCE))
+import casefile  # noqa: E402
+from answers import read_varint  # noqa: E402
+from values import overlay, parse  # noqa: E402
+
 
 def names(s, *values):
     for value in values:
@@ -76,17 +82,69 @@ def test_media_types(s):
         equal(s.call("POST", MAPS, body, {"Content-Type": body_type}).status, status, f"{body_type} {body!r}")
 
 
+def message_fields(data):
+    """Returns the values in a protobuf message by their field numbers. The messages of Kubernetes have only varints and bytes."""
+    fields, at = {}, 0
+    while at < len(data):
+        tag, at = read_varint(data, at)
+        value, at = read_varint(data, at)
+        if tag & 7 != 0:
+            check(tag & 7 == 2 and at + value <= len(data), f"a malformed field {tag >> 3}")
+            value, at = data[at:at + value], at + value
+        fields.setdefault(tag >> 3, []).append(value)
+    return fields
+
+
+def protobuf_object(data):
+    """Returns the apiVersion and the kind in the envelope of a protobuf answer, and the fields of its content."""
+    equal(data[:4], b"k8s\0", "the magic bytes")
+    envelope = message_fields(data[4:])
+    names = message_fields(envelope[1][0])
+    return names[1][0].decode(), names[2][0].decode(), message_fields(envelope[2][0])
+
+
+def identity(fields):
+    """Returns the name, the uid and the resourceVersion of a protobuf object."""
+    metadata = message_fields(fields[1][0])
+    return [metadata[number][0].decode() for number in (1, 5, 6)]
+
+
+def check_protobuf_of_kind(s, collection, template):
+    accept = {"Accept": "application/vnd.kubernetes.protobuf"}
+    created = s.call("POST", collection, template)
+    equal(created.status, 201, f"the creation in {collection}: {created.body}")
+    metadata, version, kind = created.json()["metadata"], template["apiVersion"], template["kind"]
+    query = f"{collection}?fieldSelector=metadata.name%3D{metadata['name']}"
+    watch = Watch(s, query + "&watch=1", headers=accept)
+    equal(watch.response.headers["Content-Type"], accept["Accept"] + ";stream=watch", f"the watch of {collection}")
+    event = message_fields(watch.response.read(int.from_bytes(watch.response.read(4), "big")))
+    watch.close()
+    *names, watched = protobuf_object(message_fields(event[2][0])[1][0])
+    equal((event[1], names), ([b"ADDED"], [version, kind]), f"the event of {collection}")
+    answer = s.call("GET", query, headers=accept)
+    equal(answer.headers["Content-Type"], accept["Accept"], f"the list of {collection}")
+    *names, content = protobuf_object(answer.body)
+    equal((names, len(content[2])), ([version, kind + "List"], 1), f"the list of {collection}")
+    listed = message_fields(content[2][0])
+    for fields in (watched, listed):
+        equal(identity(fields)[:2], [metadata["name"], metadata["uid"]], f"the object of {collection}")
+    # The server itself soon writes the status of a few kinds.
+    if identity(watched) == identity(listed):
+        equal(listed, watched, f"the item and the event of {collection}")
+
+
 def test_every_built_in_kind_is_listed_and_watched_in_protobuf(s):
-    protobuf, seen = "application/vnd.kubernetes.protobuf", 0
-    versions = [version["groupVersion"] for group in s.call("GET", "/apis").json()["groups"] for version in group["versions"]]
-    for path in ["/api/v1", *(f"/apis/{version}" for version in versions)]:
+    variables = {"name": "default", "backend": "https://127.0.0.1:1", "ca": ""}
+    kinds = casefile.read(CONFORMANCE / "cases/kinds.cases")[0].kinds
+    templates = {(kind.api_version, kind.name): parse(kind.template, variables) for kind in kinds.values()}
+    templates["autoscaling/v1", "HorizontalPodAutoscaler"] = templates["autoscaling/v2", "HorizontalPodAutoscaler"]
+    versions, seen = [version["groupVersion"] for group in s.call("GET", "/apis").json()["groups"] for version in group["versions"]], 0
+    for version, path in [("v1", "/api/v1"), *((version, f"/apis/{version}") for version in versions)]:
         for kind in (kind for kind in s.call("GET", path).json()["resources"] if "watch" in kind["verbs"]):
-            listed = s.call("GET", f"{path}/{kind['name']}", headers={"Accept": protobuf})
-            equal((listed.headers["Content-Type"], listed.body[:4]), (protobuf, b"k8s\0"), f"the list of {kind['name']}")
-            connection = s.connect()
-            connection.request("GET", f"{path}/{kind['name']}?watch=1", headers={"Accept": protobuf})
-            equal(connection.getresponse().headers["Content-Type"], protobuf + ";stream=watch", f"the watch of {kind['name']}")
-            connection.close()
+            name = "192.0.2.1" if kind["kind"] == "IPAddress" else f"object-{seen}"
+            base = {"apiVersion": version, "kind": kind["kind"], "metadata": {"name": name}}
+            collection = f"{path}{'/namespaces/default' if kind['namespaced'] else ''}/{kind['name']}"
+            check_protobuf_of_kind(s, collection, overlay(base, templates[version, kind["kind"]]))
             seen += 1
     check(seen >= 55, f"only {seen} kinds are served")
 
