@@ -49,7 +49,10 @@ void LogLines::finish(const OnLine& on_line) {
   if (!pending_.empty()) on_line(std::exchange(pending_, {}));
 }
 
-void LogCursor::resume(LogQuery& query) {
+void LogCursor::resume(LogQuery& query, const std::string& run) {
+  run_ = run;
+  doubts_ = false;
+  expects_printed_line_ = newest_ && run == printed_run_ && doubted_requests_ < kMostDoubts;
   query.timestamps = true;
   if (!newest_) return;
   query.tail = -1;
@@ -63,6 +66,11 @@ std::optional<std::string_view> LogCursor::take(std::string_view line) {
   const std::size_t space = line.find(' ');
   const std::optional<Time> time = time_of(line.substr(0, space));
   if (!time) return is_catching_up_ ? std::nullopt : std::optional(line);  // the rest of a long line
+  if (std::exchange(expects_printed_line_, false) && *time > *newest_) {
+    doubts_ = true;
+    ++doubted_requests_;
+  }
+  if (doubts_) return std::nullopt;
   // Lines of stdout and stderr may be slightly out of order, so old times count only at the start.
   if (is_catching_up_ && *time < *newest_) return std::nullopt;
   if (is_catching_up_ && *time == *newest_ && to_skip_ > 0) {
@@ -70,6 +78,8 @@ std::optional<std::string_view> LogCursor::take(std::string_view line) {
     return std::nullopt;
   }
   is_catching_up_ = false;
+  printed_run_ = run_;
+  doubted_requests_ = 0;
   if (!newest_ || *time > *newest_) at_newest_ = 0;
   if (!newest_ || *time >= *newest_) {
     newest_ = time;

@@ -36,12 +36,21 @@ class LogLines {
 
 // The place up to which a log with timestamps was printed. A server can only resume a log at a whole second,
 // so the cursor drops the lines that come twice.
+//
+// A request cannot name a run of a container. The kubelet sends the log of the latest run, which the status
+// of the pod may not show yet. Such a log lacks the last printed line, so the cursor recognizes it.
 class LogCursor {
  public:
-  // Call it before each request. Changes the query so that the log continues at the cursor.
-  void resume(LogQuery& query);
-  // Returns the line without its timestamp, or nothing if it was printed before.
+  // A rotated log also lacks the last printed line. So after this many requests, any log is accepted.
+  static constexpr int kMostDoubts = 10;
+
+  // Call it before each request for the log of `run`. Changes the query so that the log continues at the
+  // cursor.
+  void resume(LogQuery& query, const std::string& run);
+  // Returns the line without its timestamp, or nothing if it was printed before or must be read again later.
   std::optional<std::string_view> take(std::string_view line);
+  // Whether the present request seems to bring the log of a later run. End it, and ask again after a pause.
+  bool doubts() const { return doubts_; }
 
  private:
   using Time = std::pair<std::int64_t, std::int64_t>;  // seconds and nanoseconds
@@ -49,6 +58,9 @@ class LogCursor {
   std::size_t at_newest_ = 0;  // the number of printed lines with that time
   std::size_t to_skip_ = 0;    // those of them that the present request has not sent yet
   bool is_catching_up_ = false;
+  std::string run_, printed_run_;  // of the present request, and of the last printed line
+  bool expects_printed_line_ = false, doubts_ = false;
+  int doubted_requests_ = 0;  // since the last printed line
 };
 
 // The latest run of a container, according to the status of its pod.

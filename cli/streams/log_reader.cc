@@ -18,7 +18,8 @@ namespace coxswain::cli::streams {
 namespace {
 
 constexpr std::int64_t kLogRetryMs = 1'000, kLongestLogRetryMs = 16'000;
-constexpr std::int64_t kLastLinesMs = 2'000;  // the time that the log of a deleted pod gets to end
+constexpr std::int64_t kLastLinesMs =
+    2'000;  // the time that the log of a deleted pod or an old run gets to end
 
 struct FollowedLog {
   LogSource source;  // does not change, like the prefix, so the reader needs no lock for them
@@ -28,7 +29,7 @@ struct FollowedLog {
   // What the user has been told.
   std::string said_started, said_ended, said_delay, said_problem;
   std::string read_id;  // the log of this run was read to its end after the run had ended
-  std::int64_t gone_ms = 0, not_before_ms = 0, pause_ms = kLogRetryMs;
+  std::int64_t gone_ms = 0, new_run_ms = 0, not_before_ms = 0, pause_ms = kLogRetryMs;
   LogCursor cursor;  // belongs to the reader while there is one
   bool has_reader = false;
   std::jthread reader;
@@ -87,6 +88,7 @@ class PodFollower {
         }
         const ContainerRun run = latest_run(container_status(pod, container));
         if (run != log.run) log.not_before_ms = 0;
+        if (run.id != log.run.id) log.new_run_ms = system_clock().now_ms();
         log.run = run;
         log.gone_ms = 0;
         if (is_first_list_) log.first_id = log.said_started = run.id;
@@ -115,7 +117,11 @@ class PodFollower {
   }
 
   void advance(FollowedLog& log, std::int64_t now_ms) {
-    if (log.has_reader) return;  // the news about a container follow its last line
+    if (log.has_reader) {
+      // The news about a container follow its last line. But a reader that goes on already has the new run.
+      if (now_ms > log.new_run_ms + kLastLinesMs) tell_start(log);
+      return;
+    }
     const ContainerRun& run = log.run;
     if (run.id == log.read_id || run.id.empty()) {
       if (!run.id.empty() && std::exchange(log.said_ended, run.id) != run.id) tell(log, run.ending);
@@ -127,11 +133,10 @@ class PodFollower {
       return tell_problem(log, "is left out, because " + std::to_string(readers_) +
                                    " logs are open: use --max-log-requests to increase the limit");
     }
-    if (log.said_started != run.id) tell(log, log.said_started.empty() ? "started" : "started again");
-    log.said_started = run.id;
+    tell_start(log);
     LogQuery query = options_.query;
     if (run.id != log.first_id) query = {.follow = true, .skip_backend_check = query.skip_backend_check};
-    log.cursor.resume(query);
+    log.cursor.resume(query, run.id);
     ++readers_;
     log.has_reader = true;
     log.reader = std::jthread([this, &log, query, run](std::stop_token stop) {
@@ -149,7 +154,7 @@ class PodFollower {
     LogLines lines;
     const auto take = [&](std::string_view bytes) {
       lines.feed(bytes, on_line);
-      return std::fflush(stdout) == 0;
+      return std::fflush(stdout) == 0 && !log.cursor.doubts();
     };
     // After an error, the next request brings the incomplete line again.
     COX_RETURN_IF_ERROR(read_log(session_, log.source, query, take, stop));
@@ -159,7 +164,7 @@ class PodFollower {
   }
 
   void conclude(FollowedLog& log, const ContainerRun& run, const Outcome<void>& outcome) {
-    if (outcome.ok() && !run.is_running) log.read_id = run.id;
+    if (outcome.ok() && !run.is_running && !log.cursor.doubts()) log.read_id = run.id;
     // The first error is expected when a container is removed, and the status of the pod then explains it.
     if (!outcome.ok() && log.gone_ms == 0 && log.pause_ms > kLogRetryMs)
       tell_problem(log, "cannot be read now: " + outcome.error().message);
@@ -168,6 +173,11 @@ class PodFollower {
     log.has_reader = false;
     --readers_;
     changed_.notify_one();
+  }
+
+  static void tell_start(FollowedLog& log) {
+    if (log.run.id.empty() || log.said_started == log.run.id) return;
+    tell(log, std::exchange(log.said_started, log.run.id).empty() ? "started" : "started again");
   }
 
   static void tell_problem(FollowedLog& log, const std::string& problem) {

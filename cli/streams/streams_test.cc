@@ -75,7 +75,7 @@ TEST_CASE("a resumed log repeats no line and loses none") {
   LogCursor cursor;
   LogQuery query{.tail = 3, .since_seconds = 60};
   const auto request = [&](const std::vector<std::string>& lines) {
-    cursor.resume(query);
+    cursor.resume(query, "run");
     std::string out;
     for (const std::string& line : lines) out += cursor.take("2026-01-01T" + line).value_or("");
     return out;
@@ -86,6 +86,22 @@ TEST_CASE("a resumed log repeats no line and loses none") {
                  "01:00:01.200000001+01:00 e"}) == "de");
   CHECK(query.text("c") == "?timestamps=true&sinceTime=2026-01-01T00%3A00%3A01Z&container=c");
   CHECK(request({"00:00:01.200000001Z e", "00:00:09Z f"}) == "f");
+}
+
+TEST_CASE("a log that lacks the last printed line waits for the next run, but not forever") {
+  LogCursor cursor;
+  const auto request = [&](const std::string& run, const std::string& line) {
+    LogQuery query;
+    cursor.resume(query, run);
+    return std::string(cursor.take("2026-01-01T00:00:01." + line).value_or(""));
+  };
+  CHECK(request("a", "1Z first") == "first");
+  CHECK(request("a", "2Z restarted") == "");
+  CHECK(cursor.doubts());
+  CHECK(request("b", "2Z restarted") == "restarted");
+  CHECK_FALSE(cursor.doubts());
+  for (int i = 0; i < LogCursor::kMostDoubts; ++i) CHECK(request("b", "3Z rotated") == "");
+  CHECK(request("b", "3Z rotated") == "rotated");
 }
 
 TEST_CASE("a log without line breaks takes bounded memory") {

@@ -35,7 +35,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   LogCursor cursor;
   for (int request = 0; request < 2; ++request) {
     LogQuery query;
-    cursor.resume(query);
+    cursor.resume(query, "run");
     LogLines().feed(
         bytes, [&](std::string_view line) { COX_CHECK(line.ends_with(cursor.take(line).value_or(""))); });
   }
