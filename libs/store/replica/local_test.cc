@@ -356,6 +356,17 @@ void fill(const std::string& path) {
   }
 }
 
+// Deletions can outrun the threads that flush and merge the files. The store then advises a retry, and that
+// retry must succeed.
+Result<TxnResult> remove_with_retries(Store& store, const Op& removal) {
+  Result<TxnResult> result = TxnResult();
+  REQUIRE(eventually([&] {
+    result = store.txn_wait({{}, {removal}});
+    return result.ok() || result.error().message.find("retry after earlier deletions") == std::string::npos;
+  }));
+  return result;
+}
+
 TEST_CASE(
     "a full file system can be emptied through the store, whatever filled it, and also after restarts") {
   const TempDir dir;
@@ -406,14 +417,16 @@ TEST_CASE(
     for (int i = 0; i + 1 < count; ++i) {
       const std::string key = "k" + std::to_string(i);
       const std::string final_state(store->get(key).value()->value);
-      const auto removed = store->txn_wait({{}, {remove(key, final_state)}});
+      const auto removed = remove_with_retries(*store, remove(key, final_state));
       if (!removed.ok()) ++refusals[removed.error().message];
     }
     for (const auto& [why, times] : refusals) UNSCOPED_INFO(times << " times: " << why);
     CHECK(refusals.empty());
     CHECK(store->count("k") == 0);
     std::filesystem::remove(mount_point + "/images");
-    CHECK(eventually([&] { return store->txn_wait({{}, {put("new", "x")}}).ok(); }));
+    const bool resumes = eventually([&] { return (result = store->txn_wait({{}, {put("new", "x")}})).ok(); });
+    INFO((resumes ? "" : result.error().message));
+    CHECK(resumes);
     const std::lock_guard lock(mutex);
     REQUIRE_FALSE(events.empty());
     CHECK(events.front().find("new data is refused") != std::string::npos);
