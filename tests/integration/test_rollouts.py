@@ -143,7 +143,7 @@ def test_a_tenant_with_large_sources_does_not_delay_others(s):
 
     sources = [{"configMapRef": {"name": f"m{n}"}} for n in range(50)]
     for n in range(50):
-        s.put_map(f"m{n}", {"a": "x" * 900_000})
+        equal(s.put_map(f"m{n}", {"a": "x" * 900_000}).status, 201, "a large ConfigMap")
     heavy = [f"deployments/d{n}" for n in range(3)]
     coxctl(s, "create", "-f", "-", stdin="".join(workload("Deployment", f"d{n}", {FOLLOW: "true"}, envFrom=sources) for n in range(3)))
     coxctl(s, "create", "secret", "generic", "own", "-n", "kube-public")

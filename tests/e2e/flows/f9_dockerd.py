@@ -1,5 +1,6 @@
 """Flow 9: the container runtime goes away under running pods and comes back."""
 import signal
+import subprocess
 
 from cluster import NODE, check, wait_until
 from flows.manifests import deployment, namespace
@@ -10,6 +11,16 @@ NS = "engine"
 def ready_condition(c):
     conditions = c.get("node", NODE)["status"]["conditions"]
     return next(x for x in conditions if x["type"] == "Ready")
+
+
+def show_state(c, uid):
+    """Shows whether the kubelet, Docker and the kernel agree about the pod."""
+    print(c.kubectl("-n", NS, "describe", "pods"))
+    print(subprocess.getoutput("ip -o link; ip neighbour; ps -eo pid,stat,args | grep '[p]ause\\|[h]ttpd'"))
+    if c.engine.name == "dockerd":
+        for one in c.engine.containers("pod-uid", uid):
+            print(c.engine.docker("inspect", "-f", "{{.Name}} {{json .State}} {{json .NetworkSettings.Networks}}", one))
+        print(subprocess.getoutput(f"tail -40 {c.home}/dockerd.log"))
 
 
 def test_a_stopped_engine_is_reported_and_pods_come_back(c):
@@ -34,7 +45,7 @@ def test_a_stopped_engine_is_reported_and_pods_come_back(c):
     try:
         after = wait_until("the pod is ready again", 30, restarted)
     except Exception:
-        print(c.kubectl("-n", NS, "describe", "pods"))
+        show_state(c, before["metadata"]["uid"])
         raise
     check(after["metadata"]["uid"] == before["metadata"]["uid"], "the same pod")
     # The Engine answers while it stops its containers one by one: the kubelet may bring some back meanwhile.
