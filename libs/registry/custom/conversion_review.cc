@@ -71,7 +71,7 @@ std::string adopt(const CustomKind& to, const json::Value& original, json::Value
   }
   if (!causes.empty()) return causes.front().field + ": " + causes.front().message;
   converted.set("metadata", std::move(metadata));
-  converted = to.served_form(std::move(converted));
+  custom::prune(to.schema(), converted);  // only the version in which it was written gives it defaults
   return {};
 }
 

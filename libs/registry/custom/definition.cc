@@ -238,6 +238,7 @@ void CustomKind::add_columns() {
 }
 
 bool CustomKind::is_served_as_stored(const store::Entry& entry) const {
+  if (entry.version == kConvertedEntry) return true;
   return entry.mod_revision > definition.unchanged_since && entry.value.starts_with(stored_start_);
 }
 

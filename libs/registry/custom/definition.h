@@ -28,6 +28,9 @@ class Definition;
 inline constexpr std::string_view kDefinitionPrefix =
     "/registry/apiextensions.k8s.io/customresourcedefinitions/";
 
+// The `version` of an entry that is not stored, but was made from the answer of a conversion webhook.
+inline constexpr std::int64_t kConvertedEntry = -1;
+
 // Where the subresource `scale` finds its values: ".spec.replicas".
 struct ScalePaths {
   std::string spec_replicas;

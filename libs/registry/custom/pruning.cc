@@ -9,20 +9,53 @@
 namespace coxswain::registry::custom {
 namespace {
 
+void note_unreadable(const json::Value& value, bool embedded, const DocumentPath& place, std::string_view why,
+                     Pruned& out) {
+  if (!out.unreadable.empty()) return;
+  constexpr std::size_t kShownBytes = 256;
+  out.unreadable = place.text() + ": ";
+  if (embedded) out.unreadable += "Invalid value: " + json::write_start(value, kShownBytes) + ": ";
+  out.unreadable += why;
+}
+
+void drop_wrong_types(json::Value& metadata) {
+  json::Value readable = json::Value::object();
+  for (json::Member& member : metadata.as_object()) {
+    json::Value alone = json::Value::object();
+    alone.set(member.first, std::move(member.second));
+    Causes wrong;
+    check_schema(metadata_type(), alone, wrong);
+    if (wrong.empty()) readable.set(member.first, std::move(*alone.find(member.first)));
+  }
+  metadata = std::move(readable);
+}
+
 void prune_metadata(json::Value& metadata, bool embedded, const DocumentPath& place, Pruned& out) {
   std::vector<std::string> unknown;
   prune_unknown(metadata_type(), metadata, unknown);
   for (const std::string& path : unknown) {
     if (out.unknown.size() < kMaxUnknownFields) out.unknown.push_back(place.member(path).text());
   }
-  if (!out.unreadable.empty()) return;
   Causes wrong;
   check_schema(metadata_type(), metadata, wrong);
-  if (metadata.is_object() && wrong.empty()) return;
-  constexpr std::size_t kShownBytes = 256;
-  out.unreadable = place.text() + ": ";
-  if (embedded) out.unreadable += "Invalid value: " + json::write_start(metadata, kShownBytes) + ": ";
-  out.unreadable += wrong.empty() ? "must be an object" : wrong.front().message;
+  if (!wrong.empty()) {
+    note_unreadable(metadata, embedded, place, wrong.front().message, out);
+    drop_wrong_types(metadata);
+  }
+  if (embedded) omit_empty_fields(metadata_type(), metadata);
+}
+
+// Prunes apiVersion, kind or metadata. Returns whether the member stays.
+bool prune_object_member(json::Member& member, bool embedded, const DocumentPath& place, Pruned& out) {
+  json::Value& value = member.second;
+  if (value.is_null()) return false;
+  const bool is_metadata = member.first == "metadata";
+  if (is_metadata ? !value.is_object() : !value.is_string()) {
+    note_unreadable(value, embedded, place, is_metadata ? "must be an object" : "must be a string", out);
+    return false;
+  }
+  if (is_metadata) prune_metadata(value, embedded, place, out);
+  return true;
 }
 
 // `keeps` is true if the value is an item of a list that preserves unknown fields.
@@ -39,13 +72,8 @@ void prune_at(const SchemaNode& node, json::Value& value, bool is_object, bool k
   if (!value.is_object()) return;
   value.as_object().erase_if([&](json::Member& member) {
     const DocumentPath here = place.member(member.first);
-    if (is_object && is_object_member(member.first)) {
-      if (member.second.is_null()) return true;
-      if (member.first == "metadata") prune_metadata(member.second, node.embedded, here, out);
-      if (member.first == "metadata" && node.embedded && out.unreadable.empty())
-        omit_empty_fields(metadata_type(), member.second);
-      return false;
-    }
+    if (is_object && is_object_member(member.first))
+      return !prune_object_member(member, node.embedded, here, out);
     const SchemaNode* child = node.member(member.first);
     if (child == nullptr) {
       if (keeps) return false;

@@ -12,12 +12,13 @@ namespace coxswain::registry::custom {
 
 struct Pruned {
   std::vector<std::string> unknown;  // the paths of the first fields that were removed, sorted
-  std::string unreadable;            // the first metadata that has a value of a wrong type; empty: none
+  std::string unreadable;            // the first kind, apiVersion or metadata of a wrong type; empty: none
   bool outside_metadata = false;     // whether a field was removed that is not part of any metadata
 };
 
 // Removes the fields that the schema does not have, and nulls that it does not allow. `is_object`: the value
-// is a whole object, and keeps its apiVersion, kind and metadata.
+// is a whole object, and keeps its apiVersion, kind and metadata. Values of a wrong type in these three are
+// removed, too: a request is refused for them, but a stored object may be older than its schema.
 Pruned prune(const SchemaNode& schema, json::Value& value, bool is_object = true);
 
 // Estimates how much memory set_defaults() would add. Stops counting above `most`.

@@ -240,9 +240,7 @@ Selectable custom_selectable(const api::schema::Resource& resource, const Strate
                              const store::Entry& entry) {
   api::ApiResult<json::Value> object = decode_stored(entry);
   if (!object.ok()) return {};
-  if (!is_served_as_stored(resource, strategy, entry))
-    *object = served_form(resource, strategy, std::move(*object));
-  return {entry.value, fields_of(resource, *object)};
+  return {entry.value, fields_of(resource, served_form(resource, strategy, entry, std::move(*object)))};
 }
 
 bool is_served_as_stored(const api::schema::Resource& resource, const Strategy& strategy,
@@ -254,6 +252,12 @@ bool is_served_as_stored(const api::schema::Resource& resource, const Strategy& 
 json::Value served_form(const api::schema::Resource& resource, const Strategy& strategy, json::Value stored) {
   if (const CustomKind* kind = custom_kind(resource)) return kind->served_form(std::move(stored));
   return strategy.from_storage == nullptr ? std::move(stored) : strategy.from_storage(std::move(stored));
+}
+
+json::Value served_form(const api::schema::Resource& resource, const Strategy& strategy,
+                        const store::Entry& entry, json::Value parsed) {
+  if (is_served_as_stored(resource, strategy, entry)) return parsed;
+  return served_form(resource, strategy, std::move(parsed));
 }
 
 }  // namespace coxswain::registry

@@ -45,7 +45,10 @@ api::ApiResult<json::Value> decode_stored(const store::Entry& entry);
 api::ApiResult<void> check_depth(const store::Txn& txn);
 // Converts a stored object to the form in which this group and version serve it.
 json::Value served_form(const api::schema::Resource& resource, const Strategy& strategy, json::Value stored);
-// Whether served_form() would leave the object unchanged.
+// The same for the parsed `entry`, which may be in that form already.
+json::Value served_form(const api::schema::Resource& resource, const Strategy& strategy,
+                        const store::Entry& entry, json::Value parsed);
+// Whether clients get the object of this entry unchanged.
 bool is_served_as_stored(const api::schema::Resource& resource, const Strategy& strategy,
                          const store::Entry& entry);
 // Returns the object with `revision` as its resourceVersion, to send an old state at a later revision.

@@ -63,8 +63,7 @@ json::Value object_of(const store::Entry& entry) {
 }
 
 json::Value served_object(const Kind& kind, const store::Entry& entry) {
-  if (is_served_as_stored(*kind.resource, *kind.strategy, entry)) return object_of(entry);
-  return served_form(*kind.resource, *kind.strategy, object_of(entry));
+  return served_form(*kind.resource, *kind.strategy, entry, object_of(entry));
 }
 
 json::Value describe_kind(const Kind& kind) {

@@ -200,7 +200,7 @@ void write_shaped_list(const CallPtr& call, const std::shared_ptr<ShapedList>& s
     api::ApiResult<json::Value> read =
         decode_without(entry->value, hides_managers ? managed_fields_text(entry->value) : "");
     if (!read.ok()) return respond_status(call, read.error());
-    json::Value object = served_form(*call->resource, *call->strategy, std::move(*read));
+    json::Value object = served_form(*call->resource, *call->strategy, *entry, std::move(*read));
     const bool has_room = table     ? list.add(table_row(*call->resource, *call->strategy, object, include,
                                                          call->now_unix_ms, call->output.is_beta))
                           : partial ? list.add(partial_metadata(object, call->output.is_beta))

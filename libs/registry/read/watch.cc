@@ -147,7 +147,7 @@ struct Watch : std::enable_shared_from_this<Watch> {
     if (cuts) return frame_metadata(type, entry->value, out);
     if (!sends_as_stored(*entry)) {
       turn.add(entry->value.size());
-      return frame_stored(type, decode_stored(*entry), out);
+      return frame_stored(type, *entry, decode_stored(*entry), out);
     }
     if (encoder) return frame_shared(type, entry, out);
     out.push_back(http::Chunk::literal(event_prefix(type)));
@@ -177,10 +177,10 @@ struct Watch : std::enable_shared_from_this<Watch> {
   }
 
   // An unreadable object is sent as an ERROR event: the watch goes on for the other objects.
-  void frame_stored(std::string_view type, api::ApiResult<json::Value> object,
+  void frame_stored(std::string_view type, const store::Entry& entry, api::ApiResult<json::Value> object,
                     std::vector<http::Chunk>& out) {
     if (!object.ok()) return frame_object("ERROR", object.error().to_json(), out);
-    frame_object(type, shaped(served_form(*call->resource, *call->strategy, std::move(*object))), out);
+    frame_object(type, shaped(served_form(*call->resource, *call->strategy, entry, std::move(*object))), out);
   }
 
   void frame_object(std::string_view type, json::Value object, std::vector<http::Chunk>& out) {
@@ -205,7 +205,7 @@ struct Watch : std::enable_shared_from_this<Watch> {
     if (cuts) return frame_metadata("DELETED", with_revision(before, at), out);
     if (!sends_as_stored(before)) {
       turn.add(before.value.size());
-      return frame_stored("DELETED", decode_stored(with_revision(before, at)), out);
+      return frame_stored("DELETED", before, decode_stored(with_revision(before, at)), out);
     }
     if (encoder) return frame_protobuf("DELETED", with_revision(before, at), out);
     out.push_back(http::Chunk::literal(event_prefix("DELETED")));

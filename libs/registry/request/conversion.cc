@@ -80,7 +80,7 @@ struct Conversion : std::enable_shared_from_this<Conversion> {
       const Encoded encoded = encode((*converted)[i]);
       made_bytes += encoded.bytes.size();
       entry = store::make_entry(entry->key, encoded.bytes, entry->create_revision, entry->mod_revision,
-                                entry->version, encoded.splice_at);
+                                kConvertedEntry, encoded.splice_at);
     }
     if (next < entries.size() && !call->exchange->hold_answer(made_bytes)) return done(no_room());
     ask();

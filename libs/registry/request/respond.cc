@@ -132,7 +132,7 @@ void respond_entry(const CallPtr& call, int code, const store::EntryPtr& entry) 
   }
   api::ApiResult<json::Value> object = decode_stored(*entry);
   if (!object.ok()) return respond_status(call, object.error());
-  respond_object(call, code, served_form(*call->resource, *call->strategy, std::move(*object)));
+  respond_object(call, code, served_form(*call->resource, *call->strategy, *entry, std::move(*object)));
 }
 
 void respond_object(const CallPtr& call, int code, const json::Value& object) {

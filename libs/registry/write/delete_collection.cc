@@ -109,7 +109,7 @@ struct Sweep : std::enable_shared_from_this<Sweep> {
         respond_status(call, stored.error());
         return false;
       }
-      object = served_form(*call->resource, *call->strategy, std::move(*stored));
+      object = served_form(*call->resource, *call->strategy, *result->entry, std::move(*stored));
     }
     if (wants_metadata(*call)) object = partial_metadata(object, call->output.is_beta);
     if (deleted.add(as_list_item(*call->resource, std::move(object)))) return true;
