@@ -56,6 +56,17 @@ Error failure_of(const OpenCall& open, const std::string& why) {
   return make_error(ErrorCode::kUnavailable, "Post \"" + open.url + "\": " + why);
 }
 
+// Operators know the most common failures by the words of Kubernetes' client, and search for them.
+std::string status_text(int status) {
+  const char* const known = status == 400   ? "the server rejected our request for an unknown reason"
+                            : status == 404 ? "the server could not find the requested resource"
+                            : status == 422 ? "the server rejected our request due to an error in our request"
+                            : status == 503 ? "the server is currently unable to handle the request"
+                                            : nullptr;
+  const std::string text = "the answer has the status " + std::to_string(status);
+  return known == nullptr ? text : text + " (" + known + ")";
+}
+
 Result<json::Value> read_answer(const OpenCall& open, const Result<http::ClientResponse>& response) {
   const auto failed = [&](const std::string& why) { return failure_of(open, why); };
   if (open.refusal) return *open.refusal;
@@ -66,7 +77,7 @@ Result<json::Value> read_answer(const OpenCall& open, const Result<http::ClientR
   }
   if (response->status < 200 || response->status > 299) {
     const std::string_view shown = trim(utf8_start(response->body, kShownBytes));
-    return failed("the answer has the status " + std::to_string(response->status) +
+    return failed(status_text(response->status) +
                   (!shown.empty() && json::is_utf8(shown) ? ": " + std::string(shown) : ""));
   }
   Result<json::Value> answer =

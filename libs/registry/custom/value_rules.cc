@@ -85,6 +85,23 @@ bool has_duplicates(const SchemaNode& node, const json::Value* list) {
          });
 }
 
+// Whether any list of type set or map in `value` has duplicates. Adds its work to `steps`.
+bool contains_duplicates(const SchemaNode& node, const json::Value& value, std::size_t& steps) {
+  if (++steps > kMostSteps) return false;
+  if (value.is_object()) {
+    return std::ranges::any_of(value.as_object(), [&](const json::Member& member) {
+      const SchemaNode* child = node.member(member.first);
+      return child != nullptr && contains_duplicates(*child, member.second, steps);
+    });
+  }
+  if (!value.is_array() || node.items == nullptr) return false;
+  if (node.list_type == ListType::kMap) steps += value.as_array().size() * node.details->map_keys.size();
+  if (node.list_type != ListType::kAtomic && steps <= kMostSteps && has_duplicates(node, &value)) return true;
+  return std::ranges::any_of(value.as_array(), [&](const json::Value& item) {
+    return contains_duplicates(*node.items, item, steps);
+  });
+}
+
 bool has_same_keys(const SchemaNode& list, const json::Value& item, const json::Value& other) {
   return std::ranges::all_of(list.details->map_keys, [&](const std::string& key) {
     const json::Value *left = item.find(key), *right = other.find(key);
@@ -145,6 +162,20 @@ class Checker {
   Checker(StatusCauses* out, std::size_t& steps, const DocumentPath& root)
       : out_(out), steps_(steps), root_(root) {}
 
+  void check_root(const SchemaNode& schema, const json::Value& value, const json::Value* old) {
+    root_schema_ = &schema;
+    root_old_ = old;
+    check(schema, value, old, root_);
+    if (old == nullptr || root_.step != DocumentPath::Step::kRoot) return;
+    // The old object was converted to the version of the request, so its type cannot excuse the new one.
+    for (const std::string_view key : {"apiVersion", "kind"}) {
+      const SchemaNode* node = schema.property(key);
+      const json::Value* type = value.find(key);
+      if (node != nullptr && type != nullptr) check(*node, *type, nullptr, root_.member(key));
+    }
+  }
+
+ private:
   void check(const SchemaNode& node, const json::Value& value, const json::Value* old,
              const DocumentPath& place) {
     if (!spend(1) || (old != nullptr && is_unchanged(node, value, *old))) return;
@@ -154,7 +185,14 @@ class Checker {
     if (value.is_object()) check_members(node, value, old, place);
   }
 
- private:
+  // An object with duplicates is older than the types of its lists. As in Kubernetes, none of them is
+  // enforced until it has no duplicates.
+  bool had_duplicates() {
+    if (!had_duplicates_)
+      had_duplicates_ = root_old_ != nullptr && contains_duplicates(*root_schema_, *root_old_, steps_);
+    return *had_duplicates_;
+  }
+
   bool spend(std::size_t steps) {
     steps_ += steps;
     return steps_ <= kMostSteps;
@@ -355,14 +393,12 @@ class Checker {
     if (!spend((list.as_array().size() + old_items) * keys)) return;
     OldItems before(node, old);
     TextMap<int> seen;
-    std::optional<bool> had_duplicates;  // such a list is older than its type, and may still be changed
     std::size_t index = 0;
     for (const json::Value& item : list.as_array()) {
       const DocumentPath here = place.element(index++);
       check(*node.items, item, before.take(item), here);
       if (node.list_type == ListType::kAtomic || ++seen[identity_of(node, item)] != 2) continue;
-      if (!had_duplicates) had_duplicates = has_duplicates(node, old);
-      if (*had_duplicates || !fail()) continue;
+      if (had_duplicates() || !fail()) continue;
       FieldErrors(*out_).duplicate(here.text(),
                                    node.list_type == ListType::kMap ? keys_of(node, item) : item);
     }
@@ -387,6 +423,9 @@ class Checker {
   StatusCauses* const out_;
   std::size_t& steps_;
   const DocumentPath& root_;
+  const SchemaNode* root_schema_ = nullptr;
+  const json::Value* root_old_ = nullptr;
+  std::optional<bool> had_duplicates_;  // computed when the first duplicate is found
   std::size_t failures_ = 0;
 };
 
@@ -401,7 +440,7 @@ void check_value(const SchemaNode& schema, const json::Value& value, const json:
 void check_value(const SchemaNode& schema, const json::Value& value, const json::Value* old,
                  const DocumentPath& place, std::size_t& steps, StatusCauses& out) {
   if (steps > kMostSteps) return;  // an earlier call has reported this
-  Checker(&out, steps, place).check(schema, value, old, place);
+  Checker(&out, steps, place).check_root(schema, value, old);
   if (steps > kMostSteps)
     FieldErrors(out).forbidden(kNoField,
                                "checking this object against its schema takes too long: make the "
