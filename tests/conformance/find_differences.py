@@ -87,6 +87,8 @@ class Changes:
 
 
 def leaves(value, path=""):
+    if isinstance(value, dict):
+        value = {key: item for key, item in value.items() if item is not None}
     if isinstance(value, dict) and value:
         return [leaf for key, item in value.items() for leaf in leaves(item, f"{path}.{key}")]
     if isinstance(value, list) and value:
@@ -144,6 +146,8 @@ class Comparison:
         _, collection, base = self.sessions[0].locate("create", label)
         if label in ("Namespace", "ServiceAccount"):
             base["metadata"]["name"] = NAME + "-2"
+        if label == "PersistentVolumeClaim":  # only Coxswain has a default class
+            base["spec"]["storageClassName"] = "fast"
         path, schema = f"{collection}/{base['metadata']['name']}", self.schema_of(kind, collection)
         changes = list(self.changes.of(base, schema))
         self.send("DELETE", path + "?gracePeriodSeconds=0")

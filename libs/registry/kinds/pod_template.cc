@@ -71,7 +71,7 @@ void default_field_refs(json::Value* items) {
 
 void default_volume(json::Value& volume) {
   if (!volume.is_object()) return;
-  if (volume.as_object().size() == 1 && volume.find("name") != nullptr)
+  if (volume.as_object().size() == (volume.find("name") == nullptr ? 0 : 1))
     volume.set("emptyDir", json::Value::object());
   for (const char* source : {"configMap", "secret", "projected", "downwardAPI"}) {
     if (json::Value* value = volume.find(source); value != nullptr && value->is_object())

@@ -4,6 +4,7 @@
 #include <map>
 #include <set>
 
+#include "libs/api/meta/names.h"
 #include "libs/api/rules/service_cidr.h"
 #include "libs/common/base/strings.h"
 #include "libs/common/json/members.h"
@@ -160,8 +161,15 @@ std::string first_ip(const json::Value& spec) {
 std::string wanted_ip(const json::Value* old, const json::Value& spec, Causes& out) {
   const std::string single = spec.get_string("clusterIP");
   const std::string listed = first_ip(spec);
-  if (old == nullptr && single.empty() && !listed.empty())
+  const json::Array& all = json::list_at(spec, "clusterIPs");
+  if (old == nullptr && single.empty() && !all.empty())
     refuse(out, "spec.clusterIPs", "[\"" + listed + "\"]", "must be empty when `clusterIP` is not specified");
+  // Validation sees only the list that the allocation writes.
+  for (std::size_t i = 0; i < all.size() && !out.full(); ++i) {
+    if (!all[i].is_string() || all[i] == json::Value("None")) continue;
+    for (const std::string& why : api::check_ip(all[i].as_string()))
+      refuse(out, "spec.clusterIPs[" + std::to_string(i) + "]", json::write_start(all[i], 256), why);
+  }
   if (single.empty() || listed.empty() || single == listed) return single.empty() ? listed : single;
   if (old == nullptr) {
     refuse(out, "spec.clusterIPs", "[\"" + listed + "\"]", "first value must match `clusterIP`");

@@ -94,11 +94,11 @@ void validate_sources(const json::Value& spec, const std::string& path, FieldErr
     } else {
       validate_storage(row.name, *source, path + "." + (row.checked == nullptr ? row.name : row.checked),
                        errors);
+      if (row.name == std::string_view("local") && object_at(spec, "nodeAffinity") == nullptr)
+        errors.required(path + ".nodeAffinity", "Local volume requires node affinity");
     }
   }
   if (sources == 0) errors.required(path, "must specify a volume type");
-  if (object_at(spec, "local") != nullptr && object_at(spec, "nodeAffinity") == nullptr)
-    errors.required(path + ".nodeAffinity", "Local volume requires node affinity");
 }
 
 void validate_capacity(const json::Value& spec, const std::string& path, FieldErrors& errors) {

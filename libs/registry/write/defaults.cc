@@ -53,13 +53,15 @@ bool drop_new_status(Attempt& attempt) {
   return true;
 }
 
+void drop_fields_of_server(json::Value& metadata) {
+  for (const char* member :
+       {"selfLink", "deletionTimestamp", "deletionGracePeriodSeconds", "resourceVersion"})
+    metadata.erase(member);
+}
+
 void complete_new(Attempt& attempt) {
   Call& call = attempt.call;
   json::Value& metadata = attempt.operation.object["metadata"];
-  for (const char* member :
-       {"selfLink", "deletionTimestamp", "deletionGracePeriodSeconds", "resourceVersion"}) {
-    metadata.erase(member);
-  }
   Remembered& remembered = attempt.remembered;
   if (remembered.uid.empty()) remembered.uid = make_uuid(call.core.random);
   metadata.set("uid", remembered.uid);
@@ -205,6 +207,7 @@ api::ApiResult<void> fill_in(Attempt& attempt, bool is_from_client) {
   // The field manager owns defaulted fields. It does not own fields that the server adds to a new object, or
   // fields that the request may not change.
   if (attempt.operation.action == Action::kCreate) {
+    drop_fields_of_server(object["metadata"]);
     if (is_from_client) COX_RETURN_IF_ERROR(record_manager(attempt));
     complete_new(attempt);
   } else {

@@ -68,7 +68,7 @@ void validate_webhook(const json::Value& webhook, const TextSet& stored_conditio
   validate_choice(webhook, "failurePolicy", path, {"Fail", "Ignore"}, errors);
   validate_choice(webhook, "matchPolicy", path, {"Equivalent", "Exact"}, errors);
   // Only sideEffects values that are safe for a dry run are allowed, so every webhook can be called for one.
-  if (webhook.get_string("sideEffects").empty())
+  if (webhook.find("sideEffects") == nullptr)
     errors.required(path + ".sideEffects", "must specify one of None, NoneOnDryRun");
   else
     validate_choice(webhook, "sideEffects", path, {"None", "NoneOnDryRun"}, errors);

@@ -83,12 +83,13 @@ void check_names(const json::Value& names, const std::string& path, FieldErrors&
     errors.invalid(path + ".listKind", kind, "kind and listKind may not be the same");
 }
 
-void check_identity(const json::Value& object, FieldErrors& errors) {
+void check_identity(const json::Value* old, const json::Value& object, FieldErrors& errors) {
   const json::Value& spec = part_of(object, {"spec"});
   const json::Value& names = part_of(spec, {"names"});
   const std::string group = spec.get_string("group");
+  // An update cannot change the name, the group or the plural.
   if (const std::string name = object.get_string_path({"metadata", "name"});
-      name != names.get_string("plural") + "." + group)
+      old == nullptr && !name.empty() && name != names.get_string("plural") + "." + group)
     errors.invalid("metadata.name", name, "must be spec.names.plural+\".\"+spec.group");
   if (group.empty())
     errors.required("spec.group");
@@ -170,7 +171,7 @@ void check_approval(const json::Value* old, const json::Value& object, FieldErro
 
 void check(const json::Value* old, const json::Value& object, Causes& out) {
   FieldErrors errors(out);
-  check_identity(object, errors);
+  check_identity(old, object, errors);
   const json::Value& versions = part_of(object, {"spec", "versions"});
   if (old == nullptr || !(part_of(*old, {"spec", "versions"}) == versions))
     check_versions(json::list_at_path(object, {"spec", "versions"}), out);

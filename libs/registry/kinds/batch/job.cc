@@ -50,6 +50,11 @@ void default_object(json::Value& object) {
   if (!has_labels(object)) take_labels(object);
 }
 
+// The request may lack the template, so default_object() could not take its labels.
+void prepare_status_update(const Context&, const json::Value&, json::Value& object) {
+  if (!has_labels(object)) take_labels(object);
+}
+
 void add_label(json::Value& labels, const char* key, const std::string& value) {
   if (labels.is_object() && labels.find(key) == nullptr) labels.set(key, value);
 }
@@ -257,6 +262,7 @@ Kind batch_job() {
            .prepare_create = prepare_create,
            .validate_create = validate_create,
            .validate_update = validate_update,
+           .prepare_status_update = prepare_status_update,
            .validate_status_update = validate_job_status,
            .selectable_fields = fields,
            .table_cell = table_cell},

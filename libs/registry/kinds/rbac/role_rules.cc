@@ -69,9 +69,8 @@ void validate_policy_rules(const json::Value& role, bool namespaced, FieldErrors
 }
 
 void default_binding(json::Value& binding) {
-  json::Value* role = binding.find("roleRef");
-  if (role != nullptr && role->is_object() && role->get_string("apiGroup").empty())
-    role->set("apiGroup", kGroup);
+  json::Value& role = object_in(binding, "roleRef");
+  if (role.is_object() && role.get_string("apiGroup").empty()) role.set("apiGroup", kGroup);
   json::Value* subjects = binding.find("subjects");
   if (subjects == nullptr || !subjects->is_array()) return;
   for (json::Value& subject : subjects->as_array()) {
