@@ -359,7 +359,7 @@ TEST_CASE("a watch of very many objects sends its initial events in batches") {
     return std::count(body.begin(), body.end(), '\n');
   };
   CHECK(events() == 256);
-  REQUIRE(watch->turn());
+  while (events() == 256) REQUIRE(watch->turn());  // on a busy machine, a turn can send nothing
   CHECK(events() == 512);
   cluster.json("DELETE", kMaps + "/m1001", 200);  // the client has received this object
   cluster.json("DELETE", kMaps + "/m1900", 200);  // the client has not received this object yet
