@@ -106,6 +106,17 @@ TEST_CASE("searches do not make a small pattern large") {
   CHECK(measure([&] { (void)coxswain::Regex::compile("a[ab]{20}c")->search(text); }).peak_bytes < 32 * 1024);
 }
 
+TEST_CASE("a repeated class takes little memory, whatever the length of the text") {
+  const std::string text(20'000, 'a');
+  for (const char* pattern :
+       {R"(^arn:[\pL\pN]{1,1000}$)", R"([\pL\pM\pS\pN\pP]{1,128}é)", R"((\pL{0,30}){30}é)"}) {
+    INFO(pattern);
+    CHECK(measure([&] { (void)coxswain::Regex::compile(pattern)->search(text); }).peak_bytes < 512 * 1024);
+  }
+  const std::string too_large = "(\\pL" + std::string(60'000, 'a') + "){1000}";
+  CHECK(measure([&] { (void)coxswain::Regex::compile(too_large); }).peak_bytes < kFreeBytes);
+}
+
 // Each event of a watch is compared with its selector on a thread that serves all clients.
 TEST_CASE("the cost of matching an object does not grow with the selector's terms and values") {
   const auto* pods = coxswain::api::schema::find_resource("", "v1", "pods");

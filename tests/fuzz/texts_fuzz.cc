@@ -28,6 +28,19 @@ namespace {
 
 using namespace coxswain;  // NOLINT
 
+void read_pattern(const std::string& text) {
+  constexpr std::string_view kText = "aab 1.2\nÉλ";
+  const Result<Regex> regex = Regex::compile(text);
+  if (!regex.ok()) return;
+  const bool is_found = regex->search(kText);
+  COX_CHECK(is_found == (regex->find(kText).data() != nullptr));
+  // This alternative never matches, but makes the automaton run the pattern instead of RE2. They may differ
+  // only for \B, which RE2 also tries between the bytes of a character.
+  const Result<Regex> large = Regex::compile("~.{1000}|" + text);
+  if (large.ok() && text.find("\\B") == std::string::npos)
+    COX_CHECK(large->find(kText).data() == regex->find(kText).data());
+}
+
 void read_field(const std::string& text) {
   if (const auto range = api::parse_cidr(text)) {
     const auto again = api::parse_cidr(range->to_string());
@@ -40,8 +53,7 @@ void read_field(const std::string& text) {
   (void)api::parse_cron_schedule(text);
   static const json::Value document = *json::parse(R"({"a":[{"b":"c","d":1},[2,null]],"e.f":true})");
   (void)api::find_json_path(text, document, 10'000);
-  if (const Result<Regex> regex = Regex::compile(text); regex.ok())
-    COX_CHECK(regex->search("aab 1.2") == (regex->find("aab 1.2").data() != nullptr));
+  read_pattern(text);
   for (const char* format :
        {"date-time", "date", "duration", "byte", "uri", "email", "hostname", "ipv6", "cidr", "mac", "uuid",
         "isbn", "creditcard", "hexcolor", "rgbcolor", "k8s-short-name"})

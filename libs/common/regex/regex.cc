@@ -6,7 +6,8 @@
 #include <optional>
 #include <string>
 
-#include "libs/common/base/utf8.h"
+#include "libs/common/regex/automaton.h"
+#include "libs/common/regex/tokens.h"
 
 namespace coxswain {
 namespace {
@@ -14,6 +15,9 @@ namespace {
 // RE2's search cache grows until it fills a pattern's memory limit. So each pattern gets the smallest of
 // these limits that it fits into.
 constexpr int kLeastBytes = 16 << 10, kMaxBytes = 1 << 20, kStep = 4;
+// A pattern that needs more in RE2 usually repeats a large class, and is much smaller as an Automaton.
+constexpr int kSmallProgramBytes = 64 << 10;
+constexpr std::size_t kLeastSizeOfClass = 400;  // because even the smallest program may take kLeastBytes
 // RE2 parses the whole pattern before it checks the memory limit. Meanwhile a class such as \pL takes 5 KB,
 // even in a part that RE2 drops later.
 constexpr std::size_t kMaxTextBytes = 64 << 10, kMaxUnicodeClasses = 100, kSizeOfUnicodeClass = 500;
@@ -92,73 +96,56 @@ Error refusal(re2::RE2::ErrorCode code, std::string_view part) {
                                                      "`");
 }
 
-// Go also accepts `(?<name>`. Older versions of RE2 know only `(?P<name>`.
-std::string with_older_group_names(std::string_view pattern) {
-  static const re2::RE2 group(R"(\(\?<(\w+>))");
-  std::string text(pattern);
-  re2::RE2::GlobalReplace(&text, group, R"((?P<\1)");
-  return text;
+bool is_too_large(const re2::RE2& re) { return re.error_code() == re2::RE2::ErrorPatternTooLarge; }
+
+// Tries the memory limits from `least` to `most`.
+std::shared_ptr<const re2::RE2> smallest_program(const std::string& pattern, int least, int most) {
+  for (int bytes = least;; bytes *= kStep) {
+    auto re = std::make_shared<const re2::RE2>(pattern, options(bytes));
+    if (!is_too_large(*re) || bytes >= most) return re;
+  }
 }
 
-// A pattern, and the number of characters that a text must have to match it.
-struct Counted {
-  std::string pattern;
-  std::size_t least = 0, most = SIZE_MAX;
-};
-
-// RE2 copies a class for each repetition, so `^[\pL\pN]{1,128}$` would not fit into kMaxBytes. Such patterns
-// are common, for example for the tags of cloud providers. This one becomes `^[\pL\pN]*$` and a length.
-std::optional<Counted> as_counted_class(std::string_view pattern) {
-  static const re2::RE2 shape(
-      R"(\^(\(?)(\[(?:\\.|[^\]\\])+\]|\\[pP]\{\w+\}|\\[pP]\w)\{(0|[1-9]\d*),([1-9]\d*)\}(\)?)\$)");
-  std::string open, characters, close;
-  Counted out;
-  if (!re2::RE2::FullMatch(re2::StringPiece(pattern.data(), pattern.size()), shape, &open, &characters,
-                           &out.least, &out.most, &close) ||
-      out.least > out.most || out.most > kLargestCount)
-    return std::nullopt;
-  out.pattern = "^" + open + characters + "*" + close + "$";
-  return out;
+std::optional<regex::CharacterClass> compile_class(const std::string& pattern) {
+  const std::shared_ptr<const re2::RE2> re = smallest_program(pattern, kLeastBytes, kMaxBytes);
+  if (!re->ok()) return std::nullopt;
+  const auto has = [re](std::string_view character) {
+    return re2::RE2::FullMatch(re2::StringPiece(character.data(), character.size()), *re);
+  };
+  return regex::CharacterClass{has, std::max(static_cast<std::size_t>(re->ProgramSize()), kLeastSizeOfClass)};
 }
 
 }  // namespace
 
+// A pattern has either `re` or `automaton`.
 struct Regex::Compiled {
-  Compiled(const Counted& counted, int bytes, std::size_t unicode_classes)
-      : re(counted.pattern, options(bytes)),
-        least_size(unicode_classes * kSizeOfUnicodeClass),
-        least_length(counted.least),
-        most_length(counted.most) {}
-
-  bool allows_length_of(std::string_view text) const {
-    if (most_length == SIZE_MAX) return true;
-    const std::size_t length = utf8_length(text);
-    return length >= least_length && length <= most_length;
-  }
-
-  re2::RE2 re;
-  const std::size_t least_size;
-  const std::size_t least_length, most_length;  // in characters
+  std::shared_ptr<const re2::RE2> re;
+  std::optional<regex::Automaton> automaton;
+  std::size_t size = 0;
 };
 
 Result<Regex> Regex::compile(std::string_view pattern) {
-  const std::size_t classes = unicode_classes_in(pattern);
-  if (pattern.size() > kMaxTextBytes || classes > kMaxUnicodeClasses ||
-      repetitions_in(pattern) > kMaxRepetitions)
+  if (pattern.size() > kMaxTextBytes) return refusal(re2::RE2::ErrorPatternTooLarge, pattern);
+  const std::string text = regex::in_syntax_of_re2(pattern);
+  const std::size_t classes = unicode_classes_in(text);
+  if (classes > kMaxUnicodeClasses || repetitions_in(text) > kMaxRepetitions)
     return refusal(re2::RE2::ErrorPatternTooLarge, pattern);
-  const Counted counted =
-      (classes == 0 ? std::nullopt : as_counted_class(pattern)).value_or(Counted{std::string(pattern)});
-  for (int bytes = kLeastBytes;; bytes *= kStep) {
-    Regex made;
-    made.compiled_ = std::make_shared<const Compiled>(counted, bytes, classes);
-    const re2::RE2& re = made.compiled_->re;
-    if (re.ok()) return made;
-    if (re.error_code() == re2::RE2::ErrorBadPerlOp) {
-      if (const std::string older = with_older_group_names(pattern); older != pattern) return compile(older);
-    }
-    if (re.error_code() != re2::RE2::ErrorPatternTooLarge || bytes >= kMaxBytes)
-      return refusal(re.error_code(), re.error_arg());
+  Compiled compiled;
+  std::shared_ptr<const re2::RE2> re = smallest_program(text, kLeastBytes, kSmallProgramBytes);
+  if (is_too_large(*re)) compiled.automaton = regex::Automaton::compile(text, compile_class);
+  if (compiled.automaton) {
+    compiled.size = compiled.automaton->size();
+  } else {
+    // RE2 needs less memory than the automaton for hundreds of different classes.
+    if (is_too_large(*re)) re = smallest_program(text, kSmallProgramBytes * kStep, kMaxBytes);
+    if (!re->ok()) return refusal(re->error_code(), re->error_arg() == text ? pattern : re->error_arg());
+    compiled.size = static_cast<std::size_t>(re->ProgramSize());
+    compiled.re = std::move(re);
   }
+  compiled.size = std::max(compiled.size, classes * kSizeOfUnicodeClass);
+  Regex made;
+  made.compiled_ = std::make_shared<const Compiled>(std::move(compiled));
+  return made;
 }
 
 Result<Regex> Regex::compile_small(std::string_view pattern) {
@@ -170,8 +157,8 @@ Result<Regex> Regex::compile_small(std::string_view pattern) {
 bool Regex::has_valid_syntax(std::string_view pattern) {
   // RE2 has no public parser. With so little memory, it gives up as soon as it has parsed the pattern.
   constexpr int kTooFewBytes = 16;
-  const re2::RE2 re(with_older_group_names(pattern), options(kTooFewBytes));
-  return re.ok() || re.error_code() == re2::RE2::ErrorPatternTooLarge;
+  const re2::RE2 re(regex::in_syntax_of_re2(pattern), options(kTooFewBytes));
+  return re.ok() || is_too_large(re);
 }
 
 std::size_t Regex::syntax_work(std::string_view pattern) {
@@ -180,26 +167,24 @@ std::size_t Regex::syntax_work(std::string_view pattern) {
   const bool may_fold =
       pattern.find("(?") != std::string_view::npos && pattern.find('i') != std::string_view::npos;
   return kLeastWork + pattern.size() * (may_fold ? kWorkOfFoldedByte : 1) + repetitions_in(pattern) +
-         unicode_classes_in(pattern) * kSizeOfUnicodeClass * (may_fold ? 4 : 1);
+         unicode_classes_in(regex::in_syntax_of_re2(pattern)) * kSizeOfUnicodeClass * (may_fold ? 4 : 1);
 }
 
 bool Regex::search(std::string_view text) const {
-  return compiled_->allows_length_of(text) &&
-         re2::RE2::PartialMatch(re2::StringPiece(text.data(), text.size()), compiled_->re);
+  if (compiled_->automaton) return compiled_->automaton->search(text);
+  return re2::RE2::PartialMatch(re2::StringPiece(text.data(), text.size()), *compiled_->re);
 }
 
 std::string_view Regex::find(std::string_view text, std::size_t from) const {
   if (text.data() == nullptr) text = "";  // an empty match must differ from no match
+  if (from > text.size()) return {};
+  if (compiled_->automaton) return compiled_->automaton->find(text, from);
   re2::StringPiece found;
   const re2::StringPiece whole(text.data(), text.size());
-  if (from > text.size() || !compiled_->allows_length_of(text) ||
-      !compiled_->re.Match(whole, from, text.size(), re2::RE2::UNANCHORED, &found, 1))
-    return {};
+  if (!compiled_->re->Match(whole, from, text.size(), re2::RE2::UNANCHORED, &found, 1)) return {};
   return {found.data(), found.size()};
 }
 
-std::size_t Regex::size() const {
-  return std::max(static_cast<std::size_t>(compiled_->re.ProgramSize()), compiled_->least_size);
-}
+std::size_t Regex::size() const { return compiled_->size; }
 
 }  // namespace coxswain

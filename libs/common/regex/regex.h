@@ -13,8 +13,8 @@ namespace coxswain {
 // Copies are cheap, and all functions are thread-safe.
 class Regex {
  public:
-  // The error uses Go's wording: "error parsing regexp: missing closing ): `(a`". A pattern that needs more
-  // than 1 MiB is refused.
+  // The error uses Go's wording: "error parsing regexp: missing closing ): `(a`". A pattern whose size()
+  // would exceed about 100,000 is refused.
   static Result<Regex> compile(std::string_view pattern);
   // For patterns from objects, which any user may write. Compiling can take quadratic time, so this refuses
   // more than 4 KiB or 3,000 repetitions.

@@ -1,6 +1,8 @@
 #include "libs/common/regex/regex.h"
 
+#include <random>
 #include <string>
+#include <vector>
 #include <catch2/catch.hpp>
 
 namespace coxswain {
@@ -32,7 +34,7 @@ TEST_CASE("too many repetitions are refused before RE2 reads the pattern") {
   CHECK_FALSE(Regex::compile_small(std::string(5'000, 'a')).ok());
 }
 
-TEST_CASE("a large class can be repeated often if that is the whole pattern") {
+TEST_CASE("a large class can be repeated often") {
   const Regex word = *Regex::compile(R"(^([\pL\]]{2,1000})$)");
   CHECK(word.search("ü]"));
   CHECK_FALSE(word.search("ü"));
@@ -43,7 +45,86 @@ TEST_CASE("a large class can be repeated often if that is the whole pattern") {
     CHECK_FALSE(Regex::compile(pattern).ok());
 }
 
+TEST_CASE("a large class is small wherever it is repeated") {
+  const Regex name = *Regex::compile(R"(^[a-z][\p{L}\p{N}_-]{0,62}(\.\pL{1,1000})?$)");
+  CHECK(name.size() < 6'000);
+  CHECK(name.search("aü-٣.語"));
+  CHECK(name.search(std::string(63, 'a')));
+  CHECK_FALSE(name.search(std::string(64, 'a')));
+  CHECK_FALSE(name.search("üa"));
+  CHECK_FALSE(name.search("a€"));
+  const Regex visible = *Regex::compile(R"([\p{L}\p{M}\p{S}\p{N}\p{P}]{1,128})");
+  CHECK(visible.find(" é€ b") == "é€");
+  CHECK(visible.find(" é€ b", 6) == "b");
+  CHECK(visible.find(" \xff ") == "\xff");
+  CHECK_FALSE(visible.search({}));
+}
+
+TEST_CASE("a pattern that is too large for both engines is refused") {
+  CHECK_THAT(Regex::compile("(\\pL" + std::string(200, 'a') + "){1000}").error().message,
+             Catch::Contains("expression too large"));
+  std::string nested = std::string(900, '(') + "(\\pL" + std::string(50, 'a') + "){1000}";
+  for (int i = 0; i < 900; ++i) nested += "b)?";
+  CHECK_FALSE(Regex::compile(nested).ok());
+}
+
+TEST_CASE("a pattern may have hundreds of different classes") {
+  std::string pattern = ".{1000}";
+  for (int i = 1'000; i < 1'500; ++i) pattern += "|[" + std::to_string(i) + "a]b";
+  CHECK(Regex::compile(pattern)->search("ab"));
+}
+
+std::string random_text(std::mt19937& random, const std::vector<const char*>& parts) {
+  std::string text;
+  for (auto count = random() % 9; count > 0; --count) text += parts[random() % parts.size()];
+  return text;
+}
+
+TEST_CASE("the automaton finds the same matches as RE2") {
+  const std::vector<const char*> parts = {
+      "a",     "b",     "k",       "É",          "é",      ".",      "\\.",         "\\d",   "\\W",
+      "\\x61", "\\141", "\\x{e9}", "\\p{Greek}", "[^a]",   "[]a]",   "[[:upper:]]", "[+-[]", "[\\d-a]",
+      "(",     "(",     ")",       ")",          "(?:",    "(?i:",   "(?P<ims>",    "(?i)",  "(?-i)",
+      "(?s)",  "(?m)",  "(?U)",    "|",          "|",      "*",      "+",           "?",     "*?",
+      "{2}",   "{0}",   "{1,}",    "{0,2}",      "{1,2}?", "{",      "{01}",        "^",     "$",
+      "\\A",   "\\z",   "\\b",     "\\Q.\\E",    "\\Q",    "(a|ab)", "(a*)",        "(|a)"};
+  const std::vector<const char*> characters = {"a", "a", "b", "A",  "\u212a", "é", "É",
+                                               "λ", "1", ".", "\n", "]",      "{"};
+  std::mt19937 random(1);
+  for (int round = 0; round < 1'500; ++round) {
+    const std::string pattern = random_text(random, parts);
+    const Result<Regex> small = Regex::compile(pattern);
+    if (!small.ok()) continue;
+    // The first alternative never matches, and is too large for RE2.
+    const Regex large = *Regex::compile("~.{1000}|" + pattern);
+    for (int i = 0; i < 20; ++i) {
+      const std::string text = "a" + random_text(random, characters);
+      const std::size_t from = random() % 2;
+      const std::string_view wanted = small->find(text, from), found = large.find(text, from);
+      if (found.data() != wanted.data() || found != wanted || large.search(text) != small->search(text))
+        FAIL(pattern << " finds '" << found << "' instead of '" << wanted << "' in " << text);
+    }
+  }
+}
+
+TEST_CASE("classes have the names that Go gives them") {
+  const auto found = [](const char* pattern) { return Regex::compile(pattern)->find("1aÉ語λ\u0378"); };
+  CHECK(found(R"(\p{Letter}+)") == "aÉ語λ");
+  CHECK(found(R"([\p{uppercase letter}\p{Other_Letter}]+)") == "É語");
+  CHECK(found(R"(\P{^digit}\pl)") == "1a");
+  CHECK(found(R"(\p{greek}|\p{Old_Italic})") == "λ");
+  CHECK(found(R"(\p{ASCII}+)") == "1a");
+  CHECK(found(R"([^\P{LC}]+)") == "aÉ");
+  CHECK(found(R"([\P{ASCII}-]\p{Cn})") == "λ\u0378");
+  CHECK(found(R"((?<all>\p{Assigned}+))") == "1aÉ語λ");
+  CHECK(Regex::compile(R"(\Q\p{Letter}\E)")->search("\\p{Letter}"));
+  CHECK(Regex::has_valid_syntax(R"(\p{Letter})"));
+  CHECK_THAT(Regex::compile(R"(\p{IsLetter})").error().message, Catch::EndsWith("`\\p{IsLetter}`"));
+  CHECK_THAT(Regex::compile(R"((\p{Letter})").error().message, Catch::EndsWith("`(\\p{Letter}`"));
+}
+
 TEST_CASE("a regular expression does not backtrack") {
+  CHECK_FALSE(Regex::compile("^(\\pL{1,30})+$")->search(std::string(10'000, 'a') + "1"));
   CHECK_FALSE(Regex::compile("^(a+)+$")->search(std::string(10'000, 'a') + "b"));
 }
 
