@@ -53,8 +53,9 @@ class Environment {
   // Whether literal patterns are compiled only when they run, because even a short one can take 60 ms. Their
   // syntax is still checked, except for very large ones.
   bool defers_patterns = false;
-  // The largest size that the cost estimate assumes for a text in a computed list, such as that of split().
-  std::uint64_t computed_item_size = kUnbounded;
+  // For the cost estimate. In the rules of a CRD, Kubernetes takes the limits of `self` for each part of a
+  // computed value, such as an item of split(). Published rules rely on that.
+  TypePtr sizes_of_computed_parts;
   Checks checks = Checks::kEither;
 
  private:
@@ -72,7 +73,7 @@ class Program {
 
   const TypePtr& result_type() const;
   bool uses(std::size_t place) const;
-  // The worst-case cost, given the largest sizes that the variables' types allow. Saturates at kUnbounded.
+  // Kubernetes' estimate of the highest cost, given the sizes that the variables' types allow. It saturates.
   std::uint64_t max_cost() const;
   // The program's approximate size in memory. Its compile time is proportional to this size. A short regular
   // expression can need a megabyte, so callers must limit the total size of a client's expressions.

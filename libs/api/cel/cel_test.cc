@@ -140,7 +140,7 @@ TEST_CASE("values that double with every step end at the cost limit") {
 }
 
 TEST_CASE("the largest cost follows from the limits of the schema") {
-  CHECK(compiled("self.count > 1")->max_cost() == 2);
+  CHECK(compiled("self.count > 1")->max_cost() == 3);
   CHECK(compiled("self.name.matches('^[a-z]+$')")->max_cost() == 12);
   CHECK(compiled("self.tags.all(t, t.startsWith('a'))")->max_cost() == 28);
   CHECK(compiled("self.text.contains(self.text)")->max_cost() > kObjectBudget);
@@ -158,6 +158,29 @@ TEST_CASE("a part of a dyn value can have any size, whatever type is inferred fo
     CHECK(compiled(source)->max_cost() > kObjectBudget);
   }
   CHECK(compiled("([] + ['a']).all(a, a.contains(a))")->max_cost() < 100);
+}
+
+TEST_CASE("functions and macros have the estimates of Kubernetes") {
+  const std::pair<const char*, std::uint64_t> rows[] = {{"self.tags.distinct()", 63},
+                                                        {"self.tags.sort()", 66},
+                                                        {"self.tags.sortBy(t, 1)", 146},
+                                                        {"self.tags.reverse()", 18},
+                                                        {"self.tags.slice(1, 3)", 15},
+                                                        {"self.tags.indexOf('a')", 17},
+                                                        {"self.tags.join('-')", 13},
+                                                        {"self.tags.map(t, t)", 78},
+                                                        {"sets.equivalent(self.tags, self.tags)", 55},
+                                                        {"self.port.indexOf('a')", 314'575},
+                                                        {"format.uuid().validate(self.name)", 131},
+                                                        {"cidr('::/0').containsIP(self.name)", 11},
+                                                        {"url(self.name) == url(self.name)", 16}};
+  for (const auto& [source, cost] : rows) {
+    INFO(source);
+    CHECK(compiled(source)->max_cost() == cost);
+  }
+  // Kubernetes does not know the sizes of these texts.
+  for (const char* source : {"string(self.count) + 'a'", "self.?name.orValue('').contains('a')"})
+    CHECK(compiled(source)->max_cost() > kObjectBudget);
 }
 
 TEST_CASE("a variable is computed once, when it is used, and all programs share the budget") {

@@ -1,10 +1,10 @@
-// Finds the type of every part of an expression, and what it can cost. The types carry the largest sizes of
-// their values, so one pass does both.
+// Finds the type of every part of an expression.
 #include <algorithm>
 #include <array>
 #include <memory>
 #include <optional>
 
+#include "libs/api/cel/estimate.h"
 #include "libs/api/cel/functions.h"
 #include "libs/api/cel/syntax.h"
 #include "libs/common/base/strings.h"
@@ -19,18 +19,8 @@ constexpr std::size_t kMaxSyntaxWork = 30'000;  // for the deferred patterns of 
 // `.map(x, {x: x})` doubles the size of a type. A type with more parts than this becomes dyn.
 constexpr int kMaxTypeParts = 64;
 
-struct Checked {
-  TypePtr type;
-  std::uint64_t cost = 0;
-};
-
 const TypePtr& dyn() { return simple_type(Kind::kDyn); }
 const TypePtr& unknown() { return simple_type(Kind::kUnknown); }
-// The type of a part of a dyn value. Its use decides its kind, but says nothing about its size.
-const TypePtr& inferred() {
-  static const TypePtr type = with_max_size(unknown(), kUnbounded);
-  return type;
-}
 const TypePtr& boolean() { return simple_type(Kind::kBool); }
 bool is_vague(const Type& type) {
   return type.kind == Kind::kDyn || type.kind == Kind::kUnknown || type.kind == Kind::kError;
@@ -50,32 +40,22 @@ bool may_be_null(const Type& type) {
          type.kind == Kind::kDuration || type.kind == Kind::kTimestamp;
 }
 
-TypePtr unbounded(const TypePtr& type) {
-  if (!type->element) return with_max_size(type, kUnbounded);
-  return std::make_shared<const Type>(Type{.kind = type->kind,
-                                           .key = type->key ? unbounded(type->key) : nullptr,
-                                           .element = unbounded(type->element),
-                                           .max_size = kUnbounded});
-}
-
 // Returns a type that covers both `a` and `b`, or null if they are incompatible.
 TypePtr common_type(const TypePtr& a, const TypePtr& b) {
   if (a == b || a->kind == Kind::kError) return a;
   if (b->kind == Kind::kError) return b;
-  if (b->kind == Kind::kUnknown) return b->max_size == kUnbounded ? unbounded(a) : a;
-  if (a->kind == Kind::kUnknown) return common_type(b, a);
-  const std::uint64_t size = std::max(a->max_size, b->max_size);
-  if (a->kind == Kind::kDyn || b->kind == Kind::kDyn) return with_max_size(dyn(), size);
+  if (b->kind == Kind::kUnknown) return a;
+  if (a->kind == Kind::kUnknown) return b;
+  if (a->kind == Kind::kDyn || b->kind == Kind::kDyn) return dyn();
   if (b->kind == Kind::kNull && may_be_null(*a)) return a;
   if (a->kind == Kind::kNull && may_be_null(*b)) return b;
   if (a->kind != b->kind || a->kind == Kind::kOpaque) return nullptr;
   if (a->kind == Kind::kObject) return a->open && b->open && a->name == b->name ? a : nullptr;
-  if (!a->element) return a->max_size == size ? a : b;
+  if (!a->element) return a;
   const TypePtr element = common_type(a->element, b->element);
   const TypePtr key = a->key ? common_type(a->key, b->key) : nullptr;
   if (!element || (a->key && !key)) return nullptr;
-  return std::make_shared<const Type>(
-      Type{.kind = a->kind, .key = key, .element = element, .max_size = size});
+  return std::make_shared<const Type>(Type{.kind = a->kind, .key = key, .element = element});
 }
 
 // Whether two items of a literal have the same type. Here, dyn and null fit only themselves.
@@ -98,7 +78,7 @@ class Parameters {
     if (!parameter->element) return common_type(parameter, argument) != nullptr;
     if (argument->kind == Kind::kNull) return may_be_null(*parameter);
     // The other arguments decide: in Kubernetes, `object.names + ['a']` is a list of strings.
-    if (is_strict_ && argument->kind == Kind::kDyn) return bind(parameter->element, inferred());
+    if (is_strict_ && argument->kind == Kind::kDyn) return bind(parameter->element, unknown());
     if (is_vague(*argument)) return bind(parameter->element, argument->kind == Kind::kDyn ? dyn() : argument);
     return parameter->kind == argument->kind && bind(parameter->element, argument->element) &&
            (!parameter->key || bind(parameter->key, argument->key));
@@ -115,92 +95,32 @@ class Parameters {
   std::array<TypePtr, 2> bound_ = {unknown(), unknown()};
 };
 
-std::uint64_t size_at(const std::vector<TypePtr>& types, std::size_t index) {
-  return index < types.size() ? types[index]->max_size : 0;
-}
-
-std::uint64_t result_size(Size rule, const SyntaxNode& call, const std::vector<TypePtr>& arguments) {
-  const std::uint64_t first = size_at(arguments, 0), second = size_at(arguments, 1);
-  switch (rule) {
-    case Size::kSmall:
-      return 64;
-    case Size::kFirst:
-      return first;
-    case Size::kFirstTwice:
-      return plus(times(first, 2), 2);
-    case Size::kBoth:
-      return plus(first, second);
-    case Size::kReplaced: {
-      const std::uint64_t old = call.children[1].op == Op::kLiteral ? call.children[1].value.size : 0;
-      const std::uint64_t fresh = size_at(arguments, 2);
-      if (old == 0) return plus(first, times(plus(first, 1), fresh));
-      return fresh <= old ? first : times(first / old + 1, fresh);
-    }
-    case Size::kCounted:
-      return call.children[0].op == Op::kLiteral ? call.children[0].value.natural : kUnbounded;
-    case Size::kSliced: {
-      const SyntaxNode &start = call.children[1], &end = call.children[2];
-      const std::uint64_t last = end.op == Op::kLiteral ? std::min(end.value.natural, first) : first;
-      return last - (start.op == Op::kLiteral ? std::min(start.value.natural, last) : 0);
-    }
-    case Size::kJoined:
-      return times(first, plus(arguments[0]->element ? arguments[0]->element->max_size : kUnbounded, second));
-    default:
-      return kUnbounded;
-  }
-}
-
-TypePtr result_of(const Overload& overload, const Parameters& parameters, const SyntaxNode& call,
-                  const std::vector<TypePtr>& arguments) {
-  const Size rule = overload.definition->size;
-  const TypePtr type = parameters.resolve(overload.result);
-  if (rule == Size::kAny) return type;
-  const std::uint64_t size = result_size(rule, call, arguments);
-  // Substrings are no longer than the string that they come from.
-  const bool has_texts = overload.result->element && overload.result->element->kind == Kind::kString &&
-                         type->kind == Kind::kList && arguments[0]->kind != Kind::kList;
-  if (!has_texts) return with_max_size(type, size);
-  const SyntaxNode& last = call.children.back();
-  const bool limited = last.op == Op::kLiteral && last.value.kind == Kind::kInt && last.value.integer >= 0;
-  return list_type(with_max_size(type->element, size),
-                   limited ? static_cast<std::uint64_t>(last.value.integer) : size);
-}
-
-// Returns the type that the cost estimate uses for an item of `list`.
-TypePtr estimated_item(const SyntaxNode& list, const TypePtr& item, const Environment& environment) {
-  const bool is_computed =
-      list.op != Op::kVariable && list.op != Op::kLocal && list.op != Op::kSelect && list.op != Op::kIndex;
-  if (!is_computed || item->element) return item;
-  return with_max_size(item, std::min(item->max_size, environment.computed_item_size));
-}
-
 struct MacroForm {
   std::string_view name;
   Macro macro;
   std::uint8_t variables;
   std::uint8_t expressions;
-  std::uint8_t turn_cost;  // the cost per iteration, excluding the expressions
 };
-constexpr MacroForm kMacros[] = {{"all", Macro::kAll, 1, 1, 3},
-                                 {"all", Macro::kAll, 2, 1, 3},
-                                 {"exists", Macro::kExists, 1, 1, 4},
-                                 {"exists", Macro::kExists, 2, 1, 4},
-                                 {"exists_one", Macro::kExistsOne, 1, 1, 2},
-                                 {"exists_one", Macro::kExistsOne, 2, 1, 2},
-                                 {"existsOne", Macro::kExistsOne, 1, 1, 2},
-                                 {"existsOne", Macro::kExistsOne, 2, 1, 2},
-                                 {"filter", Macro::kFilter, 1, 1, 13},
-                                 {"map", Macro::kMap, 1, 1, 12},
-                                 {"map", Macro::kMap, 1, 2, 12},
-                                 {"transformList", Macro::kMap, 2, 1, 12},
-                                 {"transformList", Macro::kMap, 2, 2, 12},
-                                 {"transformMap", Macro::kTransformMap, 2, 1, 3},
-                                 {"transformMap", Macro::kTransformMap, 2, 2, 3},
-                                 {"transformMapEntry", Macro::kTransformMapEntry, 2, 1, 2},
-                                 {"transformMapEntry", Macro::kTransformMapEntry, 2, 2, 2},
-                                 {"sortBy", Macro::kSortBy, 1, 1, 12},
-                                 {"optMap", Macro::kOptMap, 1, 1, 3},
-                                 {"optFlatMap", Macro::kOptFlatMap, 1, 1, 2}};
+constexpr MacroForm kMacros[] = {{"all", Macro::kAll, 1, 1},
+                                 {"all", Macro::kAll, 2, 1},
+                                 {"exists", Macro::kExists, 1, 1},
+                                 {"exists", Macro::kExists, 2, 1},
+                                 {"exists_one", Macro::kExistsOne, 1, 1},
+                                 {"exists_one", Macro::kExistsOne, 2, 1},
+                                 {"existsOne", Macro::kExistsOne, 1, 1},
+                                 {"existsOne", Macro::kExistsOne, 2, 1},
+                                 {"filter", Macro::kFilter, 1, 1},
+                                 {"map", Macro::kMap, 1, 1},
+                                 {"map", Macro::kMap, 1, 2},
+                                 {"transformList", Macro::kMap, 2, 1},
+                                 {"transformList", Macro::kMap, 2, 2},
+                                 {"transformMap", Macro::kTransformMap, 2, 1},
+                                 {"transformMap", Macro::kTransformMap, 2, 2},
+                                 {"transformMapEntry", Macro::kTransformMapEntry, 2, 1},
+                                 {"transformMapEntry", Macro::kTransformMapEntry, 2, 2},
+                                 {"sortBy", Macro::kSortBy, 1, 1},
+                                 {"optMap", Macro::kOptMap, 1, 1},
+                                 {"optFlatMap", Macro::kOptFlatMap, 1, 1}};
 
 // The name of a type as a value, as in `type(x) == string`.
 bool names_type(std::string_view name) {
@@ -228,45 +148,46 @@ class Checker {
       : compiled_(compiled), environment_(environment), is_strict_(is_strict), machine_(compiled.arena) {
     machine_.meter.limit = kExpressionBudget;
   }
-  Checked check(SyntaxNode& node);
+  TypePtr check(SyntaxNode& node);
+  const NodeTypes& types() const { return types_; }
   std::vector<Mistake> take_mistakes() { return std::move(mistakes_); }
 
  private:
-  Checked fail(const SyntaxNode& node, std::string_view message) {
+  TypePtr fail(const SyntaxNode& node, std::string_view message) {
     if (mistakes_.size() < kMaxMistakes)
       mistakes_.push_back({node.position, std::string(utf8_start(message, 512))});
-    return {simple_type(Kind::kError)};
+    return simple_type(Kind::kError);
   }
-  Checked undeclared(const SyntaxNode& node, std::string_view name) {
+  TypePtr undeclared(const SyntaxNode& node, std::string_view name) {
     return fail(node, "undeclared reference to '" + std::string(name) + "' (in container '')");
   }
-  Checked mismatch(const SyntaxNode& node, const Type& wanted, const Type& found) {
+  TypePtr mismatch(const SyntaxNode& node, const Type& wanted, const Type& found) {
     return fail(node, "expected type " + quoted(wanted) + " but found " + quoted(found));
   }
-  Checked no_overload(const SyntaxNode& node, const std::vector<TypePtr>& arguments);
-  std::vector<TypePtr> check_children(SyntaxNode& node, std::uint64_t& cost);
-  std::uint64_t condition(SyntaxNode& node);
+  TypePtr no_overload(const SyntaxNode& node, const std::vector<TypePtr>& arguments);
+  std::vector<TypePtr> check_children(SyntaxNode& node);
+  void condition(SyntaxNode& node);
   std::optional<std::size_t> local(std::string_view name) const;
   std::optional<std::string> dotted_name(const SyntaxNode& node, int parts) const;
-  std::optional<Checked> global(SyntaxNode& node);
+  std::optional<TypePtr> global(SyntaxNode& node);
 
-  Checked dispatch(SyntaxNode& node);
-  Checked name(SyntaxNode& node);
-  Checked select(SyntaxNode& node);
-  Checked has(SyntaxNode& node);
-  Checked index(SyntaxNode& node);
-  Checked choice(SyntaxNode& node);
-  Checked call(SyntaxNode& node);
-  Checked function(SyntaxNode& node);
-  Checked bind(SyntaxNode& node);
+  TypePtr dispatch(SyntaxNode& node);
+  TypePtr name(SyntaxNode& node);
+  TypePtr select(SyntaxNode& node);
+  TypePtr has(SyntaxNode& node);
+  TypePtr index(SyntaxNode& node);
+  TypePtr choice(SyntaxNode& node);
+  TypePtr call(SyntaxNode& node);
+  TypePtr function(SyntaxNode& node);
+  TypePtr bind(SyntaxNode& node);
   void compile_pattern(SyntaxNode& node);
   void check_conversion(const SyntaxNode& node);
   void check_clauses(const SyntaxNode& node);
   TypePtr entry_type(const SyntaxNode& entry, const TypePtr& type);
   TypePtr widen(const TypePtr& so_far, const SyntaxNode& entry, const TypePtr& type);
-  Checked collection(SyntaxNode& node);
-  Checked object(SyntaxNode& node);
-  Checked macro(SyntaxNode& node, const MacroForm& form);
+  TypePtr collection(SyntaxNode& node);
+  TypePtr object(SyntaxNode& node);
+  TypePtr macro(SyntaxNode& node, const MacroForm& form);
   std::optional<std::array<TypePtr, 2>> variable_types(const SyntaxNode& node, const TypePtr& target);
   TypePtr macro_result(const SyntaxNode& node, const TypePtr& target, const TypePtr& variable,
                        const TypePtr& body);
@@ -279,16 +200,16 @@ class Checker {
   int formats_ = 0;                    // the nesting depth of format() calls, whose lists may mix types
   std::vector<TypePtr> format_items_;  // the item types of the latest list inside such a call
   std::vector<Mistake> mistakes_;
+  NodeTypes types_;
 };
 
-Checked Checker::check(SyntaxNode& node) {
-  Checked checked = dispatch(node);
+TypePtr Checker::check(SyntaxNode& node) {
+  const TypePtr type = dispatch(node);
   int parts = 0;
-  if (!is_small(*checked.type, parts)) checked.type = dyn();
-  return checked;
+  return types_[&node] = is_small(*type, parts) ? type : dyn();
 }
 
-Checked Checker::dispatch(SyntaxNode& node) {
+TypePtr Checker::dispatch(SyntaxNode& node) {
   switch (node.op) {
     case Op::kName:
       return name(node);
@@ -306,38 +227,29 @@ Checked Checker::dispatch(SyntaxNode& node) {
     case Op::kObject:
       return object(node);
     case Op::kAnd:
-    case Op::kOr: {
-      std::uint64_t cost = 0;
-      for (SyntaxNode& child : node.children) cost = plus(cost, condition(child));
-      return {boolean(), cost};
-    }
-    default: {
-      const TypePtr& type = simple_type(node.value.kind);
-      return {type->max_size == kUnbounded ? with_max_size(type, node.value.size) : type};
-    }
+    case Op::kOr:
+      for (SyntaxNode& child : node.children) condition(child);
+      return boolean();
+    default:
+      return simple_type(node.value.kind);
   }
 }
 
-std::vector<TypePtr> Checker::check_children(SyntaxNode& node, std::uint64_t& cost) {
+std::vector<TypePtr> Checker::check_children(SyntaxNode& node) {
   std::vector<TypePtr> types;
-  for (SyntaxNode& child : node.children) {
-    Checked checked = check(child);
-    cost = plus(cost, checked.cost);
-    types.push_back(std::move(checked.type));
-  }
+  for (SyntaxNode& child : node.children) types.push_back(check(child));
   return types;
 }
 
-std::uint64_t Checker::condition(SyntaxNode& node) {
-  const Checked checked = check(node);
-  if (!common_type(boolean(), checked.type)) mismatch(node, *boolean(), *checked.type);
-  return checked.cost;
+void Checker::condition(SyntaxNode& node) {
+  const TypePtr type = check(node);
+  if (!common_type(boolean(), type)) mismatch(node, *boolean(), *type);
 }
 
-Checked Checker::no_overload(const SyntaxNode& node, const std::vector<TypePtr>& arguments) {
+TypePtr Checker::no_overload(const SyntaxNode& node, const std::vector<TypePtr>& arguments) {
   std::vector<std::string> names;
   for (const TypePtr& type : arguments) {
-    if (type->kind == Kind::kError) return {type};
+    if (type->kind == Kind::kError) return type;
     if (names.size() < 2 * kMaxArguments) names.push_back(to_string(*type));
   }
   std::string target;
@@ -364,7 +276,7 @@ std::optional<std::string> Checker::dotted_name(const SyntaxNode& node, int part
   return start;
 }
 
-std::optional<Checked> Checker::global(SyntaxNode& node) {
+std::optional<TypePtr> Checker::global(SyntaxNode& node) {
   const std::optional<std::string> name = dotted_name(node, 3);
   if (!name) return std::nullopt;
   if (const std::optional<std::size_t> place = environment_.find(*name)) {
@@ -372,29 +284,29 @@ std::optional<Checked> Checker::global(SyntaxNode& node) {
     node.op = Op::kVariable;
     node.place = static_cast<std::uint32_t>(*place);
     node.value.type = type.get();
-    return Checked{type, 1};
+    return type;
   }
   if (!names_type(*name)) return std::nullopt;
   node.op = Op::kLiteral;
   node.value = machine_.text(*name, Kind::kType);
-  return Checked{simple_type(Kind::kType), 1};
+  return simple_type(Kind::kType);
 }
 
-Checked Checker::name(SyntaxNode& node) {
+TypePtr Checker::name(SyntaxNode& node) {
   if (const std::optional<std::size_t> place = local(node.name)) {
     node.op = Op::kLocal;
     node.place = static_cast<std::uint32_t>(*place);
-    return {locals_[*place].second, 1};
+    return locals_[*place].second;
   }
-  const std::optional<Checked> found = global(node);
+  const std::optional<TypePtr> found = global(node);
   return found ? *found : undeclared(node, node.name);
 }
 
-Checked Checker::select(SyntaxNode& node) {
-  if (const std::optional<Checked> found = global(node)) return *found;
-  const Checked operand = check(node.children[0]);
-  const bool in_optional = operand.type->kind == Kind::kOptional;
-  const Type& owner = in_optional ? *operand.type->element : *operand.type;
+TypePtr Checker::select(SyntaxNode& node) {
+  if (const std::optional<TypePtr> found = global(node)) return *found;
+  const TypePtr operand = check(node.children[0]);
+  const bool in_optional = operand->kind == Kind::kOptional;
+  const Type& owner = in_optional ? *operand->element : *operand;
   TypePtr type = dyn();
   if (owner.kind == Kind::kError) return operand;
   if (owner.kind == Kind::kMap) {
@@ -406,56 +318,52 @@ Checked Checker::select(SyntaxNode& node) {
   } else if (owner.kind != Kind::kObject && !is_vague(owner)) {
     return fail(node, "type " + quoted(owner) + " does not support field selection");
   }
-  return {in_optional || node.is_optional ? optional_type(type) : type, plus(operand.cost, 1)};
+  return in_optional || node.is_optional ? optional_type(type) : type;
 }
 
-Checked Checker::has(SyntaxNode& node) {
+TypePtr Checker::has(SyntaxNode& node) {
   SyntaxNode& argument = node.children[0];
   if (argument.op != Op::kSelect || argument.is_optional)
     return fail(argument, "invalid argument to has() macro");
   argument.position = node.position;
-  const Checked checked = select(argument);
+  select(argument);
   const bool is_optional_entry = node.is_optional_entry;
   node = argument.op == Op::kSelect ? argument
                                     : SyntaxNode{.position = node.position, .value = bool_value(true)};
   if (node.op == Op::kSelect) node.op = Op::kHas;
   node.is_optional_entry = is_optional_entry;
-  return {boolean(), checked.cost - std::min<std::uint64_t>(checked.cost, 1)};
+  return boolean();
 }
 
-Checked Checker::index(SyntaxNode& node) {
-  std::uint64_t cost = 1;
-  const std::vector<TypePtr> types = check_children(node, cost);
+TypePtr Checker::index(SyntaxNode& node) {
+  const std::vector<TypePtr> types = check_children(node);
   const bool in_optional = types[0]->kind == Kind::kOptional;
   const Type& owner = in_optional ? *types[0]->element : *types[0];
   TypePtr type = dyn();
-  if (owner.kind == Kind::kError) return {types[0]};
+  if (owner.kind == Kind::kError) return types[0];
   if (owner.kind == Kind::kList || owner.kind == Kind::kMap) {
     if (!common_type(owner.key ? owner.key : simple_type(Kind::kInt), types[1]))
       return no_overload(node, types);
-    type = estimated_item(node.children[0], owner.element, environment_);
+    type = owner.element;
   } else if (!is_vague(owner)) {
     return no_overload(node, types);
   } else if (is_strict_ && owner.kind == Kind::kDyn) {
     // In Kubernetes, the result is dyn if several overloads fit. Only an optional map has a single one.
-    if (!in_optional || common_type(simple_type(Kind::kInt), types[1])) return {dyn(), cost};
-    type = inferred();
+    if (!in_optional || common_type(simple_type(Kind::kInt), types[1])) return dyn();
+    type = unknown();
   } else if (is_strict_) {
-    type = inferred();
+    type = unknown();
   }
-  return {in_optional || node.is_optional ? optional_type(type) : type, cost};
+  return in_optional || node.is_optional ? optional_type(type) : type;
 }
 
-Checked Checker::choice(SyntaxNode& node) {
-  const Checked test = check(node.children[0]), first = check(node.children[1]),
-                second = check(node.children[2]);
-  const TypePtr type = common_type(first.type, second.type);
-  if (!type || !common_type(boolean(), test.type))
-    return no_overload(node, {test.type, first.type, second.type});
-  return {type, plus(test.cost, std::max(first.cost, second.cost))};
+TypePtr Checker::choice(SyntaxNode& node) {
+  const std::vector<TypePtr> types = check_children(node);
+  const TypePtr type = common_type(types[1], types[2]);
+  return type && common_type(boolean(), types[0]) ? type : no_overload(node, types);
 }
 
-Checked Checker::call(SyntaxNode& node) {
+TypePtr Checker::call(SyntaxNode& node) {
   if (!node.is_method) return node.name == "has" && node.children.size() == 1 ? has(node) : function(node);
   if (const std::optional<std::string> library = dotted_name(node.children[0], 1)) {
     if (environment_.has_bind && *library == "cel" && node.name == "bind" && node.children.size() == 4)
@@ -473,21 +381,20 @@ Checked Checker::call(SyntaxNode& node) {
   }
   const int is_format = node.name == "format" ? 1 : 0;
   formats_ += is_format;
-  const Checked checked = function(node);
+  const TypePtr type = function(node);
   formats_ -= is_format;
   if (node.name == "or" || node.name == "orValue") node.op = Op::kOrElse;
-  return checked;
+  return type;
 }
 
-Checked Checker::function(SyntaxNode& node) {
-  std::uint64_t cost = 0;
-  const std::vector<TypePtr> arguments = check_children(node, cost);
+TypePtr Checker::function(SyntaxNode& node) {
+  const std::vector<TypePtr> arguments = check_children(node);
   const std::span<const Overload> overloads = overloads_of(node.name);
   if (overloads.empty()) return undeclared(node, node.name);
   // Kubernetes has only the function sign(). Stored expressions may use the method of earlier releases.
   if (is_strict_ && node.is_method && node.name == "sign") return no_overload(node, arguments);
   std::vector<const Overload*> fitting;
-  Checked result;
+  TypePtr result;
   for (const Overload& overload : overloads) {
     if (overload.is_method != node.is_method || overload.parameters.size() != arguments.size()) continue;
     Parameters parameters(is_strict_);
@@ -498,14 +405,9 @@ Checked Checker::function(SyntaxNode& node) {
       continue;
     }
     fitting.push_back(&overload);
-    const TypePtr type = result_of(overload, parameters, node, arguments);
-    const TypePtr both = result.type ? common_type(result.type, type) : type;
-    result.type = both ? both : with_max_size(dyn(), std::max(result.type->max_size, type->max_size));
-    const FunctionDefinition& definition = *overload.definition;
-    const std::uint64_t first = definition.size == Size::kJoined ? type->max_size : size_at(arguments, 0);
-    // Kubernetes estimates a search only for the method matches(), and not for the function.
-    const Cost rule = definition.cost == Cost::kRegex && !node.is_method ? Cost::kUnit : definition.cost;
-    result.cost = std::max(result.cost, cost_of(rule, first, size_at(arguments, 1)));
+    const TypePtr type = parameters.resolve(overload.result);
+    const TypePtr both = result ? common_type(result, type) : type;
+    result = both ? both : dyn();
   }
   if (fitting.empty()) return no_overload(node, arguments);
   node.overloads = compiled_.arena.copy(std::span<const Overload* const>(fitting));
@@ -514,21 +416,21 @@ Checked Checker::function(SyntaxNode& node) {
     check_conversion(node);
     if (is_strict_ && node.name == "format") check_clauses(node);
   }
-  return {result.type, plus(cost, result.cost)};
+  return result;
 }
 
-Checked Checker::bind(SyntaxNode& node) {
+TypePtr Checker::bind(SyntaxNode& node) {
   const SyntaxNode& variable = node.children[1];
   if (variable.op != Op::kName) return fail(variable, "cel.bind() variable names must be simple identifiers");
   node.op = Op::kBind;
   node.place = static_cast<std::uint32_t>(locals_.size());
   node.children = node.children.subspan(2);
-  const Checked value = check(node.children[0]);
-  locals_.emplace_back(variable.name, value.type);
+  const TypePtr value = check(node.children[0]);
+  locals_.emplace_back(variable.name, value);
   compiled_.locals = std::max(compiled_.locals, locals_.size());
-  const Checked body = check(node.children[1]);
+  const TypePtr body = check(node.children[1]);
   locals_.pop_back();
-  return {body.type, plus(plus(value.cost, 10), body.cost)};
+  return body;
 }
 
 // A literal that cannot be converted is reported at compile time.
@@ -575,20 +477,19 @@ void Checker::compile_pattern(SyntaxNode& node) {
 
 TypePtr Checker::entry_type(const SyntaxNode& entry, const TypePtr& type) {
   if (!entry.is_optional_entry || is_vague(*type)) return type;
-  return type->kind == Kind::kOptional ? type->element : mismatch(entry, *optional_type(type), *type).type;
+  return type->kind == Kind::kOptional ? type->element : mismatch(entry, *optional_type(type), *type);
 }
 
 TypePtr Checker::widen(const TypePtr& so_far, const SyntaxNode& entry, const TypePtr& type) {
   const TypePtr own = entry_type(entry, type);
   const TypePtr both = common_type(so_far, own);
   if (both && (!is_strict_ || formats_ > 0 || is_alike(*so_far, *own))) return both;
-  return formats_ > 0 ? dyn() : mismatch(entry, *so_far, *own).type;
+  return formats_ > 0 ? dyn() : mismatch(entry, *so_far, *own);
 }
 
-Checked Checker::collection(SyntaxNode& node) {
+TypePtr Checker::collection(SyntaxNode& node) {
   const bool is_list = node.op == Op::kList;
-  std::uint64_t cost = is_list ? 10 : 30;
-  const std::vector<TypePtr> types = check_children(node, cost);
+  const std::vector<TypePtr> types = check_children(node);
   TypePtr key = unknown(), element = unknown();
   std::vector<Value> literals;
   for (std::size_t i = 0; i < types.size(); ++i) {
@@ -597,16 +498,16 @@ Checked Checker::collection(SyntaxNode& node) {
     so_far = widen(so_far, child, types[i]);
     if (child.op == Op::kLiteral && !child.is_optional_entry) literals.push_back(child.value);
   }
-  if (!is_list) return {map_type(key, element, types.size() / 2), cost};
+  if (!is_list) return map_type(key, element);
   if (formats_ > 0) format_items_ = types;
   if (literals.size() == types.size()) {
     node.op = Op::kLiteral;
     node.value = machine_.list(literals);
   }
-  return {list_type(element, types.size()), cost};
+  return list_type(element);
 }
 
-Checked Checker::object(SyntaxNode& node) {
+TypePtr Checker::object(SyntaxNode& node) {
   const bool is_open = node.name == "Object" || node.name.starts_with("Object.");
   if (!environment_.builds_patches || (!is_open && node.name != "JSONPatch"))
     return undeclared(node, node.name);
@@ -615,8 +516,7 @@ Checked Checker::object(SyntaxNode& node) {
                : std::make_shared<const Type>(Type{
                      .kind = Kind::kObject, .name = std::string(node.name), .open = true, .max_size = 0});
   node.value.type = compiled_.object_types.emplace_back(type).get();
-  std::uint64_t cost = 40;
-  const std::vector<TypePtr> types = check_children(node, cost);
+  const std::vector<TypePtr> types = check_children(node);
   for (std::size_t i = 0; i < types.size(); i += 2) {
     const SyntaxNode& key = node.children[i];
     const std::string name(key.value.text());
@@ -630,13 +530,13 @@ Checked Checker::object(SyntaxNode& node) {
                     " but provided type is " + quoted(*given));
     }
   }
-  return {type, cost};
+  return type;
 }
 
 std::optional<std::array<TypePtr, 2>> Checker::variable_types(const SyntaxNode& node, const TypePtr& target) {
   const bool of_optional = node.macro == Macro::kOptMap || node.macro == Macro::kOptFlatMap;
   if (is_vague(*target) || (of_optional && target->kind == Kind::kNull))
-    return std::array{is_strict_ && of_optional ? inferred() : dyn(), dyn()};
+    return std::array{is_strict_ && of_optional ? unknown() : dyn(), dyn()};
   if (of_optional) {
     if (target->kind == Kind::kOptional) return std::array{target->element, dyn()};
     no_overload(node, {target});
@@ -656,22 +556,22 @@ TypePtr Checker::macro_result(const SyntaxNode& node, const TypePtr& target, con
                               const TypePtr& body) {
   const auto body_as = [&](const TypePtr& wanted) {
     if (is_vague(*body) || (body->kind == Kind::kNull && may_be_null(*wanted))) return wanted;
-    return body->kind == wanted->kind ? body : mismatch(node.children.back(), *wanted, *body).type;
+    return body->kind == wanted->kind ? body : mismatch(node.children.back(), *wanted, *body);
   };
-  const TypePtr& any = is_strict_ ? inferred() : dyn();
+  const TypePtr& any = is_strict_ ? unknown() : dyn();
   switch (node.macro) {
     case Macro::kFilter:
       body_as(boolean());
-      return list_type(variable, target->max_size);
+      return list_type(variable);
     case Macro::kSortBy:
       if (is_strict_ && target->kind == Kind::kDyn && body->kind == Kind::kDyn) return dyn();
-      return list_type(variable, target->max_size);
+      return list_type(variable);
     case Macro::kMap:
-      return list_type(body, target->max_size);
+      return list_type(body);
     case Macro::kTransformMap:
-      return map_type(variable, body, target->max_size);
+      return map_type(variable, body);
     case Macro::kTransformMapEntry:
-      return with_max_size(body_as(map_type(any, any)), target->max_size);
+      return body_as(map_type(any, any));
     case Macro::kOptMap:
       return optional_type(body);
     case Macro::kOptFlatMap:
@@ -681,7 +581,7 @@ TypePtr Checker::macro_result(const SyntaxNode& node, const TypePtr& target, con
   }
 }
 
-Checked Checker::macro(SyntaxNode& node, const MacroForm& form) {
+TypePtr Checker::macro(SyntaxNode& node, const MacroForm& form) {
   node.op = Op::kMacro;
   node.macro = form.macro;
   node.variables = form.variables;
@@ -695,30 +595,26 @@ Checked Checker::macro(SyntaxNode& node, const MacroForm& form) {
   if (variables.size() == 2 && variables[0].name == variables[1].name) {
     return fail(variables[1], "duplicate variable name: " + std::string(variables[0].name));
   }
-  const Checked target = check(node.children[0]);
-  const std::optional<std::array<TypePtr, 2>> types = variable_types(node, target.type);
-  if (!types) return {simple_type(Kind::kError)};
-  for (std::size_t i = 0; i < variables.size(); ++i)
-    locals_.emplace_back(variables[i].name, estimated_item(node.children[0], (*types)[i], environment_));
+  const TypePtr target = check(node.children[0]);
+  const std::optional<std::array<TypePtr, 2>> types = variable_types(node, target);
+  if (!types) return simple_type(Kind::kError);
+  for (std::size_t i = 0; i < variables.size(); ++i) locals_.emplace_back(variables[i].name, (*types)[i]);
   compiled_.locals = std::max(compiled_.locals, locals_.size());
-  const std::uint64_t test = form.expressions == 2 ? condition(node.children[node.children.size() - 2]) : 0;
-  const Checked body = check(node.children.back());
+  if (form.expressions == 2) condition(node.children[node.children.size() - 2]);
+  const TypePtr body = check(node.children.back());
   locals_.resize(node.place);
-  const std::uint64_t turns =
-      node.macro == Macro::kOptMap || node.macro == Macro::kOptFlatMap ? 1 : target.type->max_size;
-  const std::uint64_t turn = plus(form.turn_cost, plus(test, body.cost));
-  return {macro_result(node, target.type, (*types)[0], body.type),
-          plus(plus(target.cost, 1), times(turns, turn))};
+  return macro_result(node, target, (*types)[0], body);
 }
 
 }  // namespace
 
 std::vector<Mistake> check(Compiled& compiled, const Environment& environment, bool is_strict) {
   Checker checker(compiled, environment, is_strict);
-  const Checked checked = checker.check(compiled.root);
-  compiled.result_type = checked.type->kind == Kind::kUnknown ? dyn() : checked.type;
-  compiled.max_cost = checked.cost;
-  return checker.take_mistakes();
+  const TypePtr type = checker.check(compiled.root);
+  compiled.result_type = type->kind == Kind::kUnknown ? dyn() : type;
+  std::vector<Mistake> mistakes = checker.take_mistakes();
+  if (mistakes.empty()) compiled.max_cost = estimate_cost(compiled.root, checker.types(), environment);
+  return mistakes;
 }
 
 }  // namespace coxswain::api::cel

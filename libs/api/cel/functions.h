@@ -12,8 +12,7 @@
 
 namespace coxswain::api::cel {
 
-// The cost of a call, as a function of the sizes `a` and `b` of its first two arguments. The estimate uses
-// the largest possible sizes, and the evaluation uses the actual sizes.
+// The cost of a call, as a function of the sizes `a` and `b` of its first two arguments.
 enum class Cost : std::uint8_t {
   kUnit,
   kScan,        // a / 10
@@ -32,17 +31,32 @@ enum class Cost : std::uint8_t {
 };
 std::uint64_t cost_of(Cost rule, std::uint64_t a, std::uint64_t b);
 
-// How large the result can be, when it is a text, a list or a map.
-enum class Size : std::uint8_t {
-  kAny,
-  kSmall,
-  kFirst,
-  kFirstTwice,
-  kBoth,
+// How Kubernetes estimates a call before it runs (estimate.cc).
+enum class Estimate : std::uint8_t {
+  // The cost is that of the largest arguments. These differ in the size of the result.
+  kPlain,      // unknown, unless it is a scalar such as a number
+  kFirst,      // a
+  kUnchanged,  // a, and the items keep their sizes
+  kFound,      // up to a
+  kQuoted,
+  kEncoded,
+  kBoth,  // a + b
   kReplaced,
+  kSplit,
+  // These have their own formulas for the cost.
+  kUnit,
   kJoined,
-  kCounted,
-  kSliced
+  kEquality,
+  kOrder,
+  kEachItem,
+  kRange,
+  kSliced,
+  kCopied,
+  kEachPair,
+  kBothWays,
+  kHasAddress,
+  kHasRange,
+  kValidation,
 };
 
 std::uint64_t plus(std::uint64_t a, std::uint64_t b);  // plus() and times() saturate
@@ -64,7 +78,7 @@ struct FunctionDefinition {
   std::string_view signature;
   Implementation run;
   Cost cost = Cost::kUnit;
-  Size size = Size::kAny;
+  Estimate estimate = Estimate::kPlain;
   std::string_view each;  // the types to substitute for $, one overload each: "int uint"
 };
 inline constexpr std::string_view kOrderedTypes = "int uint double bool string bytes duration timestamp";

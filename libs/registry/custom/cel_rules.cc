@@ -202,9 +202,7 @@ class Compiler {
     if (type == nullptr || rule.text.empty()) return rule;
     cel::Environment environment;
     environment.checks = checks_;
-    // Kubernetes takes the size of `self` for such items, which is 0 for an object. With their true size,
-    // rules that it accepts would cost too much.
-    environment.computed_item_size = type->max_size;
+    environment.sizes_of_computed_parts = type;
     environment.declare("self", type);
     environment.declare("oldSelf", rule.optional_old ? cel::optional_type(type) : type);
     const std::uint64_t values = scope.most_values.value_or(kRequestBytes / (type->min_json_bytes + 1));

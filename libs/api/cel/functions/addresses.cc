@@ -110,14 +110,14 @@ constexpr FunctionDefinition kFunctions[] = {
     {"(ip).isGlobalUnicast() bool", test<is_global_unicast>},
     {"cidr(string) cidr", cidr, Cost::kScan},
     {"isCIDR(string) bool", succeeds<cidr>, Cost::kScan},
-    {"(cidr).containsIP($) bool", contains<ip>, Cost::kScanSecond, Size::kAny, "string ip"},
-    {"(cidr).containsCIDR($) bool", contains<cidr>, Cost::kScanSecond, Size::kAny, "string cidr"},
+    {"(cidr).containsIP($) bool", contains<ip>, Cost::kScanSecond, Estimate::kHasAddress, "string ip"},
+    {"(cidr).containsCIDR($) bool", contains<cidr>, Cost::kScanSecond, Estimate::kHasRange, "string cidr"},
     {"(cidr).ip() ip", [](Machine& m, Arguments a) { return address_value(m, cidr_of(a[0])); }},
     {"(cidr).masked() cidr",
      [](Machine& m, Arguments a) { return range_value(m, *parse_cidr(cidr_of(a[0]).to_string())); }},
     {"(cidr).prefixLength() int", [](Machine&, Arguments a) { return integer_value(cidr_of(a[0]).length); }},
     {"string($) string", [](Machine&, Arguments a) { return text_view(a[0].opaque->identity); }, Cost::kUnit,
-     Size::kSmall, "ip cidr"},
+     Estimate::kPlain, "ip cidr"},
 };
 
 }  // namespace

@@ -72,7 +72,7 @@ constexpr FunctionDefinition kFunctions[] = {
      Cost::kSelector},
     {"(resource_check).labelSelector(string) resource_check", narrow<&AccessQuestion::label_selector>,
      Cost::kSelector},
-    {"($).check(string) decision", check, Cost::kAuthorize, Size::kAny, "path_check resource_check"},
+    {"($).check(string) decision", check, Cost::kAuthorize, Estimate::kPlain, "path_check resource_check"},
     {"(decision).allowed() bool",
      [](Machine&, Arguments a) { return bool_value(a[0].as<Decision>().allowed); }},
     {"(decision).reason() string",

@@ -91,7 +91,7 @@ constexpr FunctionDefinition kFunctions[] = {
     {"format.date() format", format<11>},
     {"format.datetime() format", format<12>},
     {"format.named(string) optional<format>", named},
-    {"(format).validate(string) optional<list<string>>", validate, Cost::kFormat},
+    {"(format).validate(string) optional<list<string>>", validate, Cost::kFormat, Estimate::kValidation},
 };
 
 }  // namespace

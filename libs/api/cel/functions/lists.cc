@@ -126,26 +126,26 @@ Value equivalent(Machine& machine, Arguments a) {
 }
 
 constexpr FunctionDefinition kFunctions[] = {
-    {"(list<$>).isSorted() bool", with_items<is_sorted>, Cost::kItems, Size::kAny, kOrderedTypes},
-    {"(list<int>).sum() int", with_items<sum<Kind::kInt>>, Cost::kItems},
-    {"(list<uint>).sum() uint", with_items<sum<Kind::kUint>>, Cost::kItems},
-    {"(list<double>).sum() double", with_items<sum<Kind::kDouble>>, Cost::kItems},
-    {"(list<duration>).sum() duration", with_items<sum<Kind::kDuration>>, Cost::kItems},
-    {"(list<$>).min() $", with_items<extreme<-1>>, Cost::kItems, Size::kAny, kOrderedTypes},
-    {"(list<$>).max() $", with_items<extreme<1>>, Cost::kItems, Size::kAny, kOrderedTypes},
-    {"(list<A>).indexOf(A) int", with_items<index_of<false>>, Cost::kItems},
-    {"(list<A>).lastIndexOf(A) int", with_items<index_of<true>>, Cost::kItems},
-    {"(list<A>).slice(int, int) list<A>", slice, Cost::kUnit, Size::kSliced},
+    {"(list<$>).isSorted() bool", with_items<is_sorted>, Cost::kItems, Estimate::kEachItem, kOrderedTypes},
+    {"(list<int>).sum() int", with_items<sum<Kind::kInt>>, Cost::kItems, Estimate::kEachItem},
+    {"(list<uint>).sum() uint", with_items<sum<Kind::kUint>>, Cost::kItems, Estimate::kEachItem},
+    {"(list<double>).sum() double", with_items<sum<Kind::kDouble>>, Cost::kItems, Estimate::kEachItem},
+    {"(list<duration>).sum() duration", with_items<sum<Kind::kDuration>>, Cost::kItems, Estimate::kEachItem},
+    {"(list<$>).min() $", with_items<extreme<-1>>, Cost::kItems, Estimate::kEachItem, kOrderedTypes},
+    {"(list<$>).max() $", with_items<extreme<1>>, Cost::kItems, Estimate::kEachItem, kOrderedTypes},
+    {"(list<A>).indexOf(A) int", with_items<index_of<false>>, Cost::kItems, Estimate::kEachItem},
+    {"(list<A>).lastIndexOf(A) int", with_items<index_of<true>>, Cost::kItems, Estimate::kEachItem},
+    {"(list<A>).slice(int, int) list<A>", slice, Cost::kUnit, Estimate::kSliced},
     // Like Kubernetes, the estimate ignores the inner lists. The limit at run time counts all items.
-    {"(list<list<A>>).flatten() list<A>", flatten, Cost::kItems, Size::kFirst},
-    {"(list<dyn>).flatten(int) list<dyn>", flatten, Cost::kItems, Size::kFirst},
-    {"(list<A>).distinct() list<A>", with_items<distinct>, Cost::kItems, Size::kFirst},
-    {"(list<A>).reverse() list<A>", with_items<reverse>, Cost::kItems, Size::kFirst},
-    {"(list<$>).sort() list<$>", with_items<sort>, Cost::kItems, Size::kFirst, kOrderedTypes},
-    {"lists.range(int) list<int>", range, Cost::kUnit, Size::kCounted},
+    {"(list<list<A>>).flatten() list<A>", flatten, Cost::kItems, Estimate::kCopied},
+    {"(list<dyn>).flatten(int) list<dyn>", flatten, Cost::kItems, Estimate::kCopied},
+    {"(list<A>).distinct() list<A>", with_items<distinct>, Cost::kItems, Estimate::kEachPair},
+    {"(list<A>).reverse() list<A>", with_items<reverse>, Cost::kItems, Estimate::kCopied},
+    {"(list<$>).sort() list<$>", with_items<sort>, Cost::kItems, Estimate::kEachPair, kOrderedTypes},
+    {"lists.range(int) list<int>", range, Cost::kUnit, Estimate::kRange},
     {"sets.contains(list<A>, list<A>) bool", contains, Cost::kPairs},
     {"sets.intersects(list<A>, list<A>) bool", intersects, Cost::kPairs},
-    {"sets.equivalent(list<A>, list<A>) bool", equivalent, Cost::kPairs},
+    {"sets.equivalent(list<A>, list<A>) bool", equivalent, Cost::kPairs, Estimate::kBothWays},
 };
 
 }  // namespace

@@ -109,32 +109,32 @@ constexpr std::string_view kNumbers = "int uint double";
 
 constexpr FunctionDefinition kFunctions[] = {
     {"!_(bool) bool", [](Machine&, Arguments a) { return bool_value(!a[0].is_true()); }},
-    {"-_($) $", negate, Cost::kUnit, Size::kAny, "int double"},
-    {"_+_($, $) $", [](Machine&, Arguments a) { return add(a[0], a[1]); }, Cost::kUnit, Size::kAny,
+    {"-_($) $", negate, Cost::kUnit, Estimate::kPlain, "int double"},
+    {"_+_($, $) $", [](Machine&, Arguments a) { return add(a[0], a[1]); }, Cost::kUnit, Estimate::kPlain,
      "int uint double duration"},
-    {"_+_($, $) $", join_texts, Cost::kScanBoth, Size::kBoth, "string bytes"},
-    {"_+_(list<A>, list<A>) list<A>", join_lists, Cost::kUnit, Size::kBoth},
+    {"_+_($, $) $", join_texts, Cost::kScanBoth, Estimate::kBoth, "string bytes"},
+    {"_+_(list<A>, list<A>) list<A>", join_lists, Cost::kUnit, Estimate::kBoth},
     {"_+_(timestamp, duration) timestamp", [](Machine&, Arguments a) { return shifted(a[0], a[1], 1); }},
     {"_+_(duration, timestamp) timestamp", [](Machine&, Arguments a) { return shifted(a[1], a[0], 1); }},
-    {"_-_($, $) $", subtract, Cost::kUnit, Size::kAny, "int uint double duration"},
+    {"_-_($, $) $", subtract, Cost::kUnit, Estimate::kPlain, "int uint double duration"},
     {"_-_(timestamp, duration) timestamp", [](Machine&, Arguments a) { return shifted(a[0], a[1], -1); }},
     {"_-_(timestamp, timestamp) duration", time_between},
-    {"_*_($, $) $", multiply, Cost::kUnit, Size::kAny, kNumbers},
-    {"_/_($, $) $", divide, Cost::kUnit, Size::kAny, kNumbers},
-    {"_%_($, $) $", modulo, Cost::kUnit, Size::kAny, "int uint"},
+    {"_*_($, $) $", multiply, Cost::kUnit, Estimate::kPlain, kNumbers},
+    {"_/_($, $) $", divide, Cost::kUnit, Estimate::kPlain, kNumbers},
+    {"_%_($, $) $", modulo, Cost::kUnit, Estimate::kPlain, "int uint"},
     {"_==_(A, A) bool", [](Machine& m, Arguments a) { return bool_value(m.equal(a[0], a[1])); },
-     Cost::kScanShorter},
+     Cost::kScanShorter, Estimate::kEquality},
     {"_!=_(A, A) bool", [](Machine& m, Arguments a) { return bool_value(!m.equal(a[0], a[1])); },
      Cost::kScanShorter},
     {"@in(A, list<A>) bool", in_list, Cost::kItemsOfSecond},
     {"@in(A, map<A, B>) bool",
      [](Machine& m, Arguments a) { return bool_value(m.find(a[1], a[0]).has_value()); }},
 // Numbers of different types can also be compared.
-#define COX_ORDER(symbol, Holds)                                                          \
-  {symbol "($, $) bool", ordered<Holds>, Cost::kScanShorter, Size::kAny, kOrderedTypes},  \
-      {symbol "(int, $) bool", ordered<Holds>, Cost::kUnit, Size::kAny, "uint double"},   \
-      {symbol "(uint, $) bool", ordered<Holds>, Cost::kUnit, Size::kAny, "int double"}, { \
-    symbol "(double, $) bool", ordered<Holds>, Cost::kUnit, Size::kAny, "int uint"        \
+#define COX_ORDER(symbol, Holds)                                                                \
+  {symbol "($, $) bool", ordered<Holds>, Cost::kScanShorter, Estimate::kOrder, kOrderedTypes},  \
+      {symbol "(int, $) bool", ordered<Holds>, Cost::kUnit, Estimate::kPlain, "uint double"},   \
+      {symbol "(uint, $) bool", ordered<Holds>, Cost::kUnit, Estimate::kPlain, "int double"}, { \
+    symbol "(double, $) bool", ordered<Holds>, Cost::kUnit, Estimate::kPlain, "int uint"        \
   }
     COX_ORDER("_<_", std::less<>),
     COX_ORDER("_<=_", std::less_equal<>),

@@ -50,8 +50,8 @@ constexpr FunctionDefinition kFunctions[] = {
      [](Machine& m, Arguments a) { return a[0].size != 0 ? m.some(m.item(a[0], 0)) : none(); }},
     {"(list<A>).last() optional<A>",
      [](Machine& m, Arguments a) { return a[0].size != 0 ? m.some(m.item(a[0], a[0].size - 1)) : none(); }},
-    {"optional.unwrap(list<optional<A>>) list<A>", unwrap, Cost::kItems, Size::kFirst},
-    {"(list<optional<A>>).unwrapOpt() list<A>", unwrap, Cost::kItems, Size::kFirst},
+    {"optional.unwrap(list<optional<A>>) list<A>", unwrap, Cost::kItems, Estimate::kUnit},
+    {"(list<optional<A>>).unwrapOpt() list<A>", unwrap, Cost::kItems, Estimate::kUnit},
     // The evaluator implements these two functions itself (Op::kOrElse), because they short-circuit.
     {"(optional<A>).or(optional<A>) optional<A>", nullptr},
     {"(optional<A>).orValue(A) A", nullptr},

@@ -229,7 +229,7 @@ Value format(Machine& machine, Arguments a) {
 constexpr FunctionDefinition kFunctions[] = {
     {"(string).format(list<dyn>) string", format, Cost::kScan},
     {"strings.quote(string) string", [](Machine& m, Arguments a) { return m.text(quoted(a[0].text())); },
-     Cost::kScan, Size::kFirstTwice},
+     Cost::kScan, Estimate::kQuoted},
 };
 
 }  // namespace

@@ -91,10 +91,10 @@ constexpr FunctionDefinition kFunctions[] = {
     {"(quantity).compareTo(quantity) int", [](Machine&, Arguments a) { return integer_value(order_of(a)); }},
     {"(quantity).add($) quantity",
      [](Machine& m, Arguments a) { return sum_value(m, a, Quantity(quantity_of(a[0])).add(second_of(a))); },
-     Cost::kUnit, Size::kAny, "quantity int"},
+     Cost::kUnit, Estimate::kPlain, "quantity int"},
     {"(quantity).sub($) quantity",
      [](Machine& m, Arguments a) { return sum_value(m, a, Quantity(quantity_of(a[0])).sub(second_of(a))); },
-     Cost::kUnit, Size::kAny, "quantity int"},
+     Cost::kUnit, Estimate::kPlain, "quantity int"},
 };
 
 }  // namespace

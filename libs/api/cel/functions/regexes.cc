@@ -79,11 +79,11 @@ Value find_all(Machine& machine, const Regex& regex, Arguments a) {
 }
 
 constexpr FunctionDefinition kFunctions[] = {
-    {"matches(string, string) bool", with_pattern<matches>, Cost::kRegex},
+    {"matches(string, string) bool", with_pattern<matches>, Cost::kRegex, Estimate::kUnit},
     {"(string).matches(string) bool", with_pattern<matches>, Cost::kRegex},
-    {"(string).find(string) string", with_pattern<find>, Cost::kRegex, Size::kFirst},
-    {"(string).findAll(string) list<string>", with_pattern<find_all>, Cost::kRegex, Size::kFirst},
-    {"(string).findAll(string, int) list<string>", with_pattern<find_all>, Cost::kRegex, Size::kFirst},
+    {"(string).find(string) string", with_pattern<find>, Cost::kRegex, Estimate::kFound},
+    {"(string).findAll(string) list<string>", with_pattern<find_all>, Cost::kRegex, Estimate::kFound},
+    {"(string).findAll(string, int) list<string>", with_pattern<find_all>, Cost::kRegex, Estimate::kFound},
 };
 
 }  // namespace

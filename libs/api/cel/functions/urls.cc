@@ -113,14 +113,14 @@ Value query(Machine& machine, Arguments a) {
 }
 
 constexpr FunctionDefinition kFunctions[] = {
-    {"url(string) url", url, Cost::kScan},
+    {"url(string) url", url, Cost::kScan, Estimate::kFirst},
     {"isURL(string) bool",
      [](Machine& m, Arguments a) { return bool_value(m.scan(a[0].size) && is_request_uri(a[0].text())); }},
-    {"(url).getScheme() string", scheme, Cost::kUnit, Size::kSmall},
+    {"(url).getScheme() string", scheme},
     {"(url).getHost() string", [](Machine&, Arguments a) { return text_view(a[0].as<Url>().host); }},
     {"(url).getHostname() string", [](Machine&, Arguments a) { return text_view(a[0].as<Url>().hostname); }},
     {"(url).getPort() string", [](Machine&, Arguments a) { return text_view(a[0].as<Url>().port); },
-     Cost::kUnit, Size::kSmall},
+     Cost::kUnit, Estimate::kPlain},
     {"(url).getEscapedPath() string", escaped_path},
     {"(url).getQuery() map<string, list<string>>", query},
 };
