@@ -201,7 +201,7 @@ def test_each_stored_object_can_be_converted(s):
         equal(s.call("DELETE", f"{V2}/{name}").status, 200, f"the deletion of {name}")
 
 
-EXPENSIVE = "[" + ",".join(["100"] * 300_000) + "]"  # two conversions fit into a user's memory budget
+EXPENSIVE = "[" + ",".join(["100"] * 300_000) + "]"  # two parsed conversions fit into a user's memory budget
 
 
 def test_a_converted_write_survives_a_conflict(s):
@@ -215,6 +215,23 @@ def test_a_converted_write_survives_a_conflict(s):
         Converter.may_answer.set()
     equal((other.status, slow.result().status), (200, 200), "both patches")
     equal(s.call("GET", V1 + "/a").json()["address"], "y:2", "the result")
+
+
+def test_managers_of_the_largest_objects_conflict_across_versions(s):
+    """These applies need up to ten conversions, which must fit into a user's memory budget together."""
+    define_free_form(s)
+
+    def apply(path, query, **fields):
+        body = {"apiVersion": "example.com/" + path.split("/")[3], "kind": "Server", "metadata": {"name": path.split("/")[-1]}, **fields}
+        return s.call("PATCH", f"{path}?fieldManager={query}", json.dumps(body), {"Content-Type": "application/apply-patch+yaml"})
+    for name, free in (("dense", json.loads(EXPENSIVE)), ("escaped", "<" * 900_000)):
+        old, new = f"{V1}/{name}", f"{V2}/{name}"
+        equal(apply(old, "a", address="x:1", free=free).status, 201, f"the object {name}")
+        equal(apply(new, "b", host="y").status, 409, f"a conflict in {name}")
+        equal(apply(new, "b&force=true", host="y", port="1", more=1).status, 200, f"a forced apply to {name}")
+        equal(apply(new, "b", host="y", port="1").status, 200, f"an apply that gives up a field of {name}")
+        stored = s.call("GET", old).json()
+        equal((stored["address"], stored["free"] == free, stored.get("more")), ("y:1", True, None), f"what is left of {name}")
 
 
 def test_a_user_pays_for_objects_that_wait_for_conversion(s):

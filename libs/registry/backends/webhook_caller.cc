@@ -44,6 +44,7 @@ struct OpenCall {
   http::Payer payer;
   std::size_t max_answer_bytes = 0;
   std::size_t more_values = 0;
+  bool as_text = false;
   std::string answer;  // the body of a 2xx response
   std::shared_ptr<AnswerHold> hold;
   http::HeldBytes held_body;
@@ -175,6 +176,7 @@ class WebhookCaller::Impl {
     request.max_body_bytes = kSmallAnswerBytes;  // for error responses
     open.max_answer_bytes = call.max_answer_bytes;
     open.more_values = call.more_values;
+    open.as_text = call.as_text;
     open.url = open.server.base_url + request.target;
     // Connections belong to the event loop, so the next call reuses them although it has a new client.
     COX_ASSIGN_OR_RETURN(open.client, http::make_async_client(open.server));
@@ -200,6 +202,17 @@ class WebhookCaller::Impl {
     return !open.refusal;
   }
 
+  // Only the result stays in the budget. It can be much shorter than the answer, because Go writes `<` as six
+  // bytes.
+  std::string shortest_text(OpenCall& open, const json::Value& answer) {
+    std::string text = json::write(answer);
+    if (text.size() >= open.answer.size() ||
+        !open.hold->bytes.resize(*answer_bytes_, open.payer, text.size()))
+      text = std::move(open.answer);
+    text.shrink_to_fit();
+    return text;
+  }
+
   void finish(OpenCall& open, const Result<http::ClientResponse>& response) {
     open.place = nullptr;
     open.held_body.release();
@@ -214,6 +227,7 @@ class WebhookCaller::Impl {
       else
         log_failure(open, answer.error());
       const Done done = std::exchange(open.done, nullptr);
+      if (answer.ok() && open.as_text) answer = json::Value(shortest_text(open, *answer));
       done(std::move(answer));
     });
     open.hold = nullptr;

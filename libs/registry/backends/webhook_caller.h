@@ -40,6 +40,8 @@ struct WebhookCall {
   // The memory of the caller's parsed objects. It counts against the user's memory budget for as long as the
   // response does.
   std::size_t parsed_bytes = 0;
+  // `done` gets a string with the answer's text, which is valid JSON. Parsed, it may be ten times as large.
+  bool as_text = false;
   std::string name = {};  // identifies the webhook in the log
 };
 

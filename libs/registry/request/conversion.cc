@@ -64,7 +64,7 @@ struct Conversion : std::enable_shared_from_this<Conversion> {
     }
     if (objects.empty()) return done(std::move(entries));
     uid = make_uuid(call->core.random);
-    send_conversion_review(*call, conversion_review(kind(), uid, objects), hold,
+    send_conversion_review(*call, conversion_review(kind(), uid, objects), KeptOfReview::kObjects, hold,
                            [self = shared_from_this()](Result<json::Value> result) {
                              self->answer = std::move(result);
                              go_on_in_turn(self->call, [self] { self->take_answer(); });
@@ -107,8 +107,8 @@ json::Value as_written(const CustomKind& kind, json::Value stored) {
   return written == nullptr ? std::move(stored) : written->served_form(std::move(stored));
 }
 
-void send_conversion_review(const Call& call, std::string review, std::shared_ptr<void>& hold,
-                            std::function<void(Result<json::Value>)> done) {
+void send_conversion_review(const Call& call, std::string review, KeptOfReview kept,
+                            std::shared_ptr<void>& hold, std::function<void(Result<json::Value>)> done) {
   // If the conversion of one object always exceeded a limit, every list across all namespaces would fail. So
   // the limits allow any correct response, even though Go encodes `<` as six bytes. For the same reason, no
   // object is charged the whole memory budget of the user who reads it.
@@ -117,6 +117,7 @@ void send_conversion_review(const Call& call, std::string review, std::shared_pt
   const std::size_t max_answer_bytes = WebhookCall().max_answer_bytes + 6 * review.size();
   const std::size_t tree_bytes =
       review.size() + size.values * sizeof(json::Value) + size.keys * sizeof(std::string);
+  const bool as_text = kept == KeptOfReview::kText;
   const json::Value* config = custom_kind(*call.resource)->definition.webhook.find("clientConfig");
   call.core.webhooks.call(
       payer_of_call(call),
@@ -126,7 +127,8 @@ void send_conversion_review(const Call& call, std::string review, std::shared_pt
        .max_answer_bytes = max_answer_bytes,
        .more_values = size.values,
        .hold = &hold,
-       .parsed_bytes = std::min(2 * tree_bytes, kMostCharged),  // the request and the response
+       .parsed_bytes = as_text ? 0 : std::min(2 * tree_bytes, kMostCharged),  // the request and the response
+       .as_text = as_text,
        .name = "conversion/" + custom_kind(*call.resource)->definition.name},
       std::move(done));
 }

@@ -21,9 +21,13 @@ void convert_entries(const CallPtr& call, std::vector<store::EntryPtr> entries, 
 // A stored object in the version that it was written in, as the webhook gets it.
 json::Value as_written(const CustomKind& kind, json::Value stored);
 
-// Sends a ConversionReview. `done` runs exactly once, on any thread, and must not take long. The objects
-// count against the user's memory budget until `hold` is reset.
-void send_conversion_review(const Call& call, std::string review, std::shared_ptr<void>& hold,
-                            std::function<void(Result<json::Value>)> done);
+// What the sender of a ConversionReview keeps in memory: the parsed objects and the parsed answer, or only
+// the text of the answer (WebhookCall::as_text).
+enum class KeptOfReview { kObjects, kText };
+
+// Sends a ConversionReview. `done` runs exactly once, on any thread, and must not take long. What is `kept`
+// counts against the user's memory budget until `hold` is reset.
+void send_conversion_review(const Call& call, std::string review, KeptOfReview kept,
+                            std::shared_ptr<void>& hold, std::function<void(Result<json::Value>)> done);
 
 }  // namespace coxswain::registry

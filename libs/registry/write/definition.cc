@@ -15,21 +15,24 @@ namespace {
 
 constexpr char kQuestionPrefix[] = "conversion for ";
 
+// A write may need a dozen conversions, and keeps all of them until it ends. They fit into its user's memory
+// budget only as text, so each attempt parses them again.
 Question question_for(Attempt& attempt, std::string key, std::string uid, std::string review) {
   std::shared_ptr<void>& hold = attempt.remembered.holds[key];
   return {std::move(key), [&call = attempt.call, &hold, uid = std::move(uid),
                            review = std::move(review)](Question::Answer answer) {
             call.on_worker = true;  // the answer may be large even for a small request
-            send_conversion_review(call, review, hold, [uid, answer](Result<json::Value> result) {
-              json::Value out = json::Value::object({{"uid", uid}});
-              if (result.ok()) {
-                out.set("review", std::move(*result));
-              } else {
-                out.set("code", static_cast<int>(result.error().code));
-                out.set("failure", result.error().message);
-              }
-              answer(std::move(out));
-            });
+            send_conversion_review(call, review, KeptOfReview::kText, hold,
+                                   [uid, answer](Result<json::Value> result) {
+                                     json::Value out = json::Value::object({{"uid", uid}});
+                                     if (result.ok()) {
+                                       out.set("review", std::move(*result));
+                                     } else {
+                                       out.set("code", static_cast<int>(result.error().code));
+                                       out.set("failure", result.error().message);
+                                     }
+                                     answer(std::move(out));
+                                   });
           }};
 }
 
@@ -61,7 +64,8 @@ api::ApiResult<json::Value> convert(Attempt& attempt, const CustomKind& to, json
   const json::Value& answer = known->second;
   Result<json::Value> review =
       make_error(static_cast<ErrorCode>(answer.get_int("code")), answer.get_string("failure"));
-  if (const json::Value* given = answer.find("review")) review = *given;
+  if (const json::Value* given = answer.find("review"))
+    review = json::parse(given->as_string(), {.max_values = given->as_string().size()});
   // The client chooses the deadline, so this must not count as a failure that a policy ignores.
   if (!review.ok() && time_left_ms(attempt.call).value_or(1) <= 0) return deadline_exceeded();
   COX_ASSIGN_OR_RETURN(json::Array converted,

@@ -48,14 +48,6 @@ void check_manager(std::string_view name, FieldErrors& errors) {
   }
 }
 
-// All conversions of a write stay in its user's memory budget until the write ends. With those for the
-// managers, every write of a very large object would get 429.
-bool is_cheap_to_convert(const Attempt& attempt) {
-  constexpr std::size_t kMostBytes = 256 * 1024;
-  return attempt.current != nullptr &&
-         attempt.current->value.size() + attempt.call.request().body.size() <= kMostBytes;
-}
-
 api::apply::OtherVersions versions_of(Attempt& attempt, const Definition& definition) {
   const auto schema_of = [&definition](std::string_view version) -> std::optional<api::apply::KindSchema> {
     const CustomKind* kind = definition.find_version(version);
@@ -88,7 +80,7 @@ class RequestWriter {
     if (attempt.rules == Rules::kStatus && attempt.status_keeps_metadata())
       writer_.only = R"({"f:status":{}})";
     if (const CustomKind* kind = custom_kind(attempt.resource());
-        kind != nullptr && !kind->definition.webhook.is_null() && is_cheap_to_convert(attempt))
+        kind != nullptr && !kind->definition.webhook.is_null())
       writer_.other_versions = &versions_.emplace(versions_of(attempt, kind->definition));
   }
   RequestWriter(const RequestWriter&) = delete;
