@@ -67,7 +67,7 @@ api::ApiResult<json::Value> checked(const AdmissionRequest& request, const Catal
   const api::schema::Resource& resource = *version.resource;
   COX_ASSIGN_OR_RETURN(json::Value object,
                        decode_object(resource, text, BodyType::kJson, FieldValidation::kIgnore, nullptr,
-                                     kMaxDefaultBytesWithStatus));
+                                     kMaxDefaultBytesWithStatus, Nulls::kKept));
   if (json::Value& metadata = object["metadata"]; !metadata.is_object()) metadata = json::Value::object();
   apply_defaults(resource, *version.strategy, object);
   add_zero_structs(*resource.type, object);

@@ -14,6 +14,7 @@
 #include "libs/common/base/strings.h"
 #include "libs/common/base/utf8.h"
 #include "libs/common/json/members.h"
+#include "libs/common/json/paths.h"
 #include "libs/registry/custom/definition_cost.h"
 #include "libs/registry/custom/pruning.h"
 #include "libs/registry/custom/value_rules.h"
@@ -271,7 +272,9 @@ void CustomKind::check(const json::Value* old, const json::Value& object, bool o
     custom::check_value(schema(), object, old, root, out);
   } else if (const custom::SchemaNode* node = schema().property("status");
              node != nullptr && object.find("status")) {
-    custom::check_value(*node, *object.find("status"), old->find("status"), root.member("status"), out);
+    // As in Kubernetes, a null in place of a missing status is no change.
+    custom::check_value(*node, *object.find("status"), &json::member_or_null(*old, "status"),
+                        root.member("status"), out);
   }
   rules_->check(object, old, out, warnings);
   FieldErrors errors(out);

@@ -119,8 +119,8 @@ api::ApiResult<json::Value> decode_any(std::string_view body, BodyType type) {
 
 api::ApiResult<json::Value> decode_object(const schema::Resource& resource, std::string_view body,
                                           BodyType type, FieldValidation validation,
-                                          std::vector<std::string>* warnings,
-                                          std::size_t most_default_bytes) {
+                                          std::vector<std::string>* warnings, std::size_t most_default_bytes,
+                                          Nulls nulls) {
   std::vector<std::string> duplicates;
   std::vector<std::string>* const wanted = validation == FieldValidation::kIgnore ? nullptr : &duplicates;
   json::Value object;
@@ -146,19 +146,19 @@ api::ApiResult<json::Value> decode_object(const schema::Resource& resource, std:
   }
   COX_RETURN_IF_ERROR(check_kind(resource, object));
   COX_RETURN_IF_ERROR(settle_unknown_fields(resource, object, std::move(duplicates), validation, warnings,
-                                            most_default_bytes));
+                                            most_default_bytes, nulls));
   return object;
 }
 
 api::ApiResult<void> settle_unknown_fields(const schema::Resource& resource, json::Value& object,
                                            std::vector<std::string> duplicates, FieldValidation validation,
-                                           std::vector<std::string>* warnings,
-                                           std::size_t most_default_bytes) {
+                                           std::vector<std::string>* warnings, std::size_t most_default_bytes,
+                                           Nulls nulls) {
   std::vector<std::string> unknown;
   std::size_t default_bytes = 0;
   if (const CustomKind* kind = custom_kind(resource)) {
     // Values of a wrong type are refused later (422), together with all else that breaks the schema.
-    custom::Pruned pruned = custom::prune(kind->schema(), object);
+    custom::Pruned pruned = custom::prune(kind->schema(), object, true, nulls == Nulls::kKept);
     if (!pruned.unreadable.empty()) return undecodable(resource, pruned.unreadable);
     unknown = std::move(pruned.unknown);
     default_bytes = custom::default_bytes(kind->schema(), object, most_default_bytes);

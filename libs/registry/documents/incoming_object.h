@@ -18,6 +18,11 @@ enum class FieldValidation { kIgnore, kWarn, kStrict };
 // Parses the query parameter. An empty value means Warn, and an unknown value fails with 422.
 api::ApiResult<FieldValidation> parse_field_validation(std::string_view text);
 
+// What happens to a null in a field of a custom kind that is not nullable and has no default. Kubernetes
+// drops it only when it decodes a body or a patched object. Validation refuses one from an apply or from
+// admission.
+enum class Nulls { kDropped, kKept };
+
 // The maximum memory that defaulting may add to an object. The limit is higher for an object with a status,
 // so that a status can still be written to an object that has reached the lower limit.
 inline constexpr std::size_t kMaxDefaultBytes = 8 * 1024 * 1024;
@@ -29,7 +34,8 @@ inline constexpr std::size_t kMaxDefaultBytesWithStatus = 10 * 1024 * 1024;
 api::ApiResult<json::Value> decode_object(const api::schema::Resource& resource, std::string_view body,
                                           BodyType type, FieldValidation validation,
                                           std::vector<std::string>* warnings,
-                                          std::size_t most_default_bytes = kMaxDefaultBytes);
+                                          std::size_t most_default_bytes = kMaxDefaultBytes,
+                                          Nulls nulls = Nulls::kDropped);
 // Parses JSON from a client, at a cost that is bounded by its size. `duplicates` may be null.
 Result<json::Value> parse_json(std::string_view text, std::vector<std::string>* duplicates = nullptr);
 // Decodes a JSON, YAML or protobuf body of any known kind (DeleteOptions, Scale, Binding, Eviction), without
@@ -40,7 +46,8 @@ api::ApiResult<json::Value> decode_any(std::string_view body, BodyType type);
 api::ApiResult<void> settle_unknown_fields(const api::schema::Resource& resource, json::Value& object,
                                            std::vector<std::string> duplicates, FieldValidation validation,
                                            std::vector<std::string>* warnings,
-                                           std::size_t most_default_bytes = kMaxDefaultBytes);
+                                           std::size_t most_default_bytes = kMaxDefaultBytes,
+                                           Nulls nulls = Nulls::kDropped);
 
 // Sets the defaults of the schema and of the kind. Returns whether a quantity was rounded.
 bool apply_defaults(const api::schema::Resource& resource, const Strategy& strategy, json::Value& object);

@@ -119,9 +119,9 @@ api::ApiResult<void> decode_apply(Attempt& attempt) {
   COX_RETURN_IF_ERROR(apply_as_manager(attempt, configuration));
   configuration = nullptr;
   const bool is_new = operation.old == nullptr;
-  COX_RETURN_IF_ERROR(
-      settle_unknown_fields(resource, operation.object, {}, FieldValidation::kIgnore, nullptr,
-                            is_new ? kMaxDefaultBytes : most_default_bytes_of_update(attempt.call)));
+  COX_RETURN_IF_ERROR(settle_unknown_fields(
+      resource, operation.object, {}, FieldValidation::kIgnore, nullptr,
+      is_new ? kMaxDefaultBytes : most_default_bytes_of_update(attempt.call), Nulls::kKept));
   if (is_new && resource.namespaced) operation.object["metadata"].set("namespace", operation.ns);
   if (!resource.namespaced) operation.object["metadata"].erase("namespace");
   return {};
