@@ -11,8 +11,7 @@
 namespace coxswain::client {
 namespace {
 
-constexpr std::string_view kMetadataOnly =
-    "application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1,application/json";
+constexpr std::string_view kJsonBody = "application/json";
 constexpr unsigned kMaxLoops = 4;                             // threads for all watches of a client
 constexpr int kNewConnections = 4, kKeptConnections = 1'000;  // limits per thread
 constexpr std::string_view kNoAnswer = "ConnectionError";  // Status::reason when there was no answer at all
@@ -234,26 +233,28 @@ ApiResult<json::Value> ApiClient::raw(std::string_view method, std::string targe
 
 ApiResult<json::Value> ApiClient::get_json(const ResourceInfo& resource, std::string_view ns,
                                            std::string_view name) {
-  return object_of(raw("GET", resource.path(ns, name)));
+  return object_of(raw("GET", resource.path(ns, name), {}, {}, kAcceptObjects));
 }
 
 ApiResult<json::Value> ApiClient::create_json(const ResourceInfo& resource, std::string_view ns,
                                               json::Value object, std::string_view name,
                                               std::string_view subresource) {
-  return object_of(raw("POST", resource.path(ns, name, subresource), json::write(object)));
+  return object_of(
+      raw("POST", resource.path(ns, name, subresource), json::write(object), kJsonBody, kAcceptObjects));
 }
 
 ApiResult<json::Value> ApiClient::update_json(const ResourceInfo& resource, std::string_view ns,
                                               std::string_view name, json::Value object,
                                               std::string_view subresource) {
-  return object_of(raw("PUT", resource.path(ns, name, subresource), json::write(object)));
+  return object_of(
+      raw("PUT", resource.path(ns, name, subresource), json::write(object), kJsonBody, kAcceptObjects));
 }
 
 ApiResult<json::Value> ApiClient::patch_json(const ResourceInfo& resource, std::string_view ns,
                                              std::string_view name, PatchType type, const json::Value& body,
                                              std::string_view subresource) {
-  return object_of(
-      raw("PATCH", resource.path(ns, name, subresource), json::write(body), content_type_of(type)));
+  return object_of(raw("PATCH", resource.path(ns, name, subresource), json::write(body),
+                       content_type_of(type), kAcceptObjects));
 }
 
 ApiResult<void> ApiClient::remove_json(const ResourceInfo& resource, std::string_view ns,
@@ -269,7 +270,7 @@ ApiResult<void> ApiClient::remove_json(const ResourceInfo& resource, std::string
   if (!options.precondition_resource_version.empty()) {
     body["preconditions"].set("resourceVersion", options.precondition_resource_version);
   }
-  auto answer = raw("DELETE", resource.path(ns, name), json::write(body));
+  auto answer = raw("DELETE", resource.path(ns, name), json::write(body), kJsonBody, kAcceptObjects);
   if (!answer.ok()) return std::move(answer).error();
   return {};
 }
@@ -277,7 +278,7 @@ ApiResult<void> ApiClient::remove_json(const ResourceInfo& resource, std::string
 ApiResult<ListPage> ApiClient::list_page(const ResourceInfo& resource, std::string_view ns,
                                          const ListOptions& options) {
   auto answer = raw("GET", list_target(resource, ns, options), {}, {},
-                    options.metadata_only ? kMetadataOnly : std::string_view());
+                    options.metadata_only ? kAcceptMetadataList : kAcceptObjects);
   if (!answer.ok()) return std::move(answer).error();
   return page_of(std::move(*answer));
 }
@@ -322,8 +323,8 @@ void ApiClient::begin_list_page(http::CallLoop& loop, const ResourceInfo& resour
                                 std::stop_token stop) {
   transport_->begin(
       loop,
-      get_request(list_target(resource, ns, options), options.metadata_only ? kMetadataOnly : "",
-                  options_.timeout_ms),
+      get_request(list_target(resource, ns, options),
+                  options.metadata_only ? kAcceptMetadataList : kAcceptObjects, options_.timeout_ms),
       nullptr,
       [done = std::move(done)](Result<http::ClientResponse> answer) {
         auto parsed = parse_answer(answer, false);

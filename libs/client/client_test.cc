@@ -45,6 +45,24 @@ TEST_CASE("a message that is cut inside a character is sent as valid JSON") {
   CHECK(sent->get_string("message") == "é\uFFFD");
 }
 
+TEST_CASE("only raw() asks for managedFields, and only raw() returns them if the server sends them anyway") {
+  const auto server = std::make_shared<FakeTransport>([](const http::ClientRequest&) {
+    return answer_of(200, R"({"metadata":{"managedFields":[{"manager":"a"}]}})");
+  });
+  ApiClient client(server, {});
+  const ResourceInfo pods = resource_of<Pod>();
+  const json::Value empty = json::Value::object();
+  for (const auto& answer : {client.get_json(pods, "a", "b"), client.create_json(pods, "a", empty),
+                             client.update_json(pods, "a", "b", empty),
+                             client.patch_json(pods, "a", "b", PatchType::kMerge, empty)})
+    CHECK(answer->find_path({"metadata", "managedFields"}) == nullptr);
+  REQUIRE(client.list_page(pods, "a", {}).ok());
+  for (const http::ClientRequest& request : server->requests())
+    CHECK(http::find_header(request.headers, "Accept") == "application/json;drop=metadata.managedFields");
+  CHECK(client.raw("GET", "/")->find_path({"metadata", "managedFields"}) != nullptr);
+  CHECK(http::find_header(server->requests().back().headers, "Accept") == "application/json");
+}
+
 TEST_CASE("errors are told apart") {
   struct Row {
     Result<http::ClientResponse> answer;

@@ -110,10 +110,7 @@ class Reflector::Impl {
                                                   {"timeoutSeconds", std::to_string(seconds)},
                                                   {"labelSelector", options_.label_selector},
                                                   {"fieldSelector", options_.field_selector}});
-    const std::string_view accept =
-        options_.metadata_only
-            ? "application/json;as=PartialObjectMetadata;g=meta.k8s.io;v=v1,application/json"
-            : "";
+    const std::string_view accept = options_.metadata_only ? kAcceptMetadata : kAcceptObjects;
     event_failure_ = {};
     calling_ = true;
     client_.begin_lines(

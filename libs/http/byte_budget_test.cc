@@ -3,6 +3,8 @@
 #include <string>
 #include <catch2/catch.hpp>
 
+#include "libs/http/chunks.h"
+
 using namespace coxswain::http;
 
 namespace {
@@ -110,4 +112,15 @@ TEST_CASE("a chunk keeps little more memory than budgets count for it") {
   text.reserve(1 << 20);
   const auto chunk = coxswain::http::Chunk::of(std::move(text));
   CHECK(std::static_pointer_cast<const std::string>(chunk.owner)->capacity() < 2048);
+}
+
+TEST_CASE("two parts of a text count with their gap, unless something else keeps the text alive") {
+  Chunk whole = Chunk::of(std::string(1000, 'x'));
+  const std::vector<Chunk> parts = {Chunk::literal("["),
+                                    {whole.owner, whole.bytes.substr(0, 10)},
+                                    {whole.owner, whole.bytes.substr(990)},
+                                    Chunk::literal("]")};
+  CHECK(memory_of(parts) == 4 * sizeof(Chunk));
+  whole = {};
+  CHECK(memory_of(parts) == 4 * sizeof(Chunk) + 1000);
 }

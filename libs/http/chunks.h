@@ -10,7 +10,8 @@ namespace coxswain::http {
 
 std::size_t size_of(const std::vector<Chunk>& chunks);
 // Returns the memory that only these chunks keep alive. For a chunk that points into the store, only the
-// Chunk struct counts.
+// Chunk struct counts. Neighbours with the same owner are parts of one text, and keep the gap between them
+// alive.
 std::size_t memory_of(const std::vector<Chunk>& chunks);
 
 }  // namespace coxswain::http

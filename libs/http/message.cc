@@ -59,10 +59,17 @@ bool will_pack(const Request& request, std::size_t bytes) {
   return false;
 }
 
+static bool continues(const Chunk& before, const Chunk& chunk) {
+  return chunk.owner != nullptr && chunk.owner == before.owner && chunk.bytes.data() > before.bytes.data();
+}
+
 std::size_t memory_of(const std::vector<Chunk>& chunks) {
-  std::size_t bytes = 0;
-  for (const Chunk& chunk : chunks)
-    bytes += sizeof(Chunk) + (chunk.owner.use_count() == 1 ? chunk.bytes.size() : 0);
+  std::size_t bytes = chunks.size() * sizeof(Chunk);
+  for (auto first = chunks.begin(), end = first; first != chunks.end(); first = end) {
+    for (++end; end != chunks.end() && continues(end[-1], *end);) ++end;
+    if (first->owner.use_count() == end - first)
+      bytes += static_cast<std::size_t>(end[-1].bytes.data() - first->bytes.data()) + end[-1].bytes.size();
+  }
   return bytes;
 }
 

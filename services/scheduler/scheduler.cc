@@ -9,6 +9,7 @@
 #include "libs/client/api_client.h"
 #include "libs/client/core_kinds.h"
 #include "libs/client/pods.h"
+#include "libs/client/without_managers.h"
 #include "libs/common/base/sleep.h"
 #include "libs/common/log/log.h"
 #include "libs/common/metrics/metrics.h"
@@ -186,7 +187,8 @@ void Scheduler::send(const Task& task) {
   const PodInfo& pod = *task.pod;
   const Write& write = task.write;
   if (task.kind == Task::Kind::kBind) withdraw_report(pod.key());
-  const auto answer = client_.raw(write.method, write.path, write.body, write.content_type);
+  const auto answer =
+      client_.raw(write.method, write.path, write.body, write.content_type, client::kAcceptObjects);
   if (answer.ok() && task.kind == Task::Kind::kBind)
     events_.record({ref_of(pod), client::EventType::kNormal, "Scheduled",
                     "Successfully assigned " + pod.key() + " to " + task.node});

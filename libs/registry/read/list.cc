@@ -15,6 +15,7 @@
 #include "libs/registry/request/fairness.h"
 #include "libs/registry/request/priority.h"
 #include "libs/registry/request/respond.h"
+#include "libs/registry/request/shown_object.h"
 
 namespace coxswain::registry {
 namespace {
@@ -118,7 +119,7 @@ json::Value list_metadata(const Call& call, const Page& page) {
 void respond_raw_list(const CallPtr& call, Page page) {
   http::Response response;
   response.headers.emplace_back("Content-Type", "application/json");
-  response.body.reserve(page.entries.size() * 2 + 2);
+  response.body.reserve(page.entries.size() * (call->output.drops_managers ? 3 : 2) + 2);
   response.body.push_back(http::Chunk::of("{\"kind\":\"" + std::string(call->resource->list_kind) +
                                           "\",\"apiVersion\":\"" + api_version(*call->resource) +
                                           "\",\"metadata\":" + json::write(list_metadata(*call, page)) +
@@ -129,9 +130,9 @@ void respond_raw_list(const CallPtr& call, Page page) {
     prefetch_ahead(page.entries, i);
     response.body.push_back(http::Chunk::literal(i == 0 ? "{" : ",{"));
     store::EntryPtr& entry = page.entries[i];
-    const std::string_view bytes =
-        entry->value.substr(entry->value.starts_with(omitted) ? omitted.size() : 1);
-    response.body.push_back(http::Chunk{std::move(entry), bytes});
+    const std::string_view bytes = entry->value;
+    append_shown(call->output, {std::move(entry), bytes}, bytes.starts_with(omitted) ? omitted.size() : 1,
+                 response.body);
   }
   response.body.push_back(http::Chunk::literal("]}\n"));
   respond_raw(call, std::move(response));
@@ -185,8 +186,9 @@ void write_shaped_list(const CallPtr& call, const std::shared_ptr<ShapedList>& s
     if (shaped->written % objects_at_once == 0) give_way_if_one_of_many(*call);
     const store::EntryPtr entry = std::move(shaped->entries[shaped->written++]);
     if (from_text) {
-      const bool has_room =
-          partial ? list.add_text(partial_metadata_text(entry->value)) : list.add_text(entry->value);
+      std::string buffer;
+      const bool has_room = partial ? list.add_text(shown_metadata(call->output, entry->value))
+                                    : list.add_text(shown_text(call->output, entry->value, buffer));
       if (!has_room) return respond_status(call, no_room());
       continue;
     }
@@ -196,7 +198,7 @@ void write_shaped_list(const CallPtr& call, const std::shared_ptr<ShapedList>& s
       if (!list.add_text(*row)) return respond_status(call, no_room());
       continue;
     }
-    const bool hides_managers = table && include != "Object";
+    const bool hides_managers = call->output.drops_managers || (table && include != "Object");
     api::ApiResult<json::Value> read =
         decode_without(entry->value, hides_managers ? managed_fields_text(entry->value) : "");
     if (!read.ok()) return respond_status(call, read.error());

@@ -23,11 +23,13 @@
 #include "libs/registry/request/priority.h"
 #include "libs/registry/request/recent_access.h"
 #include "libs/registry/request/respond.h"
+#include "libs/registry/request/shown_object.h"
 
 namespace coxswain::registry {
 namespace {
 
 constexpr std::size_t kMaxBatch = 256;
+constexpr std::size_t kLargeText = 16 * 1024;  // copying or searching a larger text counts as parsing
 // Matching an object against a selector with more bytes than this can take milliseconds.
 constexpr std::size_t kLongSelector = 1024;
 constexpr std::size_t kMaxQueuedBytes = 512 * 1024;  // a watch stops reading while more than this is unsent
@@ -145,18 +147,22 @@ struct Watch : std::enable_shared_from_this<Watch> {
   void frame(std::string_view type, const store::EntryPtr& entry, std::vector<http::Chunk>& out) {
     ++framed;
     if (cuts) return frame_metadata(type, entry->value, out);
-    if (!sends_as_stored(*entry)) {
-      turn.add(entry->value.size());
-      return frame_stored(type, *entry, decode_stored(*entry), out);
-    }
+    if (!sends_as_stored(*entry)) return frame_stored(type, *entry, entry->value, out);
     if (encoder) return frame_shared(type, entry, out);
+    frame_json(type, {entry, entry->value}, out);
+  }
+
+  void frame_json(std::string_view type, http::Chunk text, std::vector<http::Chunk>& out) {
     out.push_back(http::Chunk::literal(event_prefix(type)));
-    out.push_back(http::Chunk{entry, entry->value});
+    const std::size_t dropped = append_shown(call->output, std::move(text), 0, out);
+    if (dropped > kLargeText) turn.add(dropped);
     out.push_back(http::Chunk::literal(kSuffix));
   }
 
   void frame_shared(std::string_view type, const store::EntryPtr& entry, std::vector<http::Chunk>& out) {
-    thread_local const auto recent = std::make_unique<EncodedEvents>();
+    thread_local std::unique_ptr<EncodedEvents> by_form[2];
+    std::unique_ptr<EncodedEvents>& recent = by_form[call->output.drops_managers];
+    if (recent == nullptr) recent = std::make_unique<EncodedEvents>();
     if (const http::Chunk* known = recent->find(type, entry)) return out.push_back(*known);
     frame_protobuf(type, entry->value, out);
     recent->add(type, entry, out.back());
@@ -164,21 +170,22 @@ struct Watch : std::enable_shared_from_this<Watch> {
 
   void frame_protobuf(std::string_view type, std::string_view text, std::vector<http::Chunk>& out) {
     turn.add(text.size());
-    out.push_back(http::Chunk::of(encoder->event(type, text)));
+    std::string buffer;
+    out.push_back(http::Chunk::of(encoder->event(type, shown_text(call->output, text, buffer))));
   }
 
   void frame_metadata(std::string_view type, std::string_view stored, std::vector<http::Chunk>& out) {
-    constexpr std::size_t kLarge = 16 * 1024;
     std::string text = partial_metadata_text(stored);
     if (encoder) return frame_protobuf(type, text, out);
-    if (text.size() > kLarge) turn.add(text.size());  // copying a large text counts as parsing
-    out.push_back(http::Chunk::literal(event_prefix(type)));
-    out.push_back(http::Chunk::of(text.append(kSuffix)));
+    if (text.size() > kLargeText) turn.add(text.size());
+    frame_json(type, http::Chunk::of(std::move(text)), out);
   }
 
   // An unreadable object is sent as an ERROR event: the watch goes on for the other objects.
-  void frame_stored(std::string_view type, const store::Entry& entry, api::ApiResult<json::Value> object,
+  void frame_stored(std::string_view type, const store::Entry& entry, std::string_view text,
                     std::vector<http::Chunk>& out) {
+    turn.add(text.size());
+    api::ApiResult<json::Value> object = decode_shown(call->output, text);
     if (!object.ok()) return frame_object("ERROR", object.error().to_json(), out);
     frame_object(type, shaped(served_form(*call->resource, *call->strategy, entry, std::move(*object))), out);
   }
@@ -203,14 +210,9 @@ struct Watch : std::enable_shared_from_this<Watch> {
   void frame_gone(const store::Entry& before, store::Revision at, std::vector<http::Chunk>& out) {
     ++framed;
     if (cuts) return frame_metadata("DELETED", with_revision(before, at), out);
-    if (!sends_as_stored(before)) {
-      turn.add(before.value.size());
-      return frame_stored("DELETED", before, decode_stored(with_revision(before, at)), out);
-    }
+    if (!sends_as_stored(before)) return frame_stored("DELETED", before, with_revision(before, at), out);
     if (encoder) return frame_protobuf("DELETED", with_revision(before, at), out);
-    out.push_back(http::Chunk::literal(event_prefix("DELETED")));
-    out.push_back(http::Chunk::of(with_revision(before, at)));
-    out.push_back(http::Chunk::literal(kSuffix));
+    frame_json("DELETED", http::Chunk::of(with_revision(before, at)), out);
   }
 
   void frame_event(const store::Event& event, std::vector<http::Chunk>& out) {
@@ -387,7 +389,7 @@ struct Watch : std::enable_shared_from_this<Watch> {
       if (converts && convert_batch(batch)) return true;
     }
     store::Revision last = revision;
-    out.reserve(batch.events.size() * 3);
+    out.reserve(batch.events.size() * (call->output.drops_managers ? 4 : 3));
     for (const std::shared_ptr<const store::Event>& event : batch.events) {
       if (event->revision < allowed_since && has_watched_key(*event->entry)) {
         finish();
@@ -700,7 +702,8 @@ void repeat_shared_revision(Watch& watch) {
 api::ApiResult<void> take_snapshot(Watch& watch) {
   const bool few = !watch.exact_key.empty() || !watch.selection.everything() ||
                    watch.call->core.store.count(watch.prefix) <= static_cast<std::int64_t>(kMaxBatch);
-  if (!watch.raw || watch.encoder || !few || custom_kind(*watch.call->resource) != nullptr) {
+  const bool is_unchanged = watch.raw && !watch.encoder && !watch.call->output.drops_managers;
+  if (!is_unchanged || !few || custom_kind(*watch.call->resource) != nullptr) {
     watch.revision = watch.call->core.store.revision();
     watch.initial = InitialObjects(watch.revision);
     return {};

@@ -116,11 +116,12 @@ std::size_t bytes_to_parse(const Call& call) {
     return kUnknown;
   // Objects of a custom kind may have been written with an earlier schema.
   const bool as_stored = answers_stored_bytes(call) && custom_kind(*call.resource) == nullptr;
+  const bool searches = call.output.drops_managers;  // for the end of a list that may have a megabyte
   if (verb == "get") {
     // These subresources parse the pod to find its kubelet.
     const bool streams =
         call.subresource != nullptr && (call.subresource->streams || call.subresource->leaves_http);
-    return as_stored && !streams ? 0 : stored_bytes(call, call.key());
+    return as_stored && !streams && !searches ? 0 : stored_bytes(call, call.key());
   }
   if (verb == "list" || verb == "watch") {
     // A watch limits its own time for converting objects, and informers open many watches at once.
@@ -128,7 +129,7 @@ std::size_t bytes_to_parse(const Call& call) {
                                         custom_kind(*call.resource) == nullptr);
     if (!is_cheap || (verb == "list" && reads_past(request))) return kUnknown;
     if (request.query_value("labelSelector").empty() && request.query_value("fieldSelector").empty())
-      return verb == "list" && lists_many(call) ? kUnknown : 0;
+      return verb == "list" && (searches || lists_many(call)) ? kUnknown : 0;
     const std::string key = only_key(call);
     return key.empty() ? kUnknown : stored_bytes(call, key);
   }

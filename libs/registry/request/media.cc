@@ -19,6 +19,7 @@ struct MediaType {
   std::string_view as;
   std::string_view group;
   std::string_view version;
+  std::string_view drop;
   double quality = 1;
 };
 
@@ -31,6 +32,7 @@ MediaType parse_media_type(std::string_view text) {
     if (key == "as") media.as = parameter;
     if (key == "g") media.group = parameter;
     if (key == "v") media.version = parameter;
+    if (key == "drop") media.drop = parameter;
     if (key == "q") media.quality = std::strtod(std::string(parameter).c_str(), nullptr);
   }
   return media;
@@ -38,6 +40,9 @@ MediaType parse_media_type(std::string_view text) {
 
 std::optional<Output> output_of(const MediaType& media) {
   Output output;
+  // Other fields are ignored, because a client must expect to get them from a server without this parameter.
+  for (std::string_view fields = media.drop; !fields.empty();)
+    output.drops_managers |= next_part(fields, '+') == "metadata.managedFields";
   if (iequals(media.type, "application/yaml")) {
     output.type = BodyType::kYaml;
   } else if (iequals(media.type, content_type_of(BodyType::kProtobuf))) {

@@ -21,8 +21,9 @@ struct Output {
   enum class Shape { kFull, kTable, kPartial };  // kPartial: PartialObjectMetadata(List)
   Shape shape = Shape::kFull;
   BodyType type = BodyType::kJson;
-  bool pretty = false;   // has an effect only on JSON
-  bool is_beta = false;  // the client has asked for meta.k8s.io/v1beta1
+  bool pretty = false;          // has an effect only on JSON
+  bool is_beta = false;         // the client has asked for meta.k8s.io/v1beta1
+  bool drops_managers = false;  // the client wants objects without metadata.managedFields (decision 0104)
   bool is_compact_json() const { return type == BodyType::kJson && !pretty; }
 };
 std::string_view content_type_of(BodyType type);

@@ -6,16 +6,22 @@
 #include "libs/registry/documents/table.h"
 #include "libs/registry/read/computed_objects.h"
 #include "libs/registry/request/conversion.h"
+#include "libs/registry/request/shown_object.h"
 #include "libs/registry/subresources/subresource.h"
 
 namespace coxswain::registry {
 namespace {
 
-http::Response make_response(int code, BodyType type, http::Chunk body) {
+http::Response empty_response(int code, BodyType type) {
   http::Response response;
   response.status = code;
   response.headers.reserve(2);  // exit.cc adds Audit-Id
   response.headers.emplace_back("Content-Type", content_type_of(type));
+  return response;
+}
+
+http::Response make_response(int code, BodyType type, http::Chunk body) {
+  http::Response response = empty_response(code, type);
   response.body.push_back(std::move(body));
   return response;
 }
@@ -109,12 +115,17 @@ api::protobuf::Encoder encoder_of(const Call& call) {
 }
 
 void respond_entry(const CallPtr& call, int code, const store::EntryPtr& entry) {
-  if (answers_stored_bytes(*call) && is_served_as_stored(*call->resource, *call->strategy, *entry))
-    return respond_raw(call, make_response(code, BodyType::kJson, {entry, entry->value}));
+  if (answers_stored_bytes(*call) && is_served_as_stored(*call->resource, *call->strategy, *entry)) {
+    http::Response response = empty_response(code, BodyType::kJson);
+    append_shown(call->output, {entry, entry->value}, 0, response.body);
+    return respond_raw(call, std::move(response));
+  }
   if (answers_from_text(*call)) {
     const BodyType type = call->output.type;
-    std::string body = type == BodyType::kProtobuf ? encoder_of(*call).object(entry->value)
-                                                   : partial_metadata_text(entry->value) + "\n";
+    std::string buffer;
+    std::string body = type == BodyType::kProtobuf
+                           ? encoder_of(*call).object(shown_text(call->output, entry->value, buffer))
+                           : shown_metadata(call->output, entry->value) + "\n";
     return respond_raw(call, make_response(code, type, http::Chunk::of(std::move(body))));
   }
   if (needs_conversion(*call, *entry)) {
@@ -130,7 +141,7 @@ void respond_entry(const CallPtr& call, int code, const store::EntryPtr& entry) 
                                         converted.error().message));
         });
   }
-  api::ApiResult<json::Value> object = decode_stored(*entry);
+  api::ApiResult<json::Value> object = decode_shown(call->output, entry->value);
   if (!object.ok()) return respond_status(call, object.error());
   respond_object(call, code, served_form(*call->resource, *call->strategy, *entry, std::move(*object)));
 }

@@ -33,13 +33,19 @@ json::Value storage_form(Attempt& attempt, json::Value object) {
   return strategy.to_storage == nullptr ? std::move(object) : strategy.to_storage(std::move(object));
 }
 
+// For an answer that is not made of stored bytes.
+void add_managers_to_answer(const Attempt& attempt, json::Value& object) {
+  set_managed_fields(attempt.call.output.drops_managers ? std::string_view() : managed_fields(attempt),
+                     object);
+}
+
 // Returns the answer of a dry run. As in a real write, a custom object loses the fields that its storage
 // version does not have, and gets the defaults of that version. With a conversion webhook,
 // convert_to_storage() has already done this.
 json::Value as_if_stored(const Attempt& attempt, json::Value object) {
   if (const CustomKind* kind = custom_kind(attempt.resource()); kind && kind->definition.webhook.is_null())
     object = kind->served_form(kind->stored_form(std::move(object)));
-  set_managed_fields(managed_fields(attempt), object);
+  add_managers_to_answer(attempt, object);
   return object;
 }
 
@@ -150,7 +156,7 @@ Outcome plan_removal(Attempt& attempt) {
   release_old(attempt);
   Encoded encoded = encode(storage_form(attempt, operation.object));
   if (!check_size(attempt, encoded.bytes.size()).ok()) attempt.managers.list = "";
-  set_managed_fields(managed_fields(attempt), operation.object);
+  add_managers_to_answer(attempt, operation.object);
   if (operation.dry_run)
     return std::optional(Written{.object = std::move(operation.object), .removed = true});
   if (operation.action == Action::kUpdate) {

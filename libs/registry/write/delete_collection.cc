@@ -11,6 +11,7 @@
 #include "libs/registry/request/fairness.h"
 #include "libs/registry/request/recent_access.h"
 #include "libs/registry/request/respond.h"
+#include "libs/registry/request/shown_object.h"
 #include "libs/registry/write/deletion.h"
 #include "libs/registry/write/verbs.h"
 
@@ -104,7 +105,7 @@ struct Sweep : std::enable_shared_from_this<Sweep> {
     }
     json::Value object = std::move(result->object);
     if (result->entry != nullptr) {
-      api::ApiResult<json::Value> stored = decode_stored(*result->entry);
+      api::ApiResult<json::Value> stored = decode_shown(call->output, result->entry->value);
       if (!stored.ok()) {
         respond_status(call, stored.error());
         return false;

@@ -12,6 +12,7 @@
 #include "libs/api/meta/group_version.h"
 #include "libs/api/meta/names.h"
 #include "libs/client/discovery.h"
+#include "libs/client/without_managers.h"
 #include "libs/common/base/sleep.h"
 #include "libs/common/base/text_map.h"
 #include "libs/common/base/token_bucket.h"
@@ -62,18 +63,15 @@ class LookupPace {
 };
 
 // Only an owner's metadata is requested, because users can make a large object the owner of many objects.
-constexpr std::string_view kMetadata =
-    "application/json;as=PartialObjectMetadata;g=meta.k8s.io;v=v1,application/json";
-
 api::ApiResult<json::Value> read_metadata(client::ApiClient& client, const client::ResourceInfo& resource,
                                           std::string_view ns, std::string_view name) {
-  return client.raw("GET", resource.path(ns, name), {}, {}, kMetadata);
+  return client.raw("GET", resource.path(ns, name), {}, {}, client::kAcceptMetadata);
 }
 
 api::ApiResult<json::Value> patch_metadata(client::ApiClient& client, const client::ResourceInfo& resource,
                                            const GraphObject& object, const json::Value& body) {
   return client.raw("PATCH", resource.path(object.ns, object.name), json::write(body),
-                    "application/merge-patch+json", kMetadata);
+                    "application/merge-patch+json", client::kAcceptMetadata);
 }
 
 GraphObject to_graph(const json::Value& value, int resource) {
@@ -410,7 +408,7 @@ api::ApiResult<bool> Collector::owner_present(const OwnerLink& owner, const Grap
     known.asked = seen_;
   }
   pace.wait();
-  const auto live = context_.client.raw("GET", path, {}, {}, kMetadata);
+  const auto live = context_.client.raw("GET", path, {}, {}, client::kAcceptMetadata);
   if (!live.ok() && (!client::is_not_found(live.error()) || client::is_kind_not_served(live.error())))
     return live.error();
   if (live.ok()) known.uid = live->get_string_path({"metadata", "uid"});

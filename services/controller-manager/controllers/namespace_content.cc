@@ -5,6 +5,7 @@
 #include <optional>
 #include <utility>
 
+#include "libs/client/without_managers.h"
 #include "libs/common/base/strings.h"
 #include "libs/common/json/members.h"
 #include "libs/controllers/turn.h"
@@ -49,8 +50,6 @@ struct Left {
 constexpr std::int64_t kMostRemovingMs = 2'000;
 // Pages are small, because every worker may hold one in memory.
 constexpr std::int64_t kPageObjects = 200;
-constexpr std::string_view kMetadataList =
-    "application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1,application/json";
 
 const json::Value& metadata_of(const json::Value& item) {
   static const json::Value none = json::Value::object();
@@ -104,7 +103,8 @@ struct Round {
         std::count_if(page.items.begin(), page.items.end(), is_alive) < 2 || !may_remove())
       return false;
     return client
-        .raw("DELETE", resource.info().path(ns) + "?propagationPolicy=Background", {}, {}, kMetadataList)
+        .raw("DELETE", resource.info().path(ns) + "?propagationPolicy=Background", {}, {},
+             client::kAcceptMetadataList)
         .ok();
   }
 
