@@ -33,9 +33,9 @@ def wait_for_reason(s, group, reason):
                lambda: s.call("GET", f"{API_SERVICES}/v1.{group}").json()["status"]["conditions"][0]["reason"] == reason, 0.02)
 
 
-def discovered(s):
+def discovered(s, name="example.com"):
     groups = s.call("GET", "/apis", None, AGGREGATED).json()["items"]
-    return [version for group in groups if group["metadata"]["name"] == "example.com" for version in group["versions"]]
+    return [version for group in groups if group["metadata"]["name"] == name for version in group["versions"]]
 
 
 def test_endless_chunk_framing_ends_the_check_of_a_server(s):
@@ -84,10 +84,31 @@ def test_a_server_may_list_many_custom_metrics(s):
 
     server = Backend(metrics, certificate=issue(s, "/CN=server", "DNS:server.default.svc"))
     created(s, f"{DEFAULT}/services", {"metadata": {"name": "server"}, "spec": {"type": "ExternalName", "externalName": "localhost"}})
-    for group, reason in (("example.com", "Passed"), ("many.test", "FailedDiscoveryCheck")):
+    for group in ("example.com", "many.test"):
         add_api(s, group, service={"namespace": "default", "name": "server", "port": server.port}, caBundle=ca_bundle(s))
-        wait_for_reason(s, group, reason)
+        wait_for_reason(s, group, "Passed")
+    equal(discovered(s, "many.test"), [{"version": "v1", "freshness": "Stale"}], "a list that is too long")
     equal(len(discovered(s)[0]["resources"][0]["subresources"]), 20_000, "the metrics in discovery")
+
+
+def test_a_server_may_have_only_aggregated_discovery(s):
+    def groups(request):
+        if request.path != "/apis" or request.headers["Accept"] != AGGREGATED["Accept"]:
+            return request.reply(b"")
+        request.reply({"items": [{"metadata": {"name": "example.com"}, "versions": [{"version": "v2"}, {"version": "v1", "resources": [
+            7, {"resource": "things", "scope": "Cluster", "verbs": ["get", 1], "responseKind": {"kind": "Thing", "group": []},
+                "subresources": [{"subresource": "status", "verbs": 1}]}]}]}]})
+
+    server = Backend(groups, certificate=issue(s, "/CN=server", "DNS:server.default.svc"))
+    created(s, f"{DEFAULT}/services", {"metadata": {"name": "server"}, "spec": {"type": "ExternalName", "externalName": "localhost"}})
+    for group in ("example.com", "other.test"):
+        add_api(s, group, service={"namespace": "default", "name": "server", "port": server.port}, caBundle=ca_bundle(s))
+        wait_for_reason(s, group, "Passed")
+    no_kind = {"group": "", "version": "", "kind": ""}
+    equal(discovered(s), [{"version": "v1", "freshness": "Current", "resources": [
+        {"resource": "things", "scope": "Cluster", "singularResource": "", "verbs": ["get"], "responseKind": {**no_kind, "kind": "Thing"},
+         "subresources": [{"subresource": "status", "verbs": [], "responseKind": no_kind}]}]}], "the group that the server describes")
+    equal(discovered(s, "other.test"), [{"version": "v1", "freshness": "Stale"}], "another group")
 
 
 def test_discovery_leaves_out_the_largest_lists_that_do_not_fit(s):

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <atomic>
 #include <mutex>
+#include <optional>
 #include <thread>
 #include <utility>
 #include <vector>
@@ -34,11 +35,13 @@ constexpr std::int64_t kAnswerMs = 5'000;
 // The pause keeps api-servers that disagree about a status from overwriting each other in a tight loop.
 constexpr std::int64_t kPauseMs = 100;
 // An adapter for custom metrics lists each metric as a resource, with about 150 bytes and seven values. The
-// memory that a list needs depends on the numbers of its values and resources, so they are limited, too.
-constexpr std::size_t kMostListBytes = 8 * 1024 * 1024, kMostListValues = 450'000, kMostResources = 50'000;
+// memory that a list needs depends on the number of its values, so that is limited, too.
+constexpr std::size_t kMostListBytes = 8 * 1024 * 1024, kMostListValues = 450'000;
 constexpr std::size_t kMostDiscoveryBytes = 16 * 1024 * 1024;  // for all servers together
 constexpr std::size_t kMostOpenApiBytes = 8 * 1024 * 1024, kMostOpenApiValues = 250'000;
 constexpr std::size_t kMostRunningChecks = 32;
+constexpr const char* kJson = "application/json";
+constexpr const char* kAggregated = "application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList";
 
 json::Value available(bool is_available, const char* reason, const std::string& message) {
   return json::Value::object({{"type", "Available"},
@@ -94,24 +97,24 @@ std::string path_of_version(const json::Value& spec) {
 }
 
 Result<http::ClientResponse> get_from_server(const http::ClientOptions& server, const std::string& path,
-                                             std::size_t most_bytes, const std::string& etag,
+                                             std::size_t most_bytes, const http::Headers& headers,
                                              std::stop_token stop) {
   COX_ASSIGN_OR_RETURN(const std::unique_ptr<http::Client> client, http::make_client(server));
   http::ClientRequest request;
   request.target = path;
   request.headers = identity_headers({"system:kube-aggregator", {"system:masters"}});
-  request.headers.emplace_back("Accept", "application/json");
+  request.headers.insert(request.headers.end(), headers.begin(), headers.end());
   request.timeout_ms = kAnswerMs;
   request.max_body_bytes = most_bytes;
-  if (!etag.empty()) request.headers.emplace_back("If-None-Match", etag);
   return client->send(request, std::move(stop));
 }
 
 Result<std::string> read_document(const http::ClientOptions& server, const std::string& path,
-                                  std::stop_token stop) {
+                                  std::stop_token stop, const char* type = kJson) {
+  const http::Headers headers = {{"Accept", type}};
   COX_ASSIGN_OR_RETURN(http::ClientResponse response,
-                       get_from_server(server, path, kMostListBytes, "", std::move(stop)));
-  if (response.status != 200)
+                       get_from_server(server, path, kMostListBytes, headers, std::move(stop)));
+  if (response.status < 200 || response.status > 299)
     return make_error(ErrorCode::kIo, "bad status " + std::to_string(response.status));
   return std::move(response.body);
 }
@@ -129,21 +132,22 @@ auto parse_in_turn(const std::string& document, Work work) {
   return result;
 }
 
-Result<std::string> resources_in(const std::string& document, const json::Value& spec) {
-  COX_ASSIGN_OR_RETURN(const json::Value list, json::parse(document, {.max_values = kMostListValues}));
-  if (list.get_string("kind") != "APIResourceList" && list.find("resources") == nullptr)
-    return make_error(ErrorCode::kIo, "the answer is not an APIResourceList");
-  if (json::list_at(list, "resources").size() > kMostResources)
-    return make_error(ErrorCode::kIo,
-                      "the answer lists more than " + std::to_string(kMostResources) + " resources");
-  return json::write(resources_for_discovery(list, spec.get_string("group"), spec.get_string("version")));
+// Returns no text if the document does not describe the version, or is too large.
+std::optional<std::string> resources_in(const std::string& text, const json::Value& spec) {
+  const Result<json::Value> document = json::parse(text, {.max_values = kMostListValues});
+  if (!document.ok()) return std::nullopt;
+  const json::Value resources =
+      resources_for_discovery(*document, spec.get_string("group"), spec.get_string("version"));
+  return resources.is_null() ? std::nullopt : std::optional(json::write(resources));
 }
 
-Result<std::string> read_resources(const http::ClientOptions& server, const json::Value& spec,
-                                   std::stop_token stop) {
-  COX_ASSIGN_OR_RETURN(const std::string list,
-                       read_document(server, "/" + path_of_version(spec), std::move(stop)));
-  return parse_in_turn(list, [&] { return resources_in(list, spec); });
+// `answer` is what the server has at the path of its version. Some servers have only aggregated discovery.
+std::optional<std::string> read_resources(const http::ClientOptions& server, const json::Value& spec,
+                                          const std::string& answer, std::stop_token stop) {
+  if (auto resources = parse_in_turn(answer, [&] { return resources_in(answer, spec); })) return resources;
+  const Result<std::string> groups = read_document(server, "/apis", std::move(stop), kAggregated);
+  if (!groups.ok()) return std::nullopt;
+  return parse_in_turn(*groups, [&] { return resources_in(*groups, spec); });
 }
 
 bool lists_version(const std::string& openapi_index, const json::Value& spec) {
@@ -171,14 +175,17 @@ struct ApiServiceWatch::Check {
   std::jthread thread;  // last, because it uses the other members
 
   void ask(const http::ClientOptions& server, const json::Value& spec, const std::stop_token& stop) {
-    Result<std::string> list = read_resources(server, spec, stop);
+    const Result<std::string> list = read_document(server, "/" + path_of_version(spec), stop);
     if (!list.ok()) {
       found = {
           available(false, "FailedDiscoveryCheck",
                     "failing or missing response from " + server.base_url + ": " + list.error().message)};
       return;
     }
-    set_text(found.resources, *std::move(list));
+    if (std::optional<std::string> resources = read_resources(server, spec, *list, stop))
+      set_text(found.resources, *std::move(resources));
+    else
+      found.resources = nullptr;
     found.condition = available(true, "Passed", "all checks passed");
     if (const Result<std::string> index = read_document(server, "/openapi/v3", stop); index.ok())
       found.has_openapi = parse_in_turn(*index, [&] { return lists_version(*index, spec); });
@@ -188,8 +195,10 @@ struct ApiServiceWatch::Check {
   // After a failure, the previous document stays.
   void read_openapi_v2(const http::ClientOptions& server, const json::Value& spec,
                        const std::stop_token& stop) {
+    http::Headers headers = {{"Accept", kJson}};
+    if (!found.openapi_v2_etag.empty()) headers.emplace_back("If-None-Match", found.openapi_v2_etag);
     const Result<http::ClientResponse> response =
-        get_from_server(server, "/openapi/v2", kMostOpenApiBytes, found.openapi_v2_etag, stop);
+        get_from_server(server, "/openapi/v2", kMostOpenApiBytes, headers, stop);
     if (response.ok() && response->status == 404) {
       found.openapi_v2 = nullptr;
       found.openapi_v2_etag.clear();

@@ -16,8 +16,16 @@ namespace {
 
 using json::Value;
 
+constexpr std::size_t kMostResources = 50'000;
+
 Value strings_at(const Value& object, std::string_view member) {
   return json::list_of_strings(json::strings_in(json::list_at(object, member)));
+}
+
+void copy_other_names(const Value& resource, Value& entry) {
+  for (const char* member : {"shortNames", "categories"}) {
+    if (!json::list_at(resource, member).empty()) entry.set(member, strings_at(resource, member));
+  }
 }
 
 Value response_kind(const Value& resource, const std::string& group, const std::string& version) {
@@ -49,9 +57,8 @@ void sort_groups(const TextMap<std::int64_t>& priorities, bool is_aggregated, js
   });
 }
 
-}  // namespace
-
-Value resources_for_discovery(const Value& list, const std::string& group, const std::string& version) {
+Value resources_of_list(const Value& list, const std::string& group, const std::string& version) {
+  if (json::list_at(list, "resources").size() > kMostResources) return nullptr;
   json::Array out;
   TextMap<std::size_t> places;  // maps each name to its index in `out`
   for (const Value& resource : json::list_at(list, "resources")) {
@@ -76,11 +83,49 @@ Value resources_for_discovery(const Value& list, const std::string& group, const
     described.set("verbs", strings_at(resource, "verbs"));
     if (slash != std::string::npos) continue;
     entry.set("singularResource", resource.get_string("singularName"));
-    for (const char* member : {"shortNames", "categories"}) {
-      if (!json::list_at(resource, member).empty()) entry.set(member, strings_at(resource, member));
-    }
+    copy_other_names(resource, entry);
   }
   return out;
+}
+
+// The members that resources and subresources have in common in aggregated discovery.
+Value known_members(const Value& given, const char* name) {
+  Value kind = Value::object();
+  for (const char* member : {"group", "version", "kind"})
+    kind.set(member, given.get_string_path({"responseKind", member}));
+  return Value::object(
+      {{name, given.get_string(name)}, {"responseKind", std::move(kind)}, {"verbs", strings_at(given, "verbs")}});
+}
+
+Value resources_of_version(const Value& version) {
+  json::Array out;
+  std::size_t count = 0;
+  for (const Value& resource : json::list_at(version, "resources")) {
+    count += 1 + json::list_at(resource, "subresources").size();
+    if (count > kMostResources) return nullptr;
+    if (resource.get_string("resource").empty()) continue;
+    Value& entry = out.emplace_back(known_members(resource, "resource"));
+    for (const char* member : {"scope", "singularResource"}) entry.set(member, resource.get_string(member));
+    copy_other_names(resource, entry);
+    for (const Value& subresource : json::list_at(resource, "subresources"))
+      entry["subresources"].push_back(known_members(subresource, "subresource"));
+  }
+  return out;
+}
+
+}  // namespace
+
+Value resources_for_discovery(const Value& document, const std::string& group, const std::string& version) {
+  if (document.get_string("kind") == "APIResourceList" || document.find("resources") != nullptr)
+    return resources_of_list(document, group, version);
+  for (const Value& one : json::list_at(document, "items")) {
+    if (name_of(one, true) != group) continue;
+    for (const Value& described : json::list_at(one, "versions")) {
+      if (described.get_string("version") == version && described.get_string("freshness") != "Stale")
+        return resources_of_version(described);
+    }
+  }
+  return nullptr;
 }
 
 void add_to_discovery(const std::vector<ExtensionApi>& apis, Value& document) {
@@ -94,10 +139,6 @@ void add_to_discovery(const std::vector<ExtensionApi>& apis, Value& document) {
   for (const ExtensionApi& api : apis) {
     priorities[api.group] = std::max(priorities[api.group], api.spec.get_int("groupPriorityMinimum"));
     Value& group = group_in(groups, api.group, is_aggregated);
-    const json::Array& known = json::list_at(group, "versions");
-    const auto is_same = [&](const Value& one) { return one.get_string("version") == api.version; };
-    // Skips a version that a CustomResourceDefinition already serves.
-    if (std::any_of(known.begin(), known.end(), is_same)) continue;
     Value version = Value::object({{"version", api.version}});
     if (is_aggregated) {
       if (api.resources != nullptr) version.set("resources", std::int64_t{&api - apis.data()});
@@ -106,7 +147,13 @@ void add_to_discovery(const std::vector<ExtensionApi>& apis, Value& document) {
       version.set("groupVersion", api.group + "/" + api.version);
       if (group.find("preferredVersion") == nullptr) group.set("preferredVersion", version);
     }
-    group["versions"].push_back(std::move(version));
+    const json::Array& known = json::list_at(group, "versions");
+    const auto same = std::ranges::find(known, api.version, [](const Value& one) { return one.get_string("version"); });
+    // An APIService takes the place of the CustomResourceDefinitions of its version.
+    if (same != known.end())
+      group["versions"].as_array()[static_cast<std::size_t>(same - known.begin())] = std::move(version);
+    else
+      group["versions"].push_back(std::move(version));
   }
   sort_groups(priorities, is_aggregated, groups);
 }

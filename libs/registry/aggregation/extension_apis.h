@@ -27,9 +27,10 @@ struct ExtensionApi {
   bool operator==(const ExtensionApi&) const = default;
 };
 
-// Converts an APIResourceList to the form of aggregated discovery. Only known members of the right type are
-// copied, because one malformed member would break discovery for all clients. Pure.
-json::Value resources_for_discovery(const json::Value& list, const std::string& group,
+// Returns the resources of a version in the form of aggregated discovery, from an APIResourceList or an
+// APIGroupDiscoveryList. Returns null if the document does not describe them, or has too many. Only known members
+// of the right type are copied, because one malformed member would break discovery for all clients. Pure.
+json::Value resources_for_discovery(const json::Value& document, const std::string& group,
                                     const std::string& version);
 
 // Adds the extension APIs to an APIGroupList or APIGroupDiscoveryList, and sorts all groups by their

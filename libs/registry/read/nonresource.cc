@@ -278,7 +278,7 @@ DocumentCache::Document openapi_v2_document(const Call& call, bool protobuf) {
   std::vector<std::string_view> parts;
   if (extensions != nullptr) {
     for (const ExtensionApi& one : extensions->apis) {
-      // As in discovery, a CustomResourceDefinition for the same version takes precedence.
+      // One document cannot describe a path twice, so the CustomResourceDefinitions of the version stay.
       const auto is_same = [&](const auto* own) {
         return own->group == one.group && own->version == one.version;
       };
@@ -324,6 +324,7 @@ bool handle_openapi(const CallPtr& call, std::string_view path) {
 }
 
 void respond_root(const CallPtr& call) {
+  const std::shared_ptr<const ExtensionApis::Snapshot> extensions = call->core.extensions->get();
   const auto make = [&] {
     std::set<std::string> paths = {"/.well-known/openid-configuration",
                                    "/api",
@@ -340,13 +341,17 @@ void respond_root(const CallPtr& call) {
                                    "/statusz",
                                    "/store/v1",
                                    "/version"};
-    for (const api::schema::Resource* resource : call->catalogue->served()) {
-      const std::string path = "/" + api::openapi::group_version_path(resource->group, resource->version);
+    const auto add = [&paths](std::string_view group, std::string_view version) {
+      const std::string path = "/" + api::openapi::group_version_path(group, version);
       paths.insert({path, path.substr(0, path.rfind('/'))});
+    };
+    for (const api::schema::Resource* resource : call->catalogue->served()) add(resource->group, resource->version);
+    if (extensions != nullptr) {
+      for (const ExtensionApi& one : extensions->apis) add(one.group, one.version);
     }
-    return json::Value::object({{"paths", json::Array(paths.begin(), paths.end())}});
+    return json::write(json::Value::object({{"paths", json::Array(paths.begin(), paths.end())}})) + "\n";
   };
-  respond_document(call, cached(call, "/", make), "application/json");
+  respond_document(call, call->core.extensions->documents(extensions, call->catalogue)->get("/", make), "application/json");
 }
 
 void respond_openid(const CallPtr& call, const Result<json::Value>& document, std::string_view type) {

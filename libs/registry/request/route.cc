@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <span>
 
+#include "libs/registry/aggregation/extension_apis.h"
 #include "libs/registry/aggregation/extension_server.h"
 #include "libs/registry/console/serve.h"
 #include "libs/registry/custom/definition.h"
@@ -42,6 +43,14 @@ api::ApiResult<void> find_target(Call& call) {
   return {};
 }
 
+// An APIService takes precedence over the CustomResourceDefinitions of its version. The server's own requests
+// still reach their objects, so that such a definition can be deleted.
+bool is_served_by_extension(const Call& call) {
+  if (call.from_inside || call.info.group.empty()) return false;
+  const std::shared_ptr<const ExtensionApis::Snapshot> extensions = call.core.extensions->get();
+  return extensions != nullptr && extensions->find(call.info.group, call.info.version) != nullptr;
+}
+
 // The standard verbs and their handlers.
 constexpr Subresource::Verb kVerbs[] = {
     {"get", handle_get},       {"list", handle_list},
@@ -79,12 +88,12 @@ api::ApiResult<void> find_route(Call& call, const http::Request& head) {
   }
   if (!call.from_inside && !call.core.bootstrapped)
     return api::service_unavailable("the server is starting", 1);
-  if (call.info.group == kMetricsGroup) {
+  if (call.info.group == kMetricsGroup || is_served_by_extension(call)) {
     if (route_to_extension(call, head)) return {};
     return api::page_not_found();
   }
   if (const api::ApiResult<void> found = find_target(call); !found.ok()) {
-    if (call.resource == nullptr && route_to_extension(call, head)) return {};
+    if (call.resource == nullptr && call.from_inside && route_to_extension(call, head)) return {};
     if (found.error().code != 404 || !could_be_custom(call.info)) return found;
     call.handler = handle_unknown_kind;  // the request is routed again if the store has a newer definition
     return {};
