@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "api/types/coordination_v1.h"
+#include "libs/api/rules/node_features.h"
 #include "libs/common/base/sleep.h"
 #include "libs/common/base/strings.h"
 #include "libs/common/base/version.h"
@@ -90,6 +91,8 @@ v1::NodeStatus NodeAgent::make_status(const NodeAgentOptions& options, const Mac
   out.nodeInfo.kubeletVersion = kKubernetesVersion;
   out.nodeInfo.operatingSystem = "linux";
   out.nodeInfo.architecture = machine.architecture;
+  out.declaredFeatures = {api::kPodResizeFeature, api::kInitContainerResizeFeature,
+                          api::kRestartAllContainersFeature};
   // The image list is limited: users choose the image names, and an oversized Node could no longer report its
   // conditions.
   constexpr std::ptrdiff_t kNamesReported = 5;

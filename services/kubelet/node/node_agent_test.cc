@@ -2,6 +2,8 @@
 
 #include <catch2/catch.hpp>
 
+#include <algorithm>
+
 using namespace coxswain;
 using namespace coxswain::kubelet;
 
@@ -27,4 +29,6 @@ TEST_CASE("a node reports a few names of its largest images, and what pods may r
       (status.images.size() == 50 && status.images[0].sizeBytes == 7 && status.images[0].names.size() == 5));
   CHECK(status.allocatable["example.com/dongle"] == "4");
   CHECK(status.allocatable["memory"] == "1024Ki");
+  // The api-server refuses a status whose features are not sorted.
+  CHECK((status.declaredFeatures.size() == 3 && std::ranges::is_sorted(status.declaredFeatures)));
 }
