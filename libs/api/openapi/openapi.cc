@@ -445,7 +445,13 @@ std::string write_openapi_v2(const Resources& resources, const CustomSchemas& cu
   TextSet own_names;
   for (const json::Member& definition : document["definitions"].as_object())
     own_names.insert(definition.first);
-  for (const Resource* resource : resources) own_names.emplace(resource->type->name);
+  // A custom kind can have the name of a built-in definition, which must neither be replaced nor appear
+  // twice.
+  Resources custom_kinds;
+  for (const Resource* resource : resources) {
+    if (own_names.emplace(resource->type->name).second && custom.has(*resource))
+      custom_kinds.push_back(resource);
+  }
   for (const std::string_view text : extension_parts) {
     if (Result<json::Value> part = json::parse(text); part.ok())
       merge_extension_part(*std::move(part), own_names, document);
@@ -453,8 +459,7 @@ std::string write_openapi_v2(const Resources& resources, const CustomSchemas& cu
   std::string out = protobuf ? openapi_v2_protobuf(document) : json::write(document);
   document = nullptr;
   if (!protobuf) out.resize(out.size() - 2);
-  for (const Resource* resource : resources) {
-    if (!custom.has(*resource)) continue;
+  for (const Resource* resource : custom_kinds) {
     json::Value part;
     const json::Value& made =
         part["definitions"].set(resource->type->name, custom.schema(*resource, Dialect::kV2));
