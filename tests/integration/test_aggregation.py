@@ -94,21 +94,29 @@ def test_a_server_may_list_many_custom_metrics(s):
 def test_a_server_may_have_only_aggregated_discovery(s):
     def groups(request):
         if request.path != "/apis" or request.headers["Accept"] != AGGREGATED["Accept"]:
-            return request.reply(b"")
+            return request.reply(b"", 406 if "example.com" in request.path else 200)
         request.reply({"items": [{"metadata": {"name": "example.com"}, "versions": [{"version": "v2"}, {"version": "v1", "resources": [
             7, {"resource": "things", "scope": "Cluster", "verbs": ["get", 1], "responseKind": {"kind": "Thing", "group": []},
                 "subresources": [{"subresource": "status", "verbs": 1}]}]}]}]})
 
     server = Backend(groups, certificate=issue(s, "/CN=server", "DNS:server.default.svc"))
     created(s, f"{DEFAULT}/services", {"metadata": {"name": "server"}, "spec": {"type": "ExternalName", "externalName": "localhost"}})
-    for group in ("example.com", "other.test"):
+    for group, reason in (("example.com", "FailedDiscoveryCheck"), ("other.test", "Passed")):
         add_api(s, group, service={"namespace": "default", "name": "server", "port": server.port}, caBundle=ca_bundle(s))
-        wait_for_reason(s, group, "Passed")
+        wait_for_reason(s, group, reason)
     no_kind = {"group": "", "version": "", "kind": ""}
     equal(discovered(s), [{"version": "v1", "freshness": "Current", "resources": [
         {"resource": "things", "scope": "Cluster", "singularResource": "", "verbs": ["get"], "responseKind": {**no_kind, "kind": "Thing"},
          "subresources": [{"subresource": "status", "verbs": [], "responseKind": no_kind}]}]}], "the group that the server describes")
     equal(discovered(s, "other.test"), [{"version": "v1", "freshness": "Stale"}], "another group")
+
+
+def test_the_group_of_apiservices_stays_first(s):
+    add_api(s, "example.com", groupPriorityMinimum=20000, service={"namespace": "default", "name": "server"}, insecureSkipTLSVerify=True)
+    wait_for_reason(s, "example.com", "ServiceNotFound")
+    equal([group["name"] for group in s.call("GET", "/apis").json()["groups"][:2]], ["apiregistration.k8s.io", "example.com"], "the groups")
+    equal([one["singularName"] for one in s.call("GET", "/apis/metrics.k8s.io/v1beta1").json()["resources"]],
+          ["nodemetrics", "podmetrics"], "the singular names of metrics")
 
 
 def test_discovery_leaves_out_the_largest_lists_that_do_not_fit(s):

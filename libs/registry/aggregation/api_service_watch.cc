@@ -109,13 +109,15 @@ Result<http::ClientResponse> get_from_server(const http::ClientOptions& server, 
   return client->send(request, std::move(stop));
 }
 
+// Fails with kNotFound if the server works, but refuses this request.
 Result<std::string> read_document(const http::ClientOptions& server, const std::string& path,
                                   std::stop_token stop, const char* type = kJson) {
   const http::Headers headers = {{"Accept", type}};
   COX_ASSIGN_OR_RETURN(http::ClientResponse response,
                        get_from_server(server, path, kMostListBytes, headers, std::move(stop)));
   if (response.status < 200 || response.status > 299)
-    return make_error(ErrorCode::kIo, "bad status " + std::to_string(response.status));
+    return make_error(response.status / 100 == 4 ? ErrorCode::kNotFound : ErrorCode::kIo,
+                      "bad status " + std::to_string(response.status));
   return std::move(response.body);
 }
 
@@ -141,13 +143,16 @@ std::optional<std::string> resources_in(const std::string& text, const json::Val
   return resources.is_null() ? std::nullopt : std::optional(json::write(resources));
 }
 
-// `answer` is what the server has at the path of its version. Some servers have only aggregated discovery.
+// `list` is the answer at the path of the version. Some servers have only aggregated discovery.
 std::optional<std::string> read_resources(const http::ClientOptions& server, const json::Value& spec,
-                                          const std::string& answer, std::stop_token stop) {
-  if (auto resources = parse_in_turn(answer, [&] { return resources_in(answer, spec); })) return resources;
-  const Result<std::string> groups = read_document(server, "/apis", std::move(stop), kAggregated);
-  if (!groups.ok()) return std::nullopt;
-  return parse_in_turn(*groups, [&] { return resources_in(*groups, spec); });
+                                          const Result<std::string>& list, std::stop_token stop) {
+  const auto read = [&](const Result<std::string>& text) -> std::optional<std::string> {
+    if (!text.ok()) return std::nullopt;
+    return parse_in_turn(*text, [&] { return resources_in(*text, spec); });
+  };
+  if (std::optional<std::string> resources = read(list)) return resources;
+  const bool has_answered = list.ok() || list.error().code == ErrorCode::kNotFound;
+  return has_answered ? read(read_document(server, "/apis", std::move(stop), kAggregated)) : std::nullopt;
 }
 
 bool lists_version(const std::string& openapi_index, const json::Value& spec) {
@@ -176,16 +181,16 @@ struct ApiServiceWatch::Check {
 
   void ask(const http::ClientOptions& server, const json::Value& spec, const std::stop_token& stop) {
     const Result<std::string> list = read_document(server, "/" + path_of_version(spec), stop);
-    if (!list.ok()) {
-      found = {
-          available(false, "FailedDiscoveryCheck",
-                    "failing or missing response from " + server.base_url + ": " + list.error().message)};
-      return;
-    }
-    if (std::optional<std::string> resources = read_resources(server, spec, *list, stop))
+    if (std::optional<std::string> resources = read_resources(server, spec, list, stop))
       set_text(found.resources, *std::move(resources));
     else
       found.resources = nullptr;
+    if (!list.ok()) {
+      found = {available(false, "FailedDiscoveryCheck",
+                         "failing or missing response from " + server.base_url + ": " + list.error().message),
+               found.resources};
+      return;
+    }
     found.condition = available(true, "Passed", "all checks passed");
     if (const Result<std::string> index = read_document(server, "/openapi/v3", stop); index.ok())
       found.has_openapi = parse_in_turn(*index, [&] { return lists_version(*index, spec); });

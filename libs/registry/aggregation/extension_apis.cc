@@ -53,7 +53,8 @@ void sort_groups(const TextMap<std::int64_t>& priorities, bool is_aggregated, js
   std::ranges::sort(groups, {}, [&](const Value& group) {
     std::string name = name_of(group, is_aggregated);
     const std::int64_t priority = priorities.find(name)->second;
-    return std::pair(-priority, std::move(name));
+    const bool is_first = name == "apiregistration.k8s.io";  // as in Kubernetes, whatever the priorities are
+    return std::tuple(!is_first, -priority, std::move(name));
   });
 }
 
@@ -93,8 +94,9 @@ Value known_members(const Value& given, const char* name) {
   Value kind = Value::object();
   for (const char* member : {"group", "version", "kind"})
     kind.set(member, given.get_string_path({"responseKind", member}));
-  return Value::object(
-      {{name, given.get_string(name)}, {"responseKind", std::move(kind)}, {"verbs", strings_at(given, "verbs")}});
+  return Value::object({{name, given.get_string(name)},
+                        {"responseKind", std::move(kind)},
+                        {"verbs", strings_at(given, "verbs")}});
 }
 
 Value resources_of_version(const Value& version) {
@@ -148,7 +150,8 @@ void add_to_discovery(const std::vector<ExtensionApi>& apis, Value& document) {
       if (group.find("preferredVersion") == nullptr) group.set("preferredVersion", version);
     }
     const json::Array& known = json::list_at(group, "versions");
-    const auto same = std::ranges::find(known, api.version, [](const Value& one) { return one.get_string("version"); });
+    const auto same =
+        std::ranges::find(known, api.version, [](const Value& one) { return one.get_string("version"); });
     // An APIService takes the place of the CustomResourceDefinitions of its version.
     if (same != known.end())
       group["versions"].as_array()[static_cast<std::size_t>(same - known.begin())] = std::move(version);

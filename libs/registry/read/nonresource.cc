@@ -134,7 +134,10 @@ void respond_document(const CallPtr& call, const DocumentCache::Document& docume
 
 // Only the JSON form is cached, because hardly any client asks for YAML.
 void respond_discovery(const CallPtr& call, const DocumentCache::Document& document) {
-  const std::optional<Output> output = negotiate(http::find_header(call->request().headers, "Accept"));
+  const std::string_view accept = http::find_header(call->request().headers, "Accept");
+  if (document.bytes != nullptr && !negotiate(accept, {.protobuf = true}))
+    return respond_status(call, api::not_acceptable(std::string(kSupportedMediaTypes)));
+  const std::optional<Output> output = negotiate(accept);
   if (document.bytes == nullptr || !output || output->type != BodyType::kYaml)
     return respond_document(call, document, "application/json");
   call->output = *output;
@@ -345,18 +348,24 @@ void respond_root(const CallPtr& call) {
       const std::string path = "/" + api::openapi::group_version_path(group, version);
       paths.insert({path, path.substr(0, path.rfind('/'))});
     };
-    for (const api::schema::Resource* resource : call->catalogue->served()) add(resource->group, resource->version);
+    for (const api::schema::Resource* resource : call->catalogue->served())
+      add(resource->group, resource->version);
     if (extensions != nullptr) {
       for (const ExtensionApi& one : extensions->apis) add(one.group, one.version);
     }
     return json::write(json::Value::object({{"paths", json::Array(paths.begin(), paths.end())}})) + "\n";
   };
-  respond_document(call, call->core.extensions->documents(extensions, call->catalogue)->get("/", make), "application/json");
+  respond_document(call, call->core.extensions->documents(extensions, call->catalogue)->get("/", make),
+                   "application/json");
 }
 
 void respond_openid(const CallPtr& call, const Result<json::Value>& document, std::string_view type) {
   if (!document.ok()) return respond_status(call, api::internal_error(document.error().message));
-  respond_text(call, 200, json::write(*document) + "\n", type);
+  http::Response response;
+  // Relying parties take from this header how long they may keep the keys.
+  response.headers = {{"Content-Type", std::string(type)}, {"Cache-Control", "public, max-age=3600"}};
+  response.body.push_back(http::Chunk::of(json::write(*document) + "\n"));
+  respond_raw(call, std::move(response));
 }
 
 void respond_public_keys(const CallPtr& call) {

@@ -51,7 +51,7 @@ std::optional<Output> output_of(const MediaType& media) {
              media.type != "application/*") {
     return std::nullopt;
   }
-  if (media.as.empty()) return output;
+  if (media.as.empty() && media.group.empty() && media.version.empty()) return output;
   if (media.group != "meta.k8s.io" || (media.version != "v1" && media.version != "v1beta1"))
     return std::nullopt;
   if (media.as == "Table") {
@@ -60,7 +60,8 @@ std::optional<Output> output_of(const MediaType& media) {
   } else if (media.as == "PartialObjectMetadata" || media.as == "PartialObjectMetadataList") {
     output.shape = Output::Shape::kPartial;
     // The protobuf message of a list of v1beta1 has other field numbers, and is not built in.
-    output.is_beta = media.version == "v1beta1" && output.type != BodyType::kProtobuf;
+    output.is_beta = media.version == "v1beta1" &&
+                     (output.type != BodyType::kProtobuf || media.as == "PartialObjectMetadata");
   } else {
     return std::nullopt;
   }

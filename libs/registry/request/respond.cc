@@ -110,7 +110,8 @@ bool answers_from_text(const Call& call) {
 }
 
 api::protobuf::Encoder encoder_of(const Call& call) {
-  if (call.output.shape == Output::Shape::kPartial) return {"meta.k8s.io/v1", "PartialObjectMetadata"};
+  if (call.output.shape == Output::Shape::kPartial)
+    return {meta_api_version(call.output.is_beta), "PartialObjectMetadata"};
   return {api_version(*call.resource), call.resource->kind};
 }
 

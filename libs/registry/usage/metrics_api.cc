@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <atomic>
 
+#include "libs/common/base/strings.h"
 #include "libs/common/log/contain.h"
 #include "libs/registry/documents/selection.h"
 #include "libs/registry/read/computed_objects.h"
@@ -37,7 +38,7 @@ json::Value metrics_resource_list() {
       {{"kind", "APIResourceList"}, {"apiVersion", "v1"}, {"groupVersion", kMetricsApiVersion}});
   for (const api::schema::Resource* kind : {&kNodeMetrics, &kPodMetrics}) {
     list["resources"].push_back(json::Value::object({{"name", kind->plural},
-                                                     {"singularName", ""},
+                                                     {"singularName", to_lower(kind->kind)},
                                                      {"namespaced", kind->namespaced},
                                                      {"kind", kind->kind},
                                                      {"verbs", json::Value::array({"get", "list"})}}));
