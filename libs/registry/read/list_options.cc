@@ -4,57 +4,36 @@
 
 #include "libs/api/rules/selector.h"
 #include "libs/common/base/strings.h"
+#include "libs/common/base/utf8.h"
 #include "libs/common/json/json.h"
 #include "libs/registry/validation/field_errors.h"
 
 namespace coxswain::registry {
 namespace {
 
-api::Status invalid_options(api::StatusCauses causes) {
-  return api::invalid({"meta.k8s.io", "ListOptions"}, "", std::move(causes));
-}
-
-api::Status forbidden_match(const std::string& why) {
-  api::StatusCauses causes;
-  FieldErrors(causes).forbidden("resourceVersionMatch", why);
-  return invalid_options(std::move(causes));
-}
-
-api::ApiResult<void> parse_match(const http::Request& request, bool is_watch, ListOptions& options) {
-  const std::string_view match = request.query_value("resourceVersionMatch");
+void validate_match(const http::Request& request, bool is_watch, FieldErrors& errors) {
+  constexpr const char* kField = "resourceVersionMatch";
+  const std::string match(request.query_value(kField));
+  const std::string_view revision = request.query_value("resourceVersion");
   const bool initial_events = request.has_query("sendInitialEvents");
-  if (initial_events && !is_watch) {
-    api::StatusCauses causes;
-    FieldErrors(causes).forbidden("sendInitialEvents", "sendInitialEvents is forbidden for list");
-    return invalid_options(std::move(causes));
-  }
-  if (match.empty()) {
-    if (is_watch && initial_events) {
-      return forbidden_match("sendInitialEvents requires setting resourceVersionMatch to NotOlderThan");
-    }
-    return {};
-  }
-  if (is_watch && !initial_events) {
-    return forbidden_match(
-        "resourceVersionMatch is forbidden for watch unless sendInitialEvents is provided");
-  }
-  if (match != "Exact" && match != "NotOlderThan") {
-    api::StatusCauses causes;
-    FieldErrors(causes).not_supported("resourceVersionMatch", std::string(match), {"Exact", "NotOlderThan"});
-    return invalid_options(std::move(causes));
-  }
-  if (is_watch) return {};
-  if (!options.revision_set) {
-    return forbidden_match("resourceVersionMatch is forbidden unless resourceVersion is provided");
-  }
-  if (match == "Exact" && options.revision == 0) {
-    return forbidden_match("resourceVersionMatch \"Exact\" is forbidden for resourceVersion \"0\"");
-  }
-  if (request.has_query("continue") && !request.query_value("continue").empty()) {
-    return forbidden_match("resourceVersionMatch is forbidden when continue is provided");
-  }
-  options.exact = match == "Exact";
-  return {};
+  if (is_watch && initial_events && match != "NotOlderThan")
+    errors.forbidden(kField, "sendInitialEvents requires setting resourceVersionMatch to NotOlderThan");
+  if (!is_watch && initial_events)
+    errors.forbidden("sendInitialEvents", "sendInitialEvents is forbidden for list");
+  if (match.empty()) return;
+  if (is_watch && !initial_events)
+    errors.forbidden(kField,
+                     "resourceVersionMatch is forbidden for watch unless sendInitialEvents is provided");
+  if (!is_watch && revision.empty())
+    errors.forbidden(kField, "resourceVersionMatch is forbidden unless resourceVersion is provided");
+  if (!request.query_value("continue").empty())
+    errors.forbidden(kField, "resourceVersionMatch is forbidden when continue is provided");
+  if (is_watch && match != "NotOlderThan")
+    errors.not_supported(kField, match, {"NotOlderThan"});
+  else if (match != "Exact" && match != "NotOlderThan")
+    errors.not_supported(kField, match, {"Exact", "NotOlderThan", ""});
+  else if (match == "Exact" && parse_int64(revision) == 0)
+    errors.forbidden(kField, "resourceVersionMatch \"exact\" is forbidden for resourceVersion \"0\"");
 }
 
 api::ApiResult<void> parse_continue(std::string_view token, ListOptions& options) {
@@ -81,16 +60,22 @@ api::ApiResult<void> parse_continue(std::string_view token, ListOptions& options
 }  // namespace
 
 api::ApiResult<ListOptions> parse_list_options(const http::Request& request, bool is_watch) {
+  api::StatusCauses causes;
+  FieldErrors errors(causes);
+  validate_match(request, is_watch, errors);
+  if (!causes.empty()) return api::invalid({"meta.k8s.io", "ListOptions"}, "", std::move(causes));
   ListOptions options;
+  options.exact = request.query_value("resourceVersionMatch") == "Exact";
   const std::string_view revision = request.query_value("resourceVersion");
   if (!revision.empty()) {
     const std::optional<std::int64_t> parsed = parse_int64(revision);
     if (!parsed || *parsed < 0)
-      return api::bad_request("invalid resource version: it must be a resource version of this server, or 0");
+      return api::bad_request("invalid resource version: resourceVersion: Invalid value: " +
+                              json::write(utf8_repaired(revision.substr(0, 64))) +
+                              ": must be a resource version of this server, or 0");
     options.revision = *parsed;
     options.revision_set = true;
   }
-  COX_RETURN_IF_ERROR(parse_match(request, is_watch, options));
   if (const std::string_view seconds = request.query_value("timeoutSeconds");
       !seconds.empty() && !parse_int64(seconds))
     return api::bad_request("timeoutSeconds must be an integer");
