@@ -67,6 +67,13 @@ api::ApiResult<void> apply_verdict(WebhookVerdict verdict, const Webhook& webhoo
   return result;
 }
 
+std::string damaged_managers_warning(const Webhook& webhook) {
+  return ".metadata.managedFields was in an invalid state after admission; this could be caused by an "
+         "outdated "
+         "mutating admission controller; please fix your requests: the change of webhook " +
+         json::write(webhook.name()) + " was dropped";
+}
+
 api::ApiResult<void> mutate(AdmissionView& view, AdmissionRequest& request) {
   if (is_hidden_from_webhooks(request)) return {};
   std::size_t next_index = 0;
@@ -82,6 +89,8 @@ api::ApiResult<void> mutate(AdmissionView& view, AdmissionRequest& request) {
       if (!verdict) return {};
       COX_RETURN_IF_ERROR(
           apply_verdict(*std::move(verdict), webhook, index, request, *version, view.context.audit));
+      if (std::exchange(request.has_damaged_managers, false) && view.context.warnings != nullptr)
+        view.context.warnings->push_back(damaged_managers_warning(webhook));
       end_turn(request, webhook.key());
     }
   }

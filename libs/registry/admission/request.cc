@@ -79,6 +79,7 @@ bool take_managers(AdmissionRequest& request, json::Value& metadata) {
   const json::Value* given = metadata.find("managedFields");
   std::optional<std::string> list = given == nullptr ? std::string() : api::apply::managed_fields_of(*given);
   metadata.erase("managedFields");
+  if (!list) request.has_damaged_managers = true;
   if (!list || *list == request.managers) return false;
   request.managers = request.changed_managers.emplace(*std::move(list));
   return true;

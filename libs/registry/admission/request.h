@@ -60,6 +60,7 @@ struct AdmissionRequest {
   int changes = 0;                  // how often the object has been changed so far
   std::map<std::string, int> seen;  // the value of `changes` after each webhook or policy ran
   json::Value changed;
+  bool has_damaged_managers = false;            // a plugin has returned managedFields that cannot be read
   std::optional<std::string> changed_managers;  // `managers` refers to it after a change
 };
 

@@ -22,6 +22,9 @@ namespace {
 
 constexpr int kMostCalls = 1024, kMostCallsOfUser = 256;
 constexpr int kKeptConnections = 64;
+// A call must not time out just before the deadline of its request, or a client could choose a deadline that
+// makes a webhook with the failurePolicy Ignore fail.
+constexpr std::int64_t kTimerSlackMs = 50;
 constexpr std::size_t kShownBytes = 512;  // how much of an error response is quoted
 constexpr std::size_t kAllAnswerBytes = 128 << 20, kAnswerBytesOfUser = 32 << 20;
 constexpr std::size_t kAllBodyBytes = 256 << 20, kBodyBytesOfUser = 64 << 20;
@@ -166,7 +169,7 @@ class WebhookCaller::Impl {
     if (!bundle) return make_error(ErrorCode::kInvalidArgument, "the caBundle of the webhook is not base64");
     if (call.server == nullptr) open.server.ca_pem = *bundle;
     open.server.user_agent = "kube-apiserver-admission";
-    open.server.connect_timeout_ms = std::int64_t{call.timeout_seconds} * 1000;
+    open.server.connect_timeout_ms = std::int64_t{call.timeout_seconds} * 1000 + kTimerSlackMs;
     http::ClientRequest& request = open.request;
     request.method = "POST";
     request.target = (path.empty() ? "/" : path) + "?timeout=" + std::to_string(call.timeout_seconds) + "s";

@@ -20,11 +20,14 @@ std::optional<std::int64_t> time_left_ms(const Call& call) {
 
 int seconds_until_deadline(const Call& call, int most) {
   const std::optional<std::int64_t> left_ms = time_left_ms(call);
-  return left_ms ? static_cast<int>(std::clamp<std::int64_t>(*left_ms / 1000 + 1, 1, most)) : most;
+  return left_ms ? static_cast<int>(std::clamp<std::int64_t>((*left_ms + 999) / 1000, 1, most)) : most;
 }
 
 api::Status deadline_exceeded() {
-  return api::timeout("request did not complete within the allotted timeout");
+  // Kubernetes sends the first part, and its Go clients show the second one. Programs look for both.
+  return api::timeout(
+      "request did not complete within the allotted timeout: the server was unable to return a response in "
+      "the time allotted");
 }
 
 }  // namespace coxswain::registry

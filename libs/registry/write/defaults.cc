@@ -182,18 +182,28 @@ bool same_in_metadata(const json::Value& a, const json::Value& b, const char* ma
 
 // --- the step --------------------------------------------------------------------------------------
 
-void drop_repeated_owners(Attempt& attempt) {
+void drop_repeated_owners(Attempt& attempt, bool is_from_client) {
+  constexpr std::size_t kMostShownBytes = 512;
   json::Value* owners = attempt.operation.object.find_path({"metadata", "ownerReferences"});
   if (owners == nullptr || !owners->is_array() || owners->as_array().size() < 2) return;
   TextSet seen;
+  std::string uids;
   const auto is_repeated = [&](const json::Value& owner) {
     std::string identity;
     json::write_identity(owner, identity);
-    return !seen.insert(std::move(identity)).second;
+    if (seen.insert(std::move(identity)).second) return false;
+    if (uids.size() < kMostShownBytes)
+      uids.append(uids.empty() ? "" : ", ").append(utf8_start(owner.get_string("uid"), kMostShownBytes));
+    return true;
   };
-  if (std::erase_if(owners->as_array(), is_repeated) != 0)
-    attempt.call.warnings.emplace_back(
-        ".metadata.ownerReferences contains duplicate entries; the API server has removed them");
+  if (std::erase_if(owners->as_array(), is_repeated) == 0) return;
+  // The warning keeps the text of Kubernetes, because programs filter it.
+  attempt.call.warnings.push_back(
+      std::string(".metadata.ownerReferences contains duplicate entries") +
+      (is_from_client ? "" : " after mutating admission happens") +
+      "; API server dedups owner references in 1.20+, and may reject such requests as early as 1.24; please "
+      "fix your requests; duplicate UID(s) observed: " +
+      uids);
 }
 
 api::ApiResult<void> fill_in(Attempt& attempt, bool is_from_client) {
@@ -203,7 +213,7 @@ api::ApiResult<void> fill_in(Attempt& attempt, bool is_from_client) {
   // The patch of a webhook may refer to the status that the client has sent.
   if (!attempt.is_shown) drop_new_status(attempt);
   const bool has_rounded = apply_defaults(attempt.resource(), attempt.strategy(), object);
-  drop_repeated_owners(attempt);
+  drop_repeated_owners(attempt, is_from_client);
   // The field manager owns defaulted fields. It does not own fields that the server adds to a new object, or
   // fields that the request may not change.
   if (attempt.operation.action == Action::kCreate) {
