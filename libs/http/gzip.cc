@@ -65,7 +65,7 @@ Result<std::string> gunzip(std::string_view bytes, std::size_t max_bytes) {
   inflateEnd(&stream);
   if (out.size() > max_bytes) {
     return make_error(ErrorCode::kResourceExhausted,
-                      "request body too large: the limit is " + std::to_string(max_bytes) + " bytes");
+                      "Request entity too large: limit is " + std::to_string(max_bytes) + " bytes");
   }
   if (status != Z_STREAM_END) return make_error(ErrorCode::kInvalidArgument, "the gzip body is damaged");
   return out;

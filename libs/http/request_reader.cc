@@ -37,7 +37,7 @@ std::size_t cost_of_head(const Request& head, std::size_t header_bytes) {
 }
 
 std::string body_limit_message(std::size_t max_body_bytes) {
-  return "request body too large: the limit is " + std::to_string(max_body_bytes) + " bytes";
+  return "Request entity too large: limit is " + std::to_string(max_body_bytes) + " bytes";
 }
 
 RequestReader::RequestReader(const ReaderLimits& limits) : limits_(limits) { next(); }

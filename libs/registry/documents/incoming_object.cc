@@ -4,7 +4,10 @@
 
 #include "libs/api/patch/patch.h"
 #include "libs/api/protobuf/protobuf.h"
+#include "libs/api/yaml/repeated_keys.h"
 #include "libs/api/yaml/yaml.h"
+#include "libs/common/base/strings.h"
+#include "libs/common/base/utf8.h"
 #include "libs/registry/custom/definition.h"
 #include "libs/registry/custom/pruning.h"
 #include "libs/registry/documents/schema_walk.h"
@@ -23,29 +26,32 @@ api::Status undecodable(const schema::Resource& resource, const std::string& why
                           "\" cannot be handled as a " + kind + ": " + why);
 }
 
-api::Status strict_error(const schema::Resource& resource, const std::vector<std::string>& unknown,
-                         const std::vector<std::string>& duplicates) {
-  std::string message = "strict decoding error: ";
-  bool first = true;
-  const auto add = [&](const std::string& text) {
-    if (!first) message += ", ";
-    first = false;
-    message += text;
-  };
-  for (const std::string& path : unknown) add("unknown field \"" + path + "\"");
-  for (const std::string& path : duplicates) add("duplicate field \"" + path + "\"");
-  return undecodable(resource, message);
+api::ApiResult<void> report(const schema::Resource& resource, const std::vector<std::string>& unknown,
+                            std::vector<std::string> mistakes, FieldValidation validation,
+                            std::vector<std::string>* warnings) {
+  if (validation == FieldValidation::kIgnore) return {};
+  for (const std::string& path : unknown) mistakes.push_back("unknown field \"" + path + "\"");
+  if (validation == FieldValidation::kStrict && !mistakes.empty())
+    return undecodable(resource, "strict decoding error: " + join(mistakes, ", "));
+  if (warnings != nullptr) warnings->insert(warnings->end(), mistakes.begin(), mistakes.end());
+  return {};
 }
 
-api::ApiResult<void> report(const schema::Resource& resource, std::vector<std::string> unknown,
-                            const std::vector<std::string>& duplicates, FieldValidation validation,
-                            std::vector<std::string>* warnings) {
-  if (validation == FieldValidation::kIgnore || (unknown.empty() && duplicates.empty())) return {};
-  if (validation == FieldValidation::kStrict) return strict_error(resource, unknown, duplicates);
-  if (warnings == nullptr) return {};
-  for (const std::string& path : unknown) warnings->push_back("unknown field \"" + path + "\"");
-  for (const std::string& path : duplicates) warnings->push_back("duplicate field \"" + path + "\"");
-  return {};
+std::vector<std::string> describe_duplicates(std::vector<std::string> paths, std::string_view prefix = "") {
+  for (std::string& path : paths) path = std::string(prefix) + "duplicate field \"" + path + "\"";
+  return paths;
+}
+
+void find_unknown_members(const json::Array& json_patch, std::vector<std::string>& mistakes) {
+  for (std::size_t i = 0; i < json_patch.size(); ++i) {
+    if (!json_patch[i].is_object()) continue;
+    for (const auto& [name, value] : json_patch[i].as_object()) {
+      if (name == "op" || name == "path" || name == "from" || name == "value") continue;
+      if (mistakes.size() == kMaxUnknownFields) return;
+      mistakes.push_back("json patch unknown field \"[" + std::to_string(i) + "]." +
+                         std::string(utf8_start(name, 256)) + "\"");
+    }
+  }
 }
 
 // The kind and apiVersion of the body must match the request, or be absent.
@@ -102,6 +108,16 @@ Result<json::Value> parse_json(std::string_view text, std::vector<std::string>* 
   return json::parse(text, options);
 }
 
+std::vector<std::string> describe_yaml_duplicates(std::string_view body, std::vector<std::string> paths) {
+  if (paths.empty()) return {};
+  std::vector<std::string> lines;
+  for (const yaml::RepeatedKey& key : yaml::repeated_keys(body))
+    lines.push_back("line " + std::to_string(key.line) + ": key " + json::write(key.name) +
+                    " already set in map");
+  // No line is found if one key was written in two ways.
+  return lines.empty() ? describe_duplicates(std::move(paths)) : lines;
+}
+
 api::ApiResult<json::Value> decode_any(std::string_view body, BodyType type) {
   if (type == BodyType::kProtobuf) {
     Result<api::protobuf::DecodedObject> decoded = api::protobuf::decode(body);
@@ -145,13 +161,16 @@ api::ApiResult<json::Value> decode_object(const schema::Resource& resource, std:
       return undecodable(resource, "Object 'apiVersion' is missing");
   }
   COX_RETURN_IF_ERROR(check_kind(resource, object));
-  COX_RETURN_IF_ERROR(settle_unknown_fields(resource, object, std::move(duplicates), validation, warnings,
+  std::vector<std::string> mistakes = type == BodyType::kYaml
+                                          ? describe_yaml_duplicates(body, std::move(duplicates))
+                                          : describe_duplicates(std::move(duplicates));
+  COX_RETURN_IF_ERROR(settle_unknown_fields(resource, object, std::move(mistakes), validation, warnings,
                                             most_default_bytes, nulls));
   return object;
 }
 
 api::ApiResult<void> settle_unknown_fields(const schema::Resource& resource, json::Value& object,
-                                           std::vector<std::string> duplicates, FieldValidation validation,
+                                           std::vector<std::string> mistakes, FieldValidation validation,
                                            std::vector<std::string>* warnings, std::size_t most_default_bytes,
                                            Nulls nulls) {
   std::vector<std::string> unknown;
@@ -176,7 +195,7 @@ api::ApiResult<void> settle_unknown_fields(const schema::Resource& resource, jso
   if (!causes.empty()) {
     return undecodable(resource, causes.front().message);
   }
-  return report(resource, std::move(unknown), duplicates, validation, warnings);
+  return report(resource, unknown, std::move(mistakes), validation, warnings);
 }
 
 bool apply_defaults(const schema::Resource& resource, const Strategy& strategy, json::Value& object) {
@@ -210,9 +229,16 @@ api::ApiResult<json::Value> apply_patch(const api::schema::Type& type, PatchType
 
 api::ApiResult<json::Value> apply_patch(const schema::Resource& resource, PatchType type,
                                         std::string_view patch, const json::Value& current,
-                                        std::vector<std::string>* duplicates) {
-  Result<json::Value> parsed = parse_json(patch, duplicates);
+                                        std::vector<std::string>* mistakes) {
+  std::vector<std::string> duplicates;
+  Result<json::Value> parsed = parse_json(patch, mistakes == nullptr ? nullptr : &duplicates);
   if (!parsed.ok()) return api::bad_request("the patch is not valid JSON: " + parsed.error().message);
+  if (mistakes != nullptr) {
+    const bool has_operations = type == PatchType::kJson && parsed->is_array();
+    if (has_operations) find_unknown_members(parsed->as_array(), *mistakes);
+    for (std::string& one : describe_duplicates(std::move(duplicates), has_operations ? "json patch " : ""))
+      mistakes->push_back(std::move(one));
+  }
   COX_ASSIGN_OR_RETURN(json::Value patched, apply_patch(*resource.type, type, *parsed, current));
   COX_RETURN_IF_ERROR(check_kind(resource, patched));
   return patched;

@@ -38,13 +38,16 @@ api::ApiResult<json::Value> decode_object(const api::schema::Resource& resource,
                                           Nulls nulls = Nulls::kDropped);
 // Parses JSON from a client, at a cost that is bounded by its size. `duplicates` may be null.
 Result<json::Value> parse_json(std::string_view text, std::vector<std::string>* duplicates = nullptr);
+// Returns a message for each duplicate key. `paths` are those that the parser has collected.
+std::vector<std::string> describe_yaml_duplicates(std::string_view body, std::vector<std::string> paths);
 // Decodes a JSON, YAML or protobuf body of any known kind (DeleteOptions, Scale, Binding, Eviction), without
 // validating it.
 api::ApiResult<json::Value> decode_any(std::string_view body, BodyType type);
 
 // Drops unknown fields of a document and checks the types of the rest; 400, see decode_object.
+// `mistakes` are messages about the text of the request, which are reported before the unknown fields.
 api::ApiResult<void> settle_unknown_fields(const api::schema::Resource& resource, json::Value& object,
-                                           std::vector<std::string> duplicates, FieldValidation validation,
+                                           std::vector<std::string> mistakes, FieldValidation validation,
                                            std::vector<std::string>* warnings,
                                            std::size_t most_default_bytes = kMaxDefaultBytes,
                                            Nulls nulls = Nulls::kDropped);
@@ -56,8 +59,9 @@ bool apply_defaults(const api::schema::Resource& resource, const Strategy& strat
 api::ApiResult<json::Value> apply_patch(const api::schema::Type& type, PatchType kind,
                                         const json::Value& patch, const json::Value& current);
 // This overload takes an unparsed patch for an object of `resource`. The patch cannot change the kind.
+// `mistakes` may be null, and gets the messages for settle_unknown_fields().
 api::ApiResult<json::Value> apply_patch(const api::schema::Resource& resource, PatchType type,
                                         std::string_view patch, const json::Value& current,
-                                        std::vector<std::string>* duplicates);
+                                        std::vector<std::string>* mistakes);
 
 }  // namespace coxswain::registry

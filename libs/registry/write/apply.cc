@@ -4,7 +4,6 @@
 
 #include "libs/api/apply/merge.h"
 #include "libs/api/patch/patch.h"
-#include "libs/api/yaml/repeated_keys.h"
 #include "libs/api/yaml/yaml.h"
 #include "libs/common/base/utf8.h"
 #include "libs/registry/write/body.h"
@@ -29,12 +28,7 @@ api::ApiResult<json::Value> parse_body(std::string_view body, std::vector<std::s
 api::ApiResult<void> report_duplicates(Call& call, const std::vector<std::string>& duplicates) {
   COX_ASSIGN_OR_RETURN(const FieldValidation validation, field_validation(call));
   if (duplicates.empty() || validation == FieldValidation::kIgnore) return {};
-  std::vector<std::string> lines;
-  for (const yaml::RepeatedKey& key : yaml::repeated_keys(call.request().body))
-    lines.push_back("line " + std::to_string(key.line) + ": key " + json::write(key.name) +
-                    " already set in map");
-  if (lines.empty())
-    lines.push_back("duplicate field \"" + duplicates.front() + "\"");  // one key was written in two ways
+  const std::vector<std::string> lines = describe_yaml_duplicates(call.request().body, duplicates);
   if (validation == FieldValidation::kWarn) {
     call.warnings.insert(call.warnings.end(), lines.begin(), lines.end());
     return {};

@@ -28,13 +28,13 @@ api::ApiResult<void> decode(Attempt& attempt, PatchType type, FieldValidation va
   COX_RETURN_IF_ERROR(read_old(attempt));
   const std::string& patch = attempt.call.request().body;
   json::Value& object = attempt.operation.object;
-  std::vector<std::string> duplicates;
+  std::vector<std::string> mistakes;
   // Only a patch that mentions managedFields needs them in the object.
   const bool names_managers = patch.find("managedFields") != std::string::npos;
   if (names_managers) set_managed_fields(attempt.managers.stored, attempt.old);
   api::ApiResult<json::Value> patched =
       apply_patch(attempt.resource(), type, patch, attempt.old,
-                  validation == FieldValidation::kIgnore ? nullptr : &duplicates);
+                  validation == FieldValidation::kIgnore ? nullptr : &mistakes);
   if (!patched.ok())
     return type == PatchType::kStrategic && patches_secret(attempt) ? without_quoted_patch(patched.error())
                                                                     : patched.error();
@@ -45,7 +45,7 @@ api::ApiResult<void> decode(Attempt& attempt, PatchType type, FieldValidation va
   if (object.get_string_path({"metadata", "name"}).empty())
     return api::bad_request("the patch removes the name of the object");
   const api::ApiResult<void> settled =
-      settle_unknown_fields(attempt.resource(), object, std::move(duplicates), validation,
+      settle_unknown_fields(attempt.resource(), object, std::move(mistakes), validation,
                             &attempt.call.warnings, most_default_bytes_of_update(attempt.call));
   if (settled.ok()) return {};
   // An invalid result is blamed on the patch: 422, not the 400 of a bad body.

@@ -135,14 +135,14 @@ void default_lifetime(json::Value& request) {
 // The metadata of the request is optional, but it must not name another account.
 api::ApiResult<void> check_account(const Call& call, const json::Value& request,
                                    const std::string& account_uid) {
+  if (const std::string ns = request.get_string_path({"metadata", "namespace"});
+      !ns.empty() && ns != call.info.ns)
+    return api::bad_request(
+        "the namespace of the provided object does not match the namespace sent on the request");
   Causes causes;
-  for (const auto& [member, wanted] :
-       {std::pair("name", call.info.name), std::pair("namespace", call.info.ns)}) {
-    const std::string given = request.get_string_path({"metadata", member});
-    if (!given.empty() && given != wanted)
-      FieldErrors(causes).invalid(std::string("metadata.") + member, given,
-                                  std::string("must match the service account ") + member + " if specified");
-  }
+  if (const std::string name = request.get_string_path({"metadata", "name"});
+      !name.empty() && name != call.info.name)
+    FieldErrors(causes).invalid("metadata.name", name, "must match the service account name if specified");
   if (!causes.empty())
     return api::invalid({"authentication.k8s.io", "TokenRequest"}, call.info.name, std::move(causes));
   const std::string uid = request.get_string_path({"metadata", "uid"});
