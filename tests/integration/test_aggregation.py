@@ -94,7 +94,7 @@ def test_a_server_may_list_many_custom_metrics(s):
 def test_a_server_may_have_only_aggregated_discovery(s):
     def groups(request):
         if request.path != "/apis" or request.headers["Accept"] != AGGREGATED["Accept"]:
-            return request.reply(b"", 406 if "example.com" in request.path else 200)
+            return request.reply(b"", 500 if "example.com" in request.path else 200)
         request.reply({"items": [{"metadata": {"name": "example.com"}, "versions": [{"version": "v2"}, {"version": "v1", "resources": [
             7, {"resource": "things", "scope": "Cluster", "verbs": ["get", 1], "responseKind": {"kind": "Thing", "group": []},
                 "subresources": [{"subresource": "status", "verbs": 1}]}]}]}]})

@@ -109,15 +109,14 @@ Result<http::ClientResponse> get_from_server(const http::ClientOptions& server, 
   return client->send(request, std::move(stop));
 }
 
-// Fails with kNotFound if the server works, but refuses this request.
+// Fails with kNotFound if the server answers, but not with a document.
 Result<std::string> read_document(const http::ClientOptions& server, const std::string& path,
                                   std::stop_token stop, const char* type = kJson) {
   const http::Headers headers = {{"Accept", type}};
   COX_ASSIGN_OR_RETURN(http::ClientResponse response,
                        get_from_server(server, path, kMostListBytes, headers, std::move(stop)));
   if (response.status < 200 || response.status > 299)
-    return make_error(response.status / 100 == 4 ? ErrorCode::kNotFound : ErrorCode::kIo,
-                      "bad status " + std::to_string(response.status));
+    return make_error(ErrorCode::kNotFound, "bad status " + std::to_string(response.status));
   return std::move(response.body);
 }
 

@@ -182,7 +182,8 @@ bool same_in_metadata(const json::Value& a, const json::Value& b, const char* ma
 
 // --- the step --------------------------------------------------------------------------------------
 
-void drop_repeated_owners(Attempt& attempt, bool is_from_client) {
+// Kubernetes checks the result of a patch only after admission, and its warning says so.
+void drop_repeated_owners(Attempt& attempt, bool is_before_admission) {
   constexpr std::size_t kMostShownBytes = 512;
   json::Value* owners = attempt.operation.object.find_path({"metadata", "ownerReferences"});
   if (owners == nullptr || !owners->is_array() || owners->as_array().size() < 2) return;
@@ -200,7 +201,7 @@ void drop_repeated_owners(Attempt& attempt, bool is_from_client) {
   // The warning keeps the text of Kubernetes, because programs filter it.
   attempt.call.warnings.push_back(
       std::string(".metadata.ownerReferences contains duplicate entries") +
-      (is_from_client ? "" : " after mutating admission happens") +
+      (is_before_admission ? "" : " after mutating admission happens") +
       "; API server dedups owner references in 1.20+, and may reject such requests as early as 1.24; please "
       "fix your requests; duplicate UID(s) observed: " +
       uids);
@@ -213,7 +214,7 @@ api::ApiResult<void> fill_in(Attempt& attempt, bool is_from_client) {
   // The patch of a webhook may refer to the status that the client has sent.
   if (!attempt.is_shown) drop_new_status(attempt);
   const bool has_rounded = apply_defaults(attempt.resource(), attempt.strategy(), object);
-  drop_repeated_owners(attempt, is_from_client);
+  drop_repeated_owners(attempt, is_from_client && attempt.call.info.verb != "patch");
   // The field manager owns defaulted fields. It does not own fields that the server adds to a new object, or
   // fields that the request may not change.
   if (attempt.operation.action == Action::kCreate) {
