@@ -7,6 +7,7 @@
 #include <cstdlib>
 #include <iterator>
 
+#include "libs/common/base/strings.h"
 #include "libs/http/http2_library.h"
 #include "libs/http/request_reader.h"
 
@@ -109,6 +110,8 @@ struct Http2Session::Callbacks : http2::CallbacksOf<Http2Session> {
       nghttp2_session_callbacks_set_on_frame_not_send_callback(all, on_not_sent);
       nghttp2_session_callbacks_set_on_stream_close_callback(all, on_closed);
       nghttp2_option_set_no_closed_streams(options, 1);
+      // Go clients send values such as "Bearer ", and Kubernetes accepts them. add_field() trims them.
+      nghttp2_option_set_no_rfc9113_leading_and_trailing_ws_validation(options, 1);
       nghttp2_option_set_max_deflate_dynamic_table_size(options, 512);
       nghttp2_mem allocator = counting_allocator(owner->library_bytes_);
       if (nghttp2_session_server_new3(&session, all, owner, options, &allocator) != 0) session = nullptr;
@@ -203,11 +206,11 @@ bool Http2Session::add_field(std::string_view name, std::string_view value) {
   } else if (name == ":path") {
     if (!parse_target(value, head.path, head.query)) head.path.clear();
   } else if (name == ":authority" || name == "host") {
-    if (find_header(head.headers, "host").empty()) head.headers.emplace_back("host", value);
+    if (find_header(head.headers, "host").empty()) head.headers.emplace_back("host", trim(value));
   } else if (name == "cookie") {  // RFC 9113, section 8.2.3: HTTP/1.1 backends expect a single field
     block_.cookies.append(block_.cookies.empty() ? "" : "; ").append(value);
   } else if (!name.starts_with(':')) {
-    head.headers.emplace_back(name, value);
+    head.headers.emplace_back(name, trim(value));
   }
   return true;
 }

@@ -204,6 +204,8 @@ TEST_CASE("HTTP/2: a request that fails leaves the other streams of its connecti
   for (const auto& [block, start] :
        Headers{{head("GET", "/?q=a%20b", {{"cookie", "a"}, {"cookie", "b"}}), "200 a b host=h cookie=a; b."},
                {head("HEAD", "/large"), "200 ."},
+               {head("HEAD", "/large", {{"authorization", "Bearer "}}), "200 ."},
+               {head("GET", "/a "), "reset 1."},
                {head("GET", "/refused"), "403 ."},
                {head("GET", "/throw"), "500 {"},
                {head("GET", "/%zz"), "400 {"},
