@@ -299,6 +299,10 @@ def test_bodies_are_recorded_but_never_credentials(s):
     _, event = events_of(s, made)
     equal(event["requestObject"], {"metadata": {"name": "m"}}, "the request")
     equal({"uid", "managedFields"} & set(event["responseObject"]["metadata"]), {"uid"}, "the answer")
+    protobuf = {"Accept": "application/vnd.kubernetes.protobuf"}
+    s.call("GET", "/api/v1/secrets", None, protobuf)
+    _, event = events_of(s, s.call("GET", f"{DEFAULT}/configmaps?fieldSelector=metadata.name=m", None, protobuf), "reads.log")
+    equal([item["metadata"]["name"] for item in event["responseObject"]["items"]], ["m"], "a list in protobuf")
     equal(events_of(s, s.put_map("large", {"k": "x" * 200_000}))[1]["annotations"]["audit.k8s.io/truncated"], "true", "a large body")
     watch = s.call("GET", f"{DEFAULT}/secrets?watch=1&timeoutSeconds=1")
     equal([event["stage"] for event in events_of(s, watch, "reads.log")], ["RequestReceived", "ResponseStarted", "ResponseComplete"], "a watch")

@@ -33,7 +33,9 @@ constexpr std::size_t kBytesPerByte = 12;
 class Decoder {
  public:
   explicit Decoder(std::size_t body_bytes) : budget_(kFreeBytes + kBytesPerByte * body_bytes) {}
-  bool object(std::string_view bytes, std::size_t origin, DecodedObject& out, int depth);
+  // Without a `type`, the envelope names it.
+  bool object(std::string_view bytes, std::size_t origin, DecodedObject& out, int depth,
+              const Type* type = nullptr);
   bool message(ProtobufReader reader, const Type& type, json::Object& out, int depth);
   bool failed() const { return !failure_.empty(); }
   const std::string& failure() const { return failure_; }
@@ -487,7 +489,8 @@ bool read_envelope(std::string_view bytes, std::size_t origin, Envelope& envelop
   return true;
 }
 
-bool Decoder::object(std::string_view bytes, std::size_t origin, DecodedObject& out, int depth) {
+bool Decoder::object(std::string_view bytes, std::size_t origin, DecodedObject& out, int depth,
+                     const Type* type) {
   if (depth > kMaxDepth) return fail(origin, "nested too deeply");
   Envelope envelope;
   std::string why;
@@ -495,7 +498,7 @@ bool Decoder::object(std::string_view bytes, std::size_t origin, DecodedObject& 
   if (!read_envelope(bytes, origin, envelope, why, offset)) return fail(offset, why);
   if (!is_utf8(envelope.api_version) || !is_utf8(envelope.kind))
     return fail(origin, "apiVersion or kind is not UTF-8");
-  const Type* type = type_of(envelope.api_version, envelope.kind);
+  if (type == nullptr) type = type_of(envelope.api_version, envelope.kind);
   if (type == nullptr) {
     return fail(origin, "no kind \"" + std::string(utf8_start(envelope.kind, 256)) +
                             "\" is registered for version \"" +
@@ -530,6 +533,33 @@ Result<DecodedObject> decode(std::string_view bytes) {
   Decoder decoder(bytes.size());
   DecodedObject decoded;
   if (!decoder.object(bytes, 0, decoded, 0))
+    return make_error(ErrorCode::kInvalidArgument, decoder.failure());
+  return decoded;
+}
+
+Result<DecodedObject> decode_answer(std::string_view bytes) {
+  constexpr std::string_view kList = "List";
+  Envelope envelope;
+  std::string why;
+  std::size_t offset = 0;
+  if (!read_envelope(bytes, 0, envelope, why, offset) || !envelope.kind.ends_with(kList))
+    return decode(bytes);
+  const Type* item =
+      type_of(envelope.api_version, envelope.kind.substr(0, envelope.kind.size() - kList.size()));
+  if (item == nullptr) return decode(bytes);
+  const Field fields[] = {{.name = "metadata",
+                           .kind = Kind::kStruct,
+                           .type = schema::find_type("io.k8s.apimachinery.pkg.apis.meta.v1.ListMeta"),
+                           .protobuf_number = 1},
+                          {.name = "items",
+                           .kind = Kind::kStruct,
+                           .container = Container::kList,
+                           .type = item,
+                           .protobuf_number = 2}};
+  const Type list{.fields = fields};
+  Decoder decoder(bytes.size());
+  DecodedObject decoded;
+  if (!decoder.object(bytes, 0, decoded, 0, &list))
     return make_error(ErrorCode::kInvalidArgument, decoder.failure());
   return decoded;
 }

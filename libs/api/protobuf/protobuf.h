@@ -29,5 +29,7 @@ const schema::Type* type_of(std::string_view api_version, std::string_view kind)
 
 // kInvalidArgument: damaged bytes (the message has the offset) or a kind that the catalogue lacks.
 Result<DecodedObject> decode(std::string_view bytes);
+// Also decodes a list, which only the server sends.
+Result<DecodedObject> decode_answer(std::string_view bytes);
 
 }  // namespace coxswain::api::protobuf

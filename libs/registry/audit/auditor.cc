@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "libs/api/protobuf/protobuf.h"
 #include "libs/common/base/sleep.h"
 #include "libs/common/log/contain.h"
 #include "libs/common/log/log.h"
@@ -26,12 +27,20 @@ void drop_managed_fields(json::Value& object) {
     std::ranges::for_each(items->as_array(), drop_managed_fields);
 }
 
+api::ApiResult<json::Value> decode_body(const AuditEvent::Body& body) {
+  if (body.type != BodyType::kProtobuf || body.field != "responseObject")
+    return decode_any(body.bytes, body.type);
+  Result<api::protobuf::DecodedObject> decoded = api::protobuf::decode_answer(body.bytes);
+  if (!decoded.ok()) return api::internal_error(decoded.error().message);
+  return std::move(decoded->value);
+}
+
 // Bodies are parsed and serialized again, so that a client cannot inject a line into the log. An unreadable
 // body is left out.
 void complete_text(AuditEvent& event) {
   constexpr std::size_t kMostBytes = 512 << 10;  // YAML aliases can make a body much larger
   for (const AuditEvent::Body& body : event.bodies) {
-    api::ApiResult<json::Value> object = decode_any(body.bytes, body.type);
+    api::ApiResult<json::Value> object = decode_body(body);
     if (!object.ok() || object->get_string("kind") == "Secret")
       continue;  // never log a Secret, even if it was sent to the URL of another kind
     if (event.omits_managed_fields) drop_managed_fields(*object);
