@@ -273,6 +273,10 @@ TEST_CASE("a node cannot make its pods name other objects") {
   cluster.json("PATCH", kPods + "/q/status", 200, made, kMerge);
   CHECK(cluster.get("n1", claims + "y") == 404);
   CHECK(write_status("q", R"({"status":{"message":"m"}})") == 200);
+  CHECK(cluster.get("n1", claims + "y") == 404);
+  cluster.json("PATCH", kPods + "/q/status", 200, R"({"status":{"resourceClaimStatuses":null}})", kMerge);
+  CHECK(cluster.get("n1", claims + "x") == 404);
+  CHECK(cluster.get("n1", claims + "y") == 403);
 
   // Earlier releases allowed nodes to create such pods.
   cluster.json("POST", kPods, 201,

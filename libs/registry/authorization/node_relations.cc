@@ -111,7 +111,8 @@ bool NodeRelations::names(const store::Entry& pod, std::string_view node, const 
 
 void NodeRelations::remember_all(const store::Entry& pod, std::string_view node, std::string_view ns,
                                  const std::vector<PodReference>& references) {
-  const auto known = std::make_shared<const Pod>(Pod{std::string(pod.key), pod.create_revision});
+  const auto known =
+      std::make_shared<const Pod>(Pod{std::string(pod.key), pod.create_revision, pod.mod_revision});
   for (const PodReference& one : references) {
     // An older pod is kept, because it gives access to more of the object's history.
     const store::Revision since = related_since(node, {.resource = one.resource, .ns = ns, .name = one.name});
@@ -150,7 +151,8 @@ store::Revision NodeRelations::related_since(std::string_view node, const Access
   }
   if (pod == nullptr) return 0;
   const Result<store::EntryPtr> now = store_.get(pod->key);
-  return now.ok() && (*now)->create_revision == pod->created ? pod->created : 0;
+  if (!now.ok() || (*now)->create_revision != pod->created) return 0;
+  return access.resource != "resourceclaims" || (*now)->mod_revision == pod->modified ? pod->created : 0;
 }
 
 }  // namespace coxswain::registry

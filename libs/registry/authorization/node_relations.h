@@ -46,10 +46,11 @@ class NodeRelations {
                 store::Revision revision = std::numeric_limits<store::Revision>::max());
 
  private:
-  // A cached pod stays valid while it exists, because it never changes its node or drops a reference.
+  // A cached pod stays valid while it exists, because it never changes its node or drops a reference. Only
+  // ResourceClaims are also named by its status, so they need an unchanged pod.
   struct Pod {
     std::string key;
-    store::Revision created = 0;
+    store::Revision created = 0, modified = 0;
   };
   using Pods = TextMap<std::shared_ptr<const Pod>>;  // by node and object
 
