@@ -34,9 +34,8 @@ std::vector<FieldChange> added_by_admission(const json::Value& sent, const json:
 // If the objects are Secrets, replaces their values with stars that show only which values differ.
 void mask_secret_values(json::Value& before, json::Value& after);
 
-// The merge patch that takes back the write from `before` to `after`, and keeps other changes in `live`. It
-// is
-// {} if there is nothing to take back. Fails if another client has changed the same fields since.
+// The merge patch that takes back the write from `before` to `after`, and keeps other changes in `live`.
+// It is {} if there is nothing to take back. Fails if another client has changed the same fields since.
 Result<json::Value> reverting_patch(const json::Value& before, const json::Value& after,
                                     const json::Value& live);
 

@@ -96,7 +96,8 @@ void check_api_service(const Value& service, const ClusterFacts&, Findings& out)
 }
 
 // Reports a webhook that is down. `finding.what` names its owner, and `key` is its key in `failed_webhooks`.
-// The server's own calls are the witness for URLs and certificates: this machine may have another network.
+// Only the server's own calls show whether a URL and its certificate work: this machine may be in another
+// network.
 void check_webhook(const Value& webhook, const std::string& key, const ClusterFacts& facts, Finding finding,
                    Findings& out) {
   if (webhook.get_string("failurePolicy") == "Ignore") return;
@@ -114,8 +115,8 @@ void check_webhook(const Value& webhook, const std::string& key, const ClusterFa
   finding.what += " has a webhook whose last call has failed.";
   finding.message = "the call was " + api::human_duration(failed->second * 1000) + " ago";
   finding.next =
-      "Look for \"a webhook call failed\" in the api-server's log, repair the cause, and repeat the "
-      "request. " +
+      "Look for \"a webhook call failed\" in the api-server's log, repair the cause, "
+      "and repeat the request. " +
       finding.next;
   // A webhook that is seldom called may have been repaired since.
   failed->second * 1000 < kSlowMs ? out.problem(std::move(finding)) : out.warning(std::move(finding));

@@ -18,8 +18,8 @@ namespace coxswain::cli::streams {
 namespace {
 
 constexpr std::int64_t kLogRetryMs = 1'000, kLongestLogRetryMs = 16'000;
-constexpr std::int64_t kLastLinesMs =
-    2'000;  // the time that the log of a deleted pod or an old run gets to end
+// The time that the log of a deleted pod or an old run gets to end.
+constexpr std::int64_t kLastLinesMs = 2'000;
 
 struct FollowedLog {
   LogSource source;  // does not change, like the prefix, so the reader needs no lock for them
@@ -118,7 +118,8 @@ class PodFollower {
 
   void advance(FollowedLog& log, std::int64_t now_ms) {
     if (log.has_reader) {
-      // The news about a container follow its last line. But a reader that goes on already has the new run.
+      // Notices about a container come after its last line. But a reader that is still open so long after a
+      // restart is already reading the new run.
       if (now_ms > log.new_run_ms + kLastLinesMs) tell_start(log);
       return;
     }

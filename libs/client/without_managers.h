@@ -7,12 +7,12 @@
 
 namespace coxswain::client {
 
-// Accept headers that ask the server to leave the list out (decision 0104). Kubernetes 1.36 and earlier
-// versions of Coxswain send it anyway.
+// Accept headers that ask the server to leave the list out (decision 0104). Kubernetes 1.36 sends it
+// anyway, and so do earlier versions of Coxswain.
 inline constexpr std::string_view kAcceptObjects = "application/json;drop=metadata.managedFields";
 inline constexpr std::string_view kAcceptMetadata =
-    "application/json;as=PartialObjectMetadata;g=meta.k8s.io;v=v1;drop=metadata.managedFields,application/"
-    "json";
+    "application/json;as=PartialObjectMetadata;g=meta.k8s.io;v=v1;drop=metadata.managedFields,"
+    "application/json";
 inline constexpr std::string_view kAcceptMetadataList =
     "application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1;drop=metadata.managedFields,"
     "application/json";

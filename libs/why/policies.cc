@@ -22,7 +22,7 @@ Finding& add_unusable(Inquiry& q, std::string_view reason, const Value& policy, 
                    lack + ".");
 }
 
-// Returns false if the caller may not read them.
+// Whether the paramRef of a binding finds no object. Returns false if the caller may not read them.
 bool lacks_params(Inquiry& q, const std::string& resource, const Value& reference) {
   const std::string& ns = text(reference, "namespace");
   if (at(reference, "selector").is_null()) return q.get(resource, ns, text(reference, "name")).is_missing;

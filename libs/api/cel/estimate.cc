@@ -29,8 +29,8 @@ std::optional<Entries> either(const std::optional<Entries>& a, const std::option
   return Entries{a->is_list, either(a->keys, b->keys), either(a->values, b->values)};
 }
 
-// The place of a value in the schema. It is empty for a computed value, and null if the schema has no such
-// place.
+// The place of a value in the schema. A computed value has nullopt, and a value that the schema does not
+// describe has a null pointer.
 using Origin = std::optional<const Type*>;
 
 // What is known about a part of the expression.

@@ -445,8 +445,7 @@ std::string write_openapi_v2(const Resources& resources, const CustomSchemas& cu
   TextSet own_names;
   for (const json::Member& definition : document["definitions"].as_object())
     own_names.insert(definition.first);
-  // A custom kind can have the name of a built-in definition, which must neither be replaced nor appear
-  // twice.
+  // A custom kind can have the name of a built-in definition. Then only the built-in one is published.
   Resources custom_kinds;
   for (const Resource* resource : resources) {
     if (own_names.emplace(resource->type->name).second && custom.has(*resource))

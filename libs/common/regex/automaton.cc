@@ -12,8 +12,7 @@ namespace coxswain::regex {
 namespace {
 
 constexpr std::size_t kMaxSize = 100'000;
-// Each group and each repetition writes the steps of its contents again, so deep nesting takes quadratic
-// time.
+// Each group and repetition writes the steps of its contents again, so deep nesting takes quadratic time.
 constexpr std::size_t kMaxWrittenSteps = 1'000'000;
 
 struct Flags {
@@ -87,7 +86,7 @@ class Automaton::Builder {
     Flags& flags = groups_.back().flags;
     switch (token.kind) {
       case Token::Kind::kCharacter:
-        // In ASCII, only letters have another case. All other characters there might need an escape.
+        // In ASCII, only letters have a second case. The other characters could need an escape in a class.
         if (flags.ignores_case &&
             (token.text.size() > 1 || std::isalpha(static_cast<unsigned char>(token.text[0])) != 0))
           return add_class(token.text, flags);

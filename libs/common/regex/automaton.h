@@ -1,6 +1,5 @@
-// Runs the patterns that are too large for RE2. RE2 works on bytes, and copies a class for each repetition,
-// so
-// `\pL{1,256}` has 300,000 steps there. Here a step takes a whole character, and all copies share their
+// Runs the patterns that are too large for RE2. RE2 works on bytes and copies a class for each repetition, so
+// it needs 300,000 steps for `\pL{1,256}`. Here a step takes a whole character, and all copies share their
 // class. A search follows all paths at the same time, so it never backtracks (Pike's algorithm).
 #pragma once
 
@@ -28,7 +27,7 @@ class Automaton {
   // RE2 must have accepted the syntax of the pattern. The result is empty if the pattern is too large.
   static std::optional<Automaton> compile(std::string_view pattern, const ClassCompiler& compile_class);
 
-  // These functions are those of Regex.
+  // These functions behave like those of Regex with the same names.
   bool search(std::string_view text) const;
   std::string_view find(std::string_view text, std::size_t from) const;
   std::size_t size() const { return steps_.size() + size_of_classes_; }

@@ -69,8 +69,7 @@ api::ApiResult<void> apply_verdict(WebhookVerdict verdict, const Webhook& webhoo
 
 std::string damaged_managers_warning(const Webhook& webhook) {
   return ".metadata.managedFields was in an invalid state after admission; this could be caused by an "
-         "outdated "
-         "mutating admission controller; please fix your requests: the change of webhook " +
+         "outdated mutating admission controller; please fix your requests: the change of webhook " +
          json::write(webhook.name()) + " was dropped";
 }
 

@@ -28,8 +28,9 @@ struct ExtensionApi {
 };
 
 // Returns the resources of a version in the form of aggregated discovery, from an APIResourceList or an
-// APIGroupDiscoveryList. Returns null if the document does not describe them, or has too many. Only known members
-// of the right type are copied, because one malformed member would break discovery for all clients. Pure.
+// APIGroupDiscoveryList. Returns null if the document does not describe them, or has too many. Pure.
+// Only known members of the right type are copied, because one malformed member would break discovery for all
+// clients.
 json::Value resources_for_discovery(const json::Value& document, const std::string& group,
                                     const std::string& version);
 

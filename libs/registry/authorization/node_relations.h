@@ -46,8 +46,8 @@ class NodeRelations {
                 store::Revision revision = std::numeric_limits<store::Revision>::max());
 
  private:
-  // A cached pod stays valid while it exists, because it never changes its node or drops a reference. Only
-  // ResourceClaims are also named by its status, so they need an unchanged pod.
+  // A cached pod stays valid while it exists, because it never changes its node or drops a reference. The
+  // exception is a ResourceClaim, which the status can stop naming. For these, the pod must be unchanged.
   struct Pod {
     std::string key;
     store::Revision created = 0, modified = 0;

@@ -205,8 +205,8 @@ class WebhookCaller::Impl {
     return !open.refusal;
   }
 
-  // Only the result stays in the budget. It can be much shorter than the answer, because Go writes `<` as six
-  // bytes.
+  // Returns the answer as it came, or written again if that is shorter: Go writes `<` as six bytes. Only the
+  // returned text stays in the budget.
   std::string shortest_text(OpenCall& open, const json::Value& answer) {
     std::string text = json::write(answer);
     if (text.size() >= open.answer.size() ||

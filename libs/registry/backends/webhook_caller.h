@@ -40,9 +40,9 @@ struct WebhookCall {
   // The memory of the caller's parsed objects. It counts against the user's memory budget for as long as the
   // response does.
   std::size_t parsed_bytes = 0;
-  // `done` gets a string with the answer's text, which is valid JSON. Parsed, it may be ten times as large.
+  // If set, `done` gets a string with the valid JSON of the answer, which can be a tenth of its parsed size.
   bool as_text = false;
-  std::string name = {};  // identifies the webhook in the log
+  std::string name = {};  // identifies the webhook in the log and in /metrics, where coxctl reads it
 };
 
 class WebhookCaller {

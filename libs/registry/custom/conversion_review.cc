@@ -71,7 +71,8 @@ std::string adopt(const CustomKind& to, const json::Value& original, json::Value
   }
   if (!causes.empty()) return causes.front().field + ": " + causes.front().message;
   converted.set("metadata", std::move(metadata));
-  custom::prune(to.schema(), converted);  // only the version in which it was written gives it defaults
+  // An object gets only the defaults of the version in which it was written, so none are added here.
+  custom::prune(to.schema(), converted);
   return {};
 }
 

@@ -19,8 +19,8 @@ enum class FieldValidation { kIgnore, kWarn, kStrict };
 api::ApiResult<FieldValidation> parse_field_validation(std::string_view text);
 
 // What happens to a null in a field of a custom kind that is not nullable and has no default. Kubernetes
-// drops it only when it decodes a body or a patched object. Validation refuses one from an apply or from
-// admission.
+// drops it only when it decodes a body or a patched object. A null from an apply or from admission is kept,
+// so that validation refuses it.
 enum class Nulls { kDropped, kKept };
 
 // The maximum memory that defaulting may add to an object. The limit is higher for an object with a status,

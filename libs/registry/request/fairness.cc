@@ -116,7 +116,8 @@ std::size_t bytes_to_parse(const Call& call) {
     return kUnknown;
   // Objects of a custom kind may have been written with an earlier schema.
   const bool as_stored = answers_stored_bytes(call) && custom_kind(*call.resource) == nullptr;
-  const bool searches = call.output.drops_managers;  // for the end of a list that may have a megabyte
+  // To leave out managedFields, the server searches for the end of that list, which may have a megabyte.
+  const bool searches = call.output.drops_managers;
   if (verb == "get") {
     // These subresources parse the pod to find its kubelet.
     const bool streams =

@@ -18,7 +18,7 @@ namespace coxswain::registry {
 std::size_t append_shown(const Output& output, http::Chunk stored, std::size_t from,
                          std::vector<http::Chunk>& out);
 
-// The result is `stored` itself or refers to `buffer`.
+// Returns the whole text in one piece. The result is `stored` itself or refers to `buffer`.
 std::string_view shown_text(const Output& output, std::string_view stored, std::string& buffer);
 
 std::string shown_metadata(const Output& output, std::string_view stored);  // a PartialObjectMetadata

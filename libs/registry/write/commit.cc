@@ -33,7 +33,7 @@ json::Value storage_form(Attempt& attempt, json::Value object) {
   return strategy.to_storage == nullptr ? std::move(object) : strategy.to_storage(std::move(object));
 }
 
-// For an answer that is not made of stored bytes.
+// Completes an answer that is not made of stored bytes, unless the client wants no managedFields.
 void add_managers_to_answer(const Attempt& attempt, json::Value& object) {
   set_managed_fields(attempt.call.output.drops_managers ? std::string_view() : managed_fields(attempt),
                      object);

@@ -8,7 +8,7 @@
 namespace coxswain::controllers {
 namespace {
 
-// These are both indexes and queue keys.
+// The names of the classes serve as keys of an index, and as keys of the queue.
 std::vector<std::string> attributes_of_claim(const ClaimView& claim) { return claim.attributes_classes; }
 std::vector<std::string> attributes_of_volume(const VolumeView& volume) { return volume.attributes_classes; }
 

@@ -149,7 +149,7 @@ class ResourceQuotas {
   }
 
   // The usage can be wrong after many concurrent writes: a deletion that keeps losing its race skips the
-  // quota, and so does one during the first count. A recount cannot succeed during a burst. Single
+  // quota, and so does a deletion during the first count. A recount cannot succeed during a burst. Single
   // writes neither cause one nor delay it.
   std::vector<std::string> after_change(const client::Change<QuotaView>& change) const {
     if (change.type == client::ChangeType::kDeleted) return {};
@@ -195,8 +195,8 @@ class ResourceQuotas {
     return context_.client.patch_json(kQuotas, id.ns, id.name, client::PatchType::kMerge, patch, "status");
   }
 
-  // A kind that cannot be listed does not stop the count, because no object of an uncounted kind can be
-  // created.
+  // The count goes on after a kind that cannot be listed. Otherwise the other kinds would have no usage
+  // either, and none of their objects could be created.
   api::ApiResult<void> count(const std::string& ns, QuotaSum& sum) {
     api::ApiResult<void> result;
     const auto count_one = [&](const client::ResourceInfo& kind) {

@@ -119,8 +119,7 @@ constexpr FunctionDefinition kFunctions[] = {
     {"(url).getScheme() string", scheme},
     {"(url).getHost() string", [](Machine&, Arguments a) { return text_view(a[0].as<Url>().host); }},
     {"(url).getHostname() string", [](Machine&, Arguments a) { return text_view(a[0].as<Url>().hostname); }},
-    {"(url).getPort() string", [](Machine&, Arguments a) { return text_view(a[0].as<Url>().port); },
-     Cost::kUnit, Estimate::kPlain},
+    {"(url).getPort() string", [](Machine&, Arguments a) { return text_view(a[0].as<Url>().port); }},
     {"(url).getEscapedPath() string", escaped_path},
     {"(url).getQuery() map<string, list<string>>", query},
 };
