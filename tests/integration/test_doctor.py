@@ -116,6 +116,7 @@ def test_broken_objects_are_explained(s):
 def test_a_webhook_with_a_url_is_reported_until_a_call_succeeds(s):
     def review(call):
         asked = json.loads(call.body)
+        time.sleep(3 if asked["request"]["name"] == "slow" else 0)
         call.reply({**asked, "response": {"uid": asked["request"]["uid"], "allowed": True}})
     make_healthy(s)
     path = "/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations"
@@ -127,6 +128,8 @@ def test_a_webhook_with_a_url_is_reported_until_a_call_succeeds(s):
     webhook["clientConfig"] = {"url": f"https://127.0.0.1:{Backend(review, certificate=issue(s, '/CN=w')).port}", "caBundle": ca_bundle(s)}
     patch(s, path + "/guard", {"webhooks": [webhook]})
     equal(s.put_map("m", {}).status, 201, "the request after the repair")
+    says(doctor(s, code=0), "no problems and no warnings")
+    equal(s.call("POST", f"{MAPS}?timeout=1ms", {"metadata": {"name": "slow"}}).status, 504, "a client that does not wait")
     says(doctor(s, code=0), "no problems and no warnings")
 
 

@@ -38,6 +38,17 @@ def refused(answer, code, part):
     check(part in answer.json()["message"], f"{part!r} is not in {answer.body}")
 
 
+def test_no_url_evades_a_policy_for_the_binding_of_pods(s):
+    pod = created(s, f"{DEFAULT}/pods", POD)["metadata"]["name"]
+    excluding = matching("pods/binding", excludeResourceRules=matching("*")["resourceRules"])
+    for name, expression, constraints in (("a", "request.?requestSubResource.orValue('') != 'binding'", matching("*/*")), ("b", "false", excluding)):
+        created(s, POLICIES, policy(name, "", expression, matchConstraints=constraints))
+        bind(s, name)
+        for path in (f"pods/{pod}/binding", "pods//binding", "bindings"):
+            refused(s.call("POST", f"{DEFAULT}/{path}", {"metadata": {"name": pod}, "target": {"name": "n"}}), 422, f"Policy '{name}'")
+        s.call("DELETE", f"{POLICIES}/{name}")
+
+
 def test_a_bound_policy_denies_or_warns(s):
     created(s, POLICIES, policy(
         "p", "configmaps",

@@ -77,10 +77,6 @@ bool selects(const api::LabelSelector& selector, const json::Value* object) {
 
 const CatalogueEntry* match_rules(const json::Array& rules, std::string_view match_policy,
                                   const AdmissionRequest& request) {
-  const auto names_alias = [&](const json::Value& rule) {
-    return fits(rule, request, *request.alias->resource, "") && names_version(rule, *request.alias->resource);
-  };
-  if (request.alias != nullptr && std::ranges::any_of(rules, names_alias)) return request.alias;
   const CatalogueEntry* equivalent = nullptr;
   for (const json::Value& rule : rules) {
     if (!fits(rule, request, *request.entry->resource, request.subresource)) continue;
@@ -92,7 +88,11 @@ const CatalogueEntry* match_rules(const json::Array& rules, std::string_view mat
       break;
     }
   }
-  return equivalent;
+  if (equivalent != nullptr || request.alias == nullptr) return equivalent;
+  const auto names_alias = [&](const json::Value& rule) {
+    return fits(rule, request, *request.alias->resource, "") && names_version(rule, *request.alias->resource);
+  };
+  return std::ranges::any_of(rules, names_alias) ? request.alias : nullptr;
 }
 
 api::ApiResult<bool> match_selectors(AdmissionView& view, const json::Value& holder,

@@ -110,7 +110,7 @@ TEST_CASE("selectors look at the object, the old object and the namespace") {
   }
 }
 
-TEST_CASE("a request matches its alias first, and a review matches only its own name") {
+TEST_CASE("a request matches its alias last, and a review matches only its own name") {
   const auto rule_for = [](const std::string& resource) {
     return parsed(R"({"operations":["*"],"apiGroups":["*"],"apiVersions":["*"],"resources":[")" + resource +
                   R"("]})");
@@ -123,9 +123,9 @@ TEST_CASE("a request matches its alias first, and a review matches only its own 
     request.subresource = "binding";
     CHECK(match_rules({rule_for("bindings")}, "Equivalent", request) == nullptr);
     request.alias = &bindings_entry();
-    CHECK(match_rules({rule_for("pods/binding"), rule_for("bindings")}, "Exact", request) == request.alias);
+    CHECK(match_rules({rule_for("bindings")}, "Exact", request) == request.alias);
     // The permission for pods/binding is enough for this request, so it must not evade such a rule.
-    CHECK(match_rules({rule_for("pods/binding")}, "Exact", request) == request.entry);
+    CHECK(match_rules({rule_for("bindings"), rule_for("pods/binding")}, "Exact", request) == request.entry);
     CHECK(match_rules({rule_for("pods")}, "Exact", request) == nullptr);
   }
   SECTION("reviews") {

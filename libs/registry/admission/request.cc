@@ -128,10 +128,11 @@ json::Value describe_request(const AdmissionRequest& request, const CatalogueEnt
   out.set("kind", kind_of(request, *version.resource));
   out.set("resource", name_of(*version.resource));
   out.set("requestKind", kind_of(request, *request.entry->resource));
-  out.set("requestResource", name_of(*(request.alias != nullptr ? request.alias : request.entry)->resource));
-  if (!request.subresource.empty()) {
-    if (&version != request.alias) out.set("subResource", request.subresource);
-    if (request.alias == nullptr) out.set("requestSubResource", request.subresource);
+  const bool is_alias = &version == request.alias;
+  out.set("requestResource", name_of(*(is_alias ? version : *request.entry).resource));
+  if (!request.subresource.empty() && !is_alias) {
+    out.set("subResource", request.subresource);
+    out.set("requestSubResource", request.subresource);
   }
   if (!request.name.empty()) out.set("name", request.name);
   if (!request.ns.empty()) out.set("namespace", request.ns);

@@ -22,7 +22,8 @@ struct AdmissionRequest {
   const Catalogue* catalogue = nullptr;
   const CatalogueEntry* entry = nullptr;  // the resource, in the version that the client uses
   std::string_view subresource;
-  // The resource in the URL, if it is another name for this subresource. Rules can match either name.
+  // The resource in the URL, if it is another name for this subresource. It needs no permission of its own,
+  // so it counts only for rules that do not match the subresource. Otherwise a client could evade them.
   const CatalogueEntry* alias = nullptr;
   // The request is a review, such as a TokenReview. Reviews contain tokens, and kubelets need them to let
   // anyone in. So policies never see them, and webhooks only through a rule that names their resource.

@@ -47,7 +47,7 @@ struct OpenCall {
   http::Payer payer;
   std::size_t max_answer_bytes = 0;
   std::size_t more_values = 0;
-  bool as_text = false;
+  bool as_text = false, is_hurried = false;
   std::string answer;  // the body of a 2xx response
   std::shared_ptr<AnswerHold> hold;
   http::HeldBytes held_body;
@@ -180,6 +180,7 @@ class WebhookCaller::Impl {
     open.max_answer_bytes = call.max_answer_bytes;
     open.more_values = call.more_values;
     open.as_text = call.as_text;
+    open.is_hurried = call.is_hurried;
     open.url = open.server.base_url + request.target;
     // Connections belong to the event loop, so the next call reuses them although it has a new client.
     COX_ASSIGN_OR_RETURN(open.client, http::make_async_client(open.server));
@@ -227,7 +228,7 @@ class WebhookCaller::Impl {
       else if (response.ok() && response->status > 299)  // an error page may quote a Secret
         log_failure(
             open, make_error(ErrorCode::kIo, open.url + " has answered " + std::to_string(response->status)));
-      else
+      else if (!open.is_hurried || response.ok() || response.error().code != ErrorCode::kDeadlineExceeded)
         log_failure(open, answer.error());
       const Done done = std::exchange(open.done, nullptr);
       if (answer.ok() && open.as_text) answer = json::Value(shortest_text(open, *answer));

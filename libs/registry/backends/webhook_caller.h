@@ -29,6 +29,7 @@ struct WebhookCall {
   json::Value client_config;  // a WebhookClientConfig: `url` or `service`, and `caBundle`
   std::string body;           // JSON
   int timeout_seconds = 30;
+  bool is_hurried = false;  // the client has shortened the time-out, so a time-out is no fault of the webhook
   // Large enough for a base64 patch that replaces the largest body.
   std::size_t max_answer_bytes = 5 * 1024 * 1024;
   // The number of JSON values that the response may have beyond the limit that is derived from its size.

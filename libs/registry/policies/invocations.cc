@@ -24,9 +24,11 @@ Result<const CatalogueEntry*> match(AdmissionView& view, const json::Value* reso
   const std::string policy = resources->get_string("matchPolicy");
   const json::Array& rules = json::list_at(*resources, "resourceRules");
   const CatalogueEntry* version = rules.empty() ? request.entry : match_rules(rules, policy, request);
-  if (version == nullptr ||
-      match_rules(json::list_at(*resources, "excludeResourceRules"), policy, request) != nullptr)
-    return nullptr;
+  if (version == nullptr) return nullptr;
+  const CatalogueEntry* excluded =
+      match_rules(json::list_at(*resources, "excludeResourceRules"), policy, request);
+  // An excluded alias does not exempt a request that has matched by its real name.
+  if (excluded != nullptr && (excluded != request.alias || version == request.alias)) return nullptr;
   const api::ApiResult<bool> selected = match_selectors(view, *resources, request);
   if (!selected.ok()) return failure(selected.error().message);
   return *selected ? version : nullptr;

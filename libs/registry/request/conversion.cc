@@ -118,12 +118,15 @@ void send_conversion_review(const Call& call, std::string review, KeptOfReview k
   const std::size_t tree_bytes =
       review.size() + size.values * sizeof(json::Value) + size.keys * sizeof(std::string);
   const bool as_text = kept == KeptOfReview::kText;
+  constexpr int kConversionSeconds = 30;
+  const int seconds = seconds_until_deadline(call, kConversionSeconds);
   const json::Value* config = custom_kind(*call.resource)->definition.webhook.find("clientConfig");
   call.core.webhooks.call(
       payer_of_call(call),
       {.client_config = config == nullptr ? json::Value() : *config,
        .body = std::move(review),
-       .timeout_seconds = seconds_until_deadline(call, 30),
+       .timeout_seconds = seconds,
+       .is_hurried = seconds < kConversionSeconds,
        .max_answer_bytes = max_answer_bytes,
        .more_values = size.values,
        .hold = &hold,

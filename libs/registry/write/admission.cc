@@ -141,7 +141,9 @@ class View : public AdmissionView {
     Call& call = attempt_.call;
     call.on_worker = true;  // the webhook's response may be large even for a small request
     const auto made = std::make_shared<WebhookCall>(make());
-    made->timeout_seconds = seconds_until_deadline(call, made->timeout_seconds);
+    const int configured =
+        std::exchange(made->timeout_seconds, seconds_until_deadline(call, made->timeout_seconds));
+    made->is_hurried = made->timeout_seconds < configured;
     made->hold = &attempt_.remembered.holds[key];
     ask({key, [&call, made](Question::Answer answer) {
            call.core.webhooks.call(

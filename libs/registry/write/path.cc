@@ -7,6 +7,7 @@
 #include "libs/registry/audit/record.h"
 #include "libs/registry/history/author.h"
 #include "libs/registry/history/history.h"
+#include "libs/registry/request/deadline.h"
 #include "libs/registry/request/definition.h"
 #include "libs/registry/request/fairness.h"
 #include "libs/registry/request/payer.h"
@@ -170,7 +171,7 @@ struct RunningWrite : std::enable_shared_from_this<RunningWrite> {
     if (call->audit != nullptr) call->audit->inspect(attempt->operation);
     auto charged = charge_quotas(*attempt, quota_holds, keeps_losing());
     attempt->seen = &attempt->own_seen;  // the attempt outlives its group
-    if (quota_holds.awaits_count && quota_pause_ms <= kLastQuotaPauseMs) return wait_for_count();
+    if (quota_holds.awaits_count && may_wait_for_count()) return wait_for_count();
     if (!charged.ok()) return end(charged.error());
     std::unique_ptr<PipelinedCharge>& pipelined = *charged;
     api::ApiResult<std::optional<Written>> planned = plan_commit(*attempt);
@@ -184,6 +185,11 @@ struct RunningWrite : std::enable_shared_from_this<RunningWrite> {
     if (needs_shared_turn(*attempt) && turn == nullptr && !take_turn(write.ns, &RunningWrite::hold_shared))
       return;
     call->core.store.txn(std::move(attempt->txn), on_commit(attempt));
+  }
+
+  bool may_wait_for_count() const {
+    return quota_pause_ms <= kLastQuotaPauseMs &&
+           time_left_ms(*call).value_or(kLastQuotaPauseMs) >= quota_pause_ms;
   }
 
   // The controller-manager publishes a new limit before it counts the usage. Clients do not expect to be
