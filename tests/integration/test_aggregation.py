@@ -77,10 +77,12 @@ def test_servers_that_hang_do_not_delay_the_check_of_another(s):
 
 def test_a_server_may_list_many_custom_metrics(s):
     def metrics(request):
+        if not request.path.startswith("/apis/"):
+            return request.reply(b"", 404)
         count = 50_001 if request.path.startswith("/apis/many.test/") else 20_000
         request.reply({"kind": "APIResourceList", "resources": [
             {"name": f"pods/metric_{i}", "singularName": "", "namespaced": True, "kind": "MetricValueList", "verbs": ["get"]}
-            for i in range(count if request.path.startswith("/apis/") else 0)]})
+            for i in range(count)]})
 
     server = Backend(metrics, certificate=issue(s, "/CN=server", "DNS:server.default.svc"))
     created(s, f"{DEFAULT}/services", {"metadata": {"name": "server"}, "spec": {"type": "ExternalName", "externalName": "localhost"}})
