@@ -139,6 +139,11 @@ TEST_CASE("values that double with every step end at the cost limit") {
   CHECK(outcome("[1]" + repeated(".map(x, [[x]])", 60)) == "error: the value has too many levels");
 }
 
+TEST_CASE("the search of an empty text costs as much as its pattern is large") {
+  CHECK(outcome("lists.range(20000).all(i, ''.matches('^$|^b" + repeated("(?:a?){1000}", 45) + "'))") ==
+        "error: operation cancelled: actual cost limit exceeded");
+}
+
 TEST_CASE("the largest cost follows from the limits of the schema") {
   CHECK(compiled("self.count > 1")->max_cost() == 3);
   CHECK(compiled("self.name.matches('^[a-z]+$')")->max_cost() == 12);

@@ -249,6 +249,15 @@ TEST_CASE("unknown fields are pruned, and defaults are applied") {
   }
 }
 
+TEST_CASE("the search of an empty text costs as much as its pattern is large") {
+  std::string pattern = "^$|^b";
+  for (int i = 0; i < 45; ++i) pattern += "(?:a?){1000}";
+  api::StatusCauses causes;
+  check_value(compile(parsed("{'items':{'pattern':'" + pattern + "'}}")), json::Array(10'000, ""), nullptr,
+              DocumentPath(), causes);
+  expect(causes, "takes too long");
+}
+
 TEST_CASE("a schema cannot make a small object expensive to process") {
   std::string nested = "{'default':1}";
   for (int i = 0; i < 12; ++i)

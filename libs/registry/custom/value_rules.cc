@@ -292,7 +292,7 @@ class Checker {
     } else if (details.min_length && static_cast<std::int64_t>(utf8_length(text)) < *details.min_length) {
       should(place, value, "be at least ", std::to_string(*details.min_length), " chars long");
     } else if (const Pattern* pattern = details.pattern.get()) {
-      if (spend(text.size() * pattern->size() / 64) && !pattern->found_in(text))
+      if (spend((text.size() + 1) * pattern->size() / 64) && !pattern->found_in(text))
         should(place, value, "match '", pattern->text(), "'");
     }
     const FormatCheck has_format = find_format(details.format);

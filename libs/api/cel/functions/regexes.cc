@@ -8,9 +8,10 @@
 namespace coxswain::api::cel {
 namespace {
 
-// A search usually takes one step per byte. At worst, each byte takes one step per part of the pattern.
+// A search usually takes one step per byte. At worst, each byte takes one step per part of the pattern,
+// and so does the end of the text.
 bool pay_for_search(Machine& machine, const Regex& regex, std::size_t bytes) {
-  return machine.work(4 + times(bytes, regex.size()) / 64);
+  return machine.work(4 + times(bytes + 1, regex.size()) / 64);
 }
 
 // With the flag `i`, RE2 looks up the other case of each letter in a range, and a range beyond ASCII can have
