@@ -81,11 +81,14 @@ QuotaCharge CountedWrite::charge(const json::Value& quota) const {
   if (strict_ && is_in && !was_in) {
     if (const std::string missing = kind_.missing(hard, *after_); !missing.empty())
       return {.refused = "failed quota: " + name + ": " + missing};
-    for (const auto& [resource, most] : hard) {
-      if (used.contains(resource)) continue;
-      return {.refused = "status unknown for quota: " + name + ", resources: " + list_names(hard),
-              .is_uncounted = true};
-    }
+  }
+  const auto needs_count = [&](const auto& most) {
+    return !used.contains(most.first) &&
+           (!was_in || amount_in(used_after_, most.first) > amount_in(used_before_, most.first));
+  };
+  if (strict_ && is_in && std::ranges::any_of(hard, needs_count)) {
+    return {.refused = "status unknown for quota: " + name + ", resources: " + list_names(hard),
+            .is_uncounted = true};
   }
   const Sums sums = add_up(hard, used, was_in ? used_before_ : none, is_in ? used_after_ : none);
   if (strict_ && !sums.exceeded.empty()) {

@@ -52,6 +52,9 @@ TEST_CASE("a write is charged to a quota, or refused") {
       {"a Service changes its type", "services", cluster_ip, node_port, true, ports,
        "exceeded quota: q, requested: services.nodeports=1, used: services.nodeports=1, limited: "
        "services.nodeports=1"},
+      {"before its ports are counted", "services", cluster_ip, node_port, true,
+       R"({"metadata":{"name":"q"},"status":{"hard":{"services.nodeports":"1"}}})",
+       "status unknown for quota: q, resources: services.nodeports"},
       {"and back", "services", node_port, cluster_ip, true, ports,
        R"({"services":"1","services.nodeports":"0"})"},
       {"a change that uses nothing, in a full quota", "services", node_port, node_port, true, ports, ""},

@@ -122,18 +122,18 @@ class ResourceQuotas {
     const std::int64_t wait_ms =
         std::max(pauses_.remaining_ms(key, began_ms), pauses_.remaining_ms(queued, began_ms));
     if (wait_ms > 0) return Requeue::postponed(wait_ms);
-    auto quota = context_.client.get_json(kQuotas, id.ns, id.name);
-    if (quota.ok() && has_new_limits(*quota)) quota = patch_status(id, patch_of_limits(*quota, {}));
+    const api::ApiResult<json::Value> quota = publish_limits(id);
     if (!quota.ok()) return ignore_not_found(quota.error());
-    if (has_new_limits(*quota)) return Requeue::postponed(0);  // a user has just added another limit
+    if (has_new_limits(*quota)) return Requeue::postponed(kRestMs);  // a user has just added another limit
     QuotaSum sum(*quota, context_.clock.unix_ms() - kQuotaClockSkewMs);
-    api::ApiResult<void> counted;
-    if (!sum.knows_all()) {
-      counted = count(id.ns, sum);
-      pauses_.note_count(key, began_ms, context_.clock.now_ms());
-    }
+    json::Value latest = *quota;
+    const api::ApiResult<void> counted = count(id, sum, latest);
+    pauses_.note_count(key, began_ms, context_.clock.now_ms());
+    // The write of a first usage has queued the quota again, and that count corrects the other resources.
+    if (!(latest == *quota)) return Requeue::postponed(kRestMs);
     if (const json::Value* before = quota->find("status"); before == nullptr || !(*before == sum.status())) {
-      const auto written = write_status(id, *quota, sum);
+      latest.set("status", sum.status());
+      const auto written = context_.client.update_json(kQuotas, id.ns, id.name, std::move(latest), "status");
       if (!written.ok()) return ignore_not_found(written.error());
     } else if (at_rest && counted.ok()) {
       // Most bursts leave the usage correct, so recounts that change nothing are limited to 1 % of the time.
@@ -176,33 +176,34 @@ class ResourceQuotas {
   }
 
  private:
-  // Under steady writes the update always conflicts, but new limits must still apply. The conflict is
-  // returned even then, so that the count is repeated.
-  api::ApiResult<void> write_status(const client::NamespacedName& id, const json::Value& quota,
-                                    const QuotaSum& sum) {
-    json::Value update = quota;
-    update.set("status", sum.status());
-    const auto written = context_.client.update_json(kQuotas, id.ns, id.name, std::move(update), "status");
-    if (written.ok()) return {};
-    if (!client::is_conflict(written.error())) return written.error();
-    const json::Value patch = patch_of_limits(quota, sum.used());
-    if (patch.is_null()) return written.error();
-    const auto patched = patch_status(id, patch);
-    return patched.ok() ? written.error() : patched.error();
-  }
-
-  api::ApiResult<json::Value> patch_status(const client::NamespacedName& id, const json::Value& patch) {
+  // Returns the quota. This write has no resourceVersion, because that would always conflict under steady
+  // writes.
+  api::ApiResult<json::Value> publish_limits(const client::NamespacedName& id) {
+    COX_ASSIGN_OR_RETURN(json::Value quota, context_.client.get_json(kQuotas, id.ns, id.name));
+    const json::Value patch = patch_of_limits(quota);
+    if (patch.is_null()) return quota;
     return context_.client.patch_json(kQuotas, id.ns, id.name, client::PatchType::kMerge, patch, "status");
   }
 
-  // The count goes on after a kind that cannot be listed. Otherwise the other kinds would have no usage
-  // either, and none of their objects could be created.
-  api::ApiResult<void> count(const std::string& ns, QuotaSum& sum) {
+  // Writes the usage that `quota` lacks, and replaces `quota` with the result.
+  api::ApiResult<void> write_first_usage(const client::NamespacedName& id, const QuotaSum& sum,
+                                         json::Value& quota) {
+    const json::Value patch = patch_of_first_usage(quota, sum.used());
+    if (patch.is_null()) return {};
+    COX_ASSIGN_OR_RETURN(quota, context_.client.patch_json(kQuotas, id.ns, id.name, client::PatchType::kJson,
+                                                           patch, "status"));
+    return {};
+  }
+
+  // No object of a kind can be created while that kind has no usage. So a first usage is written early, and
+  // the count goes on after a kind that cannot be listed.
+  api::ApiResult<void> count(const client::NamespacedName& id, QuotaSum& sum, json::Value& quota) {
     api::ApiResult<void> result;
     const auto count_one = [&](const client::ResourceInfo& kind) {
-      if (const auto counted = count_kind(kind, ns, sum); !counted.ok()) result = counted;
+      if (const auto counted = count_kind(kind, id.ns, sum); !counted.ok()) result = counted;
     };
     for (const client::ResourceInfo& kind : kKinds) count_one(kind);
+    COX_RETURN_IF_ERROR(write_first_usage(id, sum, quota));
     if (!sum.has_others()) return result;
     COX_ASSIGN_OR_RETURN(const client::ServedKinds served, client::discover(context_.client));
     std::vector<std::string> seen;  // a kind has the same objects in all versions
@@ -216,6 +217,7 @@ class ResourceQuotas {
       if (std::find(seen.begin(), seen.end(), name) != seen.end()) continue;
       seen.push_back(name);
       count_one(kind.info());
+      COX_RETURN_IF_ERROR(write_first_usage(id, sum, quota));
     }
     return result;
   }

@@ -13,28 +13,44 @@ bool has_new_limits(const json::Value& quota) {
                              [&](const auto& most) { return !before.contains(most.first); });
 }
 
-json::Value patch_of_limits(const json::Value& quota, const api::Amounts& used) {
+json::Value patch_of_limits(const json::Value& quota) {
   const api::Amounts before = api::amounts_of(quota.find_path({"status", "hard"}));
   const api::Amounts after = api::amounts_of(quota.find_path({"spec", "hard"}));
-  const api::Amounts stored = api::amounts_of(quota.find_path({"status", "used"}));
-  json::Object hard = api::to_json(after).as_object(), changed_use;
+  if (before == after) return nullptr;
+  json::Object hard = api::to_json(after).as_object(), used;
   for (const auto& [name, most] : before) {
-    if (after.contains(name)) continue;
-    hard.append(name, nullptr);
-    changed_use.append(name, nullptr);
+    if (!after.contains(name)) hard.append(name, nullptr);
   }
-  for (const auto& [name, most] : after) {
-    if (before.contains(name) && stored.contains(name)) continue;
-    if (const auto counted = used.find(name); counted != used.end())
-      changed_use.append(name, counted->second.to_string());
-    else if (stored.contains(name))
-      changed_use.append(name, nullptr);
+  for (const auto& [name, amount] : api::amounts_of(quota.find_path({"status", "used"}))) {
+    if (!before.contains(name) || !after.contains(name)) used.append(name, nullptr);
   }
-  if (before == after && changed_use.empty()) return nullptr;
   json::Value patch = json::Value::object();
   patch["metadata"].set("uid", quota.get_string_path({"metadata", "uid"}));
   patch["status"].set("hard", std::move(hard));
-  patch["status"].set("used", std::move(changed_use));
+  patch["status"].set("used", std::move(used));
+  return patch;
+}
+
+json::Value patch_of_first_usage(const json::Value& quota, const api::Amounts& used) {
+  const json::Value* stored = quota.find_path({"status", "used"});
+  api::Amounts first = used;
+  for (const auto& [name, amount] : api::amounts_of(stored)) first.erase(name);
+  if (first.empty()) return nullptr;
+  json::Array patch;
+  const auto append = [&](const char* op, const std::string& path, json::Value value) {
+    patch.push_back(json::Value::object({{"op", op}, {"path", path}, {"value", std::move(value)}}));
+  };
+  const auto add_if_missing = [&](const std::string& path, json::Value value) {
+    append("test", path, nullptr);
+    append("add", path, std::move(value));
+  };
+  append("test", "/metadata/uid", quota.get_string_path({"metadata", "uid"}));
+  if (stored == nullptr) add_if_missing("/status/used", json::Value::object());
+  for (const auto& [name, amount] : first) {
+    std::string token = name;  // a valid name has at most one slash, and no tilde
+    if (const std::size_t slash = token.find('/'); slash != std::string::npos) token.replace(slash, 1, "~1");
+    add_if_missing("/status/used/" + token, amount.to_string());
+  }
   return patch;
 }
 
@@ -44,13 +60,6 @@ QuotaSum::QuotaSum(const json::Value& quota, std::int64_t now_unix_ms)
       hard_(api::amounts_of(quota.find_path({"spec", "hard"}))),
       used_(api::amounts_of(quota.find_path({"status", "used"}))) {
   std::erase_if(used_, [&](const auto& amount) { return hard_.count(amount.first) == 0; });
-}
-
-bool QuotaSum::knows_all() const {
-  const api::Amounts before = api::amounts_of(quota_.find_path({"status", "hard"}));
-  return !(before == hard_) && std::all_of(hard_.begin(), hard_.end(), [&](const auto& amount) {
-    return used_.count(amount.first) != 0 && before.count(amount.first) != 0;
-  });
 }
 
 QuotaSum::Needs QuotaSum::begin(const api::QuotaKind& kind) {

@@ -12,19 +12,19 @@ namespace coxswain::controllers {
 // Whether spec.hard limits a resource that status.hard does not have yet.
 bool has_new_limits(const json::Value& quota);
 
-// Returns a merge patch that copies spec.hard to the status, or null if it would change nothing. The patch
-// needs no resourceVersion, because it takes from `used` only what the api-server is not tracking. A new
-// limit that is missing in `used` has no usage afterwards.
-json::Value patch_of_limits(const json::Value& quota, const api::Amounts& used);
+// Returns a merge patch that copies spec.hard to the status, or null if it is there already. A new limit has
+// no usage afterwards.
+json::Value patch_of_limits(const json::Value& quota);
+
+// Returns a JSON patch that adds the amounts of `used` that the status lacks, or null if it lacks none. A
+// resourceVersion would always conflict while other resources of the quota are charged. So the patch tests
+// that these amounts are still missing, which means that no object of their kinds has been created.
+json::Value patch_of_first_usage(const json::Value& quota, const api::Amounts& used);
 
 class QuotaSum {
  public:
   // `quota` must outlive this object.
   QuotaSum(const json::Value& quota, std::int64_t now_unix_ms);
-
-  // Whether only the amounts in spec.hard have changed. Then the usage is known, and the new limits apply at
-  // once.
-  bool knows_all() const;
 
   enum class Needs : std::uint8_t { kNothing, kNumber, kObjects };
   // Starts counting a kind at 0. Returns what the caller must find out about its objects.

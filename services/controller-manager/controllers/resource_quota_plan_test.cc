@@ -70,37 +70,19 @@ TEST_CASE("a kind that cannot be listed keeps its usage, or stays without one") 
   CHECK(api::to_json(sum.used()) == parsed(R"({"configmaps":"0","pods":"3"})"));
 }
 
-TEST_CASE("the patch for new limits leaves the tracked usage alone") {
-  struct Row {
-    const char *status, *counted, *patch;
-  };
-  for (const Row& row : {
-           Row{"{}", "{}", R"({"hard":{"pods":"2"},"used":{}})"},
-           Row{R"({"used":{"pods":"0"}})", "{}", R"({"hard":{"pods":"2"},"used":{"pods":null}})"},
-           Row{R"({"hard":{"pods":"2"}})", R"({"pods":"1"})", R"({"hard":{"pods":"2"},"used":{"pods":"1"}})"},
-           Row{R"({"hard":{"pods":"1","cpu":"1"},"used":{"pods":"0"}})", R"({"pods":"1"})",
-               R"({"hard":{"pods":"2","cpu":null},"used":{"cpu":null}})"},
-           Row{R"({"hard":{"pods":"2"},"used":{"pods":"0"}})", R"({"pods":"1"})", "null"},
+TEST_CASE("the patch of the limits leaves only the tracked usage") {
+  for (const auto& [status, patch] : {
+           std::pair("{}", R"({"hard":{"pods":"2"},"used":{}})"),
+           std::pair(R"({"used":{"pods":"0"}})", R"({"hard":{"pods":"2"},"used":{"pods":null}})"),
+           std::pair(R"({"hard":{"pods":"1","cpu":"1"},"used":{"pods":"0","cpu":"0"}})",
+                     R"({"hard":{"pods":"2","cpu":null},"used":{"cpu":null}})"),
+           std::pair(R"({"hard":{"pods":"2"}})", "null"),
        }) {
-    INFO(row.status);
+    INFO(status);
     json::Value quota = parsed(R"({"spec":{"hard":{"pods":"2"}}})");
-    quota.set("status", parsed(row.status));
-    const json::Value counted = parsed(row.counted);
-    CHECK(json::member_or_null(patch_of_limits(quota, api::amounts_of(&counted)), "status") ==
-          parsed(row.patch));
+    quota.set("status", parsed(status));
+    CHECK(json::member_or_null(patch_of_limits(quota), "status") == parsed(patch));
   }
-}
-
-TEST_CASE("changed limits of an already counted quota apply at once") {
-  const auto knows_all = [](const char* hard, const char* status) {
-    const json::Value quota = json::Value::object(
-        {{"spec", json::Value::object({{"hard", parsed(hard)}})}, {"status", parsed(status)}});
-    return QuotaSum(quota, 0).knows_all();
-  };
-  CHECK(knows_all(R"({"pods":"2"})", R"({"hard":{"pods":"1"},"used":{"pods":"1"}})"));
-  CHECK_FALSE(knows_all(R"({"pods":"1"})", R"({"hard":{"pods":"1"},"used":{"pods":"1"}})"));
-  CHECK_FALSE(knows_all(R"({"pods":"1","cpu":"1"})", R"({"hard":{"pods":"1"},"used":{"pods":"1"}})"));
-  CHECK_FALSE(knows_all(R"({"pods":"1"})", "{}"));
 }
 
 }  // namespace

@@ -1,4 +1,5 @@
 #include "libs/common/base/clock.h"
+#include "services/controller-manager/controllers/resource_quota_plan.h"
 #include "services/controller-manager/test_cluster.h"
 
 namespace coxswain::controllers {
@@ -60,6 +61,21 @@ TEST_CASE("a pod that finishes long after its deletion frees its quota") {
   REQUIRE(eventually([&] { return system_clock().now_ms() > overdue_ms; }));
   cluster.api.json("PATCH", pods + "/p/status", 200, R"({"status":{"phase":"Failed"}})", kMerge);
   CHECK(eventually([&] { return used() == "0"; }));
+}
+
+TEST_CASE("a late first count does not replace a usage that is already tracked") {
+  TestCluster cluster;
+  const std::string status = kQuotas + "/q/status";
+  cluster.api.json("POST", kQuotas, 201, R"({"metadata":{"name":"q"}})");
+  json::Value quota = cluster.api.json(
+      "PATCH", status, 200, R"({"status":{"hard":{"configmaps":"9","count/secrets":"9"}}})", kMerge);
+  for (const char* name : {"configmaps", "count/secrets"}) {
+    const std::string patch = json::write(patch_of_first_usage(quota, {{name, api::Quantity()}}));
+    quota = cluster.api.json("PATCH", status, 200, patch, "application/json-patch+json");
+    CHECK(quota.get_string_path({"status", "used", name}) == "0");
+    cluster.api.json("PATCH", status, 422, patch, "application/json-patch+json");
+    CHECK(patch_of_first_usage(quota, {{name, api::Quantity()}}).is_null());
+  }
 }
 
 TEST_CASE("the status of a quota is restored after a user has changed it") {
