@@ -22,7 +22,7 @@ json::Value convert(const AdmissionRequest& request, json::Value object, const C
                     const CatalogueEntry& to) {
   if (&from == &to || !request.body.kind.empty()) return object;
   if (from.strategy->to_storage != nullptr) object = from.strategy->to_storage(std::move(object));
-  object = served_form(*to.resource, *to.strategy, std::move(object));
+  object = served_with_defaults(*to.resource, *to.strategy, std::move(object));
   object.set("apiVersion", api_version(*to.resource));
   return object;
 }

@@ -238,8 +238,19 @@ void CustomKind::add_columns() {
         {"Age", "date", "", "Time since the object was created.", ".metadata.creationTimestamp"});
 }
 
+// The store counts versions from 1, so no stored entry has this one.
+constexpr std::int64_t kVersionOfConverted = -1;
+
+store::EntryPtr make_converted_entry(const store::Entry& stored, std::string_view bytes,
+                                     std::size_t splice_at) {
+  return store::make_entry(stored.key, bytes, stored.create_revision, stored.mod_revision,
+                           kVersionOfConverted, splice_at);
+}
+
+bool is_converted_entry(const store::Entry& entry) { return entry.version == kVersionOfConverted; }
+
 bool CustomKind::is_served_as_stored(const store::Entry& entry) const {
-  if (entry.version == kConvertedEntry) return true;
+  if (is_converted_entry(entry)) return true;
   return entry.mod_revision > definition.unchanged_since && entry.value.starts_with(stored_start_);
 }
 
@@ -247,7 +258,7 @@ bool CustomKind::needs_webhook(std::string_view stored) const {
   return !definition.webhook.is_null() && !stored.empty() && !stored.starts_with(stored_start_);
 }
 
-json::Value CustomKind::served_form(json::Value stored) const {
+json::Value CustomKind::served_with_defaults(json::Value stored) const {
   const CustomKind* written = definition.find_version(text_at(stored, "apiVersion"));
   if (written != nullptr) bring_into_shape(written->schema(), stored);
   if (written == this) return stored;

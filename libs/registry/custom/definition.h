@@ -28,8 +28,11 @@ class Definition;
 inline constexpr std::string_view kDefinitionPrefix =
     "/registry/apiextensions.k8s.io/customresourcedefinitions/";
 
-// The `version` of an entry that is not stored, but was made from the answer of a conversion webhook.
-inline constexpr std::int64_t kConvertedEntry = -1;
+// Returns an entry that stands in for `stored`, with the object that a conversion webhook has made of it. It
+// is never stored, and clients get it as it is. `splice_at` is the place for the revision in `bytes`.
+store::EntryPtr make_converted_entry(const store::Entry& stored, std::string_view bytes,
+                                     std::size_t splice_at);
+bool is_converted_entry(const store::Entry& entry);
 
 // Where the subresource `scale` finds its values: ".spec.replicas".
 struct ScalePaths {
@@ -53,7 +56,7 @@ class CustomKind : public api::schema::Resource {
   bool needs_webhook(std::string_view stored) const;
 
   // Converts an object of any version to this version, and applies the current defaults of its schema.
-  json::Value served_form(json::Value stored) const;
+  json::Value served_with_defaults(json::Value stored) const;
   // Converts an object of this version to the storage version, unless that needs the webhook. Whole numbers
   // are written as integers (1.0 becomes 1).
   json::Value stored_form(json::Value object) const;

@@ -249,15 +249,16 @@ bool is_served_as_stored(const api::schema::Resource& resource, const Strategy& 
   return kind != nullptr ? kind->is_served_as_stored(entry) : strategy.from_storage == nullptr;
 }
 
-json::Value served_form(const api::schema::Resource& resource, const Strategy& strategy, json::Value stored) {
-  if (const CustomKind* kind = custom_kind(resource)) return kind->served_form(std::move(stored));
+json::Value served_with_defaults(const api::schema::Resource& resource, const Strategy& strategy,
+                                 json::Value stored) {
+  if (const CustomKind* kind = custom_kind(resource)) return kind->served_with_defaults(std::move(stored));
   return strategy.from_storage == nullptr ? std::move(stored) : strategy.from_storage(std::move(stored));
 }
 
 json::Value served_form(const api::schema::Resource& resource, const Strategy& strategy,
                         const store::Entry& entry, json::Value parsed) {
   if (is_served_as_stored(resource, strategy, entry)) return parsed;
-  return served_form(resource, strategy, std::move(parsed));
+  return served_with_defaults(resource, strategy, std::move(parsed));
 }
 
 }  // namespace coxswain::registry

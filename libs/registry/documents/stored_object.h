@@ -43,9 +43,12 @@ api::ApiResult<json::Value> decode_stored(const store::Entry& entry);
 // The last check before every commit. Refuses objects with more than json::kMaxObjectDepth levels (400),
 // because readers could not parse them.
 api::ApiResult<void> check_depth(const store::Txn& txn);
-// Converts a stored object to the form in which this group and version serve it.
-json::Value served_form(const api::schema::Resource& resource, const Strategy& strategy, json::Value stored);
-// The same for the parsed `entry`, which may be in that form already.
+// Converts a stored object to the form in which this group and version serve it. A custom object is always
+// pruned, and gets the current defaults of the version that it is written in.
+json::Value served_with_defaults(const api::schema::Resource& resource, const Strategy& strategy,
+                                 json::Value stored);
+// What clients get for the parsed `entry`. If it is served as stored, it stays as it is and gets no defaults.
+// That includes the answer of a conversion webhook.
 json::Value served_form(const api::schema::Resource& resource, const Strategy& strategy,
                         const store::Entry& entry, json::Value parsed);
 // Whether clients get the object of this entry unchanged.

@@ -78,7 +78,7 @@ Result<void> add_binding(AdmissionView& view, const AdmissionRequest& request, c
     added.params = params;
     if (kind->strategy->from_storage == nullptr && custom_kind(*kind->resource) == nullptr) continue;
     added.converted_params =
-        std::make_shared<const json::Value>(served_form(*kind->resource, *kind->strategy, *params));
+        std::make_shared<const json::Value>(served_with_defaults(*kind->resource, *kind->strategy, *params));
     added.params = added.converted_params.get();
   }
   return {};

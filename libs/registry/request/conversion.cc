@@ -79,8 +79,7 @@ struct Conversion : std::enable_shared_from_this<Conversion> {
       store::EntryPtr& entry = entries[places[i]];
       const Encoded encoded = encode((*converted)[i]);
       made_bytes += encoded.bytes.size();
-      entry = store::make_entry(entry->key, encoded.bytes, entry->create_revision, entry->mod_revision,
-                                kConvertedEntry, encoded.splice_at);
+      entry = make_converted_entry(*entry, encoded.bytes, encoded.splice_at);
     }
     if (next < entries.size() && !call->exchange->hold_answer(made_bytes)) return done(no_room());
     ask();
@@ -104,7 +103,7 @@ void convert_entries(const CallPtr& call, std::vector<store::EntryPtr> entries, 
 
 json::Value as_written(const CustomKind& kind, json::Value stored) {
   const CustomKind* written = kind.definition.find_version(stored.get_string("apiVersion"));
-  return written == nullptr ? std::move(stored) : written->served_form(std::move(stored));
+  return written == nullptr ? std::move(stored) : written->served_with_defaults(std::move(stored));
 }
 
 void send_conversion_review(const Call& call, std::string review, KeptOfReview kept,

@@ -44,7 +44,7 @@ void add_managers_to_answer(const Attempt& attempt, json::Value& object) {
 // convert_to_storage() has already done this.
 json::Value as_if_stored(const Attempt& attempt, json::Value object) {
   if (const CustomKind* kind = custom_kind(attempt.resource()); kind && kind->definition.webhook.is_null())
-    object = kind->served_form(kind->stored_form(std::move(object)));
+    object = kind->served_with_defaults(kind->stored_form(std::move(object)));
   add_managers_to_answer(attempt, object);
   return object;
 }

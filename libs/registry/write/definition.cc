@@ -98,7 +98,7 @@ api::ApiResult<json::Value> convert_from_storage(Attempt& attempt, json::Value s
   const CustomKind* kind = custom_kind(attempt.resource());
   if (kind == nullptr || kind->definition.webhook.is_null() ||
       stored.get_string("apiVersion") == kind->api_version)
-    return served_form(attempt.resource(), attempt.strategy(), std::move(stored));
+    return served_with_defaults(attempt.resource(), attempt.strategy(), std::move(stored));
   return convert(attempt, *kind, as_written(*kind, std::move(stored)));
 }
 
