@@ -37,7 +37,7 @@ class FailingWebhooks {
     if (const auto found = all_.find(name); found != all_.end()) found->second.failed_ms.reset();
   }
 
-  std::string metrics_text(std::int64_t now_ms) {
+  std::string metrics_text(std::int64_t now_ms) const {
     constexpr std::string_view kName = "webhook_seconds_since_failure";
     std::string out;
     metrics::family(out, kName, "gauge",
@@ -59,13 +59,8 @@ class FailingWebhooks {
     std::int64_t quiet_until_ms = 0;
   };
 
-  std::mutex mutex_;
+  mutable std::mutex mutex_;
   std::map<std::string, State> all_;  // by WebhookCall::name; guarded by mutex_
 };
-
-inline FailingWebhooks& failing_webhooks() {
-  static FailingWebhooks all;
-  return all;
-}
 
 }  // namespace coxswain::registry

@@ -147,6 +147,8 @@ class WebhookCaller::Impl {
     lock.unlock();
   }
 
+  std::string metrics_text() const { return failing_.metrics_text(system_clock().now_ms()); }
+
  private:
   // The webhook gets no request before its certificate has been checked.
   Result<void> prepare(WebhookCall call, OpenCall& open) const {
@@ -190,7 +192,7 @@ class WebhookCaller::Impl {
   // Failures are logged, because clients do not notice them with the failurePolicy Ignore.
   void log_failure(const OpenCall& open, const Error& error) {
     if (error.code == ErrorCode::kCancelled || error.code == ErrorCode::kResourceExhausted) return;
-    if (failing_webhooks().note_failure(open.name, system_clock().now_ms()))
+    if (failing_.note_failure(open.name, system_clock().now_ms()))
       log_warning("a webhook call failed", {{"webhook", open.name}, {"error", error.message}});
   }
 
@@ -224,7 +226,7 @@ class WebhookCaller::Impl {
     contain("answer of a webhook", [&] {
       Result<json::Value> answer = read_answer(open, response);
       if (answer.ok())
-        failing_webhooks().note_success(open.name);
+        failing_.note_success(open.name);
       else if (response.ok() && response->status > 299)  // an error page may quote a Secret
         log_failure(
             open, make_error(ErrorCode::kIo, open.url + " has answered " + std::to_string(response->status)));
@@ -263,6 +265,7 @@ class WebhookCaller::Impl {
   store::Store& store_;
   ParsedObjects& objects_;
   Random& random_;
+  FailingWebhooks failing_;
   UserPlaces places_{kMostCalls, kMostCallsOfUser};
   UserPlaces review_places_{kMostCalls / 2,
                             kMostCallsOfUser / 8};  // users need no permission to cause these calls
@@ -288,5 +291,7 @@ void WebhookCaller::call(const http::Payer& payer, WebhookCall call, Done done) 
 }
 
 void WebhookCaller::stop() { impl_->stop(); }
+
+std::string WebhookCaller::metrics_text() const { return impl_->metrics_text(); }
 
 }  // namespace coxswain::registry

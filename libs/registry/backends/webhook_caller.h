@@ -64,6 +64,9 @@ class WebhookCaller {
   // Cancels the open calls and all later ones, and returns when each `done` has run.
   void stop();
 
+  // The webhooks whose last call has failed, for /metrics.
+  std::string metrics_text() const;
+
  private:
   class Impl;
   const std::unique_ptr<Impl> impl_;

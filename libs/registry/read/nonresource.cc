@@ -13,7 +13,6 @@
 #include "libs/registry/aggregation/extension_apis.h"
 #include "libs/registry/audit/auditor.h"
 #include "libs/registry/audit/search.h"
-#include "libs/registry/backends/failing_webhooks.h"
 #include "libs/registry/console/serve.h"
 #include "libs/registry/custom/definition.h"
 #include "libs/registry/custom/published_schema.h"
@@ -62,7 +61,7 @@ std::string metrics_text(const Core& core) {
   gauge("store_data_bytes_limit", "New data is refused above this size in bytes; 0: there is no limit.",
         health.max_data_bytes);
   if (core.options.auditor != nullptr) out += core.options.auditor->metrics_text();
-  return out + failing_webhooks().metrics_text(system_clock().now_ms());
+  return out + core.webhooks.metrics_text();
 }
 
 std::string_view known_etags(const Call& call) {
