@@ -23,9 +23,6 @@ namespace schema = api::schema;
 
 bool connects(const Call& call) { return call.subresource->connects(); }
 
-// A review, such as a TokenReview, is never stored. So a subresource without a name handles its creation.
-bool is_review(const Call& call) { return call.subresource->name.empty() && call.info.verb == "create"; }
-
 bool is_option(const schema::Field& field) { return field.name != "kind" && field.name != "apiVersion"; }
 
 // The options of a connection, such as PodExecOptions, are parameters of its query.

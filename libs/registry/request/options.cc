@@ -9,12 +9,10 @@
 namespace coxswain::registry {
 namespace {
 
-Offered offered_for(const Call& call, const http::Request& head) {
-  // Reviews are not stored and have no printer columns, so they cannot be shown as a Table.
-  const bool is_review =
-      call.subresource != nullptr && call.subresource->name.empty() && head.method == "POST";
+Offered offered_for(const Call& call) {
   const bool is_custom = call.resource != nullptr && call.resource->custom;
-  return {.table = !is_review,
+  // Reviews are not stored and have no printer columns, so they cannot be shown as a Table.
+  return {.table = !is_review(call),
           .protobuf = !is_custom,
           .protobuf_metadata = true,
           .is_list = call.info.verb == "list"};
@@ -40,7 +38,7 @@ api::ApiResult<void> read_options(Call& call, const http::Request& head) {
       call.subresource == nullptr || !(call.subresource->streams || call.subresource->leaves_http);
   if (is_object) {
     const std::string_view accept = http::find_header(head.headers, "Accept");
-    const Offered offered = offered_for(call, head);
+    const Offered offered = offered_for(call);
     const std::optional<Output> output = negotiate(accept, offered);
     if (!output)
       return api::not_acceptable(std::string(offered.protobuf ? kSupportedBodyTypes : kSupportedMediaTypes));

@@ -21,6 +21,10 @@ const std::vector<Subresource>& all_subresources() {
 
 }  // namespace
 
+bool is_review(const Call& call) {
+  return call.subresource != nullptr && call.subresource->name.empty() && call.info.verb == "create";
+}
+
 bool is_connection_name(std::string_view name) {
   return !name.empty() && std::ranges::any_of(all_subresources(), [&](const Subresource& one) {
     return one.connects() && one.name == name;

@@ -60,6 +60,10 @@ struct Subresource {
 // Returns null if there is no such subresource.
 const Subresource* find_subresource(std::string_view resource, std::string_view name);
 
+// Whether the call creates a review, such as a TokenReview. Reviews are never stored, so a subresource
+// without a name handles them.
+bool is_review(const Call& call);
+
 // As in Kubernetes, these decide by the name alone. So they also apply to refused requests, and to the
 // subresources of APIServices.
 bool is_connection_name(std::string_view name);
