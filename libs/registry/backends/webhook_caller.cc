@@ -47,7 +47,8 @@ struct OpenCall {
   http::Payer payer;
   std::size_t max_answer_bytes = 0;
   std::size_t more_values = 0;
-  bool as_text = false, is_hurried = false;
+  KeptOfReview kept = KeptOfReview::kObjects;
+  bool is_hurried = false;
   std::string answer;  // the body of a 2xx response
   std::shared_ptr<AnswerHold> hold;
   http::HeldBytes held_body;
@@ -181,7 +182,7 @@ class WebhookCaller::Impl {
     request.max_body_bytes = kSmallAnswerBytes;  // for error responses
     open.max_answer_bytes = call.max_answer_bytes;
     open.more_values = call.more_values;
-    open.as_text = call.as_text;
+    open.kept = call.kept;
     open.is_hurried = call.is_hurried;
     open.url = open.server.base_url + request.target;
     // Connections belong to the event loop, so the next call reuses them although it has a new client.
@@ -233,7 +234,7 @@ class WebhookCaller::Impl {
       else if (!open.is_hurried || response.ok() || response.error().code != ErrorCode::kDeadlineExceeded)
         log_failure(open, answer.error());
       const Done done = std::exchange(open.done, nullptr);
-      if (answer.ok() && open.as_text) answer = json::Value(shortest_text(open, *answer));
+      if (answer.ok() && open.kept == KeptOfReview::kText) answer = json::Value(shortest_text(open, *answer));
       done(std::move(answer));
     });
     open.hold = nullptr;

@@ -25,6 +25,10 @@ namespace coxswain::registry {
 
 class ParsedObjects;
 
+// What the sender of a review keeps in memory: the parsed objects and the parsed answer, or only the text of
+// the answer.
+enum class KeptOfReview { kObjects, kText };
+
 struct WebhookCall {
   json::Value client_config;  // a WebhookClientConfig: `url` or `service`, and `caBundle`
   std::string body;           // JSON
@@ -41,8 +45,8 @@ struct WebhookCall {
   // The memory of the caller's parsed objects. It counts against the user's memory budget for as long as the
   // response does.
   std::size_t parsed_bytes = 0;
-  // If set, `done` gets a string with the valid JSON of the answer, which can be a tenth of its parsed size.
-  bool as_text = false;
+  // With kText, `done` gets the answer as a string of valid JSON, which can be a tenth of its parsed size.
+  KeptOfReview kept = KeptOfReview::kObjects;
   std::string name = {};  // identifies the webhook in the log and in /metrics, where coxctl reads it
 };
 

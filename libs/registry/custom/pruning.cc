@@ -59,7 +59,7 @@ bool prune_object_member(json::Member& member, bool embedded, const DocumentPath
 }
 
 // `keeps` is true if the value is an item of a list that preserves unknown fields.
-void prune_at(const SchemaNode& node, json::Value& value, bool is_object, bool keeps, bool keeps_nulls,
+void prune_at(const SchemaNode& node, json::Value& value, bool is_object, bool keeps, Nulls nulls,
               const DocumentPath& place, Pruned& out) {
   static const SchemaNode nothing;
   keeps = keeps || node.keeps_unknown;
@@ -67,7 +67,7 @@ void prune_at(const SchemaNode& node, json::Value& value, bool is_object, bool k
     const SchemaNode& item = node.items == nullptr ? nothing : *node.items;
     std::size_t index = 0;
     for (json::Value& each : value.as_array())
-      prune_at(item, each, item.embedded, keeps, keeps_nulls, place.element(index++), out);
+      prune_at(item, each, item.embedded, keeps, nulls, place.element(index++), out);
   }
   if (!value.is_object()) return;
   value.as_object().erase_if([&](json::Member& member) {
@@ -81,8 +81,9 @@ void prune_at(const SchemaNode& node, json::Value& value, bool is_object, bool k
       out.outside_metadata = true;
       return true;
     }
-    if (member.second.is_null()) return !keeps_nulls && !child->nullable && child->default_value() == nullptr;
-    prune_at(*child, member.second, child->embedded, false, keeps_nulls, here, out);
+    if (member.second.is_null())
+      return nulls == Nulls::kDropped && !child->nullable && child->default_value() == nullptr;
+    prune_at(*child, member.second, child->embedded, false, nulls, here, out);
     return false;
   });
 }
@@ -153,9 +154,9 @@ void defaults_at(const SchemaNode& node, json::Value& value, Room& room) {
 
 }  // namespace
 
-Pruned prune(const SchemaNode& schema, json::Value& value, bool is_object, bool keeps_nulls) {
+Pruned prune(const SchemaNode& schema, json::Value& value, bool is_object, Nulls nulls) {
   Pruned out;
-  prune_at(schema, value, is_object, false, keeps_nulls, DocumentPath{}, out);
+  prune_at(schema, value, is_object, false, nulls, DocumentPath{}, out);
   std::sort(out.unknown.begin(), out.unknown.end());
   return out;
 }

@@ -177,7 +177,7 @@ api::ApiResult<void> settle_unknown_fields(const schema::Resource& resource, jso
   std::size_t default_bytes = 0;
   if (const CustomKind* kind = custom_kind(resource)) {
     // Values of a wrong type are refused later (422), together with all else that breaks the schema.
-    custom::Pruned pruned = custom::prune(kind->schema(), object, true, nulls == Nulls::kKept);
+    custom::Pruned pruned = custom::prune(kind->schema(), object, true, nulls);
     if (!pruned.unreadable.empty()) return undecodable(resource, pruned.unreadable);
     unknown = std::move(pruned.unknown);
     default_bytes = custom::default_bytes(kind->schema(), object, most_default_bytes);

@@ -10,6 +10,7 @@
 #include "libs/api/schema/schema.h"
 #include "libs/common/json/json.h"
 #include "libs/registry/catalogue/strategy.h"
+#include "libs/registry/custom/nulls.h"
 #include "libs/registry/request/media.h"
 
 namespace coxswain::registry {
@@ -17,11 +18,6 @@ namespace coxswain::registry {
 enum class FieldValidation { kIgnore, kWarn, kStrict };
 // Parses the query parameter. An empty value means Warn, and an unknown value fails with 422.
 api::ApiResult<FieldValidation> parse_field_validation(std::string_view text);
-
-// What happens to a null in a field of a custom kind that is not nullable and has no default. Kubernetes
-// drops it only when it decodes a body or a patched object. A null from an apply or from admission is kept,
-// so that validation refuses it.
-enum class Nulls { kDropped, kKept };
 
 // The maximum memory that defaulting may add to an object. The limit is higher for an object with a status,
 // so that a status can still be written to an object that has reached the lower limit.

@@ -116,23 +116,23 @@ void send_conversion_review(const Call& call, std::string review, KeptOfReview k
   const std::size_t max_answer_bytes = WebhookCall().max_answer_bytes + 6 * review.size();
   const std::size_t tree_bytes =
       review.size() + size.values * sizeof(json::Value) + size.keys * sizeof(std::string);
-  const bool as_text = kept == KeptOfReview::kText;
   constexpr int kConversionSeconds = 30;
   const int seconds = seconds_until_deadline(call, kConversionSeconds);
+  // The parsed objects are in memory twice: in the request and in the response.
+  const std::size_t parsed_bytes = kept == KeptOfReview::kText ? 0 : std::min(2 * tree_bytes, kMostCharged);
   const json::Value* config = custom_kind(*call.resource)->definition.webhook.find("clientConfig");
-  call.core.webhooks.call(
-      payer_of_call(call),
-      {.client_config = config == nullptr ? json::Value() : *config,
-       .body = std::move(review),
-       .timeout_seconds = seconds,
-       .is_hurried = seconds < kConversionSeconds,
-       .max_answer_bytes = max_answer_bytes,
-       .more_values = size.values,
-       .hold = &hold,
-       .parsed_bytes = as_text ? 0 : std::min(2 * tree_bytes, kMostCharged),  // the request and the response
-       .as_text = as_text,
-       .name = "conversion/" + custom_kind(*call.resource)->definition.name},
-      std::move(done));
+  call.core.webhooks.call(payer_of_call(call),
+                          {.client_config = config == nullptr ? json::Value() : *config,
+                           .body = std::move(review),
+                           .timeout_seconds = seconds,
+                           .is_hurried = seconds < kConversionSeconds,
+                           .max_answer_bytes = max_answer_bytes,
+                           .more_values = size.values,
+                           .hold = &hold,
+                           .parsed_bytes = parsed_bytes,
+                           .kept = kept,
+                           .name = "conversion/" + custom_kind(*call.resource)->definition.name},
+                          std::move(done));
 }
 
 }  // namespace coxswain::registry

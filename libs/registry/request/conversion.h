@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "libs/registry/backends/webhook_caller.h"
 #include "libs/registry/custom/definition.h"
 #include "libs/registry/request/call.h"
 
@@ -20,10 +21,6 @@ void convert_entries(const CallPtr& call, std::vector<store::EntryPtr> entries, 
 
 // A stored object in the version that it was written in, as the webhook gets it.
 json::Value as_written(const CustomKind& kind, json::Value stored);
-
-// What the sender of a ConversionReview keeps in memory: the parsed objects and the parsed answer, or only
-// the text of the answer (WebhookCall::as_text).
-enum class KeptOfReview { kObjects, kText };
 
 // Sends a ConversionReview. `done` runs exactly once, on any thread, and must not take long. What is `kept`
 // counts against the user's memory budget until `hold` is reset.
