@@ -175,6 +175,12 @@ bool term_holds(const json::Value& term, const std::string* value) {
 
 }  // namespace
 
+bool adds_limits(const json::Value& quota, const json::Value* hard) {
+  const Amounts enforced = amounts_of(quota.find_path({"status", "hard"}));
+  return std::ranges::any_of(amounts_of(hard),
+                             [&](const auto& most) { return !enforced.contains(most.first); });
+}
+
 std::int64_t pod_overdue_ms(const json::Value& pod) {
   const json::Value* metadata = pod.find("metadata");
   if (metadata == nullptr) return 0;

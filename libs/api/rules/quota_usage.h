@@ -41,6 +41,10 @@ class QuotaKind {
   std::string_view other_count_;  // the legacy name of count_, or ""
 };
 
+// Whether `hard` limits a resource that the status of `quota` does not limit yet. `hard` is the spec.hard or
+// status.hard of a quota, or null.
+bool adds_limits(const json::Value& quota, const json::Value* hard);
+
 // Returns the time after which quotas stop counting a pod that is stuck terminating, for example because its
 // node is lost. Returns 0 if the pod is not being deleted.
 std::int64_t pod_overdue_ms(const json::Value& pod);

@@ -32,7 +32,8 @@ namespace {
 
 constexpr int kAttempts = 32;  // retries after a conflict with another writer
 constexpr int kConflictsBeforeLock = 4;
-// The pauses of a write that waits for the usage of a quota. Each is twice as long as the previous one.
+// The pauses of a write that waits for the usage of a quota. Each is twice as long as the previous one, and
+// they add up to 2 s.
 constexpr std::int64_t kFirstQuotaPauseMs = 4, kLastQuotaPauseMs = 1024;
 
 // This must not be 409. Clients take that to mean that a precondition has failed, for example that the pod to

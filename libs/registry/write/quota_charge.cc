@@ -57,9 +57,7 @@ Sums add_up(const Amounts& hard, const Amounts& used, const Amounts& before, con
 }  // namespace
 
 bool enforces_more(const json::Value& before, const json::Value& after) {
-  const Amounts old = api::amounts_of(before.find_path({"status", "hard"}));
-  return std::ranges::any_of(api::amounts_of(after.find_path({"status", "hard"})),
-                             [&](const auto& most) { return !old.contains(most.first); });
+  return api::adds_limits(before, after.find_path({"status", "hard"}));
 }
 
 CountedWrite::CountedWrite(api::QuotaKind kind, const json::Value* before, const json::Value* after,

@@ -8,9 +8,7 @@
 namespace coxswain::controllers {
 
 bool has_new_limits(const json::Value& quota) {
-  const api::Amounts before = api::amounts_of(quota.find_path({"status", "hard"}));
-  return std::ranges::any_of(api::amounts_of(quota.find_path({"spec", "hard"})),
-                             [&](const auto& most) { return !before.contains(most.first); });
+  return api::adds_limits(quota, quota.find_path({"spec", "hard"}));
 }
 
 json::Value patch_of_limits(const json::Value& quota) {
