@@ -7,6 +7,7 @@
 #include "libs/common/base/strings.h"
 #include "libs/common/json/members.h"
 #include "libs/registry/admission/plugin.h"
+#include "libs/registry/admission/resize_node.h"
 
 namespace coxswain::registry {
 namespace {
@@ -32,22 +33,18 @@ std::vector<std::string> features_for_resize(const json::Value& old_spec, const 
 }
 
 std::string refuse(AdmissionView& view, const Operation& operation) {
-  if (!operation.group.empty() || operation.resource != "pods" || operation.subresource != "resize" ||
-      operation.old == nullptr) {
-    return {};
-  }
+  if (!is_resize_on_node(operation)) return {};
   const json::Value& spec = *operation.object.find("spec");
-  const std::string name = spec.get_string("nodeName");
   std::vector<std::string> missing = features_for_resize(*operation.old->find("spec"), spec);
-  if (name.empty() || missing.empty()) return {};
-  const json::Value* node = view.find("", "nodes", "", name);
-  if (node == nullptr) return "node \"" + name + "\" not found";
-  for (const json::Value& declared : json::list_at_path(*node, {"status", "declaredFeatures"})) {
+  if (missing.empty()) return {};
+  const NodeOfPod node = find_node_of_pod(view, operation.object);
+  if (node.object == nullptr) return node.not_found();
+  for (const json::Value& declared : json::list_at_path(*node.object, {"status", "declaredFeatures"})) {
     if (declared.is_string()) std::erase(missing, declared.as_string());
   }
   if (missing.empty()) return {};
   return "pod update requires features " + join(missing, ", ") + " which are not available on node \"" +
-         name + "\"";
+         node.name + "\"";
 }
 
 }  // namespace
