@@ -26,15 +26,45 @@ api::Status undecodable(const schema::Resource& resource, const std::string& why
                           "\" cannot be handled as a " + kind + ": " + why);
 }
 
-api::ApiResult<void> report(const schema::Resource& resource, const std::vector<std::string>& unknown,
-                            std::vector<std::string> mistakes, FieldValidation validation,
+api::ApiResult<void> report(const schema::Resource& resource, std::vector<std::string> mistakes,
+                            const std::vector<std::string>& more_mistakes, FieldValidation validation,
                             std::vector<std::string>* warnings) {
   if (validation == FieldValidation::kIgnore) return {};
-  for (const std::string& path : unknown) mistakes.push_back("unknown field \"" + path + "\"");
+  mistakes.insert(mistakes.end(), more_mistakes.begin(), more_mistakes.end());
   if (validation == FieldValidation::kStrict && !mistakes.empty())
     return undecodable(resource, "strict decoding error: " + join(mistakes, ", "));
   if (warnings != nullptr) warnings->insert(warnings->end(), mistakes.begin(), mistakes.end());
   return {};
+}
+
+// Returns a message for each field that it has removed.
+api::ApiResult<std::vector<std::string>> remove_unknown_fields(const schema::Resource& resource,
+                                                               json::Value& object,
+                                                               std::size_t most_default_bytes, Nulls nulls) {
+  std::vector<std::string> unknown;
+  std::size_t default_bytes = 0;
+  if (const CustomKind* kind = custom_kind(resource)) {
+    // Values of a wrong type are refused later (422), together with all else that breaks the schema.
+    custom::Pruned pruned = custom::prune(kind->schema(), object, true, nulls);
+    if (!pruned.unreadable.empty()) return undecodable(resource, pruned.unreadable);
+    unknown = std::move(pruned.unknown);
+    default_bytes = custom::default_bytes(kind->schema(), object, most_default_bytes);
+  } else {
+    default_bytes = prune_unknown(*resource.type, object, unknown);
+  }
+  if (default_bytes > most_default_bytes) {
+    return api::request_too_large(
+        "the object has too many elements: their defaults alone would take more than " +
+        std::to_string(most_default_bytes >> 20) + " MiB of memory");
+  }
+  // From here on every value has the type that the schema says: strategies rely on it.
+  Causes causes;
+  check_schema(*resource.type, object, causes);
+  if (!causes.empty()) {
+    return undecodable(resource, causes.front().message);
+  }
+  for (std::string& path : unknown) path = "unknown field \"" + path + "\"";
+  return unknown;
 }
 
 std::vector<std::string> describe_duplicates(std::vector<std::string> paths, std::string_view prefix = "") {
@@ -164,8 +194,12 @@ api::ApiResult<json::Value> decode_object(const schema::Resource& resource, std:
   std::vector<std::string> mistakes = type == BodyType::kYaml
                                           ? describe_yaml_duplicates(body, std::move(duplicates))
                                           : describe_duplicates(std::move(duplicates));
-  COX_RETURN_IF_ERROR(settle_unknown_fields(resource, object, std::move(mistakes), validation, warnings,
-                                            most_default_bytes, nulls));
+  COX_ASSIGN_OR_RETURN(std::vector<std::string> more,
+                       remove_unknown_fields(resource, object, most_default_bytes, nulls));
+  // For these bodies, Kubernetes keeps the order of the text. Its conformance suite has the unknown field
+  // first.
+  if (type != BodyType::kYaml && !resource.custom) mistakes.swap(more);
+  COX_RETURN_IF_ERROR(report(resource, std::move(mistakes), more, validation, warnings));
   return object;
 }
 
@@ -173,29 +207,9 @@ api::ApiResult<void> settle_unknown_fields(const schema::Resource& resource, jso
                                            std::vector<std::string> mistakes, FieldValidation validation,
                                            std::vector<std::string>* warnings, std::size_t most_default_bytes,
                                            Nulls nulls) {
-  std::vector<std::string> unknown;
-  std::size_t default_bytes = 0;
-  if (const CustomKind* kind = custom_kind(resource)) {
-    // Values of a wrong type are refused later (422), together with all else that breaks the schema.
-    custom::Pruned pruned = custom::prune(kind->schema(), object, true, nulls);
-    if (!pruned.unreadable.empty()) return undecodable(resource, pruned.unreadable);
-    unknown = std::move(pruned.unknown);
-    default_bytes = custom::default_bytes(kind->schema(), object, most_default_bytes);
-  } else {
-    default_bytes = prune_unknown(*resource.type, object, unknown);
-  }
-  if (default_bytes > most_default_bytes) {
-    return api::request_too_large(
-        "the object has too many elements: their defaults alone would take more than " +
-        std::to_string(most_default_bytes >> 20) + " MiB of memory");
-  }
-  // From here on every value has the type that the schema says: strategies rely on it.
-  Causes causes;
-  check_schema(*resource.type, object, causes);
-  if (!causes.empty()) {
-    return undecodable(resource, causes.front().message);
-  }
-  return report(resource, unknown, std::move(mistakes), validation, warnings);
+  COX_ASSIGN_OR_RETURN(const std::vector<std::string> unknown,
+                       remove_unknown_fields(resource, object, most_default_bytes, nulls));
+  return report(resource, std::move(mistakes), unknown, validation, warnings);
 }
 
 bool apply_defaults(const schema::Resource& resource, const Strategy& strategy, json::Value& object) {
