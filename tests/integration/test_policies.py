@@ -47,6 +47,10 @@ def test_no_url_evades_a_policy_for_the_binding_of_pods(s):
         for path in (f"pods/{pod}/binding", "pods//binding", "bindings"):
             refused(s.call("POST", f"{DEFAULT}/{path}", {"metadata": {"name": pod}, "target": {"name": "n"}}), 422, f"Policy '{name}'")
         s.call("DELETE", f"{POLICIES}/{name}")
+    excluding = matching("bindings", excludeResourceRules=matching("pods/*")["resourceRules"])
+    created(s, POLICIES, policy("c", "", "false", matchConstraints=excluding))
+    bind(s, "c")
+    refused(s.call("POST", f"{DEFAULT}/bindings", {"metadata": {"name": pod}, "target": {"name": "n"}}), 422, "Policy 'c'")
 
 
 def test_a_bound_policy_denies_or_warns(s):

@@ -88,11 +88,14 @@ const CatalogueEntry* match_rules(const json::Array& rules, std::string_view mat
       break;
     }
   }
-  if (equivalent != nullptr || request.alias == nullptr) return equivalent;
-  const auto names_alias = [&](const json::Value& rule) {
-    return fits(rule, request, *request.alias->resource, "") && names_version(rule, *request.alias->resource);
-  };
-  return std::ranges::any_of(rules, names_alias) ? request.alias : nullptr;
+  return equivalent == nullptr && matches_alias(rules, request) ? request.alias : equivalent;
+}
+
+bool matches_alias(const json::Array& rules, const AdmissionRequest& request) {
+  return request.alias != nullptr && std::ranges::any_of(rules, [&](const json::Value& rule) {
+           return fits(rule, request, *request.alias->resource, "") &&
+                  names_version(rule, *request.alias->resource);
+         });
 }
 
 api::ApiResult<bool> match_selectors(AdmissionView& view, const json::Value& holder,

@@ -15,6 +15,9 @@ namespace coxswain::registry {
 const CatalogueEntry* match_rules(const json::Array& rules, std::string_view match_policy,
                                   const AdmissionRequest& request);
 
+// Whether the request has an alias that one of the rules matches.
+bool matches_alias(const json::Array& rules, const AdmissionRequest& request);
+
 // Whether the members namespaceSelector and objectSelector of `holder` both match. A missing selector
 // matches. 404: the namespace does not exist.
 api::ApiResult<bool> match_selectors(AdmissionView& view, const json::Value& holder,

@@ -25,10 +25,13 @@ Result<const CatalogueEntry*> match(AdmissionView& view, const json::Value* reso
   const json::Array& rules = json::list_at(*resources, "resourceRules");
   const CatalogueEntry* version = rules.empty() ? request.entry : match_rules(rules, policy, request);
   if (version == nullptr) return nullptr;
-  const CatalogueEntry* excluded =
-      match_rules(json::list_at(*resources, "excludeResourceRules"), policy, request);
-  // An excluded alias does not exempt a request that has matched by its real name.
-  if (excluded != nullptr && (excluded != request.alias || version == request.alias)) return nullptr;
+  // An exclusion exempts a request only under the name that it matches.
+  const json::Array& exclusions = json::list_at(*resources, "excludeResourceRules");
+  const CatalogueEntry* excluded = match_rules(exclusions, policy, request);
+  if (version == request.alias || (excluded != nullptr && excluded != request.alias)) {
+    if (!matches_alias(rules, request) || matches_alias(exclusions, request)) return nullptr;
+    version = request.alias;
+  }
   const api::ApiResult<bool> selected = match_selectors(view, *resources, request);
   if (!selected.ok()) return failure(selected.error().message);
   return *selected ? version : nullptr;
