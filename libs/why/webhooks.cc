@@ -10,9 +10,9 @@ namespace {
 // Other findings do not count: one crashing pod of three does not stop the webhook.
 bool is_backend_down(Inquiry& q, const Value& user, const std::string& ns, const std::string& name) {
   if (name.empty()) {
-    q.add(Level::kNote, "WebhookNotChecked", user,
-          "The " + title_of(user) + " calls a URL, and the server behind it was not checked.")
-        .step("See whether the api-server's last call has failed.", command({"doctor"}));
+    q.note("The " + title_of(user) +
+           " calls a URL, and the server behind it was not checked. `coxctl doctor` shows whether the last "
+           "call has failed.");
     return false;
   }
   const Value* service = check_backend(q, user, ns, name);
