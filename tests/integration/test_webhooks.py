@@ -339,6 +339,30 @@ def test_each_failing_webhook_gets_its_own_line_in_a_bounded_log(s):
     equal(len(lines), 256, "the lines for 282 webhooks")
 
 
+def test_a_failure_counts_only_while_its_configuration_is_unchanged(s):
+    def is_blamed():
+        return b'webhook_seconds_since_failure{webhook="validating/c/w.example.com"}' in s.call("GET", "/metrics").body
+
+    def fail(name):
+        created(s, MAPS, {"metadata": {"name": name}})
+        check(is_blamed(), "a failed call is shown")
+    path = CONFIGURATIONS % "validating"
+    configuration = {"metadata": {"name": "c"}, "webhooks": [{
+        "name": "w.example.com", "sideEffects": "None", "admissionReviewVersions": ["v1"], "rules": [rule("configmaps")],
+        "namespaceSelector": {"matchLabels": {"kubernetes.io/metadata.name": "default"}},
+        "failurePolicy": "Ignore", "clientConfig": {"url": "https://127.0.0.1:1/a"}}]}
+    created(s, path, configuration)
+    fail("first")
+    configuration["webhooks"][0]["clientConfig"]["url"] = "https://127.0.0.1:1/b"
+    patch(s, f"{path}/c", configuration)
+    check(not is_blamed(), "the new URL was never called")
+    fail("second")
+    equal(s.call("DELETE", f"{path}/c").status, 200, "the deletion")
+    check(not is_blamed(), "the configuration is gone")
+    created(s, path, configuration)
+    check(not is_blamed(), "the new configuration was never called")
+
+
 def test_the_server_starts_while_a_webhook_for_everything_is_gone(s):
     created(s, CONFIGURATIONS % "mutating", {"metadata": {"name": "x"}, "webhooks": [{
         "name": "x.example.com", "sideEffects": "None", "admissionReviewVersions": ["v1"], "rules": [rule("*/*", group="*")],

@@ -16,7 +16,8 @@ namespace coxswain::registry {
 class FailingWebhooks {
  public:
   // Returns whether to log the failure: once a minute for each webhook, and for at most kMost webhooks.
-  bool note_failure(const std::string& name, std::int64_t now_ms) {
+  // `revision` is the one that the webhook's configuration or definition had when the call began.
+  bool note_failure(const std::string& name, std::int64_t revision, std::int64_t now_ms) {
     const std::lock_guard lock(mutex_);
     if (all_.size() == kMost && !all_.contains(name)) {
       const auto oldest =
@@ -26,6 +27,7 @@ class FailingWebhooks {
     }
     State& state = all_[name];
     state.failed_ms = now_ms;
+    state.revision = revision;
     if (now_ms < state.quiet_until_ms) return false;
     state.quiet_until_ms = now_ms + kLogPauseMs;
     return true;
@@ -37,14 +39,19 @@ class FailingWebhooks {
     if (const auto found = all_.find(name); found != all_.end()) found->second.failed_ms.reset();
   }
 
-  std::string metrics_text(std::int64_t now_ms) const {
+  // Leaves out the failures of objects that have changed since, because their webhooks may never have been
+  // called. `revision_of` takes the name of a webhook, and returns nullopt if its object is gone.
+  template <class RevisionOf>
+  std::string metrics_text(std::int64_t now_ms, const RevisionOf& revision_of) const {
     constexpr std::string_view kName = "webhook_seconds_since_failure";
     std::string out;
     metrics::family(out, kName, "gauge",
                     "The age of the last call of each webhook, if that call has failed.");
-    const std::lock_guard lock(mutex_);
-    for (const auto& [name, state] : all_) {
-      if (state.failed_ms)
+    std::unique_lock lock(mutex_);
+    const auto all = all_;  // so that no call waits while the store is read
+    lock.unlock();
+    for (const auto& [name, state] : all) {
+      if (state.failed_ms && revision_of(name) == state.revision)
         metrics::sample(out, kName, "webhook=\"" + name + "\"", (now_ms - *state.failed_ms) / 1000);
     }
     return out;
@@ -56,7 +63,7 @@ class FailingWebhooks {
 
   struct State {
     std::optional<std::int64_t> failed_ms;
-    std::int64_t quiet_until_ms = 0;
+    std::int64_t revision = 0, quiet_until_ms = 0;
   };
 
   mutable std::mutex mutex_;

@@ -40,7 +40,8 @@ struct AnswerHold {
 struct OpenCall {
   http::ClientOptions server;
   http::ClientRequest request;
-  std::string name, url;  // used in the log and in error messages
+  std::string name, url;         // used in the log and in error messages
+  store::Revision revision = 0;  // of the object that configures the webhook
   std::unique_ptr<http::AsyncClient> client;
   UserPlaces::Place place;
   WebhookCaller::Done done;
@@ -59,6 +60,20 @@ Error stopped() { return make_error(ErrorCode::kCancelled, "the server is shutti
 
 Error failure_of(const OpenCall& open, const std::string& why) {
   return make_error(ErrorCode::kUnavailable, "Post \"" + open.url + "\": " + why);
+}
+
+// Returns the revision of the object that configures the webhook with this name, or nullopt if it is gone.
+// The names are "mutating/CONFIGURATION/WEBHOOK", "validating/...", "conversion/DEFINITION" and
+// "authorization".
+std::optional<store::Revision> revision_of_webhook(const store::Store& store, const std::string& name) {
+  const std::vector<std::string> parts = split(name, '/');
+  if (parts.size() < 2) return 0;  // a flag configures it
+  const std::string resource = parts[0] == "conversion"
+                                   ? "apiextensions.k8s.io/customresourcedefinitions"
+                                   : "admissionregistration.k8s.io/" + parts[0] + "webhookconfigurations";
+  const Result<store::EntryPtr> entry = store.get("/registry/" + resource + "/" + parts[1]);
+  if (!entry.ok()) return std::nullopt;
+  return (*entry)->mod_revision;
 }
 
 // Operators know the most common failures by the words of Kubernetes' client, and search for them.
@@ -116,6 +131,7 @@ class WebhookCaller::Impl {
     }
     if (call.hold != nullptr) *call.hold = open->hold;
     open->name = std::move(call.name);
+    open->revision = revision_of_webhook(store_, open->name).value_or(0);
     if (const Result<void> prepared = prepare(std::move(call), *open); !prepared.ok()) {
       log_failure(*open, prepared.error());
       return done(prepared.error());
@@ -148,7 +164,11 @@ class WebhookCaller::Impl {
     lock.unlock();
   }
 
-  std::string metrics_text() const { return failing_.metrics_text(system_clock().now_ms()); }
+  std::string metrics_text() const {
+    return failing_.metrics_text(system_clock().now_ms(), [this](const std::string& name) {
+      return revision_of_webhook(store_, name);
+    });
+  }
 
  private:
   // The webhook gets no request before its certificate has been checked.
@@ -193,7 +213,7 @@ class WebhookCaller::Impl {
   // Failures are logged, because clients do not notice them with the failurePolicy Ignore.
   void log_failure(const OpenCall& open, const Error& error) {
     if (error.code == ErrorCode::kCancelled || error.code == ErrorCode::kResourceExhausted) return;
-    if (failing_.note_failure(open.name, system_clock().now_ms()))
+    if (failing_.note_failure(open.name, open.revision, system_clock().now_ms()))
       log_warning("a webhook call failed", {{"webhook", open.name}, {"error", error.message}});
   }
 
