@@ -66,6 +66,34 @@ void check_claim_in_use(Inquiry& q, const Value& claim, Finding& finding) {
             command_on(q.open(*users[0]), "delete"));
 }
 
+// Returns whether a claim or a volume names the class.
+bool check_attributes_class_in_use(Inquiry& q, const Value& attributes_class, Finding& finding) {
+  constexpr std::string_view kPaths[] = {"spec.volumeAttributesClassName",
+                                         "status.currentVolumeAttributesClassName",
+                                         "status.modifyVolumeStatus.targetVolumeAttributesClassName"};
+  Items users;
+  for (const char* resource : {"persistentvolumeclaims", "persistentvolumes"}) {
+    for (Item* item : q.list(resource, "")) {
+      if (!q.spend(50)) break;
+      if (std::ranges::any_of(kPaths,
+                              [&](auto path) { return item->string(path) == name_of(attributes_class); }))
+        users.push_back(item);
+    }
+  }
+  if (users.empty()) return false;
+  finding.cause = "The " + title_of(attributes_class) + " stays until no claim or volume names it.";
+  Strings names;
+  if (follow(q, users, names)) finding.level = Level::kEffect;
+  for (std::size_t i = 0; i < names.size(); ++i) {
+    if (const std::string ns(users[i]->string("metadata.namespace")); !ns.empty()) names[i] += " in " + ns;
+  }
+  finding.reason = "AttributesClassInUse";
+  finding.because("It is named by " + listed(names) + ".")
+      .step("Give them another volumeAttributesClassName, or delete them if their data is no longer needed.",
+            command_on(q.open(*users[0]), "edit"));
+  return true;
+}
+
 // Names the client that has added the finalizer, or "".
 std::string manager_of(const Value& object, const std::string& finalizer) {
   for (const Value& entry : items(object, "metadata.managedFields")) {
@@ -79,7 +107,7 @@ std::string remover_of(const std::string& finalizer) {
   if (finalizer == api::kLocalFinalizer) return "the kubelet of its node, after it has deleted the files,";
   if (finalizer == "service.kubernetes.io/load-balancer-cleanup") return "the cloud-controller-manager";
   if (finalizer == "orphan" || finalizer == "batch.kubernetes.io/job-tracking" ||
-      finalizer.starts_with("networking.k8s.io/"))
+      finalizer == api::kAttributesClassProtection || finalizer.starts_with("networking.k8s.io/"))
     return "the controller-manager";
   return "the controller that added it";
 }
@@ -105,6 +133,10 @@ void check_finalizer(Inquiry& q, const Value& object, std::size_t index, Level l
     return void(finding.step("Delete the claim if its data is no longer needed.",
                              command({"delete", "persistentvolumeclaim/" + claim}, ns)));
   }
+  if (finalizer == api::kAttributesClassProtection && kind == "VolumeAttributesClass" &&
+      text(object, "apiVersion").starts_with("storage.k8s.io/") &&
+      check_attributes_class_in_use(q, object, finding))
+    return;
   if (finalizer == "foregroundDeletion") {
     finding.reason = "WaitsForDependents";
     check_dependents(q, object, finding);
