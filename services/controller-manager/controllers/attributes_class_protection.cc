@@ -1,4 +1,5 @@
-// Removes the finalizer of a deleted VolumeAttributesClass when no claim or volume names the class any more.
+// Gives each VolumeAttributesClass its finalizer, and removes it from a deleted class that no claim or volume
+// names.
 #include "libs/api/rules/local_volume.h"
 #include "libs/client/finalizers.h"
 #include "libs/controllers/builder.h"
@@ -21,19 +22,31 @@ class AttributesClassProtection {
         volumes_(context.informers.get<VolumeView>().lister()) {}
 
   ReconcileResult reconcile(const std::string& name) {
-    const auto deleted = classes_.get(name);
-    if (!deleted || !deleted->metadata.deleting || !deleted->is_protected) return Requeue::none();
+    const auto found = classes_.get(name);
+    if (!found) return Requeue::none();
+    if (!found->metadata.deleting && !found->is_protected) return protect(name);
+    if (!found->metadata.deleting || !found->is_protected) return Requeue::none();
     if (!claims_.by_index(attributes_of_claim, name).empty() ||
         !volumes_.by_index(attributes_of_volume, name).empty())
       return Requeue::none();
     const auto removed =
         client::remove_finalizer(context_.client, client::resource_of<AttributesClassView>(),
-                                 {"", name, deleted->metadata.uid}, api::kAttributesClassProtection);
+                                 {"", name, found->metadata.uid}, api::kAttributesClassProtection);
     if (!removed.ok()) return ignore_not_found(removed.error());
     return Requeue::none();
   }
 
  private:
+  // Admission adds the finalizer only to new classes.
+  ReconcileResult protect(const std::string& name) {
+    json::Value change;
+    change["metadata"]["finalizers"].push_back(api::kAttributesClassProtection);
+    const auto patched = context_.client.patch_json(client::resource_of<AttributesClassView>(), "", name,
+                                                    client::PatchType::kStrategicMerge, change);
+    if (!patched.ok()) return ignore_not_found(patched.error());
+    return Requeue::none();
+  }
+
   Context& context_;
   const client::Lister<AttributesClassView>& classes_;
   const client::Lister<ClaimView>& claims_;

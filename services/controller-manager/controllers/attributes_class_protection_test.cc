@@ -44,5 +44,20 @@ TEST_CASE("a deleted VolumeAttributesClass stays while a claim or a volume names
   CHECK(eventually([&] { return names().empty(); }));
 }
 
+TEST_CASE("a VolumeAttributesClass without the finalizer gets it, and keeps its other finalizers") {
+  TestCluster cluster;
+  const std::string classes = "/apis/storage.k8s.io/v1/volumeattributesclasses";
+  cluster.api.json("POST", classes, 201,
+                   R"({"metadata":{"name":"old"},"driverName":"disk","parameters":{"a":"b"}})");
+  cluster.api.json("PATCH", classes + "/old", 200, R"({"metadata":{"finalizers":["a.io/b"]}})",
+                   "application/merge-patch+json");
+  cluster.run("attributes_class_protection");
+  CHECK(eventually([&] {
+    const std::string text =
+        json::write(*cluster.api.json("GET", classes + "/old", 200).find_path({"metadata", "finalizers"}));
+    return text.find("kubernetes.io/vac-protection") != text.npos && text.find("a.io/b") != text.npos;
+  }));
+}
+
 }  // namespace
 }  // namespace coxswain::controllers
