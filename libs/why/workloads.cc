@@ -104,11 +104,14 @@ void check_deployment(Inquiry& q, const Value& deployment) {
     const std::string_view existing = item->part("status.replicas");
     if (item->part("spec.replicas") == "0" && (existing.empty() || existing == "0")) continue;
     const Value& set = q.open(*item);
-    const bool is_broken = q.examine(set);
+    const bool is_old = revision_of(set) < revision_of(deployment);
+    // The refusal of an earlier template may be repaired. If it is not, the new ReplicaSet reports it, too.
+    const bool was_refused = is_old && is_true(set, "ReplicaFailure");
+    const bool is_broken = was_refused ? q.examine_all(q.owned("pods", set)) : q.examine(set);
     is_explained = is_explained || is_broken;
-    if (revision_of(set) >= revision_of(deployment)) continue;
+    if (!is_old) continue;
     has_old_pods = true;
-    if (!is_broken && number(set, "status.readyReplicas") > 0)
+    if (!is_broken && !was_refused && number(set, "status.readyReplicas") > 0)
       working_revision = std::max(working_revision, revision_of(set));
   }
   const Value& progress = condition(deployment, "Progressing");
@@ -131,7 +134,8 @@ void check_deployment(Inquiry& q, const Value& deployment) {
           command_on(deployment, "rollout undo", {"--to-revision=" + std::to_string(working_revision)}));
     else
       finding.step("See the earlier revisions.", command_on(deployment, "rollout history"));
-  } else if (!is_explained && is_true(deployment, "ReplicaFailure")) {
+  } else if (!is_explained && !has_old_pods && is_true(deployment, "ReplicaFailure")) {
+    // The controller copies this condition from old ReplicaSets, too.
     check_refusal(q, deployment, text(condition(deployment, "ReplicaFailure"), "message"));
   } else if (!is_explained && text(progress, "reason") == "ReplicaSetCreateError") {
     check_refusal(q, deployment, text(progress, "message"));
