@@ -199,8 +199,15 @@ void check_namespace(Inquiry& q, const Value& ns, Level level) {
     is_explained = q.examine_all(q.list("apiservices.apiregistration.k8s.io", ""));
   Strings names;
   for (const std::string& resource : q.source.namespaced_resources()) {
-    if (!resource.starts_with("events") && q.may_list(resource, name_of(ns)))
-      is_explained = follow(q, q.list(resource, name_of(ns)), names) || is_explained;
+    if (resource.starts_with("events") || !q.may_list(resource, name_of(ns))) continue;
+    const Items& left = q.list(resource, name_of(ns));
+    is_explained = follow(q, left, names) || is_explained;
+    // The group of a custom resource has a dot.
+    if (left.empty() || std::ranges::count(resource, '.') < 2 ||
+        !is_true(ns, "NamespaceDeletionContentFailure"))
+      continue;
+    const Value* definition = q.get("customresourcedefinitions.apiextensions.k8s.io", "", resource).object;
+    if (definition != nullptr && check_conversion(q, *definition) != nullptr) is_explained = true;
   }
   if (!is_explained && level == Level::kCause) is_explained = check_daemon(q, ns, "controller-manager");
   Finding& finding = q.add(is_explained ? Level::kEffect : level, "NamespaceNotEmpty", ns,
