@@ -130,6 +130,7 @@ def test_a_webhook_with_a_url_is_reported_until_a_call_succeeds(s):
     equal(s.put_map("m", {}).status, 201, "the request after the repair")
     says(doctor(s, code=0), "no problems and no warnings")
     equal(s.call("POST", f"{MAPS}?timeout=1ms", {"metadata": {"name": "slow"}}).status, 504, "a client that does not wait")
+    wait_until("the time-out is logged", 10, lambda: "within the time that the client has allowed" in s.log.read_text())
     says(doctor(s, code=0), "no problems and no warnings")
 
 

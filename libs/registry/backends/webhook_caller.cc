@@ -11,6 +11,7 @@
 #include "libs/common/base/utf8.h"
 #include "libs/common/log/contain.h"
 #include "libs/common/log/log.h"
+#include "libs/common/log/throttle.h"
 #include "libs/http/async_client.h"
 #include "libs/http/byte_budget.h"
 #include "libs/registry/backends/failing_webhooks.h"
@@ -253,6 +254,9 @@ class WebhookCaller::Impl {
             open, make_error(ErrorCode::kIo, open.url + " has answered " + std::to_string(response->status)));
       else if (!open.is_hurried || response.ok() || response.error().code != ErrorCode::kDeadlineExceeded)
         log_failure(open, answer.error());
+      else if (hurried_lines_.due())
+        log_warning("a webhook did not answer within the time that the client has allowed",
+                    {{"webhook", open.name}});
       const Done done = std::exchange(open.done, nullptr);
       if (answer.ok() && open.kept == KeptOfReview::kText) answer = json::Value(shortest_text(open, *answer));
       done(std::move(answer));
@@ -287,6 +291,7 @@ class WebhookCaller::Impl {
   ParsedObjects& objects_;
   Random& random_;
   FailingWebhooks failing_;
+  LogThrottle hurried_lines_{10'000};
   UserPlaces places_{kMostCalls, kMostCallsOfUser};
   UserPlaces review_places_{kMostCalls / 2,
                             kMostCallsOfUser / 8};  // users need no permission to cause these calls
