@@ -51,6 +51,14 @@ def test_no_url_evades_a_policy_for_the_binding_of_pods(s):
     created(s, POLICIES, policy("c", "", "false", matchConstraints=excluding))
     bind(s, "c")
     refused(s.call("POST", f"{DEFAULT}/bindings", {"metadata": {"name": pod}, "target": {"name": "n"}}), 422, "Policy 'c'")
+    s.call("DELETE", f"{POLICIES}/c")
+    created(s, POLICIES, policy("d", "bindings", "false"))
+    bind(s, "d", matchResources={"excludeResourceRules": matching("pods/*")["resourceRules"]})
+    refused(s.call("POST", f"{DEFAULT}/bindings", {"metadata": {"name": pod}, "target": {"name": "n"}}), 422, "Policy 'd'")
+    s.call("DELETE", f"{POLICIES}/d")
+    created(s, POLICIES, policy("e", "bindings", "false"))
+    bind(s, "e", matchResources={"excludeResourceRules": matching("bindings")["resourceRules"]})
+    equal(s.call("POST", f"{DEFAULT}/bindings", {"metadata": {"name": pod}, "target": {"name": "n"}}).status, 201, "the binding excludes the request")
 
 
 def test_a_bound_policy_denies_or_warns(s):

@@ -16,25 +16,35 @@ namespace {
 
 Error failure(std::string message) { return make_error(ErrorCode::kInvalidArgument, std::move(message)); }
 
-// Returns the version in which a MatchResources matches the request, or null. Without rules, all resources
-// match.
-Result<const CatalogueEntry*> match(AdmissionView& view, const json::Value* resources,
-                                    const AdmissionRequest& request) {
-  if (resources == nullptr) return request.entry;
+// The names under which a request matches. A POST to `bindings` has two (AdmissionRequest::alias).
+struct Match {
+  const CatalogueEntry* version = nullptr;  // the version of the request's own resource
+  const CatalogueEntry* alias = nullptr;
+
+  explicit operator bool() const { return version != nullptr || alias != nullptr; }
+};
+
+// Matches a MatchResources. Without rules, all resources match. An exclusion exempts a request only under the
+// name that it matches.
+Result<Match> match(AdmissionView& view, const json::Value* resources, const AdmissionRequest& request) {
+  Match found{request.entry, request.alias};
+  if (resources == nullptr) return found;
   const std::string policy = resources->get_string("matchPolicy");
-  const json::Array& rules = json::list_at(*resources, "resourceRules");
-  const CatalogueEntry* version = rules.empty() ? request.entry : match_rules(rules, policy, request);
-  if (version == nullptr) return nullptr;
-  // An exclusion exempts a request only under the name that it matches.
-  const json::Array& exclusions = json::list_at(*resources, "excludeResourceRules");
-  const CatalogueEntry* excluded = match_rules(exclusions, policy, request);
-  if (version == request.alias || (excluded != nullptr && excluded != request.alias)) {
-    if (!matches_alias(rules, request) || matches_alias(exclusions, request)) return nullptr;
-    version = request.alias;
-  }
+  const auto match_both = [&](const json::Array& rules) {
+    const CatalogueEntry* version = match_rules(rules, policy, request);
+    return Match{version == request.alias ? nullptr : version,
+                 matches_alias(rules, request) ? request.alias : nullptr};
+  };
+  if (const json::Array& rules = json::list_at(*resources, "resourceRules"); !rules.empty())
+    found = match_both(rules);
+  if (!found) return found;
+  const Match excluded = match_both(json::list_at(*resources, "excludeResourceRules"));
+  if (excluded.version != nullptr) found.version = nullptr;
+  if (excluded.alias != nullptr) found.alias = nullptr;
+  if (!found) return found;
   const api::ApiResult<bool> selected = match_selectors(view, *resources, request);
   if (!selected.ok()) return failure(selected.error().message);
-  return *selected ? version : nullptr;
+  return *selected ? found : Match();
 }
 
 Result<std::vector<const json::Value*>> find_params(AdmissionView& view, const api::schema::Resource& kind,
@@ -62,13 +72,16 @@ Result<std::vector<const json::Value*>> find_params(AdmissionView& view, const a
   return found;
 }
 
-// `invocation` is complete except for its parameters. `kind` is their kind, or null if the policy has no
-// parameters.
-Result<void> add_binding(AdmissionView& view, const AdmissionRequest& request, const CatalogueEntry* kind,
-                         Invocation invocation, std::vector<Invocation>& to) {
-  COX_ASSIGN_OR_RETURN(const CatalogueEntry* const matched,
+// `invocation` is complete except for its version and its parameters. `kind` is their kind, or null if the
+// policy has no parameters.
+Result<void> add_binding(AdmissionView& view, const AdmissionRequest& request, const Match& of_policy,
+                         const CatalogueEntry* kind, Invocation invocation, std::vector<Invocation>& to) {
+  COX_ASSIGN_OR_RETURN(const Match of_binding,
                        match(view, invocation.binding->find_path({"spec", "matchResources"}), request));
-  if (matched == nullptr) return {};
+  // The policy and the binding must match the same name.
+  if (of_binding.version != nullptr) invocation.version = of_policy.version;
+  if (invocation.version == nullptr && of_binding.alias != nullptr) invocation.version = of_policy.alias;
+  if (invocation.version == nullptr) return {};
   const json::Value* reference = invocation.binding->find_path({"spec", "paramRef"});
   if (kind == nullptr || reference == nullptr) {
     to.push_back(std::move(invocation));
@@ -128,28 +141,26 @@ class BindingsOfPolicies {
 void add_policy(AdmissionView& view, const AdmissionRequest& request, const ObjectList::value_type& stored,
                 BindingsOfPolicies& bindings, std::vector<Invocation>& to) {
   const json::Value& policy = *stored;
-  const Result<const CatalogueEntry*> version =
-      match(view, policy.find_path({"spec", "matchConstraints"}), request);
-  if (version.ok() && *version == nullptr) return;
+  const Result<Match> matched = match(view, policy.find_path({"spec", "matchConstraints"}), request);
+  if (matched.ok() && !*matched) return;
   Invocation invocation{.policy = &policy};
   const auto [first, end] = bindings.of(policy.get_string_path({"metadata", "name"}));
   if (policy.find("spec") == nullptr || first == end) return;
   const json::Value* param_kind = json::object_at(invocation.spec(), "paramKind");
   const CatalogueEntry* kind =
       param_kind == nullptr ? nullptr : find_param_kind(*request.catalogue, *param_kind);
-  if (!version.ok() || (param_kind != nullptr && kind == nullptr)) {
+  if (!matched.ok() || (param_kind != nullptr && kind == nullptr)) {
     invocation.failure = "failed to configure policy: " +
-                         (version.ok() ? "failed to find resource referenced by paramKind: '" +
+                         (matched.ok() ? "failed to find resource referenced by paramKind: '" +
                                              param_kind->get_string("apiVersion") +
                                              ", Kind=" + param_kind->get_string("kind") + "'"
-                                       : version.error().message);
+                                       : matched.error().message);
     return to.push_back(std::move(invocation));
   }
-  invocation.version = *version;
   invocation.compiled = compiled_form(stored, invocation.spec());
   for (auto bound = first; bound != end; ++bound) {
     invocation.binding = bound->second;
-    if (const Result<void> added = add_binding(view, request, kind, invocation, to); !added.ok()) {
+    if (const Result<void> added = add_binding(view, request, *matched, kind, invocation, to); !added.ok()) {
       to.push_back({.policy = &policy,
                     .binding = invocation.binding,
                     .failure = "failed to configure binding: " + added.error().message});
