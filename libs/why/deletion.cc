@@ -66,13 +66,15 @@ void check_claim_in_use(Inquiry& q, const Value& claim, Finding& finding) {
             command_on(q.open(*users[0]), "delete"));
 }
 
-// Returns whether a claim or a volume names the class.
+// Returns whether a claim or a volume names the class, or may do so unseen by the caller.
 bool check_attributes_class_in_use(Inquiry& q, const Value& attributes_class, Finding& finding) {
   constexpr std::string_view kPaths[] = {"spec.volumeAttributesClassName",
                                          "status.currentVolumeAttributesClassName",
                                          "status.modifyVolumeStatus.targetVolumeAttributesClassName"};
   Items users;
+  bool sees_all = true;
   for (const char* resource : {"persistentvolumeclaims", "persistentvolumes"}) {
+    sees_all = sees_all && q.may_list(resource, "");
     for (Item* item : q.list(resource, "")) {
       if (!q.spend(50)) break;
       if (std::ranges::any_of(kPaths,
@@ -80,8 +82,12 @@ bool check_attributes_class_in_use(Inquiry& q, const Value& attributes_class, Fi
         users.push_back(item);
     }
   }
-  if (users.empty()) return false;
+  if (users.empty() && sees_all) return false;
   finding.cause = "The " + title_of(attributes_class) + " stays until no claim or volume names it.";
+  if (users.empty()) {
+    finding.step("Ask a user who may list all claims and volumes to repeat this command.");
+    return true;
+  }
   Strings names;
   if (follow(q, users, names)) finding.level = Level::kEffect;
   for (std::size_t i = 0; i < names.size(); ++i) {
@@ -89,8 +95,10 @@ bool check_attributes_class_in_use(Inquiry& q, const Value& attributes_class, Fi
   }
   finding.reason = "AttributesClassInUse";
   finding.because("It is named by " + listed(names) + ".")
-      .step("Give them another volumeAttributesClassName, or delete them if their data is no longer needed.",
-            command_on(q.open(*users[0]), "edit"));
+      .step(
+          "Give them another volumeAttributesClassName, and wait for the change. Delete claims that are not "
+          "bound, because they cannot be changed.",
+          command_on(q.open(*users[0]), "edit"));
   return true;
 }
 
@@ -110,6 +118,17 @@ std::string remover_of(const std::string& finalizer) {
       finalizer == api::kAttributesClassProtection || finalizer.starts_with("networking.k8s.io/"))
     return "the controller-manager";
   return "the controller that added it";
+}
+
+// Returns whether the objects of `definition` cannot be deleted, because its conversion webhook is down.
+bool conversion_blocks_deletion(Inquiry& q, const Value& definition) {
+  Finding* conversion = check_conversion(q, definition);
+  if (conversion == nullptr) return false;
+  conversion->step(
+      "If the webhook is gone for good, turn the conversion off. Controllers may then misread the objects.",
+      command_on(definition, "patch",
+                 {"--type=merge", "-p", R"({"spec":{"conversion":{"strategy":"None","webhook":null}}})"}));
+  return true;
 }
 
 void check_finalizer(Inquiry& q, const Value& object, std::size_t index, Level level) {
@@ -145,15 +164,7 @@ void check_finalizer(Inquiry& q, const Value& object, std::size_t index, Level l
     // The name of another kind of object, such as a Role, could be a flag of the suggested command.
     Strings names;
     if (follow(q, q.list(name_of(object), ""), names)) finding.level = Level::kEffect;
-    if (Finding* conversion = check_conversion(q, object)) {
-      finding.level = Level::kEffect;
-      conversion->step(
-          "If the webhook is gone for good, turn the conversion off. Controllers may then misread the "
-          "objects.",
-          command_on(
-              object, "patch",
-              {"--type=merge", "-p", R"({"spec":{"conversion":{"strategy":"None","webhook":null}}})"}));
-    }
+    if (conversion_blocks_deletion(q, object)) finding.level = Level::kEffect;
     finding.cause = "The CustomResourceDefinition stays until all its objects are gone.";
     return void(finding.because(names.empty() ? "" : "These are left: " + listed(names) + ".")
                     .step("List them.", command({"get", name_of(object), "-A"})));
@@ -207,7 +218,7 @@ void check_namespace(Inquiry& q, const Value& ns, Level level) {
         !is_true(ns, "NamespaceDeletionContentFailure"))
       continue;
     const Value* definition = q.get("customresourcedefinitions.apiextensions.k8s.io", "", resource).object;
-    if (definition != nullptr && check_conversion(q, *definition) != nullptr) is_explained = true;
+    if (definition != nullptr && conversion_blocks_deletion(q, *definition)) is_explained = true;
   }
   if (!is_explained && level == Level::kCause) is_explained = check_daemon(q, ns, "controller-manager");
   Finding& finding = q.add(is_explained ? Level::kEffect : level, "NamespaceNotEmpty", ns,

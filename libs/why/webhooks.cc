@@ -11,8 +11,7 @@ namespace {
 bool is_backend_down(Inquiry& q, const Value& user, const std::string& ns, const std::string& name) {
   if (name.empty()) {
     q.note("The " + title_of(user) +
-           " calls a URL, and the server behind it was not checked. `coxctl doctor` shows whether the last "
-           "call has failed.");
+           " calls a URL, and the server behind it was not checked. The api-server logs failed calls.");
     return false;
   }
   const Value* service = check_backend(q, user, ns, name);
@@ -57,6 +56,7 @@ void check_webhooks(Inquiry& q, const Value& configuration) {
 
 Finding* check_conversion(Inquiry& q, const Value& definition) {
   if (text(definition, "spec.conversion.strategy") != "Webhook") return nullptr;
+  if (items(definition, "spec.versions").size() == 1) return nullptr;  // there is nothing to convert
   const Value& service = at(definition, "spec.conversion.webhook.clientConfig.service");
   if (!is_backend_down(q, definition, text(service, "namespace"), text(service, "name"))) return nullptr;
   return &q.add(Level::kEffect, "ConversionUnreachable", definition,

@@ -106,7 +106,9 @@ void check_deployment(Inquiry& q, const Value& deployment) {
     const Value& set = q.open(*item);
     const bool is_old = revision_of(set) < revision_of(deployment);
     // The refusal of an earlier template may be repaired. If it is not, the new ReplicaSet reports it, too.
-    const bool was_refused = is_old && is_true(set, "ReplicaFailure");
+    // But only the old ReplicaSet can report that it may not delete its surplus pods.
+    const bool was_refused =
+        is_old && is_true(set, "ReplicaFailure") && number(set, "status.replicas") <= replicas_of(set).wanted;
     const bool is_broken = was_refused ? q.examine_all(q.owned("pods", set)) : q.examine(set);
     is_explained = is_explained || is_broken;
     if (!is_old) continue;
