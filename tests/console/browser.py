@@ -4,14 +4,19 @@ With COXSWAIN_CONSOLE_FILES=libs/registry/console/web, the browser gets the file
 """
 import base64
 import contextlib
+import ctypes
+import errno
 import fcntl
 import json
 import mimetypes
 import os
 import pathlib
+import platform
 import re
 import select
 import shutil
+import socket
+import struct
 import subprocess
 import sys
 import tempfile
@@ -22,6 +27,7 @@ from checks import Failure, check, wait_until  # noqa: E402
 
 FILES = os.environ.get("COXSWAIN_CONSOLE_FILES")
 SECONDS = int(os.environ.get("COXSWAIN_CONSOLE_WAIT", 60))  # a shorter wait shows a failure sooner
+LIBC = ctypes.CDLL(None)
 KEY_CODES = {"Enter": 13, "Escape": 27, "Tab": 9, "Backspace": 8, "ArrowUp": 38, "ArrowDown": 40, "End": 35}
 FLAGS = """--headless --remote-debugging-pipe --no-sandbox --no-first-run --disable-gpu --disable-dev-shm-usage --disable-extensions --no-proxy-server
     --disable-background-networking --disable-component-update --disable-crash-reporter --disable-sync --ignore-certificate-errors --no-startup-window
@@ -35,6 +41,21 @@ def has_chromium():
     return shutil.which("chromium") is not None
 
 
+def hide_network_changes():
+    """Denies netlink sockets to this process, with a seccomp filter. Chromium would otherwise abort its requests whenever a pod starts or stops."""
+    socket_call = {"x86_64": 41, "aarch64": 198}.get(platform.machine())
+    if socket_call is None:
+        return
+    load, skip_unless, answer = 0x20, 0x15, 0x06
+    program = [(load, 0, 0, 0), (skip_unless, 0, 3, socket_call),  # the number of the system call
+               (load, 0, 0, 16), (skip_unless, 0, 1, socket.AF_NETLINK),  # its first argument
+               (answer, 0, 0, 0x50000 | errno.EAFNOSUPPORT), (answer, 0, 0, 0x7FFF0000)]  # fail, or allow
+    code = ctypes.create_string_buffer(b"".join(struct.pack("HBBI", *step) for step in program))
+    set_no_new_privileges, set_seccomp, filter_mode = 38, 22, 2
+    LIBC.prctl(set_no_new_privileges, 1, 0, 0, 0)
+    LIBC.prctl(set_seccomp, filter_mode, struct.pack("HP", len(program), ctypes.addressof(code)))
+
+
 class Browser:
     def __init__(self, other_host="127.0.0.1"):
         """The browser can reach only 127.0.0.1 and `other_host`."""
@@ -45,7 +66,7 @@ class Browser:
         self.process = subprocess.Popen(
             ["bash", "-c", f'exec "$@" 3<&{moved[0]} 4>&{moved[1]}', "bash", "chromium", *FLAGS, f"--user-data-dir={self.home}",
              f"--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1, EXCLUDE {other_host}"], pass_fds=moved, stdin=subprocess.DEVNULL,
-            stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL, env=dict(os.environ, HOME=self.home))
+            stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL, env=dict(os.environ, HOME=self.home), preexec_fn=hide_network_changes)
         for one in (commands, answers, *moved):
             os.close(one)
         self.unread, self.last_id, self.pages = b"", 0, {}
@@ -106,11 +127,10 @@ class Page:
         target = browser.call("Target.createTarget", url="about:blank", browserContextId=profile)["targetId"]
         self.session = browser.call("Target.attachToTarget", targetId=target, flatten=True)["sessionId"]
         browser.pages[self.session] = self
-        self.lost_request = False
+        self.to_abort = []
         for domain in ("Runtime", "Log", "Network"):
             self.call(domain + ".enable")
-        if FILES:
-            self.call("Fetch.enable", patterns=[{"urlPattern": "*/console/*.*", "requestStage": "Response"}])
+        self.abort_once()
         self.resize(1280, 800)
 
     def call(self, method, **parameters):
@@ -125,8 +145,12 @@ class Page:
             self.requests.append((event["request"]["url"], event["request"]["headers"].get("Accept", "")))
         elif method == "Network.loadingFinished":
             self.received += event["encodedDataLength"]
-        elif method == "Network.loadingFailed" and "NETWORK_CHANGED" in event["errorText"]:
-            self.lost_request = True
+        elif method == "Fetch.requestPaused" and "responseStatusCode" not in event:
+            if part := next((part for part in self.to_abort if part in event["request"]["url"]), None):
+                self.to_abort.remove(part)
+                self.browser.send("Fetch.failRequest", self.session, requestId=event["requestId"], errorReason="ConnectionAborted")
+            else:
+                self.browser.send("Fetch.continueRequest", self.session, requestId=event["requestId"])
         elif method == "Fetch.requestPaused":
             path = pathlib.Path(FILES, urllib.parse.urlparse(event["request"]["url"]).path.removeprefix("/console/"))
             self.browser.send("Fetch.fulfillRequest", self.session, requestId=event["requestId"], responseCode=200,
@@ -144,16 +168,15 @@ class Page:
     def open(self, url):
         self.call("Page.navigate", url=url)
 
-    def has_loaded(self):
-        """Chromium aborts its requests whenever a pod of another test adds a network interface. The page is then loaded again."""
-        loaded = self.run("Boolean(document.querySelector('.page'))")
-        if not loaded and self.lost_request:
-            self.lost_request = False
-            self.call("Page.reload")
-        return loaded
+    def abort_once(self, *parts):
+        """For each of `parts`, aborts the next request whose URL contains it."""
+        self.to_abort = list(parts)
+        patterns = [{"urlPattern": f"*{part}*"} for part in parts] + ([{"urlPattern": "*/console/*.*", "requestStage": "Response"}] if FILES else [])
+        if patterns:
+            self.call("Fetch.enable", patterns=patterns)
 
     def go(self, route):
-        wait_until("the page has loaded", SECONDS, self.has_loaded, 0.02)
+        self.wait("Boolean(document.querySelector('.page'))")
         self.run(f"new Promise(done => {{addEventListener('hashchange', () => done()); location.hash = {json.dumps(route)}}})")
 
     def resize(self, width, height, scale=1):

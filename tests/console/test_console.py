@@ -260,6 +260,20 @@ def test_a_deletion_names_the_data_that_is_lost(t):
     page.press("Escape")
 
 
+def test_a_page_survives_aborted_requests(t):
+    """Chromium aborts its requests whenever a pod starts on the same machine."""
+    for parts in (["/secrets/database", "/selfsubjectaccessreviews"], ["/tabs/summary.js"], ["/console/actions.js"]):
+        with open_console(t) as link, t.browser.page() as page:
+            page.abort_once(*parts)
+            page.open(link)
+            page.go("#/object/secrets/shop/database")
+            wait_until("the requests are aborted", 60, lambda: page.text() and not page.to_abort, 0.02)
+            page.shows("Opaque")
+            page.shows("Delete", ".actions")
+    t.page.go("#/unknown")
+    t.page.shows("This page cannot be shown")
+
+
 def test_secrets_are_hidden_and_names_are_only_text(t):
     page = t.page
     page.requests.clear()

@@ -1,4 +1,5 @@
 // The parts that several pages share.
+import {send} from './api.js';
 import {h, put, update} from './dom.js';
 import {ago, amount, count} from './format.js';
 import {objectHref} from './routes.js';
@@ -86,10 +87,28 @@ export function dialog({title, content, confirm, danger, act, wide}) {
   }));
 }
 
+// The browser remembers a module that it could not fetch, so only a reload helps after an aborted request (see send()).
+// If the server has the file, the page is reloaded, but only once until the import succeeds.
+async function importOrReload(file, signal) {
+  const key = 'reloaded for ' + file;
+  try {
+    const module = await import(file);
+    sessionStorage.removeItem(key);
+    return module;
+  } catch (error) {
+    await send('/console/' + file.slice('./'.length), {accept: '*/*', signal});
+    if (!sessionStorage.getItem(key)) {
+      sessionStorage.setItem(key, 'yes');
+      location.reload();
+    }
+    throw error;
+  }
+}
+
 // Imports FOLDER/NAME.js, and calls its default export to fill `place`.
 export async function mount(place, file, context) {
   try {
-    const {default: show} = await import(file);
+    const {default: show} = await importOrReload(file, context.signal);
     if (!context.signal.aborted) await show(place, context);
   } catch (error) {
     if (!context.signal.aborted) put(place, h('.empty', {role: 'alert'}, h('strong', 'This page cannot be shown'), h('p', error.message)));
