@@ -96,8 +96,8 @@ bool check_attributes_class_in_use(Inquiry& q, const Value& attributes_class, Fi
   finding.reason = "AttributesClassInUse";
   finding.because("It is named by " + listed(names) + ".")
       .step(
-          "Give them another volumeAttributesClassName, and wait for the change. Delete claims that are not "
-          "bound, because they cannot be changed.",
+          "Give them another volumeAttributesClassName, and wait for the change. A claim that is not "
+          "bound cannot be changed: delete it if its data is no longer needed.",
           command_on(q.open(*users[0]), "edit"));
   return true;
 }
@@ -118,17 +118,6 @@ std::string remover_of(const std::string& finalizer) {
       finalizer == api::kAttributesClassProtection || finalizer.starts_with("networking.k8s.io/"))
     return "the controller-manager";
   return "the controller that added it";
-}
-
-// Returns whether the objects of `definition` cannot be deleted, because its conversion webhook is down.
-bool conversion_blocks_deletion(Inquiry& q, const Value& definition) {
-  Finding* conversion = check_conversion(q, definition);
-  if (conversion == nullptr) return false;
-  conversion->step(
-      "If the webhook is gone for good, turn the conversion off. Controllers may then misread the objects.",
-      command_on(definition, "patch",
-                 {"--type=merge", "-p", R"({"spec":{"conversion":{"strategy":"None","webhook":null}}})"}));
-  return true;
 }
 
 void check_finalizer(Inquiry& q, const Value& object, std::size_t index, Level level) {
@@ -164,7 +153,15 @@ void check_finalizer(Inquiry& q, const Value& object, std::size_t index, Level l
     // The name of another kind of object, such as a Role, could be a flag of the suggested command.
     Strings names;
     if (follow(q, q.list(name_of(object), ""), names)) finding.level = Level::kEffect;
-    if (conversion_blocks_deletion(q, object)) finding.level = Level::kEffect;
+    if (Finding* conversion = check_conversion(q, object)) {
+      finding.level = Level::kEffect;
+      conversion->step(
+          "If the webhook is gone for good, turn the conversion off. Controllers may then misread the "
+          "objects.",
+          command_on(
+              object, "patch",
+              {"--type=merge", "-p", R"({"spec":{"conversion":{"strategy":"None","webhook":null}}})"}));
+    }
     finding.cause = "The CustomResourceDefinition stays until all its objects are gone.";
     return void(finding.because(names.empty() ? "" : "These are left: " + listed(names) + ".")
                     .step("List them.", command({"get", name_of(object), "-A"})));
@@ -208,17 +205,18 @@ void check_namespace(Inquiry& q, const Value& ns, Level level) {
   bool is_explained = false;
   if (is_true(ns, "NamespaceDeletionDiscoveryFailure"))
     is_explained = q.examine_all(q.list("apiservices.apiregistration.k8s.io", ""));
+  const bool has_failed_conversion =
+      text(condition(ns, "NamespaceDeletionContentFailure"), "message").find("conversion webhook") !=
+      std::string::npos;
   Strings names;
   for (const std::string& resource : q.source.namespaced_resources()) {
     if (resource.starts_with("events") || !q.may_list(resource, name_of(ns))) continue;
     const Items& left = q.list(resource, name_of(ns));
     is_explained = follow(q, left, names) || is_explained;
     // The group of a custom resource has a dot.
-    if (left.empty() || std::ranges::count(resource, '.') < 2 ||
-        !is_true(ns, "NamespaceDeletionContentFailure"))
-      continue;
+    if (!has_failed_conversion || left.empty() || std::ranges::count(resource, '.') < 2) continue;
     const Value* definition = q.get("customresourcedefinitions.apiextensions.k8s.io", "", resource).object;
-    if (definition != nullptr && conversion_blocks_deletion(q, *definition)) is_explained = true;
+    if (definition != nullptr && check_conversion(q, *definition) != nullptr) is_explained = true;
   }
   if (!is_explained && level == Level::kCause) is_explained = check_daemon(q, ns, "controller-manager");
   Finding& finding = q.add(is_explained ? Level::kEffect : level, "NamespaceNotEmpty", ns,

@@ -83,11 +83,17 @@ void follow_policy(Inquiry& q, const std::string& type, const std::string& name,
 
 }  // namespace
 
+bool cannot_delete_pods(const Value& set) {
+  return text(condition(set, "ReplicaFailure"), "reason") == "FailedDelete";
+}
+
 void check_refusal(Inquiry& q, const Value& owner, const std::string& message) {
   const Value& workload = q.workload_of(owner);
   const std::string& ns = ns_of(owner);
-  const std::string what =
-      (text(owner, "kind") == "CronJob" ? "the Jobs of " : "the pods of ") + title_of(workload);
+  const std::string what = (cannot_delete_pods(owner)          ? "the deletion of pods of "
+                            : text(owner, "kind") == "CronJob" ? "the Jobs of "
+                                                               : "the pods of ") +
+                           title_of(workload);
   const auto add = [&](std::string_view reason, const std::string& cause) -> Finding& {
     return q.add(Level::kCause, reason, workload, cause).because(message);
   };
@@ -132,6 +138,9 @@ void check_refusal(Inquiry& q, const Value& owner, const std::string& message) {
   } else if (has(message, " usage per ") || has(message, "limit to request ratio")) {
     add("RefusedByLimitRange", "A LimitRange of the namespace refuses " + what + ".")
         .step("Keep the requests and limits within its bounds.", command({"describe", "limitranges"}, ns));
+  } else if (cannot_delete_pods(owner)) {
+    add("Refused", "The api-server refuses " + what + ".")
+        .step("Remove the obstacle that the message names.");
   } else {
     advise_change(add("Refused", "The api-server refuses " + what + "."), workload,
                   "Correct what the message names.");

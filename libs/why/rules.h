@@ -38,6 +38,7 @@ void advise_change(Finding& finding, const Value& workload, const std::string& a
 
 // refusals.cc: explains the message with which the api-server has refused the pods or jobs of `owner`.
 void check_refusal(Inquiry& q, const Value& owner, const std::string& message);
+bool cannot_delete_pods(const Value& set);  // whether its ReplicaFailure is about a deletion
 
 // network.cc
 void check_service(Inquiry& q, const Value& service);

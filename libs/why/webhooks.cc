@@ -56,7 +56,6 @@ void check_webhooks(Inquiry& q, const Value& configuration) {
 
 Finding* check_conversion(Inquiry& q, const Value& definition) {
   if (text(definition, "spec.conversion.strategy") != "Webhook") return nullptr;
-  if (items(definition, "spec.versions").size() == 1) return nullptr;  // there is nothing to convert
   const Value& service = at(definition, "spec.conversion.webhook.clientConfig.service");
   if (!is_backend_down(q, definition, text(service, "namespace"), text(service, "name"))) return nullptr;
   return &q.add(Level::kEffect, "ConversionUnreachable", definition,

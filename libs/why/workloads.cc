@@ -97,7 +97,7 @@ void advise_change(Finding& finding, const Value& workload, const std::string& a
 }
 
 void check_deployment(Inquiry& q, const Value& deployment) {
-  bool is_explained = false, has_old_pods = false;
+  bool is_explained = false, has_old_pods = false, keeps_pods = false;
   std::int64_t working_revision = 0;
   for (Item* item : q.owned("replicasets.apps", deployment)) {
     if (!q.spend(0)) break;
@@ -107,10 +107,10 @@ void check_deployment(Inquiry& q, const Value& deployment) {
     const bool is_old = revision_of(set) < revision_of(deployment);
     // The refusal of an earlier template may be repaired. If it is not, the new ReplicaSet reports it, too.
     // But only the old ReplicaSet can report that it may not delete its surplus pods.
-    const bool was_refused =
-        is_old && is_true(set, "ReplicaFailure") && number(set, "status.replicas") <= replicas_of(set).wanted;
+    const bool was_refused = is_old && is_true(set, "ReplicaFailure") && !cannot_delete_pods(set);
     const bool is_broken = was_refused ? q.examine_all(q.owned("pods", set)) : q.examine(set);
     is_explained = is_explained || is_broken;
+    keeps_pods = keeps_pods || cannot_delete_pods(set);
     if (!is_old) continue;
     has_old_pods = true;
     if (!is_broken && !was_refused && number(set, "status.readyReplicas") > 0)
@@ -128,7 +128,9 @@ void check_deployment(Inquiry& q, const Value& deployment) {
                              : is_explained ? Level::kEffect
                                             : Level::kCause,
                              is_stalled ? "RolloutStalled" : "RolloutWaits", deployment,
-                             rollout + (is_stalled ? " has stalled." : " waits for pods to become ready."));
+                             rollout + (is_stalled   ? " has stalled."
+                                        : keeps_pods ? " waits for pods to be deleted."
+                                                     : " waits for pods to become ready."));
     finding.because(is_stalled ? condition_text(progress) : "");
     if (working_revision > 0)
       finding.step(

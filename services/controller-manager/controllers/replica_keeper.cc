@@ -36,16 +36,17 @@ std::map<std::string, int> ReplicaKeeper::related_per_node(const ReplicaSet& set
 }
 
 ReconcileResult ReplicaKeeper::write_status(const ReplicaSet& set, api::apps::v1::ReplicaSetStatus status,
-                                            const ReconcileResult& managed) {
+                                            const ReconcileResult& managed, const char* failure_reason) {
+  const auto* earlier = find_condition(status.conditions, "ReplicaFailure");
   if (managed.ok()) {
     remove_condition(status.conditions, "ReplicaFailure");
-  } else if (find_condition(status.conditions, "ReplicaFailure") == nullptr) {
+  } else if (earlier == nullptr || earlier->reason != failure_reason) {
     // Keeps the first error message. Each error may name a different pod, and each status update would
     // trigger another attempt at once.
     api::apps::v1::ReplicaSetCondition failure;
     failure.type = "ReplicaFailure";
     failure.status = "True";
-    failure.reason = "FailedCreate";
+    failure.reason = failure_reason;
     failure.message = utf8_start(managed.error().message, 8 << 10);
     set_condition(status.conditions, std::move(failure), context_.clock.unix_ms());
   }
@@ -81,7 +82,8 @@ ReconcileResult ReplicaKeeper::reconcile(const std::string& key, const ReplicaSe
       client::ref_to(sets_.kind, meta.namespace_, meta.name, meta.uid, meta.resourceVersion, {});
   if (settled && plan.create > 0) managed = control_.create(ref, to_json(set->spec.template_), plan.create);
   if (settled && !plan.remove.empty()) managed = control_.remove(ref, plan.remove);
-  auto result = write_status(*set, plan.status, managed);
+  auto result =
+      write_status(*set, plan.status, managed, plan.remove.empty() ? "FailedCreate" : "FailedDelete");
   if (result.ok() && plan.recheck_ms >= 0) return Requeue::after(plan.recheck_ms);
   if (result.ok() && !settled) return Requeue::after(PodControl::kUnsettledMs);
   return result;

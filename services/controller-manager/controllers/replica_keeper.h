@@ -31,7 +31,7 @@ class ReplicaKeeper {
  private:
   std::map<std::string, int> related_per_node(const api::apps::v1::ReplicaSet& set) const;
   ReconcileResult write_status(const api::apps::v1::ReplicaSet& set, api::apps::v1::ReplicaSetStatus status,
-                               const ReconcileResult& managed);
+                               const ReconcileResult& managed, const char* failure_reason);
 
   Context& context_;
   const Sets sets_;

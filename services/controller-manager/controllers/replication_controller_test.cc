@@ -47,12 +47,24 @@ TEST_CASE("a ReplicationController says why its pods are refused") {
   const auto failure = [&] {
     const json::Value set = cluster.api.json("GET", kControllers + "/r", 200);
     const json::Value* conditions = set.find_path({"status", "conditions"});
-    return conditions == nullptr ? std::string() : conditions->as_array().front().get_string("type");
+    if (conditions == nullptr) return std::string();
+    const json::Value& first = conditions->as_array().front();
+    return first.get_string("type") + " " + first.get_string("reason");
   };
-  CHECK(eventually([&] { return failure() == "ReplicaFailure"; }));
+  CHECK(eventually([&] { return failure() == "ReplicaFailure FailedCreate"; }));
   cluster.api.json("POST", "/api/v1/namespaces/default/serviceaccounts", 201,
                    R"({"metadata":{"name":"late"}})");
   CHECK(eventually([&] { return failure().empty(); }));
+
+  const std::string admission = "/apis/admissionregistration.k8s.io/v1/";
+  cluster.api.json("POST", admission + "validatingadmissionpolicies", 201, R"({"metadata":{"name":"keep"},
+    "spec":{"validations":[{"expression":"false"}],"matchConstraints":{"resourceRules":[
+      {"apiGroups":[""],"apiVersions":["v1"],"resources":["pods"],"operations":["DELETE"]}]}}})");
+  cluster.api.json(
+      "POST", admission + "validatingadmissionpolicybindings", 201,
+      R"({"metadata":{"name":"keep"},"spec":{"policyName":"keep","validationActions":["Deny"]}})");
+  cluster.api.json("PATCH", kControllers + "/r", 200, R"({"spec":{"replicas":0}})", kMergePatch);
+  CHECK(eventually([&] { return failure() == "ReplicaFailure FailedDelete"; }));
 }
 
 }  // namespace
