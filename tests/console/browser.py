@@ -52,8 +52,8 @@ def hide_network_changes():
                (answer, 0, 0, 0x50000 | errno.EAFNOSUPPORT), (answer, 0, 0, 0x7FFF0000)]  # fail, or allow
     code = ctypes.create_string_buffer(b"".join(struct.pack("HBBI", *step) for step in program))
     set_no_new_privileges, set_seccomp, filter_mode = 38, 22, 2
-    LIBC.prctl(set_no_new_privileges, 1, 0, 0, 0)
-    LIBC.prctl(set_seccomp, filter_mode, struct.pack("HP", len(program), ctypes.addressof(code)))
+    if LIBC.prctl(set_no_new_privileges, 1, 0, 0, 0) or LIBC.prctl(set_seccomp, filter_mode, struct.pack("HP", len(program), ctypes.addressof(code))):
+        raise OSError("the kernel has refused the seccomp filter")
 
 
 class Browser:
@@ -146,7 +146,7 @@ class Page:
         elif method == "Network.loadingFinished":
             self.received += event["encodedDataLength"]
         elif method == "Fetch.requestPaused" and "responseStatusCode" not in event:
-            if part := next((part for part in self.to_abort if part in event["request"]["url"]), None):
+            if part := next((part for part in self.to_abort if part in "{method} {url}".format(**event["request"])), None):
                 self.to_abort.remove(part)
                 self.browser.send("Fetch.failRequest", self.session, requestId=event["requestId"], errorReason="ConnectionAborted")
             else:
@@ -169,9 +169,9 @@ class Page:
         self.call("Page.navigate", url=url)
 
     def abort_once(self, *parts):
-        """For each of `parts`, aborts the next request whose URL contains it."""
+        """For each of `parts`, aborts the next request whose method and URL contain it."""
         self.to_abort = list(parts)
-        patterns = [{"urlPattern": f"*{part}*"} for part in parts] + ([{"urlPattern": "*/console/*.*", "requestStage": "Response"}] if FILES else [])
+        patterns = [{"urlPattern": "*"}] * bool(parts) + ([{"urlPattern": "*/console/*.*", "requestStage": "Response"}] if FILES else [])
         if patterns:
             self.call("Fetch.enable", patterns=patterns)
 

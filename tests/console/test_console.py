@@ -262,7 +262,7 @@ def test_a_deletion_names_the_data_that_is_lost(t):
 
 def test_a_page_survives_aborted_requests(t):
     """Chromium aborts its requests whenever a pod starts on the same machine."""
-    for parts in (["/secrets/database", "/selfsubjectaccessreviews"], ["/tabs/summary.js"], ["/console/actions.js"]):
+    for parts in (["/console/session", "/secrets/database", "/selfsubjectaccessreviews"], ["/tabs/summary.js"], ["/console/actions.js"]):
         with open_console(t) as link, t.browser.page() as page:
             page.abort_once(*parts)
             page.open(link)
@@ -270,8 +270,20 @@ def test_a_page_survives_aborted_requests(t):
             wait_until("the requests are aborted", 60, lambda: page.text() and not page.to_abort, 0.02)
             page.shows("Opaque")
             page.shows("Delete", ".actions")
-    t.page.go("#/unknown")
-    t.page.shows("This page cannot be shown")
+    with open_console(t) as link, t.browser.page(link) as page:
+        page.go("#/object/deployments.apps/shop/payments")
+        page.click("Scale")
+        page.shows("now ", "dialog")
+        page.abort_once("PATCH ")
+        page.type("3\n")
+        page.shows("The server does not answer", "dialog")  # a write is not repeated
+        page.call("Network.setBlockedURLs", urls=["*/console/yaml.js"])
+        page.requests.clear()
+        page.run("location.hash += '/yaml'")
+        page.wait("performance.getEntriesByType('navigation')[0].type == 'reload'")
+        page.shows("This page cannot be shown")
+        page.run("new Promise(done => setTimeout(done, 500))")
+        equal(sum(url.endswith("/app.js") for url, _ in page.requests), 1, "the reloads for a module that stays missing")
 
 
 def test_secrets_are_hidden_and_names_are_only_text(t):

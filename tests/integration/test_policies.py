@@ -56,9 +56,11 @@ def test_no_url_evades_a_policy_for_the_binding_of_pods(s):
     bind(s, "d", matchResources={"excludeResourceRules": matching("pods/*")["resourceRules"]})
     refused(s.call("POST", f"{DEFAULT}/bindings", {"metadata": {"name": pod}, "target": {"name": "n"}}), 422, "Policy 'd'")
     s.call("DELETE", f"{POLICIES}/d")
+    created(s, POLICIES, policy("other-name", "bindings", "false"))
+    bind(s, "other-name", matchResources=matching("pods/*"))
     created(s, POLICIES, policy("e", "bindings", "false"))
     bind(s, "e", matchResources={"excludeResourceRules": matching("bindings")["resourceRules"]})
-    equal(s.call("POST", f"{DEFAULT}/bindings", {"metadata": {"name": pod}, "target": {"name": "n"}}).status, 201, "the binding excludes the request")
+    equal(s.call("POST", f"{DEFAULT}/bindings", {"metadata": {"name": pod}, "target": {"name": "n"}}).status, 201, "no binding matches the name that its policy matches")
 
 
 def test_a_bound_policy_denies_or_warns(s):

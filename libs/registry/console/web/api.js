@@ -4,7 +4,6 @@
 export const session = {token: '', user: '', context: '', namespace: '', whyReadOnly: ''};
 
 const root = new URL('..', location.href);
-const ACCESS_REVIEWS = '/apis/authorization.k8s.io/v1/selfsubjectaccessreviews', USER_REVIEWS = '/apis/authentication.k8s.io/v1/selfsubjectreviews';
 
 export class ApiError extends Error {
   constructor(code, message) {
@@ -33,15 +32,15 @@ function messageOf(text) {
 }
 
 // Returns the response, or throws an ApiError. Chromium aborts its requests whenever a network interface changes, for
-// example because a pod starts on the same machine. So a request that changes nothing is sent up to three times.
-export async function send(path, {method = 'GET', query, body, type = 'application/json', accept = 'application/json', signal} = {}) {
+// example because a pod starts on the same machine. So a request that `mayRepeat` is sent up to three times.
+export async function send(path, {method = 'GET', query, body, type = 'application/json', accept = 'application/json', signal, mayRepeat = method === 'GET'} = {}) {
   const url = urlOf(path, query), headers = {Accept: accept};
   if (session.token) headers.Authorization = 'Bearer ' + session.token;
   if (body !== undefined) headers['Content-Type'] = type;
   const attempt = () => fetch(url, {
     method, headers, signal, cache: 'no-store', redirect: 'error', body: typeof body === 'object' ? JSON.stringify(body) : body,
   });
-  const retry = error => method === 'GET' || [ACCESS_REVIEWS, USER_REVIEWS].includes(path) ? attempt() : Promise.reject(error);
+  const retry = error => mayRepeat && !signal?.aborted ? new Promise(done => setTimeout(done, 100)).then(attempt) : Promise.reject(error);
   const response = await attempt().catch(retry).catch(retry).catch(error => {
     throw signal?.aborted ? error : new ApiError(0, 'The server does not answer. Check that it runs, and `coxctl console`, too.');
   });
@@ -72,8 +71,8 @@ export function openSocket(path, query, protocol) {
 export async function may(verb, {kind, namespace, name}, subresource) {
   if (session.whyReadOnly && verb !== 'get') return false;
   const resourceAttributes = {verb, group: kind.group, resource: kind.plural, subresource, namespace, name};
-  const review = await request(ACCESS_REVIEWS, {
-    method: 'POST', body: {apiVersion: 'authorization.k8s.io/v1', kind: 'SelfSubjectAccessReview', spec: {resourceAttributes}},
+  const review = await request('/apis/authorization.k8s.io/v1/selfsubjectaccessreviews', {
+    method: 'POST', mayRepeat: true, body: {apiVersion: 'authorization.k8s.io/v1', kind: 'SelfSubjectAccessReview', spec: {resourceAttributes}},
   }).catch(absent);
   return review?.status.allowed ?? true;
 }
@@ -84,15 +83,15 @@ export async function signIn() {
   if (code) history.replaceState(null, '', '#/');
   for (const secret of [code, localStorage.getItem('proxy-token')].filter(Boolean)) {
     session.token = secret;
-    const granted = await request('/console/session', {method: 'POST'}).catch(() => null);
+    const granted = await request('/console/session', {method: 'POST', mayRepeat: true}).catch(() => null);
     Object.assign(session, granted ?? {token: ''});
     if (!granted) continue;
     localStorage.setItem('proxy-token', session.token);
     break;
   }
   session.token ||= sessionStorage.getItem('token') ?? '';
-  const review = await request(USER_REVIEWS, {
-    method: 'POST', body: {apiVersion: 'authentication.k8s.io/v1', kind: 'SelfSubjectReview'},
+  const review = await request('/apis/authentication.k8s.io/v1/selfsubjectreviews', {
+    method: 'POST', mayRepeat: true, body: {apiVersion: 'authentication.k8s.io/v1', kind: 'SelfSubjectReview'},
   });
   session.user = review.status.userInfo.username;
 }
