@@ -44,7 +44,7 @@ class Stuck : public Random {
   std::uint64_t next() override { return sequence_++ / 40; }
 
  private:
-  std::uint64_t sequence_ = 0;
+  std::atomic<std::uint64_t> sequence_ = 0;
 };
 
 // Records whether the response was sent from a worker.

@@ -51,6 +51,14 @@ std::int64_t processor_us(std::int64_t least_us, const Work& work) {
   return used_us < least_us ? 0 : used_us;
 }
 
+// A sanitizer slows every request down so much that all users would count as slow.
+void note_time(const Call& call, std::int64_t took_us) {
+#if defined(__SANITIZE_ADDRESS__) || defined(__SANITIZE_THREAD__)
+  took_us /= 20;
+#endif
+  if (took_us > 0) call.core.slow_users.add(call.payer, took_us, call.core.clock.now_ms());
+}
+
 std::size_t stored_bytes(const Call& call, const std::string& key) {
   const Result<store::EntryPtr> entry = call.core.store.get(key);
   return entry.ok() ? (*entry)->value.size() : 0;
@@ -175,7 +183,7 @@ void take_turn(const CallPtr& call, void (*handle)(const CallPtr&)) {
   // Uses the current time, not the start of the request, because a client can delay its body.
   if (bytes <= kInlineBytes && !core.slow_users.contains(call->payer, core.clock.now_ms())) {
     const std::int64_t took_us = processor_us(SlowUsers::kLittleUs, [&] { handle(call); });
-    if (took_us > 0) core.slow_users.add(call->payer, took_us, core.clock.now_ms());
+    note_time(*call, took_us);
     charge_list(*call, took_us);
     return;
   }
@@ -193,8 +201,7 @@ bool try_on_io_thread(const Call& call, const std::function<void()>& step) {
   constexpr std::int64_t kLargeSteps = 3;  // about three steps take most of a write's time
   Core& core = call.core;
   if (core.slow_users.contains(call.payer, core.clock.now_ms())) return false;
-  const std::int64_t took_us = processor_us(SlowUsers::kLittleUs / kLargeSteps, step);
-  if (took_us > 0) core.slow_users.add(call.payer, took_us, core.clock.now_ms());
+  note_time(call, processor_us(SlowUsers::kLittleUs / kLargeSteps, step));
   return true;
 }
 
