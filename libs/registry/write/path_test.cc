@@ -360,8 +360,9 @@ TEST_CASE("in a group, an exception fails one write, and a slow step moves its u
   slow_on_worker = false;
   const auto misbehave = [](AdmissionView&, Operation& operation) -> std::string {
     if (operation.name == "throws") throw std::length_error("planted");
+    // This is long enough for builds with a sanitizer, which count only a twentieth of the time.
     for (const auto began = std::clock();
-         operation.name == "slow" && std::clock() - began < CLOCKS_PER_SEC / 20;) {
+         operation.name == "slow" && std::clock() - began < CLOCKS_PER_SEC / 4;) {
     }
     return {};
   };

@@ -20,7 +20,8 @@ TEST_CASE("a new quota counts the existing objects, and then tracks all writes")
   const auto used = [&](const char* name) {
     return cluster.api.json("GET", kQuotas + "/q", 200).get_string_path({"status", "used", name});
   };
-  REQUIRE(eventually([&] { return used("configmaps") == "1"; }));
+  // The usage of ReplicaSets is written last (decision 0103).
+  REQUIRE(eventually([&] { return used("configmaps") == "1" && !used("count/replicasets.apps").empty(); }));
   for (const auto& [name, amount] :
        {std::pair("pods", "0"), std::pair("cpu", "0"), std::pair("resourcequotas", "1"),
         std::pair("count/replicasets.apps", "0"), std::pair("count/odd.example.com", "")}) {
