@@ -57,7 +57,9 @@ std::shared_ptr<registry::LocalExchange> begin(registry::Registry& registry,
 }
 Result<http::ClientResponse> answer(registry::Registry& registry, const http::ClientRequest& request) {
   const auto exchange = begin(registry, request);
-  if (!exchange->wait_done()) return make_error(ErrorCode::kDeadlineExceeded, "no answer");
+  const bool is_done = exchange->wait_done();
+  exchange->close();  // the timer of a request that has waited for a seat would keep the exchange alive
+  if (!is_done) return make_error(ErrorCode::kDeadlineExceeded, "no answer");
   return http::ClientResponse{exchange->status(), exchange->headers(), exchange->body()};
 }
 Result<http::ClientResponse> stream(registry::Registry& registry, const http::ClientRequest& request,
