@@ -169,7 +169,7 @@ class Page:
         self.call("Page.navigate", url=url)
 
     def abort_once(self, *parts):
-        """For each of `parts`, aborts the next request whose method and URL contain it."""
+        """For each of `parts`, aborts the next request whose method and URL contain it. Call it before open(), because it reaches an open page late."""
         self.to_abort = list(parts)
         patterns = [{"urlPattern": "*"}] * bool(parts) + ([{"urlPattern": "*/console/*.*", "requestStage": "Response"}] if FILES else [])
         if patterns:

@@ -270,11 +270,12 @@ def test_a_page_survives_aborted_requests(t):
             wait_until("the requests are aborted", 60, lambda: page.text() and not page.to_abort, 0.02)
             page.shows("Opaque")
             page.shows("Delete", ".actions")
-    with open_console(t) as link, t.browser.page(link) as page:
+    with open_console(t) as link, t.browser.page() as page:
+        page.abort_once("PATCH ")
+        page.open(link)
         page.go("#/object/deployments.apps/shop/payments")
         page.click("Scale")
         page.shows("now ", "dialog")
-        page.abort_once("PATCH ")
         page.type("3\n")
         page.shows("The server does not answer", "dialog")  # a write is not repeated
         page.call("Network.setBlockedURLs", urls=["*/console/yaml.js"])
