@@ -221,14 +221,52 @@ def idle_watches(b):
 
 
 def selectors(b):
+    """No selector matches anything. The labels of neighbours differ, so a search cannot skip long runs of objects."""
     if b.is_peer:
         return
-    b.seconds(b.size(300_000), "POST", f"{CORE}/configmaps", named("m-@"))
-    for selector in ("app=none", "!app"):
-        for which, count in (("the first", 1), ("a later", 20)):
-            yield f"{which} LIST with `{selector}` over 300,000 objects, ms", b.list_ms(f"{CORE}/configmaps?labelSelector={selector}", count)
+    b.create(f"{RBAC}/clusterroles", named("more", rules=[{"apiGroups": ["*"], "verbs": ["*"], "resources": ["secrets", "things"]}]))
+    b.create(f"{RBAC}/clusterrolebindings", named("more", roleRef={"kind": "ClusterRole", "name": "more"},
+                                                  subjects=[{"kind": "User", "name": "jane"}]))
+    schema = {"type": "object", "properties": {"spec": {"type": "object", "properties": {"color": {"type": "string"}}}}}
+    b.create(DEFINITIONS, named("things.example.com", spec={
+        "group": "example.com", "scope": "Namespaced", "names": {"plural": "things", "kind": "Thing"},
+        "versions": [{"name": "v1", "served": True, "storage": True, "schema": {"openAPIV3Schema": schema},
+                      "selectableFields": [{"jsonPath": ".spec.color"}]}]}))
+    maps, things = f"{CORE}/configmaps", "/apis/example.com/v1/namespaces/default/things"
+
+    def fill(path, count, **members):
+        for app, tier in ("ax", "by"):
+            labels = {"app": app, "tier": tier, "id": f"{app}@"}
+            b.seconds(b.size(count // 2), "POST", path, {"metadata": {"name": f"m-@-{app}", "labels": labels}, **members})
+
+    def first_ms(path):
+        return b.list_ms(f"{path}?labelSelector=app=none", 1)
+
+    before = b.memory_kib()
+    fill(maps, 300_000)
+    yield "the first LIST with `app=none` over 300,000 ConfigMaps, ms", first_ms(maps)
+    yield "memory for each of them, bytes", (b.memory_kib() - before) * 1024 / b.size(300_000)
+    many = ",".join(f"c{i}" for i in range(500))
+    for selector in ("app=none", "!app", "app=a,tier=y", "app notin (a,b)", "app!=a,tier!=y", "id=a7,tier=y", f"id in ({many})"):
+        yield (f"a later LIST with `{selector.replace(many, '500 values')}`, ms",
+               b.list_ms(f"{maps}?labelSelector={selector.replace(' ', '+')}", 10))
     for selector in ("metadata.name=none", "metadata.namespace!=default"):
         yield f"a LIST of all namespaces with `{selector}`, ms", b.list_ms(f"/api/v1/configmaps?fieldSelector={selector}", 1)
+    b.seconds(b.size(1_000), "PATCH", f"{maps}/m-1@7-a", {"data": {"a": "b"}}, "--type", "application/merge-patch+json")
+    yield "the first LIST after 1,000 scattered patches, ms", first_ms(maps)
+    b.server.stop()
+    began = time.monotonic()
+    b.server.start()
+    yield "a restart with 300,000 ConfigMaps, ms", (time.monotonic() - began) * 1000
+    yield "the first LIST after the restart, ms", first_ms(maps)
+    yield "memory after that LIST, MiB", b.memory_kib() / 1024
+    for name, path, members, field in (
+            ("Secrets", f"{CORE}/secrets", {"data": {"a": "Yg=="}}, "type!=Opaque"),
+            ("pods", f"{CORE}/pods", {"spec": {"containers": [CONTAINER]}}, "spec.nodeName!="),
+            ("custom objects", things, {"apiVersion": "example.com/v1", "kind": "Thing", "spec": {"color": "c@"}}, "spec.color=none")):
+        fill(path, 30_000, **members)
+        yield f"the first LIST with `app=none` over 30,000 {name}, ms", first_ms(path)
+        yield f"a later LIST of the {name} with `{field}`, ms", b.list_ms(f"{path}?fieldSelector={field}", 10)
 
 
 def definitions(b):
