@@ -24,6 +24,7 @@
 #include "libs/registry/system/event_expiry.h"
 #include "libs/registry/system/server_endpoints.h"
 #include "libs/registry/system/service_addresses.h"
+#include "libs/registry/system/sieve_upkeep.h"
 
 namespace coxswain::registry {
 namespace {
@@ -217,6 +218,7 @@ Result<void> Registry::bootstrap(std::stop_token stop) {
   // The server must start without this key, because the operator needs it to repair the encryption keys.
   if (const Result<void> loaded = core_->account_tokens.load(); !loaded.ok())
     log_info("tokens cannot be issued yet", {{"reason", loaded.error().message}});
+  prepare_sieves_at_start(core_->store, *core_->catalogue.get(), stop);
   core_->bootstrapped = true;
   api_service_watch_->start();
   address_repair_->start();

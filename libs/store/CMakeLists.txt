@@ -12,7 +12,7 @@ set(MEMBER_SRCS release.cc store.cc
   backup/restored_state.cc backup/survivor.cc engine/engine_memory.cc env/small_file.cc
   log/raft_log.cc log/record.cc log/wal.cc
   mvcc/checked_image.cc mvcc/checks.cc mvcc/command.cc mvcc/descent.cc mvcc/history.cc mvcc/index.cc mvcc/scrub.cc
-  mvcc/memory_image.cc mvcc/sessions.cc mvcc/state.cc mvcc/state_hash.cc
+  mvcc/leaf_summary.cc mvcc/memory_image.cc mvcc/sessions.cc mvcc/state.cc mvcc/state_hash.cc
   peer/greeting.cc peer/handshake.cc replica/format.cc
   watch/hub.cc watch/recent.cc
   membership/admission.cc member/apply.cc member/changes.cc membership/copy_check.cc member/damage.cc membership/group_history.cc membership/levels.cc

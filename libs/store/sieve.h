@@ -1,9 +1,10 @@
 // A filter hint that lets a range read skip entries that the caller would discard (decision 0053). The caller
-// describes each entry with search terms, such as the hashes of its labels. Each leaf of the index caches the
-// terms of all its entries, and is skipped if it lacks a wanted term. Other leaves may still have unwanted
-// entries, so the caller must check each result.
+// describes each entry with terms, such as the hashes of its labels. Each leaf of the index remembers which
+// of its entries have which terms. The read may still return unwanted entries, so the caller must check them.
 #pragma once
 
+#include <algorithm>
+#include <bit>
 #include <cstdint>
 #include <functional>
 #include <vector>
@@ -12,23 +13,47 @@ namespace coxswain::store {
 
 struct Entry;
 
-using Terms = std::vector<std::uint32_t>;
-// A trait is the hash of a label or field by which a selector can exclude an entry. A collision would hide
-// entries, so traits have 64 bits and must use a secret key.
-using Traits = std::vector<std::uint64_t>;
+// A collision with an unwanted term would hide entries, so a term must be a hash with a secret key. Only the
+// bits in kTermBits count, because the index uses the others.
+using Term = std::uint64_t;
+using Terms = std::vector<Term>;
+inline constexpr Term kTermBits = ~Term{63};
+// An entry with more terms takes no memory in the index, and is never skipped.
+inline constexpr std::size_t kMostTerms = 256;
+
+class TermSet {
+ public:
+  explicit TermSet(Terms terms = {})
+      : sorted_(std::move(terms)), filter_(std::bit_ceil(64 * sorted_.size())) {
+    for (Term& term : sorted_) filter_[place_of(term &= kTermBits)] = true;
+    std::sort(sorted_.begin(), sorted_.end());
+  }
+  const Terms& terms() const { return sorted_; }
+  bool contains(Term term) const {
+    return filter_[place_of(term)] && std::binary_search(sorted_.begin(), sorted_.end(), term & kTermBits);
+  }
+
+ private:
+  std::size_t place_of(Term term) const { return (term >> 6) & (filter_.size() - 1); }
+
+  Terms sorted_;
+  std::vector<bool> filter_;  // rules out most other terms without a search
+};
 
 struct Sieve {
-  // Appends the terms of an entry. All sieves that can see an entry must give it the same terms.
-  std::function<void(const Entry&, Terms&)> describe;
-  // A wanted entry has at least one term of each list.
-  std::vector<Terms> wanted;
-  // Like `describe`, but it may leave traits out.
-  std::function<void(const Entry&, Traits&)> list_traits{};
-  // A leaf is skipped if all of its entries share one of these traits.
-  Traits unwanted{};
-  // If this is set, the read returns no entries. It only fills the caches of the leaves for later reads. This
-  // is called before each leaf that needs work, and ends the read by returning false.
+  // Fills in the terms of an entry, and may stop after more than kMostTerms. Returns false if it cannot do
+  // that at the moment. The entry is then not skipped, and a later read asks again.
+  std::function<bool(const Entry&, Terms&)> describe;
+  // All sieves with the same edition that can see an entry must give it the same terms.
+  std::int64_t edition = 0;
+  // A wanted entry has at least one term of each set in `wanted`, and no term of `unwanted`.
+  std::vector<TermSet> wanted{};
+  TermSet unwanted{};
+  // If this is set, the read returns no entries. It only describes entries for later reads. This is called
+  // before each leaf that needs work, and ends the read by returning false.
   std::function<bool()> keeps_preparing{};
+
+  bool skips_nothing() const { return wanted.empty() && unwanted.terms().empty(); }
 };
 
 }  // namespace coxswain::store

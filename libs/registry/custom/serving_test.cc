@@ -86,6 +86,26 @@ struct Shop : Cluster {
   }
 };
 
+TEST_CASE_METHOD(Shop, "a field selector over many objects follows the changes of their definition") {
+  for (int i = 100; i < 400; ++i) {
+    ask("POST", kShirts, 201,
+        "{'metadata':{'name':'s" + std::to_string(i) + "','labels':{'n':'" + std::to_string(i % 3) +
+            "'}},'spec':{'size':'" + (i % 2 == 0 ? "S" : "L") + "'" + (i == 250 ? ",'color':'red'}}" : "}}"));
+  }
+  CHECK(count(kShirtsV2 + "?labelSelector=n%3D1") == 100);
+  CHECK(count(kShirts + "?fieldSelector=spec.size%3DS&labelSelector=n%3D1") == 50);
+  CHECK(count(kShirts + "?fieldSelector=spec.size!%3DS") == 150);
+  ask("PATCH", kDefinition, 200,
+      "[{'op':'add','path':'/spec/versions/0/selectableFields','value':[{'jsonPath':'.spec.color'}]},"
+      "{'op':'add','path':'/spec/versions/1/selectableFields/-','value':{'jsonPath':'.spec.count'}},"
+      "{'op':'add','path':'/spec/versions/1/schema/openAPIV3Schema/properties/spec/properties/count/default',"
+      "'value':7}]");
+  REQUIRE(
+      eventually([&] { return send("GET", kShirts + "?fieldSelector=spec.count%3D7")->status() == 200; }));
+  CHECK(count(kShirts + "?fieldSelector=spec.count%3D7") == 300);
+  CHECK(count(kShirtsV2 + "?fieldSelector=spec.color%3Dred") == 1);
+}
+
 std::string part(const json::Value& object, std::initializer_list<std::string_view> path) {
   const json::Value* found = object.find_path(path);
   std::string text = found == nullptr ? "" : json::write(*found);

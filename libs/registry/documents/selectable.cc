@@ -3,8 +3,6 @@
 #include <algorithm>
 #include <cstring>
 
-#include "libs/common/json/compact_text.h"
-
 namespace coxswain::registry {
 namespace {
 
@@ -13,7 +11,6 @@ using json::behind_string;
 using json::behind_value;
 using json::find_member;
 using json::string_at;  // labels that a selector can name have no escapes
-using json::visit_members;
 constexpr std::size_t kNowhere = std::string_view::npos;
 
 void append_length(std::string& out, std::size_t length) {
@@ -51,10 +48,26 @@ std::string_view metadata_text(std::string_view text) {
   return at == kNowhere ? "{}" : text.substr(at, behind_value(text, at) - at);
 }
 
+std::string without_list_items(std::string_view text) {
+  std::string out;
+  std::size_t copied = 0;
+  for (std::size_t at = 0; at < text.size();) {
+    if (text[at] == '"') {
+      at = behind_string(text, at);
+    } else if (text[at] == '[') {
+      out.append(text.substr(copied, at - copied)).append("[]");
+      copied = at = json::behind_container(text, at);
+    } else {
+      ++at;
+    }
+  }
+  out.append(text.substr(copied));
+  return out;
+}
+
 Selectable::Selectable(std::string_view text, const FieldValues& fields) {
-  const std::size_t labels = find_member(text, find_member(text, 0, "metadata"), "labels");
-  visit_members(text, labels, [&](std::size_t key, std::size_t value) {
-    if (text[value] == '"') labels_.push_back(static_cast<std::uint32_t>(text.size() - key));
+  visit_labels(text, [&](std::size_t key, std::size_t) {
+    labels_.push_back(static_cast<std::uint32_t>(text.size() - key));
     return true;
   });
   labels_.shrink_to_fit();

@@ -9,6 +9,7 @@
 #include <string_view>
 #include <vector>
 
+#include "libs/common/json/compact_text.h"
 #include "libs/registry/catalogue/strategy.h"
 
 namespace coxswain::registry {
@@ -18,6 +19,18 @@ std::string_view metadata_text(std::string_view text);
 
 // The uid of a stored object, without parsing the object.
 std::string_view uid_text(std::string_view text);
+
+// Calls `visit` with the positions of the key and the value of each label, until it returns false.
+template <typename Visit>
+void visit_labels(std::string_view text, Visit visit) {
+  const std::size_t labels = json::find_member(text, json::find_member(text, 0, "metadata"), "labels");
+  json::visit_members(text, labels, [&](std::size_t key, std::size_t value) {
+    return text[value] != '"' || visit(key, value);
+  });
+}
+
+// A stored object with all of its lists emptied. They are most of a pod, and have no selectable fields.
+std::string without_list_items(std::string_view text);
 
 class Selectable {
  public:

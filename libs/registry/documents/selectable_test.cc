@@ -24,6 +24,13 @@ TEST_CASE("the uid is found without parsing the object") {
   CHECK(uid_text(R"({"spec":{"uid":"y"}})").empty());
 }
 
+TEST_CASE("emptying the lists of an object leaves everything else") {
+  CHECK(without_list_items(R"({"a":[1,{"b":["]"]}],"c":"[\"[1]","d":{"e":[],"f":[[2]]},"g":3})") ==
+        R"({"a":[],"c":"[\"[1]","d":{"e":[],"f":[]},"g":3})");
+  CHECK(without_list_items(R"({"a":[1,)") == R"({"a":[])");
+  CHECK(without_list_items(R"({"a":"b)") == R"({"a":"b)");
+}
+
 TEST_CASE("labels are found in the stored text regardless of the surrounding fields") {
   const Encoded object = encoded(R"({"kind":"K","apiVersion":"v1","metadata":{
     "name":"n","annotations":{"labels":"{\"z\":\"1\"}","q\"":"\\"},"finalizers":["labels",{"labels":{"no":"x"}}],

@@ -6,7 +6,6 @@
 #include <span>
 #include <tuple>
 
-#include "libs/common/base/strings.h"
 #include "libs/common/base/text_map.h"
 #include "libs/registry/custom/definition.h"
 
@@ -111,58 +110,52 @@ bool none_refuses(std::span<const api::Requirement> requirements, std::string_vi
   return true;
 }
 
-std::uint32_t sieve_term(std::string_view key) { return fnv1a_32(key); }
-std::uint32_t sieve_term(std::string_view key, std::string_view value) {
-  // Only this many bytes are hashed, because a field can have a megabyte and false positives are allowed.
-  constexpr std::size_t kMostHashed = 256;
-  return 31 * fnv1a_32(key) + fnv1a_32(value.substr(0, kMostHashed));
+// The terms for the store's sieve. The term of a name means that the object has this label or field.
+store::Term label_term(std::string_view key) { return hash_text(key); }
+store::Term field_term(std::string_view name) { return ~hash_text(name); }
+// The factor keeps `a=b` apart from `b=a`.
+store::Term value_term(store::Term name, std::string_view value) { return 3 * name + hash_text(value); }
+
+store::Terms value_terms(const api::Requirement& requirement) {
+  const store::Term name = label_term(requirement.key);
+  store::Terms terms;
+  for (const std::string& value : requirement.values) terms.push_back(value_term(name, value));
+  return terms;
 }
 
-void list_terms(const Selectable& selectable, const store::Entry& entry, store::Terms& out) {
-  out.push_back(sieve_term("metadata.name", split_key(entry.key).name));
-  for (std::size_t i = 0; i < selectable.labels(); ++i) {
-    const auto [key, value] = selectable.label_at(entry.value, i);
-    out.insert(out.end(), {sieve_term(key), sieve_term(key, value)});
-  }
-  for (const auto& [name, value] : selectable.fields()) out.push_back(sieve_term(name, value));
+// Returns the version whose fields the store's index has, or null if it has none. All versions of a custom
+// kind share the index, and only a webhook could tell the fields of some objects.
+const api::schema::Resource* indexed_version(const api::schema::Resource& resource) {
+  const CustomKind* kind = custom_kind(resource);
+  if (kind != nullptr && !kind->definition.webhook.is_null()) return nullptr;
+  const api::schema::Resource& version = kind != nullptr ? kind->definition.storage_version() : resource;
+  return version.field_selectors.empty() ? nullptr : &version;
 }
 
-enum class TraitKind : char { kLabel, kLabelValue, kField };
-
-// Leaves out long and numerous traits, which is safe: the store then skips fewer objects.
-void add_trait(TraitKind kind, std::string_view key, std::string_view value, store::Traits& out) {
-  constexpr std::size_t kMostTraits = 48, kMostBytes = 254;
-  static_assert(sizeof(hash_text("")) == sizeof(out[0]));
-  if (out.size() >= kMostTraits || key.size() + value.size() > kMostBytes) return;
-  char text[2 + kMostBytes] = {static_cast<char>(kind), static_cast<char>(key.size())};
-  const char* end = std::copy(value.begin(), value.end(), std::copy(key.begin(), key.end(), text + 2));
-  out.push_back(hash_text({text, static_cast<std::size_t>(end - text)}));
-}
-
-void list_traits(const Selectable& selectable, const store::Entry& entry, store::Traits& out) {
-  constexpr std::size_t kMostLabels = 20;
-  add_trait(TraitKind::kField, "metadata.namespace", split_key(entry.key).ns, out);
-  for (const auto& [name, value] : selectable.fields()) add_trait(TraitKind::kField, name, value, out);
-  for (std::size_t i = 0; i < std::min(selectable.labels(), kMostLabels); ++i) {
-    const auto [key, value] = selectable.label_at(entry.value, i);
-    add_trait(TraitKind::kLabel, key, "", out);
-    add_trait(TraitKind::kLabelValue, key, value, out);
-  }
-}
-
-store::Traits unwanted_traits(std::span<const api::Requirement> labels,
-                              std::span<const api::FieldTerm> fields) {
-  store::Traits traits;
-  for (const api::FieldTerm& term : fields) {
-    if (!term.equals && term.field != "metadata.name")
-      add_trait(TraitKind::kField, term.field, term.value, traits);
-  }
-  for (const api::Requirement& label : labels) {
-    if (label.op == Op::kNotExists) add_trait(TraitKind::kLabel, label.key, "", traits);
-    if (label.op != Op::kNotIn) continue;
-    for (const std::string& value : label.values) add_trait(TraitKind::kLabelValue, label.key, value, traits);
-  }
-  return traits;
+// It attaches nothing to the entry, so an object that no client selects takes no more memory.
+void list_terms(const api::schema::Resource* indexed, const Strategy& strategy, const store::Entry& entry,
+                store::Terms& out) {
+  static const store::Term kName = field_term("metadata.name"), kNamespace = field_term("metadata.namespace");
+  const auto add_field = [&](store::Term name, std::string_view value) {
+    if (value.empty()) return;
+    out.push_back(name);
+    out.push_back(value_term(name, value));
+  };
+  const KeyParts key = split_key(entry.key);
+  add_field(kName, key.name);
+  add_field(kNamespace, key.ns);
+  visit_labels(entry.value, [&](std::size_t label, std::size_t value) {
+    out.push_back(label_term(json::string_at(entry.value, label)));
+    out.push_back(value_term(out.back(), json::string_at(entry.value, value)));
+    return out.size() <= store::kMostTerms;
+  });
+  if (indexed == nullptr || out.size() > store::kMostTerms) return;
+  const auto add_fields = [&](const auto& fields) {
+    for (const auto& [name, value] : fields) add_field(field_term(name), value);
+  };
+  if (custom_kind(*indexed) == nullptr && entry.attachment() != nullptr)
+    return add_fields(selectable_of(*indexed, strategy, entry)->fields());
+  add_fields(read_fields(*indexed, strategy, entry));
 }
 
 auto place_of(const api::FieldTerm& term) {
@@ -199,6 +192,8 @@ api::ApiResult<Selection> Selection::parse(const api::schema::Resource& resource
   }
   std::sort(terms->begin(), terms->end(),
             [](const auto& a, const auto& b) { return place_of(a) < place_of(b); });
+  const auto is_same = [](const auto& a, const auto& b) { return place_of(a) == place_of(b); };
+  terms->erase(std::unique(terms->begin(), terms->end(), is_same), terms->end());
   selection.fields_ = std::move(*terms);
   return selection;
 }
@@ -206,54 +201,42 @@ api::ApiResult<Selection> Selection::parse(const api::schema::Resource& resource
 bool Selection::selects(const api::schema::Resource& resource, const Strategy& strategy,
                         const store::Entry& entry) const {
   if (everything()) return true;
-  if (reads_custom_fields_) return matches(entry, custom_selectable(resource, strategy, entry));
+  if (reads_custom_fields_)
+    return matches(entry, Selectable(entry.value, read_fields(resource, strategy, entry)));
   return matches(entry, *selectable_of(resource, strategy, entry));
 }
 
 store::Sieve Selection::sieve(const api::schema::Resource& resource, const Strategy& strategy) const {
-  // The number of terms is limited, because the store looks each term up many times.
-  constexpr std::size_t kMostLists = 8, kMostChoices = 32;
+  const CustomKind* kind = custom_kind(resource);
+  const api::schema::Resource* indexed = indexed_version(resource);
   store::Sieve sieve;
+  sieve.describe = [indexed, &strategy](const store::Entry& entry, store::Terms& out) {
+    list_terms(indexed, strategy, entry, out);
+    return true;
+  };
+  // The definition decides which fields there are, and their defaults.
+  if (kind != nullptr && indexed != nullptr) sieve.edition = kind->definition.entry->mod_revision;
   // A conversion webhook may change the labels before such a selector sees them.
-  if (reads_custom_fields_) return sieve;
-  sieve.describe = [&resource, &strategy](const store::Entry& entry, store::Terms& out) {
-    list_terms(*selectable_of(resource, strategy, entry), entry, out);
+  if (reads_custom_fields_ && !kind->definition.webhook.is_null()) return sieve;
+  store::Terms unwanted;
+  const auto require = [&](bool is_wanted, store::Terms terms) {
+    if (is_wanted)
+      sieve.wanted.emplace_back(std::move(terms));
+    else
+      unwanted.insert(unwanted.end(), terms.begin(), terms.end());
   };
-  sieve.list_traits = [&resource, &strategy](const store::Entry& entry, store::Traits& out) {
-    list_traits(*selectable_of(resource, strategy, entry), entry, out);
-  };
-  sieve.unwanted = unwanted_traits(labels_, fields_);
   for (const api::FieldTerm& term : fields_) {
-    if (term.equals && !term.value.empty() && term.field != "metadata.namespace")
-      sieve.wanted.push_back({sieve_term(term.field, term.value)});
+    if (indexed != &resource && term.field != "metadata.name" && term.field != "metadata.namespace") continue;
+    const store::Term name = field_term(term.field);
+    // An empty field is the same as none.
+    term.value.empty() ? require(!term.equals, {name}) : require(term.equals, {value_term(name, term.value)});
   }
-  for (const api::Requirement& requirement : labels_) {
-    if (!needs_label(requirement)) break;
-    store::Terms& choices = sieve.wanted.emplace_back();
-    if (requirement.op != Op::kIn || requirement.values.size() > kMostChoices) {
-      choices.push_back(sieve_term(requirement.key));
-      continue;
-    }
-    for (const std::string& value : requirement.values) choices.push_back(sieve_term(requirement.key, value));
+  for (const api::Requirement& label : labels_) {
+    const bool has_values = label.op == Op::kIn || label.op == Op::kNotIn;
+    require(needs_label(label), has_values ? value_terms(label) : store::Terms{label_term(label.key)});
   }
-  if (sieve.wanted.size() > kMostLists) sieve.wanted.resize(kMostLists);
+  sieve.unwanted = store::TermSet(std::move(unwanted));
   return sieve;
-}
-
-store::Sieve preparing_sieve(const api::schema::Resource& resource, const Strategy& strategy,
-                             std::function<bool()> goes_on) {
-  // Labels can be found without parsing, so an object that no client selects need not keep a Selectable in
-  // memory.
-  const auto describer = [&resource, &strategy](auto list) {
-    return [&resource, &strategy, list](const store::Entry& entry, auto& out) {
-      if (resource.field_selectors.empty() && entry.attachment() == nullptr)
-        return list(Selectable(entry.value, {}), entry, out);
-      list(*selectable_of(resource, strategy, entry), entry, out);
-    };
-  };
-  return {.describe = describer(list_terms),
-          .list_traits = describer(list_traits),
-          .keeps_preparing = std::move(goes_on)};
 }
 
 bool Selection::matches(const store::Entry& entry, const Selectable& selectable) const {

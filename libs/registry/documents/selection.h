@@ -26,8 +26,7 @@ class Selection {
                const store::Entry& entry) const;
   // `selectable` must belong to `entry`.
   bool matches(const store::Entry& entry, const Selectable& selectable) const;
-  // Lets the store skip objects that cannot match. The result's `wanted` is empty if the selectors only
-  // exclude objects. `resource` and `strategy` must outlive the result.
+  // Lets the store skip objects that cannot match. `resource` and `strategy` must outlive the result.
   store::Sieve sieve(const api::schema::Resource& resource, const Strategy& strategy) const;
 
   // The name or namespace that the selector requires, or "" if there is none. They narrow the scan.
@@ -41,9 +40,5 @@ class Selection {
   std::string ns_;
   bool reads_custom_fields_ = false;
 };
-
-// Returns a sieve that only prepares the store's index for all selectors, as long as `goes_on` returns true.
-store::Sieve preparing_sieve(const api::schema::Resource& resource, const Strategy& strategy,
-                             std::function<bool()> goes_on);
 
 }  // namespace coxswain::registry

@@ -79,6 +79,17 @@ bool attaches_fields(const api::schema::Resource& resource) {
   return !resource.field_selectors.empty() && custom_kind(resource) == nullptr;
 }
 
+FieldValues attached_fields(const api::schema::Resource& resource, const Strategy& strategy,
+                            const json::Value& stored) {
+  FieldValues fields;
+  if (strategy.selectable_fields != nullptr) {
+    strategy.selectable_fields(stored, fields);
+  } else if (attaches_fields(resource)) {
+    fields = fields_of(resource, stored);
+  }
+  return fields;
+}
+
 // Looks at 16 bytes at a time.
 int count_opening_brackets(std::string_view text) {
   using Bytes [[gnu::vector_size(16)]] = signed char;
@@ -211,13 +222,16 @@ std::shared_ptr<const Selectable> make_selectable(const api::schema::Resource& r
                                                   const Strategy& strategy, const json::Value& stored,
                                                   std::string_view text) {
   if (!attaches_fields(resource) && stored.find_path({"metadata", "labels"}) == nullptr) return nullptr;
-  FieldValues fields;
-  if (strategy.selectable_fields != nullptr) {
-    strategy.selectable_fields(stored, fields);
-  } else if (attaches_fields(resource)) {
-    fields = fields_of(resource, stored);
-  }
-  return std::make_shared<const Selectable>(text, fields);
+  return std::make_shared<const Selectable>(text, attached_fields(resource, strategy, stored));
+}
+
+FieldValues read_fields(const api::schema::Resource& resource, const Strategy& strategy,
+                        const store::Entry& entry) {
+  if (resource.field_selectors.empty()) return {};
+  api::ApiResult<json::Value> object = decode_stored(without_list_items(entry.value));
+  if (!object.ok()) return {};
+  if (custom_kind(resource) == nullptr) return attached_fields(resource, strategy, *object);
+  return fields_of(resource, served_form(resource, strategy, entry, std::move(*object)));
 }
 
 std::shared_ptr<const Selectable> selectable_of(const api::schema::Resource& resource,
@@ -225,22 +239,10 @@ std::shared_ptr<const Selectable> selectable_of(const api::schema::Resource& res
   if (std::shared_ptr<const void> attached = entry.attachment()) {
     return std::static_pointer_cast<const Selectable>(attached);
   }
-  std::shared_ptr<const Selectable> selectable;
-  if (!attaches_fields(resource)) {
-    selectable = std::make_shared<const Selectable>(entry.value, FieldValues());
-  } else if (const api::ApiResult<json::Value> object = decode_stored(entry); object.ok()) {
-    selectable = make_selectable(resource, strategy, *object, entry.value);
-  }
-  if (selectable == nullptr) selectable = std::make_shared<const Selectable>();
+  auto selectable = std::make_shared<const Selectable>(
+      entry.value, attaches_fields(resource) ? read_fields(resource, strategy, entry) : FieldValues());
   entry.set_attachment(selectable);
   return selectable;
-}
-
-Selectable custom_selectable(const api::schema::Resource& resource, const Strategy& strategy,
-                             const store::Entry& entry) {
-  api::ApiResult<json::Value> object = decode_stored(entry);
-  if (!object.ok()) return {};
-  return {entry.value, fields_of(resource, served_form(resource, strategy, entry, std::move(*object)))};
 }
 
 bool is_served_as_stored(const api::schema::Resource& resource, const Strategy& strategy,

@@ -68,10 +68,10 @@ KeyParts split_key(std::string_view key);
 std::shared_ptr<const Selectable> make_selectable(const api::schema::Resource& resource,
                                                   const Strategy& strategy, const json::Value& stored,
                                                   std::string_view text);
-// Returns a Selectable with the fields of a custom kind. They depend on its version and its definition, so
-// they are not cached in the entry's attachment.
-Selectable custom_selectable(const api::schema::Resource& resource, const Strategy& strategy,
-                             const store::Entry& entry);
+// Parses the fields that selectors compare. Those of a custom kind depend on its version and its definition,
+// so they are not cached in the entry's attachment.
+FieldValues read_fields(const api::schema::Resource& resource, const Strategy& strategy,
+                        const store::Entry& entry);
 // The entry's attachment, computed on first use.
 std::shared_ptr<const Selectable> selectable_of(const api::schema::Resource& resource,
                                                 const Strategy& strategy, const store::Entry& entry);

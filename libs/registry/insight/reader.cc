@@ -197,7 +197,7 @@ bool Reader::unfiltered_scan(const Kind& kind, std::string_view ns, const Visit&
   // Secrets are decrypted into new memory.
   store::RangeRequest range{.prefix = key_prefix(*kind.resource, ns), .limit = is_secret ? 32U : 256U};
   const store::Sieve sieve = hint != nullptr ? hint->sieve(*kind.resource, *kind.strategy) : store::Sieve();
-  if (!sieve.wanted.empty() || !sieve.unwanted.empty()) range.sieve = &sieve;
+  if (!sieve.skips_nothing()) range.sieve = &sieve;
   while (!is_out_of_time()) {
     Result<store::RangeResult> part = call_.core.store.range(range);
     if (!part.ok()) {

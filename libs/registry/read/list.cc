@@ -61,7 +61,7 @@ api::ApiResult<Page> read_page(const Call& call, const ListOptions& options, con
   const bool by_name = !selection.name().empty() && (!call.resource->namespaced || !ns.empty());
   if (by_name) range.prefix += selection.name();
   const store::Sieve sieve = selection.sieve(*call.resource, *call.strategy);
-  if (!by_name && (!sieve.wanted.empty() || !sieve.unwanted.empty())) range.sieve = &sieve;
+  if (!by_name && !sieve.skips_nothing()) range.sieve = &sieve;
   while (true) {
     range.limit = options.limit == 0 ? 0 : options.limit - page.entries.size();
     if (range.limit != 0 && !selection.everything()) range.limit = std::max<std::size_t>(range.limit, 500);

@@ -21,15 +21,23 @@ class EntryOpener {
   Result<void> open(store::EntryPtr& entry) {
     if (entry == nullptr || !is_sealed_entry(*entry)) return {};
     if (entry->attachment() == nullptr) {
-      if (keys_ == nullptr) {
-        COX_ASSIGN_OR_RETURN(keys_, current_->get());
-      }
-      COX_ASSIGN_OR_RETURN(const PlainValue plain, keys_->open(*entry));
-      entry->set_attachment(store::make_entry(entry->key, plain.bytes, entry->create_revision,
-                                              entry->mod_revision, entry->version, plain.splice_at));
+      COX_ASSIGN_OR_RETURN(store::EntryPtr plain, peek(*entry));
+      entry->set_attachment(std::move(plain));
     }
     entry = std::static_pointer_cast<const store::Entry>(entry->attachment());
     return {};
+  }
+
+  // Returns the decrypted form of a sealed entry, but does not cache it.
+  Result<store::EntryPtr> peek(const store::Entry& entry) {
+    if (std::shared_ptr<const void> known = entry.attachment())
+      return std::static_pointer_cast<const store::Entry>(std::move(known));
+    if (keys_ == nullptr) {
+      COX_ASSIGN_OR_RETURN(keys_, current_->get());
+    }
+    COX_ASSIGN_OR_RETURN(const PlainValue plain, keys_->open(entry));
+    return store::make_entry(entry.key, plain.bytes, entry.create_revision, entry.mod_revision, entry.version,
+                             plain.splice_at);
   }
 
  private:
@@ -84,18 +92,15 @@ Result<store::TxnResult> open_result(store::TxnResult result, const DataKeysPtr&
   return result;
 }
 
-// The labels of a sealed entry are unknown to the store, so this sieve lets all such entries pass. `plain`
-// must never see one: it would put its own data into the attachment.
-store::Sieve passing_sealed(const store::Sieve& plain) {
-  static constexpr std::uint32_t kSealedTerm = 0x5ea1ed;
+// Lets `plain` describe the decrypted form of sealed entries, so the index gets only hashes with a secret
+// key. An entry that cannot be decrypted is not skipped, so the read reports the reason.
+store::Sieve opening_sieve(const store::Sieve& plain, EntryOpener& opener) {
   store::Sieve sieve = plain;
-  sieve.describe = [&plain](const store::Entry& entry, store::Terms& terms) {
-    is_sealed(entry.value) ? terms.push_back(kSealedTerm) : plain.describe(entry, terms);
+  sieve.describe = [&plain, &opener](const store::Entry& entry, store::Terms& terms) {
+    if (!is_sealed_entry(entry)) return plain.describe(entry, terms);
+    const Result<store::EntryPtr> opened = opener.peek(entry);
+    return opened.ok() && plain.describe(**opened, terms);
   };
-  sieve.list_traits = [&plain](const store::Entry& entry, store::Traits& traits) {
-    if (!is_sealed(entry.value)) plain.list_traits(entry, traits);
-  };
-  for (store::Terms& choices : sieve.wanted) choices.push_back(kSealedTerm);
   return sieve;
 }
 
@@ -141,15 +146,15 @@ Result<store::EntryPtr> SealedStore::get(std::string_view key, store::Revision r
 }
 
 Result<store::RangeResult> SealedStore::range(const store::RangeRequest& request) const {
+  EntryOpener opener(keys_);
   const auto read = [&] {
     if (request.sieve == nullptr) return below_.range(request);
-    const store::Sieve sieve = passing_sealed(*request.sieve);
+    const store::Sieve sieve = opening_sieve(*request.sieve, opener);
     store::RangeRequest sifted = request;
     sifted.sieve = &sieve;
     return below_.range(sifted);
   };
   COX_ASSIGN_OR_RETURN(store::RangeResult result, read());
-  EntryOpener opener(keys_);
   for (std::size_t i = 0; i < result.entries.size(); ++i) {
     prefetch_ahead(result.entries, i);
     if (Result<void> opened = opener.open(result.entries[i]); !opened.ok())

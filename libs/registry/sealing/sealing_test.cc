@@ -10,6 +10,7 @@
 #include "libs/registry/authentication/signing_keys.h"
 #include "libs/registry/sealing/erasure_requests.h"
 #include "libs/registry/sealing/test_sealing.h"
+#include "libs/store/sieve.h"
 
 using namespace coxswain;
 using namespace coxswain::registry::sealing;
@@ -242,4 +243,23 @@ TEST_CASE("a report counts only for the lease that it was written with") {
   };
   CHECK(live_servers({lease}, {report(5)}).at(0).has("m"));
   CHECK_FALSE(live_servers({lease}, {report(2)}).at(0).masters.has_value());
+}
+
+TEST_CASE_METHOD(Sealing, "a sieve skips sealed values, keeps no decrypted copy, and hides no damage") {
+  start();
+  for (int i = 100; i < 400; ++i) put("ns/" + std::to_string(i), i == 250 ? "rare" : "common");
+  constexpr store::Term kRare = 64;
+  const auto describe = [](const store::Entry& entry, store::Terms& terms) {
+    if (entry.value.find("rare") != std::string::npos) terms.push_back(kRare);
+    return true;
+  };
+  const store::Sieve sieve{.describe = describe, .wanted = {store::TermSet({kRare})}};
+  const auto read = [&] { return sealed->range({.prefix = kSecrets, .sieve = &sieve}); };
+  put_raw(kSecrets + "ns/251", stored("ns/251"));  // as after a restart, it has no decrypted copy
+  const std::vector<store::EntryPtr> found = read().value().entries;
+  CHECK(found.size() < 150);  // the leaves at both ends have other keys, and are not sifted
+  CHECK(std::ranges::count(found, kSecrets + "ns/250", &store::Entry::key) == 1);
+  CHECK(raw->get(kSecrets + "ns/251").value()->attachment() == nullptr);
+  for (int i = 260; i < 280; ++i) put_raw(kSecrets + "ns/" + std::to_string(i), stored("ns/100"));
+  for (int i = 0; i < 2; ++i) CHECK(fails_with(read(), ErrorCode::kCorruption, "cannot be decrypted"));
 }

@@ -49,5 +49,21 @@ TEST_CASE("a prepared index leaves no work to the first selector, and hides no o
   CHECK(by_field("metadata.namespace!%3Dother") >= 600);
 }
 
+TEST_CASE("a server prepares its large kinds before it is ready") {
+  Cluster cluster;
+  for (int first = 0; first < 4'000; first += 50) {
+    store::Txn txn;
+    for (int i = first; i < first + 50; ++i)
+      txn.ops.push_back({.key = "/registry/core/configmaps/default/" + std::to_string(i), .value = "{}"});
+    REQUIRE(cluster.store->txn_wait(std::move(txn)).ok());
+  }
+  const auto is_prepared = [&] {
+    return prepare_sieves(*cluster.store, *Catalogue::built_in(), 4'000, [] { return false; });
+  };
+  CHECK_FALSE(is_prepared());
+  cluster.restart();
+  CHECK(is_prepared());
+}
+
 }  // namespace
 }  // namespace coxswain::registry

@@ -2,13 +2,14 @@
 
 #include <algorithm>
 #include <atomic>
+#include <mutex>
 
 #include "libs/common/base/prefetch.h"
-#include "libs/store/sieve.h"
+#include "libs/store/mvcc/leaf_summary.h"
 
 namespace coxswain::store {
 namespace {
-constexpr std::size_t kMaxFanout = 64;
+constexpr std::size_t kMaxFanout = LeafSummary::kMostEntries;
 constexpr std::size_t kMergeBelow = kMaxFanout / 4;
 constexpr std::size_t kSpare = 8;  // a leaf's capacity grows by this much; doubling would leave half unused
 }  // namespace
@@ -21,17 +22,13 @@ struct Index::Node {
   std::vector<Node*> children;    // branch: owns one reference to each child
   std::vector<std::string> lows;  // branch: no key of child i is below lows[i]; lows[0] is unused
 
-  // leaf: the sorted terms of all entries, or null. The first reader with a Sieve sets them.
-  mutable std::atomic<const Terms*> terms{nullptr};
-  mutable std::atomic<const Traits*> traits{nullptr};  // leaf: the traits that all entries share, or null
+  // leaf: readers with a Sieve refresh it. So it needs the mutex, unless the writer owns the node.
+  mutable LeafSummary summary;
+  mutable std::mutex summary_mutex;
 
-  ~Node() { forget_terms(); }
-  // No other thread may use the node.
-  void forget_terms() {
-    delete terms.load(std::memory_order_relaxed);
-    terms.store(nullptr, std::memory_order_relaxed);
-    delete traits.load(std::memory_order_relaxed);
-    traits.store(nullptr, std::memory_order_relaxed);
+  LeafSummary copy_of_summary() const {
+    const std::lock_guard lock(summary_mutex);
+    return summary;
   }
   std::size_t size() const { return leaf ? entries.size() : children.size(); }
 };
@@ -54,14 +51,12 @@ void release(Node* node) {
 // snapshot that shared it last.
 Node* own(Node** slot) {
   Node* node = *slot;
-  if (node->refs.load(std::memory_order_acquire) == 1) {
-    node->forget_terms();
-    return node;
-  }
+  if (node->refs.load(std::memory_order_acquire) == 1) return node;
   auto* copy = new Node;
   copy->leaf = node->leaf;
   copy->count = node->count;
   copy->entries = node->entries;
+  copy->summary = node->copy_of_summary();
   copy->lows = node->lows;
   copy->children = node->children;
   for (Node* child : copy->children) retain(child);
@@ -110,6 +105,7 @@ Split split_if_full(Node* node, bool grew_at_end) {
   if (node->leaf) {
     move_tail(&node->entries, &right->entries, at);
     node->entries.shrink_to_fit();
+    right->summary = node->summary.split_off(at);
     split.low = right->entries.front()->key;
   } else {
     move_tail(&node->children, &right->children, at);
@@ -127,12 +123,14 @@ Split insert(Node* node, EntryPtr entry, bool* added) {
     const std::size_t i = leaf_position(*node, entry->key);
     if (i < node->entries.size() && node->entries[i]->key == entry->key) {
       node->entries[i] = std::move(entry);
+      node->summary.replace(i);
       return {};
     }
     at_end = i == node->entries.size();
     if (node->entries.size() == node->entries.capacity())
       node->entries.reserve(node->entries.size() + kSpare);
     node->entries.insert(node->entries.begin() + static_cast<std::ptrdiff_t>(i), std::move(entry));
+    node->summary.insert(i);
     *added = true;
   } else {
     const std::size_t i = child_for(*node, entry->key);
@@ -168,7 +166,9 @@ void merge_children(Node* branch, std::size_t i) {
 void remove(Node* node, std::string_view key) {
   --node->count;
   if (node->leaf) {
-    node->entries.erase(node->entries.begin() + static_cast<std::ptrdiff_t>(leaf_position(*node, key)));
+    const std::size_t i = leaf_position(*node, key);
+    node->entries.erase(node->entries.begin() + static_cast<std::ptrdiff_t>(i));
+    node->summary.erase(i);
     return;
   }
   const std::size_t i = child_for(*node, key);
@@ -179,82 +179,27 @@ void remove(Node* node, std::string_view key) {
   if (i > 0) merge_children(node, i - 1);
 }
 
-// After each write to a leaf, the next reader recomputes the leaf's search terms (sieve.h). To limit that
-// cost, a leaf with very many terms stores only kAnyTerm, and is never skipped.
-constexpr std::size_t kMostTerms = 4096;
-constexpr std::uint32_t kAnyTerm = 0;
-
-// Returns the cached value, which another reader may have stored first.
-template <typename T>
-const T& cache(std::atomic<const T*>& slot, const T& value) {
-  auto made = std::make_unique<const T>(value);  // a copy has no spare capacity
-  const T* known = nullptr;
-  return slot.compare_exchange_strong(known, made.get(), std::memory_order_acq_rel) ? *made.release()
-                                                                                    : *known;
+// The work is done without the mutex, so the writer never waits for it.
+void refresh_summary(const Node& leaf, const Sieve& sieve, LeafSummary& summary) {
+  summary.refresh(leaf.entries, sieve);
+  const std::lock_guard lock(leaf.summary_mutex);
+  leaf.summary = summary;
 }
 
-Traits traits_of_first(const Node& leaf, const Sieve& sieve) {
-  Traits traits;
-  if (!leaf.entries.empty()) sieve.list_traits(*leaf.entries.front(), traits);
-  return traits;
-}
-
-// `shared` begins with the traits of the first entry.
-const Traits& cache_shared_traits(const Node& leaf, const Sieve& sieve, Traits shared) {
-  Traits own;
-  for (std::size_t i = 1; i < leaf.entries.size() && !shared.empty(); ++i) {
-    own.clear();
-    sieve.list_traits(*leaf.entries[i], own);
-    std::erase_if(shared,
-                  [&](std::uint64_t trait) { return std::find(own.begin(), own.end(), trait) == own.end(); });
-  }
-  return cache(leaf.traits, shared);
-}
-
-bool is_unwanted(const Node& leaf, const Sieve& sieve) {
-  if (sieve.unwanted.empty()) return false;
-  const auto has_unwanted = [&](const Traits& traits) {
-    return std::find_first_of(traits.begin(), traits.end(), sieve.unwanted.begin(), sieve.unwanted.end()) !=
-           traits.end();
-  };
-  if (const Traits* known = leaf.traits.load(std::memory_order_acquire)) return has_unwanted(*known);
-  // Most selectors exclude few entries, so the first entry usually makes it needless to look at the others.
-  Traits first = traits_of_first(leaf, sieve);
-  return has_unwanted(first) && has_unwanted(cache_shared_traits(leaf, sieve, std::move(first)));
-}
-
-const Terms& terms_of(const Node& leaf, const Sieve& sieve) {
-  const Terms* known = leaf.terms.load(std::memory_order_acquire);
-  if (known != nullptr) return *known;
-  Terms all;
-  for (const EntryPtr& entry : leaf.entries) {
-    if (all.size() <= kMostTerms) sieve.describe(*entry, all);
-  }
-  if (all.size() > kMostTerms) all = {kAnyTerm};
-  std::sort(all.begin(), all.end());
-  all.erase(std::unique(all.begin(), all.end()), all.end());
-  return cache(leaf.terms, all);
-}
-
-bool may_be_wanted(const Node& leaf, const Sieve& sieve) {
-  if (sieve.wanted.empty()) return true;
-  const Terms& terms = terms_of(leaf, sieve);
-  if (!terms.empty() && terms.front() == kAnyTerm) return true;
-  const auto is_present = [&](std::uint32_t term) {
-    return std::binary_search(terms.begin(), terms.end(), term);
-  };
-  return std::all_of(sieve.wanted.begin(), sieve.wanted.end(), [&](const Terms& choices) {
-    return std::any_of(choices.begin(), choices.end(), is_present);
-  });
+// Returns a mask of the positions that the read must visit.
+std::uint64_t candidates_of(const Node& leaf, const Sieve& sieve) {
+  constexpr std::size_t kTolerated = 4;  // the caller checks so few entries faster than a table is made
+  LeafSummary summary = leaf.copy_of_summary();
+  if (summary.is_stale(leaf.entries.size(), kTolerated, sieve)) refresh_summary(leaf, sieve, summary);
+  return summary.candidates(leaf.entries.size(), sieve);
 }
 
 // Returns false if the sieve ends the read.
 bool prepare_leaf(const Node& leaf, const Sieve& sieve) {
-  const bool has_traits = leaf.traits.load(std::memory_order_acquire) != nullptr;
-  if (has_traits && leaf.terms.load(std::memory_order_acquire) != nullptr) return true;
+  LeafSummary summary = leaf.copy_of_summary();
+  if (!summary.is_stale(leaf.entries.size(), 0, sieve)) return true;
   if (!sieve.keeps_preparing()) return false;
-  terms_of(leaf, sieve);
-  if (!has_traits) cache_shared_traits(leaf, sieve, traits_of_first(leaf, sieve));
+  refresh_summary(leaf, sieve, summary);
   return true;
 }
 
@@ -262,7 +207,9 @@ bool prepare_leaf(const Node& leaf, const Sieve& sieve) {
 bool sift_node(const Node& node, std::int64_t first, std::int64_t end, const Sieve& sieve,
                const std::function<bool(const EntryPtr&)>& visit) {
   if (end <= 0 || first >= node.count) return true;
-  for (const Node* child : node.children) {
+  for (std::size_t i = 0; i < node.children.size(); ++i) {
+    const Node* child = node.children[i];
+    if (i + 2 < node.children.size()) prefetch(node.children[i + 2], sizeof(Node));
     if (!sift_node(*child, first, end, sieve, visit)) return false;
     first -= child->count;
     end -= child->count;
@@ -271,9 +218,10 @@ bool sift_node(const Node& node, std::int64_t first, std::int64_t end, const Sie
   // The sieve cannot describe entries outside of its range, so the leaves at both ends are never skipped.
   const bool is_inside = first <= 0 && end >= node.count;
   if (sieve.keeps_preparing) return !is_inside || prepare_leaf(node, sieve);
-  if (is_inside && (!may_be_wanted(node, sieve) || is_unwanted(node, sieve))) return true;
+  const std::uint64_t candidates = is_inside ? candidates_of(node, sieve) : ~std::uint64_t{0};
+  if (candidates == 0) return true;
   for (std::int64_t i = std::max<std::int64_t>(first, 0); i < std::min(end, node.count); ++i) {
-    if (!visit(node.entries[static_cast<std::size_t>(i)])) return false;
+    if ((candidates >> i & 1) != 0 && !visit(node.entries[static_cast<std::size_t>(i)])) return false;
   }
   return true;
 }

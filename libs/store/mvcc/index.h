@@ -33,8 +33,8 @@ class Index {
   // Visits the keys >= `from` in order, until `visit` returns false.
   void scan(std::string_view from, const std::function<bool(const EntryPtr&)>& visit) const;
 
-  // Like scan(), for the ranks from `first` up to but not including `end`. It skips leaves that `sieve` rules
-  // out.
+  // Like scan(), for the ranks from `first` up to but not including `end`. It skips entries that `sieve`
+  // rules out.
   void sift(std::int64_t first, std::int64_t end, const Sieve& sieve,
             const std::function<bool(const EntryPtr&)>& visit) const;
 

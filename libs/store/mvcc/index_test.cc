@@ -1,3 +1,5 @@
+#include <algorithm>
+#include <atomic>
 #include <map>
 #include <thread>
 
@@ -31,78 +33,135 @@ void require_equal(const Index& index, const Model& model) {
   REQUIRE(it == model.end());
 }
 
-TEST_CASE("a sieve finds every wanted entry of a changing index, and looks at few others") {
+// Each byte of a value stands for a term.
+Term term_of(char letter) { return static_cast<unsigned char>(letter) * Term{0x9e3779b97f4a7c15}; }
+
+Terms terms_of(std::string_view letters) {
+  Terms terms;
+  for (const char letter : letters) terms.push_back(term_of(letter));
+  return terms;
+}
+
+bool describe_letters(const Entry& e, Terms& out) {
+  out = terms_of(e.value);
+  return true;
+}
+
+std::string some_letters(Random& random, std::uint64_t most) {
+  std::string letters(random.below(most + 1), ' ');
+  for (char& letter : letters) letter = static_cast<char>(random.below(random.below(2) == 0 ? 4 : 250));
+  return letters;
+}
+
+std::vector<EntryPtr> sifted(const Index& index, const Sieve& sieve, std::string_view from = "",
+                             std::string_view to = "~") {
+  std::vector<EntryPtr> found;
+  index.sift(index.rank(from), index.rank(to), sieve, [&](const EntryPtr& e) {
+    found.push_back(e);
+    return true;
+  });
+  return found;
+}
+
+// A random sieve, and a naive evaluation of it. Edition 1 describes an entry by only its first letter.
+struct Query {
+  Query(Random& random, std::int64_t edition) : unwanted(some_letters(random, 3)), wanted(random.below(3)) {
+    sieve.edition = edition;
+    sieve.unwanted = TermSet(terms_of(unwanted));
+    for (std::string& letters : wanted)
+      sieve.wanted.emplace_back(terms_of(letters = some_letters(random, random.below(4) == 0 ? 40 : 3)));
+    sieve.describe = [this, &random](const Entry& e, Terms& out) {
+      if (!e.key.starts_with("key/1")) std::abort();
+      out = terms_of(shown(e));
+      if (random.below(50) != 0) return true;
+      out = terms_of(unwanted);  // the index must ignore the terms of a failure
+      return false;
+    };
+  }
+  std::string_view shown(const Entry& e) const { return sieve.edition == 0 ? e.value : e.value.substr(0, 1); }
+  bool wants(const Entry& e) const {
+    const auto has = [&](const std::string& any) { return shown(e).find_first_of(any) != std::string::npos; };
+    return std::ranges::all_of(wanted, has) && !has(unwanted);
+  }
+  // Returns whether the sieve finds the same entries as a scan.
+  bool agrees(const Index& index) const {
+    std::vector<EntryPtr> found = sifted(index, sieve, "key/1", "key/2"), expected;
+    std::erase_if(found, [&](const EntryPtr& e) { return !wants(*e); });
+    index.scan("key/1", [&](const EntryPtr& e) {
+      if (e->key.starts_with("key/1") && wants(*e)) expected.push_back(e);
+      return e->key < "key/2";
+    });
+    return found == expected;
+  }
+
+  std::string unwanted;
+  std::vector<std::string> wanted;
+  Sieve sieve;
+};
+
+TEST_CASE("a sieve never hides a wanted entry of a changing index or of its snapshots") {
   const auto random = seeded_random(3);
-  Index index, snapshot;
-  std::size_t described = 0, visited = 0, in_range = 0;
-  Sieve sieve{[&](const Entry& e, Terms& out) {
-                ++described;
-                REQUIRE(e.key.starts_with("key/1"));
-                out.push_back(static_cast<std::uint32_t>(e.mod_revision));
-              },
-              {}};
-  for (int step = 0; step < 40'000; ++step) {
+  Index index, snapshots[3];
+  for (int step = 0; step < 80'000; ++step) {
+    // The index grows and shrinks in turn, so that leaves split and merge.
     const std::string key = key_of(random->below(2500));
-    const auto term = static_cast<std::uint32_t>(1 + random->below(1000));
-    if (random->below(10) < ((step / 10'000) % 2 == 1 ? 9u : 1u))
+    if (random->below(20) < ((step / 8'000) % 2 == 1 ? 19u : 1u))
       index.erase(key);
     else
-      index.put(entry(key, term));
-    if (step % 1000 == 0) snapshot = index;  // so that some leaves are copied, and others change in place
-    if (step % 8 != 0) continue;
-    sieve.wanted = {{term}};
-    std::vector<EntryPtr> found, expected;
-    index.sift(index.rank("key/1"), index.rank("key/2"), sieve, [&](const EntryPtr& e) {
-      ++visited;
-      if (e->mod_revision == term) found.push_back(e);
-      return true;
-    });
-    index.scan("key/1", [&](const EntryPtr& e) {
-      if (!e->key.starts_with("key/1")) return false;
-      ++in_range;
-      if (e->mod_revision == term) expected.push_back(e);
-      return true;
-    });
-    REQUIRE(found == expected);
+      index.put(
+          make_entry(key, some_letters(*random, random->below(100) == 0 ? 2 * kMostTerms : 5), 1, 1, 1));
+    if (random->below(200) == 0) snapshots[random->below(3)] = index;
+    if (random->below(step % 4'000 < 2'000 ? 8 : 100) != 0) continue;
+    Query query(*random, random->below(100) == 0 ? 1 : 0);
+    const Index& read = random->below(4) == 0 ? snapshots[random->below(3)] : index;
+    REQUIRE(query.agrees(read));
+    query.sieve.keeps_preparing = [&] { return random->below(30) != 0; };
+    if (random->below(4) == 0) REQUIRE(sifted(read, query.sieve, "key/1", "key/2").empty());
   }
-  CHECK(visited < in_range / 3);
-  CHECK(described < in_range / 3);
 }
 
-TEST_CASE("a sieve skips leaves whose entries share an unwanted trait, until one entry changes") {
+TEST_CASE("threads sift snapshots that share leaves with each other and with the writer") {
+  const auto random = seeded_random(5);
   Index index;
-  for (std::uint64_t i = 0; i < 1000; ++i) index.put(entry(key_of(i), 1));
-  int listed = 0;
-  const auto list_traits = [&](const Entry& e, Traits& out) {
-    ++listed;
-    out.push_back(static_cast<std::uint64_t>(e.mod_revision));
-  };
-  const auto visited_without = [&](std::uint64_t trait) {
-    Model visited;
-    index.sift(0, index.size(), {{}, {}, list_traits, {trait}},
-               [&](const EntryPtr& e) { return visited.emplace(e->key, e->mod_revision).second; });
-    return visited;
-  };
-  CHECK(visited_without(1).empty());
-  CHECK(visited_without(1).empty());
-  CHECK(visited_without(2).size() == 1000);
-  CHECK(listed == 1000);
-  index.put(entry(key_of(500), 2));
-  CHECK(visited_without(1).contains(key_of(500)));
-  CHECK(visited_without(1).size() <= 64);
+  std::atomic<int> wrong = 0;
+  for (std::uint64_t round = 0; round < 20; ++round) {
+    const auto read = [&wrong, snapshot = index](std::uint64_t seed) {
+      const auto own = seeded_random(seed);
+      for (int i = 0; i < 5; ++i) wrong += Query(*own, 0).agrees(snapshot) ? 0 : 1;
+    };
+    const std::jthread one(read, 2 * round), other(read, 2 * round + 1);
+    for (int i = 0; i < 500; ++i)
+      index.put(make_entry(key_of(random->below(2500)), some_letters(*random, 5), 1, 1, 1));
+  }
+  CHECK(wrong == 0);
 }
 
-TEST_CASE("a sieve gives up on entries with thousands of terms, and still finds them") {
+TEST_CASE("a sieve skips single entries, and describes each entry once") {
   Index index;
-  for (std::uint64_t i = 0; i < 1000; ++i) index.put(entry(key_of(i), 1));
-  int described = 0, visited = 0;
-  const auto describe = [&](const Entry&, Terms& out) {
-    ++described;
-    out.resize(out.size() + 3000, 7);
+  const auto put = [&](std::uint64_t n, const std::string& letters) {
+    index.put(make_entry(key_of(n), letters, 1, 1, 1));
   };
-  index.sift(0, index.size(), {describe, {{7}}}, [&](const EntryPtr&) { return ++visited > 0; });
-  CHECK(visited == 1000);
-  CHECK(described < 100);
+  for (std::uint64_t i = 1000; i < 2000; ++i) put(i, i % 2 == 0 ? "ax" : "by");
+  int described = 0;
+  Sieve sieve{[&](const Entry& e, Terms& out) { return ++described > 0 && describe_letters(e, out); }};
+  sieve.wanted = {TermSet(terms_of("a")), TermSet(terms_of("y"))};
+  CHECK(sifted(index, sieve).empty());
+  sieve.wanted = {};
+  sieve.unwanted = TermSet(terms_of("ab"));
+  CHECK(sifted(index, sieve).empty());
+  CHECK(described == 1000);
+
+  const Index snapshot = index;
+  for (std::uint64_t i = 1000; i < 2000; i += 100) put(i, "a");
+  CHECK(sifted(index, sieve).size() == 10);  // only the changed entries are unknown
+  put(1555, std::string(kMostTerms + 1, 'a'));
+  Sieve preparing = sieve;
+  preparing.keeps_preparing = [] { return true; };
+  sifted(index, preparing);
+  sifted(index, preparing);
+  CHECK(described == 1011);
+  CHECK(sifted(index, sieve) == std::vector{index.find(key_of(1555))});  // it has too many terms
+  CHECK(sifted(snapshot, sieve).empty());
 }
 
 TEST_CASE("an index is a map, and a snapshot of it never changes") {
