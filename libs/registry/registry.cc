@@ -13,6 +13,7 @@
 #include "libs/registry/authorization/role_watch.h"
 #include "libs/registry/custom/definition_watch.h"
 #include "libs/registry/flow/flow_control.h"
+#include "libs/registry/read/watch_router.h"
 #include "libs/registry/request/body.h"
 #include "libs/registry/request/chain.h"
 #include "libs/registry/request/exit.h"
@@ -112,6 +113,7 @@ void Registry::end_shutdown() {
   core_->flow_control->stop();
   core_->webhooks.stop();
   core_->workers.stop();
+  core_->watch_router->stop();
   core_->log_threads.stop();
   core_->store_threads.stop();
   core_->account_tokens.stop();

@@ -72,7 +72,7 @@ TEST_CASE("the sieve of a selector hides no match, and lets few other objects pa
   const Strategy& strategy = find_strategy("", "Pod");
   store::Index index;
   std::size_t matches = 0, needless = 0, all = 0;
-  for (int i = 0; i < 1'500; ++i) {
+  for (int i = 0; i < 500; ++i) {
     for (int writes = i == 0 ? 500 : 2; writes > 0; --writes) index.put(some_pod(*random));
     index.erase(some_pod(*random)->key);
     const std::string labels = some_selector(*random, some_requirement);

@@ -18,6 +18,7 @@
 #include "libs/registry/read/parse_share.h"
 #include "libs/registry/read/watch_access.h"
 #include "libs/registry/read/watch_lag.h"
+#include "libs/registry/read/watch_router.h"
 #include "libs/registry/request/call.h"
 #include "libs/registry/request/conversion.h"
 #include "libs/registry/request/priority.h"
@@ -72,8 +73,9 @@ struct Watch : std::enable_shared_from_this<Watch> {
   std::size_t most_objects = kMaxBatch;  // the most objects to examine in one pump()
   WatchLag lag;
   bool bookmarks = false;
-  bool initial_bookmark = false;  // a bookmark follows the initial events (sendInitialEvents)
-  bool is_listing = true;         // it still counts as an open list (request/priority.h)
+  bool initial_bookmark = false;   // a bookmark follows the initial events (sendInitialEvents)
+  bool is_listing = true;          // it still counts as an open list (request/priority.h)
+  bool has_long_selector = false;  // see kLongSelector
   bool table = false;
   bool first_row = true;
   bool raw = false;                               // events contain the stored objects unchanged
@@ -104,6 +106,14 @@ struct Watch : std::enable_shared_from_this<Watch> {
   std::optional<store::WatchBatch> converted_batch;
 
   ~Watch() { call->core.metrics.watchers.fetch_sub(1, std::memory_order_relaxed); }
+
+  // The router cannot know the labels that a conversion webhook returns. Hashing a long selector takes too
+  // long.
+  Result<std::unique_ptr<store::Watcher>> watch_after(store::Revision after) const {
+    if (selection.everything() || !exact_key.empty() || converts || has_long_selector)
+      return call->core.store.watch(prefix, after);
+    return call->core.watch_router->watch(prefix, after, selection.sieve(*call->resource, *call->strategy));
+  }
 
   bool has_watched_key(const store::Entry& entry) const {
     return exact_key.empty() || entry.key == exact_key;
@@ -399,7 +409,7 @@ struct Watch : std::enable_shared_from_this<Watch> {
         // The remaining events are read again in the next pump(), so that they take no memory meanwhile.
         revision = last;
         parses = true;
-        COX_ASSIGN_OR_RETURN(watcher, call->core.store.watch(prefix, last));
+        COX_ASSIGN_OR_RETURN(watcher, watch_after(last));
         return true;
       }
       if (event->revision != std::exchange(repeats, 0)) frame_event(*event, out);
@@ -757,7 +767,8 @@ void handle_watch(const CallPtr& call) {
   watch->converts = needs_webhook(*watch);
   const std::size_t selector_bytes =
       request.query_value("labelSelector").size() + request.query_value("fieldSelector").size();
-  if (watch->converts || selector_bytes > kLongSelector) watch->most_objects = ParsedInTurn::kObjects;
+  watch->has_long_selector = selector_bytes > kLongSelector;
+  if (watch->converts || watch->has_long_selector) watch->most_objects = ParsedInTurn::kObjects;
   const bool initial_events = query_bool(request, "sendInitialEvents");
   watch->initial_bookmark = initial_events && watch->bookmarks;
   const bool snapshot = request.has_query("sendInitialEvents") ? initial_events : options->revision == 0;
@@ -769,7 +780,7 @@ void handle_watch(const CallPtr& call) {
   } else if (options->revision == 0) {
     watch->revision = call->core.store.revision();
   }
-  Result<std::unique_ptr<store::Watcher>> watcher = call->core.store.watch(prefix, watch->revision);
+  Result<std::unique_ptr<store::Watcher>> watcher = watch->watch_after(watch->revision);
   if (!watcher.ok()) {
     // kOutOfRange means that the revision did not arrive in time (request/freshness.h). So it belongs to
     // another history, for example from before a restore.

@@ -4,6 +4,7 @@
 #include "libs/registry/authorization/node_relations.h"
 #include "libs/registry/flow/flow_control.h"
 #include "libs/registry/read/parse_share.h"
+#include "libs/registry/read/watch_router.h"
 #include "libs/registry/write/admission.h"
 
 namespace coxswain::registry {
@@ -16,6 +17,7 @@ Core::Core(store::Store& store_in, Options options_in)
       admission(admission_plugins(options.admission)),
       workers(options.workers),
       parse_shares(std::make_shared<ParseShares>()),
+      watch_router(std::make_shared<WatchRouter>(store)),
       extensions(std::make_shared<ExtensionApis>()),
       node_relations(std::make_shared<NodeRelations>(store)),
       flow_control(std::make_shared<FlowControl>()) {}

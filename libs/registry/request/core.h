@@ -31,6 +31,7 @@ class ExtensionApis;
 class FlowControl;
 class NodeRelations;
 class ParseShares;
+class WatchRouter;
 
 // Constant after construction except for the atomics; thread-safe.
 struct Core {
@@ -62,6 +63,7 @@ struct Core {
   std::atomic<bool> bootstrapped{false};                // requests for objects are served
   std::atomic<bool> has_system_objects{false};          // in a full store, this can follow `bootstrapped`
   const std::shared_ptr<ParseShares> parse_shares;      // throttles watches; see read/parse_share.h
+  const std::shared_ptr<WatchRouter> watch_router;      // see read/watch_router.h
   const std::shared_ptr<ExtensionApis> extensions;      // see aggregation/extension_apis.h
   const std::shared_ptr<NodeRelations> node_relations;  // see authorization/node_relations.h
   const std::shared_ptr<FlowControl> flow_control;      // see flow/flow_control.h

@@ -248,7 +248,7 @@ TEST_CASE("a report counts only for the lease that it was written with") {
 TEST_CASE_METHOD(Sealing, "a sieve skips sealed values, keeps no decrypted copy, and hides no damage") {
   start();
   for (int i = 100; i < 400; ++i) put("ns/" + std::to_string(i), i == 250 ? "rare" : "common");
-  constexpr store::Term kRare = 64;
+  static constexpr store::Term kRare = 64;
   const auto describe = [](const store::Entry& entry, store::Terms& terms) {
     if (entry.value.find("rare") != std::string::npos) terms.push_back(kRare);
     return true;
