@@ -1,5 +1,6 @@
-// The protobuf frames of recent watch events, so that all watches of an I/O thread share one encoding. It
-// keeps no entry of the store alive, and at most 8 MiB of frames. Not thread-safe.
+// The framing of watch events. EncodedEvents has the protobuf frames of recent events, so that all watches of
+// an I/O thread share one encoding. It keeps no entry of the store alive, and at most 8 MiB of frames. Not
+// thread-safe.
 #pragma once
 
 #include <array>
@@ -11,6 +12,15 @@
 #include "libs/store/store.h"
 
 namespace coxswain::registry {
+
+// The JSON text of an event, up to its object.
+inline std::string_view event_prefix(std::string_view type) {
+  if (type == "ADDED") return "{\"type\":\"ADDED\",\"object\":";
+  if (type == "MODIFIED") return "{\"type\":\"MODIFIED\",\"object\":";
+  if (type == "DELETED") return "{\"type\":\"DELETED\",\"object\":";
+  if (type == "BOOKMARK") return "{\"type\":\"BOOKMARK\",\"object\":";
+  return "{\"type\":\"ERROR\",\"object\":";
+}
 
 class EncodedEvents {
  public:

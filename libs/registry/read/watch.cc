@@ -43,13 +43,6 @@ constexpr std::int64_t kLongSearchMs = 2;
 constexpr std::int64_t kElectionMs = 5'000;
 constexpr std::int64_t kDefaultTimeoutMs = 30 * 60 * 1000;
 
-std::string_view event_prefix(std::string_view type) {
-  if (type == "ADDED") return "{\"type\":\"ADDED\",\"object\":";
-  if (type == "MODIFIED") return "{\"type\":\"MODIFIED\",\"object\":";
-  if (type == "DELETED") return "{\"type\":\"DELETED\",\"object\":";
-  if (type == "BOOKMARK") return "{\"type\":\"BOOKMARK\",\"object\":";
-  return "{\"type\":\"ERROR\",\"object\":";
-}
 constexpr std::string_view kSuffix = "}\n";
 
 // All members are touched on the connection's I/O thread only.
