@@ -269,6 +269,39 @@ def selectors(b):
         yield f"a later LIST of the {name} with `{field}`, ms", b.list_ms(f"{path}?fieldSelector={field}", 10)
 
 
+def use_kinds(b, specs):
+    """Does what a cluster does with its custom kinds. Yields after each step, while the watches stay open."""
+    def get(path, accept="application/json"):
+        answer = b.call("GET", path, None, {"Accept": accept})
+        check(answer.status == 200, f"{path}: {answer.status}")
+        return answer
+    kinds = [(f"{spec['group']}/{version['name']}", spec)
+             for spec in specs for version in spec["versions"] if version["storage"]]
+    with contextlib.ExitStack() as watches:
+        for api_version, spec in kinds:
+            path = f"/apis/{api_version}/{spec['names']['plural']}"
+            revision = get(path).json()["metadata"]["resourceVersion"]
+            watch = watches.enter_context(contextlib.closing(b.server.connect()))
+            watch.request("GET", f"{path}?watch=1&allowWatchBookmarks=true&resourceVersion={revision}")
+            check(watch.getresponse().status == 200, f"a watch of {path}")
+        yield "are listed and watched"
+        for api_version, spec in kinds:
+            scope = "/namespaces/default" if spec["scope"] == "Namespaced" else ""
+            answer = b.call("POST", f"/apis/{api_version}{scope}/{spec['names']['plural']}?fieldManager=bench",
+                            named("one", apiVersion=api_version, kind=spec["names"]["kind"], spec={}))
+            check(answer.status in (201, 409, 422), f"{api_version}: {answer.body[:500]}")
+        yield "have also had a create"
+        get("/apis")
+        get("/apis", "application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList")
+        for api_version, _ in kinds:
+            get(f"/apis/{api_version}")
+        get("/openapi/v2")
+        get("/openapi/v2", "application/com.github.proto-openapi.spec.v2@v1.0+protobuf")
+        for link in get("/openapi/v3").json()["paths"].values():
+            get(link["serverRelativeURL"])
+        yield "have also been read in discovery and OpenAPI"
+
+
 def definitions(b):
     if b.is_peer:
         return
@@ -283,8 +316,19 @@ def definitions(b):
         check(answer.status == 201, f"a definition was refused: {answer.body[:500]}")
     wait_until("the last kind is served", 60, lambda: b.server.call("GET", f"/apis/{copies[-1]['group']}").status == 200, 0.01)
     yield "create 324 CustomResourceDefinitions, s", time.monotonic() - began
-    time.sleep(0 if b.options.quick else 5)
-    yield "memory with 324 CustomResourceDefinitions, MiB", b.memory_kib() / 1024
+
+    def settled_mib():
+        time.sleep(0 if b.options.quick else 3)
+        return b.memory_kib() / 1024
+    yield "memory with 324 CustomResourceDefinitions, MiB", settled_mib()
+    for step in use_kinds(b, copies):
+        yield f"memory when their kinds {step}, MiB", settled_mib()
+    b.server.stop()
+    b.server.start()
+    b.connection = None
+    for step in use_kinds(b, copies):
+        if "OpenAPI" in step:
+            yield "memory after a restart and the same steps, MiB", settled_mib()
 
 
 def print_table(names, results):
