@@ -111,8 +111,8 @@ class Compiler {
           settings, schema, node, scope, place.member("x-kubernetes-validations").element(index++)));
       if (bytes_ > most_bytes_) break;  // this rule has no program, and refuses all values
     }
-    for (const SchemaNode& property : node.properties) {
-      walk(*schema.find_path({"properties", property.name}), property,
+    for (const Property& property : node.properties) {
+      walk(*schema.find_path({"properties", property.name}), *property.node,
            {false, scope.most_values, scope.uncorrelated}, place.member("properties").entry(property.name));
     }
     if (node.others != nullptr) {
@@ -295,8 +295,8 @@ class Runner {
     Change none;
     if (const json::Value* value = node.default_value())
       walk(node, *value, nullptr, none, place.member("default"));
-    for (const SchemaNode& property : node.properties)
-      walk_defaults(property, place.member("properties").entry(property.name));
+    for (const Property& property : node.properties)
+      walk_defaults(*property.node, place.member("properties").entry(property.name));
     if (node.items != nullptr) walk_defaults(*node.items, place.member("items"));
   }
 

@@ -342,10 +342,11 @@ void Definition::compile() const {
   // These bytes were parsed successfully before, so only a lack of memory can cause a failure.
   if (!object.ok()) throw std::bad_alloc();
   custom::DefinitionCost cost{.most_program_bytes = 32u << 20};  // earlier releases accepted this much
+  custom::SchemaCompiler compiler;
   auto kind = versions_.begin();
   for (const json::Value& settings : json::list_at_path(*object, {"spec", "versions"})) {
     const json::Value& schema = value_at(settings, {"schema", "openAPIV3Schema"});
-    kind->schema_ = custom::compile(schema);
+    kind->schema_ = compiler.compile(schema);
     kind->rules_.emplace(schema, kind->schema_, cost);
     ++kind;
   }

@@ -109,8 +109,8 @@ class Definition {
   const CustomKind* find_version(std::string_view api_version) const;  // null: there is none
   const CustomKind& storage_version() const { return *storage_; }
 
-  // Compiles the schemas and rules of all versions, once. They take twice the memory of the definition, and
-  // most kinds that operators install never get an object. So compilation is deferred until their first use.
+  // Compiles the schemas and rules of all versions, once. Most kinds that operators install never get an
+  // object, so compilation is deferred until their first use.
   void compile() const;
   bool is_compiled() const { return is_compiled_.load(std::memory_order_acquire); }
 

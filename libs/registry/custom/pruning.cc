@@ -109,8 +109,8 @@ struct Room {
   std::size_t used = 0;
 
   bool full() const { return used > most; }
-  bool take(const SchemaNode& node) {
-    if (!full()) used += node.name.size() + memory_of(*node.default_value());
+  bool take(const SchemaNode& node, std::string_view name = {}) {
+    if (!full()) used += name.size() + memory_of(*node.default_value());
     return !full();
   }
 };
@@ -126,9 +126,9 @@ void count_at(const SchemaNode& node, const json::Value& value, Room& room) {
   }
   if (!value.is_object()) return;
   for (const std::uint32_t index : node.defaulted) {
-    const SchemaNode& property = node.properties[index];
-    if (value.find(property.name) == nullptr && room.take(property))
-      count_at(property, *property.default_value(), room);
+    const auto& [name, property] = node.properties[index];
+    if (value.find(name) == nullptr && room.take(*property, name))
+      count_at(*property, *property->default_value(), room);
   }
   for (const json::Member& member : value.as_object()) {
     if (const SchemaNode* child = node.member(member.first)) count_at(*child, member.second, room);
@@ -143,9 +143,9 @@ void defaults_at(const SchemaNode& node, json::Value& value, Room& room) {
   }
   if (!value.is_object()) return;
   for (const std::uint32_t index : node.defaulted) {
-    const SchemaNode& property = node.properties[index];
-    if (value.find(property.name) == nullptr && room.take(property))
-      value.set(property.name, *property.default_value());
+    const auto& [name, property] = node.properties[index];
+    if (value.find(name) == nullptr && room.take(*property, name))
+      value.set(name, *property->default_value());
   }
   for (json::Member& member : value.as_object()) {
     if (const SchemaNode* child = node.member(member.first)) defaults_at(*child, member.second, room);

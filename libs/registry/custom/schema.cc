@@ -25,37 +25,29 @@ std::optional<double> number_at(const json::Value& schema, std::string_view key)
   return value->as_double();
 }
 
-std::vector<SchemaNode> compile_all(const json::Value& schema, std::string_view key) {
-  std::vector<SchemaNode> nodes;
-  nodes.reserve(json::list_at(schema, key).size());
-  for (const json::Value& each : json::list_at(schema, key)) nodes.push_back(compile(each));
-  return nodes;
-}
-
-bool has_details(const json::Value& schema) {
+// Whether RareKeywords may depend on this keyword.
+bool is_rare(std::string_view keyword) {
   constexpr std::string_view kOfNode[] = {"description",
                                           "type",
                                           "properties",
                                           "items",
                                           "additionalProperties",
                                           "nullable",
+                                          "required",
                                           "x-kubernetes-validations",
                                           "x-kubernetes-list-type",
                                           "x-kubernetes-map-type",
                                           "x-kubernetes-int-or-string",
                                           "x-kubernetes-preserve-unknown-fields"};
-  return std::any_of(schema.as_object().begin(), schema.as_object().end(), [&](const json::Member& member) {
-    return std::find(std::begin(kOfNode), std::end(kOfNode), member.first) == std::end(kOfNode);
-  });
+  return std::ranges::find(kOfNode, keyword) == std::end(kOfNode);
 }
 
-std::unique_ptr<const RareKeywords> compile_details(const json::Value& schema) {
-  auto out = std::make_unique<RareKeywords>();
+// Reads the rare keywords that contain no schemas.
+void read_plain_keywords(const json::Value& schema, RareKeywords* out) {
   if (const json::Value* value = schema.find("default"); value != nullptr && !value->is_null()) {
     out->default_value = *value;
     out->default_text = json::write(*value);
   }
-  out->required = json::strings_in(json::list_at(schema, "required"));
   out->map_keys = json::strings_in(json::list_at(schema, "x-kubernetes-list-map-keys"));
   out->choices = json::list_at(schema, "enum");
   out->format = schema.get_string("format");
@@ -72,12 +64,6 @@ std::unique_ptr<const RareKeywords> compile_details(const json::Value& schema) {
   out->max_items = json::int_at(schema, "maxItems");
   out->min_properties = json::int_at(schema, "minProperties");
   out->max_properties = json::int_at(schema, "maxProperties");
-  out->all_of = compile_all(schema, "allOf");
-  out->any_of = compile_all(schema, "anyOf");
-  out->one_of = compile_all(schema, "oneOf");
-  if (const json::Value* negated = json::object_at(schema, "not"))
-    out->negated = std::make_unique<const SchemaNode>(compile(*negated));
-  return out;
 }
 
 // The schema of embedded metadata may describe fields that metadata does not have. They get no defaults.
@@ -87,25 +73,45 @@ void drop_unknown_defaults(SchemaNode& metadata) {
   });
 }
 
-void compile_children(const json::Value& schema, SchemaNode& node) {
-  if (const json::Value* properties = json::object_at(schema, "properties")) {
-    node.properties.reserve(properties->as_object().size());
-    for (const json::Member& member : properties->as_object()) {
-      node.properties.push_back(compile(member.second));
-      node.properties.back().name = member.first;
-      if (node.embedded && member.first == "metadata") drop_unknown_defaults(node.properties.back());
-    }
-    std::sort(node.properties.begin(), node.properties.end(),
-              [](const SchemaNode& a, const SchemaNode& b) { return a.name < b.name; });
+// Appends a number or an address to the key by which equal parts are found.
+template <typename T>
+void add_to_key(std::string& key, T value) {
+  key.append(reinterpret_cast<const char*>(&value), sizeof value);
+}
+
+void add_name_to_key(std::string& key, std::string_view name) {
+  add_to_key(key, name.size());
+  key += name;
+}
+
+// Equal children have the same address, so a key does not grow with the depth of its node.
+std::string key_of(const SchemaNode& node, bool is_others) {
+  std::string key = {static_cast<char>(node.type),
+                     static_cast<char>(node.list_type),
+                     node.nullable,
+                     node.keeps_unknown,
+                     node.embedded,
+                     node.atomic_map,
+                     node.forbids_others,
+                     is_others};
+  add_to_key(key, node.items.get());
+  add_to_key(key, node.others.get());
+  add_to_key(key, node.details.get());
+  add_to_key(key, node.defaulted.size());  // differs after drop_unknown_defaults()
+  add_to_key(key, node.required.size());
+  for (const std::string& name : node.required) add_name_to_key(key, name);
+  for (const Property& property : node.properties) {
+    add_to_key(key, property.node.get());
+    add_name_to_key(key, property.name);
   }
-  if (const json::Value* items = json::object_at(schema, "items"))
-    node.items = std::make_unique<const SchemaNode>(compile(*items));
-  const json::Value* others = schema.find("additionalProperties");
-  if (others == nullptr) return;
-  SchemaNode any = compile(*others);
-  if (others->is_bool()) any.nullable = true;
-  node.forbids_others = others->is_bool() && !others->as_bool();
-  node.others = std::make_unique<const SchemaNode>(std::move(any));
+  return key;
+}
+
+// The limit keeps the table small for a hostile schema, in which all parts differ.
+template <typename Part>
+void remember(TextMap<Part>& known, std::string key, const Part& part) {
+  constexpr std::size_t kMostParts = 4096;
+  if (known.size() < kMostParts) known.emplace(std::move(key), part);
 }
 
 Error bad_path(std::string why) { return make_error(ErrorCode::kInvalidArgument, std::move(why)); }
@@ -151,8 +157,8 @@ std::string_view to_string(ValueType type) { return kTypeNames[static_cast<std::
 const SchemaNode* SchemaNode::property(std::string_view key) const {
   const auto at =
       std::lower_bound(properties.begin(), properties.end(), key,
-                       [](const SchemaNode& node, std::string_view wanted) { return node.name < wanted; });
-  return at != properties.end() && at->name == key ? &*at : nullptr;
+                       [](const Property& each, std::string_view wanted) { return each.name < wanted; });
+  return at != properties.end() && at->name == key ? at->node.get() : nullptr;
 }
 
 const SchemaNode* SchemaNode::member(std::string_view key) const {
@@ -164,7 +170,67 @@ const json::Value* SchemaNode::default_value() const {
   return details == nullptr || details->default_value.is_null() ? nullptr : &details->default_value;
 }
 
-SchemaNode compile(const json::Value& schema) {
+SchemaPtr SchemaCompiler::shared(SchemaNode node, bool is_others) {
+  if (node.has_rules) return std::make_shared<const SchemaNode>(std::move(node));
+  std::string key = key_of(node, is_others);
+  if (const auto found = nodes_.find(key); found != nodes_.end()) return found->second;
+  SchemaPtr made = std::make_shared<const SchemaNode>(std::move(node));
+  remember(nodes_, std::move(key), made);
+  return made;
+}
+
+std::shared_ptr<const RareKeywords> SchemaCompiler::compile_details(const json::Value& schema) {
+  RareKeywords details;
+  std::string key;
+  for (const auto& [keyword, value] : schema.as_object()) {
+    if (!is_rare(keyword)) continue;
+    add_name_to_key(key, keyword);
+    std::vector<SchemaPtr>* alternatives = keyword == "allOf"   ? &details.all_of
+                                           : keyword == "anyOf" ? &details.any_of
+                                           : keyword == "oneOf" ? &details.one_of
+                                                                : nullptr;
+    if (alternatives != nullptr) {
+      const json::Array& list = json::list_at(schema, keyword);
+      add_to_key(key, list.size());
+      alternatives->reserve(list.size());
+      for (const json::Value& each : list)
+        add_to_key(key, alternatives->emplace_back(shared(compile(each))).get());
+    } else if (keyword == "not") {
+      if (value.is_object()) details.negated = shared(compile(value));
+      add_to_key(key, details.negated.get());
+    } else {
+      json::write_to(value, key);
+      key += '\0';  // JSON text never contains it
+    }
+  }
+  if (key.empty()) return nullptr;
+  if (const auto found = details_.find(key); found != details_.end()) return found->second;
+  read_plain_keywords(schema, &details);
+  const auto made = std::make_shared<const RareKeywords>(std::move(details));
+  remember(details_, std::move(key), made);
+  return made;
+}
+
+void SchemaCompiler::compile_children(const json::Value& schema, SchemaNode& node) {
+  if (const json::Value* properties = json::object_at(schema, "properties")) {
+    node.properties.reserve(properties->as_object().size());
+    for (const json::Member& member : properties->as_object()) {
+      SchemaNode child = compile(member.second);
+      if (node.embedded && member.first == "metadata") drop_unknown_defaults(child);
+      node.properties.push_back({member.first, shared(std::move(child))});
+    }
+    std::ranges::sort(node.properties, {}, &Property::name);
+  }
+  if (const json::Value* items = json::object_at(schema, "items")) node.items = shared(compile(*items));
+  const json::Value* others = schema.find("additionalProperties");
+  if (others == nullptr) return;
+  SchemaNode any = compile(*others);
+  if (others->is_bool()) any.nullable = true;
+  node.forbids_others = others->is_bool() && !others->as_bool();
+  node.others = shared(std::move(any), true);
+}
+
+SchemaNode SchemaCompiler::compile(const json::Value& schema) {
   SchemaNode node;
   if (!schema.is_object()) return node;
   node.type = type_of(schema);
@@ -176,7 +242,8 @@ SchemaNode compile(const json::Value& schema) {
   node.keeps_unknown = schema.get_bool("x-kubernetes-preserve-unknown-fields");
   node.embedded = schema.get_bool("x-kubernetes-embedded-resource");
   node.atomic_map = schema.get_string("x-kubernetes-map-type") == "atomic";
-  if (has_details(schema)) node.details = compile_details(schema);
+  node.required = json::strings_in(json::list_at(schema, "required"));
+  node.details = compile_details(schema);
   compile_children(schema, node);
 
   node.has_rules = !json::list_at(schema, "x-kubernetes-validations").empty();
@@ -186,8 +253,8 @@ SchemaNode compile(const json::Value& schema) {
     node.has_rules = node.has_rules || child->has_rules;
   };
   for (std::uint32_t i = 0; i < node.properties.size(); ++i) {
-    inherit(&node.properties[i]);
-    if (node.properties[i].default_value() != nullptr) node.defaulted.push_back(i);
+    inherit(node.properties[i].node.get());
+    if (node.properties[i].node->default_value() != nullptr) node.defaulted.push_back(i);
   }
   inherit(node.items.get());
   inherit(node.others.get());

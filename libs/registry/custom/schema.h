@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "libs/api/schema/schema.h"
+#include "libs/common/base/text_map.h"
 #include "libs/common/json/json.h"
 #include "libs/common/regex/regex.h"
 
@@ -50,12 +51,12 @@ enum class ValueType : std::uint8_t {
 std::string_view to_string(ValueType type);  // returns the name used in schemas
 
 struct SchemaNode;
+using SchemaPtr = std::shared_ptr<const SchemaNode>;
 
 // Rarely used keywords of a schema node.
 struct RareKeywords {
-  json::Value default_value;  // null: there is none
-  std::string default_text;   // `default_value` as JSON text
-  std::vector<std::string> required;
+  json::Value default_value;          // null: there is none
+  std::string default_text;           // `default_value` as JSON text
   std::vector<std::string> map_keys;  // x-kubernetes-list-map-keys
   json::Array choices;                // `enum`
   std::string format;
@@ -63,12 +64,18 @@ struct RareKeywords {
   std::optional<double> minimum, maximum, multiple_of;
   bool exclusive_minimum = false, exclusive_maximum = false;
   std::optional<std::int64_t> min_length, max_length, min_items, max_items, min_properties, max_properties;
-  std::vector<SchemaNode> all_of, any_of, one_of;
-  std::unique_ptr<const SchemaNode> negated;  // `not`
+  std::vector<SchemaPtr> all_of, any_of, one_of;
+  SchemaPtr negated;  // `not`
 };
 
+struct Property {
+  std::string name;
+  SchemaPtr node;
+};
+
+// A node can be at many places of a schema. But its address tells the place if it has rules, and `others` is
+// never the node of a property.
 struct SchemaNode {
-  std::string name;  // the property name, if this node is a property
   ValueType type = ValueType::kAny;
   api::schema::ListType list_type = api::schema::ListType::kAtomic;
   bool nullable = false;
@@ -79,19 +86,38 @@ struct SchemaNode {
   bool has_defaults = false;    // whether any descendant has a default
   bool has_rules = false;       // x-kubernetes-validations, at this node or below it
 
-  std::vector<SchemaNode> properties;    // sorted by name
+  std::vector<Property> properties;      // sorted by name
   std::vector<std::uint32_t> defaulted;  // the indexes of the properties with a default
-  std::unique_ptr<const SchemaNode> items;
-  std::unique_ptr<const SchemaNode> others;  // additionalProperties
-  std::unique_ptr<const RareKeywords> details;
+  std::vector<std::string> required;
+  SchemaPtr items;
+  SchemaPtr others;  // additionalProperties
+  std::shared_ptr<const RareKeywords> details;
 
   const SchemaNode* property(std::string_view key) const;  // null: there is none
   const SchemaNode* member(std::string_view key) const;    // the property, or else `others`
   const json::Value* default_value() const;                // null: there is none
 };
 
-// `schema` is a JSONSchemaProps. Keywords that are not allowed are ignored here; schema_rules.h rejects them.
-SchemaNode compile(const json::Value& schema);
+// Compiles the schemas of one definition, and lets them share their equal parts. Published definitions repeat
+// types such as label selectors so often that only an eighth of their nodes differ. The results may outlive
+// the compiler.
+class SchemaCompiler {
+ public:
+  // `schema` is a JSONSchemaProps. Keywords that are not allowed are ignored here; schema_rules.h rejects
+  // them.
+  SchemaNode compile(const json::Value& schema);
+
+ private:
+  void compile_children(const json::Value& schema, SchemaNode& node);
+  std::shared_ptr<const RareKeywords> compile_details(const json::Value& schema);
+  SchemaPtr shared(SchemaNode node, bool is_others = false);
+
+  // The keys contain the addresses of parts, which the values keep alive.
+  TextMap<SchemaPtr> nodes_;
+  TextMap<std::shared_ptr<const RareKeywords>> details_;
+};
+
+inline SchemaNode compile(const json::Value& schema) { return SchemaCompiler().compile(schema); }
 
 // apiVersion, kind and metadata: the members that every object has, whatever its schema says.
 bool is_object_member(std::string_view key);

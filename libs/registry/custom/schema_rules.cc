@@ -141,8 +141,8 @@ class Rules {
       check_value(node, *value, nullptr, at, cost_.steps_for_defaults, out_);
     }
     if (!node.has_defaults || out_.full()) return;
-    for (const SchemaNode& property : node.properties) {
-      check_defaults(property, in_metadata || (node.embedded && is_object_member(property.name)),
+    for (const Property& property : node.properties) {
+      check_defaults(*property.node, in_metadata || (node.embedded && is_object_member(property.name)),
                      place.member("properties").entry(property.name));
     }
     if (node.items != nullptr) check_defaults(*node.items, in_metadata, place.member("items"));

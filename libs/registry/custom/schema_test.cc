@@ -4,6 +4,7 @@
 #include <catch2/catch.hpp>
 
 #include <algorithm>
+#include <set>
 
 #include "libs/registry/custom/cel_rules.h"
 #include "libs/registry/custom/formats.h"
@@ -43,6 +44,66 @@ const std::string kPorts =
     "{'type':'array','x-kubernetes-list-type':'map','x-kubernetes-list-map-keys':['name'],'items':{'type':'"
     "object',"
     "'required':['name'],'properties':{'name':{'type':'string'},'port':{'type':'integer','maximum':9}}}}";
+
+TEST_CASE("the versions of a definition share equal parts, whatever their descriptions") {
+  SchemaCompiler compiler;
+  const SchemaNode first = compiler.compile(with_field(kPorts));
+  const SchemaNode second = compiler.compile(with_field("{'description':'Ports.'," + kPorts.substr(1)));
+  CHECK(first.property("a") == second.property("a"));
+}
+
+TEST_CASE("parts of a schema that differ are not shared") {
+  SchemaCompiler compiler;
+  std::set<SchemaPtr> nodes;
+  for (const std::string schema : {"{}",
+                                   "{'type':'string'}",
+                                   "{'nullable':true}",
+                                   "{'x-kubernetes-preserve-unknown-fields':true}",
+                                   "{'x-kubernetes-map-type':'atomic'}",
+                                   "{'x-kubernetes-list-type':'set'}",
+                                   "{'x-kubernetes-embedded-resource':true}",
+                                   "{'minimum':1}",
+                                   "{'minimum':2}",
+                                   "{'required':['ab']}",
+                                   "{'required':['a','b']}",
+                                   "{'maximum':1}",
+                                   "{'default':1}",
+                                   "{'default':'1'}",
+                                   "{'anyOf':[{}]}",
+                                   "{'oneOf':[{}]}",
+                                   "{'anyOf':[{},{}]}",
+                                   "{'anyOf':[{'minimum':1}]}",
+                                   "{'not':{}}",
+                                   "{'not':{'minimum':1}}",
+                                   "{'items':{}}",
+                                   "{'items':{'type':'string'}}",
+                                   "{'additionalProperties':{}}",
+                                   "{'additionalProperties':true}",
+                                   "{'additionalProperties':false}",
+                                   "{'properties':{'a':{}}}",
+                                   "{'properties':{'b':{}}}",
+                                   "{'properties':{'a':{'type':'string'}}}",
+                                   "{'x-kubernetes-validations':[{'rule':'true'}]}",
+                                   "{'x-kubernetes-validations':[{'rule':'false'}]}"}) {
+    INFO(schema);
+    CHECK(nodes.insert(compiler.compile(with_field(schema)).properties.at(0).node).second);
+  }
+}
+
+TEST_CASE("the place of a shared part still decides what it means") {
+  const SchemaNode closed =
+      compile(parsed("{'properties':{'a':{'nullable':true}},'additionalProperties':false}"));
+  api::StatusCauses causes;
+  check_value(closed, parsed("{'a':1}"), nullptr, DocumentPath(), causes);
+  expect(causes, "");
+
+  const std::string metadata = "'properties':{'metadata':{'properties':{'x':{'default':1}}}}}";
+  const SchemaNode root = compile(parsed("{'properties':{'a':{" + metadata +
+                                         ",'b':{'x-kubernetes-embedded-resource':true," + metadata + "}}"));
+  json::Value object = parsed("{'a':{'metadata':{}},'b':{'metadata':{}}}");
+  set_defaults(root, object, 1000);
+  CHECK(object == parsed("{'a':{'metadata':{'x':1}},'b':{'metadata':{}}}"));
+}
 
 TEST_CASE("schemas must be structural") {
   const std::pair<std::string, std::string> cases[] = {

@@ -245,13 +245,9 @@ class Checker {
     if (value.is_array())
       check_size(value.as_array().size(), details.min_items, details.max_items, " items", place);
     if (!details.choices.empty()) check_choices(details.choices, value, place);
-    if (!value.is_object()) return;
-    check_size(value.as_object().size(), details.min_properties, details.max_properties, " properties",
-               place);
-    if (!spend(details.required.size())) return;
-    for (const std::string& name : details.required) {
-      if (value.find(name) == nullptr && fail()) FieldErrors(*out_).required(place.member(name).text());
-    }
+    if (value.is_object())
+      check_size(value.as_object().size(), details.min_properties, details.max_properties, " properties",
+                 place);
   }
 
   void check_choices(const json::Array& choices, const json::Value& value, const DocumentPath& place) {
@@ -342,14 +338,14 @@ class Checker {
     std::size_t valid = 0;
     const SchemaNode* nearest = nullptr;  // the alternative with the fewest errors
   };
-  Tried try_each(const std::vector<SchemaNode>& nodes, const json::Value& value, const DocumentPath& place) {
+  Tried try_each(const std::vector<SchemaPtr>& nodes, const json::Value& value, const DocumentPath& place) {
     Tried tried;
     std::size_t fewest = SIZE_MAX;
-    for (const SchemaNode& node : nodes) {
+    for (const SchemaPtr& node : nodes) {
       if (!spend(1)) break;
-      const std::size_t failures = failures_of(node, value, place);
+      const std::size_t failures = failures_of(*node, value, place);
       if (failures == 0) ++tried.valid;
-      if (failures < fewest) tried.nearest = &node;
+      if (failures < fewest) tried.nearest = node.get();
       fewest = std::min(fewest, failures);
     }
     return tried;
@@ -372,10 +368,10 @@ class Checker {
       explain(tried);
     }
     std::size_t valid = 0;
-    for (const SchemaNode& node : details.all_of) {
+    for (const SchemaPtr& node : details.all_of) {
       if (!spend(1)) return;
       const std::size_t before = failures_;
-      check(node, value, nullptr, place);
+      check(*node, value, nullptr, place);
       if (failures_ == before) ++valid;
     }
     if (valid != details.all_of.size())
@@ -406,7 +402,10 @@ class Checker {
 
   void check_members(const SchemaNode& node, const json::Value& object, const json::Value* old,
                      const DocumentPath& place) {
-    if (!spend(object.as_object().size())) return;
+    if (!spend(node.required.size() + object.as_object().size())) return;
+    for (const std::string& name : node.required) {
+      if (object.find(name) == nullptr && fail()) FieldErrors(*out_).required(place.member(name).text());
+    }
     if (node.embedded && out_ != nullptr) check_embedded(object, place, *out_);
     for (const json::Member& member : object.as_object()) {
       const DocumentPath here = place.member(member.first);
