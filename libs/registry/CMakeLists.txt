@@ -11,7 +11,8 @@ coxswain_list(registry_admission admission/*.cc)
 coxswain_list(registry_subresources subresources/*/*.cc)
 coxswain_library(registry
   SRCS ${sources}
-  DEPS cox_store cox_store_archive cox_store_backup cox_http_server cox_http_client cox_grpc cox_api_schema cox_api_cel cox_api_openapi cox_api_protobuf cox_api_meta cox_api_patch cox_api_apply cox_api_rules cox_yaml cox_json cox_metrics cox_pki cox_regex cox_base cox_log cox_threads cox_files cox_insight)
+  DEPS cox_store cox_store_archive cox_store_backup cox_http_server cox_http_client cox_grpc cox_api_schema cox_api_cel cox_api_openapi cox_api_protobuf cox_api_meta cox_api_patch cox_api_apply cox_api_rules cox_yaml cox_json cox_metrics cox_pki cox_regex cox_base cox_log cox_threads cox_files cox_insight
+  PRIVATE_DEPS zstd)
 add_subdirectory(console)
 target_link_libraries(cox_registry PRIVATE cox_console_files)
 add_subdirectory(insight)

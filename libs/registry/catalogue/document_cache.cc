@@ -1,36 +1,74 @@
 #include "libs/registry/catalogue/document_cache.h"
 
+#include <zstd.h>
+
 #include <utility>
 
 #include "libs/common/base/strings.h"
 
 namespace coxswain::registry {
+namespace {
 
-DocumentCache::Document DocumentCache::get(const std::string& key, const std::function<std::string()>& make,
-                                           std::string_view known_etags) {
+using Text = std::shared_ptr<const std::string>;
+
+DocumentCache::Document document_of(std::string bytes) {
+  if (bytes.empty()) return {};
+  std::string etag = "\"" + hex_encode(std::to_string(fnv1a_64(bytes))) + "\"";
+  return {std::make_shared<const std::string>(std::move(bytes)), std::move(etag)};
+}
+
+// These two functions return null if zstd has no memory. The document is then built again.
+Text compressed(const std::string& text) {
+  const std::size_t most = ZSTD_compressBound(text.size());
+  const auto out = std::make_unique_for_overwrite<char[]>(most);
+  const std::size_t size = ZSTD_compress(out.get(), most, text.data(), text.size(), ZSTD_CLEVEL_DEFAULT);
+  return ZSTD_isError(size) != 0 ? nullptr : std::make_shared<const std::string>(out.get(), size);
+}
+
+Text decompressed(const std::string& packed) {
+  std::string out(ZSTD_getFrameContentSize(packed.data(), packed.size()), '\0');
+  const std::size_t size = ZSTD_decompress(out.data(), out.size(), packed.data(), packed.size());
+  return size != out.size() ? nullptr : std::make_shared<const std::string>(std::move(out));
+}
+
+}  // namespace
+
+DocumentCache::Document DocumentCache::get(const std::string& key, const std::function<std::string()>& make) {
   {
     const std::lock_guard lock(mutex_);
-    if (const auto at = entries_.find(key); at != entries_.end()) {
-      const Document& kept = at->second.document;
-      if (kept.bytes != nullptr) return kept;
-      if (known_etags.find(kept.etag) != std::string_view::npos)
-        return {std::make_shared<const std::string>(), kept.etag};
-    }
+    if (const auto at = documents_.find(key); at != documents_.end()) return at->second;
   }
-  // The lock is not held here, so that building a large document does not delay requests for small ones.
-  std::string bytes = make();
-  if (bytes.empty()) return {};
-  Document document;
-  document.bytes = std::make_shared<const std::string>(std::move(bytes));
-  document.etag = "\"" + hex_encode(std::to_string(fnv1a_64(*document.bytes))) + "\"";
-  // OpenAPI documents take megabytes, and most clients keep them. So a large document is only cached when
-  // clients ask for it again and again, which would keep the workers busy.
-  constexpr std::size_t kLargeBytes = 128 * 1024;
-  constexpr int kMostBuilds = 8;
+  const Document document = document_of(make());
+  if (document.bytes == nullptr) return {};
   const std::lock_guard lock(mutex_);
-  Entry& entry = entries_[key];
-  entry.document.etag = document.etag;
-  if (++entry.builds >= kMostBuilds || document.bytes->size() < kLargeBytes) entry.document = document;
+  return documents_[key] = document;
+}
+
+DocumentCache::Document DocumentCache::get_bulky(const std::string& key,
+                                                 const std::function<std::string()>& make,
+                                                 std::string_view known_etags) {
+  constexpr int kMostBuilds = 8;  // more builds would keep the workers busy
+  std::unique_lock lock(mutex_);
+  const auto at = bulky_.find(key);
+  Bulky known = at == bulky_.end() ? Bulky() : at->second;
+  lock.unlock();
+  if (known.builds > 0 && known_etags.find(known.etag) != std::string_view::npos)
+    return {std::make_shared<const std::string>(), known.etag};
+  Document document{known.in_use.lock(), known.etag};
+  if (document.bytes != nullptr) return document;
+  if (known.compressed != nullptr) document.bytes = decompressed(*known.compressed);
+  const bool builds = document.bytes == nullptr;
+  if (builds) {
+    document = document_of(make());
+    if (document.bytes == nullptr) return {};
+    if (known.builds + 1 >= kMostBuilds) known.compressed = compressed(*document.bytes);
+  }
+  lock.lock();
+  Bulky& entry = bulky_[key];
+  entry.etag = document.etag;
+  entry.in_use = document.bytes;
+  if (builds) ++entry.builds;
+  if (known.compressed != nullptr) entry.compressed = known.compressed;
   return document;
 }
 

@@ -18,17 +18,25 @@ class DocumentCache {
     std::string etag;
   };
   // `make` returns an empty text when there is no such document.
-  // If `known_etags` has the ETag of the document, its bytes may be empty.
-  Document get(const std::string& key, const std::function<std::string()>& make,
-               std::string_view known_etags = {});
+  Document get(const std::string& key, const std::function<std::string()>& make);
+
+  // For OpenAPI documents, which take tens of megabytes together, and which most clients keep. Such a
+  // document stays in memory only when clients ask for it again and again, and then it is compressed. Call
+  // this on a worker. If `known_etags` has the ETag of the document, its bytes may be empty.
+  Document get_bulky(const std::string& key, const std::function<std::string()>& make,
+                     std::string_view known_etags);
 
  private:
-  struct Entry {
-    Document document;  // a large one may have only its ETag
+  struct Bulky {
+    std::string etag;
     int builds = 0;
+    std::weak_ptr<const std::string> in_use;  // answers that are being sent share one text
+    std::shared_ptr<const std::string> compressed;
   };
   std::mutex mutex_;
-  std::map<std::string, Entry> entries_;  // guarded by mutex_
+  // Guarded by mutex_, which is not held while a document is built, so that other requests are not delayed.
+  std::map<std::string, Document> documents_;
+  std::map<std::string, Bulky> bulky_;
 };
 
 }  // namespace coxswain::registry

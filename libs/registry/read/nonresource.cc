@@ -70,13 +70,10 @@ std::string_view known_etags(const Call& call) {
 
 DocumentCache::Document cached(const CallPtr& call, const std::string& key,
                                const std::function<json::Value()>& make) {
-  return call->catalogue->documents().get(
-      key,
-      [&make] {
-        const json::Value value = make();
-        return value.is_null() ? std::string() : json::write(value) + "\n";
-      },
-      known_etags(*call));
+  return call->catalogue->documents().get(key, [&make] {
+    const json::Value value = make();
+    return value.is_null() ? std::string() : json::write(value) + "\n";
+  });
 }
 
 // Returns the list of API groups, including the groups of APIServices. If `only` is set, returns just that
@@ -262,14 +259,13 @@ json::Value openapi_document(const Catalogue& catalogue, const std::string& path
 }
 
 DocumentCache::Document openapi_v3_document(const CallPtr& call, const std::string& path, bool protobuf) {
-  const auto make = [&] { return openapi_document(*call->catalogue, path); };
-  if (!protobuf) return cached(call, path, make);
   // A path can contain "#", but it always begins with a slash.
-  return call->catalogue->documents().get(
-      "protobuf" + path,
+  return call->catalogue->documents().get_bulky(
+      protobuf ? "protobuf" + path : path,
       [&] {
-        const json::Value document = make();
-        return document.is_null() ? std::string() : api::openapi::openapi_v3_protobuf(document);
+        const json::Value document = openapi_document(*call->catalogue, path);
+        if (document.is_null()) return std::string();
+        return protobuf ? api::openapi::openapi_v3_protobuf(document) : json::write(document) + "\n";
       },
       known_etags(*call));
 }
@@ -289,7 +285,7 @@ DocumentCache::Document openapi_v2_document(const Call& call, bool protobuf) {
     }
   }
   return call.core.extensions->documents(extensions, call.catalogue)
-      ->get(
+      ->get_bulky(
           protobuf ? "/openapi/v2#protobuf" : "/openapi/v2",
           [&] {
             return api::openapi::write_openapi_v2(discoverable(*call.catalogue), custom_schemas(), parts,
