@@ -199,7 +199,8 @@ void Member::expire_caches() {
       applied_.revision, applied_.index, log_->appended_bytes(), options_.clock->now_ms());
   // A member with a faulty disk keeps what it has in memory.
   if (!expiry || health_ != Health::kServing || damaged() || needs_repair_ || writer_.behind()) return;
-  hub_->expire(expiry->revision);  // takes effect after the next write to the engine
+  hub_->expire(expiry->revision);
+  if (writer_.index() == applied_.index) hub_->trim();  // otherwise the next write to the engine does it
   log_->expire_cache(expiry->index);
   if (expiry->flush) writer_.flush_at(0);
 }

@@ -31,9 +31,9 @@ struct SoleVoter : MemberHost {
     options.spare_log_segments = 0;
     return options;
   }
-  bool write() {
+  bool write(std::size_t bytes = 4000) {
     Txn txn;
-    txn.ops.push_back({Op::Type::kPut, "key", std::string(4000, 'v'), kNoSplice});
+    txn.ops.push_back({Op::Type::kPut, "key", std::string(bytes, 'v'), kNoSplice});
     bool written = false;
     std::vector<Member::Proposal> batch;
     batch.push_back(
@@ -71,6 +71,37 @@ TEST_CASE("old events and log entries leave memory, and are then read from the d
   }
   CHECK(slow->poll(10).value().events.size() == 3);
   CHECK(member.log().entries(index, index + 3, SIZE_MAX).size() == 3);
+}
+
+TEST_CASE("large replaced versions leave memory a second after their burst") {
+  struct Row {
+    int writes;
+    std::size_t bytes;
+    bool expires;
+  };
+  for (const Row row : {Row{50, 100'000, true}, Row{10, 100'000, false}, Row{500, 10'000, false}}) {
+    CAPTURE(row.writes, row.bytes);
+    SoleVoter voter(/*keep_entries=*/1000, /*large_caches=*/true);
+    Member& member = voter.member;
+    member.upkeep();
+    const auto slow = member.hub()->watch("key", 0).value(), fast = member.hub()->watch("key", 0).value();
+    for (int i = 0; i < row.writes; ++i) REQUIRE(voter.write(row.bytes));
+    const std::weak_ptr event = fast->poll(1).value().events.at(0);
+    const auto wait = [&](std::int64_t ms) {
+      voter.clock.advance_ms(ms);
+      member.upkeep();
+    };
+    wait(0);
+    wait(900);
+    REQUIRE(voter.write(row.bytes));  // the burst goes on
+    wait(0);
+    wait(900);
+    CHECK_FALSE(event.expired());
+    wait(100);
+    CHECK(event.expired() == row.expires);
+    CHECK(voter.flush_wanted == row.expires);
+    CHECK(slow->poll(1).value().events.at(0)->entry->version == 1);
+  }
 }
 
 TEST_CASE("the engine is flushed once a minute, unless very little was written") {

@@ -10,6 +10,8 @@ constexpr std::int64_t kRetryMs = 1000;  // the retry interval on a full disk
 constexpr std::int64_t kShortRetentionMs = 2000;
 constexpr std::int64_t kExpiryMs = 60'000;
 constexpr std::uint64_t kLeastFlushBytes = 256u << 10;  // each flush creates files that must be merged
+constexpr std::uint64_t kLargeVersionBytes = 32u << 10, kBurstBytes = 4u << 20;
+constexpr std::int64_t kPauseAfterBurstMs = 1000;
 
 template <typename Time>
 bool is_due(Time& next, Time now, Time interval) {
@@ -24,6 +26,13 @@ void Upkeep::start(Revision revision, std::int64_t now_ms) {
   sample_at_ms_ = now_ms;
   sample_revision_ = revision;
   old_versions_.start(revision, now_ms);
+}
+
+void Upkeep::add_old_version(std::uint64_t bytes) {
+  old_versions_.add(bytes);
+  if (bytes < kLargeVersionBytes) return;
+  large_old_bytes_ += bytes;
+  burst_goes_on_ = large_old_bytes_ >= kBurstBytes;
 }
 
 void Upkeep::log_is_full(std::int64_t now_ms) { next_space_check_ms_ = now_ms + kRetryMs; }
@@ -61,9 +70,18 @@ Revision Upkeep::compaction_by_size(Revision revision, Revision compacted, bool 
 std::optional<Upkeep::Expiry> Upkeep::cache_expiry(Revision revision, raft::Index index,
                                                    std::uint64_t log_bytes, std::int64_t now_ms) {
   const std::int64_t interval_ms = retention_ms_ > 0 ? std::min(retention_ms_, kExpiryMs) : kExpiryMs;
-  if (!is_due(next_expiry_ms_, now_ms, interval_ms)) return std::nullopt;
-  Expiry expiry = std::exchange(next_expiry_, {revision, index});
-  expiry.flush = log_bytes >= flushed_log_bytes_ + kLeastFlushBytes;
+  if (std::exchange(burst_goes_on_, false)) {
+    after_burst_ = {revision, index};
+    burst_ends_ms_ = now_ms + kPauseAfterBurstMs;
+  }
+  std::optional<Expiry> expiry;
+  if (is_due(next_expiry_ms_, now_ms, interval_ms)) {
+    expiry = std::exchange(next_expiry_, {revision, index});
+  } else if (after_burst_ && now_ms >= burst_ends_ms_) {
+    expiry.swap(after_burst_);
+    large_old_bytes_ = 0;
+  }
+  if (expiry) expiry->flush = log_bytes >= flushed_log_bytes_ + kLeastFlushBytes;
   return expiry;
 }
 

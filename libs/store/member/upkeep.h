@@ -22,7 +22,7 @@ class Upkeep {
   // How many bytes of old versions fit on this member's disk. 0: there is no limit.
   void set_most_old_bytes(std::uint64_t bytes) { most_old_bytes_ = bytes; }
   // A write has replaced a version of this size.
-  void add_old_version(std::uint64_t bytes) { old_versions_.add(bytes); }
+  void add_old_version(std::uint64_t bytes);
   // The log could not grow. The member looks for space again after a pause.
   void log_is_full(std::int64_t now_ms);
 
@@ -43,6 +43,8 @@ class Upkeep {
   };
   // Returns a value once a minute, or once per retention time if that is shorter. The value has the revision
   // and the log index that were applied when the previous value was returned.
+  // It also returns one a second after a burst of writes has replaced megabytes of large objects. They fill
+  // the caches, and a watch that needs them reads only a few rows from the disk (decision 0108).
   std::optional<Expiry> cache_expiry(Revision revision, raft::Index index, std::uint64_t log_bytes,
                                      std::int64_t now_ms);
   // A flush begins when `log_bytes` have been appended to the log in total.
@@ -60,6 +62,10 @@ class Upkeep {
   std::uint64_t next_level_check_tick_ = 0;
   std::int64_t next_expiry_ms_ = 0;
   Expiry next_expiry_;
+  std::uint64_t large_old_bytes_ = 0;  // of the large versions that were replaced since the last burst
+  bool burst_goes_on_ = false;         // one was replaced since the last call of cache_expiry()
+  std::optional<Expiry> after_burst_;
+  std::int64_t burst_ends_ms_ = 0;
   std::uint64_t flushed_log_bytes_ = 0;
   std::int64_t sample_at_ms_ = 0;
   Revision sample_revision_ = 0;  // The store had this revision at `sample_at_ms_`.
