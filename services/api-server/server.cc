@@ -8,6 +8,7 @@
 
 #include <arpa/inet.h>
 #include <malloc.h>
+#include <sys/resource.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
@@ -18,6 +19,7 @@
 #include "libs/common/files/whole_file.h"
 #include "libs/common/log/log.h"
 #include "libs/common/memory/fast_allocation.h"
+#include "libs/common/memory/trim_schedule.h"
 #include "libs/daemon/daemon.h"
 #include "libs/daemon/health.h"
 #include "libs/http/front.h"
@@ -89,7 +91,16 @@ void expire_events(registry::Registry& registry, std::int64_t event_ttl_ms, cons
   while (sleep_for_ms(every_ms, stop)) {
     const int removed = registry.expire_events();
     if (removed > 0) log_debug("events expired", {{"count", std::to_string(removed)}});
-    malloc_trim(0);  // memory that a burst of requests needed goes back to the system
+  }
+}
+
+void return_free_memory(const std::stop_token& stop) {
+  memory::TrimSchedule schedule;
+  const auto ms_of = [](const timeval& time) { return time.tv_sec * 1000 + time.tv_usec / 1000; };
+  while (sleep_for_ms(memory::TrimSchedule::kTickMs, stop)) {
+    rusage used{};
+    getrusage(RUSAGE_SELF, &used);
+    if (schedule.is_due(ms_of(used.ru_utime) + ms_of(used.ru_stime), used.ru_minflt)) malloc_trim(0);
   }
 }
 
@@ -127,6 +138,7 @@ Result<void> start_and_wait(const ServerOptions& options, registry::Registry& re
     });
     const std::jthread expiry(
         [&](const std::stop_token& stop) { expire_events(registry, options.event_ttl_s * 1000, stop); });
+    const std::jthread trimmer(return_free_memory);
     wait_for_stop();
     log_info("stopping");
   }

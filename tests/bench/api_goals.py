@@ -318,7 +318,7 @@ def definitions(b):
     yield "create 324 CustomResourceDefinitions, s", time.monotonic() - began
 
     def settled_mib():
-        time.sleep(0 if b.options.quick else 3)
+        time.sleep(0 if b.options.quick else 5)
         return b.memory_kib() / 1024
     yield "memory with 324 CustomResourceDefinitions, MiB", settled_mib()
     for step in use_kinds(b, copies):

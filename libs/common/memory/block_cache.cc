@@ -4,7 +4,7 @@
 
 namespace coxswain::memory {
 
-BlockCache::~BlockCache() {
+void BlockCache::clear() {
   for (std::size_t shelf = 0; shelf < kShelves; ++shelf) {
     while (counts_[shelf] > 0) std::free(shelves_[shelf][--counts_[shelf]]);
   }

@@ -16,7 +16,9 @@ class BlockCache {
   BlockCache() {}  // NOLINT: "= default" would let new clear the shelves, and so make their pages resident
   BlockCache(const BlockCache&) = delete;
   BlockCache& operator=(const BlockCache&) = delete;
-  ~BlockCache();  // frees the cached blocks
+  ~BlockCache() { clear(); }
+
+  void clear();  // frees the cached blocks
 
   // The number of bytes to ask malloc for, so that the block can later serve all requests of its size class
   // (shelf). The sizes are those that the malloc of glibc gives anyway: 24, 40, 56 and so on.

@@ -7,6 +7,7 @@
 #include <cstdlib>
 #include <new>
 
+#include "libs/common/base/thread_cache.h"
 #include "libs/common/memory/block_cache.h"
 
 namespace coxswain::memory {
@@ -47,6 +48,9 @@ void use_fast_allocation() {
   ::mallopt(M_TRIM_THRESHOLD, 1 << 20);
   // With the default of 128 KiB, memory for a group of writes would be mapped and unmapped each time.
   ::mallopt(M_MMAP_THRESHOLD, 1 << 20);
+  thread_cache_releaser = [] {
+    if (own_cache != nullptr) own_cache->clear();
+  };
   if (::pthread_key_create(&end_of_thread, free_own_cache) == 0)
     caches_enabled.store(true, std::memory_order_release);
 }

@@ -6,8 +6,10 @@
 #include <vector>
 #include <catch2/catch.hpp>
 
+#include "libs/common/base/thread_cache.h"
 #include "libs/common/memory/block_cache.h"
 #include "libs/common/memory/fast_allocation.h"
+#include "libs/common/memory/trim_schedule.h"
 
 namespace coxswain::memory {
 namespace {
@@ -64,6 +66,32 @@ TEST_CASE("threads free the blocks of other threads, and return their caches whe
   const std::size_t before = ::mallinfo2().uordblks;
   for (int i = 0; i < 50; ++i) std::thread(churn).join();
   CHECK(::mallinfo2().uordblks < before + (256u << 10));  // one leaked full cache would be twice this
+}
+
+TEST_CASE("a thread can free its cache") {
+  use_fast_allocation();
+  release_thread_cache();
+  const std::size_t before = ::mallinfo2().uordblks;
+  {
+    std::vector<std::vector<char>> blocks;
+    for (std::size_t size = 1; size < 4000; ++size) blocks.emplace_back(size % 600, 'x');
+  }
+  release_thread_cache();
+  CHECK(::mallinfo2().uordblks < before + (256u << 10));
+}
+
+TEST_CASE("free memory is returned when a burst is over, and otherwise once a minute") {
+  TrimSchedule schedule;
+  std::int64_t processor_ms = 0, faults = 0;
+  const auto ticks_until_trim = [&](std::int64_t ms_per_tick, std::int64_t new_faults) {
+    faults += new_faults;
+    int ticks = 1;
+    while (!schedule.is_due(processor_ms += ms_per_tick, faults) && ticks < 100) ++ticks;
+    return ticks;
+  };
+  CHECK(ticks_until_trim(10, 5000) == 2);
+  CHECK(ticks_until_trim(10, 50) == 60);
+  CHECK(ticks_until_trim(500, 5000) == 60);
 }
 
 }  // namespace

@@ -1,7 +1,5 @@
 #include "libs/registry/custom/definition_controller.h"
 
-#include <malloc.h>
-
 #include <algorithm>
 #include <utility>
 
@@ -19,8 +17,6 @@ namespace {
 constexpr std::int64_t kIdleMs = 600'000;  // a change wakes the thread earlier
 constexpr std::int64_t kRetryMs = 1'000;
 constexpr std::int64_t kLongestRestMs = 50;
-constexpr std::int64_t kQuietMs = 1'000;  // a burst of changes is over after this time without a change
-constexpr int kPassesOfBurst = 16;
 constexpr std::int64_t kLogPauseMs = 10'000;
 constexpr int kDeletionsInTurn = 100;  // the batch size, so that other definitions are not starved
 
@@ -53,12 +49,6 @@ bool is_being_deleted(const store::Entry& entry) {
   return metadata.ok() && metadata->find("deletionTimestamp") != nullptr;
 }
 
-bool stays_quiet(Wake& wake, const std::stop_token& stop) {
-  const std::int64_t began_ms = system_clock().now_ms();
-  wake.wait_ms(kQuietMs, stop);
-  return system_clock().now_ms() - began_ms >= kQuietMs;
-}
-
 }  // namespace
 
 DefinitionController::DefinitionController(store::Store& store, Clock& clock, OwnCall call)
@@ -84,7 +74,6 @@ void DefinitionController::stop() {
 }
 
 void DefinitionController::run(std::stop_token stop) {
-  int passes = 0;  // since memory was last returned
   while (!stop.stop_requested()) {
     const std::int64_t began_ms = system_clock().now_ms();
     Next next = Next::kDone;
@@ -106,15 +95,7 @@ void DefinitionController::run(std::stop_token stop) {
     const std::int64_t retry_ms =
         std::clamp<std::int64_t>(10 * (system_clock().now_ms() - began_ms), kRetryMs, 30'000);
     sleep_for_ms(rest_ms, stop);
-    if (!ended || next != Next::kDone) {
-      wake_.wait_ms(retry_ms, stop);
-    } else if (passes < kPassesOfBurst) {
-      wake_.wait_ms(kIdleMs, stop);
-    } else if (stays_quiet(wake_, stop)) {
-      malloc_trim(0);  // parsing large schemas leaves megabytes of free memory in the heap of each worker
-      passes = 0;
-    }
-    passes = std::min(passes + 1, kPassesOfBurst);
+    wake_.wait_ms(!ended || next != Next::kDone ? retry_ms : kIdleMs, stop);
   }
 }
 

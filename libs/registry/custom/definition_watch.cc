@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "libs/common/base/strings.h"
+#include "libs/common/base/thread_cache.h"
 #include "libs/common/json/compact_text.h"
 #include "libs/common/json/members.h"
 #include "libs/common/log/log.h"
@@ -88,6 +89,7 @@ Result<void> DefinitionWatch::read() {
     other.emplace(known->name, known);
   }
   if (!changed) return {};
+  release_thread_cache();  // the next change may be weeks away
   known_.swap(other);
   try {
     publish();

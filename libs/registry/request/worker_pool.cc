@@ -1,9 +1,11 @@
 #include "libs/registry/request/worker_pool.h"
 
 #include <algorithm>
+#include <chrono>
 
 #include "libs/common/base/crash.h"
 #include "libs/common/base/long_slices.h"
+#include "libs/common/base/thread_cache.h"
 #include "libs/common/log/contain.h"
 
 namespace coxswain::registry {
@@ -14,6 +16,8 @@ FairQueue::Limits shared_among(int threads, FairQueue::Limits limits) {
   limits.running_per_user = std::max(1, threads / 2);
   return limits;
 }
+
+constexpr std::chrono::seconds kLongWait{1};
 
 thread_local bool is_worker = false;
 
@@ -74,9 +78,14 @@ void WorkerPool::run(bool system_only) {
   while (true) {
     FairQueue* lane = nullptr;
     system_thread_idle_ = system_thread_idle_ || system_only;
-    (system_only ? wake_system_ : wake_).wait(lock, [&] {
-      return stopping_ || (lane = next_lane(system_only)) != nullptr;
-    });
+    std::condition_variable& wake = system_only ? wake_system_ : wake_;
+    const auto has_work = [&] { return stopping_ || (lane = next_lane(system_only)) != nullptr; };
+    if (!wake.wait_for(lock, kLongWait, has_work)) {
+      lock.unlock();
+      release_thread_cache();
+      lock.lock();
+      wake.wait(lock, has_work);
+    }
     if (system_only) system_thread_idle_ = false;
     if (stopping_) return;
     std::optional<FairQueue::Turn> turn = lane->pop();
