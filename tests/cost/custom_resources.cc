@@ -73,6 +73,10 @@ void add_definitions(std::vector<Row>& rows) {
   add("definition: wrong properties", "{'type':'text'}");
   add("definition: defaults", "{'type':'string','default':'a'}");
   add("definition: patterns", "{'type':'string','pattern':'a{1000}'}");
+  const Element different = [](std::size_t i) {
+    return "'p" + number(i) + "':{'type':'array','items':{'type':'object','required':['" + number(i) + "']}}";
+  };
+  rows.push_back(definition_row("definition: properties that all differ", 1, properties, different, "}}"));
   rows.push_back(definition_row("definition: alternatives", 1, "{'type':'string','allOf':[",
                                 always("{'minLength':1}"), "]}"));
   rows.push_back(definition_row("definition: keys of a list", 1,

@@ -107,11 +107,13 @@ std::string key_of(const SchemaNode& node, bool is_others) {
   return key;
 }
 
-// The limit keeps the table small for a hostile schema, in which all parts differ.
+// The limit keeps the table small for a hostile schema, in which all parts differ. A full table begins again,
+// because otherwise such a beginning would prevent the sharing of very many short parts after it.
 template <typename Part>
 void remember(TextMap<Part>& known, std::string key, const Part& part) {
   constexpr std::size_t kMostParts = 4096;
-  if (known.size() < kMostParts) known.emplace(std::move(key), part);
+  if (known.size() == kMostParts) known.clear();
+  known.emplace(std::move(key), part);
 }
 
 Error bad_path(std::string why) { return make_error(ErrorCode::kInvalidArgument, std::move(why)); }

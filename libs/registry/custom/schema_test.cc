@@ -45,8 +45,9 @@ const std::string kPorts =
     "object',"
     "'required':['name'],'properties':{'name':{'type':'string'},'port':{'type':'integer','maximum':9}}}}";
 
-TEST_CASE("the versions of a definition share equal parts, whatever their descriptions") {
+TEST_CASE("the versions of a definition share equal parts, also after many that differ") {
   SchemaCompiler compiler;
+  for (int i = 0; i < 5000; ++i) compiler.compile(with_field("{'minimum':" + std::to_string(i) + "}"));
   const SchemaNode first = compiler.compile(with_field(kPorts));
   const SchemaNode second = compiler.compile(with_field("{'description':'Ports.'," + kPorts.substr(1)));
   CHECK(first.property("a") == second.property("a"));
