@@ -66,7 +66,7 @@ class CallLoop::Impl {
     // released.
     const std::lock_guard lock(mutex_);
     tasks_.emplace(due_ms, std::move(task));
-    wake();
+    if (sleeps_.exchange(false)) wake();
   }
 
   void keep_connections(long count) {
@@ -179,6 +179,7 @@ class CallLoop::Impl {
   // Returns how many milliseconds the thread may sleep; -1 means forever.
   int patience() {
     const std::lock_guard lock(mutex_);
+    sleeps_ = true;
     std::optional<std::int64_t> due_ms = curl_due_ms_;
     if (!tasks_.empty()) due_ms = std::min(due_ms.value_or(INT64_MAX), tasks_.begin()->first);
     if (!due_ms) return -1;
@@ -189,6 +190,7 @@ class CallLoop::Impl {
     std::array<epoll_event, 64> events;
     while (!stopping_) {
       const int ready = ::epoll_wait(epoll_, events.data(), static_cast<int>(events.size()), patience());
+      sleeps_ = false;
       int running = 0;
       for (int i = 0; i < ready; ++i) {
         const epoll_event& event = events[static_cast<std::size_t>(i)];
@@ -241,6 +243,7 @@ class CallLoop::Impl {
   const int epoll_;
   const int wake_;
   std::atomic<bool> stopping_{false};
+  std::atomic<bool> sleeps_{false};  // the thread has not seen later tasks, so they must wake it
   std::mutex mutex_;
   std::multimap<std::int64_t, Task> tasks_;  // guarded by mutex_; by the time when they are due
   // Used only by the loop's thread:

@@ -4,19 +4,23 @@ code that runs most often (decision 0042).
 
 usage: training.py API_SERVER
 """
+import base64
 import concurrent.futures
 import contextlib
 import http.client
+import http.server
 import json
 import socket
 import ssl
 import subprocess
 import sys
 import tempfile
+import threading
 import time
 
 CLIENTS, ROUNDS = 4, 40
 CORE = "/api/v1/namespaces/default"
+ADMISSION = "/apis/admissionregistration.k8s.io/v1/"
 
 
 def pod_spec(number):
@@ -109,15 +113,46 @@ def send_wrong_requests(client):
             assert f": {status} " in str(refusal), refusal
 
 
-def create_under_policy(client):
-    """This comes last, so that the other requests train the path without a policy."""
-    group = "/apis/admissionregistration.k8s.io/v1/"
-    rule = {"apiGroups": [""], "apiVersions": ["v1"], "operations": ["CREATE"], "resources": ["pods", "configmaps"]}
-    client.call("POST", group + "validatingadmissionpolicies", {"metadata": {"name": "named"}, "spec": {
-        "matchConstraints": {"resourceRules": [rule]}, "validations": [{"expression": "has(object.metadata.name)"}]}})
-    client.call("POST", group + "validatingadmissionpolicybindings", {
-        "metadata": {"name": "named"}, "spec": {"policyName": "named", "validationActions": ["Deny"]}})
-    for number in range(ROUNDS // 2):
+class Webhook(http.server.BaseHTTPRequestHandler):
+    protocol_version = "HTTP/1.1"
+    disable_nagle_algorithm = True
+
+    def do_POST(self):
+        review = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
+        body = json.dumps({**review, "request": None, "response": {"uid": review["request"]["uid"], "allowed": True}}).encode()
+        self.wfile.write(b"HTTP/1.1 200 OK\r\nContent-Type: application/json\r\nContent-Length: %d\r\n\r\n%b" % (len(body), body))
+
+
+def start_webhook(data):
+    """Returns the clientConfig of a webhook that allows everything. It uses the certificate of the api-server."""
+    context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+    context.load_cert_chain(f"{data}/pki/apiserver.crt", f"{data}/pki/apiserver.key")
+    server = http.server.ThreadingHTTPServer(("127.0.0.1", 0), Webhook)
+    server.socket = context.wrap_socket(server.socket, server_side=True)
+    server.handle_error = lambda *_: None  # the api-server does not close its connections when it stops
+    threading.Thread(target=server.serve_forever, daemon=True).start()
+    with open(f"{data}/pki/ca.crt", "rb") as ca:
+        return {"url": f"https://127.0.0.1:{server.server_port}/", "caBundle": base64.b64encode(ca.read()).decode()}
+
+
+def create_under_admission(client, webhook):
+    """This comes last, so that the other requests train the path without policies, webhooks and quotas."""
+    def create(collection, **members):
+        return client.call("POST", collection, {"metadata": {"name": "checked"}, **members})
+    rules = [{"apiGroups": [""], "apiVersions": ["v1"], "operations": ["CREATE"], "resources": ["pods", "configmaps"]}]
+    mutation = {"patchType": "ApplyConfiguration", "applyConfiguration": {"expression": "Object{metadata: Object.metadata{labels: {'a': 'b'}}}"}}
+    create(ADMISSION + "validatingadmissionpolicies", spec={
+        "matchConstraints": {"resourceRules": rules}, "validations": [{"expression": "has(object.metadata.name)"}]})
+    create(ADMISSION + "validatingadmissionpolicybindings", spec={"policyName": "checked", "validationActions": ["Deny"]})
+    create(ADMISSION + "mutatingadmissionpolicies", spec={
+        "matchConstraints": {"resourceRules": rules}, "reinvocationPolicy": "Never", "mutations": [mutation]})
+    create(ADMISSION + "mutatingadmissionpolicybindings", spec={"policyName": "checked"})
+    create(ADMISSION + "validatingwebhookconfigurations", webhooks=[{
+        "name": "checked.example.com", "rules": rules, "sideEffects": "None", "admissionReviewVersions": ["v1"], "clientConfig": webhook}])
+    hard = {"count/configmaps": "1M", "requests.cpu": "1M"}
+    quota = create(CORE + "/resourcequotas", spec={"hard": hard})
+    client.call("PUT", CORE + "/resourcequotas/checked/status", {**quota, "status": {"hard": hard, "used": dict.fromkeys(hard, "0")}})
+    for number in range(ROUNDS):
         for collection, wanted in objects(number):
             client.call("POST", collection, {**wanted, "metadata": {"name": f"checked-{number}"}})
 
@@ -153,7 +188,7 @@ def train(server, data, port):
         tasks += [pool.submit(work, Client(data, port, token if i % 2 else None), f"web-{i}") for i in range(CLIENTS)]
         for task in tasks:
             task.result()
-    create_under_policy(Client(data, port))
+    create_under_admission(Client(data, port), start_webhook(data))
 
 
 def main(program):

@@ -1,5 +1,6 @@
 coxswain_executable(api_bench SRCS api_bench.cc connection.cc
   DEPS cox_kubeconfig cox_base cox_flags OpenSSL::SSL OpenSSL::Crypto)
+coxswain_executable(allowing_webhook SRCS allowing_webhook.cc DEPS cox_flags cox_http_server cox_json)
 coxswain_executable(scheduler_bench SRCS scheduler_bench.cc DEPS cox_flags cox_scheduler)
 coxswain_executable(proxy_bench SRCS proxy_bench.cc DEPS cox_flags cox_proxy)
 coxswain_executable(sealing_bench SRCS sealing_bench.cc DEPS cox_registry)

@@ -8,6 +8,7 @@ a new server with an empty store. A kube-apiserver gets a tenth of the requests 
 The brackets show a 95 % confidence interval of the median, or the range of fewer than nine measurements.
 """
 import argparse
+import base64
 import contextlib
 import json
 import math
@@ -20,7 +21,7 @@ import subprocess
 import time
 
 from compare import KUBECONFIG, KubeApiserver
-from processes import Server, check, wait_until
+from processes import Server, check, free_port, wait_until
 from sample_definitions import sample_specs
 
 CORE = "/api/v1/namespaces/default"
@@ -28,6 +29,8 @@ RBAC = "/apis/rbac.authorization.k8s.io/v1"
 ADMISSION = "/apis/admissionregistration.k8s.io/v1"
 DEFINITIONS = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions"
 TURN = 400  # requests; the speed of a shared machine changes within a tenth of a second
+NEW_MAPS = {"apiGroups": [""], "apiVersions": ["v1"], "operations": ["CREATE"], "resources": ["configmaps"]}
+PROBE = {"metadata": {"name": "probe"}, "data": {"a": "b"}}
 CONTAINER = {"name": "c", "image": "k8s.gcr.io/pause:3.2", "resources": {"requests": {"cpu": "10m", "memory": "16Mi"}}}
 
 
@@ -123,15 +126,19 @@ class Bench:
         return self.rate(count, *map_creation(prefix))
 
 
+def set_quota(b):
+    hard = {"count/configmaps": "1M"}
+    b.create(f"{CORE}/resourcequotas", named("q", spec={"hard": hard}))
+    b.server.call("PUT", f"{CORE}/resourcequotas/q/status", named("q", status={"hard": hard, "used": {"count/configmaps": "0"}}))
+
+
 def config_maps(b):
     rate, cpu = b.create_maps("plain", 20_000)
     yield "create a ConfigMap, per second", rate
     yield "create a ConfigMap, us of CPU time", cpu
     yield "GET, per second", b.rate(50_000, "GET", f"{CORE}/configmaps/plain-0")[0]
     yield "GET with resourceVersion=0, per second", b.rate(50_000, "GET", f"{CORE}/configmaps/plain-0?resourceVersion=0")[0]
-    hard = {"count/configmaps": "1M"}
-    b.create(f"{CORE}/resourcequotas", named("q", spec={"hard": hard}))
-    b.server.call("PUT", f"{CORE}/resourcequotas/q/status", named("q", status={"hard": hard, "used": {"count/configmaps": "0"}}))
+    set_quota(b)
     yield "create a ConfigMap under a ResourceQuota, per second", b.create_maps("counted", 5_000)[0]
     used = b.server.call("GET", f"{CORE}/resourcequotas/q").json()["status"]["used"]
     check(used["count/configmaps"] != "0", "the quota has counted the ConfigMaps")
@@ -140,8 +147,7 @@ def config_maps(b):
 def set_policy(b, number, exists):
     """Creates or deletes a policy with its binding, and waits for the effect."""
     name = f"p{number}"
-    rule = {"apiGroups": [""], "apiVersions": ["v1"], "operations": ["CREATE"], "resources": ["configmaps"]}
-    policy = {"matchConstraints": {"resourceRules": [rule]},
+    policy = {"matchConstraints": {"resourceRules": [NEW_MAPS]},
               "validations": [{"expression": f"object.metadata.name != 'no{number}' && object.data.size() < 100"}]}
     for kind, spec in (("policies", policy), ("policybindings", {"policyName": name, "validationActions": ["Deny"]})):
         path = f"{ADMISSION}/validatingadmission{kind}"
@@ -171,6 +177,56 @@ def policies(b):
     for number in range(1, 20):
         set_policy(b, number, True)
     yield "each of 20 policies, us of CPU time", (b.create_maps("twenty", 10_000)[1] - without) / 20
+
+
+def set_mutating_policy(b):
+    mutation = {"patchType": "ApplyConfiguration",
+                "applyConfiguration": {"expression": "Object{metadata: Object.metadata{labels: {'mutated': 'yes'}}}"}}
+    b.create(f"{ADMISSION}/mutatingadmissionpolicies", named("m", spec={
+        "matchConstraints": {"resourceRules": [NEW_MAPS]}, "reinvocationPolicy": "Never", "mutations": [mutation]}))
+    b.create(f"{ADMISSION}/mutatingadmissionpolicybindings", named("m", spec={"policyName": "m"}))
+    wait_until("the mutating policy acts", 30,
+               lambda: b"mutated" in b.call("POST", f"{CORE}/configmaps?dryRun=All", PROBE).body, 0.05)
+
+
+@contextlib.contextmanager
+def validating_webhook(b):
+    """Runs a webhook that allows all new ConfigMaps. It shares the cores with the server and the client."""
+    port, home = free_port(), b.server.home
+    subprocess.run("openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -subj /CN=webhook "
+                   "-addext subjectAltName=IP:127.0.0.1 -keyout hook.key -out hook.crt".split(), cwd=home, check=True, capture_output=True)
+    b.create(f"{ADMISSION}/validatingwebhookconfigurations", named("w", webhooks=[{
+        "name": "w.example.com", "rules": [NEW_MAPS], "sideEffects": "None", "admissionReviewVersions": ["v1"],
+        "clientConfig": {"url": f"https://127.0.0.1:{port}/", "caBundle": base64.b64encode((home / "hook.crt").read_bytes()).decode()}}]))
+
+    def wait_for(what, status):
+        wait_until(what, 30, lambda: b.call("POST", f"{CORE}/configmaps?dryRun=All", PROBE).status == status, 0.05)
+    wait_for("the missing webhook refuses", 500)
+    with subprocess.Popen([b.options.build / "bin/allowing_webhook", "--port", str(port), "--certificate", home / "hook.crt",
+                           "--key", home / "hook.key"]) as webhook:
+        try:
+            wait_for("the webhook allows", 201)
+            yield
+        finally:
+            webhook.kill()
+    b.call("DELETE", f"{ADMISSION}/validatingwebhookconfigurations/w")
+    wait_for("the webhook is gone", 201)
+
+
+def admission(b):
+    def creations(prefix, what):
+        b.create_maps(f"warm-{prefix}", 5_000)
+        rate, cpu = b.create_maps(prefix, 20_000)
+        yield f"create a ConfigMap with {what}, per second", rate
+        yield f"create a ConfigMap with {what}, us of CPU time", cpu
+    with validating_webhook(b):
+        yield from creations("hook", "a webhook")
+    set_quota(b)
+    set_mutating_policy(b)
+    set_policy(b, 0, True)
+    yield from creations("rules", "a quota and two policies")
+    with validating_webhook(b):
+        yield from creations("all", "a quota, two policies and a webhook")
 
 
 def pods(b):
@@ -355,7 +411,7 @@ def main():
     parser.add_argument("build", type=pathlib.Path)
     parser.add_argument("others", nargs="*", metavar="NAME=PROGRAM")
     parser.add_argument("--rounds", type=int, default=3)
-    groups = (config_maps, one_policy, policies, pods, applies, idle_watches, selectors, definitions)
+    groups = (config_maps, one_policy, policies, admission, pods, applies, idle_watches, selectors, definitions)
     parser.add_argument("--only", default="", help="run only the groups that match: " + ", ".join(g.__name__ for g in groups))
     parser.add_argument("--definitions", type=pathlib.Path, help="CustomResourceDefinitions to copy, one line of JSON for each; by default, they are generated")
     parser.add_argument("--quick", action="store_true", help="only check that the benchmark runs")

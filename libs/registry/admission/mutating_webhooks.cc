@@ -22,6 +22,9 @@ bool touches_managers(const json::Value& operation) {
   return false;
 }
 
+// A few copies can make an object thousands of times as large as the patch.
+bool is_copy(const json::Value& operation) { return operation.get_string("op") == "copy"; }
+
 // As in Kubernetes, a patch that cannot be applied is an error under every failurePolicy.
 api::ApiResult<void> apply(const Webhook& webhook, json::Array patch, AdmissionRequest& request,
                            const CatalogueEntry& version) {
@@ -86,6 +89,10 @@ api::ApiResult<void> mutate(AdmissionView& view, AdmissionRequest& request) {
       COX_RETURN_IF_ERROR(convert_objects(request, *version));
       std::optional<WebhookVerdict> verdict = consult_webhook(view, webhook, request, *version);
       if (!verdict) return {};
+      if (!view.is_on_worker() && std::ranges::any_of(verdict->patch, is_copy)) {
+        view.continue_on_worker();
+        return {};
+      }
       COX_RETURN_IF_ERROR(
           apply_verdict(*std::move(verdict), webhook, index, request, *version, view.context.audit));
       if (std::exchange(request.has_damaged_managers, false) && view.context.warnings != nullptr)

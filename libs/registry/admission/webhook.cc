@@ -113,6 +113,37 @@ Result<json::Array> read_patch(const json::Value& response) {
   return std::move(patch->as_array());
 }
 
+// Appends `object` with its managedFields, which are already JSON text.
+void write_with_managers(json::Value object, std::string_view managers, std::string& out) {
+  json::Value* metadata = object.is_object() ? object.find("metadata") : nullptr;
+  if (managers.empty() || metadata == nullptr || !metadata->is_object()) return json::write_to(object, out);
+  metadata->erase("managedFields");
+  out += '{';
+  for (const auto& [name, value] : object.as_object()) {
+    json::write_string(name, out);
+    out += ':';
+    json::write_to(value, out);
+    if (&value == metadata) {
+      out.pop_back();
+      out.append(value.as_object().empty() ? "" : ",").append(R"("managedFields":)").append(managers) += '}';
+    }
+    out += ',';
+  }
+  out.back() = '}';
+}
+
+// The AdmissionRequest without its uid.
+std::string request_text(const AdmissionRequest& request, const CatalogueEntry& version) {
+  std::string text = json::write(describe_request(request, version));
+  text.pop_back();
+  text += R"(,"object":)";
+  write_with_managers(object_as(request, version), request.managers, text);
+  text += R"(,"oldObject":)";
+  write_with_managers(old_object_as(request, version), request.old_managers, text);
+  text += '}';
+  return text;
+}
+
 }  // namespace
 
 std::string Webhook::key() const {
@@ -146,11 +177,7 @@ api::ApiResult<const CatalogueEntry*> match_webhook(AdmissionView& view, const W
 std::optional<WebhookVerdict> consult_webhook(AdmissionView& view, const Webhook& webhook,
                                               const AdmissionRequest& request,
                                               const CatalogueEntry& version) {
-  json::Value document = describe_request(request, version);
-  document.set("object", object_as(request, version));
-  document.set("oldObject", old_object_as(request, version));
-  std::string text = json::write(document);
-  text.append(request.managers).append(" ").append(request.old_managers);
+  const std::string text = request_text(request, version);
   // The uid is a hash of the webhook call, so it identifies the response when the plugin runs again. The hash
   // has a secret key, so a client cannot craft two objects that share a response.
   const std::string question = std::string(request.id) + " " + webhook.key() + " " +
@@ -158,9 +185,6 @@ std::optional<WebhookVerdict> consult_webhook(AdmissionView& view, const Webhook
   const std::string uid = make_uuid(*seeded_random(hash_text(question)));
   const std::string review_version = review_version_of(webhook);
   const AdmissionView::WebhookAnswer answer = view.ask_webhook(uid, [&] {
-    document.set("object", with_managers(std::move(document["object"]), request.managers));
-    document.set("oldObject", with_managers(std::move(document["oldObject"]), request.old_managers));
-    text = json::write(document);
     const json::Value* client_config = webhook.settings.find("clientConfig");
     return WebhookCall{
         .client_config = client_config == nullptr ? json::Value() : *client_config,

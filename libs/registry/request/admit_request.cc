@@ -106,6 +106,7 @@ struct WaitingRequest : std::enable_shared_from_this<WaitingRequest> {
     if (has_open_review(*call)) return send_open_review(call, [self = shared_from_this()] { self->run(); });
     if (outcome.ok() && attempt.questions.empty()) return go_on(call);
     if (outcome.ok()) {
+      call->on_worker = true;  // nothing here would charge the time on an I/O thread to the user
       outcome = send_questions(call, remembered, rounds_left, attempt.questions,
                                [self = shared_from_this()] { self->run(); });
     }

@@ -15,8 +15,6 @@
 namespace coxswain::registry {
 namespace {
 
-// The most bytes that an I/O thread parses. For an ordinary object, this takes a fraction of a millisecond.
-constexpr std::size_t kInlineBytes = 16 * 1024;
 constexpr std::size_t kSystemBytes = 256 * 1024;  // more than any lease or node status has
 constexpr std::int64_t kFullMs = 20;              // the retry interval while the workers' queue is full
 constexpr std::size_t kUnknown = static_cast<std::size_t>(-1);

@@ -11,6 +11,9 @@
 
 namespace coxswain::registry {
 
+// The most bytes that an I/O thread parses. For an ordinary object, this takes a fraction of a millisecond.
+inline constexpr std::size_t kInlineBytes = 16 * 1024;
+
 // The 429 response for a user whose requests do not fit into the queue.
 api::Status too_many_waiting();
 

@@ -139,7 +139,6 @@ class View : public AdmissionView {
       return {answer.find("review"), answer.get_string("failure")};
     }
     Call& call = attempt_.call;
-    call.on_worker = true;  // the webhook's response may be large even for a small request
     const auto made = std::make_shared<WebhookCall>(make());
     const int configured =
         std::exchange(made->timeout_seconds, seconds_until_deadline(call, made->timeout_seconds));
@@ -341,6 +340,10 @@ api::ApiResult<void> run_validating_plugins(Attempt& attempt) {
     if (!view.cause.empty()) status.causes.push_back({.reason = std::string(view.cause)});
     return status;
   }
+  return {};
+}
+
+api::ApiResult<void> validate_by_configuration(Attempt& attempt) {
   if (!attempt.is_shown) return {};
   ShownWrite shown(attempt, false);
   return validate_request(attempt, shown.request());

@@ -52,14 +52,15 @@ api::ApiResult<void> complete(Attempt& attempt) {
 
 // The steps that follow the verb's own first step (Write::decode). charge_and_commit() comes last.
 using Step = api::ApiResult<void> (*)(Attempt&);
-constexpr Step kSteps[] = {hold_definition, set_defaults, enter_namespace,   mutate, validate, complete,
-                           put_successor,   take_claims,  convert_to_storage};
+constexpr Step kSteps[] = {
+    hold_definition,           set_defaults, enter_namespace, mutate,      validate,
+    validate_by_configuration, complete,     put_successor,   take_claims, convert_to_storage};
 
 // A group switches to its next write only after these steps, because a switch costs more than most other
 // steps. All writes run enter_namespace() before any plugin reads, so no write sees an earlier namespace of
 // the same name.
 bool pauses_after(Step step) {
-  return step == Step{enter_namespace} || step == Step{mutate} || step == Step{validate};
+  return step == Step{enter_namespace} || step == Step{mutate} || step == Step{validate_by_configuration};
 }
 
 struct RunningWrite : std::enable_shared_from_this<RunningWrite> {
@@ -79,6 +80,7 @@ struct RunningWrite : std::enable_shared_from_this<RunningWrite> {
   WriteTurns::Turn large_turn;             // see needs_large_turn(); taken before the other two
   std::shared_ptr<Attempt> passing;        // the attempt whose steps are running, or null
   std::size_t next_step = 0;               // an index into kSteps
+  std::size_t warnings_before_step = 0;
   History* const history = history_of(call->core.store);
   std::string author = history == nullptr ? std::string() : encode_author(*call);
 
@@ -97,6 +99,41 @@ struct RunningWrite : std::enable_shared_from_this<RunningWrite> {
     });
   }
 
+  // A small write stays on its I/O thread, where it shares the sync of the log and the pipeline of quotas.
+  void resume_with_answers() {
+    if (call->on_worker) return resume();
+    if (!has_recent_access(*call)) return move_to_worker();
+    if (may_join_group()) return join_group();
+    SeenObjects seen;
+    while (advance_in_group(seen)) {
+    }
+  }
+
+  // In a group, more time passes between reading and committing, so updates would conflict more often. A
+  // request without a connection has no event loop that could bring other writes.
+  bool may_join_group() const {
+    return write.action == Action::kCreate && !call->on_worker && !call->request().remote_address.empty() &&
+           groups_next_write();
+  }
+
+  void join_group() {
+    // A kept attempt waits while the new attempts of its group decode and enter their namespaces.
+    const int pauses = passing == nullptr ? 0 : 2;
+    run_in_group(call->exchange, [self = shared_from_this(), pauses = pauses](SeenObjects& seen) mutable {
+      return pauses-- > 0 || self->advance_in_group(seen);
+    });
+  }
+
+  // Starts a new attempt, because the worker must not use the objects that a group shares.
+  void move_to_worker() {
+    passing.reset();
+    call->on_worker = true;
+    const auto rest = [self = shared_from_this()] { self->run_or_refuse([&] { self->resume(); }); };
+    if (call->core.workers.submit(lane_of(*call), call->payer, rest)) return;
+    call->on_worker = false;
+    write.done(too_many_waiting());
+  }
+
   // Runs steps until the group may switch to its next write. Returns false when the attempt is over, and
   // another thread may have taken over this write.
   bool advance() {
@@ -107,6 +144,7 @@ struct RunningWrite : std::enable_shared_from_this<RunningWrite> {
     }
     while (passed.ok() && next_step < std::size(kSteps)) {
       const Step step = kSteps[next_step++];
+      warnings_before_step = call->warnings.size();
       passed = step(*passing);
       if (!passing->questions.empty()) break;
       if (passed.ok() && pauses_after(step)) return true;
@@ -120,14 +158,7 @@ struct RunningWrite : std::enable_shared_from_this<RunningWrite> {
     if (passing != nullptr) passing->seen = &seen;
     bool has_more = false;
     const auto step = [&] {
-      if (try_on_io_thread(*call, [&] { has_more = advance(); })) return;
-      // Starts a new attempt, because the worker must not use the objects that the group shares.
-      passing.reset();
-      call->on_worker = true;
-      const auto rest = [self = shared_from_this()] { self->run_or_refuse([&] { self->resume(); }); };
-      if (call->core.workers.submit(lane_of(*call), call->payer, rest)) return;
-      call->on_worker = false;
-      write.done(too_many_waiting());
+      if (!try_on_io_thread(*call, [&] { has_more = advance(); })) move_to_worker();
     };
     return run_or_refuse(step) && has_more;
   }
@@ -164,7 +195,7 @@ struct RunningWrite : std::enable_shared_from_this<RunningWrite> {
       release_shared();
       if (!take_turn(std::string(attempt->current->key), &RunningWrite::hold_object)) return;
     }
-    if (!passed.ok() || !attempt->questions.empty()) return ask(*attempt);
+    if (!passed.ok() || !attempt->questions.empty()) return ask(attempt);
     charge_and_commit(attempt);
   }
 
@@ -299,19 +330,36 @@ struct RunningWrite : std::enable_shared_from_this<RunningWrite> {
     return write.decode(attempt);
   }
 
-  // The last webhook response starts the next attempt. If another writer has changed the object meanwhile,
-  // the plugins call their webhooks again.
-  void ask(const Attempt& attempt) {
+  // Validating webhooks change nothing, so the earlier steps of a creation need not run again. The commit
+  // notices if the namespace has closed meanwhile. Large objects are not kept, because they would take much
+  // memory, and neither are addresses and ports, which other writes may take.
+  bool may_keep(const Attempt& attempt) const {
+    return next_step > 0 && kSteps[next_step - 1] == Step{validate_by_configuration} &&
+           write.action == Action::kCreate && !call->on_worker && attempt.strategy().claims == nullptr;
+  }
+
+  // The last webhook response resumes the write. If another writer has changed the object meanwhile, the
+  // plugins call their webhooks again.
+  void ask(const std::shared_ptr<Attempt>& attempt) {
     large_turn.reset();
     release_shared();  // the webhooks may take long
-    const store::Revision revision = attempt.current == nullptr ? 0 : attempt.current->mod_revision;
+    const store::Revision revision = attempt->current == nullptr ? 0 : attempt->current->mod_revision;
     if (const store::Revision before = std::exchange(asked_about, revision);
         before != 0 && before != revision) {
       if (!note_conflict()) return end(too_many_conflicts());
       rounds_left = kQuestionRounds;
     }
-    const api::ApiResult<void> sent = send_questions(call, remembered, rounds_left, attempt.questions,
-                                                     [self = shared_from_this()] { self->resume(); });
+    const std::vector<Question> questions = std::exchange(attempt->questions, {});
+    if (may_keep(*attempt)) {
+      passing = attempt;
+      passing->own_seen = {};
+      passing->seen = &passing->own_seen;
+      --next_step;
+      call->warnings.resize(warnings_before_step);
+    }
+    const api::ApiResult<void> sent =
+        send_questions(call, remembered, rounds_left, questions,
+                       [self = shared_from_this()] { self->resume_with_answers(); });
     if (!sent.ok()) end(sent.error());
   }
 
@@ -385,12 +433,8 @@ Write write_of(const CallPtr& call, Action action) {
 
 void run_write(const CallPtr& call, Write write) {
   const auto running = std::make_shared<RunningWrite>(call, std::move(write));
-  // In a group, more time passes between reading and committing, so updates would conflict more often. A
-  // request without a connection has no event loop that could bring other writes.
-  const bool may_wait =
-      running->write.action == Action::kCreate && !call->on_worker && !call->request().remote_address.empty();
-  if (!may_wait || !groups_next_write()) return running->run();
-  run_in_group(call->exchange, [running](SeenObjects& seen) { return running->advance_in_group(seen); });
+  if (running->may_join_group()) return running->join_group();
+  running->run();
 }
 
 void respond_written(const CallPtr& call, const api::ApiResult<Written>& result, int code_unless_created) {

@@ -7,6 +7,19 @@
 #include "libs/registry/request/fairness.h"
 
 namespace coxswain::registry {
+namespace {
+
+// A response may be large even for a small request.
+bool has_large_answers(const Remembered& remembered) {
+  std::size_t bytes = 0;
+  for (const auto& [key, answer] : remembered.answers) {
+    bytes += json::write_start(answer, kInlineBytes).size();
+    if (bytes >= kInlineBytes) return true;
+  }
+  return false;
+}
+
+}  // namespace
 
 api::ApiResult<void> send_questions(const CallPtr& call, Remembered& remembered, int& rounds_left,
                                     const std::vector<Question>& questions, std::function<void()> go_on) {
@@ -17,9 +30,11 @@ api::ApiResult<void> send_questions(const CallPtr& call, Remembered& remembered,
   const auto left = std::make_shared<std::atomic<std::size_t>>(questions.size());
   for (const Question& question : questions) {
     json::Value& place = remembered.answers[question.key];
-    question.send([call, go_on, left, &place](json::Value answer) {
+    question.send([call, go_on, left, &place, &remembered](json::Value answer) {
       place = std::move(answer);
-      if (left->fetch_sub(1) == 1) go_on_in_turn(call, go_on);
+      if (left->fetch_sub(1) != 1) return;
+      if (!call->on_worker && has_large_answers(remembered)) call->on_worker = true;
+      go_on_in_turn(call, go_on);
     });
   }
   return {};

@@ -12,8 +12,8 @@ namespace coxswain::registry {
 inline constexpr int kQuestionRounds = 64;
 
 // Calls the webhooks in parallel, stores their responses in `remembered`, then schedules `go_on`. `go_on`
-// must keep `remembered` alive. Fails without calling any webhook if `rounds_left` is used up or the client
-// has disconnected.
+// must keep `remembered` alive. Large responses move the request to a worker. Fails without calling any
+// webhook if `rounds_left` is used up or the client has disconnected.
 api::ApiResult<void> send_questions(const CallPtr& call, Remembered& remembered, int& rounds_left,
                                     const std::vector<Question>& questions, std::function<void()> go_on);
 
