@@ -212,7 +212,8 @@ TEST_CASE("a write does not pause the quota pipeline while it waits for a webhoo
   std::string changed(cluster.store->get(key).value()->value);
   changed.insert(changed.size() - 1, R"(,"data":{"a":"b"})");
   cluster.store->txn({{}, {{store::Op::Type::kPut, key, changed}}}, [](const auto&) {});
-  webhook.answer(0, R"({"allowed":true})");
+  // The large answer moves the write to a worker, where it cannot use the pipeline.
+  webhook.answer(0, R"({"allowed":true,"padding":")" + std::string(20'000, 'x') + "\"}");
   while (!pipeline->is_paused()) std::this_thread::yield();
   release.set_value();
   webhook.request(1);

@@ -7,6 +7,7 @@
 #include <thread>
 #include <catch2/catch.hpp>
 
+#include "libs/registry/admission/request.h"
 #include "libs/registry/documents/stored_object.h"
 #include "libs/registry/test_cluster.h"
 #include "libs/registry/write/commit_group.h"
@@ -226,6 +227,59 @@ TEST_CASE("the questions of validating plugins are sent concurrently") {
   CHECK(refused->status() == 403);
   CHECK(refused->body().find("b says no") != std::string::npos);
   cluster.json("GET", kMaps + "/m", 404);
+}
+
+TEST_CASE("a creation continues after the answers of validating webhooks") {
+  static std::atomic<int> mutations;
+  static std::atomic<bool> on_worker;
+  mutations = 0;
+  const auto count = [](AdmissionView& view, Operation& operation) -> std::string {
+    if (!is_asked_about(operation)) return {};
+    ++mutations;
+    view.context.warnings->push_back("early");
+    return {};
+  };
+  const auto consult = [](AdmissionView& view, const AdmissionRequest& request) -> api::ApiResult<void> {
+    if (request.name != "m") return {};
+    on_worker = view.is_on_worker();
+    view.context.warnings->push_back(ask(view, "verdict") == nullptr ? "waiting" : "answered");
+    return {};
+  };
+  Asking cluster({{.name = "counts", .mutate = count}, {.name = "consults", .validate_request = consult}});
+  cluster.json("POST", "/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations", 201,
+               R"({"metadata":{"name":"empty"}})");
+  cluster.json("POST", "/api/v1/namespaces", 201, R"({"metadata":{"name":"brief"}})");
+  const auto exchange = cluster.begin("POST", "/api/v1/namespaces/brief/configmaps",
+                                      R"({"metadata":{"name":"m","labels":{"ask":"yes"}}})");
+  REQUIRE(sent.size() == 1);
+  const auto status_after = [&](const std::string& answer) {
+    cluster.answer(0, answer.c_str());
+    return exchange->wait_done() ? exchange->status() : 0;
+  };
+  SECTION("the earlier steps run once, and only their warnings are kept") {
+    CHECK(status_after("") == 201);
+    CHECK(mutations == 1);
+    CHECK_FALSE(on_worker);
+    std::string warnings;
+    for (const auto& [name, value] : exchange->headers()) warnings += name == "Warning" ? value : "";
+    CHECK(warnings == R"(299 - "early"299 - "answered")");
+  }
+  SECTION("a large answer is read on a worker") {
+    CHECK(status_after(std::string(20'000, 'x')) == 201);
+    CHECK(on_worker);
+  }
+  SECTION("the namespace has begun to terminate") {
+    cluster.json("DELETE", "/api/v1/namespaces/brief", 200);
+    CHECK(status_after("") == 403);
+  }
+  SECTION("a quota was created meanwhile") {
+    const std::string quotas = "/api/v1/namespaces/brief/resourcequotas";
+    cluster.json("POST", quotas, 201, R"({"metadata":{"name":"q"},"spec":{"hard":{"configmaps":"0"}}})");
+    cluster.json(
+        "PUT", quotas + "/q/status", 200,
+        R"({"metadata":{"name":"q"},"status":{"hard":{"configmaps":"0"},"used":{"configmaps":"0"}}})");
+    CHECK(status_after("") == 403);
+  }
 }
 
 TEST_CASE("a plugin that never stops asking fails only its own request") {
