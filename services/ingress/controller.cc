@@ -13,7 +13,7 @@
 #include "libs/controllers/node_address.h"
 #include "libs/controllers/round_writes.h"
 #include "libs/controllers/status_writer.h"
-#include "services/ingress/certificate.h"
+#include "services/ingress/secrets.h"
 
 namespace coxswain::ingress {
 namespace {
@@ -39,37 +39,6 @@ constexpr int kMostWrites = 50;  // a limit per round, because endpoint updates 
 
 const client::ReflectorOptions kOwnersView{.ns = kOwnersNamespace,
                                            .field_selector = std::string("metadata.name=") + kOwnersName};
-const client::ReflectorOptions kTlsView{.field_selector = "type=kubernetes.io/tls"};
-
-struct TlsSecret {
-  static constexpr std::string_view kGroup = "";
-  static constexpr std::string_view kVersion = "v1";
-  static constexpr std::string_view kKind = "Secret";
-  static constexpr std::string_view kPlural = "secrets";
-  static constexpr bool kNamespaced = true;
-
-  struct Metadata {
-    std::string namespace_, name, resourceVersion;
-  } metadata;
-  std::string chain, key;
-  mutable std::optional<Result<CertificatePtr>> read;  // parsed by the worker on first use
-};
-
-void from_json(const json::Value& value, TlsSecret& secret) {
-  constexpr std::size_t kMostBytes = 64 * 1024;
-  secret.metadata = {value.get_string_path({"metadata", "namespace"}),
-                     value.get_string_path({"metadata", "name"}),
-                     value.get_string_path({"metadata", "resourceVersion"})};
-  const std::string chain = value.get_string_path({"data", "tls.crt"}),
-                    key = value.get_string_path({"data", "tls.key"});
-  if (chain.size() + key.size() > kMostBytes) {
-    secret.read = make_error(ErrorCode::kInvalidArgument,
-                             "is too large: leave out the certificates that clients do not need");
-    return;
-  }
-  secret.chain = base64_decode(chain).value_or("");
-  secret.key = base64_decode(key).value_or("");
-}
 
 // An index: "ADDRESS:PORT" of the TCP ports that the load balancer of a Service has.
 Keys balanced_ports(const Service& service) {
@@ -101,7 +70,7 @@ class Ingresses {
         classes_(context.informers.get<IngressClass>().lister()),
         services_(context.informers.get<Service>().lister()),
         slices_(context.informers.get<EndpointSlice>().lister()),
-        secrets_(context.informers.get<TlsSecret>(kTlsView).lister()),
+        secrets_(context.client, context.informers.get<TlsSecret>(kTlsView).lister()),
         owners_(context.informers.get<ConfigMap>(kOwnersView).lister()),
         nodes_(context.informers.get<NodeAddress>().lister()) {}
 
@@ -123,6 +92,7 @@ class Ingresses {
  private:
   ReconcileResult run_round() {
     writes.begin_round();
+    secrets_.begin_round();
     retry_ = false;
     requests_ = 0;
     warned_before_ = std::exchange(warned_, {});
@@ -162,7 +132,7 @@ class Ingresses {
       if (left && !publish(left, {own_address_, "", {}})) told_[key] = told;
     }
     if (requests_ == kMostWrites) return Requeue::after(0);
-    if (retry_) return Requeue::after(kRetryMs);
+    if (retry_ || secrets_.has_failed()) return Requeue::after(kRetryMs);
     return plan.reports.empty() && warned_.empty() ? Requeue::none() : Requeue::after(kRemindMs);
   }
 
@@ -222,23 +192,22 @@ class Ingresses {
   // the version with that of the Secret, because the event stays after a renewal.
   void warn_of_expiry(const Ingress& ingress) {
     const std::int64_t now_ms = context_.clock.unix_ms();
-    std::shared_ptr<const TlsSecret> first;
+    std::string first;
     std::int64_t end_ms = 0;
     for (const auto& tls : ingress.spec.tls) {
-      const auto secret = secrets_.get(ingress.metadata.namespace_, tls.secretName);
-      if (!secret || !secret->read || !secret->read->ok()) continue;
-      const Validity validity = validity_of(***secret->read);
-      if (!is_due_for_renewal(validity, now_ms) || (first && end_ms <= validity.end_unix_ms)) continue;
-      first = secret;
+      const Secrets::Read* secret = secrets_.find(ingress.metadata.namespace_ + "/" + tls.secretName);
+      if (secret == nullptr || !secret->certificate.ok()) continue;
+      const Validity validity = validity_of(**secret->certificate);
+      if (!is_due_for_renewal(validity, now_ms) || (!first.empty() && end_ms <= validity.end_unix_ms))
+        continue;
+      first = api::secret_in_event(tls.secretName, secret->version);
       end_ms = validity.end_unix_ms;
     }
-    if (!first) return;
+    if (first.empty()) return;
     const bool has_expired = end_ms <= now_ms;
     remind(ingress, has_expired ? api::kCertificateExpired : api::kCertificateExpiresSoon,
-           "the certificate in " +
-               api::secret_in_event(first->metadata.name, first->metadata.resourceVersion) + " " +
-               (has_expired ? "expired" : "expires") + " at " + format_rfc3339(end_ms) +
-               ": put a new one into that Secret");
+           "the certificate in " + first + " " + (has_expired ? "expired" : "expires") + " at " +
+               format_rfc3339(end_ms) + ": put a new one into that Secret");
   }
 
   void look_at_nodes() {
@@ -270,7 +239,7 @@ class Ingresses {
     return out;
   }
 
-  Objects objects(const ConfigMap* recorded) const {
+  Objects objects(const ConfigMap* recorded) {
     std::set<std::string> names;  // contains "" if one of these classes is the default
     for (const auto& one : classes_.list()) {
       if (one->spec.controller != kController) continue;
@@ -288,15 +257,7 @@ class Ingresses {
     if (recorded != nullptr) out.owners = recorded->data;
     out.service = [this](const std::string& key) { return services_.get(key); };
     out.slices = [this](const std::string& key) { return slices_.by_index(api::service_of, key); };
-    out.certificate = [this](const std::string& key) -> Result<CertificatePtr> {
-      const auto secret = secrets_.get(key);
-      if (!secret)
-        return make_error(ErrorCode::kNotFound,
-                          "does not exist in this namespace with the type kubernetes.io/tls: run kubectl "
-                          "create secret tls");
-      if (!secret->read) secret->read = read_certificate(secret->chain, secret->key);
-      return *secret->read;
-    };
+    out.certificate = [this](const std::string& key) { return secrets_.get(key).certificate; };
     return out;
   }
 
@@ -378,7 +339,7 @@ class Ingresses {
   const client::Lister<IngressClass>& classes_;
   const client::Lister<Service>& services_;
   const client::Lister<EndpointSlice>& slices_;
-  const client::Lister<TlsSecret>& secrets_;
+  Secrets secrets_;
   const client::Lister<ConfigMap>& owners_;
   const client::Lister<NodeAddress>& nodes_;
   Doors doors_;

@@ -226,12 +226,12 @@ def test_other_daemons_have_no_secret_in_their_memory(s):
                    lambda: s.call("GET", "/apis/coordination.k8s.io/v1/namespaces/kube-system/leases/kube-scheduler").status == 200)
         apply("watched-9e2b")
         wait_until("the garbage collector knows the name", 30, lambda: in_memory(manager, "watched-9e2b"))
-        # These later objects show that the daemons have caught up, and that the search works. The ingress reads all TLS Secrets.
-        created(s, SECRETS, {"metadata": {"name": "tls"}, "type": "kubernetes.io/tls", "stringData": {"tls.crt": "", "tls.key": "key-62af"}})
+        # These later objects show that the daemons have caught up, and that the search works. No Ingress names this TLS Secret.
+        created(s, SECRETS, {"metadata": {"name": "tls-62af"}, "type": "kubernetes.io/tls", "stringData": {"tls.crt": "", "tls.key": CANARY * 20}})
         for name, node, volumes in (("other", "other", [{"name": "v", "secret": {"secretName": "listed-4c1d"}}]), ("own-83d0", node_name(s), [])):
             pod = {"metadata": {"name": name}, "spec": {"nodeName": node, "containers": [{"name": "c", "image": "i"}], "volumes": volumes}}
             wait_until("a pod", 30, lambda: created(s, "/api/v1/namespaces/default/pods", pod))
-        wait_until("the ingress has the TLS key", 30, lambda: in_memory(ingress, "key-62af"))
+        wait_until("the ingress knows the name", 30, lambda: in_memory(ingress, "tls-62af"))
         wait_until("the kubelet knows its pod", 30, lambda: in_memory(kubelet, "own-83d0"))
         for daemon in daemons:
             equal(in_memory(daemon, CANARY, encoded(CANARY * 3)), set(), f"the memory of {daemon.args[0]}")

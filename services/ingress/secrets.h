@@ -1,0 +1,59 @@
+// The TLS Secrets of Ingresses. This daemon faces the network, so it watches only the metadata of Secrets,
+// and reads the keys that its Ingresses name. Other keys, such as those of CAs, never enter its memory.
+#pragma once
+
+#include <map>
+#include <string>
+
+#include "libs/client/informer.h"
+#include "services/ingress/certificate.h"
+
+namespace coxswain::ingress {
+
+struct TlsSecret {
+  static constexpr std::string_view kGroup = "";
+  static constexpr std::string_view kVersion = "v1";
+  static constexpr std::string_view kKind = "Secret";
+  static constexpr std::string_view kPlural = "secrets";
+  static constexpr bool kNamespaced = true;
+
+  struct Metadata {
+    std::string namespace_, name, resourceVersion;
+  } metadata;
+};
+void from_json(const json::Value& value, TlsSecret& secret);
+
+extern const client::ReflectorOptions kTlsView;
+
+// Not thread-safe.
+class Secrets {
+ public:
+  struct Read {
+    std::string version;  // the resourceVersion of the Secret
+    Result<CertificatePtr> certificate;
+  };
+
+  Secrets(client::ApiClient& client, const client::Lister<TlsSecret>& all) : client_(client), all_(all) {}
+
+  // Forgets the Secrets that the previous round has not used.
+  void begin_round();
+  // `key` is NAMESPACE/NAME. While a new version cannot be read, this returns the previous one.
+  Read get(const std::string& key);
+  // Returns null unless get() has read this Secret in this round.
+  const Read* find(const std::string& key) const;
+  // Whether a read has failed in this round. Further reads wait for the next round, which should come soon.
+  bool has_failed() const { return has_failed_; }
+
+ private:
+  struct Known {
+    std::string watched_version;
+    Read read;
+  };
+
+  client::ApiClient& client_;
+  const client::Lister<TlsSecret>& all_;
+  std::map<std::string, Known> used_, used_before_;
+  bool has_failed_ = false;
+};
+
+}  // namespace coxswain::ingress
