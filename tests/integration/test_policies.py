@@ -145,6 +145,11 @@ def test_only_users_with_a_cluster_wide_right_choose_the_addresses_of_services(s
     equal(patch(held, part="/status"), 403, "an entry without an address")
     equal(patch(balancer, part="/status"), 403, "the status leads traffic to the Service, too")
     equal(patch(balancer, {"Impersonate-User": "system:cloud-controller-manager"}, "/status"), 200, "a provider of load balancers")
+    cloud = {"Impersonate-User": "system:cloud-controller-manager"}
+    equal(patch({"metadata": {"annotations": {"a": "b"}}}, cloud), 200, "the provider annotates the Service")
+    equal(patch({"spec": {"selector": {"a": "other"}}}, cloud), 403, "the provider redirects the Service")
+    gone = {"apiVersion": "v1", "kind": "Pod", "name": "gone", "uid": "1"}
+    equal(patch({"metadata": {"ownerReferences": [gone]}}, cloud), 403, "the provider has the garbage collector delete the Service")
     equal(patch(balancer, part="/status"), 200, "an entry may stay")
     for change in ({"ipMode": "Proxy"}, {"ports": [{"port": 443, "protocol": "TCP"}]}):
         changed = {"status": {"loadBalancer": {"ingress": [{"ip": "192.0.2.9", **change}]}}}

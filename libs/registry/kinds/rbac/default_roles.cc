@@ -191,7 +191,7 @@ constexpr Line kLines[] = {
     {"system:coxswain-dns", "get,list,watch,create", "core", "services"},
     {"system:coxswain-dns", "get,list,watch,create,update", "discovery.k8s.io", "endpointslices"},
     {"system:cloud-controller-manager", "list,watch", "core", "nodes"},
-    // The controller needs `patch` for its finalizer.
+    // The controller needs `patch` for its finalizer. admission/cloud_controller.cc protects the rest.
     {"system:cloud-controller-manager", "list,watch,patch", "core", "services"},
     {"system:cloud-controller-manager", "patch", "core", "services/status"},
     {"system:cloud-controller-manager", "list,watch", "discovery.k8s.io", "endpointslices"},
