@@ -313,6 +313,14 @@ def test_bodies_are_recorded_but_never_credentials(s):
         check(secret not in text, f"the log contains {secret}")
 
 
+@starts_itself
+def test_the_bodies_of_encrypted_kinds_are_not_recorded(s):
+    start_with_rule(s, {"level": "RequestResponse"}, "--encrypt-resources", "configmaps")
+    equal(events_of(s, s.put_map("m", {"k": CANARY}))[1]["level"], "Metadata", "the level of a ConfigMap")
+    account = s.call("POST", f"{DEFAULT}/serviceaccounts", {"metadata": {"name": "a"}})
+    equal(events_of(s, account)[1]["level"], "RequestResponse", "the level of another kind")
+
+
 def test_admission_adds_annotations(s):
     admission = "/apis/admissionregistration.k8s.io/v1"
     rules = [{"apiGroups": [""], "apiVersions": ["v1"], "resources": ["pods"], "operations": ["CREATE"]}]

@@ -10,6 +10,7 @@
 #include "libs/registry/authentication/user_document.h"
 #include "libs/registry/insight/serve.h"
 #include "libs/registry/request/authorization.h"
+#include "libs/registry/sealing/sealed_prefixes.h"
 
 namespace coxswain::registry {
 namespace {
@@ -104,6 +105,15 @@ AuditDecision decide_audit(const AuditPolicy& policy, const UserInfo& sender, Ac
   return policy.decide(sender, access);
 }
 
+// The objects of --encrypt-resources must not reach the disk in plain text.
+bool is_sealed(const store::Store& store, const Access& access) {
+  const Result<store::EntryPtr> row = store.get(sealing::kSealedPrefixesKey);
+  if (!row.ok()) return row.error().code != ErrorCode::kNotFound;
+  const std::string_view group = access.group.empty() ? "core" : access.group;
+  return sealing::SealedPrefixes{*row}.covers("/registry/" + std::string(group) + "/" +
+                                              std::string(access.resource) + "/");
+}
+
 // A request that may get the values of Secrets follows the rule for lists of Secrets, if that records it.
 Access access_for_policy(const AuditPolicy& policy, const UserInfo& sender, const Access& access,
                          const http::Request& head) {
@@ -123,9 +133,11 @@ std::shared_ptr<AuditRecord> AuditRecord::begin(const Call& call, const http::Re
   const std::string verb = has_resource ? "" : to_lower(head.method), name = selected_name(info, head);
   const Access access = has_resource ? access_to(info, name) : Access{.verb = verb, .path = head.path};
   const AuditPolicy& policy = auditor->settings.policy;
-  const AuditDecision decision =
+  AuditDecision decision =
       decide_audit(policy, sender_of(call), access_for_policy(policy, sender_of(call), access, head), head);
   if (decision.level == AuditLevel::kNone) return nullptr;
+  if (decision.level > AuditLevel::kMetadata && is_sealed(call.core.store, access))
+    decision.level = AuditLevel::kMetadata;
   auto record = std::make_shared<AuditRecord>(call, head, access, decision, is_refusal);
   if (!authorization) return record;
   Access decisive = access;
