@@ -75,6 +75,25 @@ def test_servers_that_hang_do_not_delay_the_check_of_another(s):
     wait_for_reason(s, "a2.test", "ServiceNotFound")
 
 
+def test_open_requests_to_one_server_leave_room_for_another(s):
+    def stream_or_serve(request):
+        if not request.path.endswith("/streams"):
+            return serve(request)
+        request.wfile.write(b"HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n")
+        request.rfile.read()
+
+    server = Backend(stream_or_serve, certificate=issue(s, "/CN=server", "DNS:server.default.svc,DNS:slow.default.svc"))
+    for group, name in (("slow.test", "slow"), ("example.com", "server")):
+        created(s, f"{DEFAULT}/services", {"metadata": {"name": name}, "spec": {"type": "ExternalName", "externalName": "localhost"}})
+        add_api(s, group, service={"namespace": "default", "name": name, "port": server.port}, caBundle=ca_bundle(s))
+        wait_for_reason(s, group, "Passed")
+    held = [Watch(s, "/apis/slow.test/v1/streams") for _ in range(128)]
+    equal(s.call("GET", "/apis/slow.test/v1/things").status, 429, "one more request to that server")
+    equal(s.call("GET", THINGS).status, 200, "a request to the other server")
+    for stream in held:
+        stream.close()
+
+
 def test_a_server_may_list_many_custom_metrics(s):
     def metrics(request):
         if not request.path.startswith("/apis/"):

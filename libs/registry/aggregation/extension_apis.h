@@ -58,7 +58,7 @@ class ExtensionApis {
   FrontProxy front_proxy;  // does not change once requests are served
   // APIServices have their own request slots, because users can hold the proxies' slots indefinitely. That
   // would make APIServices unreachable, and so block namespace deletion and autoscaling.
-  UserPlaces places{512, 128};
+  UserPlaces places{1024, 256};
   NodeReports node_reports;  // used for metrics.k8s.io unless another server serves that group
 
   struct Snapshot {

@@ -53,7 +53,11 @@ api::ApiResult<Backend> find_backend(const Call& call) {
                  .timeout_ms = left_ms ? std::max<std::int64_t>(*left_ms, 1) : 0};
 }
 
-void handle(const CallPtr& call) { relay(call, call->core.extensions->places, find_backend); }
+void handle(const CallPtr& call) {
+  const json::Value spec = spec_for(call->core, call->request().path);
+  relay(call, call->core.extensions->places, find_backend,
+        spec.get_string_path({"service", "namespace"}) + "/" + spec.get_string_path({"service", "name"}));
+}
 
 }  // namespace
 

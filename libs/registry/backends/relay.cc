@@ -201,8 +201,8 @@ void pass_request(BackendStream& stream, const Backend& backend) {
 
 }  // namespace
 
-void relay(const CallPtr& call, UserPlaces& places,
-           std::function<api::ApiResult<Backend>(const Call&)> find) {
+void relay(const CallPtr& call, UserPlaces& places, std::function<api::ApiResult<Backend>(const Call&)> find,
+           const std::string& destination) {
   const http::Request& request = call->request();
   // Browsers let any web page open a WebSocket to any site, so the origin must be checked here.
   if (!http::find_header(request.headers, "Upgrade").empty() && http::websocket::is_foreign_page(request)) {
@@ -211,7 +211,7 @@ void relay(const CallPtr& call, UserPlaces& places,
         api::forbidden(call->group_resource(), call->info.name,
                        "a web page of another site may not open a connection with a client certificate"));
   }
-  UserPlaces::Place place = places.take(call->payer);
+  UserPlaces::Place place = places.take(call->payer, destination);
   if (place == nullptr) {
     return respond_status(
         call,

@@ -24,7 +24,8 @@ struct Backend {
 };
 
 // The request holds a slot of `places` until it ends. `find` runs on the request's own thread, so it may
-// block.
-void relay(const CallPtr& call, UserPlaces& places, std::function<api::ApiResult<Backend>(const Call&)> find);
+// block. `destination` is for UserPlaces::take().
+void relay(const CallPtr& call, UserPlaces& places, std::function<api::ApiResult<Backend>(const Call&)> find,
+           const std::string& destination = {});
 
 }  // namespace coxswain::registry

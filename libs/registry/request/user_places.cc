@@ -20,6 +20,18 @@ int places_of_process() {
   return static_cast<int>(descriptors_for_backends(raise_descriptor_limit()) / kDescriptorsOfPlace);
 }
 
+struct Counts {
+  TextMap<int> all;
+
+  int of(const std::string& key) const {
+    const auto found = all.find(key);
+    return found == all.end() ? 0 : found->second;
+  }
+  void decrement(const std::string& key) {
+    if (const auto found = all.find(key); --found->second == 0) all.erase(found);
+  }
+};
+
 }  // namespace
 
 struct UserPlaces::Table {
@@ -28,41 +40,45 @@ struct UserPlaces::Table {
   const int total;
   const int share;
   std::mutex mutex;
-  int taken = 0;         // guarded by mutex
-  TextMap<int> by_user;  // guarded by mutex; has no entries with the value 0
+  int taken = 0;             // guarded by mutex
+  Counts by_user, by_route;  // guarded by mutex
 
-  bool take(const std::string& user) {
+  // `route` names the user and the destination, or is empty.
+  bool take(const std::string& user, const std::string& route) {
     const std::lock_guard lock(mutex);
-    const auto own = by_user.find(user);
-    if (taken >= usable_part(total, user) || (own != by_user.end() && own->second >= share)) return false;
+    if (taken >= usable_part(total, user) || by_user.of(user) >= share) return false;
     if (taken_in_process >= usable_part(most_in_process, user)) return false;
-    ++by_user[user];
+    if (!route.empty() && 2 * by_route.of(route) >= share) return false;
+    int &of_user = by_user.all[user], &of_route = by_route.all[route];  // these can throw
+    ++of_user;
+    ++of_route;
     ++taken_in_process;
     ++taken;
     return true;
   }
-  void give(const std::string& user) noexcept {
+  void give(const std::string& user, const std::string& route) noexcept {
     const std::lock_guard lock(mutex);
-    const auto own = by_user.find(user);
     --taken_in_process;
     --taken;
-    if (--own->second == 0) by_user.erase(own);
+    by_user.decrement(user);
+    by_route.decrement(route);
   }
 };
 
 UserPlaces::UserPlaces(int total, int share) : table_(std::make_shared<Table>(total, share)) {}
 
-UserPlaces::Place UserPlaces::take(const std::string& user) {
+UserPlaces::Place UserPlaces::take(const std::string& user, const std::string& destination) {
   struct Taken {
     ~Taken() {
-      if (table != nullptr) table->give(user);
+      if (table != nullptr) table->give(user, route);
     }
-    std::string user;
+    std::string user, route;
     std::shared_ptr<Table> table;  // null: nothing was taken yet
   };
   const auto place = std::make_shared<Taken>();
   place->user = user;
-  if (!table_->take(user)) return nullptr;
+  if (!destination.empty()) place->route = destination + " " + user;
+  if (!table_->take(user, place->route)) return nullptr;
   place->table = table_;
   return place;
 }

@@ -13,7 +13,9 @@ class UserPlaces {
   // A request slot. It is null if the user's limit is reached or no slot is free. The slot is freed when the
   // last copy is destroyed.
   using Place = std::shared_ptr<const void>;
-  Place take(const std::string& user);
+  // A user gets only half of the limit for one `destination`, so that a server that hangs leaves room for
+  // others.
+  Place take(const std::string& user, const std::string& destination = {});
 
  private:
   struct Table;
