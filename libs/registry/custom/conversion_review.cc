@@ -37,12 +37,16 @@ std::string failure_of(const CustomKind& to, const std::string& uid, const json:
   return message.empty() ? "response.result.status was '" + status + "', not 'Success'" : message;
 }
 
-// Gives `converted` the metadata of `original`. Returns an error message, or an empty string.
-std::string adopt(const CustomKind& to, const json::Value& original, json::Value& converted) {
+// Like the next two functions, this one returns an error message, or an empty string.
+std::string check_type(const CustomKind& to, const json::Value& converted) {
   if (const std::string version = converted.get_string("apiVersion"); version != to.api_version)
     return "invalid groupVersion (expected " + to.api_version + ", received " + version + ")";
   if (const std::string kind = converted.get_string("kind"); kind != to.kind)
     return "invalid kind (expected " + std::string(to.kind) + ", received " + kind + ")";
+  return {};
+}
+
+std::string check_identity(const json::Value& original, const json::Value& converted) {
   if (json::object_at(converted, "metadata") == nullptr) return "missing metadata in converted object";
   for (const std::string key : {"name", "namespace", "uid"}) {
     const std::string before = original.get_string_path({"metadata", key});
@@ -50,6 +54,11 @@ std::string adopt(const CustomKind& to, const json::Value& original, json::Value
     if (now != before)
       return "must have the same " + (key == "uid" ? "UID" : key) + ": " + before + " != " + now;
   }
+  return {};
+}
+
+// Gives `converted` the metadata of `original`.
+std::string adopt(const CustomKind& to, const json::Value& original, json::Value& converted) {
   json::Value metadata = *original.find("metadata");
   for (const std::string key : {"labels", "annotations"}) {
     json::Value* given = converted.find_path({"metadata", key});
@@ -113,8 +122,17 @@ api::ApiResult<json::Array> converted_objects(const CustomKind& to, const std::s
     return error("returned " + std::to_string(converted.size()) + " objects, expected " +
                  std::to_string(objects.size()));
   for (std::size_t i = 0; i < converted.size(); ++i) {
+    // Kubernetes has different words for a single object and for a list.
+    const auto invalid = [&](const char* single, const char* in_list, const std::string& wrong) {
+      const std::string what = objects.size() == 1 ? single : in_list + (" at index " + std::to_string(i));
+      return error("returned invalid " + what + ": " + wrong);
+    };
+    if (const std::string wrong = check_type(to, converted[i]); !wrong.empty())
+      return invalid("object at index 0", "converted object", wrong);
+    if (const std::string wrong = check_identity(objects[i], converted[i]); !wrong.empty())
+      return invalid("object", "converted object", wrong);
     if (const std::string wrong = adopt(to, objects[i], converted[i]); !wrong.empty())
-      return error("returned invalid converted object at index " + std::to_string(i) + ": " + wrong);
+      return invalid("metadata", "metadata in object", wrong);
   }
   return converted;
 }
