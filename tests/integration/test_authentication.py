@@ -80,6 +80,22 @@ def test_static_tokens_can_be_revoked_without_a_restart(s):
     check(who(s, "canary-2") and "canary" not in s.log.read_text(), "the valid tokens stay, and are not logged")
 
 
+def test_a_role_can_open_only_the_public_keys_to_anonymous_clients(s):
+    def status(path, method="GET", headers=None):
+        return s.call(method, path, None, headers or {}, s.tls(None)).status
+
+    equal(status("/openid/v1/jwks"), 401, "the keys without a binding")
+    created(s, "/apis/rbac.authorization.k8s.io/v1/clusterrolebindings", {
+        "metadata": {"name": "careless"}, "roleRef": {"kind": "ClusterRole", "name": "cluster-admin"},
+        "subjects": [{"kind": "Group", "name": "system:unauthenticated"}]})
+    wait_until("the keys are public", 30, lambda: status("/openid/v1/jwks") == 200)
+    equal(status("/.well-known/openid-configuration"), 200, "the discovery of the keys")
+    for path in ("/api/v1/secrets", "/api", "/metrics", "/openid/v1/jwks/../../../api"):
+        equal(status(path), 401, path)
+    equal(status("/openid/v1/jwks", "POST"), 401, "a write")
+    check(status("/openid/v1/jwks", headers={"Impersonate-User": "admin"}) in (401, 403), "an impersonation")
+
+
 def test_the_published_key_verifies_the_tokens_of_service_accounts(s):
     """Does what a service outside of the cluster does to accept these tokens."""
     def decoded(text):

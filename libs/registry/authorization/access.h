@@ -20,6 +20,11 @@ struct Access {
   std::string_view name;  // "": the request names no object
 };
 
+// The selectors of a list or watch.
+struct Selectors {
+  std::string_view fields, labels;
+};
+
 struct AccessDecision {
   bool allowed = false;
   std::string reason{};  // may be empty

@@ -30,11 +30,6 @@ enum class Permission {
   kIfRelated,  // allowed if the node is related to the object: see node_relations.h
 };
 
-// The selectors of a list or watch.
-struct Selectors {
-  std::string_view fields, labels;
-};
-
 // admission/node_restriction.cc looks at the objects that a node writes.
 Permission node_may(std::string_view node, const Access& access, const Selectors& selectors);
 

@@ -69,8 +69,9 @@ Permission permission(const Call& call, const UserInfo& user, const Access& acce
                                                                             : Permission::kRefused;
 }
 
-bool is_permitted(const Call& call, const UserInfo& user, const Access& access, WebhookDecision& said) {
-  const Permission found = permission(call, user, access, {}, said);
+bool is_permitted(const Call& call, const UserInfo& user, const Access& access, const Selectors& selectors,
+                  WebhookDecision& said) {
+  const Permission found = permission(call, user, access, selectors, said);
   if (found != Permission::kIfRelated) return found == Permission::kAllowed;
   return call.core.node_relations->find(*call.catalogue, *node_of(user), access);
 }
@@ -150,12 +151,13 @@ bool is_administrator(const UserInfo& user) {
 
 bool may(const Call& call, const UserInfo& user, const Access& access) {
   WebhookDecision said;
-  return is_permitted(call, user, access, said);
+  return is_permitted(call, user, access, {}, said);
 }
 
-AccessDecision decide_access(const Call& call, const UserInfo& user, const Access& access) {
+AccessDecision decide_access(const Call& call, const UserInfo& user, const Access& access,
+                             const Selectors& selectors) {
   WebhookDecision said;
-  const bool allowed = is_permitted(call, user, access, said);
+  const bool allowed = is_permitted(call, user, access, selectors, said);
   return with_reason(call, user, access, {allowed, said.reason});
 }
 
@@ -168,7 +170,7 @@ AccessDecision with_reason(const Call& call, const UserInfo& user, const Access&
 
 api::ApiResult<void> authorize(Call& call, const http::Request& head, std::string& reason) {
   const UserInfo& user = call.user;
-  if (is_public_path(head.path)) return {};
+  if (is_public_path(head.path) || user.name.empty()) return {};  // identify() decides for anonymous clients
   if (user.name == pki::kKubeletClientUser)
     return api::forbidden(
         {}, "",

@@ -25,7 +25,8 @@ bool is_administrator(const UserInfo& user);
 // if has_open_review() is true (webhook_reviews.h).
 bool may(const Call& call, const UserInfo& user, const Access& access);
 // Like may(), with the reason of the webhook or of RBAC.
-AccessDecision decide_access(const Call& call, const UserInfo& user, const Access& access);
+AccessDecision decide_access(const Call& call, const UserInfo& user, const Access& access,
+                             const Selectors& selectors = {});
 // Names the binding that has allowed the access, unless the decision already has a reason.
 AccessDecision with_reason(const Call& call, const UserInfo& user, const Access& access,
                            AccessDecision decision);

@@ -75,6 +75,15 @@ std::optional<TokenUser> user_of_account_token(Core& core, std::string_view toke
   return out;
 }
 
+// Clouds that trust the tokens of pods fetch the public keys without credentials. A role can allow that. It
+// can allow nothing else, because a careless binding for system:anonymous is a common way to lose a cluster.
+bool is_open_to_all(const Core& core, const http::Request& head) {
+  if (is_public_path(head.path)) return true;
+  static const UserInfo anonymous{"system:anonymous", {"system:unauthenticated"}};
+  return (head.path == "/.well-known/openid-configuration" || head.path == "/openid/v1/jwks") &&
+         head.method == "GET" && core.roles.allows(anonymous, {.verb = "get", .path = head.path});
+}
+
 }  // namespace
 
 api::ApiResult<TokenUser> user_of_token(Core& core, std::string_view token,
@@ -109,7 +118,7 @@ api::ApiResult<void> identify(Call& call, const http::Request& head) {
         {}, "",
         "User \"" + call.user.name +
             "\" is reserved for requests of an api-server to itself: use another client certificate");
-  if (call.user.name.empty() && !is_public_path(head.path)) return api::unauthorized("Unauthorized");
+  if (call.user.name.empty() && !is_open_to_all(call.core, head)) return api::unauthorized("Unauthorized");
   call.payer = is_external ? std::string(kExternalPayerPrefix) + call.user.name : payer_of(call.user);
   return impersonate(call, head);
 }

@@ -6,7 +6,7 @@
 #include "libs/registry/request/authorization.h"
 #include "libs/registry/request/respond.h"
 #include "libs/registry/request/webhook_reviews.h"
-#include "libs/registry/validation/field_errors.h"
+#include "libs/registry/validation/validation.h"
 #include "libs/registry/write/body.h"
 
 namespace coxswain::registry {
@@ -34,6 +34,42 @@ api::ApiResult<UserInfo> user_of(const json::Value& review) {
   return user;
 }
 
+// Unknown operators are accepted, because the client may be newer than this server.
+void validate_selector(const json::Value& about, const std::string& name, FieldErrors& errors) {
+  const json::Value* selector = json::object_at(about, name);
+  if (selector == nullptr) return;
+  const std::string path = "spec.resourceAttributes." + name, raw = selector->get_string("rawSelector");
+  const json::Array& requirements = json::list_at(*selector, "requirements");
+  if (!raw.empty() && !requirements.empty())
+    errors.invalid(path + ".rawSelector", raw, "may not specified at the same time as requirements");
+  if (raw.empty() && requirements.empty())
+    errors.required(path + ".requirements",
+                    "when " + path + " is specified, requirements or rawSelector is required");
+  for (std::size_t i = 0; i < requirements.size(); ++i) {
+    const std::string at = indexed(path + ".requirements", i);
+    if (name == "fieldSelector" && requirements[i].get_string("key").empty())
+      errors.required(at + ".key", "must be specified");
+    validate_operator(requirements[i], at, errors);
+    if (name == "labelSelector") validate_label_operands(requirements[i], at, errors);
+  }
+}
+
+// Returns a selector as a query would have it. Only equalities can widen a permission, so other requirements
+// are left out, and so are those whose text would change their meaning.
+std::string selector_text(const json::Value& review, const char* name) {
+  const json::Value* selector = review.find_path({"spec", "resourceAttributes", name});
+  if (selector == nullptr || !selector->is_object()) return {};
+  std::string text = selector->get_string("rawSelector");
+  for (const json::Value& requirement : json::list_at(*selector, "requirements")) {
+    const std::vector<std::string> values = json::strings_in(json::list_at(requirement, "values"));
+    if (requirement.get_string("operator") != "In" || values.size() != 1) continue;
+    const std::string key = requirement.get_string("key");
+    if ((key + values[0]).find_first_of(",=!\\ ") != std::string::npos) continue;
+    text.append(text.empty() ? "" : ",").append(key).append("=").append(values[0]);
+  }
+  return text;
+}
+
 void validate(const Call& call, const json::Value& review, const UserInfo& user, Causes& causes) {
   FieldErrors errors(causes);
   const json::Value* about = review.find_path({"spec", "resourceAttributes"});
@@ -44,6 +80,10 @@ void validate(const Call& call, const json::Value& review, const UserInfo& user,
   if (about == nullptr && about_path == nullptr)
     errors.invalid("spec.resourceAttributes", json::Value(),
                    "exactly one of nonResourceAttributes or resourceAttributes must be specified");
+  if (about != nullptr) {
+    validate_selector(*about, "fieldSelector", errors);
+    validate_selector(*about, "labelSelector", errors);
+  }
   if (user.name.empty() && user.groups.empty())
     errors.invalid("spec.user", user.name, "at least one of user or group must be specified");
   if (!call.info.ns.empty() && (about == nullptr || about->get_string("namespace") != call.info.ns))
@@ -75,7 +115,8 @@ void answer_access_review(const CallPtr& call, const char* kind, const UserInfo*
   const std::string verb = text(kObject, "verb") + text(kPath, "verb"), path = text(kPath, "path"),
                     group = text(kObject, "group"), resource = text(kObject, "resource"),
                     subresource = text(kObject, "subresource"), ns = text(kObject, "namespace"),
-                    name = text(kObject, "name");
+                    name = text(kObject, "name"), fields = selector_text(*review, "fieldSelector"),
+                    labels = selector_text(*review, "labelSelector");
   const AccessDecision decision = decide_access(*call, *other,
                                                 {.verb = verb,
                                                  .path = path,
@@ -83,7 +124,8 @@ void answer_access_review(const CallPtr& call, const char* kind, const UserInfo*
                                                  .resource = resource,
                                                  .subresource = subresource,
                                                  .ns = ns,
-                                                 .name = name});
+                                                 .name = name},
+                                                {fields, labels});
   if (has_open_review(*call)) return send_open_review(call, [call] { call->handler(call); });
   review->set("kind", kind);
   review->set("apiVersion", "authorization.k8s.io/v1");

@@ -105,31 +105,36 @@ void validate_annotations(const json::Value* annotations, const std::string& pat
   if (total > kMaxAnnotationBytes) errors.too_long(path, kMaxAnnotationBytes);
 }
 
+bool validate_operator(const json::Value& requirement, const std::string& path, FieldErrors& errors) {
+  const std::string op = requirement.get_string("operator");
+  const bool needs_values = op == "In" || op == "NotIn", has_values = !list_at(requirement, "values").empty();
+  if (!needs_values && op != "Exists" && op != "DoesNotExist") return false;
+  if (needs_values && !has_values)
+    errors.required(path + ".values", "must be specified when `operator` is 'In' or 'NotIn'");
+  if (!needs_values && has_values)
+    errors.forbidden(path + ".values", "may not be specified when `operator` is 'Exists' or 'DoesNotExist'");
+  return true;
+}
+
+void validate_label_operands(const json::Value& requirement, const std::string& path, FieldErrors& errors) {
+  const std::string key = requirement.get_string("key");
+  errors.invalid_each(path + ".key", key, api::check_qualified_name(key));
+  const json::Array& values = list_at(requirement, "values");
+  for (std::size_t i = 0; i < values.size(); ++i) {
+    if (values[i].is_string())
+      errors.invalid_each(indexed(path + ".values", i), values[i],
+                          api::check_label_value(values[i].as_string()));
+  }
+}
+
 void validate_label_selector(const json::Value& selector, const std::string& path, FieldErrors& errors) {
   validate_labels(selector.find("matchLabels"), path + ".matchLabels", errors);
   std::size_t index = 0;
   for (const json::Value& expression : list_at(selector, "matchExpressions")) {
     const std::string at = indexed(path + ".matchExpressions", index++);
-    const std::string op = expression.get_string("operator");
-    const json::Array& values = list_at(expression, "values");
-    if (op == "In" || op == "NotIn") {
-      if (values.empty())
-        errors.required(at + ".values", "must be specified when `operator` is 'In' or 'NotIn'");
-    } else if (op == "Exists" || op == "DoesNotExist") {
-      if (!values.empty())
-        errors.forbidden(at + ".values",
-                         "may not be specified when `operator` is 'Exists' or 'DoesNotExist'");
-    } else {
-      errors.invalid(at + ".operator", op, "not a valid selector operator");
-    }
-    errors.invalid_each(at + ".key", expression.get_string("key"),
-                        api::check_qualified_name(expression.get_string("key")));
-    for (std::size_t i = 0; i < values.size(); ++i) {
-      if (values[i].is_string()) {
-        errors.invalid_each(indexed(at + ".values", i), values[i],
-                            api::check_label_value(values[i].as_string()));
-      }
-    }
+    if (!validate_operator(expression, at, errors))
+      errors.invalid(at + ".operator", expression.get_string("operator"), "not a valid selector operator");
+    validate_label_operands(expression, at, errors);
   }
 }
 

@@ -22,6 +22,11 @@ void validate_finalizer(const std::string& name, const std::string& path, const 
 // "domain/path", such as the name of a controller.
 void validate_domain_prefixed_path(const std::string& text, const std::string& path, FieldErrors& errors);
 void validate_annotations(const json::Value* annotations, const std::string& path, FieldErrors& errors);
+// Checks that a requirement of a selector has values if its operator needs them. Returns false if the
+// operator is unknown.
+bool validate_operator(const json::Value& requirement, const std::string& path, FieldErrors& errors);
+// The key and the values of a requirement for labels.
+void validate_label_operands(const json::Value& requirement, const std::string& path, FieldErrors& errors);
 // A metav1.LabelSelector.
 void validate_label_selector(const json::Value& selector, const std::string& path, FieldErrors& errors);
 // metadata of a new or changed object.
