@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Tests that lists on 1,000 connections at most double the p99 of another user's GET, in a flood of 5 s.
+"""Tests that lists on 1,000 connections at most double the p99 of another user's GET, in a flood of 5 s, and that no Lease is late.
 
 usage: fairness_goal.py BUILD_DIR
 
@@ -10,7 +10,7 @@ import pathlib
 import sys
 import types
 
-from security_goals import add_flood_targets, allow_many_files, floods, run, started
+from security_goals import LATE_LEASE_MS, add_flood_targets, allow_many_files, floods, run, started
 from processes import check
 
 ATTEMPTS = 8
@@ -28,6 +28,8 @@ def main():
                 result = run(options, "fairness_bench", "--greedy", b.kubeconfig, *others, *flags, "--ms", 2_500, "--idle-priority")
                 check(result["whole"]["get"]["failed"] == 0, f"no request of the other user fails: {result}")
                 check(result["listed"] > 0 or result["bytes"] > 10_000_000, f"the flood gets answers: {result}")
+                check(all(result["whole"][lease]["failed"] == 0 and result["whole"][lease]["max"] < LATE_LEASE_MS for lease in ("lease", "leader")),
+                      f"a node and a leader renew their Leases in time: {result}")
                 factors.append(result["whole"]["get"]["p99"] / result["idle"]["get"]["p99"])
             print(f"{lists}: the p99 as a factor: {', '.join(f'{factor:.2f}' for factor in factors)}", flush=True)
             check(min(factors) <= 2, f"{lists} at most double the p99 of another user")

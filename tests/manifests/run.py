@@ -22,6 +22,7 @@ from test_daemons import arguments  # noqa: E402
 
 MODES = {"server-side": ["--server-side"], "client-side": []}
 TOO_LARGE = r"metadata\.annotations: Too long"
+ADMINISTRATOR = "installer"  # not in system:masters, so that RBAC and its checks for escalation apply
 MISSING_NAMESPACE = r'namespaces "([^"]+)" not found'
 MISSING_KIND = r"no matches for kind|ensure CRDs are installed first"
 # Kubernetes, too, changes managedFields in the second server-side apply of an object that has only a name, or `annotations: null`.
@@ -40,7 +41,7 @@ class Cluster(Server):
 
     def kubectl(self, *words):
         done = subprocess.run([self.kubectl_program, "--kubeconfig", self.data / "kubeconfig/admin.conf", "--cache-dir", self.home / "cache",
-                               *words], stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=300)
+                               "--as", ADMINISTRATOR, *words], stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=300)
         self.note(f"$ kubectl {' '.join(map(str, words))}\n{done.stdout}{done.stderr}")
         return done
 
@@ -149,6 +150,9 @@ def try_file(c, file, mode):
     """Returns a summary, or raises a Failure."""
     apply = ["apply", *MODES[mode], "-f", file]
     wait_until("the api-server is ready", 60, c.ready)
+    c.call("POST", "/apis/rbac.authorization.k8s.io/v1/clusterrolebindings", {
+        "metadata": {"name": ADMINISTRATOR}, "roleRef": {"kind": "ClusterRole", "name": "cluster-admin"},
+        "subjects": [{"kind": "User", "name": ADMINISTRATOR}]})
     with c.controllers():
         wait_until("the controllers work", 60, lambda: c.call("GET", "/api/v1/namespaces/default/serviceaccounts/default").status == 200)
         original = set(c.objects())
