@@ -22,10 +22,15 @@ GOALS = {"create a ConfigMap, us of CPU time": "at most 150",
          "each of 20 policies, us of CPU time": "at most 10",
          "an idle watch over HTTP/2, KiB": "at most 8",
          "a LIST of all namespaces with `metadata.name=none`, ms": "at most 10",
-         "the first LIST with `app=none` over 300,000 objects, ms": "at most 10",
-         "a later LIST with `app=none` over 300,000 objects, ms": "at most 10",
+         "the first LIST with `app=none` over 300,000 ConfigMaps, ms": "at most 10",
+         "a later LIST with `app=none`, ms": "at most 10",
+         "a later LIST with `app=a,tier=y`, ms": "at most 10",
+         "a later LIST with `app notin (a,b)`, ms": "at most 10",
+         "the first LIST after the restart, ms": "at most 10",
+         "the first LIST with `app=none` over 30,000 Secrets, ms": "at most 10",
          "create 324 CustomResourceDefinitions, s": "at most 3",
-         "memory with 324 CustomResourceDefinitions, MiB": "at most 100"}
+         "memory with 324 CustomResourceDefinitions, MiB": "at most 100",
+         "memory when their kinds have also been read in discovery and OpenAPI, MiB": "at most 100"}
 
 
 def main():
