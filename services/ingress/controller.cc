@@ -131,7 +131,7 @@ class Ingresses {
       const IngressPtr left = told_.contains(key) ? nullptr : ingresses_.get(key);
       if (left && !publish(left, {own_address_, "", {}})) told_[key] = told;
     }
-    if (requests_ == kMostWrites) return Requeue::after(0);
+    if (requests_ == kMostWrites || secrets_.has_more()) return Requeue::after(0);
     if (retry_ || secrets_.has_failed()) return Requeue::after(kRetryMs);
     return plan.reports.empty() && warned_.empty() ? Requeue::none() : Requeue::after(kRemindMs);
   }

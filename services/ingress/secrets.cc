@@ -1,5 +1,6 @@
 #include "services/ingress/secrets.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "libs/common/base/strings.h"
@@ -49,7 +50,18 @@ void from_json(const json::Value& value, TlsSecret& secret) {
 
 void Secrets::begin_round() {
   used_before_ = std::exchange(used_, {});
-  has_failed_ = false;
+  reads_.clear();
+  rounds_ = std::min(rounds_ + 1, 2);
+  has_more_ = has_failed_ = is_unreachable_ = false;
+}
+
+// The first round reads all Secrets, so that no host is served without its certificate.
+bool Secrets::may_read(const std::string& ns) {
+  constexpr int kMostReads = 50;
+  if (is_unreachable_) return false;
+  if (rounds_ == 1 || ++reads_[ns] <= kMostReads) return true;
+  has_more_ = true;
+  return false;
 }
 
 Secrets::Read Secrets::get(const std::string& key) {
@@ -58,9 +70,11 @@ Secrets::Read Secrets::get(const std::string& key) {
   used_.insert(used_before_.extract(key));
   auto known = used_.find(key);
   const std::string& version = secret->metadata.resourceVersion;
-  if (!has_failed_ && (known == used_.end() || known->second.watched_version != version)) {
+  if ((known == used_.end() || known->second.watched_version != version) &&
+      may_read(secret->metadata.namespace_)) {
     api::ApiResult<Read> read = fetch(client_, secret->metadata);
-    has_failed_ = !read.ok();
+    has_failed_ |= !read.ok();
+    is_unreachable_ = !read.ok() && client::is_connection_error(read.error());
     static LogThrottle throttle(60'000);
     if (read.ok())
       known = used_.insert_or_assign(key, Known{version, *std::move(read)}).first;
@@ -68,7 +82,8 @@ Secrets::Read Secrets::get(const std::string& key) {
       log_warning("cannot read a Secret; trying again", {{"secret", key}, {"error", read.error().message}});
   }
   if (known != used_.end()) return known->second.read;
-  return {"", make_error(ErrorCode::kUnavailable, "could not be read yet: see the log of coxswain-ingress")};
+  return {"", make_error(ErrorCode::kUnavailable,
+                         "has not been read yet: if this lasts, see the log of coxswain-ingress")};
 }
 
 const Secrets::Read* Secrets::find(const std::string& key) const {

@@ -41,7 +41,9 @@ class Secrets {
   Read get(const std::string& key);
   // Returns null unless get() has read this Secret in this round.
   const Read* find(const std::string& key) const;
-  // Whether a read has failed in this round. Further reads wait for the next round, which should come soon.
+  // Whether a namespace has had more changed Secrets than one round reads. Endpoints wait for the round.
+  bool has_more() const { return has_more_; }
+  // Whether a read has failed in this round. The next round should then come soon.
   bool has_failed() const { return has_failed_; }
 
  private:
@@ -50,10 +52,16 @@ class Secrets {
     Read read;
   };
 
+  bool may_read(const std::string& ns);
+
   client::ApiClient& client_;
   const client::Lister<TlsSecret>& all_;
   std::map<std::string, Known> used_, used_before_;
+  std::map<std::string, int> reads_;  // of this round, by namespace
+  int rounds_ = 0;                    // stops counting at 2
+  bool has_more_ = false;
   bool has_failed_ = false;
+  bool is_unreachable_ = false;  // further reads wait for the next round, because each could take long
 };
 
 }  // namespace coxswain::ingress

@@ -113,6 +113,26 @@ def test_ingresses_whose_status_is_refused_back_off(s):
         check_recovery(s, INGRESSES)
 
 
+def test_the_ingress_reads_each_version_of_a_named_secret_once(s):
+    def reads():
+        events = map(json.loads, (s.data / "audit/reads.log").read_text().rpartition("\n")[0].splitlines())
+        return sorted(event["objectRef"]["name"] for event in events if event["stage"] == "ResponseComplete"
+                      and event["user"]["username"] == "system:coxswain-ingress" and "name" in event["objectRef"])
+
+    secrets, names = "/api/v1/namespaces/default/secrets", sorted(f"s{number}" for number in range(120))  # more than two rounds read
+    add_node(s, "n", "192.0.2.10")
+    for name in (*names, "unused"):
+        create(s, secrets, {"metadata": {"name": name}, "type": "kubernetes.io/tls", "data": {"tls.crt": "", "tls.key": ""}})
+    add_ingress(s, "plain")
+    with daemon(s, "coxswain-ingress", "--node-name", "n", "--http-port", free_port(), "--https-port", free_port()):
+        wait_until("the first round", 60, lambda: addresses(s, f"{INGRESSES}/plain"))
+        create(s, INGRESSES, {"metadata": {"name": "many"}, "spec": {
+            "ingressClassName": "coxswain", "rules": [{"host": "many.example"}], "tls": [{"secretName": name} for name in names]}})
+        wait_until("the named Secrets are read", 60, lambda: reads() == names)
+        equal(s.call("PATCH", f"{secrets}/s7", {"data": {"tls.key": "YQ=="}}, MERGE).status, 200, "a renewal")
+        wait_until("the new version is read", 60, lambda: reads() == sorted([*names, "s7"]))
+
+
 def test_new_nodes_do_not_displace_old_ones(s):
     created = add_node(s, "real", "192.0.2.200")["metadata"]["creationTimestamp"]
     wait_until("the next second", 30, lambda: time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime()) > created)

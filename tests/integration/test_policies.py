@@ -148,6 +148,8 @@ def test_only_users_with_a_cluster_wide_right_choose_the_addresses_of_services(s
     cloud = {"Impersonate-User": "system:cloud-controller-manager"}
     equal(patch({"metadata": {"annotations": {"a": "b"}}}, cloud), 200, "the provider annotates the Service")
     equal(patch({"spec": {"selector": {"a": "other"}}}, cloud), 403, "the provider redirects the Service")
+    for part in ("", "/status"):
+        equal(patch({"metadata": {"labels": {"service.kubernetes.io/service-proxy-name": "x"}}}, cloud, part), 403, "the provider disables the Service")
     gone = {"apiVersion": "v1", "kind": "Pod", "name": "gone", "uid": "1"}
     equal(patch({"metadata": {"ownerReferences": [gone]}}, cloud), 403, "the provider has the garbage collector delete the Service")
     equal(patch(balancer, part="/status"), 200, "an entry may stay")

@@ -1,23 +1,25 @@
 // The cloud-controller-manager may patch Services only because of its finalizer. This plugin keeps it from
-// redirecting or deleting them, because RBAC cannot restrict fields.
-#include "libs/common/json/members.h"
+// redirecting, disabling or deleting them, because RBAC cannot restrict fields.
 #include "libs/registry/admission/plugin.h"
 
 namespace coxswain::registry {
 namespace {
 
 std::string refuse_cloud_controller(AdmissionView&, const Operation& operation) {
-  if (operation.user->name != "system:cloud-controller-manager" || !operation.writes("", "services") ||
-      operation.action != Action::kUpdate)
+  if (operation.user->name != "system:cloud-controller-manager" || !operation.group.empty() ||
+      operation.resource != "services" || operation.action != Action::kUpdate)
     return {};
-  const json::Value *spec = operation.object.find("spec"), *old_spec = operation.old->find("spec");
-  const auto owners = [](const json::Value& service) -> const json::Array& {
-    return json::list_at_path(service, {"metadata", "ownerReferences"});
+  const auto keeps = [&](std::initializer_list<std::string_view> path) {
+    const json::Value *now = operation.object.find_path(path), *before = operation.old->find_path(path);
+    return now == nullptr || before == nullptr ? now == before : *now == *before;
   };
-  if (spec != nullptr && old_spec != nullptr && *spec == *old_spec &&
-      owners(operation.object) == owners(*operation.old))
+  // kube-proxy ignores a Service with one of these labels. Other labels may come from a mutating webhook.
+  if (keeps({"spec"}) && keeps({"metadata", "ownerReferences"}) &&
+      keeps({"metadata", "labels", "service.kubernetes.io/service-proxy-name"}) &&
+      keeps({"metadata", "labels", "service.kubernetes.io/headless"}))
     return {};
-  return "the cloud-controller-manager may not change the spec or the ownerReferences of a Service";
+  return "the cloud-controller-manager may not change the spec, the ownerReferences or the labels for "
+         "kube-proxy of a Service";
 }
 
 }  // namespace

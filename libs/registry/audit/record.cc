@@ -8,6 +8,8 @@
 #include "libs/common/pki/identities.h"
 #include "libs/registry/audit/notable.h"
 #include "libs/registry/authentication/user_document.h"
+#include "libs/registry/catalogue/catalogue.h"
+#include "libs/registry/documents/stored_object.h"
 #include "libs/registry/insight/serve.h"
 #include "libs/registry/request/authorization.h"
 #include "libs/registry/sealing/sealed_prefixes.h"
@@ -106,12 +108,12 @@ AuditDecision decide_audit(const AuditPolicy& policy, const UserInfo& sender, Ac
 }
 
 // The objects of --encrypt-resources must not reach the disk in plain text.
-bool is_sealed(const store::Store& store, const Access& access) {
-  const Result<store::EntryPtr> row = store.get(sealing::kSealedPrefixesKey);
+bool is_sealed(const Call& call, const Access& access) {
+  const CatalogueEntry* kind = call.catalogue->find(access.group, access.resource);
+  if (kind == nullptr) return false;
+  const Result<store::EntryPtr> row = call.core.store.get(sealing::kSealedPrefixesKey);
   if (!row.ok()) return row.error().code != ErrorCode::kNotFound;
-  const std::string_view group = access.group.empty() ? "core" : access.group;
-  return sealing::SealedPrefixes{*row}.covers("/registry/" + std::string(group) + "/" +
-                                              std::string(access.resource) + "/");
+  return sealing::SealedPrefixes{*row}.covers(key_prefix(*kind->resource, ""));
 }
 
 // A request that may get the values of Secrets follows the rule for lists of Secrets, if that records it.
@@ -136,7 +138,7 @@ std::shared_ptr<AuditRecord> AuditRecord::begin(const Call& call, const http::Re
   AuditDecision decision =
       decide_audit(policy, sender_of(call), access_for_policy(policy, sender_of(call), access, head), head);
   if (decision.level == AuditLevel::kNone) return nullptr;
-  if (decision.level > AuditLevel::kMetadata && is_sealed(call.core.store, access))
+  if (decision.level > AuditLevel::kMetadata && is_sealed(call, access))
     decision.level = AuditLevel::kMetadata;
   auto record = std::make_shared<AuditRecord>(call, head, access, decision, is_refusal);
   if (!authorization) return record;

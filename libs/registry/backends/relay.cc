@@ -215,7 +215,11 @@ void relay(const CallPtr& call, UserPlaces& places, std::function<api::ApiResult
   if (place == nullptr) {
     return respond_status(
         call,
-        api::too_many_requests("too many open requests to other servers; try again when one has ended", 1));
+        api::too_many_requests(
+            "too many open requests to " +
+                (destination.empty() ? "other servers" : "APIServices, or to the Service " + destination) +
+                "; try again when one has ended",
+            1));
   }
   run_backend_stream(call, std::move(place), [find = std::move(find)](BackendStream& stream) {
     const api::ApiResult<Backend> backend = find(*stream.call);

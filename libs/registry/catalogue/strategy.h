@@ -176,6 +176,7 @@ struct Strategy {
   // --- reading ---------------------------------------------------------------------------------
   // Values for field selectors besides metadata.name/namespace. null: each name in
   // Resource::field_selectors is read as a JSON path (booleans "true"/"false", absent "").
+  // It must not read lists, which are left out when a stored object is parsed for selectors.
   void (*selectable_fields)(const json::Value& object, FieldValues& out) = nullptr;
   // One cell for a column whose json_path is empty. `column` is PrinterColumn::name.
   json::Value (*table_cell)(const json::Value& object, std::string_view column,

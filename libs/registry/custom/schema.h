@@ -73,8 +73,8 @@ struct Property {
   SchemaPtr node;
 };
 
-// A node can be at many places of a schema. But its address tells the place if it has rules, and `others` is
-// never the node of a property.
+// Equal nodes are shared, so key_of() in schema.cc must cover every member. Nodes with CEL rules are not
+// shared, because rules are found by address. `others` never shares a node with a property.
 struct SchemaNode {
   ValueType type = ValueType::kAny;
   api::schema::ListType list_type = api::schema::ListType::kAtomic;

@@ -111,14 +111,16 @@ bool none_refuses(std::span<const api::Requirement> requirements, std::string_vi
 }
 
 // The terms for the store's sieve. The term of a name means that the object has this label or field.
-store::Term label_term(std::string_view key) { return hash_text(key); }
-store::Term field_term(std::string_view name) { return ~hash_text(name); }
+store::SieveTerm label_term(std::string_view key) { return hash_text(key); }
+store::SieveTerm field_term(std::string_view name) { return ~hash_text(name); }
 // The factor keeps `a=b` apart from `b=a`.
-store::Term value_term(store::Term name, std::string_view value) { return 3 * name + hash_text(value); }
+store::SieveTerm value_term(store::SieveTerm name, std::string_view value) {
+  return 3 * name + hash_text(value);
+}
 
-store::Terms value_terms(const api::Requirement& requirement) {
-  const store::Term name = label_term(requirement.key);
-  store::Terms terms;
+store::SieveTerms value_terms(const api::Requirement& requirement) {
+  const store::SieveTerm name = label_term(requirement.key);
+  store::SieveTerms terms;
   for (const std::string& value : requirement.values) terms.push_back(value_term(name, value));
   return terms;
 }
@@ -134,9 +136,10 @@ const api::schema::Resource* indexed_version(const api::schema::Resource& resour
 
 // It attaches nothing to the entry, so an object that no client selects takes no more memory.
 void list_terms(const api::schema::Resource* indexed, const Strategy& strategy, const store::Entry& entry,
-                store::Terms& out) {
-  static const store::Term kName = field_term("metadata.name"), kNamespace = field_term("metadata.namespace");
-  const auto add_field = [&](store::Term name, std::string_view value) {
+                store::SieveTerms& out) {
+  static const store::SieveTerm kName = field_term("metadata.name"),
+                                kNamespace = field_term("metadata.namespace");
+  const auto add_field = [&](store::SieveTerm name, std::string_view value) {
     if (value.empty()) return;
     out.push_back(name);
     out.push_back(value_term(name, value));
@@ -210,7 +213,7 @@ store::Sieve Selection::sieve(const api::schema::Resource& resource, const Strat
   const CustomKind* kind = custom_kind(resource);
   const api::schema::Resource* indexed = indexed_version(resource);
   store::Sieve sieve;
-  sieve.describe = [indexed, &strategy](const store::Entry& entry, store::Terms& out) {
+  sieve.describe = [indexed, &strategy](const store::Entry& entry, store::SieveTerms& out) {
     list_terms(indexed, strategy, entry, out);
     return true;
   };
@@ -218,8 +221,8 @@ store::Sieve Selection::sieve(const api::schema::Resource& resource, const Strat
   if (kind != nullptr && indexed != nullptr) sieve.edition = kind->definition.entry->mod_revision;
   // A conversion webhook may change the labels before such a selector sees them.
   if (reads_custom_fields_ && !kind->definition.webhook.is_null()) return sieve;
-  store::Terms unwanted;
-  const auto require = [&](bool is_wanted, store::Terms terms) {
+  store::SieveTerms unwanted;
+  const auto require = [&](bool is_wanted, store::SieveTerms terms) {
     if (is_wanted)
       sieve.wanted.emplace_back(std::move(terms));
     else
@@ -227,13 +230,13 @@ store::Sieve Selection::sieve(const api::schema::Resource& resource, const Strat
   };
   for (const api::FieldTerm& term : fields_) {
     if (indexed != &resource && term.field != "metadata.name" && term.field != "metadata.namespace") continue;
-    const store::Term name = field_term(term.field);
+    const store::SieveTerm name = field_term(term.field);
     // An empty field is the same as none.
     term.value.empty() ? require(!term.equals, {name}) : require(term.equals, {value_term(name, term.value)});
   }
   for (const api::Requirement& label : labels_) {
     const bool has_values = label.op == Op::kIn || label.op == Op::kNotIn;
-    require(needs_label(label), has_values ? value_terms(label) : store::Terms{label_term(label.key)});
+    require(needs_label(label), has_values ? value_terms(label) : store::SieveTerms{label_term(label.key)});
   }
   sieve.unwanted = store::TermSet(std::move(unwanted));
   return sieve;

@@ -14,17 +14,17 @@ using WakeCalls = std::vector<std::function<void()>>;
 
 // The part of a watcher that its group uses.
 struct Sleeper {
-  const std::function<bool(const store::Entry&, store::Terms&)> describe;
-  const std::vector<store::Terms> choices;  // a wanted entry has a term of each of these lists
+  const std::function<bool(const store::Entry&, store::SieveTerms&)> describe;
+  const std::vector<store::SieveTerms> choices;  // a wanted entry has a term of each of these lists
   // The other members are guarded by the group's mutex.
   std::size_t choice = 0;             // the list for whose terms it waits
   std::function<void()> wake{};       // set while it sleeps
   store::Revision nothing_until = 0;  // it has slept through the events up to this revision
 };
 
-std::vector<store::Terms> choices_of(const store::Sieve& sieve) {
+std::vector<store::SieveTerms> choices_of(const store::Sieve& sieve) {
   constexpr std::size_t kMostLists = 8, kMostChoices = 16;  // each sleep registers the terms of one list
-  std::vector<store::Terms> choices;
+  std::vector<store::SieveTerms> choices;
   for (const store::TermSet& set : sieve.wanted) {
     if (choices.size() < kMostLists && !set.terms().empty() && set.terms().size() <= kMostChoices)
       choices.push_back(set.terms());
@@ -56,13 +56,13 @@ struct WatchRouter::Group : std::enable_shared_from_this<Group> {
     }
     if (progress < position) return false;
     sleeper.wake = std::move(wake);
-    for (const store::Term term : sleeper.choices[sleeper.choice]) sleepers.emplace(term, &sleeper);
+    for (const store::SieveTerm term : sleeper.choices[sleeper.choice]) sleepers.emplace(term, &sleeper);
     return true;
   }
 
   std::function<void()> remove(Sleeper& sleeper) {
     if (!sleeper.wake) return nullptr;
-    for (const store::Term term : sleeper.choices[sleeper.choice]) sleepers.erase({term, &sleeper});
+    for (const store::SieveTerm term : sleeper.choices[sleeper.choice]) sleepers.erase({term, &sleeper});
     sleeper.nothing_until = position;
     return std::exchange(sleeper.wake, nullptr);
   }
@@ -91,7 +91,7 @@ struct WatchRouter::Group : std::enable_shared_from_this<Group> {
   }
 
   bool route_batch(WakeCalls& wakes) {
-    constexpr std::size_t kMostEvents = 16;  // an I/O thread may be waiting for the mutex
+    constexpr std::size_t kMostEvents = 4;  // an I/O thread may be waiting for the mutex
     const Result<store::WatchBatch> batch = events->poll(kMostEvents);
     if (!batch.ok()) return false;
     for (const std::shared_ptr<const store::Event>& event : batch->events) {
@@ -106,10 +106,12 @@ struct WatchRouter::Group : std::enable_shared_from_this<Group> {
 
   void route(const store::Entry& entry, WakeCalls& wakes) {
     if (sleepers.empty()) return;
+    // Describing an object may parse it. For a large one, the watches do that, and their users pay for it.
+    if (entry.value.size() > kMostDescribedBytes) return wake_all(wakes);
     terms.clear();
     if (!sleepers.begin()->second->describe(entry, terms) || terms.size() > store::kMostTerms)
       return wake_all(wakes);
-    for (store::Term term : terms) {
+    for (store::SieveTerm term : terms) {
       term &= store::kTermBits;
       for (auto at = sleepers.lower_bound({term, nullptr}); at != sleepers.end() && at->first == term;
            at = sleepers.lower_bound({term, nullptr}))
@@ -130,8 +132,8 @@ struct WatchRouter::Group : std::enable_shared_from_this<Group> {
 
   std::unique_ptr<store::Watcher> events;  // not null while there are sleepers
   store::Revision position = 0;            // all events up to here were routed
-  std::set<std::pair<store::Term, Sleeper*>> sleepers;
-  store::Terms terms;
+  std::set<std::pair<store::SieveTerm, Sleeper*>> sleepers;
+  store::SieveTerms terms;
 };
 
 class WatchRouter::RoutedWatcher : public store::Watcher {
@@ -158,14 +160,17 @@ class WatchRouter::RoutedWatcher : public store::Watcher {
 
   Result<store::WatchBatch> poll(std::size_t max_events) override {
     end_sleep();
+    const store::Revision newest = group_->store.revision();
     COX_ASSIGN_OR_RETURN(store::WatchBatch batch, own_->poll(max_events));
     progress_ = std::max(progress_, batch.progress);
+    has_caught_up_ = progress_ >= newest;
     return batch;
   }
 
   void arm(std::function<void()> wake) override {
     end_sleep();
-    if (group_->watchers >= kLeastWatchers) {
+    // A watcher in the history must be woken at once, because its client may be waiting for a bookmark.
+    if (has_caught_up_ && group_->watchers >= kLeastWatchers) {
       const std::lock_guard lock(group_->mutex);
       has_slept_ = group_->add(sleeper_, progress_, wake);
     }
@@ -196,6 +201,7 @@ class WatchRouter::RoutedWatcher : public store::Watcher {
   Sleeper sleeper_;
   std::unique_ptr<store::Watcher> own_;
   store::Revision progress_;  // `own_` has delivered all events up to here
+  bool has_caught_up_ = false;
   bool has_slept_ = false;
 };
 

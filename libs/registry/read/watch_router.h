@@ -22,6 +22,7 @@ class WatchRouter : public std::enable_shared_from_this<WatchRouter> {
  public:
   // Fewer watchers of one prefix wait in the store, which wakes them a little sooner.
   static constexpr std::size_t kLeastWatchers = 16;
+  static constexpr std::size_t kMostDescribedBytes = 16 << 10;  // a larger object wakes all watchers
 
   explicit WatchRouter(store::Store& store);
 

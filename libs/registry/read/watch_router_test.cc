@@ -9,9 +9,9 @@ namespace coxswain::registry {
 namespace {
 
 // Each byte of a value stands for a term.
-store::Term letter_term(char letter) { return static_cast<store::Term>(letter) << 6; }
+store::SieveTerm letter_term(char letter) { return static_cast<store::SieveTerm>(letter) << 6; }
 
-bool describe_letters(const store::Entry& entry, store::Terms& out) {
+bool describe_letters(const store::Entry& entry, store::SieveTerms& out) {
   for (const char letter : entry.value) out.push_back(letter_term(letter));
   return true;
 }
@@ -51,7 +51,7 @@ struct Routing {
   }
   void open(const std::string& letters) {
     store::Sieve sieve{describe_letters};
-    for (const char letter : letters) sieve.wanted.emplace_back(store::Terms{letter_term(letter)});
+    for (const char letter : letters) sieve.wanted.emplace_back(store::SieveTerms{letter_term(letter)});
     watches.push_back({letters, router->watch("/a/", store->revision(), sieve).value()});
     watches.back().read();
   }
@@ -130,6 +130,33 @@ TEST_CASE_METHOD(Routing, "a routed watcher sleeps through other events, also if
   watches[0].read();
   CHECK(watches[0].looked == 0);
   CHECK(watches[0].progress == last);
+}
+
+TEST_CASE_METHOD(Routing, "a watcher that is behind does not fall asleep") {
+  for (std::size_t i = 0; i < WatchRouter::kLeastWatchers; ++i) open("x");
+  for (LetterWatch& watch : watches) watch.read();
+  const store::Revision start = store->revision();
+  store::Revision last = 0;
+  for (int i = 0; i < 10; ++i) last = put("/other", "");
+  const store::Sieve sieve{.describe = describe_letters, .wanted = {store::TermSet({letter_term('x')})}};
+  watches.push_back({"x", router->watch("/a/", start, sieve).value()});
+  watches.back().watcher->arm([flag = watches.back().is_woken] { *flag = true; });
+  put("/a/1", "other letters");
+  CHECK(read_until([&] { return watches.back().progress > last; }));
+}
+
+TEST_CASE_METHOD(Routing, "the router leaves large objects to the watchers") {
+  static std::atomic<int> described;
+  described = 0;
+  const auto count = [](const store::Entry&, store::SieveTerms&) { return ++described > 0; };
+  for (std::size_t i = 0; i < WatchRouter::kLeastWatchers; ++i) {
+    const store::Sieve sieve{.describe = count, .wanted = {store::TermSet({letter_term('x')})}};
+    watches.push_back({"x", router->watch("/a/", store->revision(), sieve).value()});
+  }
+  for (LetterWatch& watch : watches) watch.read();
+  put("/a/large", std::string(WatchRouter::kMostDescribedBytes + 1, 'x'));
+  CHECK(read_until([&] { return !watches.back().seen.empty(); }));
+  CHECK(described == 0);
 }
 
 TEST_CASE("many watches with selectors see objects begin and cease to match") {

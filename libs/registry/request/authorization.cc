@@ -12,8 +12,8 @@
 #include "libs/registry/console/serve.h"
 #include "libs/registry/insight/serve.h"
 #include "libs/registry/read/list_options.h"
-#include "libs/registry/read/nonresource.h"
 #include "libs/registry/request/fairness.h"
+#include "libs/registry/request/identity.h"
 #include "libs/registry/request/respond.h"
 #include "libs/registry/request/webhook_reviews.h"
 #include "libs/registry/store_admin/store_admin.h"
@@ -170,7 +170,7 @@ AccessDecision with_reason(const Call& call, const UserInfo& user, const Access&
 
 api::ApiResult<void> authorize(Call& call, const http::Request& head, std::string& reason) {
   const UserInfo& user = call.user;
-  if (is_public_path(head.path) || user.name.empty()) return {};  // identify() decides for anonymous clients
+  if (is_open_to_all(call.core, head)) return {};
   if (user.name == pki::kKubeletClientUser)
     return api::forbidden(
         {}, "",

@@ -75,16 +75,21 @@ std::optional<TokenUser> user_of_account_token(Core& core, std::string_view toke
   return out;
 }
 
-// Clouds that trust the tokens of pods fetch the public keys without credentials. A role can allow that. It
-// can allow nothing else, because a careless binding for system:anonymous is a common way to lose a cluster.
-bool is_open_to_all(const Core& core, const http::Request& head) {
-  if (is_public_path(head.path)) return true;
-  static const UserInfo anonymous{"system:anonymous", {"system:unauthenticated"}};
-  return (head.path == "/.well-known/openid-configuration" || head.path == "/openid/v1/jwks") &&
-         head.method == "GET" && core.roles.allows(anonymous, {.verb = "get", .path = head.path});
+}  // namespace
+
+const UserInfo& anonymous_user() {
+  static const UserInfo user{"system:anonymous", {"system:unauthenticated"}};
+  return user;
 }
 
-}  // namespace
+// Other servers that trust the tokens of pods fetch the public keys without credentials. A role can allow
+// that. It can allow nothing else, because a careless binding for system:anonymous is a common way to lose a
+// cluster.
+bool is_open_to_all(const Core& core, const http::Request& head) {
+  if (is_public_path(head.path)) return true;
+  return (head.path == "/.well-known/openid-configuration" || head.path == "/openid/v1/jwks") &&
+         head.method == "GET" && core.roles.allows(anonymous_user(), {.verb = "get", .path = head.path});
+}
 
 api::ApiResult<TokenUser> user_of_token(Core& core, std::string_view token,
                                         const std::vector<std::string>& audiences) {

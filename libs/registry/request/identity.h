@@ -25,6 +25,10 @@ struct TokenUser {
 api::ApiResult<TokenUser> user_of_token(Core& core, std::string_view token,
                                         const std::vector<std::string>& audiences);
 
+// What roles and FlowSchemas see of a client without credentials. Its Call::user stays empty.
+const UserInfo& anonymous_user();
+bool is_open_to_all(const Core& core, const http::Request& head);
+
 // Sets call.user from the client certificate or a bearer token. Without credentials, only public
 // paths such as health and version are allowed (401).
 //

@@ -11,6 +11,7 @@
 #include "libs/registry/insight/serve.h"
 #include "libs/registry/request/authorization.h"
 #include "libs/registry/request/deadline.h"
+#include "libs/registry/request/identity.h"
 #include "libs/registry/request/payer.h"
 #include "libs/registry/request/respond.h"
 
@@ -172,11 +173,10 @@ std::int64_t objects_to_read(const RequestInfo& info, const http::Request& reque
 
 void when_seated(const CallPtr& call, Call::Handler go_on) {
   if (call->from_inside || is_long_running(call->info)) return go_on(call);
-  static const UserInfo anonymous{"system:anonymous", {"system:unauthenticated"}};
   const bool has_resource = !call->info.resource.empty();
   const std::string verb = has_resource ? "" : to_lower(call->request().method);
   auto route = call->core.flow_control->find_route(
-      call->user.name.empty() ? anonymous : call->user,
+      call->user.name.empty() ? anonymous_user() : call->user,
       has_resource ? access_to(call->info, "") : Access{.verb = verb, .path = call->request().path});
   if (route == nullptr) return go_on(call);
   FlowTicket& ticket = *(call->ticket = std::make_shared<FlowTicket>());

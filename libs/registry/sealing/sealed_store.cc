@@ -96,7 +96,7 @@ Result<store::TxnResult> open_result(store::TxnResult result, const DataKeysPtr&
 // key. An entry that cannot be decrypted is not skipped, so the read reports the reason.
 store::Sieve opening_sieve(const store::Sieve& plain, EntryOpener& opener) {
   store::Sieve sieve = plain;
-  sieve.describe = [&plain, &opener](const store::Entry& entry, store::Terms& terms) {
+  sieve.describe = [&plain, &opener](const store::Entry& entry, store::SieveTerms& terms) {
     if (!is_sealed_entry(entry)) return plain.describe(entry, terms);
     const Result<store::EntryPtr> opened = opener.peek(entry);
     return opened.ok() && plain.describe(**opened, terms);

@@ -248,8 +248,8 @@ TEST_CASE("a report counts only for the lease that it was written with") {
 TEST_CASE_METHOD(Sealing, "a sieve skips sealed values, keeps no decrypted copy, and hides no damage") {
   start();
   for (int i = 100; i < 400; ++i) put("ns/" + std::to_string(i), i == 250 ? "rare" : "common");
-  static constexpr store::Term kRare = 64;
-  const auto describe = [](const store::Entry& entry, store::Terms& terms) {
+  static constexpr store::SieveTerm kRare = 64;
+  const auto describe = [](const store::Entry& entry, store::SieveTerms& terms) {
     if (entry.value.find("rare") != std::string::npos) terms.push_back(kRare);
     return true;
   };

@@ -63,6 +63,8 @@ bool pauses_after(Step step) {
   return step == Step{enter_namespace} || step == Step{mutate} || step == Step{validate_by_configuration};
 }
 
+constexpr int kPausesUntilNamespace = 2;  // after Write::decode, and after enter_namespace()
+
 struct RunningWrite : std::enable_shared_from_this<RunningWrite> {
   RunningWrite(CallPtr c, Write w)
       : call(std::move(c)), write(std::move(w)), warnings(call->warnings.size()) {}
@@ -118,7 +120,7 @@ struct RunningWrite : std::enable_shared_from_this<RunningWrite> {
 
   void join_group() {
     // A kept attempt waits while the new attempts of its group decode and enter their namespaces.
-    const int pauses = passing == nullptr ? 0 : 2;
+    const int pauses = passing == nullptr ? 0 : kPausesUntilNamespace;
     run_in_group(call->exchange, [self = shared_from_this(), pauses = pauses](SeenObjects& seen) mutable {
       return pauses-- > 0 || self->advance_in_group(seen);
     });
@@ -129,6 +131,8 @@ struct RunningWrite : std::enable_shared_from_this<RunningWrite> {
     passing.reset();
     call->on_worker = true;
     const auto rest = [self = shared_from_this()] { self->run_or_refuse([&] { self->resume(); }); };
+    // Webhooks may have side effects, so a write that has called them waits for room in the queue.
+    if (!remembered.answers.empty()) return go_on_in_turn(call, rest);
     if (call->core.workers.submit(lane_of(*call), call->payer, rest)) return;
     call->on_worker = false;
     write.done(too_many_waiting());

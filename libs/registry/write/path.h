@@ -6,7 +6,7 @@
 //   namespace   a new object needs a namespace that exists (namespace.h)
 //   mutate      admission plugins and webhooks change the object (admission.h)
 //   validate    checks the object, counts its generation, and lets admission plugins refuse it (validate.h)
-//   verdicts    validating policies and webhooks refuse the object (admission.h)
+//   configured  validate_by_configuration(): policies and webhooks refuse the object (admission.h)
 //   complete    removes a terminating object that nothing blocks (path.cc)
 //   successor   recreates a deleted object that the cluster requires (deletion.h)
 //   claims      takes addresses and ports, or gives them back (claims.h)
@@ -16,7 +16,7 @@
 //
 // Each step is a function over one Attempt. It reads the store, and changes nothing but the Attempt. When
 // another client has changed the object meanwhile, all steps run again with the new object. When an admission
-// plugin has called a webhook, they run again with its response; most creations continue at "verdicts"
+// plugin has called a webhook, they run again with its response; most creations continue at "configured"
 // instead. No thread waits for either.
 //
 // libs/registry/README.md lists the few changes that skip these steps.

@@ -34,15 +34,15 @@ void require_equal(const Index& index, const Model& model) {
 }
 
 // Each byte of a value stands for a term.
-Term term_of(char letter) { return static_cast<unsigned char>(letter) * Term{0x9e3779b97f4a7c15}; }
+SieveTerm term_of(char letter) { return static_cast<unsigned char>(letter) * SieveTerm{0x9e3779b97f4a7c15}; }
 
-Terms terms_of(std::string_view letters) {
-  Terms terms;
+SieveTerms terms_of(std::string_view letters) {
+  SieveTerms terms;
   for (const char letter : letters) terms.push_back(term_of(letter));
   return terms;
 }
 
-bool describe_letters(const Entry& e, Terms& out) {
+bool describe_letters(const Entry& e, SieveTerms& out) {
   out = terms_of(e.value);
   return true;
 }
@@ -70,7 +70,7 @@ struct Query {
     sieve.unwanted = TermSet(terms_of(unwanted));
     for (std::string& letters : wanted)
       sieve.wanted.emplace_back(terms_of(letters = some_letters(random, random.below(4) == 0 ? 40 : 3)));
-    sieve.describe = [this, &random](const Entry& e, Terms& out) {
+    sieve.describe = [this, &random](const Entry& e, SieveTerms& out) {
       if (!e.key.starts_with("key/1")) std::abort();
       out = terms_of(shown(e));
       if (random.below(50) != 0) return true;
@@ -143,7 +143,7 @@ TEST_CASE("a sieve skips single entries, and describes each entry once") {
   };
   for (std::uint64_t i = 1000; i < 2000; ++i) put(i, i % 2 == 0 ? "ax" : "by");
   int described = 0;
-  Sieve sieve{[&](const Entry& e, Terms& out) { return ++described > 0 && describe_letters(e, out); }};
+  Sieve sieve{[&](const Entry& e, SieveTerms& out) { return ++described > 0 && describe_letters(e, out); }};
   sieve.wanted = {TermSet(terms_of("a")), TermSet(terms_of("y"))};
   CHECK(sifted(index, sieve).empty());
   sieve.wanted = {};

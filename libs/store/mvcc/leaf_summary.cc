@@ -10,7 +10,7 @@ namespace coxswain::store {
 namespace {
 
 struct TermRow {
-  Term term = 0;
+  SieveTerm term = 0;
   std::uint64_t mask = 0;  // the bits of the entries that have the term
   bool operator<(const TermRow& other) const { return term < other.term; }
 };
@@ -18,15 +18,15 @@ struct TermRow {
 std::uint64_t mask_of_bit(std::uint64_t bit) { return std::uint64_t{1} << bit; }
 
 // Half of the memory is enough for a term that only one entry has, such as its name.
-Term packed(const TermRow& row) { return row.term | static_cast<Term>(std::countr_zero(row.mask)); }
-TermRow unpacked(Term single) { return {single & kTermBits, mask_of_bit(single & ~kTermBits)}; }
+SieveTerm packed(const TermRow& row) { return row.term | static_cast<SieveTerm>(std::countr_zero(row.mask)); }
+TermRow unpacked(SieveTerm single) { return {single & kTermBits, mask_of_bit(single & ~kTermBits)}; }
 
 // Neighbours mostly have the same terms in the same order. Combining them here leaves few rows to sort.
 // `last` has the index of the latest row for each position in `terms`.
-void add_rows(const Terms& terms, std::uint64_t mask, std::vector<std::size_t>& last,
+void add_rows(const SieveTerms& terms, std::uint64_t mask, std::vector<std::size_t>& last,
               std::vector<TermRow>& rows) {
   for (std::size_t i = 0; i < terms.size(); ++i) {
-    const Term term = terms[i] & kTermBits;
+    const SieveTerm term = terms[i] & kTermBits;
     if (i == last.size() || rows[last[i]].term != term) {
       (i == last.size() ? last.emplace_back() : last[i]) = rows.size();
       rows.push_back({term, 0});
@@ -42,7 +42,7 @@ struct LeafSummary::Table {
   std::uint64_t described = 0;  // the entries for which the table was made
   std::uint64_t oversized = 0;  // those with too many terms, which have no rows
   std::vector<TermRow> shared;  // sorted
-  Terms singles;                // sorted and packed
+  SieveTerms singles;           // sorted and packed
 
   // Adds the rows of the entries in `kept` to the sorted `rows`.
   void merge_into(std::vector<TermRow>& rows, std::uint64_t kept) const {
@@ -56,7 +56,7 @@ struct LeafSummary::Table {
       std::inplace_merge(rows.begin(), rows.begin() + before, rows.end());
     };
     merge(shared, [](const TermRow& row) { return row; });
-    merge(singles, [](Term single) { return unpacked(single); });
+    merge(singles, [](SieveTerm single) { return unpacked(single); });
   }
 
   // `rows` is sorted, and may repeat a term.
@@ -77,14 +77,14 @@ struct LeafSummary::Table {
     constexpr std::size_t kRowsPerSearch = 32;
     constexpr std::size_t kMostPrefetched = 1024;
     if (set.terms().empty()) return 0;
-    prefetch(singles.data(), std::min(singles.size() * sizeof(Term), kMostPrefetched));
+    prefetch(singles.data(), std::min(singles.size() * sizeof(SieveTerm), kMostPrefetched));
     std::uint64_t mask = 0;
     if (set.terms().size() * kRowsPerSearch > shared.size() + singles.size()) {
       for (const TermRow& row : shared) mask |= set.contains(row.term) ? row.mask : 0;
-      for (const Term single : singles) mask |= set.contains(single) ? unpacked(single).mask : 0;
+      for (const SieveTerm single : singles) mask |= set.contains(single) ? unpacked(single).mask : 0;
       return mask;
     }
-    for (const Term term : set.terms()) {
+    for (const SieveTerm term : set.terms()) {
       const auto row = std::lower_bound(shared.begin(), shared.end(), TermRow{term, 0});
       if (row != shared.end() && row->term == term) {
         mask |= row->mask;
@@ -141,7 +141,7 @@ void LeafSummary::refresh(std::span<const EntryPtr> entries, const Sieve& sieve)
   auto table = std::make_shared<Table>();
   std::vector<TermRow> rows;
   std::vector<std::size_t> last;
-  Terms terms;
+  SieveTerms terms;
   for (std::size_t i = 0; i < entries.size(); ++i) {
     constexpr std::size_t kAhead = 4, kFirstBytes = 384;
     if (i + kAhead < entries.size() && bits_[i + kAhead] == kUnknown)
