@@ -17,7 +17,7 @@ namespace {
 // Bodies, reads, floods and refused requests may fill only a part of the queue, so that they cannot displace
 // the events of writes.
 constexpr std::size_t kAuditQueueBytes = 32 << 20, kAuditExtrasBytes = 4 << 20;
-constexpr std::size_t kAuditWriteBytes = 128 << 10;
+constexpr std::size_t kAuditWriteBytes = 128 << 10, kMostAuditWrites = 8;
 constexpr std::int64_t kAuditBatchMs = 20;
 
 void drop_managed_fields(json::Value& object) {
@@ -131,40 +131,50 @@ void Auditor::add(AuditEvent event, const std::string& payer) {
     lock.unlock();
     return lose(1, "audit events arrive faster than they can be written");
   }
+  if (ready_.empty() && waiting_.empty()) wake_.wake();
   waiting_bytes_ += event.text.capacity();
+  // Most events are complete. Copying them here is cheaper than freeing each one on another thread.
+  if (event.bodies.empty() && sender_ == nullptr && waiting_.empty()) {
+    complete_text(event);
+    return add_line(file_of(event), event.text, ready_);
+  }
   for (const AuditEvent::Body& body : event.bodies) waiting_bytes_ += body.bytes.size();
   waiting_.push_back(std::move(event));
-  if (waiting_.size() == 1) wake_.wake();
+}
+
+void Auditor::add_line(const AuditFile& file, std::string_view line, std::vector<Lines>& to) {
+  auto last = std::ranges::find(to.rbegin(), to.rend(), &file, &Lines::file);
+  if (last == to.rend() || last->text.size() + line.size() >= kAuditWriteBytes) {
+    to.push_back({&file});
+    last = to.rbegin();
+    last->text.reserve(kAuditWriteBytes);
+  }
+  last->text.append(line).push_back('\n');
+}
+
+void Auditor::write(const std::vector<Lines>& all) {
+  for (const Lines& lines : all) {
+    if (const Result<void> written = lines.file->append(lines.text); !written.ok())
+      lose(static_cast<std::size_t>(std::ranges::count(lines.text, '\n')), written.error().message);
+  }
 }
 
 void Auditor::flush() {
   const std::lock_guard writing(writing_);
   std::unique_lock lock(mutex_);
+  std::vector<Lines> lines = std::exchange(ready_, {});
   std::vector<AuditEvent> events = std::exchange(waiting_, {});
   waiting_bytes_ = 0;
   lock.unlock();
-  struct Batch {
-    const AuditFile& file;
-    std::string lines{};
-  };
-  std::vector<Batch> batches;
-  for (const AuditFile* file : settings.files()) batches.push_back({*file});
-  const auto write = [this](Batch& batch) {
-    if (batch.lines.empty()) return;
-    if (const Result<void> written = batch.file.append(batch.lines); !written.ok())
-      lose(static_cast<std::size_t>(std::ranges::count(batch.lines, '\n')), written.error().message);
-    batch.lines.clear();
-  };
   for (AuditEvent& each : events) {
     AuditEvent event = std::move(each);
     add_bodies(event);
-    Batch& batch = *std::ranges::find(batches, &file_of(event), [](const Batch& one) { return &one.file; });
-    batch.lines.append(event.text).push_back('\n');
-    if (batch.lines.size() >= kAuditWriteBytes) write(batch);
+    add_line(file_of(event), event.text, lines);
+    if (lines.size() > kMostAuditWrites) write(std::exchange(lines, {}));  // bodies can be large
     if (sender_ != nullptr && !sender_->add(std::move(event.text), room_in_queue(event)))
       lose(1, "too many events are queued for the audit webhook");
   }
-  std::ranges::for_each(batches, write);
+  write(lines);
 }
 
 void Auditor::remove_old_files() {

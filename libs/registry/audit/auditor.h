@@ -66,6 +66,13 @@ class Auditor {
   UserPlaces group_searches{4, 2};  // the searches that also ask other api-servers
 
  private:
+  struct Lines {
+    const AuditFile* file;
+    std::string text{};
+  };
+
+  static void add_line(const AuditFile& file, std::string_view line, std::vector<Lines>& to);
+  void write(const std::vector<Lines>& all);
   bool charge_refusal(const std::string& payer, std::size_t bytes);
   bool exceeds_share(const AuditEvent& event, const std::string& payer, std::size_t bytes);  // mutex_ held
   void add_bodies(AuditEvent& event);
@@ -80,6 +87,7 @@ class Auditor {
   std::mutex writing_;
   std::int64_t cleaned_minute_ = 0;  // only thread_ uses it
   mutable std::mutex mutex_;
+  std::vector<Lines> ready_;                 // guarded by mutex_; older than `waiting_`
   std::vector<AuditEvent> waiting_;          // guarded by mutex_
   std::size_t waiting_bytes_ = 0;            // guarded by mutex_
   TextMap<std::size_t> refusal_bytes_;       // by payer, in this minute; guarded by mutex_

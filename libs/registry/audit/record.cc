@@ -34,6 +34,15 @@ void add_text(std::string& out, std::string_view label, std::string_view value,
   json::write_string(utf8_repaired(value), out);
 }
 
+// A busy thread writes the same millisecond many times. The result is valid until the next call.
+std::string_view timestamp_of(std::int64_t unix_ms) {
+  thread_local std::optional<std::int64_t> last_ms;
+  thread_local char text[sizeof "2027-01-01T00:00:00.000000Z" - 1];
+  if (last_ms != unix_ms) format_rfc3339_micro(unix_ms).copy(text, sizeof text);
+  last_ms = unix_ms;
+  return {text, sizeof text};
+}
+
 void add_user(std::string& out, std::string_view label, const UserInfo& user) {
   out += label;
   if (user.details != nullptr || user.name.empty()) return json::write_to(user_document(user), out);
@@ -164,9 +173,7 @@ AuditRecord::AuditRecord(const Call& call, const http::Request& head, const Acce
   head_.reserve(1000);
   head_.append(R"({"kind":"Event","apiVersion":"audit.k8s.io/v1","level":")").append(name_of(decision.level));
   head_.append(R"(","auditID":")").append(id);
-  head_.append(R"(","requestReceivedTimestamp":")")
-      .append(format_rfc3339_micro(call.now_unix_ms))
-      .push_back('"');
+  head_.append(R"(","requestReceivedTimestamp":")").append(timestamp_of(call.now_unix_ms)).push_back('"');
   const std::string uri = audited_uri(head, access, decision.shows_arguments);
   if (runs_command(access) && !decision.shows_arguments && head.has_query("command")) {
     const auto words =
@@ -312,7 +319,7 @@ void AuditRecord::emit(AuditStage stage, std::vector<AuditEvent::Body> bodies) {
     text += '}';
   }
   text.append(R"(,"stage":")").append(name_of(stage));
-  text.append(R"(","stageTimestamp":")").append(format_rfc3339_micro(clock_.unix_ms())).push_back('"');
+  text.append(R"(","stageTimestamp":")").append(timestamp_of(clock_.unix_ms())).push_back('"');
   if (code_ != 0)
     text.append(R"(,"responseStatus":{"metadata":{},"code":)").append(std::to_string(code_)).push_back('}');
   const char* label = R"(,"annotations":{)";
