@@ -55,11 +55,12 @@ void Secrets::begin_round() {
   has_more_ = has_failed_ = is_unreachable_ = false;
 }
 
-// The first round reads all Secrets, so that no host is served without its certificate.
+// Endpoints wait for the round. The first round reads more, so that hosts seldom lack their certificates
+// after a start.
 bool Secrets::may_read(const std::string& ns) {
-  constexpr int kMostReads = 50;
+  const int most = rounds_ == 1 ? 500 : 50;
   if (is_unreachable_) return false;
-  if (rounds_ == 1 || ++reads_[ns] <= kMostReads) return true;
+  if (++reads_[ns] <= most) return true;
   has_more_ = true;
   return false;
 }

@@ -41,8 +41,9 @@ class Secrets {
   Read get(const std::string& key);
   // Returns null unless get() has read this Secret in this round.
   const Read* find(const std::string& key) const;
-  // Whether a namespace has had more changed Secrets than one round reads. Endpoints wait for the round.
-  bool has_more() const { return has_more_; }
+  // Whether a namespace has had more changed Secrets than one round reads, and the next round should
+  // follow without a pause.
+  bool has_more() const { return has_more_ && !has_failed_; }
   // Whether a read has failed in this round. The next round should then come soon.
   bool has_failed() const { return has_failed_; }
 

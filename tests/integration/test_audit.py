@@ -315,8 +315,10 @@ def test_bodies_are_recorded_but_never_credentials(s):
 
 @starts_itself
 def test_the_bodies_of_encrypted_kinds_are_not_recorded(s):
-    start_with_rule(s, {"level": "RequestResponse"}, "--encrypt-resources", "configmaps,events")
+    start_with_rule(s, {"level": "RequestResponse"}, "--encrypt-resources", "configmaps,events,widgets.example.com")
     equal(events_of(s, s.put_map("m", {"k": CANARY}))[1]["level"], "Metadata", "the level of a ConfigMap")
+    early = s.call("POST", "/apis/example.com/v1/widgets", {"metadata": {"name": "w"}, "v": CANARY})
+    equal(events_of(s, early)[1]["level"], "Metadata", "the level of a kind whose definition is not known yet")
     other_name = s.call("POST", "/apis/events.k8s.io/v1/namespaces/default/events", {"metadata": {"name": "e"}, "note": CANARY})
     equal(events_of(s, other_name)[1]["level"], "Metadata", "the level of an Event in its other group")
     account = s.call("POST", f"{DEFAULT}/serviceaccounts", {"metadata": {"name": "a"}})

@@ -119,6 +119,10 @@ def test_the_ingress_reads_each_version_of_a_named_secret_once(s):
         return sorted(event["objectRef"]["name"] for event in events if event["stage"] == "ResponseComplete"
                       and event["user"]["username"] == "system:coxswain-ingress" and "name" in event["objectRef"])
 
+    def audited_requests():
+        lines = s.call("GET", "/metrics").body.decode().splitlines()
+        return sum(float(line.split()[-1]) for line in lines if line.startswith("apiserver_audit_event_total "))
+
     secrets, names = "/api/v1/namespaces/default/secrets", sorted(f"s{number}" for number in range(120))  # more than two rounds read
     add_node(s, "n", "192.0.2.10")
     for name in (*names, "unused"):
@@ -131,6 +135,17 @@ def test_the_ingress_reads_each_version_of_a_named_secret_once(s):
         wait_until("the named Secrets are read", 60, lambda: reads() == names)
         equal(s.call("PATCH", f"{secrets}/s7", {"data": {"tls.key": "YQ=="}}, MERGE).status, 200, "a renewal")
         wait_until("the new version is read", 60, lambda: reads() == sorted([*names, "s7"]))
+        role = "/apis/rbac.authorization.k8s.io/v1/clusterroles/system:coxswain-ingress"
+        rules = [{**rule, "resources": [each for each in rule["resources"] if each != "secrets"]} for rule in s.call("GET", role).json()["rules"]]
+        equal(s.call("PATCH", role, {"rules": rules}, MERGE).status, 200, "the loss of the permission")
+        for name in names:
+            s.call("PATCH", f"{secrets}/{name}", {"data": {"tls.key": "Yg=="}}, MERGE)
+        time.sleep(2)
+        during = audited_requests()
+        time.sleep(1)
+        check(audited_requests() - during <= 200, "failed reads are repeated only after a pause")
+    s.stop()
+    s.log.write_text("")  # the refusals were intended
 
 
 def test_new_nodes_do_not_displace_old_ones(s):

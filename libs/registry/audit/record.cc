@@ -119,10 +119,16 @@ AuditDecision decide_audit(const AuditPolicy& policy, const UserInfo& sender, Ac
 // The objects of --encrypt-resources must not reach the disk in plain text.
 bool is_sealed(const Call& call, const Access& access) {
   const CatalogueEntry* kind = call.catalogue->find(access.group, access.resource);
-  if (kind == nullptr) return false;
+  // The request may be faster than this api-server's knowledge of its definition.
+  const std::string prefix = kind != nullptr ? key_prefix(*kind->resource, "")
+                                             : std::string(sealing::kObjectsPrefix)
+                                                   .append(access.group)
+                                                   .append("/")
+                                                   .append(access.resource)
+                                                   .append("/");
   const Result<store::EntryPtr> row = call.core.store.get(sealing::kSealedPrefixesKey);
   if (!row.ok()) return row.error().code != ErrorCode::kNotFound;
-  return sealing::SealedPrefixes{*row}.covers(key_prefix(*kind->resource, ""));
+  return sealing::SealedPrefixes{*row}.covers(prefix);
 }
 
 // A request that may get the values of Secrets follows the rule for lists of Secrets, if that records it.
