@@ -28,7 +28,8 @@ def main():
                 result = run(options, "fairness_bench", "--greedy", b.kubeconfig, *others, *flags, "--ms", 2_500, "--idle-priority")
                 check(result["whole"]["get"]["failed"] == 0, f"no request of the other user fails: {result}")
                 check(result["listed"] > 0 or result["bytes"] > 10_000_000, f"the flood gets answers: {result}")
-                check(all(result["whole"][lease]["failed"] == 0 and result["whole"][lease]["max"] < LATE_LEASE_MS for lease in ("lease", "leader")),
+                renewals = [result[phase][holder] for phase in ("onset", "busy") for holder in ("lease", "leader")]
+                check(all(each["failed"] == 0 and each["max"] < LATE_LEASE_MS for each in renewals),
                       f"a node and a leader renew their Leases in time: {result}")
                 factors.append(result["whole"]["get"]["p99"] / result["idle"]["get"]["p99"])
             print(f"{lists}: the p99 as a factor: {', '.join(f'{factor:.2f}' for factor in factors)}", flush=True)
