@@ -1,6 +1,6 @@
 coxswain_library(http_message SRCS answer_body.cc chunked_body.cc message.cc gzip.cc DEPS cox_base PRIVATE_DEPS ZLIB::ZLIB)
 coxswain_library(http_server
-  SRCS blocking_stream.cc boost_assert.cc byte_budget.cc connection.cc connection_http2.cc connection_output.cc connection_table.cc connection_turns.cc exchange.cc handshakes.cc http2_session.cc http2_streams.cc io_thread.cc places.cc protocol_token.cc proxied_client.cc proxy_protocol.cc renewing_tls.cc request_reader.cc server.cc
+  SRCS blocking_stream.cc boost_assert.cc byte_budget.cc connection.cc connection_http2.cc connection_output.cc connection_table.cc connection_turns.cc exchange.cc gathered_records.cc handshakes.cc http2_session.cc http2_streams.cc io_thread.cc places.cc protocol_token.cc proxied_client.cc proxy_protocol.cc renewing_tls.cc request_reader.cc server.cc
        spdy.cc status_text.cc stream_turns.cc tls_sessions.cc transport.cc websocket.cc
   DEPS cox_http_message cox_base cox_log PRIVATE_DEPS cox_tls PkgConfig::NGHTTP2 ZLIB::ZLIB Boost::headers OpenSSL::SSL OpenSSL::Crypto)
 # A failed Boost assertion throws (boost_assert.cc), so it ends one connection and not the process.

@@ -150,6 +150,7 @@ class Connection final : public Guest, public Responder, public std::enable_shar
   int unsent_limit_ = kLeastUnsentBytes;
   bool closed_ = false;
   bool is_corked_ = false;
+  bool more_frames_follow_ = false;  // HTTP/2 will write again in its next turn, so the cork stays
   bool driving_ = false;
   bool has_turn_ = false;    // one request may be handled now: see connection_turns.h
   bool will_drive_ = false;  // drive_later() has been called

@@ -47,11 +47,13 @@ void Connection::drive_streams() {
   for (int round = 0; round < kOutputsPerTurn && has_more && !closed_ && !write_blocked_; ++round) {
     std::string output = streams_->take_output(kOutputBytes);
     has_more = output.size() >= kOutputBytes;
+    more_frames_follow_ = has_more;
     if (output.empty()) break;
     answers_payer_ = payer_;
     queue(Chunk::of(std::move(output)));
     flush();
   }
+  if (!has_more) set_corked(false);
   if (has_more)
     loop_.connections.end_batch(*payer_, is_in_flood_);
   else

@@ -87,19 +87,23 @@ void Connection::fill_batch(std::size_t most_bytes) {
 }
 
 bool Connection::write_batch(std::size_t left_in_turn) {
+  update_unsent_limit();
+  // A client that reads a large answer quickly gets it in larger writes. Their copies are small compared with
+  // the rest of the answer, which is charged to a memory budget.
+  const bool at_once = unsent_limit_ == kMostUnsentBytes;
   std::string_view bytes;
   const bool from_batch = batch_offset_ < batch_.size();
   if (!from_batch) {
     batch_.clear();
     batch_offset_ = 0;
     if (out_.front().bytes.size() - out_offset_ < kJoinBelow)
-      fill_batch(std::clamp(left_in_turn, kJoinBelow, kBatchBytes));
+      fill_batch(std::clamp(left_in_turn, kJoinBelow, at_once ? kTurnBytes : kBatchBytes));
   }
   const bool batched = batch_offset_ < batch_.size();
   bytes = batched ? std::string_view(batch_).substr(batch_offset_) : out_.front().bytes.substr(out_offset_);
   std::size_t taken = 0;
-  update_unsent_limit();
-  switch (transport_->write(bytes.substr(0, kMostUnsentBytes), taken)) {
+  switch (at_once ? transport_->write_at_once(bytes.substr(0, kTurnBytes), taken)
+                  : transport_->write(bytes.substr(0, kMostUnsentBytes), taken)) {
     case Transport::Status::kOk:
       break;
     case Transport::Status::kWantWrite:
@@ -146,12 +150,12 @@ bool Connection::write_queued() {
     loop_.connections.end_batch(*payer_, is_in_flood_);
   }
   // OpenSSL writes each record by itself. Without the cork, the kernel would also send each one by itself.
-  if (unsent_bytes_ > kBatchBytes && sent_bytes_ < until) set_corked(true);
+  if ((unsent_bytes_ > kBatchBytes && sent_bytes_ < until) || more_frames_follow_) set_corked(true);
   bool written = true;
   while (written && !closed_ && unsent_bytes_ > 0 && sent_bytes_ < until)
     written = write_batch(until - sent_bytes_);
   // The cork stays for the next turn. A full socket must lose it, or it might not become writable again.
-  if (!written || unsent_bytes_ == 0) set_corked(false);
+  if (!written || (unsent_bytes_ == 0 && !more_frames_follow_)) set_corked(false);
   if (!written || closed_) return false;
   if (unsent_bytes_ == 0) return true;
   if (std::exchange(waiting_write_, true)) return false;

@@ -16,6 +16,7 @@ namespace {
 
 constexpr std::size_t kFrameHeadBytes = 9;
 constexpr std::size_t kMostPayloadBytes = 16 * 1024;  // the default of SETTINGS_MAX_FRAME_SIZE
+constexpr std::size_t kRecordBytes = 16 * 1024;
 // A large window costs nothing, because bodies are read at once and charged to their senders.
 constexpr std::int32_t kWindowBytes = 1 << 20;
 
@@ -90,6 +91,8 @@ struct Http2Session::Callbacks : http2::CallbacksOf<Http2Session> {
   static ssize_t read_body(nghttp2_session*, StreamId, std::uint8_t* into, std::size_t size,
                            std::uint32_t* flags, nghttp2_data_source* source, void*) {
     Body& body = *static_cast<Body*>(source->ptr);
+    // With its head, the frame fills one TLS record. A larger frame would need a second, tiny record.
+    size = std::min(size, kRecordBytes - kFrameHeadBytes);
     const std::size_t copied = body.read({reinterpret_cast<char*>(into), size});
     if (body.has_ended())
       *flags |= NGHTTP2_DATA_FLAG_EOF;

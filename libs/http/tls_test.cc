@@ -23,6 +23,7 @@
 #include "libs/http/client.h"
 #include "libs/http/server.h"
 #include "libs/http/test_peer.h"
+#include "libs/http/transport.h"
 
 using namespace coxswain;
 using namespace coxswain::http;
@@ -470,6 +471,48 @@ TEST_CASE("large bodies both ways over TLS") {
   const auto too_large = f.ask(f.cluster.ca.certificate_path, {}, "/", std::string(3 * 1024 * 1024 + 1, 'y'));
   REQUIRE(too_large.ok());
   CHECK(too_large->status == 413);
+}
+
+TEST_CASE("records that are written at once keep their order, also on a full socket and with new keys") {
+  const Authority cluster;
+  const pki::KeyPair pair = cluster.issue("server", true, false, cluster.now_ms);
+  int sockets[2];
+  REQUIRE(socketpair(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK, 0, sockets) == 0);
+  const auto server =
+      (*make_tls_context({pair.certificate_path, pair.key_path, "", false}))->accept(sockets[0]);
+  const tls::Context context(SSL_CTX_new(TLS_client_method()), SSL_CTX_free);
+  const int version = GENERATE(TLS1_2_VERSION, TLS1_3_VERSION);
+  SSL_CTX_set_max_proto_version(context.get(), version);
+  const std::shared_ptr<SSL> client(SSL_new(context.get()), SSL_free);
+  SSL_set_fd(client.get(), sockets[1]);
+  for (int i = 0; i < 5; ++i) {
+    SSL_connect(client.get());
+    if (server->handshake() == Transport::Status::kOk) break;
+  }
+  REQUIRE(SSL_connect(client.get()) == 1);
+
+  std::string text, received;
+  while (text.size() < 8'000'000) text += std::to_string(text.size());
+  std::size_t sent = 0, taken = 0, full_sockets = 0;
+  char bytes[16384];
+  for (int step = 0; received.size() < text.size(); ++step) {
+    REQUIRE(step < 100'000);
+    if (const std::string_view part = std::string_view(text).substr(sent, 131'072); !part.empty()) {
+      const auto status = step % 7 < 3 ? server->write_at_once(part, taken) : server->write(part, taken);
+      REQUIRE((status == Transport::Status::kOk || status == Transport::Status::kWantWrite));
+      full_sockets += status == Transport::Status::kWantWrite ? 1 : 0;
+      sent += taken;
+    }
+    if (version == TLS1_3_VERSION && step % 50 == 49 && step < 1000) {
+      REQUIRE(SSL_key_update(client.get(), SSL_KEY_UPDATE_REQUESTED) == 1);
+      REQUIRE(SSL_write(client.get(), "x", 1) == 1);
+      server->read(bytes, sizeof(bytes), taken);
+    }
+    if (SSL_read_ex(client.get(), bytes, sizeof(bytes) / 2, &taken) == 1) received.append(bytes, taken);
+  }
+  CHECK(full_sockets > 10);
+  CHECK((received == text));
+  for (const int fd : sockets) ::close(fd);
 }
 
 TEST_CASE("peers that never shake hands, or speak plain HTTP, are disconnected") {

@@ -10,6 +10,7 @@
 
 #include "libs/common/log/contain.h"
 #include "libs/common/tls/context.h"
+#include "libs/http/gathered_records.h"
 #include "libs/http/tls_sessions.h"
 
 namespace coxswain::http {
@@ -110,7 +111,10 @@ class TlsTransport final : public Transport {
     SSL_set_app_data(ssl_, this);
     SSL_set_accept_state(ssl_);
   }
-  ~TlsTransport() override { SSL_free(ssl_); }
+  ~TlsTransport() override {
+    gathered_.reset();
+    SSL_free(ssl_);
+  }
   TlsTransport(const TlsTransport&) = delete;
   TlsTransport& operator=(const TlsTransport&) = delete;
 
@@ -147,7 +151,16 @@ class TlsTransport final : public Transport {
   Status write(std::string_view bytes, std::size_t& taken) override {
     clear_old_tls_errors();
     taken = 0;
+    if (gathered_) return send_gathered(taken);
     return status_of(SSL_write_ex(ssl_, bytes.data(), bytes.size(), &taken));
+  }
+
+  Status write_at_once(std::string_view bytes, std::size_t& taken) override {
+    if (gathered_) return write(bytes, taken);
+    clear_old_tls_errors();
+    taken = 0;
+    gathered_ = std::make_unique<GatheredRecords>(ssl_);
+    return gathered_->encrypt(bytes) ? send_gathered(taken) : Status::kClosed;
   }
 
   // SSL_has_pending() also counts a partial record. Then the next read returns nothing, and the socket
@@ -194,6 +207,15 @@ class TlsTransport final : public Transport {
     if (!client_.identity.common_name.empty()) SSL_set_read_ahead(ssl_, 1);
   }
 
+  Status send_gathered(std::size_t& taken) {
+    const GatheredRecords::Sent sent = gathered_->send();
+    if (sent == GatheredRecords::Sent::kFailed) return Status::kClosed;
+    if (sent == GatheredRecords::Sent::kNotAll) return Status::kWantWrite;
+    taken = gathered_->plain_bytes();
+    gathered_.reset();
+    return Status::kOk;
+  }
+
   Status status_of(int result) const {
     if (result == 1) return Status::kOk;
     switch (SSL_get_error(ssl_, result)) {
@@ -222,8 +244,9 @@ class TlsTransport final : public Transport {
   }
 
   SSL* ssl_;
-  std::shared_ptr<TlsSessions> sessions_;  // null after the handshake
-  std::optional<TlsSession> offered_;      // the session that the client wants to resume
+  std::shared_ptr<TlsSessions> sessions_;      // null after the handshake
+  std::optional<TlsSession> offered_;          // the session that the client wants to resume
+  std::unique_ptr<GatheredRecords> gathered_;  // null unless write_at_once() has met a full socket
   VerifiedClient client_;
   std::uint64_t given_bytes_ = 0;  // bytes returned by read(), often from OpenSSL's read-ahead buffer
   bool needs_socket_ = false;      // the last read() has found no whole record

@@ -21,6 +21,9 @@ class Transport {
   virtual Status handshake() = 0;
   virtual Status read(char* buffer, std::size_t size, std::size_t& taken) = 0;
   virtual Status write(std::string_view bytes, std::size_t& taken) = 0;
+  // Like write(), but with fewer system calls. If the socket is full, it keeps an encrypted copy of `bytes`
+  // until they have been passed again and sent, by either function.
+  virtual Status write_at_once(std::string_view bytes, std::size_t& taken) { return write(bytes, taken); }
   virtual bool pending() const = 0;       // buffered bytes are ready, which polling would not report
   virtual void close_notify() = 0;        // best effort
   virtual PeerIdentity peer() const = 0;  // valid after the handshake
