@@ -1,6 +1,5 @@
 // The framing of watch events. EncodedEvents has the protobuf frames of recent events, so that all watches of
-// an I/O thread share one encoding. It keeps no entry of the store alive, and at most 8 MiB of frames. Not
-// thread-safe.
+// an I/O thread share one encoding. It keeps at most 8 MiB. Not thread-safe.
 #pragma once
 
 #include <array>
@@ -32,7 +31,7 @@ class EncodedEvents {
 
   void add(std::string_view type, const store::EntryPtr& entry, const http::Chunk& frame) {
     const std::size_t index = index_of(type, *entry);
-    replace(index, {type, entry, frame});
+    replace(index, {type, entry, frame, frame.bytes.size() + entry->value.size()});
     // Evicts the frames in the following slots, which usually have the oldest revisions.
     for (std::size_t i = 1; bytes_ > kMostBytes; ++i) replace((index + i) % kSlots, {});
   }
@@ -43,14 +42,15 @@ class EncodedEvents {
     std::string_view type;
     std::weak_ptr<const store::Entry> entry;
     http::Chunk frame;
+    std::size_t bytes = 0;  // includes the entry, whose memory even a weak pointer keeps allocated
   };
   // One change can be ADDED for watches with a selector, and MODIFIED for others.
   static std::size_t index_of(std::string_view type, const store::Entry& entry) {
     return (2 * static_cast<std::size_t>(entry.mod_revision) + (type == "ADDED" ? 1 : 0)) % kSlots;
   }
   void replace(std::size_t index, Slot slot) {
-    bytes_ += slot.frame.bytes.size();
-    bytes_ -= std::exchange(slots_[index], std::move(slot)).frame.bytes.size();
+    bytes_ += slot.bytes;
+    bytes_ -= std::exchange(slots_[index], std::move(slot)).bytes;
   }
   std::array<Slot, kSlots> slots_;
   std::size_t bytes_ = 0;

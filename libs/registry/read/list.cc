@@ -131,8 +131,11 @@ void respond_raw_list(const CallPtr& call, Page page) {
     response.body.push_back(http::Chunk::literal(i == 0 ? "{" : ",{"));
     store::EntryPtr& entry = page.entries[i];
     const std::string_view bytes = entry->value;
-    append_shown(call->output, {std::move(entry), bytes}, bytes.starts_with(omitted) ? omitted.size() : 1,
-                 response.body);
+    const std::size_t from = bytes.starts_with(omitted) ? omitted.size() : 1;
+    const Appended appended = append_shown(call->output, {std::move(entry), bytes}, from, response.body);
+    page.own_bytes += appended.copied_bytes;
+    if (appended.copied_bytes != 0 && !call->exchange->hold_answer(page.own_bytes))
+      return respond_status(call, no_room());
   }
   response.body.push_back(http::Chunk::literal("]}\n"));
   respond_raw(call, std::move(response));

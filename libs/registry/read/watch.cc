@@ -157,7 +157,7 @@ struct Watch : std::enable_shared_from_this<Watch> {
 
   void frame_json(std::string_view type, http::Chunk text, std::vector<http::Chunk>& out) {
     out.push_back(http::Chunk::literal(event_prefix(type)));
-    const std::size_t dropped = append_shown(call->output, std::move(text), 0, out);
+    const std::size_t dropped = append_shown(call->output, std::move(text), 0, out).dropped_bytes;
     if (dropped > kLargeText) turn.add(dropped);
     out.push_back(http::Chunk::literal(kSuffix));
   }

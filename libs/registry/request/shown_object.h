@@ -13,10 +13,15 @@
 
 namespace coxswain::registry {
 
-// Appends the text of `stored` from the position `from`, which must be before its metadata. The text is not
-// copied: it becomes one chunk, or the two chunks around the list. Returns the size of the dropped list.
-std::size_t append_shown(const Output& output, http::Chunk stored, std::size_t from,
-                         std::vector<http::Chunk>& out);
+struct Appended {
+  std::size_t dropped_bytes = 0, copied_bytes = 0;
+};
+
+// Appends the text of `stored` from the position `from`, which must be before its metadata. It becomes one
+// chunk, or the two chunks around the list. It is copied only if the list is larger than the rest, because
+// chunks keep the whole object alive, and budgets count only what is shown.
+Appended append_shown(const Output& output, http::Chunk stored, std::size_t from,
+                      std::vector<http::Chunk>& out);
 
 // Returns the whole text in one piece. The result is `stored` itself or refers to `buffer`.
 std::string_view shown_text(const Output& output, std::string_view stored, std::string& buffer);

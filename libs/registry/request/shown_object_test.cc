@@ -55,6 +55,18 @@ TEST_CASE("an object without its managedFields points into the stored text") {
   CHECK(out[0].bytes == head + tail);
 }
 
+// Budgets and the queues of watches count only the bytes that are shown.
+TEST_CASE("a small object does not keep its large managedFields alive") {
+  const std::string head = R"({"kind":"A","metadata":{"resourceVersion":"1")", tail = R"(},"spec":{}})";
+  const http::Chunk stored =
+      http::Chunk::of(head + R"(,"managedFields":[{"manager":")" + std::string(1'000, 'x') + "\"}]" + tail);
+  std::vector<http::Chunk> out;
+  append_shown({.drops_managers = true}, stored, 1, out);
+  CHECK(stored.owner.use_count() == 1);
+  REQUIRE(out.size() == 1);
+  CHECK(out[0].bytes == head.substr(1) + tail);
+}
+
 TEST_CASE("reads and writes answer without managedFields in every format, if the client asks for that") {
   Cluster cluster;
   cluster.json("POST", kShownMaps, 201, kShownMap);
