@@ -7,6 +7,7 @@
 #include "libs/common/regex/regex.h"
 #include "libs/registry/authentication/bootstrap_tokens.h"
 #include "libs/registry/authorization/role_bindings.h"
+#include "libs/registry/custom/definition.h"
 #include "libs/registry/documents/selection.h"
 #include "libs/registry/documents/stored_object.h"
 #include "libs/registry/documents/table.h"
@@ -142,6 +143,28 @@ TEST_CASE("the cost of matching an object does not grow with the selector's term
     REQUIRE(selection.ok());
     CHECK(measure([&] { (void)selection->matches(*pod, *selectable); }).operations < 50);
   }
+}
+
+// Watches do this on a thread that serves all clients.
+TEST_CASE("a field selector parses only the selectable fields of a custom object") {
+  using namespace coxswain;
+  const std::string text = R"({"spec":{"group":"a.b","names":{},"versions":[{"name":"v1","storage":true,
+      "selectableFields":[{"jsonPath":".spec.size"},{"jsonPath":".spec.a\"b"},{"jsonPath":".spec.color"}],
+      "schema":{"openAPIV3Schema":{"type":"object","properties":{"spec":{"type":"object",
+      "x-kubernetes-preserve-unknown-fields":true,"properties":{"color":{"type":"string","default":"red"}}}}}}}]}})";
+  const registry::Definition definition(store::make_entry("d", text, 1, 1, 1), *json::parse(text));
+  definition.compile();
+  const std::string stored = fill(
+      500'000, R"({"kind":"A","apiVersion":"a.b/v1","metadata":{},"spec":{)",
+      [](std::size_t i) { return '"' + number(i) + R"(":{"size":"S"})"; }, R"(,"a\"b":1,"size":"L"}})");
+  // The object is older than the schema, so it gets the default.
+  const store::EntryPtr entry = store::make_entry("/registry/a.b/as/a", stored, 1, 1, 1);
+  const registry::CustomKind& kind = definition.storage_version();
+  const auto selection = registry::Selection::parse(kind, "", R"(spec.size=L,spec.a"b=1,spec.color=red)");
+  REQUIRE(selection.ok());
+  bool is_selected = false;
+  CHECK(measure([&] { is_selected = selection->selects(kind, {}, *entry); }).peak_bytes < 10'000);
+  CHECK(is_selected);
 }
 
 // Each small pod that leaves its node is compared with the pods that wait for a host port.

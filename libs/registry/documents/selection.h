@@ -19,8 +19,8 @@ class Selection {
   static api::ApiResult<Selection> parse(const api::schema::Resource& resource, std::string_view labels,
                                          std::string_view fields);
   bool everything() const { return labels_.empty() && fields_.empty(); }
-  // Whether the selector reads fields of a custom kind. If so, each object is parsed, in the version of the
-  // request.
+  // Whether the selector reads fields of a custom kind. If so, they are read from the text of each object, in
+  // the version of the request.
   bool reads_custom_fields() const { return reads_custom_fields_; }
   bool selects(const api::schema::Resource& resource, const Strategy& strategy,
                const store::Entry& entry) const;

@@ -5,6 +5,7 @@
 
 #include "libs/api/meta/group_version.h"
 #include "libs/common/json/compact_text.h"
+#include "libs/common/json/projection.h"
 #include "libs/registry/custom/definition.h"
 
 namespace coxswain::registry {
@@ -73,6 +74,18 @@ FieldValues fields_of(const api::schema::Resource& resource, const json::Value& 
   for (const std::string_view path : resource.field_selectors)
     fields.emplace_back(std::string(path), field_text(find_dotted(object, path)));
   return fields;
+}
+
+// The apiVersion stays, because it decides which defaults the object gets.
+std::string only_selectable_fields(const api::schema::Resource& resource, std::string_view text) {
+  json::Projection wanted;
+  wanted.add("apiVersion");
+  // A Projection compares names as they are written, with their escapes.
+  for (const std::string_view path : resource.field_selectors)
+    wanted.add(json::string_at(json::write(path), 0));
+  std::string out;
+  wanted.copy(text, out);
+  return without_list_items(out);
 }
 
 bool attaches_fields(const api::schema::Resource& resource) {
@@ -228,9 +241,11 @@ std::shared_ptr<const Selectable> make_selectable(const api::schema::Resource& r
 FieldValues read_fields(const api::schema::Resource& resource, const Strategy& strategy,
                         const store::Entry& entry) {
   if (resource.field_selectors.empty()) return {};
-  api::ApiResult<json::Value> object = decode_stored(without_list_items(entry.value));
+  const bool is_custom = custom_kind(resource) != nullptr;
+  api::ApiResult<json::Value> object = decode_stored(is_custom ? only_selectable_fields(resource, entry.value)
+                                                               : without_list_items(entry.value));
   if (!object.ok()) return {};
-  if (custom_kind(resource) == nullptr) return attached_fields(resource, strategy, *object);
+  if (!is_custom) return attached_fields(resource, strategy, *object);
   return fields_of(resource, served_form(resource, strategy, entry, std::move(*object)));
 }
 

@@ -5,6 +5,7 @@
 
 #include "libs/common/base/cpu_time.h"
 #include "libs/http/chunks.h"
+#include "libs/registry/custom/definition.h"
 #include "libs/registry/read/watch_access.h"
 #include "libs/registry/request/priority.h"
 #include "libs/registry/request/recent_access.h"
@@ -82,11 +83,18 @@ void Watch::pump_in(std::int64_t delay_ms) {
   });
 }
 
+// Whether even an object that has just been written needs work before it can be selected or sent.
+bool Watch::parses_new_objects() const {
+  if (encoder || cuts || selection.reads_custom_fields()) return true;
+  const CustomKind* kind = custom_kind(*call->resource);
+  return kind != nullptr && kind != &kind->definition.storage_version();
+}
+
 // Returns false if the watch must wait for its share of parsing time. pump() is then scheduled.
 bool Watch::may_parse() {
   // A single change of a large object can be expensive, because thousands of idle watches may have to
   // convert it.
-  if (is_current && !parses && !encoder && !cuts) return true;
+  if (is_current && !parses && !parses_new_objects()) return true;
   const std::int64_t wait_ms = call->core.parse_shares->wait_ms(call->payer, call->core.clock.now_ms());
   if (wait_ms == 0) return true;
   pump_in(wait_ms);

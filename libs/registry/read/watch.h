@@ -84,6 +84,7 @@ struct Watch : std::enable_shared_from_this<Watch> {
   bool client_is_slow();
   void send_stored();
   void pump_in(std::int64_t delay_ms);
+  bool parses_new_objects() const;
   bool may_parse();
   void pump();
   bool has_lost_namespace();
@@ -101,6 +102,8 @@ struct Watch : std::enable_shared_from_this<Watch> {
   Result<std::unique_ptr<store::Watcher>> watch_after(store::Revision after) const;
   bool has_watched_key(const store::Entry& entry) const;
   bool passes(const store::Entry& entry);
+  std::shared_ptr<const Selectable> custom_fields_of(const store::Entry& entry);
+  void count_parse_for_selector(const store::Entry& entry);
   bool passed_before(const store::Event& event);
   bool convert(std::vector<store::EntryPtr> entries,
                std::function<void(Watch&, std::vector<store::EntryPtr>&)> keep);

@@ -84,8 +84,9 @@ struct SteppedExchange : TimedExchange {
 };
 
 std::shared_ptr<SteppedExchange> open_watch(Cluster& cluster, const std::string& query, bool reads = true,
-                                            const std::string& accept = "application/json") {
-  http::Request request = make_request("GET", kMaps + "?watch=1" + query);
+                                            const std::string& accept = "application/json",
+                                            const std::string& path = kMaps) {
+  http::Request request = make_request("GET", path + "?watch=1" + query);
   request.headers.emplace_back("Accept", accept);
   auto exchange = std::make_shared<SteppedExchange>(std::move(request));
   exchange->reads = reads;
@@ -173,6 +174,47 @@ Known read_until_current(SteppedExchange& watch, Cluster& cluster) {
 }
 
 constexpr const char* kMetadata = "application/json;as=PartialObjectMetadata;g=meta.k8s.io;v=v1";
+
+// While `step_ms` is set, all work of the test's thread seems to take long.
+thread_local std::int64_t step_ms = 0, time_ms = 0;
+struct SlowClock : ManualClock {
+  std::int64_t now_ms() const override { return time_ms += step_ms; }
+};
+
+std::string hats(const std::string& version) { return "/apis/a.example/" + version + "/hats"; }
+
+// A cluster with a custom kind in two versions. Its objects are stored in v1.
+struct HatCluster : SlowClock, Cluster {
+  HatCluster() : Cluster({.clock = this}) {
+    const std::string rest =
+        R"("served":true,"selectableFields":[{"jsonPath":".size"}],"schema":{"openAPIV3Schema":
+        {"type":"object","properties":{"size":{"type":"string"}}}}})";
+    json("POST", "/apis/apiextensions.k8s.io/v1/customresourcedefinitions", 201,
+         R"({"metadata":{"name":"hats.a.example"},"spec":{"group":"a.example","scope":"Cluster",
+             "names":{"plural":"hats","kind":"Hat"},"versions":[{"name":"v1","storage":true,)" +
+             rest + R"(,{"name":"v2","storage":false,)" + rest + "]}}");
+    while (send("GET", hats("v1"))->status() != 200)
+      std::this_thread::sleep_for(std::chrono::milliseconds(1));
+    create("first");
+  }
+  void create(const std::string& name) {
+    json("POST", hats("v1"), 201,
+         R"({"apiVersion":"a.example/v1","kind":"Hat","size":"L","metadata":{"name":")" + name + R"("}})");
+  }
+  std::shared_ptr<SteppedExchange> idle_watch(const std::string& version, const std::string& query) {
+    const auto watch = open_watch(*this, query, true, "application/json", hats(version));
+    watch->read_all();
+    return watch;
+  }
+};
+
+// Gives the watch its next turn, in which each step seems to take `each_ms`.
+void run_turn(SteppedExchange& watch, std::int64_t each_ms) {
+  while (watch.turns() == 0) std::this_thread::yield();
+  step_ms = each_ms;
+  watch.turn();
+  step_ms = time_ms = 0;
+}
 
 }  // namespace
 
@@ -369,11 +411,7 @@ TEST_CASE("a watch of very many objects sends its initial events in batches") {
 }
 
 TEST_CASE("an idle watch that converts events waits while its user has no time left") {
-  // While `step_ms` is set, all work of the test's thread seems to take long.
-  static thread_local std::int64_t step_ms = 0, time_ms = 0;
-  struct SlowClock : ManualClock {
-    std::int64_t now_ms() const override { return time_ms += step_ms; }
-  } clock;
+  SlowClock clock;
   Options options;
   options.clock = &clock;
   Cluster cluster(options);
@@ -392,4 +430,34 @@ TEST_CASE("an idle watch that converts events waits while its user has no time l
   CHECK(idle->delays_ms().back() > 0);
   idle->close_and_forget();
   costly->close_and_forget();
+}
+
+TEST_CASE_METHOD(HatCluster,
+                 "an idle watch that parses custom objects waits while its user has no time left") {
+  const auto [version, query] =
+      GENERATE(table<std::string, std::string>({{"v1", "&fieldSelector=size%3DL"}, {"v2", ""}}));
+  CAPTURE(version, query);
+  const auto idle = idle_watch(version, query), costly = idle_watch("v2", "");
+  create("second");
+  run_turn(*costly, 10);
+  run_turn(*idle, 0);
+  CHECK(Known(idle->body()).revisions.count("second") == 0);
+  CHECK(idle->delays_ms().back() > 0);
+  idle->close_and_forget();
+  costly->close_and_forget();
+}
+
+TEST_CASE_METHOD(HatCluster,
+                 "only the first watch of a thread reads the selectable fields of a custom object") {
+  const auto first = idle_watch("v1", "&fieldSelector=size%3DL"),
+             second = idle_watch("v1", "&fieldSelector=size!%3DS");
+  const auto third = open_watch(*this, "", true, "application/yaml", hats("v1"));
+  create("second");
+  run_turn(*first, 0);
+  run_turn(*second, 10);
+  run_turn(*third, 0);  // it would have to wait if the second watch had parsed anything
+  for (const auto& watch : {first, second, third}) {
+    CHECK(watch->body().find("second") != std::string::npos);
+    watch->close_and_forget();
+  }
 }

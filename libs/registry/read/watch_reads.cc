@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "libs/registry/read/recent_fields.h"
 #include "libs/registry/read/watch.h"
 #include "libs/registry/read/watch_router.h"
 #include "libs/registry/request/conversion.h"
@@ -25,11 +26,24 @@ bool Watch::has_watched_key(const store::Entry& entry) const {
 bool Watch::passes(const store::Entry& entry) {
   if (!has_watched_key(entry)) return false;
   if (selection.everything()) return true;
-  if (entry.attachment() == nullptr || selection.reads_custom_fields()) {
-    turn.add(entry.value.size());
-    parsed_for_selector = true;
-  }
+  if (selection.reads_custom_fields()) return selection.matches(entry, *custom_fields_of(entry));
+  if (entry.attachment() == nullptr) count_parse_for_selector(entry);
   return selection.selects(*call->resource, *call->strategy, entry);
+}
+
+std::shared_ptr<const Selectable> Watch::custom_fields_of(const store::Entry& entry) {
+  thread_local const auto recent = std::make_unique<RecentFields>();
+  const CustomKind& kind = *custom_kind(*call->resource);
+  if (RecentFields::Pointer known = recent->find(kind, entry)) return known;
+  count_parse_for_selector(entry);
+  auto fields = std::make_shared<const Selectable>(entry.value, read_fields(kind, *call->strategy, entry));
+  recent->add(kind, entry, fields);
+  return fields;
+}
+
+void Watch::count_parse_for_selector(const store::Entry& entry) {
+  turn.add(entry.value.size());
+  parsed_for_selector = true;
 }
 
 // Whether the client has received the object's state from before `event`.
