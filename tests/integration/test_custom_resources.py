@@ -260,6 +260,21 @@ def test_a_watch_converts_existing_objects_once(s):
     check(Converter.received_bytes - before < 17 * 300_000, f"the webhook got {Converter.received_bytes - before} bytes")
 
 
+def test_a_watch_converts_changed_objects_once(s):
+    create = define_free_form(s)
+    start = s.call("GET", V1).json()["metadata"]["resourceVersion"]
+    names = [f"a{number}" for number in range(6)]
+    for name in names:
+        create(name, '"' + "x" * 300_000 + '"')
+    for query, accept in (("", "application/json;as=Table;g=meta.k8s.io;v=v1"), ("&labelSelector=!a", "application/json")):
+        before = Converter.received_bytes
+        watch = Watch(s, f"{V2}?watch=true&resourceVersion={start}{query}", headers={"Accept": accept})
+        objects = [watch.next()["object"] for _ in names]
+        watch.close()
+        equal([one["metadata"]["name"] if query else one["rows"][0]["cells"][0] for one in objects], names, "the events")
+        check(Converter.received_bytes - before < 7 * 300_000, f"{accept}: the webhook got {Converter.received_bytes - before} bytes")
+
+
 def test_limits_hold_for_all_versions_together(s):
     def check_versions(count, field):
         versions = [{"name": f"v{n + 1}", "served": True, "storage": n == 0,

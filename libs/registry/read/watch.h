@@ -108,6 +108,7 @@ struct Watch : std::enable_shared_from_this<Watch> {
   bool convert(std::vector<store::EntryPtr> entries,
                std::function<void(Watch&, std::vector<store::EntryPtr>&)> keep);
   bool convert_page(store::RangeResult& page);
+  Result<void> shorten_to_one_turn(store::WatchBatch& batch);
   bool convert_batch(const store::WatchBatch& batch);
   Result<void> read_initial(std::vector<http::Chunk>& out);
   Result<bool> read_events(std::vector<http::Chunk>& out);

@@ -91,6 +91,27 @@ bool Watch::convert_page(store::RangeResult& page) {
   });
 }
 
+// Drops the events that the next pump() would not send, because they would be converted again. Custom objects
+// never share a revision.
+Result<void> Watch::shorten_to_one_turn(store::WatchBatch& batch) {
+  ParsedInTurn next;
+  std::size_t count = 0;
+  for (; count < batch.events.size() && !next.enough(); ++count) {
+    const store::Event& event = *batch.events[count];
+    const std::size_t old_bytes = event.previous == nullptr ? 0 : event.previous->value.size();
+    if (!selection.everything()) {
+      next.add(event.entry->value.size());
+      if (event.previous != nullptr) next.add(old_bytes);
+    }
+    if (!raw || call->output.drops_managers) next.add(std::max(event.entry->value.size(), old_bytes));
+  }
+  if (count == batch.events.size()) return {};
+  batch.events.resize(count);
+  batch.progress = batch.events.back()->revision;
+  COX_ASSIGN_OR_RETURN(watcher, watch_after(batch.progress));
+  return {};
+}
+
 bool Watch::convert_batch(const store::WatchBatch& batch) {
   std::vector<store::EntryPtr> both;  // each event's new state and, if needed, its previous state
   for (const std::shared_ptr<const store::Event>& event : batch.events) {
@@ -141,6 +162,7 @@ Result<bool> Watch::read_events(std::vector<http::Chunk>& out) {
     batch = *std::exchange(converted_batch, std::nullopt);
   } else {
     COX_ASSIGN_OR_RETURN(batch, watcher->poll(parses ? ParsedInTurn::kObjects : most_objects));
+    if (converts) COX_RETURN_IF_ERROR(shorten_to_one_turn(batch));
     if (converts && convert_batch(batch)) return true;
   }
   store::Revision last = revision;
