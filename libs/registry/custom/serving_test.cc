@@ -259,6 +259,28 @@ TEST_CASE("a definition is compiled only when its kind has objects") {
   CHECK(is_compiled());
 }
 
+// The first object may come from another api-server. The watch would then compile on its I/O thread.
+TEST_CASE_METHOD(Shop, "a definition is compiled before a watch that may need its schemas begins") {
+  const auto [target, accept, compiles] = GENERATE(table<std::string, std::string, bool>(
+      {{kShirts + "?watch=1", "application/json", false},
+       {kShirtsV2 + "?watch=1", "application/json;as=PartialObjectMetadata;g=meta.k8s.io;v=v1", false},
+       {kShirtsV2 + "?watch=1", "application/json", true},
+       {kShirts + "?watch=1&resourceVersion=1", "application/json", true}}));
+  CAPTURE(target, accept);
+  http::Request request = make_request("GET", target);
+  request.headers.emplace_back("Accept", accept);
+  const auto exchange = std::make_shared<LocalExchange>(std::move(request));
+  registry->handle(exchange);
+  // The watch starts in a posted task, which runs only while the exchange waits.
+  REQUIRE(eventually([&] {
+    exchange->wait_done(1);
+    return exchange->status() == 200;
+  }));
+  CHECK(custom_kind(*registry->catalogue().get()->find("example.com", "shirts")->resource)
+            ->definition.is_compiled() == compiles);
+  exchange->close();
+}
+
 TEST_CASE("a table has a limited number of columns") {
   Shop shop;
   std::string body = definition("shoes", "'kind':'Shoe'");

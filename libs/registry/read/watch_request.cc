@@ -71,6 +71,16 @@ bool needs_webhook(const Watch& watch) {
          (!watch.cuts || watch.selection.reads_custom_fields());
 }
 
+// A kind without objects is not compiled, and its first object may be written through another api-server.
+// Compiling can take a second, so it is done now: a request for such a kind runs on a worker (fairness.h).
+void compile_if_needed(const Watch& watch) {
+  const CustomKind* kind = custom_kind(*watch.call->resource);
+  if (kind == nullptr || (watch.cuts && !watch.selection.reads_custom_fields())) return;
+  const Definition& definition = kind->definition;
+  if (kind != &definition.storage_version() || watch.revision < definition.unchanged_since)
+    definition.compile();
+}
+
 // One write changes all ResourceQuotas of its namespace (write/quota.cc), so their events share a revision. A
 // client that resumes from that revision may have received only the first event. So the other events are sent
 // again; duplicates are harmless. No other kind has two objects in one transaction.
@@ -166,6 +176,7 @@ void handle_watch(const CallPtr& call) {
   } else if (options->revision == 0) {
     watch->revision = call->core.store.revision();
   }
+  compile_if_needed(*watch);
   Result<std::unique_ptr<store::Watcher>> watcher = watch->watch_after(watch->revision);
   if (!watcher.ok()) {
     // kOutOfRange means that the revision did not arrive in time (request/freshness.h). So it belongs to
