@@ -64,6 +64,18 @@ Row definition_row(std::string_view name, std::size_t versions, const std::strin
           }};
 }
 
+// Returns properties whose schemas repeat `link` nearly as deeply as an object may be nested. The innermost
+// schemas differ, so no node is shared.
+Element chains(const std::string& link, const std::string& of_leaf) {
+  constexpr std::size_t kDepth = json::kMaxObjectDepth - 12;
+  std::string head;
+  for (std::size_t i = 0; i < kDepth; ++i) head += "{" + link;
+  return [=](std::size_t i) {
+    return "'p" + number(i) + "':" + head + "{" + of_leaf + "'required':['" + number(i) + "']}" +
+           std::string(kDepth, '}');
+  };
+}
+
 void add_definitions(std::vector<Row>& rows) {
   const std::string properties = "{'type':'object','properties':{";
   const auto add = [&](std::string_view name, const std::string& property) {
@@ -77,6 +89,16 @@ void add_definitions(std::vector<Row>& rows) {
     return "'p" + number(i) + "':{'type':'array','items':{'type':'object','required':['" + number(i) + "']}}";
   };
   rows.push_back(definition_row("definition: properties that all differ", 1, properties, different, "}}"));
+  const auto add_chains = [&](std::string_view name, const std::string& link, const std::string& of_leaf) {
+    rows.push_back(definition_row(name, 1, properties, chains(link, of_leaf), "}}"));
+  };
+  const std::string list = "'type':'array','items':", object = "'type':'object',";
+  add_chains("definition: chains of items", list, object);
+  add_chains("definition: chains of items without types", "'items':", "");
+  add_chains("definition: chains of items with defaults", "'default':[]," + list, object);
+  add_chains("definition: chains of items that end with a rule", list,
+             object + "'x-kubernetes-validations':[{'rule':'true'}],");
+  add_chains("definition: chains of negations", "'not':", "");
   rows.push_back(definition_row("definition: alternatives", 1, "{'type':'string','allOf':[",
                                 always("{'minLength':1}"), "]}"));
   rows.push_back(definition_row("definition: keys of a list", 1,

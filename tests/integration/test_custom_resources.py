@@ -290,5 +290,11 @@ def test_limits_hold_for_all_versions_together(s):
             answer = check_versions(100, make)
             equal((answer.status, refusal in answer.body.decode()), (422, True), f"100 {what} versions")
 
+    def lengths(first):
+        return {"type": "object", "properties": {f"p{i}": {"type": "string", "minLength": first + i} for i in range(200)}}
+    equal(check_versions(100, lambda n: lengths(0)).status, 201, "versions that share their parts")
+    answer = check_versions(100, lambda n: lengths(200 * n))
+    equal((answer.status, b"too many different parts" in answer.body), (422, True), "versions whose parts all differ")
+
 
 main(globals())

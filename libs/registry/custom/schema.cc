@@ -173,10 +173,14 @@ const json::Value* SchemaNode::default_value() const {
 }
 
 SchemaPtr SchemaCompiler::shared(SchemaNode node, bool is_others) {
-  if (node.has_rules) return std::make_shared<const SchemaNode>(std::move(node));
+  const auto make = [&] {
+    bytes_ += sizeof(SchemaNode);
+    return std::make_shared<const SchemaNode>(std::move(node));
+  };
+  if (node.has_rules) return make();
   std::string key = key_of(node, is_others);
   if (const auto found = nodes_.find(key); found != nodes_.end()) return found->second;
-  SchemaPtr made = std::make_shared<const SchemaNode>(std::move(node));
+  SchemaPtr made = make();
   remember(nodes_, std::move(key), made);
   return made;
 }
@@ -207,6 +211,7 @@ std::shared_ptr<const RareKeywords> SchemaCompiler::compile_details(const json::
   }
   if (key.empty()) return nullptr;
   if (const auto found = details_.find(key); found != details_.end()) return found->second;
+  bytes_ += sizeof(RareKeywords);
   read_plain_keywords(schema, &details);
   const auto made = std::make_shared<const RareKeywords>(std::move(details));
   remember(details_, std::move(key), made);
@@ -234,7 +239,7 @@ void SchemaCompiler::compile_children(const json::Value& schema, SchemaNode& nod
 
 SchemaNode SchemaCompiler::compile(const json::Value& schema) {
   SchemaNode node;
-  if (!schema.is_object()) return node;
+  if (!schema.is_object() || is_full()) return node;
   node.type = type_of(schema);
   const std::string list_type = schema.get_string("x-kubernetes-list-type");
   if (list_type == "set") node.list_type = api::schema::ListType::kSet;

@@ -103,6 +103,11 @@ struct SchemaNode {
 // the compiler.
 class SchemaCompiler {
  public:
+  // `most_bytes` limits the fixed sizes of the parts that differ. Their texts grow only with the schema.
+  explicit SchemaCompiler(std::size_t most_bytes = SIZE_MAX) : most_bytes_(most_bytes) {}
+  // Whether the limit is exceeded. The results of compile() are then incomplete.
+  bool is_full() const { return bytes_ > most_bytes_; }
+
   // `schema` is a JSONSchemaProps. Keywords that are not allowed are ignored here; schema_rules.h rejects
   // them.
   SchemaNode compile(const json::Value& schema);
@@ -112,6 +117,8 @@ class SchemaCompiler {
   std::shared_ptr<const RareKeywords> compile_details(const json::Value& schema);
   SchemaPtr shared(SchemaNode node, bool is_others = false);
 
+  const std::size_t most_bytes_;
+  std::size_t bytes_ = 0;
   // The keys contain the addresses of parts, which the values keep alive.
   TextMap<SchemaPtr> nodes_;
   TextMap<std::shared_ptr<const RareKeywords>> details_;

@@ -161,13 +161,21 @@ void check_schemas(const json::Array& versions, api::StatusCauses& out) {
     return version.find_path({"subresources", "status"}) != nullptr;
   };
   custom::DefinitionCost cost{.copies = schemas.shared ? versions.size() : 1};
+  // A chain of `not` or `items` takes up to 70 times as much memory as its text.
+  constexpr std::size_t kMostCompiledBytes = 8 << 20;
+  custom::SchemaCompiler compiler(kMostCompiledBytes);
   for (std::size_t i = 0; i < versions.size(); ++i) {
     const json::Value* schema = versions[i].find_path({"schema", "openAPIV3Schema"});
     if (schema == nullptr) {
       errors.required(indexed("spec.versions", i) + ".schema.openAPIV3Schema");
       continue;
     }
-    const custom::SchemaNode compiled = custom::compile(*schema);
+    const custom::SchemaNode compiled = compiler.compile(*schema);
+    if (compiler.is_full()) {
+      return errors.forbidden("spec.versions",
+                              "the schemas have too many different parts, which need more than 8 MiB of "
+                              "memory: use fewer fields or versions");
+    }
     if (schemas.is_checked_in(i)) {
       const std::string path = schemas.path(i) + ".openAPIV3Schema";
       const bool status = schemas.shared ? std::any_of(versions.begin(), versions.end(), has_status)
