@@ -3,8 +3,10 @@
 #include <algorithm>
 #include <limits>
 
+#include "libs/api/meta/quantity.h"
 #include "libs/common/base/text_map.h"
 #include "libs/registry/admission/plugin.h"
+#include "libs/registry/documents/schema_walk.h"
 #include "libs/registry/validation/field_errors.h"
 
 namespace coxswain::registry {
@@ -80,16 +82,32 @@ json::Array merge_tolerations(const json::Array& own, const json::Array& of_clas
 
 // --- the plugin ------------------------------------------------------------------------------------
 
+bool has_same_amounts(const json::Object& own, const json::Object& fixed) {
+  return own.size() == fixed.size() && std::all_of(own.begin(), own.end(), [&](const json::Member& member) {
+           const json::Value* other = fixed.find(member.first);
+           if (other == nullptr || !other->is_string() || !member.second.is_string()) return false;
+           const auto a = api::Quantity::parse(member.second.as_string()),
+                      b = api::Quantity::parse(other->as_string());
+           return a.ok() && b.ok() && *a == *b;
+         });
+}
+
+// As in Kubernetes, the quantities of a pod are rounded, but not those of a class. So if the class has a
+// finer overhead than 1m, a pod cannot state it, and is refused after a webhook has changed the pod.
 std::string set_overhead(json::Value& spec, const json::Value& overhead) {
   static const json::Value none = json::Value::object();
   const json::Value* fixed = object_at(overhead, "podFixed");
   const json::Value* own = object_at(spec, "overhead");
-  if (own != nullptr && !own->as_object().empty() && !(*own == (fixed == nullptr ? none : *fixed)))
+  if (own != nullptr && !own->as_object().empty() &&
+      !has_same_amounts(own->as_object(), (fixed == nullptr ? none : *fixed).as_object()))
     return "pod rejected: Pod's Overhead doesn't match RuntimeClass's defined Overhead";
-  if (fixed == nullptr)
+  if (fixed == nullptr) {
     spec.erase("overhead");
-  else
-    spec.set("overhead", *fixed);
+    return {};
+  }
+  json::Value rounded = *fixed;
+  for (json::Member& amount : rounded.as_object()) round_to_milli(amount.second);
+  spec.set("overhead", std::move(rounded));
   return {};
 }
 

@@ -168,21 +168,6 @@ bool is_resource_list(const schema::Type& type, const schema::Field& field) {
          type.name.starts_with("io.k8s.api.core.");
 }
 
-// Rounds a canonical quantity up to thousandths. Returns whether it has changed.
-bool round_to_milli(json::Value& value) {
-  if (!value.is_string()) return false;
-  const std::string& text = value.as_string();
-  const bool has_exponent = text.ends_with("e-6") || text.ends_with("e-9");
-  if (!has_exponent && !text.ends_with('u') && !text.ends_with('n')) return false;
-  const auto exact = api::Quantity::parse(text);
-  if (!exact.ok() || std::abs(exact->milli_value()) == INT64_MAX) return false;
-  using Format = api::Quantity::Format;
-  value = api::Quantity::from_milli(exact->milli_value(),
-                                    has_exponent ? Format::kDecimalExponent : Format::kDecimalSi)
-              .to_string();
-  return true;
-}
-
 void defaults_at(const schema::Type& type, json::Value& object, bool& has_rounded) {
   if (!object.is_object()) return;
   for (const schema::Field& field : type.fields) {
@@ -401,6 +386,20 @@ std::size_t prune_unknown(const schema::Type& type, json::Value& object, std::ve
   Pruned seen{unknown};
   prune_at(type, object, DocumentPath{}, seen);
   return seen.default_bytes;
+}
+
+bool round_to_milli(json::Value& value) {
+  if (!value.is_string()) return false;
+  const std::string& text = value.as_string();
+  const bool has_exponent = text.ends_with("e-6") || text.ends_with("e-9");
+  if (!has_exponent && !text.ends_with('u') && !text.ends_with('n')) return false;
+  const auto exact = api::Quantity::parse(text);
+  if (!exact.ok() || std::abs(exact->milli_value()) == INT64_MAX) return false;
+  using Format = api::Quantity::Format;
+  value = api::Quantity::from_milli(exact->milli_value(),
+                                    has_exponent ? Format::kDecimalExponent : Format::kDecimalSi)
+              .to_string();
+  return true;
 }
 
 bool set_schema_defaults(const schema::Type& type, json::Value& object) {

@@ -20,6 +20,8 @@ std::size_t prune_unknown(const api::schema::Type& type, json::Value& object,
 // Also brings times and quantities into their canonical spelling. Idempotent. Returns whether it has rounded
 // a quantity.
 bool set_schema_defaults(const api::schema::Type& type, json::Value& object);
+// Rounds a canonical quantity up to thousandths. Returns whether it has changed.
+bool round_to_milli(json::Value& value);
 // Checks field types and required fields, and appends a cause for each error.
 void check_schema(const api::schema::Type& type, const json::Value& object, Causes& out);
 
