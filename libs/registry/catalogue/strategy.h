@@ -70,7 +70,8 @@ struct Context {
   const ClusterSettings* settings = nullptr;     // never null in a request
   std::vector<std::string>* warnings = nullptr;  // become `Warning: 299` headers; may be null
   AuditRecord* audit = nullptr;                  // takes annotations; null if the request is not recorded
-  // The ranges of the ServiceCIDRs that accept new Services. Only Strategy::allocate gets them.
+  // The ranges of further ServiceCIDRs. Strategy::allocate gets those that accept new Services, and the
+  // validation of such a kind gets all of them.
   std::span<const std::string> service_cidrs{};
 };
 

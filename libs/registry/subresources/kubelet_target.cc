@@ -30,9 +30,11 @@ std::string why_not_there(const std::string& address, std::int64_t port, const S
   // A cluster on one machine without a network has everything on loopback, the api-server included.
   if (traits->loopback && !on_loopback(self.address)) return "is a loopback address";
   const std::string ip = api::canonical_ip(address);
-  const std::optional<Ipv4Range> services = parse_service_range(self.service_cluster_ip_range);
   const std::optional<std::uint32_t> v4 = parse_ipv4(ip);
-  if (services && v4 && services->contains(*v4)) return "is in the range of Services";
+  for (const std::string& range : self.service_ranges) {
+    const std::optional<Ipv4Range> services = parse_service_range(range);
+    if (services && v4 && services->contains(*v4)) return "is in the range of Services";
+  }
   if (port == self.port && (ip == api::canonical_ip(self.address) || traits->loopback))
     return "is the api-server's own address";
   return {};

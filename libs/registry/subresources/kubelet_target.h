@@ -7,17 +7,18 @@
 
 #include <cstdint>
 #include <string>
+#include <vector>
 
 #include "libs/api/meta/status.h"
 #include "libs/http/client.h"
 
 namespace coxswain::registry {
 
-// The addresses that a Node must not report for its kubelet: the api-server's address and the Service range.
+// The addresses that a Node must not report for its kubelet: the api-server's address and the Service ranges.
 struct ServerPlace {
   std::string address;  // the api-server's advertised address
   std::int32_t port = 0;
-  std::string service_cluster_ip_range;
+  std::vector<std::string> service_ranges;
 };
 
 // Returns `client` with the node-specific options set. Fails with 500 if the node has no usable address.

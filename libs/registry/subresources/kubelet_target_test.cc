@@ -65,7 +65,7 @@ TEST_CASE("a kubelet must have an allowed address and its node's certificate") {
   };
   for (const Row& row : rows) {
     INFO(row.type << " " << row.address << " " << row.port << " from " << row.self);
-    const ServerPlace self{row.self, 6443, "10.96.0.0/16"};
+    const ServerPlace self{row.self, 6443, {"10.96.0.0/16"}};
     const auto client = kubelet_client_of(node_at(row.type, row.address, row.port), self, {});
     REQUIRE(client.ok() == row.good);
     if (!row.good) {
@@ -84,7 +84,7 @@ TEST_CASE("a refused address does not prevent the use of a valid address") {
   json::Value node = node_at("InternalIP", "169.254.1.1");
   node["status"]["addresses"].push_back(
       json::Value::object({{"type", "ExternalIP"}, {"address", "192.0.2.7"}}));
-  const auto client = kubelet_client_of(node, {"192.0.2.10", 6443, "10.96.0.0/16"}, {});
+  const auto client = kubelet_client_of(node, {"192.0.2.10", 6443, {"10.96.0.0/16"}}, {});
   REQUIRE(client.ok());
   CHECK(client->connect_to == "192.0.2.7:10250");
 }
@@ -161,4 +161,26 @@ TEST_CASE("the api-server refuses its own kubelet client certificate") {
       CHECK(ask(target, {group}) == 403);
     CHECK(ask("/livez", {group}) == 200);
   }
+}
+
+TEST_CASE("neither a kubelet nor an external IP may be in the range of a further ServiceCIDR") {
+  Cluster cluster;
+  cluster.json("POST", "/apis/networking.k8s.io/v1/servicecidrs", 201,
+               R"({"metadata":{"name":"more"},"spec":{"cidrs":["10.97.0.0/16"]}})");
+  const auto refusal = [&](const char* method, const std::string& path, int code,
+                           const std::string& body = {}) {
+    return cluster.json(method, path, code, body).get_string("message");
+  };
+  const std::string services = "/api/v1/namespaces/default/services";
+  const std::string service =
+      R"({"metadata":{"name":"s"},"spec":{"type":"LoadBalancer","ports":[{"port":1}])";
+  CHECK_THAT(refusal("POST", services, 422, service + R"(,"externalIPs":["10.97.0.5"]}})"),
+             Catch::Contains("may not be in the range of cluster IPs (10.97.0.0/16)"));
+  cluster.json("POST", services, 201, service + R"(,"externalIPs":["10.98.0.5"]}})");
+  CHECK_THAT(refusal("PUT", services + "/s/status", 422,
+                     service + R"(},"status":{"loadBalancer":{"ingress":[{"ip":"10.97.0.5"}]}}})"),
+             Catch::Contains("may not be in the range of cluster IPs (10.97.0.0/16)"));
+  cluster.json("POST", "/api/v1/nodes", 201, json::write(node_at("InternalIP", "10.97.0.5")));
+  CHECK_THAT(refusal("GET", "/api/v1/nodes/n1/proxy/pods", 500),
+             Catch::Contains("is in the range of Services"));
 }

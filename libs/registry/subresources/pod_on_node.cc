@@ -8,6 +8,7 @@
 #include "libs/registry/documents/stored_object.h"
 #include "libs/registry/request/respond.h"
 #include "libs/registry/subresources/kubelet_target.h"
+#include "libs/registry/system/service_cidrs.h"
 
 namespace coxswain::registry {
 namespace {
@@ -55,13 +56,14 @@ api::ApiResult<std::string> choose_container(const Call& call, const json::Value
                           known + "]");
 }
 
-api::ApiResult<http::ClientOptions> find_kubelet(const Core& core, const std::string& node_name) {
+api::ApiResult<http::ClientOptions> find_kubelet(Core& core, const std::string& node_name) {
   const Result<store::EntryPtr> entry = core.store.get("/registry/core/nodes/" + node_name);
   if (!entry.ok()) return status_of_read_error(entry.error(), {"", "nodes"}, node_name);
   COX_ASSIGN_OR_RETURN(const json::Value node, decode_stored(**entry));
   const Options& options = core.options;
-  const ServerPlace self{options.advertise_address, options.advertise_port,
-                         options.settings.service_cluster_ip_range};
+  COX_ASSIGN_OR_RETURN(ServiceCidrs cidrs, read_service_cidrs(core));
+  cidrs.all.push_back(options.settings.service_cluster_ip_range);
+  const ServerPlace self{options.advertise_address, options.advertise_port, std::move(cidrs.all)};
   return kubelet_client_of(node, self, options.kubelet_client);
 }
 

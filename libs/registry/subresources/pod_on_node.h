@@ -12,7 +12,7 @@ namespace coxswain::registry {
 api::ApiResult<json::Value> read_pod(const Call& call);
 // The name of the container that the query asks for, or of the only one in the pod.
 api::ApiResult<std::string> choose_container(const Call& call, const json::Value& pod);
-api::ApiResult<http::ClientOptions> find_kubelet(const Core& core, const std::string& node_name);
+api::ApiResult<http::ClientOptions> find_kubelet(Core& core, const std::string& node_name);
 api::Status refusal_of_kubelet(const Call& call, const http::ClientResponse& response);
 
 }  // namespace coxswain::registry

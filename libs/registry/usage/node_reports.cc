@@ -28,7 +28,7 @@ constexpr std::size_t kMostNodesForReuse = 32;  // with more nodes, connections 
 // A client is replaced after this time, so that the certificates of both sides are checked again.
 constexpr std::int64_t kClientKeptMs = 300'000;
 
-Result<NodeReport> ask_for_report(const Core& core, const std::string& node, KeptKubeletClient& kept,
+Result<NodeReport> ask_for_report(Core& core, const std::string& node, KeptKubeletClient& kept,
                                   std::stop_token stop) {
   const api::ApiResult<http::ClientOptions> kubelet = find_kubelet(core, node);
   if (!kubelet.ok()) return make_error(ErrorCode::kUnavailable, kubelet.error().message);

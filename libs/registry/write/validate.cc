@@ -9,6 +9,7 @@
 #include "libs/registry/documents/entry_limit.h"
 #include "libs/registry/documents/metadata_rules.h"
 #include "libs/registry/documents/schema_walk.h"
+#include "libs/registry/system/service_cidrs.h"
 #include "libs/registry/validation/address_fields.h"
 #include "libs/registry/validation/stored_mistakes.h"
 #include "libs/registry/write/admission.h"
@@ -99,7 +100,7 @@ void forgive_stored_mistakes(const Attempt& attempt, Causes& causes) {
   causes = without_stored_mistakes(std::move(causes), stored);
 }
 
-void run_rules_of_kind(const Attempt& attempt, Causes& causes) {
+void run_rules_of_kind(const Attempt& attempt, const Context& context, Causes& causes) {
   const Strategy& strategy = attempt.strategy();
   const json::Value* old = attempt.operation.old;
   const json::Value& object = attempt.operation.object;
@@ -107,7 +108,7 @@ void run_rules_of_kind(const Attempt& attempt, Causes& causes) {
   const bool is_status = attempt.rules == Rules::kStatus;
   if (const CustomKind* kind = custom_kind(attempt.resource()))
     return kind->check(old, object, is_status, causes, warnings);
-  run_strategy(attempt, attempt.call.context(), object, causes);
+  run_strategy(attempt, context, object, causes);
   forgive_stored_mistakes(attempt, causes);
   if (!causes.empty()) return;
   FieldErrors errors(causes);
@@ -137,7 +138,13 @@ api::ApiResult<void> check_object(Attempt& attempt) {
   if (!has_checked_types(attempt)) check_schema(*attempt.resource().type, object, causes);
   if (attempt.operation.old != nullptr) check_finalizers(attempt.old, object, causes);
   if (causes.empty() && attempt.rules == Rules::kObject) COX_RETURN_IF_ERROR(allocate(attempt));
-  run_rules_of_kind(attempt, causes);
+  ServiceCidrs cidrs;
+  if (attempt.strategy().allocate != nullptr) {
+    COX_ASSIGN_OR_RETURN(cidrs, read_service_cidrs(attempt.call.core));
+  }
+  Context context = attempt.call.context();
+  context.service_cidrs = cidrs.all;
+  run_rules_of_kind(attempt, context, causes);
   if (!causes.empty()) return invalid_object(attempt, std::move(causes));
   return {};
 }

@@ -97,19 +97,26 @@ std::vector<ChosenAddress> new_addresses(const json::Value* old, const json::Val
   return out;
 }
 
-// The cluster allocates the addresses of this range. A user who could choose one would take over, or cut off,
-// the Service that has it.
+// The cluster allocates the addresses of these ranges. A user who could choose one would take over, or cut
+// off, the Service that has it.
 void validate_not_in_service_range(const Context& context, const json::Value* old, const json::Value& object,
                                    FieldErrors& errors) {
   const std::vector<ChosenAddress> chosen = new_addresses(old, object);
   if (chosen.empty() || context.settings == nullptr) return;
-  const std::optional<Ipv4Range> range = parse_service_range(context.settings->service_cluster_ip_range);
+  std::vector<std::pair<Ipv4Range, std::string_view>> ranges;
+  const auto add = [&](std::string_view text) {
+    if (const std::optional<Ipv4Range> range = parse_service_range(text)) ranges.emplace_back(*range, text);
+  };
+  add(context.settings->service_cluster_ip_range);
+  for (const std::string& text : context.service_cidrs) add(text);
   for (const ChosenAddress& address : chosen) {
     const std::optional<std::uint32_t> ip = parse_ipv4(api::canonical_ip(address.ip));
-    if (!range || !ip || !range->contains(*ip)) continue;
-    errors.invalid(
-        address.path, address.ip,
-        "may not be in the range of cluster IPs (" + context.settings->service_cluster_ip_range + ")");
+    for (const auto& [range, text] : ranges) {
+      if (!ip || !range.contains(*ip)) continue;
+      errors.invalid(address.path, address.ip,
+                     "may not be in the range of cluster IPs (" + std::string(text) + ")");
+      break;
+    }
   }
 }
 
