@@ -24,7 +24,7 @@ class ApiServiceWatch {
   // servers.
   Result<void> read();
   // Maintains the APIServices of local_api_services.h. Call it after read(), and not after start().
-  void keep_local(const std::stop_token& stop) const;
+  void keep_local(bool at_start, const std::stop_token& stop) const;
   void catalogue_changed() { follower_.wake(); }  // any thread
   void start() { follower_.start(); }
   void stop();

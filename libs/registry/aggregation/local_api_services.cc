@@ -63,9 +63,10 @@ std::map<std::string, json::Value> local_api_services(const Catalogue& catalogue
   return all;
 }
 
-json::Value restored_api_service(const json::Value& stored, const json::Value& wanted) {
-  const auto is_kept = [](const json::Value& object) {
-    return object.get_string_path({"metadata", "labels", kAutomanagedLabel}) == "true";
+json::Value restored_api_service(const json::Value& stored, const json::Value& wanted, bool at_start) {
+  const auto is_kept = [at_start](const json::Value& object) {
+    const std::string label = object.get_string_path({"metadata", "labels", kAutomanagedLabel});
+    return label == "true" || (at_start && label == "onstart");
   };
   if (!is_kept(stored) || !is_kept(wanted) || spec_of(stored) == spec_of(wanted)) return nullptr;
   json::Value restored = stored;

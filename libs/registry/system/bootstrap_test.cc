@@ -431,3 +431,26 @@ TEST_CASE("the ServiceCIDR kubernetes has the range of the api-server that start
   cluster.restart(options);
   CHECK(ranges() == R"(["10.32.0.0/16"])");
 }
+
+TEST_CASE(
+    "a starting api-server restores the APIService of a built-in group, unless a user has taken it over") {
+  Cluster cluster;
+  const std::string path = "/apis/apiregistration.k8s.io/v1/apiservices/";
+  const auto change = [&](const std::string& name, const std::string& label) {
+    cluster.json(
+        "PATCH", path + name, 200,
+        R"({"spec":{"versionPriority":7},"metadata":{"labels":{"kube-aggregator.kubernetes.io/automanaged":)" +
+            label + "}}}",
+        "application/merge-patch+json");
+  };
+  const auto priority = [&](const std::string& name) {
+    return text(cluster.json("GET", path + name, 200), {"spec", "versionPriority"});
+  };
+  change("v1.apps", R"("onstart")");
+  change("v1.batch", R"("true")");
+  change("v1.policy", "null");
+  cluster.restart();
+  CHECK(priority("v1.apps") == "15");
+  CHECK(priority("v1.batch") == "15");
+  CHECK(priority("v1.policy") == "7");
+}
