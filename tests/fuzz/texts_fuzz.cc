@@ -60,6 +60,7 @@ void read_field(const std::string& text) {
     (void)registry::custom::find_format(format)(text);
   (void)pki::check_signing_request(text);
   (void)pki::check_certificates(text);
+  (void)pki::check_key_of_certificate(text, text);
 }
 
 // No input may be accepted as a token of this cluster, or as the claims of a token.

@@ -55,6 +55,15 @@ Bio open(const std::string& pem) {
   return {BIO_new_mem_buf(pem.data(), static_cast<int>(pem.size())), BIO_free};
 }
 
+// Returns the bytes of the first block whose name ends with `suffix`, or no bytes.
+std::string first_block(const std::string& pem, std::string_view suffix) {
+  const Bio bio = open(pem);
+  Block block = next_block(bio.get());
+  while (!block.name.empty() && !block.name.ends_with(suffix)) block = next_block(bio.get());
+  ERR_clear_error();
+  return std::move(block.bytes);
+}
+
 // OpenSSL and Go skip different kinds of damaged blocks and lines, so each could find another request.
 bool is_only_block(std::string_view pem, const std::string& bytes) {
   constexpr std::string_view kBegin = "-----BEGIN", kFirstLine = "-----BEGIN CERTIFICATE REQUEST-----";
@@ -119,6 +128,30 @@ Result<void> check_certificates(const std::string& pem) {
     if (certificate == nullptr) return bad("a certificate cannot be read");
   }
   if (blocks == 0) return bad("must contain at least one CERTIFICATE PEM block");
+  ERR_clear_error();
+  return {};
+}
+
+Result<void> check_key_of_certificate(const std::string& certificate_pem, const std::string& key_pem) {
+  constexpr std::size_t kLongestKey = 5'000;  // DER bytes; an RSA key with 8,192 bits takes 4,700
+  const std::string leaf = first_block(certificate_pem, "CERTIFICATE"),
+                    secret = first_block(key_pem, "PRIVATE KEY");
+  if (secret.empty() || secret.size() > kLongestKey || !tls::is_cheap_certificate(leaf)) return {};
+  const auto* at = reinterpret_cast<const unsigned char*>(leaf.data());
+  const std::unique_ptr<X509, decltype(&X509_free)> certificate(
+      d2i_X509(nullptr, &at, static_cast<long>(leaf.size())), X509_free);
+  const EVP_PKEY* const wanted = certificate == nullptr ? nullptr : X509_get0_pubkey(certificate.get());
+  ERR_clear_error();
+  if (wanted == nullptr) return {};
+  at = reinterpret_cast<const unsigned char*>(secret.data());
+  const std::unique_ptr<EVP_PKEY, decltype(&EVP_PKEY_free)> key(
+      tls::is_cheap_private_key(secret) ? d2i_AutoPrivateKey(nullptr, &at, static_cast<long>(secret.size()))
+                                        : nullptr,
+      EVP_PKEY_free);
+  if (key == nullptr) return bad("tls: failed to parse private key");
+  if (EVP_PKEY_get_base_id(key.get()) != EVP_PKEY_get_base_id(wanted))
+    return bad("tls: private key type does not match public key type");
+  if (EVP_PKEY_eq(key.get(), wanted) != 1) return bad("tls: private key does not match public key");
   ERR_clear_error();
   return {};
 }

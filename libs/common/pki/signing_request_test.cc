@@ -122,6 +122,9 @@ TEST_CASE("keys that are expensive to read are refused") {
   const Result<std::string> own_curve = read_file("libs/common/tls/own_curve.pem");
   REQUIRE(own_curve.ok());
   CHECK_FALSE(pki::check_certificates(*own_curve).ok());
+  const std::string damaged = "-----BEGIN PRIVATE KEY-----\nAAAA\n-----END PRIVATE KEY-----\n";
+  CHECK_FALSE(pki::check_key_of_certificate(kCertificate, damaged).ok());
+  CHECK(pki::check_key_of_certificate(*own_curve, damaged).ok());  // neither is read
   CHECK_FALSE(pki::check_signing_request(kOwnCurveRequest).ok());
   CHECK_FALSE(pki::check_signing_request(kLargeExponentRequest).ok());
   std::string many;

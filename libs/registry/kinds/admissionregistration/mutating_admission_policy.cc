@@ -1,5 +1,6 @@
 // MutatingAdmissionPolicies. admission/mutating_policies.cc runs them.
 #include "libs/registry/kinds/admissionregistration/policy_rules.h"
+#include "libs/registry/kinds/admissionregistration/reserved_names.h"
 
 namespace coxswain::registry {
 namespace {
@@ -39,7 +40,8 @@ Kind admissionregistration_mutating_admission_policy() {
            .default_object = default_policy,
            .validate_create = validate<validate_policy>,
            .validate_update = validate_changed_policy<validate<validate_policy>>,
-           .table_cell = policy_cell}};
+           .table_cell = policy_cell,
+           .warn = warn_of_reserved_name}};
 }
 
 }  // namespace coxswain::registry

@@ -1,5 +1,6 @@
 // MutatingAdmissionPolicyBindings: where a policy applies, and with which parameters.
 #include "libs/registry/kinds/admissionregistration/policy_rules.h"
+#include "libs/registry/kinds/admissionregistration/reserved_names.h"
 
 namespace coxswain::registry {
 namespace {
@@ -17,7 +18,8 @@ Kind admissionregistration_mutating_admission_policy_binding() {
            .allow_unconditional_update = false,
            .default_object = default_policy_binding,
            .validate_create = validate<validate_binding>,
-           .table_cell = policy_cell}};
+           .table_cell = policy_cell,
+           .warn = warn_of_reserved_name}};
 }
 
 }  // namespace coxswain::registry

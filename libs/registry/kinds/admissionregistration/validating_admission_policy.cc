@@ -2,6 +2,7 @@
 #include "libs/common/base/strings.h"
 #include "libs/common/base/text_map.h"
 #include "libs/registry/kinds/admissionregistration/policy_rules.h"
+#include "libs/registry/kinds/admissionregistration/reserved_names.h"
 
 namespace coxswain::registry {
 namespace {
@@ -84,7 +85,8 @@ Kind admissionregistration_validating_admission_policy() {
            .validate_create = validate_policy,
            .validate_update = validate_changed_policy<validate_policy>,
            .validate_status_update = validate_status,
-           .table_cell = policy_cell},
+           .table_cell = policy_cell,
+           .warn = warn_of_reserved_name},
           {{"io.k8s.api.admissionregistration.v1.NamedRuleWithOperations", 1}}};
 }
 

@@ -2,6 +2,7 @@
 #include "libs/common/base/text_map.h"
 #include "libs/common/json/string_list.h"
 #include "libs/registry/kinds/admissionregistration/policy_rules.h"
+#include "libs/registry/kinds/admissionregistration/reserved_names.h"
 
 namespace coxswain::registry {
 namespace {
@@ -34,7 +35,8 @@ Kind admissionregistration_validating_admission_policy_binding() {
            .allow_unconditional_update = false,
            .default_object = default_policy_binding,
            .validate_create = validate_binding,
-           .table_cell = policy_cell}};
+           .table_cell = policy_cell,
+           .warn = warn_of_reserved_name}};
 }
 
 }  // namespace coxswain::registry

@@ -1,6 +1,7 @@
 // Secrets.
 #include "libs/api/meta/names.h"
 #include "libs/common/base/strings.h"
+#include "libs/common/pki/signing_request.h"
 #include "libs/registry/kinds/data_rules.h"
 
 namespace coxswain::registry {
@@ -84,7 +85,6 @@ json::Value table_cell(const json::Value& object, std::string_view column, std::
   return nullptr;
 }
 
-// The key is not parsed, because a hostile one can take seconds.
 void warn(const json::Value*, const json::Value& object, Warnings& out) {
   if (object.get_string("type") != "kubernetes.io/tls") return;
   const auto text_of = [&](const char* key) {
@@ -104,6 +104,8 @@ void warn(const json::Value*, const json::Value& object, Warnings& out) {
     out.emplace_back("tls: failed to find any PEM data in key input");
   else if (!has(key, "PRIVATE KEY-----") && has(key, "BEGIN CERTIFICATE-----"))
     out.emplace_back("tls: found a certificate rather than a key in the PEM for the private key");
+  else if (const Result<void> fits = pki::check_key_of_certificate(certificate, key); !fits.ok())
+    out.push_back(fits.error().message);
 }
 
 }  // namespace
