@@ -4,6 +4,7 @@
 #include <sys/file.h>
 #include <unistd.h>
 
+#include <cerrno>
 #include <filesystem>
 #include <iostream>
 
@@ -18,6 +19,7 @@
 #include "libs/common/pki/signer.h"
 #include "libs/daemon/capabilities.h"
 #include "libs/http/client.h"
+#include "libs/http/shown_ca.h"
 
 namespace coxswain::cli {
 namespace {
@@ -203,33 +205,44 @@ Result<void> renew_once(const std::string& data_dir) {
   return {};
 }
 
-Result<http::ClientResponse> download_ca(const http::ClientOptions& server, const std::string& target) {
-  COX_ASSIGN_OR_RETURN(const auto client, http::make_client(server));
-  return client->send({.target = target, .max_body_bytes = 64 * 1024});
-}
-
 // Writes the CA with which the kubelet verifies its clients. The pinned CA vouches for the server that sends
 // it.
-Result<void> ensure_client_ca(const NodeOptions& options, const std::string& ca_pem) {
-  const std::string path = options.data_dir + "/pki/client-ca.crt";
-  if (!pki::is_serving_ca(ca_pem)) return write_when_changed(path, ca_pem, 0644);
-  // Until the node has joined, the file may be left from an attempt to join another cluster.
-  if (!joined_name(options.data_dir).empty() && pki::pin_ca(read_file(path).value_or("")).ok()) return {};
+Result<void> ensure_client_ca(const std::string& keys, const kubeconfig::Config& cluster) {
+  const std::string path = keys + "client-ca.crt";
+  if (!pki::is_serving_ca(cluster.ca_pem)) return write_when_changed(path, cluster.ca_pem, 0644);
+  if (pki::pin_ca(read_file(path).value_or("")).ok()) return {};
+  COX_ASSIGN_OR_RETURN(const auto client, http::make_client({.base_url = cluster.server,
+                                                             .certificate_pem_path = keys + "kubelet.crt",
+                                                             .key_pem_path = keys + "kubelet.key",
+                                                             .ca_pem = cluster.ca_pem}));
   COX_ASSIGN_OR_RETURN(const http::ClientResponse answer,
-                       download_ca({.base_url = options.server, .ca_pem = ca_pem}, "/cacerts?clients"));
+                       client->send({.target = "/cacerts?clients", .max_body_bytes = 64 * 1024}));
   const Result<pki::PinnedCa> ca = pki::pin_ca(answer.body);
-  if (answer.status != 200 || !ca.ok())
-    return make_error(ErrorCode::kUnavailable, options.server + " did not return the client CA (status " +
-                                                   std::to_string(answer.status) +
-                                                   "): try again when it is ready");
-  return write_when_changed(path, ca->pem, 0644);
+  if (answer.status == 200 && ca.ok()) return write_when_changed(path, ca->pem, 0644);
+  return make_error(ErrorCode::kUnavailable,
+                    cluster.server + " did not return the client CA (status " +
+                        std::to_string(answer.status) + "): " +
+                        (answer.status == 403 ? "check the ClusterRoleBinding system:cluster-ca-reader"
+                                              : "try again when it is ready"));
+}
+
+Result<pki::PinnedCa> ca_shown_by(const http::ClientOptions& server) {
+  const Result<std::string> pem = http::ask_for_ca(server);
+  if (pem.ok()) return pki::pin_ca(*pem);
+  if (pem.error().code != ErrorCode::kNotFound) return pem.error();
+  return make_error(
+      ErrorCode::kUnavailable,
+      pem.error().message +
+          ", so the token was not sent: check the address. If the api-server is older than this "
+          "coxctl, upgrade it first. A load balancer in front of it must pass TLS through");
 }
 
 // A mistyped api-server address must not replace the working address in the node's kubeconfigs.
 Result<void> check_new_server(const NodeOptions& options, const std::string& ca_pem) {
   const Result<kubeconfig::Config> used = kubeconfig::load(options.data_dir + "/kubeconfig/kubelet.conf");
   if (!used.ok() || used->server == options.server) return {};
-  const auto answer = download_ca({.base_url = options.server, .ca_pem = ca_pem}, "/cacerts");
+  COX_ASSIGN_OR_RETURN(const auto client, http::make_client({.base_url = options.server, .ca_pem = ca_pem}));
+  const auto answer = client->send({.target = "/livez", .max_body_bytes = 64 * 1024});
   if (answer.ok()) return {};
   return make_error(ErrorCode::kUnavailable, "the cluster does not answer at " + options.server + " (" +
                                                  answer.error().message + "), so this node keeps using " +
@@ -252,27 +265,22 @@ Result<std::string> find_pinned_ca(const NodeOptions& options) {
   http::ClientOptions server;
   server.base_url = options.server;
   server.insecure_skip_verify = true;  // nothing secret is sent, and the CA's hash is checked below
-  COX_ASSIGN_OR_RETURN(const http::ClientResponse answer, download_ca(server, "/cacerts"));
-  const Result<pki::PinnedCa> ca = pki::pin_ca(answer.body);
-  if (answer.status != 200 || !ca.ok())
-    return make_error(ErrorCode::kUnavailable, options.server + " did not return a cluster CA (status " +
-                                                   std::to_string(answer.status) +
-                                                   "): check the address, or try again when it is ready");
-  if (ca->hash != options.ca_hash)
+  COX_ASSIGN_OR_RETURN(const pki::PinnedCa ca, ca_shown_by(server));
+  if (ca.hash != options.ca_hash)
     return make_error(
         ErrorCode::kUnauthenticated,
         "the CA of " + options.server +
             " does not have the hash of --ca-cert-hash, so the token was not sent. This is another "
             "cluster, or an impostor: check the output of `coxctl node token`");
   // The hash covers only the key, so a machine on the path could have changed the rest of the certificate.
-  COX_ASSIGN_OR_RETURN(const http::ClientResponse verified,
-                       download_ca({.base_url = options.server, .ca_pem = ca->pem}, "/cacerts"));
-  if (verified.body != answer.body)
+  COX_ASSIGN_OR_RETURN(const pki::PinnedCa verified,
+                       ca_shown_by({.base_url = options.server, .ca_pem = ca.pem}));
+  if (verified.pem != ca.pem)
     return make_error(
         ErrorCode::kUnauthenticated,
         "the CA of " + options.server +
             " was changed on its way, so the token was not sent: check the network, and try again");
-  return ca->pem;
+  return ca.pem;
 }
 
 std::string joined_name(const std::string& data_dir) {
@@ -290,12 +298,16 @@ Result<void> ensure_node_credentials(const NodeOptions& options, const std::stri
   cluster.server = options.server;
   cluster.ca_pem = ca_pem;
   COX_RETURN_IF_ERROR(write_when_changed(keys + "ca.crt", ca_pem, 0644));
-  COX_RETURN_IF_ERROR(ensure_client_ca(options, ca_pem));
+  // Until the node has joined, this file may be left from an attempt to join another cluster.
+  if (joined_name(options.data_dir).empty() && ::unlink((keys + "client-ca.crt").c_str()) != 0 &&
+      errno != ENOENT)
+    return make_error(ErrorCode::kIo, "cannot remove " + keys + "client-ca.crt: remove it, and try again");
   const std::vector<NodeCertificate> certificates = certificates_of_node(options.name);
   for (const NodeCertificate& each : certificates) COX_RETURN_IF_ERROR(install_new_pair(keys + each.file));
   COX_RETURN_IF_ERROR(keep_join_key(keys));
   if (joined_name(options.data_dir).empty() || valid_for_ms(keys + "kubelet") <= 0)
     COX_RETURN_IF_ERROR(join_with_token(options, cluster, certificates.front()));
+  COX_RETURN_IF_ERROR(ensure_client_ca(keys, cluster));
   for (const NodeCertificate& wanted : certificates) {
     const std::string path = keys + wanted.file;
     if (valid_for_ms(path) < kMonthMs || (renewal == Renewal::kEarly && is_a_month_old(path))) {

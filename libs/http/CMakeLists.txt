@@ -5,7 +5,7 @@ coxswain_library(http_server
   DEPS cox_http_message cox_base cox_log PRIVATE_DEPS cox_tls PkgConfig::NGHTTP2 ZLIB::ZLIB Boost::headers OpenSSL::SSL OpenSSL::Crypto)
 # A failed Boost assertion throws (boost_assert.cc), so it ends one connection and not the process.
 target_compile_definitions(cox_http_server PRIVATE BOOST_ENABLE_ASSERT_HANDLER)
-coxswain_library(http_client SRCS call_loop.cc client.cc connect.cc curl_server.cc http2_client_session.cc multiplexing_client.cc tunnel.cc
+coxswain_library(http_client SRCS call_loop.cc client.cc connect.cc curl_server.cc http2_client_session.cc multiplexing_client.cc shown_ca.cc tunnel.cc
   DEPS cox_http_message cox_base cox_log
   PRIVATE_DEPS cox_threads cox_tls PkgConfig::NGHTTP2 CURL::libcurl OpenSSL::SSL OpenSSL::Crypto)
 coxswain_test(http_test

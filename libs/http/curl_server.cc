@@ -14,6 +14,7 @@
 
 #include "libs/common/tls/context.h"
 #include "libs/http/proxy.h"
+#include "libs/http/shown_ca.h"
 #include "libs/http/token.h"
 
 // Debian's libcurl brings GnuTLS along for LDAP and RTMP, which no client here may use. With this function,
@@ -119,6 +120,16 @@ CURLcode on_http2_context(CURL* handle, void* context, void* user) {
   return on_tls_context(handle, context, user);
 }
 
+// HTTP/1.1 is offered, too, because some load balancers refuse a client that has no protocol that they know.
+CURLcode on_context_for_ca(CURL* handle, void* context, void* user) {
+  const std::string protocols = std::string(kAsksForCa) + "\x08http/1.1";
+  if (SSL_CTX_set_alpn_protos(static_cast<SSL_CTX*>(context),
+                              reinterpret_cast<const unsigned char*>(protocols.data()),
+                              static_cast<unsigned>(protocols.size())) != 0)
+    return CURLE_OUT_OF_MEMORY;
+  return on_tls_context(handle, context, user);
+}
+
 int on_progress(void* user, curl_off_t, curl_off_t, curl_off_t, curl_off_t) {
   return static_cast<std::stop_token*>(user)->stop_requested() ? 1 : 0;
 }
@@ -192,6 +203,11 @@ CurlServer::CurlServer(ClientOptions server_options) : options(std::move(server_
 CurlServer::~CurlServer() { curl_slist_free_all(connect_to_); }
 
 void offer_http2(CURL* handle) { curl_easy_setopt(handle, CURLOPT_SSL_CTX_FUNCTION, on_http2_context); }
+
+void offer_to_take_ca(CURL* handle) {
+  curl_easy_setopt(handle, CURLOPT_SSL_ENABLE_ALPN, 0L);
+  curl_easy_setopt(handle, CURLOPT_SSL_CTX_FUNCTION, on_context_for_ca);
+}
 
 void end_when_stopped(CURL* handle, std::stop_token& stop) {
   curl_easy_setopt(handle, CURLOPT_XFERINFOFUNCTION, on_progress);

@@ -37,6 +37,8 @@ constexpr std::size_t kMaxErrorBody = 1024 * 1024;  // see Client::stream()
 // Offers HTTP/2 in the TLS handshake without telling libcurl, for a caller that speaks it itself. Call it
 // after configure().
 void offer_http2(CURL* handle);
+// Makes the TLS handshake ask for the server's CA (shown_ca.h). Call it after configure().
+void offer_to_take_ca(CURL* handle);
 
 // Makes the handle abort its transfer soon after `stop` is requested. `stop` must outlive the transfer.
 void end_when_stopped(CURL* handle, std::stop_token& stop);

@@ -19,10 +19,11 @@ class RenewingContext final : public TlsContext {
 }  // namespace
 
 Result<std::shared_ptr<TlsContext>> make_renewing_tls_context(const TlsConfig& config, Protocols protocols) {
-  COX_ASSIGN_OR_RETURN(auto context,
-                       Reloaded<TlsContext>::open(
-                           {config.certificate_pem_path, config.key_pem_path, config.client_ca_pem_path},
-                           [config, protocols] { return make_tls_context(config, protocols); }));
+  COX_ASSIGN_OR_RETURN(
+      auto context,
+      Reloaded<TlsContext>::open({config.certificate_pem_path, config.key_pem_path, config.client_ca_pem_path,
+                                  config.shown_ca_pem_path},
+                                 [config, protocols] { return make_tls_context(config, protocols); }));
   return std::shared_ptr<TlsContext>(std::make_shared<RenewingContext>(std::move(context)));
 }
 

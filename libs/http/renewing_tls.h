@@ -1,4 +1,4 @@
-// A server's TLS context that is reloaded when its certificate, its key or the client CA changes on disk. New
+// A server's TLS context that is reloaded when its certificate, its key or a CA changes on disk. New
 // connections then use the new files. Thread-safe.
 #pragma once
 

@@ -126,6 +126,7 @@ struct TlsConfig {
   std::string key_pem_path;
   std::string client_ca_pem_path;  // the CA that verifies client certificates, if presented
   bool require_client_certificate = false;
+  std::string shown_ca_pem_path{};  // its first certificate is for clients that ask for the CA (shown_ca.h)
 };
 
 struct ServerOptions {

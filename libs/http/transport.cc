@@ -6,11 +6,13 @@
 #include <sys/socket.h>
 
 #include <openssl/err.h>
+#include <openssl/pem.h>
 #include <openssl/ssl.h>
 
 #include "libs/common/log/contain.h"
 #include "libs/common/tls/context.h"
 #include "libs/http/gathered_records.h"
+#include "libs/http/shown_ca.h"
 #include "libs/http/tls_sessions.h"
 
 namespace coxswain::http {
@@ -252,6 +254,38 @@ class TlsTransport final : public Transport {
   bool needs_socket_ = false;      // the last read() has found no whole record
 };
 
+void free_chain(void*, void* chain, CRYPTO_EX_DATA*, int, long, void*) {
+  sk_X509_pop_free(static_cast<STACK_OF(X509)*>(chain), X509_free);
+}
+
+// The slot of a context for the issuers that a client gets if it asks for the CA. The context owns them,
+// because an unfinished handshake keeps only the context alive.
+int shown_chain_index() {
+  static const int index = SSL_CTX_get_ex_new_index(0, nullptr, nullptr, nullptr, free_chain);
+  return index;
+}
+
+Result<void> prepare_shown_chain(SSL_CTX* context, const std::string& ca_path) {
+  STACK_OF(X509)* issuers = nullptr;
+  SSL_CTX_get0_chain_certs(context, &issuers);
+  STACK_OF(X509)* const chain = issuers == nullptr ? sk_X509_new_null() : X509_chain_up_ref(issuers);
+  const std::unique_ptr<BIO, decltype(&BIO_free)> file(BIO_new_file(ca_path.c_str(), "r"), BIO_free);
+  X509* const ca = file == nullptr ? nullptr : PEM_read_bio_X509(file.get(), nullptr, nullptr, nullptr);
+  const bool is_added = ca != nullptr && sk_X509_push(chain, ca) > 0;
+  if (is_added && SSL_CTX_set_ex_data(context, shown_chain_index(), chain) == 1) return {};
+  if (!is_added) X509_free(ca);
+  sk_X509_pop_free(chain, X509_free);
+  return make_error(ErrorCode::kInvalidArgument,
+                    "cannot use the CA certificate " + ca_path + ": " + tls::openssl_error());
+}
+
+// A match inside of another protocol's name does no harm, because the CA is not secret.
+void show_ca_if_asked(SSL* ssl, std::string_view protocols) {
+  if (protocols.find(kAsksForCa) == std::string_view::npos) return;
+  if (void* const chain = SSL_CTX_get_ex_data(SSL_get_SSL_CTX(ssl), shown_chain_index()))
+    SSL_set1_chain(ssl, static_cast<STACK_OF(X509)*>(chain));
+}
+
 class TlsContextImpl final : public TlsContext {
  public:
   explicit TlsContextImpl(tls::Context context) : context_(std::move(context)) {}
@@ -275,8 +309,9 @@ void allow_resumption(SSL_CTX* context) {
 }
 
 template <Protocols kOffered>
-int select_protocol(SSL*, const unsigned char** out, unsigned char* out_size, const unsigned char* in,
+int select_protocol(SSL* ssl, const unsigned char** out, unsigned char* out_size, const unsigned char* in,
                     unsigned in_size, void*) {
+  show_ca_if_asked(ssl, {reinterpret_cast<const char*>(in), in_size});
   constexpr std::string_view kList = kOffered == Protocols::kHttp1 ? "\x08http/1.1" : "\x02h2\x08http/1.1";
   const int found =
       SSL_select_next_proto(const_cast<unsigned char**>(out), out_size,
@@ -298,6 +333,8 @@ Result<std::shared_ptr<TlsContext>> make_tls_context(const TlsConfig& config, Pr
                                                             : &select_protocol<Protocols::kHttp1AndHttp2>,
                              nullptr);
   COX_RETURN_IF_ERROR(tls::use_certificate(context, config.certificate_pem_path, config.key_pem_path));
+  if (!config.shown_ca_pem_path.empty())
+    COX_RETURN_IF_ERROR(prepare_shown_chain(context, config.shown_ca_pem_path));
   if (!config.client_ca_pem_path.empty()) {
     COX_RETURN_IF_ERROR(tls::trust(context, config.client_ca_pem_path));
     SSL_CTX_set_client_CA_list(context, SSL_load_client_CA_file(config.client_ca_pem_path.c_str()));

@@ -467,7 +467,7 @@ TEST_CASE("tables, partial metadata and YAML") {
             .starts_with("k8s"));
 }
 
-TEST_CASE("only health, version and /cacerts are served without credentials") {
+TEST_CASE("only health and version are served without credentials") {
   std::unique_ptr<store::Store> store = std::move(store::open_memory_store().value());
   Registry registry(*store, Options{});
   const auto status = [&](const std::string& target) {
@@ -481,10 +481,7 @@ TEST_CASE("only health, version and /cacerts are served without credentials") {
   CHECK(status("/readyz") == 500);  // not bootstrapped
   CHECK(status("/api/v1/namespaces") == 401);
   CHECK(status("/metrics") == 401);
-  // A joining machine needs the CA to verify the server before it sends its token.
-  CHECK(status("/cacerts") == 200);
-  CHECK(status("/cacerts?clients") == 200);
-  for (const char* path : {"/", "/cacerts/ca.key", "/cacertsx", "/api", "/apis", "/openapi/v2",
+  for (const char* path : {"/", "/cacerts", "/cacerts?clients", "/api", "/apis", "/openapi/v2",
                            "/openid/v1/jwks", "/store/v1/status"}) {
     INFO(path);
     CHECK(status(path) == 401);

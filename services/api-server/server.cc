@@ -188,7 +188,8 @@ Result<std::unique_ptr<http::Server>> listen(const ServerOptions& options,
   edge.max_connections = std::min(
       edge.max_connections, descriptors_for_connections(limit) - registry::descriptors_for_backends(limit));
   edge.tls = {certificates.serving.certificate_path, certificates.serving.key_path,
-              certificates.authorities.client.certificate_path, false};
+              certificates.authorities.client.certificate_path, false,
+              certificates.authorities.serving.certificate_path};
   edge.on_own_error = [&gate](int status) {
     if (registry::Registry* ready = gate.load(std::memory_order_acquire)) ready->note_transport_error(status);
   };

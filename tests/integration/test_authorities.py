@@ -104,7 +104,7 @@ def test_only_the_serving_ca_vouches_for_servers(s):
         equal(s.call("GET", f"/api/v1/nodes/{ca}/proxy/pods").status == 200, ca == "ca", f"a kubelet with a certificate of {ca}")
     serving = (s.data / "pki/ca.crt").read_bytes()
     equal(serving.count(b"BEGIN"), 1, "the certificates in ca.crt")
-    equal(s.call("GET", "/cacerts", context=s.tls(None)).body, serving, "what joining machines trust")
+    equal(s.call("GET", "/cacerts").body, serving, "the published CA")
     for file in (s.data / "kubeconfig").iterdir():
         check(f"certificate-authority-data: {base64.b64encode(serving).decode()}\n" in file.read_text(), f"what {file.name} trusts")
 

@@ -4,7 +4,7 @@ import contextlib
 import socketserver
 import threading
 
-from backends import created
+from backends import Backend, created, issue, user
 from server import *
 
 REQUESTS = "/apis/certificates.k8s.io/v1/certificatesigningrequests"
@@ -259,6 +259,40 @@ def test_wrong_tokens_and_a_wrong_hash(s):
         equal(s.call("PATCH", f"{SECRETS}/bootstrap-token-{token[:6]}", json.dumps({"stringData": change}), MERGE).status, 200, change)
         refused(join(s, "a", "worker", token, server, ca_hash), "wrong or has expired")
     equal(s.call("GET", REQUESTS).json()["items"], [], "requests")
+
+
+def test_only_tokens_and_nodes_may_read_the_cas(s):
+    line = new_token(s)
+    with controllers(s):
+        succeeds(join(s, "a", "worker", *line))
+    other = user(s, "other", {"apiGroups": [""], "resources": ["pods"], "verbs": ["get"]})
+    for how, status in (({"context": s.tls(None)}, 401), ({"context": other}, 403), (bearer(s, new_token(s)[0]), 200),
+                        ({"context": identity(s, "a", "kubelet")}, 200)):
+        equal([s.call("GET", path, **how).status for path in ("/cacerts", "/cacerts?clients")], [status] * 2, how)
+    (s.home / "a/pki/client-ca.crt").unlink()
+    succeeds(node(s, "renew", "--data-dir", s.home / "a"))
+    for name in ("ca.crt", "client-ca.crt"):
+        equal((s.home / "a/pki" / name).read_text(), (s.data / "pki" / name).read_text(), name)
+
+
+def test_the_handshake_has_the_ca_only_for_clients_that_ask(s):
+    address = new_token(s)[1].removeprefix("https://")
+    ca = (s.data / "pki/ca.crt").read_bytes()
+    for version in ("-tls1_2", "-tls1_3"):
+        for protocols, count in (("coxswain-ca,http/1.1", 1), ("h2,http/1.1", 0)):
+            shown = openssl("s_client", "-connect", address, "-showcerts", version, "-alpn", protocols, stdin=b"")
+            equal(shown.count(ca), count, f"the CAs with {version} and {protocols}")
+
+
+def test_an_impostor_that_shows_the_ca_gets_no_request(s):
+    token, _, ca_hash = new_token(s)
+    forged, key = issue(s, "/CN=kube-apiserver", ca="client-ca")
+    for shown, words in (("", "older than this coxctl"), ((s.data / "pki/ca.crt").read_text(), "because of a certificate")):
+        (s.home / "chain").write_text(forged.read_text() + shown)
+        impostor = Backend(lambda request: request.reply({}), certificate=(s.home / "chain", key))
+        refused(join(s, "a", "worker", token, f"https://127.0.0.1:{impostor.port}", ca_hash), words)
+        equal(impostor.requests, 0, "the requests to the impostor")
+    check(not (s.home / "a").exists(), "nothing is written for an impostor")
 
 
 def test_a_name_is_given_once(s):

@@ -370,8 +370,6 @@ void respond_public_keys(const CallPtr& call) {
 }  // namespace
 
 bool is_public_path(std::string_view path) {
-  // Joining nodes verify the CA certificate against a hash before they send their token.
-  if (path == "/cacerts") return true;
   if (is_console_path(path)) return console_audience() == ConsoleAudience::kEveryone;
   for (const std::string_view open : {"/healthz", "/livez", "/readyz", "/version"}) {
     if (path == open || (path.size() > open.size() && path.rfind(open, 0) == 0 && path[open.size()] == '/'))

@@ -127,6 +127,7 @@ constexpr Line kLines[] = {
     // of users with the last two roles.
     {"system:node-bootstrapper", "create,get,list,watch", "certificates.k8s.io",
      "certificatesigningrequests"},
+    {"system:cluster-ca-reader", "get", "", "/cacerts"},
     {kNewNodeRole, "create", "certificates.k8s.io", "certificatesigningrequests/nodeclient"},
     {kOwnNodeRole, "create", "certificates.k8s.io", "certificatesigningrequests/selfnodeclient"},
 
@@ -281,6 +282,8 @@ constexpr Subject kSubjects[] = {
     {"system:public-info-viewer", "Group", "system:authenticated"},
     {"system:public-info-viewer", "Group", "system:unauthenticated"},
     {"system:node-bootstrapper", "Group", pki::kJoiningGroup},
+    {"system:cluster-ca-reader", "Group", pki::kJoiningGroup},
+    {"system:cluster-ca-reader", "Group", "system:nodes"},
     {kNewNodeRole, "Group", pki::kJoiningGroup},
     {kOwnNodeRole, "Group", "system:nodes"},
     {"system:node-proxier", "User", "system:kube-proxy"},
