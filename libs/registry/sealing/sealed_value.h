@@ -26,8 +26,13 @@ struct PlainValue {
   std::size_t splice_at = store::kNoSplice;
 };
 
-// Also true for formats of later releases, which cannot be opened.
-inline bool is_sealed(std::string_view value) { return value.starts_with("sealed:"); }
+// Also true for formats of later releases, which cannot be opened, and for a value whose first word is
+// damaged, which must not be served as an object. No plain value has a zero byte.
+inline bool is_sealed(std::string_view value) {
+  constexpr std::string_view kWord = "sealed:", kAfterWord("v1:\0", 4);
+  return value.starts_with(kWord) ||
+         (value.size() > kWord.size() && value.substr(kWord.size()).starts_with(kAfterWord));
+}
 // Returns nullopt if the value is not sealed in a format that this release knows.
 std::optional<KeyNumber> key_number_of(std::string_view value);
 
