@@ -108,6 +108,8 @@ void Registry::begin_shutdown() {
   endpoints_->stop();
 }
 
+void Registry::cancel_webhook_calls() { core_->webhooks.stop(); }
+
 void Registry::end_shutdown() {
   core_->turns.stop();
   core_->flow_control->stop();

@@ -106,6 +106,9 @@ class Registry {
   // Makes readyz fail and ends watches; responses in flight continue. If there are other api-servers, removes
   // this one from the endpoints of the Service `kubernetes`, which takes up to 3 s.
   void begin_shutdown();
+  // Makes the requests that wait for webhooks fail, and all later ones that need a webhook. Call it after
+  // begin_shutdown(), while the HTTP server can still send their answers.
+  void cancel_webhook_calls();
   // Call it when no more requests arrive. It stops the threads, so that only the store's own callbacks still
   // use the store. Then close the store, which answers the requests that still wait for it, and finally the
   // server and the registry.

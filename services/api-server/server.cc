@@ -260,6 +260,20 @@ Result<void> check_empty_member(const ServerOptions& options) {
   return refuse(" has no store, and --initial-cluster names no other member that could have the data");
 }
 
+// Requests that wait for a slow webhook fail before their connections are closed. So their clients and the
+// audit log learn that nothing was written.
+void stop_serving(registry::Registry& registry, http::Server& server) {
+  constexpr std::int64_t kGraceMs = 5'000, kWebhookGraceMs = 4'000;
+  registry.begin_shutdown();
+  {
+    const std::jthread canceller([&registry](const std::stop_token& stop) {
+      if (sleep_for_ms(kWebhookGraceMs, stop)) registry.cancel_webhook_calls();
+    });
+    server.shutdown(kGraceMs);
+  }
+  registry.end_shutdown();
+}
+
 }  // namespace
 
 Result<void> issue_cluster(const ServerOptions& options) {
@@ -338,9 +352,7 @@ Result<void> run(const ServerOptions& options, const std::function<void()>& wait
     registry::keep_sieves_prepared(*store, registry->catalogue(), stop);
   });
   const Result<void> started = start_and_wait(options, *registry, advertise, *server, wait_for_stop);
-  registry->begin_shutdown();
-  server->shutdown(5'000);
-  registry->end_shutdown();
+  stop_serving(*registry, *server);
   sieves = {};
   if (history != nullptr) history->stop();
   notes = {};     // stopping the thread records the last revision

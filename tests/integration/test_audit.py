@@ -325,6 +325,36 @@ def test_the_bodies_of_encrypted_kinds_are_not_recorded(s):
     equal(events_of(s, account)[1]["level"], "RequestResponse", "the level of another kind")
 
 
+@starts_itself
+def test_an_encrypted_object_at_the_url_of_another_kind_is_not_recorded(s):
+    start_with_rule(s, {"level": "RequestResponse"}, "--encrypt-resources", "configmaps,widgets.example.com")
+    accounts = f"{DEFAULT}/serviceaccounts"
+    secret, config, widget = ({"apiVersion": version, "kind": kind, "metadata": {"name": "a"}, "data": {"k": CANARY}}
+                              for version, kind in (("v1", "Secret"), ("v1", "ConfigMap"), ("example.com/v1", "Widget")))
+    lists = ({"apiVersion": "v1", "kind": "List", "items": [secret]}, {"kind": "SecretList", "items": [{"data": {"k": CANARY}}]}, [secret])
+    for body in (secret, config, widget, *lists):
+        for answer in (s.call("POST", accounts, json.dumps(body)), s.call("POST", f"{DEFAULT}/secret", json.dumps(body)),
+                       patch(s, f"{accounts}/default", json.dumps(body))):
+            file = "refused.log" if answer.status == 404 else "audit.log"
+            check(CANARY not in json.dumps(events_of(s, answer, file)), f"the log has {body} after the answer {answer.status}")
+    wrong = {"apiVersion": "v1", "kind": "Pod", "metadata": {"name": "a"}}
+    equal(events_of(s, s.call("POST", accounts, wrong))[1]["requestObject"], wrong, "a kind that is not encrypted")
+
+
+def test_a_write_that_waits_for_a_webhook_is_answered_at_a_shutdown(s):
+    stopped = threading.Event()
+    hook = Backend(lambda request: stopped.wait(30), certificate=issue(s, "/CN=hook"))
+    created(s, "/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations", {"metadata": {"name": "w"}, "webhooks": [{
+        "name": "w.example.com", "sideEffects": "None", "admissionReviewVersions": ["v1"], "timeoutSeconds": 30, "failurePolicy": "Ignore",
+        "rules": [{"apiGroups": [""], "apiVersions": ["v1"], "resources": ["configmaps"], "operations": ["CREATE"]}],
+        "clientConfig": {"url": f"https://127.0.0.1:{hook.port}", "caBundle": ca_bundle(s)}}]})
+    stopper = threading.Thread(target=lambda: (wait_until("the webhook is called", 30, lambda: hook.requests, 0.01), s.stop(), stopped.set()))
+    stopper.start()
+    answer = s.put_map("waits", {})
+    stopper.join()
+    equal((answer.status, events_of(s, answer)[-1]["responseStatus"]["code"]), (503, 503), "the answer and its record")
+
+
 def test_admission_adds_annotations(s):
     admission = "/apis/admissionregistration.k8s.io/v1"
     rules = [{"apiGroups": [""], "apiVersions": ["v1"], "resources": ["pods"], "operations": ["CREATE"]}]

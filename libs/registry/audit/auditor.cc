@@ -39,10 +39,15 @@ api::ApiResult<json::Value> decode_body(const AuditEvent::Body& body) {
 // body is left out.
 void complete_text(AuditEvent& event) {
   constexpr std::size_t kMostBytes = 512 << 10;  // YAML aliases can make a body much larger
+  bool is_request_sealed = false;
   for (const AuditEvent::Body& body : event.bodies) {
     api::ApiResult<json::Value> object = decode_body(body);
-    if (!object.ok() || object->get_string("kind") == "Secret")
-      continue;  // never log a Secret, even if it was sent to the URL of another kind
+    if (!object.ok()) continue;
+    if (event.sealed.appear_in(*object)) {
+      is_request_sealed = true;  // the request comes first
+      continue;
+    }
+    if (is_request_sealed && object->get_string("kind") == "Status") continue;  // errors can quote values
     if (event.omits_managed_fields) drop_managed_fields(*object);
     const std::string text = json::write_start(*object, kMostBytes + 16);
     if (text.size() <= kMostBytes) event.text.append(",\"").append(body.field).append("\":").append(text);

@@ -9,6 +9,7 @@
 #include "libs/registry/audit/event_sender.h"
 #include "libs/registry/audit/log_file.h"
 #include "libs/registry/audit/policy.h"
+#include "libs/registry/audit/sealed_kinds.h"
 #include "libs/registry/audit/shares.h"
 #include "libs/registry/request/media.h"
 #include "libs/registry/request/user_places.h"
@@ -51,6 +52,7 @@ struct AuditEvent {
   bool is_frequent = false;  // see AuditShares::take()
   bool is_bulk = false;      // the Auditor also sets it if the user's share is used up
   std::string payer{};       // the Auditor sets it if there are bodies
+  SealedKinds sealed{};      // bodies with these kinds are left out
 };
 
 class Auditor {

@@ -116,8 +116,15 @@ AuditDecision decide_audit(const AuditPolicy& policy, const UserInfo& sender, Ac
   return policy.decide(sender, access);
 }
 
+// Returns nullopt if the store cannot tell what is sealed.
+std::optional<sealing::SealedPrefixes> sealed_prefixes_of(const Call& call) {
+  const Result<store::EntryPtr> row = call.core.store.get(sealing::kSealedPrefixesKey);
+  if (!row.ok() && row.error().code != ErrorCode::kNotFound) return std::nullopt;
+  return sealing::SealedPrefixes{row.ok() ? *row : nullptr};
+}
+
 // The objects of --encrypt-resources must not reach the disk in plain text.
-bool is_sealed(const Call& call, const Access& access) {
+bool is_sealed(const Call& call, const Access& access, const sealing::SealedPrefixes& sealed) {
   const CatalogueEntry* kind = call.catalogue->find(access.group, access.resource);
   // The request may be faster than this api-server's knowledge of its definition.
   const std::string prefix = kind != nullptr ? key_prefix(*kind->resource, "")
@@ -126,9 +133,7 @@ bool is_sealed(const Call& call, const Access& access) {
                                                    .append("/")
                                                    .append(access.resource)
                                                    .append("/");
-  const Result<store::EntryPtr> row = call.core.store.get(sealing::kSealedPrefixesKey);
-  if (!row.ok()) return row.error().code != ErrorCode::kNotFound;
-  return sealing::SealedPrefixes{*row}.covers(prefix);
+  return sealed.covers(prefix);
 }
 
 // A request that may get the values of Secrets follows the rule for lists of Secrets, if that records it.
@@ -153,9 +158,10 @@ std::shared_ptr<AuditRecord> AuditRecord::begin(const Call& call, const http::Re
   AuditDecision decision =
       decide_audit(policy, sender_of(call), access_for_policy(policy, sender_of(call), access, head), head);
   if (decision.level == AuditLevel::kNone) return nullptr;
-  if (decision.level > AuditLevel::kMetadata && is_sealed(call, access))
-    decision.level = AuditLevel::kMetadata;
+  const auto sealed = decision.level > AuditLevel::kMetadata ? sealed_prefixes_of(call) : std::nullopt;
+  if (!sealed || is_sealed(call, access, *sealed)) decision.level = AuditLevel::kMetadata;
   auto record = std::make_shared<AuditRecord>(call, head, access, decision, is_refusal);
+  if (record->records_request()) record->sealed_ = SealedKinds::of(*call.catalogue, sealed->resources());
   if (!authorization) return record;
   Access decisive = access;
   if (has_resource && reaches_into_pod(info, head)) decisive.verb = "create";
@@ -341,9 +347,10 @@ void AuditRecord::emit(AuditStage stage, std::vector<AuditEvent::Body> bodies) {
     add_text(text, ":", value, value.size());
   }
   if (authorization_ || !annotations_.empty()) text += '}';
-  auditor_->add(
-      {std::move(text), std::move(bodies), class_, decision_.omits_managed_fields, is_frequent_, is_bulk_},
-      payer_);
+  AuditEvent event{std::move(text), std::move(bodies), class_, decision_.omits_managed_fields,
+                   is_frequent_,    is_bulk_};
+  if (!event.bodies.empty()) event.sealed = std::move(sealed_);
+  auditor_->add(std::move(event), payer_);
 }
 
 }  // namespace coxswain::registry

@@ -67,6 +67,7 @@ class AuditRecord {
   // mutex_ guards all fields below.
   std::string head_;  // the JSON that all stages share; it ends inside of objectRef, if there is one
   AuditClass class_;
+  SealedKinds sealed_;  // set if the level records bodies
   std::string name_;
   std::optional<std::string> secrets_ns_;  // of mark_secret_read(); empty if there were several namespaces
   std::map<std::string, std::string> annotations_;

@@ -33,7 +33,7 @@ api::ApiResult<void> send_questions(const CallPtr& call, Remembered& remembered,
     question.send([call, go_on, left, &place, &remembered](json::Value answer) {
       place = std::move(answer);
       if (left->fetch_sub(1) != 1) return;
-      // The I/O threads stop before the open calls are cancelled.
+      // The I/O threads may have stopped when an open call is cancelled.
       if (!call->on_worker && (call->core.stopping || has_large_answers(remembered))) call->on_worker = true;
       go_on_in_turn(call, go_on);
     });
