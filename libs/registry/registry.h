@@ -34,6 +34,7 @@ struct Options {
   bool authenticate = true;        // if false, every client is an administrator (for tests without TLS)
   bool authorize = true;           // false: all users may do everything except administer the store
   bool extends_pod_tokens = true;  // whether the default token of a pod is valid for a year
+  std::vector<std::string> token_issuers;  // see AccountTokens::issuers(); empty: the default one
   // How to reach kubelets (certificates); base_url is filled in per node.
   http::ClientOptions kubelet_client;
   std::int64_t event_ttl_ms = 3'600'000;

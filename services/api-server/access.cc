@@ -6,6 +6,7 @@
 #include "libs/common/base/strings.h"
 #include "libs/common/files/whole_file.h"
 #include "libs/registry/admission/optional_plugins.h"
+#include "libs/registry/authentication/account_tokens.h"
 #include "libs/registry/authentication/external_tokens.h"
 #include "libs/registry/authorization/webhook.h"
 #include "libs/registry/write/admission.h"
@@ -49,6 +50,25 @@ Result<std::string> configuration_of(const AccessOptions::Oidc& flags) {
                                     {"jwt", Value::array({one})}}));
 }
 
+Result<void> configure_account_tokens(const AccessOptions& options, registry::Options& out) {
+  // Each issuer is an audience of the pods' tokens, which must stay below 8 KiB.
+  constexpr std::size_t kMostIssuers = 8, kMostIssuerBytes = 255;
+  if (options.token_issuers.size() > kMostIssuers)
+    return bad_flag("--service-account-issuer may be given 8 times at most");
+  for (const std::string& issuer : options.token_issuers) {
+    const auto is_visible = [](char c) { return c > ' ' && c <= '~'; };
+    if (issuer.empty() || issuer.size() > kMostIssuerBytes || !std::ranges::all_of(issuer, is_visible))
+      return bad_flag(
+          "--service-account-issuer must be a URL or a name of 1 to 255 ASCII characters without spaces");
+    if (std::ranges::count(options.token_issuers, issuer) > 1)
+      return bad_flag("--service-account-issuer names " + issuer + " twice");
+  }
+  out.token_issuers = options.token_issuers;
+  if (out.token_issuers.empty()) out.token_issuers = {registry::kDefaultTokenIssuer};
+  out.extends_pod_tokens = options.extends_pod_tokens;
+  return {};
+}
+
 Result<void> configure_authentication(const AccessOptions& options, registry::Options& out) {
   ExternalTokens::Source issuers = file_source("--authentication-config", options.authentication_config);
   if (options.oidc != AccessOptions::Oidc()) {
@@ -58,9 +78,9 @@ Result<void> configure_authentication(const AccessOptions& options, registry::Op
     issuers = {"--oidc-*", [flags = options.oidc] { return configuration_of(flags); }};
   }
   if (issuers.read == nullptr && options.token_file.empty()) return {};
-  COX_ASSIGN_OR_RETURN(
-      out.external_tokens,
-      ExternalTokens::open(file_source("--token-auth-file", options.token_file), std::move(issuers)));
+  COX_ASSIGN_OR_RETURN(out.external_tokens,
+                       ExternalTokens::open(file_source("--token-auth-file", options.token_file),
+                                            std::move(issuers), out.token_issuers));
   return {};
 }
 
@@ -142,6 +162,10 @@ void add_access_options(CommandLine& line, AccessOptions& options) {
   line.add_option("--authorization-webhook-cache-unauthorized-ttl", options.refused_ttl,
                   "How long to cache webhook responses that do not allow a request")
       .capture_default_str();
+  line.add_option("--service-account-issuer", options.token_issuers,
+                  "Issuer of the tokens of ServiceAccounts, and their default audience. If it is repeated, "
+                  "new tokens name the first one, and all are accepted (default: " +
+                      std::string(registry::kDefaultTokenIssuer) + ")");
   line.add_flag(
       "--service-account-extend-token-expiration", options.extends_pod_tokens,
       "Make the default token of a pod valid for a year (the default). With =false, it is valid for an hour");
@@ -154,7 +178,7 @@ void add_access_options(CommandLine& line, AccessOptions& options) {
 Result<void> configure_access(const AccessOptions& options, registry::Options& out) {
   COX_RETURN_IF_ERROR(configure_authorization(options, out));
   COX_RETURN_IF_ERROR(configure_admission(options, out));
-  out.extends_pod_tokens = options.extends_pod_tokens;
+  COX_RETURN_IF_ERROR(configure_account_tokens(options, out));
   return configure_authentication(options, out);
 }
 

@@ -20,6 +20,7 @@ struct AccessOptions {
   std::string mode = "Node,RBAC";
   std::string webhook_config, webhook_version = "v1beta1", allowed_ttl = "5m", refused_ttl = "30s";
   bool extends_pod_tokens = true;
+  std::vector<std::string> token_issuers;
   std::vector<std::string> admission_plugins;
 };
 

@@ -59,7 +59,7 @@ std::string add_pod(Core& core, int number) {
   claims.account = claims.pod = name_of("account", number);
   claims.node = "node-1";
   claims.id = claims.account_uid = claims.pod_uid = claims.node_uid = make_uuid(core.random);
-  claims.audiences = {kTokenIssuer};
+  claims.audiences = {kDefaultTokenIssuer};
   claims.issued_s = core.clock.unix_ms() / 1000;
   claims.expires_s = claims.issued_s + kDefaultPodTokenSeconds;
   const std::string object = R"({"kind":"Any","apiVersion":"v1","metadata":{"name":")" + claims.pod +

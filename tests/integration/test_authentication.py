@@ -209,6 +209,37 @@ def test_mistakes_in_the_configuration_are_named(s):
         check(code == 1 and words in "".join(lines), lines)
 
 
+def test_the_issuer_of_service_accounts_can_change(s):
+    first, second, flag = "https://kubernetes.default.svc.cluster.local", "https://issuer.example/a", "--service-account-issuer"
+    discovery, flags = "/.well-known/openid-configuration", list(s.flags)
+
+    def new_token(**spec):
+        token = created(s, "/api/v1/namespaces/default/serviceaccounts/default/token", {"spec": spec})["status"]["token"]
+        claims = json.loads(base64.urlsafe_b64decode(token.split(".")[1] + "=="))
+        return token, (claims["iss"], claims["aud"])
+
+    def reviewed(token):
+        return created(s, "/apis/authentication.k8s.io/v1/tokenreviews", {"spec": {"token": token}})["status"].get("audiences")
+
+    old, old_for_second = new_token()[0], new_token(audiences=[second])[0]
+    equal(who(s, old_for_second), None, "a token for another audience")
+    restart_with(s, flag, second, flag, first)
+    new, claims = new_token()
+    equal(claims, (second, [second, first]), "the issuer and the audiences")
+    equal([bool(who(s, token)) for token in (old, new, new_token(audiences=["other"])[0])], [True, True, False], "both issuers")
+    equal([reviewed(old), reviewed(new)], [[first], [second, first]], "the audiences of reviews")
+    document = s.call("GET", discovery).json()
+    equal((document["issuer"], document["jwks_uri"]), (second, f"{second}/openid/v1/jwks"), "the discovery document")
+    s.flags = list(flags)
+    restart_with(s, flag, "plain", flag, second)
+    equal([bool(who(s, token)) for token in (old, old_for_second, new)], [False, False, True], "the first issuer is gone")
+    equal(s.call("GET", discovery).status, 404, "the discovery document of an issuer that is no URL")
+    for more, words in (([flag, "a b"], "without spaces"), ([flag, "a", flag, "a"], "twice"),
+                        ([flag, "https://i", "--oidc-issuer-url", "https://i", "--oidc-client-id", "c"], "this cluster's ServiceAccounts")):
+        code, lines = s.run_once(*more)
+        check(code == 1 and words in "".join(lines), lines)
+
+
 def test_a_token_ends_with_the_object_that_it_is_bound_to(s):
     default = "/api/v1/namespaces/default"
     for kind, path in (("Secret", f"{default}/secrets"), ("Node", "/api/v1/nodes"), ("Pod", f"{default}/pods")):
@@ -218,6 +249,7 @@ def test_a_token_ends_with_the_object_that_it_is_bound_to(s):
         token = created(s, f"{default}/serviceaccounts/default/token", request)["status"]["token"]
         claims = json.loads(base64.urlsafe_b64decode(token.split(".")[1] + "=="))
         equal(claims["exp"] - claims["iat"], 365 * 86400 if kind == "Pod" else 3607, "the lifetime")
+        equal(claims["kubernetes.io"].get("warnafter"), claims["iat"] + 3607 if kind == "Pod" else None, "the end that was asked for")
         check(who(s, token), kind)
         s.call("DELETE", f"{path}/x?gracePeriodSeconds=0")
         created(s, path, body)

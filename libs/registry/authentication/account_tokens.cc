@@ -26,28 +26,29 @@ json::Value named(const std::string& name, const std::string& uid) {
   return json::Value::object({{"name", name}, {"uid", uid}});
 }
 
-json::Value to_json(const TokenClaims& claims) {
+json::Value to_json(const TokenClaims& claims, const std::string& issuer) {
   json::Value about = json::Value::object(
       {{"namespace", claims.ns}, {"serviceaccount", named(claims.account, claims.account_uid)}});
   if (!claims.pod.empty()) about.set("pod", named(claims.pod, claims.pod_uid));
   if (!claims.node.empty()) about.set("node", named(claims.node, claims.node_uid));
   if (!claims.secret.empty()) about.set("secret", named(claims.secret, claims.secret_uid));
+  if (claims.stale_after_s != 0) about.set("warnafter", static_cast<long long>(claims.stale_after_s));
   const auto issued = static_cast<long long>(claims.issued_s);
   return json::Value::object({{"aud", json::list_of_strings(claims.audiences)},
                               {"exp", static_cast<long long>(claims.expires_s)},
                               {"iat", issued},
-                              {"iss", kTokenIssuer},
+                              {"iss", issuer},
                               {"jti", claims.id},
                               {kPrivateClaim, std::move(about)},
                               {"nbf", issued},
                               {"sub", account_user_name(claims.ns, claims.account)}});
 }
 
-std::optional<TokenClaims> parse_claims(std::string_view text) {
+std::optional<TokenClaims> parse_claims(std::string_view text, const std::vector<std::string>& issuers) {
   const std::optional<std::string> decoded = base64url_decode(text);
   if (!decoded) return std::nullopt;
   const Result<json::Value> value = json::parse(*decoded);
-  if (!value.ok() || value->get_string("iss") != kTokenIssuer) return std::nullopt;
+  if (!value.ok() || std::ranges::count(issuers, value->get_string("iss")) == 0) return std::nullopt;
   TokenClaims out;
   out.ns = value->get_string_path({kPrivateClaim, "namespace"});
   out.account = value->get_string_path({kPrivateClaim, "serviceaccount", "name"});
@@ -62,12 +63,15 @@ std::optional<TokenClaims> parse_claims(std::string_view text) {
   out.audiences = json::strings_in(json::list_at(*value, "aud"));
   out.issued_s = value->get_int("iat");
   out.expires_s = value->get_int("exp");
+  if (const json::Value* about = json::object_at(*value, kPrivateClaim))
+    out.stale_after_s = about->get_int("warnafter");
   return out;
 }
 
 std::shared_ptr<const UserDetails> details_of(const TokenClaims& claims) {
   auto details = std::make_shared<UserDetails>();
   details->uid = claims.account_uid;
+  details->stale_after_s = claims.stale_after_s;
   details->extra.reserve(5);
   const auto add = [&](const std::string& key, const std::string& value) {
     if (!value.empty()) details->extra.emplace_back("authentication.kubernetes.io/" + key, value);
@@ -170,9 +174,13 @@ bool has_audience(const TokenClaims& claims, std::string_view audience) {
   return std::ranges::count(claims.audiences, audience) > 0;
 }
 
+bool has_any_audience(const TokenClaims& claims, const std::vector<std::string>& audiences) {
+  return std::ranges::find_first_of(claims.audiences, audiences) != claims.audiences.end();
+}
+
 struct VerifiedToken {
-  bool is_for(std::string_view audience) const {
-    return audience == kTokenIssuer ? is_for_api : has_audience(*claims, audience);
+  bool is_for(std::optional<std::string_view> audience) const {
+    return audience ? has_audience(*claims, *audience) : is_for_api;
   }
 
   // With many pods, these blocks are rarely in the processor's cache. This loads them all at the same time.
@@ -259,16 +267,26 @@ json::Value web_key(const SigningKeys::Public& key) {
 }  // namespace
 
 struct AccountTokens::State {
-  explicit State(store::Store& store_in) : store(store_in), keys(store_in) {}
+  State(store::Store& store_in, std::vector<std::string> issuers_in)
+      : store(store_in), issuers(std::move(issuers_in)), keys(store_in) {}
 
   store::Store& store;
+  const std::vector<std::string> issuers;
   SigningKeys keys;
   BriefMutex mutex;
   VerifiedTokens verified;  // guarded by mutex
 };
 
-AccountTokens::AccountTokens(store::Store& store) : state_(std::make_unique<State>(store)) {}
+AccountTokens::AccountTokens(store::Store& store, std::vector<std::string> issuers)
+    : state_(std::make_unique<State>(
+          store, issuers.empty() ? std::vector<std::string>{kDefaultTokenIssuer} : std::move(issuers))) {}
 AccountTokens::~AccountTokens() = default;
+
+const std::vector<std::string>& AccountTokens::issuers() const { return state_->issuers; }
+
+bool AccountTokens::is_api_audience(std::string_view audience) const {
+  return std::ranges::count(issuers(), audience) > 0;
+}
 
 Result<void> AccountTokens::load() {
   const auto key = state_->keys.current();
@@ -287,7 +305,7 @@ Result<std::string> AccountTokens::issue(const TokenClaims& claims) const {
   COX_ASSIGN_OR_RETURN(const auto known, signing_key_of(state_->keys));
   const json::Value head = json::Value::object(
       {{"alg", pki::TokenKey::algorithm_of(known->key.numbers().type)}, {"kid", known->id}});
-  const std::string text = part(head) + "." + part(to_json(claims));
+  const std::string text = part(head) + "." + part(to_json(claims, issuers().front()));
   COX_ASSIGN_OR_RETURN(const std::string signature, known->key.sign(text));
   return text + "." + base64url_encode(signature);
 }
@@ -302,7 +320,7 @@ std::shared_ptr<const TokenClaims> AccountTokens::verify(std::string_view token,
   // The cheap checks come first, because clients without any permissions can send tokens, too.
   const std::size_t end = token.rfind('.'), middle = token.find('.');
   if (middle == end) return nullptr;
-  std::optional<TokenClaims> parsed = parse_claims(token.substr(middle + 1, end - middle - 1));
+  std::optional<TokenClaims> parsed = parse_claims(token.substr(middle + 1, end - middle - 1), issuers());
   const std::optional<std::string> signature = base64url_decode(token.substr(end + 1));
   if (!parsed || !signature || parsed->expires_s <= now_s ||
       !state_->keys.has_signed(key_id_in(token.substr(0, middle)), token.substr(0, end), *signature))
@@ -312,11 +330,12 @@ std::shared_ptr<const TokenClaims> AccountTokens::verify(std::string_view token,
   const std::lock_guard lock(state_->mutex);
   if (state_->verified.is_full()) std::swap(state_->verified, dropped);
   state_->verified.add(std::make_unique<VerifiedToken>(
-      VerifiedToken{std::string(token), claims, has_audience(*claims, kTokenIssuer)}));
+      VerifiedToken{std::string(token), claims, has_any_audience(*claims, issuers())}));
   return claims;
 }
 
-std::optional<UserInfo> AccountTokens::user_of(std::string_view token, std::string_view audience,
+std::optional<UserInfo> AccountTokens::user_of(std::string_view token,
+                                               std::optional<std::string_view> audience,
                                                std::int64_t now_ms) {
   {
     const std::lock_guard lock(state_->mutex);
@@ -325,7 +344,9 @@ std::optional<UserInfo> AccountTokens::user_of(std::string_view token, std::stri
       return found->identity.user();
   }
   const std::shared_ptr<const TokenClaims> claims = verify(token, now_ms / 1000);
-  if (claims == nullptr || !has_audience(*claims, audience)) return std::nullopt;
+  if (claims == nullptr ||
+      !(audience ? has_audience(*claims, *audience) : has_any_audience(*claims, issuers())))
+    return std::nullopt;
   TokenValidity validity = read_validity(state_->store, *claims);
   if (now_ms >= validity.until_ms) return std::nullopt;
   TokenIdentity identity(*claims);
@@ -352,10 +373,13 @@ Result<json::Value> AccountTokens::public_keys() const {
 }
 
 Result<json::Value> AccountTokens::discovery() const {
+  const std::string& issuer = issuers().front();
+  if (!issuer.starts_with("https://") || issuer.find_first_of("?#") != std::string::npos)
+    return make_error(ErrorCode::kNotFound, "OpenID Connect needs an issuer that is an https URL");
   COX_ASSIGN_OR_RETURN(const pki::TokenKey::Type type, state_->keys.type());
   const char* algorithm = pki::TokenKey::algorithm_of(type);
-  return json::Value::object({{"issuer", kTokenIssuer},
-                              {"jwks_uri", std::string(kTokenIssuer) + "/openid/v1/jwks"},
+  return json::Value::object({{"issuer", issuer},
+                              {"jwks_uri", issuer + (issuer.ends_with('/') ? "" : "/") + "openid/v1/jwks"},
                               {"response_types_supported", json::Value::array({"id_token"})},
                               {"subject_types_supported", json::Value::array({"public"})},
                               {"id_token_signing_alg_values_supported", json::Value::array({algorithm})}});

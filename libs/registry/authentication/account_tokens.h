@@ -18,8 +18,8 @@
 
 namespace coxswain::registry {
 
-// The API of this cluster. It issues all tokens, and is their audience unless the client asks for others.
-inline constexpr const char* kTokenIssuer = "https://kubernetes.default.svc.cluster.local";
+// The issuer without the flag --service-account-issuer.
+inline constexpr const char* kDefaultTokenIssuer = "https://kubernetes.default.svc.cluster.local";
 
 // The lifetime that a pod's default token asks for. The api-server recognizes the token by this value.
 inline constexpr int kDefaultPodTokenSeconds = 3607;
@@ -32,13 +32,20 @@ struct TokenClaims {
   std::vector<std::string> audiences;
   std::int64_t issued_s = 0, expires_s = 0;
   std::string secret{}, secret_uid{};  // if set, the token is valid while this Secret exists
+  std::int64_t stale_after_s = 0;      // the end that the client asked for, if `expires_s` was extended
 };
 
 // Thread-safe. No function waits for the store.
 class AccountTokens {
  public:
-  explicit AccountTokens(store::Store& store);  // `store` must outlive this object
+  // `store` must outlive this object. Without `issuers`, there is only the default one.
+  explicit AccountTokens(store::Store& store, std::vector<std::string> issuers = {});
   ~AccountTokens();
+
+  // New tokens name the first issuer, and the tokens of all are accepted. As in Kubernetes, the issuers are
+  // also the audiences of this cluster's API.
+  const std::vector<std::string>& issuers() const;
+  bool is_api_audience(std::string_view audience) const;
 
   // Reads the key if there is one. After an error, the other functions try again.
   Result<void> load();
@@ -53,13 +60,14 @@ class AccountTokens {
   // Returns null if this cluster did not issue the token, or if the token has expired.
   std::shared_ptr<const TokenClaims> verify(std::string_view token, std::int64_t now_s);
   // Besides verifying the token, this checks its audience, and that its ServiceAccount and its bound object
-  // still exist.
-  std::optional<UserInfo> user_of(std::string_view token, std::string_view audience, std::int64_t now_ms);
+  // still exist. Without `audience`, any audience of the API is enough.
+  std::optional<UserInfo> user_of(std::string_view token, std::optional<std::string_view> audience,
+                                  std::int64_t now_ms);
   // Whether this cluster's signature was recently found on the token.
   bool remembers(std::string_view token) const;
   // The documents with which other programs verify tokens: /openid/v1/jwks and its description.
   Result<json::Value> public_keys() const;
-  Result<json::Value> discovery() const;
+  Result<json::Value> discovery() const;  // kNotFound: the issuer is not an https URL
 
  private:
   struct State;

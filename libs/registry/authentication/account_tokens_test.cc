@@ -1,7 +1,13 @@
 // Tokens of ServiceAccounts, from their creation to the deletion of their pod or account.
 #include "libs/registry/authentication/account_tokens.h"
 
+#include <unistd.h>
+
+#include <filesystem>
+
 #include "libs/common/base/strings.h"
+#include "libs/common/files/whole_file.h"
+#include "libs/registry/audit/auditor.h"
 #include "libs/registry/authentication/jwt.h"
 #include "libs/registry/authentication/signing_keys.h"
 #include "libs/registry/test_clock.h"
@@ -97,6 +103,44 @@ TEST_CASE("tokens expire a minute after their pod or ServiceAccount is deleted, 
   CHECK(cluster.ask(free) == 200);
   clock.advance_ms(61'000);
   CHECK(cluster.ask(free) == 401);
+}
+
+TEST_CASE("the use of a pod's extended token after its first hour is counted and recorded") {
+  TestClock clock;
+  AuditSettings audit;
+  audit.policy.rules.push_back({.decision = {.level = AuditLevel::kMetadata}});
+  audit.file.path = std::filesystem::temp_directory_path() / ("coxswain-stale-" + std::to_string(::getpid()));
+  Options options;
+  options.clock = &clock;
+  options.auditor = std::make_shared<Auditor>(audit);
+  TokenCluster cluster(options);
+  cluster.json("POST", kPods, 201,
+               R"({"metadata":{"name":"p"},"spec":{"containers":[{"name":"c","image":"i"}]}})");
+  const std::string bound = R"(,"boundObjectRef":{"kind":"Pod","name":"p"}})";
+  const std::string extended = cluster.token(R"({"expirationSeconds":3607)" + bound, "default");
+  const std::string long_lived = cluster.token(R"({"expirationSeconds":9000)" + bound, "default");
+  const auto recorded = [&] {
+    options.auditor->flush();
+    std::string text = read_file(audit.file.path).value();
+    std::filesystem::remove(audit.file.path);
+    return text;
+  };
+  const std::string note =
+      R"("authentication.k8s.io/stale-token":"subject: system:serviceaccount:default:default, )"
+      R"(seconds after warning threshold: 5")";
+  clock.advance_ms(3'607'000);
+  CHECK(cluster.ask(extended) == 200);
+  clock.advance_ms(5'000);
+  CHECK(cluster.ask(long_lived) == 200);
+  CHECK(recorded().find("stale-token") == std::string::npos);
+  CHECK(cluster.ask(extended) == 200);
+  CHECK(recorded().find(note) != std::string::npos);
+  const std::string metrics = cluster.users.call("GET", "/metrics").body;
+  CHECK(metrics.find("\nserviceaccount_valid_tokens_total 1\n") != std::string::npos);
+  CHECK(metrics.find("\nserviceaccount_stale_tokens_total 1\n") != std::string::npos);
+  cluster.json("POST", "/apis/authentication.k8s.io/v1/tokenreviews", 201,
+               R"({"spec":{"token":")" + extended + "\"}}");
+  CHECK(recorded().find(note) != std::string::npos);
 }
 
 TEST_CASE("a TokenReview returns the token's matching audiences, and accepts at most 100") {
@@ -230,7 +274,7 @@ TEST_CASE("a cached token reads its objects again only after one of them has cha
   cluster.json("PUT", "/api/v1/nodes/n", 200, R"({"metadata":{"name":"n","labels":{"a":"b"}}})");
   CHECK(reads() == 2);
   CHECK(reads() == 0);
-  CHECK_FALSE(tokens.user_of(token, kTokenIssuer, now_ms).has_value());
+  CHECK_FALSE(tokens.user_of(token, std::nullopt, now_ms).has_value());
   CHECK_FALSE(tokens.user_of(token, "vault", now_ms + 3'600'000).has_value());
   cluster.json("DELETE", "/api/v1/nodes/n", 200);
   CHECK_FALSE(tokens.user_of(token, "vault", now_ms).has_value());

@@ -35,8 +35,10 @@ struct ExternalTokens::Issuers {
   TextMap<One> by_url;
 };
 
-Result<std::shared_ptr<ExternalTokens>> ExternalTokens::open(Source static_tokens, Source issuers) {
+Result<std::shared_ptr<ExternalTokens>> ExternalTokens::open(Source static_tokens, Source issuers,
+                                                             std::vector<std::string> own_issuers) {
   const auto out = std::make_shared<ExternalTokens>();
+  out->own_issuers_ = std::move(own_issuers);
   out->issuers_ = std::make_shared<Issuers>();
   std::vector<Followed> all = {{std::move(static_tokens), &ExternalTokens::set_static_tokens},
                                {std::move(issuers), &ExternalTokens::set_issuers}};
@@ -83,6 +85,9 @@ Result<void> ExternalTokens::set_issuers(const std::string& text) {
   const auto fresh = std::make_shared<Issuers>();
   std::string waiting;
   for (const JwtIssuer& issuer : parsed) {
+    if (std::ranges::count(own_issuers_, issuer.url) > 0)
+      return make_error(ErrorCode::kInvalidArgument,
+                        issuer.url + " is an issuer of this cluster's ServiceAccounts");
     std::shared_ptr<IssuerKeys> keys;
     const Issuers::One* known = old->find(issuer.url);
     for (const Issuers::One* one : {tried_ == nullptr ? nullptr : tried_->find(issuer.url), known})

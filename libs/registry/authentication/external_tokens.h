@@ -19,8 +19,9 @@ class ExternalTokens {
     std::string name;                           // the flag, for messages
     std::function<Result<std::string>()> read;  // null: not configured
   };
-  // `issuers` reads an AuthenticationConfiguration.
-  static Result<std::shared_ptr<ExternalTokens>> open(Source static_tokens, Source issuers);
+  // `issuers` reads an AuthenticationConfiguration, which must not name any of `own_issuers`.
+  static Result<std::shared_ptr<ExternalTokens>> open(Source static_tokens, Source issuers,
+                                                      std::vector<std::string> own_issuers);
 
   // Never waits. Fails with kUnavailable if the client should try again, and otherwise with kUnauthenticated.
   Result<UserInfo> user_of(std::string_view token, std::int64_t now_s);
@@ -44,6 +45,7 @@ class ExternalTokens {
 
   std::shared_ptr<const Issuers>
       tried_;  // the last configuration, if it is not in force yet; only set_issuers() uses it
+  std::vector<std::string> own_issuers_;
   LogThrottle refusals_{10'000};
   std::mutex mutex_;
   // Guarded by mutex_. The hash of these maps has a secret key, so the time of a search reveals no part of a

@@ -6,7 +6,6 @@
 #include "libs/common/base/strings.h"
 #include "libs/common/json/members.h"
 #include "libs/common/json/string_list.h"
-#include "libs/registry/authentication/account_tokens.h"
 #include "libs/registry/authentication/user_document.h"
 #include "libs/registry/documents/config_file.h"
 
@@ -123,8 +122,6 @@ Result<JwtIssuer> read_issuer(const json::Value& given) {
       return bad_issuer("issuer: the URL " + json::write(url) +
                         " must begin with https://, and have no user, query or fragment");
   }
-  if (out.url == kTokenIssuer)
-    return bad_issuer("issuer.url is the issuer of this cluster's ServiceAccounts");
   if (out.audiences.empty() || std::ranges::count(out.audiences, "") > 0)
     return bad_issuer("issuer.audiences needs at least one audience, and none may be empty");
   if (const std::string policy = text("audienceMatchPolicy");

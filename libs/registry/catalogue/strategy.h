@@ -54,6 +54,7 @@ struct ClusterSettings {
 struct UserDetails {
   std::string uid;
   std::vector<std::pair<std::string, std::string>> extra;  // a key may have several values
+  std::int64_t stale_after_s = 0;                          // see TokenClaims::stale_after_s
 };
 
 struct UserInfo {

@@ -355,6 +355,8 @@ void respond_root(const CallPtr& call) {
 }
 
 void respond_openid(const CallPtr& call, const Result<json::Value>& document, std::string_view type) {
+  if (!document.ok() && document.error().code == ErrorCode::kNotFound)
+    return respond_status(call, api::page_not_found());
   if (!document.ok()) return respond_status(call, api::internal_error(document.error().message));
   http::Response response;
   // Relying parties take from this header how long they may keep the keys.

@@ -129,6 +129,7 @@ api::ApiResult<void> pass_head(Call& call, const http::Request& head) {
     call.audit = AuditRecord::begin(call, head, !passed.ok(), decision);
   else if (!passed.ok() && (passed.error().code == 401 || passed.error().code == 403))
     call.audit->mark_refused(decision ? decision->reason : "");  // it had been allowed before pass_again()
+  note_token_age(call, call.impersonator != nullptr ? *call.impersonator : call.user);
   return passed;
 }
 

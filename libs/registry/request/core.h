@@ -45,7 +45,7 @@ struct Core {
   CurrentCatalogue catalogue;
   ParsedObjects parsed_objects;  // a cache of the objects that admission plugins read
   RoleBindings roles;
-  AccountTokens account_tokens{store};
+  AccountTokens account_tokens{store, options.token_issuers};
   WriteTurns turns;  // serializes a namespace's writes that also change a shared object, such as a quota
   EventShares event_shares;
   Metrics metrics;

@@ -6,6 +6,7 @@
 #include "libs/common/base/clock.h"
 #include "libs/common/base/strings.h"
 #include "libs/common/pki/joining.h"
+#include "libs/registry/audit/record.h"
 #include "libs/registry/authentication/account_user.h"
 #include "libs/registry/authentication/bootstrap_tokens.h"
 #include "libs/registry/authentication/external_tokens.h"
@@ -42,7 +43,7 @@ std::optional<TokenUser> user_of_bootstrap_token(Core& core, std::string_view to
   if (!entry.ok() || (*entry)->value.size() > kMostBytes) return std::nullopt;
   std::optional<UserInfo> user = bootstrap_user(token, (*entry)->value, core.clock.unix_ms());
   if (!user) return std::nullopt;
-  return TokenUser{*std::move(user), {kTokenIssuer}};
+  return TokenUser{*std::move(user)};
 }
 
 // The ServiceAccounts of a namespace share one payer, because users can create any number of them. kube-proxy
@@ -67,8 +68,8 @@ std::optional<TokenUser> user_of_account_token(Core& core, std::string_view toke
     });
     if (out.audiences.empty()) return std::nullopt;
   }
-  const std::string_view audience =
-      audiences.empty() ? std::string_view(kTokenIssuer) : out.audiences.front();
+  const auto audience =
+      audiences.empty() ? std::nullopt : std::optional<std::string_view>(out.audiences.front());
   std::optional<UserInfo> user = core.account_tokens.user_of(token, audience, now_ms);
   if (!user) return std::nullopt;
   out.user = *std::move(user);
@@ -94,17 +95,32 @@ bool is_open_to_all(const Core& core, const http::Request& head) {
 api::ApiResult<TokenUser> user_of_token(Core& core, std::string_view token,
                                         const std::vector<std::string>& audiences) {
   // Only the tokens of ServiceAccounts can be meant for other servers.
-  const bool is_for_api = audiences.empty() || std::ranges::count(audiences, kTokenIssuer) > 0;
+  std::vector<std::string> of_api;
+  std::ranges::copy_if(audiences, std::back_inserter(of_api), [&](const std::string& audience) {
+    return core.account_tokens.is_api_audience(audience);
+  });
+  const bool is_for_api = audiences.empty() || !of_api.empty();
   if (is_for_api && core.options.external_tokens != nullptr && !core.account_tokens.remembers(token)) {
     Result<UserInfo> user = core.options.external_tokens->user_of(token, core.clock.unix_ms() / 1000);
-    if (user.ok()) return TokenUser{*std::move(user), {kTokenIssuer}, true};
+    if (user.ok()) return TokenUser{*std::move(user), std::move(of_api), true};
     if (user.error().code == ErrorCode::kUnavailable) return api::too_many_requests(user.error().message, 1);
   }
-  std::optional<TokenUser> known = is_for_api && pki::is_bootstrap_token(token)
-                                       ? user_of_bootstrap_token(core, token)
-                                       : user_of_account_token(core, token, audiences);
+  const bool is_bootstrap = is_for_api && pki::is_bootstrap_token(token);
+  std::optional<TokenUser> known =
+      is_bootstrap ? user_of_bootstrap_token(core, token) : user_of_account_token(core, token, audiences);
   if (!known) return api::unauthorized("Unauthorized");
+  if (is_bootstrap) known->audiences = std::move(of_api);
   return *std::move(known);
+}
+
+void note_token_age(const Call& call, const UserInfo& user) {
+  if (user.details == nullptr || user.details->stale_after_s == 0) return;
+  const std::int64_t late_s = call.now_unix_ms / 1000 - user.details->stale_after_s;
+  ++(late_s > 0 ? call.core.metrics.stale_tokens : call.core.metrics.valid_tokens);
+  if (late_s > 0 && call.audit != nullptr)
+    call.audit->annotate(
+        "authentication.k8s.io/stale-token",
+        "subject: " + user.name + ", seconds after warning threshold: " + std::to_string(late_s));
 }
 
 api::ApiResult<void> identify(Call& call, const http::Request& head) {

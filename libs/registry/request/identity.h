@@ -15,8 +15,8 @@ inline constexpr std::string_view kApiServerUser = "system:apiserver";
 
 struct TokenUser {
   UserInfo user;
-  std::vector<std::string> audiences;  // the requested audiences for which the token is valid
-  bool is_external = false;            // this cluster did not issue the token
+  std::vector<std::string> audiences{};  // the requested audiences for which the token is valid
+  bool is_external = false;              // this cluster did not issue the token
 };
 
 // Returns the user of any kind of bearer token. Fails with 401 if the token is not valid for any of
@@ -24,6 +24,10 @@ struct TokenUser {
 // this cluster's API, and TokenUser::audiences may be empty.
 api::ApiResult<TokenUser> user_of_token(Core& core, std::string_view token,
                                         const std::vector<std::string>& audiences);
+
+// Counts a use of a pod's extended token. If the pod should have read a newer token by now, the request's
+// audit event says so.
+void note_token_age(const Call& call, const UserInfo& user);
 
 // What roles and FlowSchemas see of a client without credentials. Its Call::user stays empty.
 const UserInfo& anonymous_user();

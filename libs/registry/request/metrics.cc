@@ -63,6 +63,10 @@ std::string Metrics::text(const store::Stats& store) const {
   metrics::family(out, "apiserver_longrunning_requests", "gauge", "Open watches.");
   metrics::sample(out, "apiserver_longrunning_requests", "verb=\"WATCH\"", watchers.load());
   one("apiserver_watch_events_total", "counter", "Events sent to watchers.", watch_events.load());
+  one("serviceaccount_valid_tokens_total", "counter",
+      "Uses of pods' extended tokens within their first hour.", valid_tokens.load());
+  one("serviceaccount_stale_tokens_total", "counter", "Uses of pods' extended tokens after their first hour.",
+      stale_tokens.load());
   one("store_revision", "gauge", "Revision of the latest commit.", store.revision);
   one("store_compacted_revision", "gauge", "Oldest revision that can still be read.", store.compacted);
   one("store_keys", "gauge", "Keys that exist.", store.keys);

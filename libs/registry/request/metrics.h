@@ -16,6 +16,7 @@ class Metrics {
   void count(std::string_view verb, int code, std::int64_t took_ms);
   std::atomic<std::int64_t> watchers{0};
   std::atomic<std::int64_t> watch_events{0};
+  std::atomic<std::int64_t> valid_tokens{0}, stale_tokens{0};  // see note_token_age()
   std::string text(const store::Stats& store) const;
 
  private:

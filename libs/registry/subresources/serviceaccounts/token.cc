@@ -1,5 +1,8 @@
 // serviceaccounts/token: issues a token for a ServiceAccount. Kubelets request tokens for their pods, and
 // users run `kubectl create token`.
+#include <algorithm>
+#include <utility>
+
 #include "libs/common/base/strings.h"
 #include "libs/common/json/members.h"
 #include "libs/common/json/projection.h"
@@ -121,10 +124,12 @@ api::ApiResult<void> bind(const Call& call, const json::Value& request, TokenCla
 
 // As in Kubernetes, the default token of a pod is valid for a year, or until the pod is gone, because many
 // programs read it only once.
-std::int64_t real_lifetime(const Options& options, const TokenClaims& claims, std::int64_t seconds) {
-  const bool is_default = seconds == kDefaultPodTokenSeconds && !claims.pod.empty() &&
-                          claims.audiences == std::vector<std::string>{kTokenIssuer};
-  return is_default && options.extends_pod_tokens ? 365 * 24 * 3600 : seconds;
+void set_lifetime(const Core& core, std::int64_t seconds, TokenClaims& claims) {
+  const auto is_of_api = [&](const std::string& one) { return core.account_tokens.is_api_audience(one); };
+  claims.expires_s = claims.issued_s + seconds;
+  if (core.options.extends_pod_tokens && seconds == kDefaultPodTokenSeconds && !claims.pod.empty() &&
+      std::ranges::all_of(claims.audiences, is_of_api))
+    claims.stale_after_s = std::exchange(claims.expires_s, claims.issued_s + 365 * 24 * 3600);
 }
 
 void default_lifetime(json::Value& request) {
@@ -164,7 +169,7 @@ api::ApiResult<json::Value> make(const Call& call) {
   claims.account_uid = account.get_string_path({"metadata", "uid"});
   COX_RETURN_IF_ERROR(check_account(call, request, claims.account_uid));
   claims.audiences = json::strings_in(json::list_at_path(request, {"spec", "audiences"}));
-  if (claims.audiences.empty()) claims.audiences = {kTokenIssuer};
+  if (claims.audiences.empty()) claims.audiences = call.core.account_tokens.issuers();
   default_lifetime(request);
   const std::int64_t seconds = request["spec"].get_int("expirationSeconds");
   Causes causes;
@@ -179,7 +184,7 @@ api::ApiResult<json::Value> make(const Call& call) {
   if (!causes.empty()) return api::invalid({"authentication.k8s.io", "TokenRequest"}, "", std::move(causes));
   COX_RETURN_IF_ERROR(bind(call, request, claims));
   claims.issued_s = call.now_unix_ms / 1000;
-  claims.expires_s = claims.issued_s + real_lifetime(call.core.options, claims, seconds);
+  set_lifetime(call.core, seconds, claims);
   if (call.audit != nullptr)
     call.audit->annotate("authentication.kubernetes.io/issued-credential-id", "JTI=" + claims.id);
   const Result<std::string> token = call.core.account_tokens.issue(claims);

@@ -27,7 +27,7 @@ void handle(const CallPtr& call) {
                           api::invalid({"authentication.k8s.io", "TokenReview"}, "", std::move(causes)));
   }
   std::vector<std::string> audiences = json::strings_in(asked);
-  if (audiences.empty()) audiences = {kTokenIssuer};
+  if (audiences.empty()) audiences = call->core.account_tokens.issuers();
   const std::string token = review->get_string_path({"spec", "token"});
   if (token.empty())
     return respond_status(call, api::bad_request("token is required for TokenReview in authentication"));
@@ -35,6 +35,7 @@ void handle(const CallPtr& call) {
   const api::ApiResult<TokenUser> known = user_of_token(call->core, token, audiences);
   if (!known.ok() && known.error().code != 401) return respond_status(call, known.error());
   if (known.ok()) {
+    note_token_age(*call, known->user);
     status = json::Value::object({{"authenticated", true},
                                   {"user", user_document(known->user)},
                                   {"audiences", json::list_of_strings(known->audiences)}});
