@@ -113,6 +113,21 @@ def test_ingresses_whose_status_is_refused_back_off(s):
         check_recovery(s, INGRESSES)
 
 
+def test_access_reviews_agree_with_what_the_ingress_may_read(s):
+    secrets, name, tls = "/api/v1/namespaces/default/secrets", "system:coxswain-ingress", "type=kubernetes.io/tls"
+    create(s, secrets, {"metadata": {"name": "opaque"}, "stringData": {"k": "v"}})
+    how = {"headers": {"Impersonate-User": name}}
+    for verb, path, selector, allowed in (("list", secrets, tls, True), ("list", secrets, "", False), ("list", secrets, "type=Opaque", False),
+                                          ("get", f"{secrets}/opaque", tls, False)):
+        about = {"verb": verb, "resource": "secrets", "namespace": "default", **({"fieldSelector": {"rawSelector": selector}} if selector else {})}
+        review = s.call("POST", "/apis/authorization.k8s.io/v1/subjectaccessreviews", {"spec": {"user": name, "resourceAttributes": about}})
+        equal((review.json()["status"]["allowed"], s.call("GET", f"{path}?fieldSelector={selector}", **how).status),
+              (allowed, 200 if allowed else 403), f"{verb} with {selector!r}")
+    for path in ("/api/v1/watch/namespaces/default/secrets/opaque?", f"{secrets}/opaque?watch=1&"):
+        answer = s.call("GET", f"{path}fieldSelector={tls}&timeoutSeconds=1", **how)
+        check(b'"data"' not in answer.body, f"a watch of another type of Secret by its name: {answer.status} {answer.body}")
+
+
 def test_the_ingress_reads_each_version_of_a_named_secret_once(s):
     def reads():
         events = map(json.loads, (s.data / "audit/reads.log").read_text().rpartition("\n")[0].splitlines())

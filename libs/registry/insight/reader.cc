@@ -126,8 +126,6 @@ const Kind* Reader::kind_of(std::string_view api_version, std::string_view kind)
 const UserInfo& Reader::user() const { return call_.user; }
 
 bool Reader::may(const Access& access) {
-  // The ingress controller may read Secrets only with a selector for their type (request/authorization.cc).
-  if (user().name == "system:coxswain-ingress" && access.resource == "secrets") return false;
   // Each such question would search the pods of the node.
   if (const auto node = node_of(user()); node && node_may(*node, access, {}) == Permission::kIfRelated)
     return false;

@@ -38,6 +38,14 @@ bool is_beyond_controllers(const UserInfo& user, const Access& access) {
          access.group != "custom.metrics.k8s.io";  // there, the subresource is the name of a metric
 }
 
+// The ingress controller is exposed to the network, so it may read only one type of Secret. RBAC cannot
+// express that. Only lists and watches obey the selector.
+bool is_secret_beyond_ingress(const UserInfo& user, const Access& access, const Selectors& selectors) {
+  return access.resource == "secrets" && user.name == "system:coxswain-ingress" &&
+         ((access.verb != "list" && access.verb != "watch") ||
+          selected_value(selectors.fields, "type") != "kubernetes.io/tls");
+}
+
 // Sets `said` if the webhook is consulted.
 Permission permission(const Call& call, const UserInfo& user, const Access& access,
                       const Selectors& selectors, WebhookDecision& said) {
@@ -52,7 +60,8 @@ Permission permission(const Call& call, const UserInfo& user, const Access& acce
   if ((is_insight_path(access.path) || is_console_path(access.path)) &&
       std::ranges::count(user.groups, "system:authenticated") != 0)
     return Permission::kAllowed;
-  if (is_beyond_controllers(user, access)) return Permission::kRefused;
+  if (is_beyond_controllers(user, access) || is_secret_beyond_ingress(user, access, selectors))
+    return Permission::kRefused;
   const std::optional<std::string_view> node = node_of(user);
   const Permission as_node = node ? node_may(*node, access, selectors) : Permission::kRefused;
   if (as_node == Permission::kAllowed) return as_node;
@@ -74,13 +83,6 @@ bool is_permitted(const Call& call, const UserInfo& user, const Access& access, 
   const Permission found = permission(call, user, access, selectors, said);
   if (found != Permission::kIfRelated) return found == Permission::kAllowed;
   return call.core.node_relations->find(*call.catalogue, *node_of(user), access);
-}
-
-// The ingress controller is exposed to the network, so it may read only one type of Secret. RBAC cannot
-// express that.
-bool is_secret_beyond_ingress(const UserInfo& user, const RequestInfo& info, const Selectors& selectors) {
-  return user.name == "system:coxswain-ingress" && info.resource == "secrets" &&
-         (!info.name.empty() || selected_value(selectors.fields, "type") != "kubernetes.io/tls");
 }
 
 // A daemon that lacks a permission may only retry in silence. The tests look for this message, too.
@@ -194,7 +196,6 @@ api::ApiResult<void> authorize(Call& call, const http::Request& head, std::strin
     access.verb = "create";
     found = permission(call, user, access, selectors, said);
   }
-  if (is_secret_beyond_ingress(user, info, selectors)) found = Permission::kRefused;
   call.needs_relation = found == Permission::kIfRelated;
   reason = std::move(said.reason);
   if (found != Permission::kRefused) return {};
