@@ -92,7 +92,7 @@ class Ingresses {
  private:
   ReconcileResult run_round() {
     writes.begin_round();
-    secrets_.begin_round();
+    secrets_.begin_round(context_.clock.now_ms());
     retry_ = false;
     requests_ = 0;
     warned_before_ = std::exchange(warned_, {});
@@ -133,6 +133,7 @@ class Ingresses {
     }
     if (requests_ == kMostWrites || secrets_.has_more()) return Requeue::after(0);
     if (retry_ || secrets_.has_failed()) return Requeue::after(kRetryMs);
+    if (secrets_.has_unused()) return Requeue::after(std::min(kRemindMs, Secrets::kKeepUnusedMs));
     return plan.reports.empty() && warned_.empty() ? Requeue::none() : Requeue::after(kRemindMs);
   }
 

@@ -48,8 +48,12 @@ void from_json(const json::Value& value, TlsSecret& secret) {
                      value.get_string_path({"metadata", "resourceVersion"})};
 }
 
-void Secrets::begin_round() {
-  used_before_ = std::exchange(used_, {});
+void Secrets::begin_round(std::int64_t now_ms) {
+  for (auto& [key, known] : used_) known.used_ms = now_ms;
+  unused_.merge(used_);
+  std::erase_if(unused_, [&](const auto& one) {
+    return now_ms - one.second.used_ms >= kKeepUnusedMs || !all_.get(one.first);
+  });
   reads_.clear();
   rounds_ = std::min(rounds_ + 1, 2);
   has_more_ = has_failed_ = is_unreachable_ = false;
@@ -68,7 +72,7 @@ bool Secrets::may_read(const std::string& ns) {
 Secrets::Read Secrets::get(const std::string& key) {
   const auto secret = all_.get(key);
   if (!secret) return missing();
-  used_.insert(used_before_.extract(key));
+  used_.insert(unused_.extract(key));
   auto known = used_.find(key);
   const std::string& version = secret->metadata.resourceVersion;
   if ((known == used_.end() || known->second.watched_version != version) &&

@@ -2,6 +2,7 @@
 // and reads the keys that its Ingresses name. Other keys, such as those of CAs, never enter its memory.
 #pragma once
 
+#include <cstdint>
 #include <map>
 #include <string>
 
@@ -35,8 +36,13 @@ class Secrets {
 
   Secrets(client::ApiClient& client, const client::Lister<TlsSecret>& all) : client_(client), all_(all) {}
 
-  // Forgets the Secrets that the previous round has not used.
-  void begin_round();
+  // An unused Secret is kept this long. Otherwise a user could have hundreds of them read again and again,
+  // with tiny changes of an Ingress.
+  static constexpr std::int64_t kKeepUnusedMs = 5 * 60'000;
+
+  // Forgets the Secrets that are deleted, or have not been used for kKeepUnusedMs.
+  void begin_round(std::int64_t now_ms);
+  bool has_unused() const { return !unused_.empty(); }  // a later round must forget them
   // `key` is NAMESPACE/NAME. While a new version cannot be read, this returns the previous one.
   Read get(const std::string& key);
   // Returns null unless get() has read this Secret in this round.
@@ -51,15 +57,16 @@ class Secrets {
   struct Known {
     std::string watched_version;
     Read read;
+    std::int64_t used_ms = 0;
   };
 
   bool may_read(const std::string& ns);
 
   client::ApiClient& client_;
   const client::Lister<TlsSecret>& all_;
-  std::map<std::string, Known> used_, used_before_;
-  std::map<std::string, int> reads_;  // of this round, by namespace
-  int rounds_ = 0;                    // stops counting at 2
+  std::map<std::string, Known> used_, unused_;  // in this round
+  std::map<std::string, int> reads_;            // of this round, by namespace
+  int rounds_ = 0;                              // stops counting at 2
   bool has_more_ = false;
   bool has_failed_ = false;
   bool is_unreachable_ = false;  // further reads wait for the next round, because each could take long

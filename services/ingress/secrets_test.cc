@@ -64,7 +64,7 @@ TEST_CASE_METHOD(WatchedSecrets, "only the Secrets that are asked for are read, 
   data = data_with_certificate();
   watch("ns", "a");
   watch("ns", "unused");
-  secrets.begin_round();
+  secrets.begin_round(0);
   CHECK(fails_with("ns/missing", "does not exist"));
   CHECK(secrets.find("ns/a") == nullptr);
   CHECK(reads() == 0);
@@ -73,7 +73,7 @@ TEST_CASE_METHOD(WatchedSecrets, "only the Secrets that are asked for are read, 
   const std::string target = server->requests().at(0).target;
   CHECK(target.starts_with("/api/v1/namespaces/ns/secrets?"));
   CHECK(target.find(url_encode("metadata.name=a,type=kubernetes.io/tls")) != std::string::npos);
-  secrets.begin_round();
+  secrets.begin_round(0);
   CHECK(secrets.get("ns/a").certificate.value() == first);
   CHECK(reads() == 1);
 
@@ -87,22 +87,34 @@ TEST_CASE_METHOD(WatchedSecrets, "only the Secrets that are asked for are read, 
 TEST_CASE_METHOD(WatchedSecrets, "a key is forgotten when its Secret is deleted or no longer used") {
   data = data_with_certificate();
   watch("ns", "a");
-  secrets.begin_round();
+  secrets.begin_round(0);
   const std::weak_ptr<const Certificate> key = secrets.get("ns/a").certificate.value();
-  secrets.begin_round();
+  secrets.begin_round(0);
+  std::int64_t later_ms = Secrets::kKeepUnusedMs;
   SECTION("deleted") {
+    later_ms = 1;
     cache.take("ns/a");
     CHECK(fails_with("ns/a", "does not exist"));
   }
   SECTION("unused") { CHECK_FALSE(key.expired()); }
   CHECK(secrets.find("ns/a") == nullptr);
-  secrets.begin_round();
+  secrets.begin_round(later_ms);
   CHECK(key.expired());
+  CHECK_FALSE(secrets.has_unused());
+}
+
+TEST_CASE_METHOD(WatchedSecrets, "a Secret that is used only in every third round is read once") {
+  watch("ns", "a");
+  for (int round = 0; round < 30; ++round) {
+    secrets.begin_round(round * 60'000);
+    if (round % 3 == 0) secrets.get("ns/a");
+  }
+  CHECK(reads() == 1);
 }
 
 TEST_CASE_METHOD(WatchedSecrets, "a Secret without a usable certificate is an error, and is not read again") {
   watch("ns", "a");
-  secrets.begin_round();
+  secrets.begin_round(0);
   std::string words;
   SECTION("it was deleted after the watch saw it") {
     exists = false;
@@ -121,7 +133,7 @@ TEST_CASE_METHOD(WatchedSecrets, "a Secret without a usable certificate is an er
 TEST_CASE_METHOD(WatchedSecrets, "the previous version stays while the new one cannot be read") {
   watch("ns", "a");
   watch("ns", "b");
-  secrets.begin_round();
+  secrets.begin_round(0);
   CHECK(secrets.get("ns/a").version == "1");
   watch("ns", "a", version = "2");
   std::size_t failed_reads = 2;
@@ -130,13 +142,13 @@ TEST_CASE_METHOD(WatchedSecrets, "the previous version stays while the new one c
     failure = make_error(ErrorCode::kDeadlineExceeded, "slow");
     failed_reads = 1;
   }
-  secrets.begin_round();
+  secrets.begin_round(0);
   CHECK(secrets.get("ns/a").version == "1");
   CHECK(fails_with("ns/b", "has not been read yet"));
   CHECK(reads() == 1 + failed_reads);
   CHECK(secrets.has_failed());
   failure.reset();
-  secrets.begin_round();
+  secrets.begin_round(0);
   CHECK(secrets.get("ns/a").version == "2");
   CHECK_FALSE(secrets.has_failed());
 }
@@ -146,7 +158,7 @@ TEST_CASE_METHOD(WatchedSecrets, "a round reads a limited number of Secrets in e
   for (int i = 0; i < kCount; ++i) watch("many", std::to_string(i));
   watch("other", "a");
   for (const std::size_t so_far : {501U, 551U, 561U}) {
-    secrets.begin_round();
+    secrets.begin_round(0);
     for (int i = 0; i < kCount; ++i) secrets.get("many/" + std::to_string(i));
     CHECK(secrets.get("other/a").version == "1");
     CHECK(reads() == so_far);
