@@ -339,6 +339,11 @@ def test_an_encrypted_object_at_the_url_of_another_kind_is_not_recorded(s):
             check(CANARY not in json.dumps(events_of(s, answer, file)), f"the log has {body} after the answer {answer.status}")
     wrong = {"apiVersion": "v1", "kind": "Pod", "metadata": {"name": "a"}}
     equal(events_of(s, s.call("POST", accounts, wrong))[1]["requestObject"], wrong, "a kind that is not encrypted")
+    disguised = {"metadata": {"name": "b"}, "items": [{"kind": "Secret"}]}
+    equal(events_of(s, s.call("POST", accounts, disguised))[1]["requestObject"], disguised, "a write that succeeds")
+    disguised = [{"op": "add", "path": "/metadata/labels", "value": {"a": "b"}, "kind": "Secret"}]
+    answer = s.call("PATCH", f"{accounts}/b", json.dumps(disguised), {"Content-Type": "application/json-patch+json"})
+    equal(events_of(s, answer)[1]["requestObject"], disguised, "a patch that succeeds")
 
 
 def test_a_write_that_waits_for_a_webhook_is_answered_at_a_shutdown(s):

@@ -43,7 +43,11 @@ void complete_text(AuditEvent& event) {
   for (const AuditEvent::Body& body : event.bodies) {
     api::ApiResult<json::Value> object = decode_body(body);
     if (!object.ok()) continue;
-    if (event.sealed.appear_in(*object)) {
+    // The write path ignores unknown members, so a client could add some to hide what it has changed.
+    const bool is_hidden = event.is_client_error
+                               ? event.sealed.appear_in(*object)
+                               : body.field != "requestObject" && event.sealed.include(*object);
+    if (is_hidden) {
       is_request_sealed = true;  // the request comes first
       continue;
     }

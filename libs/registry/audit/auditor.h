@@ -49,10 +49,11 @@ struct AuditEvent {
   std::vector<Body> bodies{};
   AuditClass type = AuditClass::kChange;
   bool omits_managed_fields = false;
-  bool is_frequent = false;  // see AuditShares::take()
-  bool is_bulk = false;      // the Auditor also sets it if the user's share is used up
-  std::string payer{};       // the Auditor sets it if there are bodies
-  SealedKinds sealed{};      // bodies with these kinds are left out
+  bool is_frequent = false;      // see AuditShares::take()
+  bool is_bulk = false;          // the Auditor also sets it if the user's share is used up
+  std::string payer{};           // the Auditor sets it if there are bodies
+  SealedKinds sealed{};          // bodies with these kinds are left out
+  bool is_client_error = false;  // the status is 4xx, so the request has changed nothing
 };
 
 class Auditor {

@@ -350,6 +350,7 @@ void AuditRecord::emit(AuditStage stage, std::vector<AuditEvent::Body> bodies) {
   AuditEvent event{std::move(text), std::move(bodies), class_, decision_.omits_managed_fields,
                    is_frequent_,    is_bulk_};
   if (!event.bodies.empty()) event.sealed = std::move(sealed_);
+  event.is_client_error = code_ / 100 == 4;
   auditor_->add(std::move(event), payer_);
 }
 
