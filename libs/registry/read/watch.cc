@@ -85,7 +85,7 @@ void Watch::pump_in(std::int64_t delay_ms) {
 
 // Whether even an object that has just been written needs work before it can be selected or sent.
 bool Watch::parses_new_objects() const {
-  if (encoder || cuts || selection.reads_custom_fields()) return true;
+  if (encoder || cuts || call->output.drops_managers || selection.reads_custom_fields()) return true;
   const CustomKind* kind = custom_kind(*call->resource);
   return kind != nullptr && kind != &kind->definition.storage_version();
 }

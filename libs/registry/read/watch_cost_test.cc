@@ -417,7 +417,8 @@ TEST_CASE("an idle watch that converts events waits while its user has no time l
   Cluster cluster(options);
   put_unparsed(cluster, "a", 10);
   const auto idle = open_watch(cluster, "", true,
-                               GENERATE(as<std::string>(), kMetadata, "application/vnd.kubernetes.protobuf"));
+                               GENERATE(as<std::string>(), kMetadata, "application/vnd.kubernetes.protobuf",
+                                        "application/json;drop=metadata.managedFields"));
   const auto costly = open_watch(cluster, "", true, "application/yaml");
   const std::string before = idle->body();
   put_unparsed(cluster, "b", 10);
