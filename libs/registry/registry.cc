@@ -202,7 +202,7 @@ Result<void> Registry::bootstrap(std::stop_token stop) {
       if (made.ok()) made = endpoints_->register_self(stop);
       if (made.ok()) made = role_watch_->read();
       if (made.ok()) made = api_service_watch_->read();
-      if (made.ok()) api_service_watch_->keep_local(true, stop);
+      if (made.ok()) api_service_watch_->keep_local(stop);
       if (made.ok()) break;
       why = made.error().message;
       if (made.error().code != ErrorCode::kUnavailable) {

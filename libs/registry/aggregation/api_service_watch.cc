@@ -251,14 +251,14 @@ Result<void> ApiServiceWatch::read() {
 }
 
 // Failed writes are repeated by the next look().
-void ApiServiceWatch::keep_local(bool at_start, const std::stop_token& stop) const {
+void ApiServiceWatch::keep_local(const std::stop_token& stop) {
   const std::shared_ptr<const Catalogue> catalogue = core_.catalogue.get();
   std::map<std::string, json::Value> missing = local_api_services(*catalogue);
   for (const auto& [key, known] : known_) {
     const json::Value& object = *known.object;
     const std::string name = key.substr(kPrefix.size());
     if (const auto wanted = missing.extract(name)) {
-      const json::Value restored = restored_api_service(object, wanted.mapped(), at_start);
+      const json::Value restored = restored_api_service(object, wanted.mapped(), is_starting_);
       if (!restored.is_null() &&
           call_("PUT", kApiServicesPath + ("/" + name), json::write(restored), stop).code >= 500)
         return;
@@ -273,6 +273,7 @@ void ApiServiceWatch::keep_local(bool at_start, const std::stop_token& stop) con
         stop.stop_requested())
       return;
   }
+  is_starting_ = false;
   for (const auto& [name, object] : missing) {
     if (call_("POST", kApiServicesPath, json::write(object), stop).code >= 500 || stop.stop_requested())
       return;
@@ -376,7 +377,7 @@ void ApiServiceWatch::report(const Known& known, std::stop_token stop) const {
 
 Result<PrefixFollower::Next> ApiServiceWatch::look(const std::stop_token& stop) {
   COX_RETURN_IF_ERROR(read());
-  keep_local(false, stop);
+  keep_local(stop);
   const std::int64_t began_ms = system_clock().now_ms();
   for (auto& [key, known] : known_) {
     if (known.running != nullptr && known.running->is_done) end_check(known, std::move(known.running->found));

@@ -24,7 +24,7 @@ class ApiServiceWatch {
   // servers.
   Result<void> read();
   // Maintains the APIServices of local_api_services.h. Call it after read(), and not after start().
-  void keep_local(bool at_start, const std::stop_token& stop) const;
+  void keep_local(const std::stop_token& stop);
   void catalogue_changed() { follower_.wake(); }  // any thread
   void start() { follower_.start(); }
   void stop();
@@ -56,6 +56,7 @@ class ApiServiceWatch {
   Core& core_;
   const OwnCall call_;
   std::map<std::string, Known> known_;  // by the key in the store
+  bool is_starting_ = true;             // the APIServices of built-in groups are not yet restored
   PrefixFollower follower_;             // last, because its thread uses the other members
 };
 

@@ -17,8 +17,9 @@ int priority_of_local_group(const std::string& group);
 // Returns the APIServices by name.
 std::map<std::string, json::Value> local_api_services(const Catalogue& catalogue);
 
-// Returns `stored` with the spec of `wanted`, or null if it needs no repair. As in Kubernetes, that of a
-// built-in group is repaired only `at_start`. A user takes over an APIService by removing kAutomanagedLabel.
+// Returns `stored` with the spec of `wanted`, or null if it needs no repair. As in Kubernetes, the APIService
+// of a built-in group is repaired only `at_start`. A user takes over an APIService by removing
+// kAutomanagedLabel.
 json::Value restored_api_service(const json::Value& stored, const json::Value& wanted, bool at_start);
 
 }  // namespace coxswain::registry

@@ -103,7 +103,7 @@ struct SchemaNode {
 // the compiler.
 class SchemaCompiler {
  public:
-  // `most_bytes` limits the fixed sizes of the parts that differ. Their texts grow only with the schema.
+  // `most_bytes` limits the memory of distinct nodes, without their strings.
   explicit SchemaCompiler(std::size_t most_bytes = SIZE_MAX) : most_bytes_(most_bytes) {}
   // Whether the limit is exceeded. The results of compile() are then incomplete.
   bool is_full() const { return bytes_ > most_bytes_; }
