@@ -101,7 +101,6 @@ void Connection::start() {
     Request none;
     none.peer = peer_;
     if (!find_payer(none)) return close();
-    may_be_paced_ = !transport_->uses_http2();
     set_deadline(idle_timeout_ms());  // a paced payer may wait long for this turn
     take_turn(&Connection::on_started);
   });
@@ -439,6 +438,8 @@ Result<GateDecision, OwnError> Connection::ask_gate(Request& head) {
     close();
     return verdict;
   }
+  if (is_first) loop_.connections.count_first_request(*payer_);
+  if (streams_ != nullptr) may_be_paced_ = false;  // from now on, only pace_output() paces it
   if (payer_->rank == Rank::kStranger) loop_.shared.places.heard_from(client_.id);
   if (payer_->rank == Rank::kStranger && is_first)
     limit_unread_bytes(socket_.native_handle(), kStrangersUnreadBytes);

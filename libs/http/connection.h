@@ -156,7 +156,7 @@ class Connection final : public Guest, public Responder, public std::enable_shar
   bool will_drive_ = false;  // drive_later() has been called
   bool close_after_flush_ = false;
   bool linger_ = false;       // the client may still be sending: let it read the answer
-  bool may_be_paced_ = true;  // false after a small answer; such a connection is not paced
+  bool may_be_paced_ = true;  // false after a small answer, or after a request over HTTP/2
   bool is_in_flood_ = false;  // Response::is_of_flood of the latest answer
   bool is_head_ = false;
   bool chunked_ = false;

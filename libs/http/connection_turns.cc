@@ -11,6 +11,9 @@ namespace {
 
 std::size_t hash_of_payer(const Payer& payer) { return TextHash{}(payer.name) | 1; }
 
+// Unauthenticated clients share the name of their address, so one of them could get the others paced.
+bool may_be_paced(const Payer& payer) { return payer.rank == Rank::kUser || payer.rank == Rank::kNode; }
+
 }  // namespace
 
 ConnectionTurns::Queue::Queue(std::size_t most, const Post& post, const Post& post_after_pause, Clock& clock)
@@ -71,16 +74,27 @@ void ConnectionTurns::add_paced_apart(const Payer& payer, Task task) {
 
 bool ConnectionTurns::has_many_waiting(const Payer& payer) {
   Queue& queue = *queues_[index_of(payer.rank)];
+  if (is_paced(payer) && clock_.now_ms() < queue.floods[payer.name].burst_until_ms) return true;
   return queue.waiting >= kFloodTurns &&
          queue.turns.count(payer.name) + queue.turns.count(unpaced_name(payer)) >= kFloodTurns;
+}
+
+// Counting the waiting connections is not enough. If the thread just keeps up with a burst, none of them
+// waits.
+void ConnectionTurns::count_first_request(const Payer& payer) {
+  if (!may_be_paced(payer)) return;
+  Flood& flood = queues_[index_of(payer.rank)]->floods[payer.name];
+  if (const std::int64_t now_ms = clock_.now_ms(); now_ms >= flood.burst_until_ms) {
+    flood.burst_until_ms = now_ms + kBurstMs;
+    flood.first_requests = 0;
+  }
+  end_batch(payer, ++flood.first_requests > kBurstRequests);
 }
 
 void ConnectionTurns::end_batch(const Payer& payer, bool is_flood) {
   Queue& queue = *queues_[index_of(payer.rank)];
   queue.turns.end_batch();
-  // Unauthenticated clients share the name of their address, so one of them could get the others paced.
-  const bool may_be_paced = payer.rank == Rank::kUser || payer.rank == Rank::kNode;
-  if (may_be_paced &&
+  if (may_be_paced(payer) &&
       (is_flood || queue.turns.count(payer.name) + queue.paced.count(payer.name) >= kFloodTurns)) {
     queue.floods[payer.name].until_ms = clock_.now_ms() + kFloodMs;
     floods_.latest = hash_of_payer(payer);

@@ -7,8 +7,9 @@
 // work, however many connections, addresses and names the clients of other ranks have. Nothing is refused.
 // The control plane does not wait.
 //
-// A payer "floods" a thread if it gets large answers while many of its connections wait. As long as other
-// payers are active, it is paced: its turns are short, and the thread pauses between them (decision 0075).
+// A payer "floods" a thread if it gets large answers while many of its connections wait, or if many of its
+// connections send their first requests at once. As long as other payers are active, it is paced: its turns
+// are short, and the thread pauses between them (decision 0075).
 //
 // Only for the I/O thread.
 #pragma once
@@ -43,6 +44,9 @@ class ConnectionTurns {
   // A request has the urgency 0, an answer 1 plus its sent bytes. So only begun answers reach this one.
   static constexpr std::size_t kReservedUrgency = 2;
   static constexpr std::int64_t kPauseUs = 200, kFloodMs = 100, kActiveMs = 1'000;
+  // More first requests in this time are a flood. Handshakes take longer, so the client has saved them up.
+  static constexpr std::size_t kBurstRequests = 16;
+  static constexpr std::int64_t kBurstMs = 5;
 
   // `post_after_pause` waits for kPauseUs. The thread does its other work meanwhile.
   ConnectionTurns(const Post& post, const Post& post_after_pause, Clock& clock, Floods& floods);
@@ -55,7 +59,10 @@ class ConnectionTurns {
   // Adds a task of a paced payer that alternates with the payer's other tasks, instead of waiting for them.
   // It is for HTTP/2, where a Lease may share the connection with a list.
   void add_paced_apart(const Payer& payer, Task task);
+  // Also true while the first requests of a paced payer are being read.
   bool has_many_waiting(const Payer& payer);
+  // Reports that the current turn has read the first request of a connection. It also ends the batch.
+  void count_first_request(const Payer& payer);
   // The name of the queue for a payer's connections that are not paced. Unlike a word, the prefix does not
   // make the name of another user.
   static std::string unpaced_name(const Payer& payer) { return '\n' + payer.name; }
@@ -74,6 +81,8 @@ class ConnectionTurns {
   struct Flood {
     std::int64_t until_ms = 0;
     std::size_t reserved_turns = 0;
+    std::int64_t burst_until_ms = 0;
+    std::size_t first_requests = 0;  // in the kBurstMs before burst_until_ms
   };
   struct Queue {
     Queue(std::size_t most, const Post& post, const Post& post_after_pause, Clock& clock);

@@ -267,6 +267,35 @@ TEST_CASE("the answer of a flood is paced although no other connection waits") {
   CHECK(thread.turns.is_paced(greedy) == is_flood);
 }
 
+TEST_CASE("a burst of first requests is paced although no connection waits") {
+  struct Row {
+    Payer busy;
+    std::size_t requests;
+    std::int64_t gap_ms;
+    bool is_paced;
+  };
+  const Row rows[] = {
+      {{"greedy"}, ConnectionTurns::kBurstRequests + 1, 0, true},
+      {{"few"}, ConnectionTurns::kBurstRequests, 0, false},
+      {{"steady"}, 100, 1, false},
+      {{"admin", Rank::kControlPlane}, 100, 0, false},
+      {{"10.0.0.1", Rank::kStranger}, 100, 0, false},
+  };
+  for (const Row& row : rows) {
+    INFO(row.busy.name);
+    PacedThread thread;
+    for (std::size_t i = 0; i < row.requests; ++i) {
+      thread.clock.advance_ms(row.gap_ms);
+      thread.turns.count_first_request(row.busy);
+    }
+    thread.turns.take_turn_now({"other"});
+    CHECK(thread.turns.is_paced(row.busy) == row.is_paced);
+    CHECK(thread.turns.has_many_waiting(row.busy) == row.is_paced);
+    thread.clock.advance_ms(ConnectionTurns::kBurstMs);
+    CHECK(!thread.turns.has_many_waiting(row.busy));
+  }
+}
+
 TEST_CASE("a paced HTTP/2 connection does not wait for all other answers of its payer") {
   const Payer greedy{"greedy"};
   PacedThread thread;

@@ -119,7 +119,7 @@ void FlowControl::announce(ListPacer::List* first, std::unique_lock<BriefMutex>&
 
 Seats::Outcome FlowControl::enter(List& list, const std::string& user, bool has_backlog) {
   std::unique_lock lock(mutex_);
-  if (!pacer_.enter(list, user, has_backlog)) return Seats::Outcome::kRefused;
+  if (!pacer_.enter(list, user, has_backlog, system_clock().now_ms() * 1000)) return Seats::Outcome::kRefused;
   if (!list.is_waiting()) return Seats::Outcome::kRuns;
   if (list.is_first()) announce(&list, lock);
   return Seats::Outcome::kWaits;

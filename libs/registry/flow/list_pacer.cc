@@ -11,12 +11,13 @@ constexpr std::int64_t kLateUs = 2'000;
 
 }  // namespace
 
-bool ListPacer::enter(List& list, const std::string& name, bool has_backlog) {
+bool ListPacer::enter(List& list, const std::string& name, bool has_backlog, std::int64_t now_us) {
   User& user = users_[name];
   if (user.open == 0) user.name = name;
   if (user.waiting.size() >= kMostWaiting) return false;
   if (has_backlog || user.open >= kFreeLists || !user.waiting.empty())
     list.place_ = user.waiting.insert(user.waiting.end(), &list);
+  if (has_backlog) user.counted_us = now_us + kCountingUs;
   list.user_ = &user;
   ++user.open;
   return true;
@@ -24,6 +25,7 @@ bool ListPacer::enter(List& list, const std::string& name, bool has_backlog) {
 
 std::int64_t ListPacer::wait_us(const List& first, std::int64_t now_us) const {
   const User& user = *first.user_;
+  if (user.open <= kFloodLists && now_us < user.counted_us) return user.counted_us - now_us;
   return user.open <= kFreeLists ? 0 : std::max<std::int64_t>(0, user.next_start_us - now_us);
 }
 
@@ -62,6 +64,7 @@ std::int64_t ListPacer::pause_us(const List& list, std::int64_t cost_us, std::in
 ListPacer::List* ListPacer::unqueue(List& list) {
   std::list<List*>& waiting = list.user_->waiting;
   const bool was_first = list.is_first();
+  list.user_->counted_us = 0;
   waiting.erase(*std::exchange(list.place_, std::nullopt));
   return was_first && !waiting.empty() ? waiting.front() : nullptr;
 }

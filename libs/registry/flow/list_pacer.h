@@ -17,7 +17,7 @@ class ListPacer {
 
  public:
   static constexpr std::size_t kFewLists = 4, kFreeLists = 32, kFloodLists = 128, kMostWaiting = 2'000;
-  static constexpr std::int64_t kFloodFactor = 10, kLongestRestUs = 5'000'000;
+  static constexpr std::int64_t kFloodFactor = 10, kLongestRestUs = 5'000'000, kCountingUs = 2'000;
 
   // The owner of a list must keep it at its address between enter() and leave().
   class List {
@@ -25,8 +25,10 @@ class ListPacer {
     bool is_waiting() const { return place_.has_value(); }
     // Above kFewLists, the worker that converts this list gives way to other threads.
     bool is_one_of_many() const { return user_ != nullptr && user_->open > kFewLists; }
-    // Above kFloodLists, its answer is also sent slowly.
-    bool is_of_flood() const { return user_ != nullptr && user_->open > kFloodLists; }
+    // Above kFloodLists, its answer is also sent slowly. That begins above kFreeLists if more are arriving.
+    bool is_of_flood() const {
+      return user_ != nullptr && user_->open > (user_->counted_us != 0 ? kFreeLists : kFloodLists);
+    }
     bool is_first() const { return is_waiting() && user_->waiting.front() == this; }
 
    private:
@@ -39,8 +41,8 @@ class ListPacer {
 
   // Returns false if the user's queue is full. Otherwise the list runs, unless is_waiting().
   // `has_backlog`: many more requests of the user are still unread. A quick list is over before the next one
-  // is read, so these must wait to be counted.
-  bool enter(List& list, const std::string& user, bool has_backlog = false);
+  // is read, so these must wait to be counted. No list starts for kCountingUs, or until they are a flood.
+  bool enter(List& list, const std::string& user, bool has_backlog = false, std::int64_t now_us = 0);
   // Returns how long the first list of a queue must still wait.
   std::int64_t wait_us(const List& first, std::int64_t now_us) const;
   // start() and leave() return the list that has become the first of the queue, or null.
@@ -60,6 +62,7 @@ class ListPacer {
     std::list<List*> waiting;
     std::int64_t usual_cost_us = 1'000;
     std::int64_t next_start_us = 0, next_step_us = 0;
+    std::int64_t counted_us = 0;  // more lists are expected until then; 0 after a list has left the queue
   };
   static List* unqueue(List& list);
 

@@ -39,10 +39,26 @@ TEST_CASE_METHOD(ListFlood, "a running list notices that its user has opened man
 
 TEST_CASE("a list waits to be counted if many requests of its user are unread") {
   ListPacer pacer;
-  ListPacer::List first, second;
-  pacer.enter(first, "user", true);
+  ListPacer::List first, second, third;
+  pacer.enter(first, "user", true, 0);
   pacer.enter(second, "user");
   CHECK((first.is_first() && second.is_waiting()));
+  CHECK(pacer.wait_us(first, 0) == ListPacer::kCountingUs);
+  pacer.enter(third, "user", true, 500);
+  CHECK(pacer.wait_us(first, ListPacer::kCountingUs) == 500);
+  CHECK(pacer.wait_us(first, ListPacer::kCountingUs + 500) == 0);
+  CHECK_FALSE(first.is_of_flood());
+}
+
+TEST_CASE_METHOD(ListFlood, "running lists are slowed down while further ones are being counted") {
+  pacer.enter(lists.emplace_back(), "greedy", true, 0);
+  CHECK(lists[0].is_of_flood());
+  pacer.start(first, ListPacer::kCountingUs);  // no more have come
+  CHECK_FALSE(lists[0].is_of_flood());
+}
+
+TEST_CASE_METHOD(ListFlood, "an endless backlog does not stop the lists of a flood") {
+  while (lists.size() < ListPacer::kFloodLists) pacer.enter(lists.emplace_back(), "greedy", true, 0);
   CHECK(pacer.wait_us(first, 0) == 0);
 }
 
