@@ -56,8 +56,8 @@ void Connection::drive_streams() {
   if (!has_more) set_corked(false);
   if (has_more)
     loop_.connections.end_batch(*payer_, is_in_flood_);
-  else
-    is_in_flood_ = false;
+  else if (is_in_flood_)
+    is_in_flood_ = streams_->has_unsent_flood();  // the answer may only wait for the client's window
   if (write_blocked_ && parses_while_blocked()) drive_later();
   if (closed_ || write_blocked_) return;
   if (session.is_over()) {

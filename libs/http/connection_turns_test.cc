@@ -13,6 +13,7 @@
 #include <catch2/catch.hpp>
 
 #include "libs/http/connection.h"
+#include "libs/http/http2_client_session.h"
 
 using namespace coxswain;
 using namespace coxswain::http;
@@ -30,6 +31,26 @@ std::string request(const std::string& path, const Sender& sender) {
          "\r\nRank: " + std::to_string(index_of(sender.rank)) + "\r\n\r\n";
 }
 
+// HTTP/2 without TLS.
+class PlainHttp2 final : public Transport {
+ public:
+  explicit PlainHttp2(int socket) : plain_(plain_transport(socket)) {}
+  Status handshake() override { return Status::kOk; }
+  Status read(char* into, std::size_t size, std::size_t& taken) override {
+    return plain_->read(into, size, taken);
+  }
+  Status write(std::string_view bytes, std::size_t& taken) override { return plain_->write(bytes, taken); }
+  bool pending() const override { return false; }
+  void close_notify() override {}
+  PeerIdentity peer() const override { return {}; }
+  bool uses_http2() const override { return true; }
+  bool has_answered() const override { return true; }
+  std::uint64_t moved_bytes() const override { return plain_->moved_bytes(); }
+
+ private:
+  const std::unique_ptr<Transport> plain_;
+};
+
 // Refuses /refused, answers /later and /large after other work of the thread, and all else at once.
 class Thread {
  public:
@@ -46,13 +67,13 @@ class Thread {
   }
 
   // Returns the socket of the client.
-  int connect(const std::string& address) {
+  int connect(const std::string& address, bool uses_http2 = false) {
     int ends[2];
     REQUIRE(socketpair(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0, ends) == 0);
     clients_.push_back(ends[1]);
     connections_.push_back(std::make_shared<Connection>(
         loop_, boost::asio::ip::tcp::socket(loop_.io, boost::asio::ip::tcp::v4(), ends[0]),
-        plain_transport(ends[0]),
+        uses_http2 ? std::make_unique<PlainHttp2>(ends[0]) : plain_transport(ends[0]),
         Connection::Client{shared_.places.arrive(address), address + ":1", address}));
     connections_.back()->start();
     return ends[1];
@@ -65,6 +86,9 @@ class Thread {
     while (judged < requests && !has_seen_wanted && loop_.io.poll_one() > 0) {
     }
   }
+
+  // Whether a flood was noticed since the last call.
+  bool has_seen_flood() { return shared_.floods.latest.exchange(0) != 0; }
 
   std::size_t judged = 0;
   bool has_seen_wanted = false;
@@ -83,6 +107,11 @@ class Thread {
   }
   static void answer(std::shared_ptr<Exchange> exchange) {
     static const std::string large(1 << 20, 'x');
+    if (exchange->request().path == "/flood") {
+      Response response{200, {}, {Chunk::literal(large), Chunk::literal(large)}};
+      response.is_of_flood = true;
+      return exchange->respond(std::move(response));
+    }
     if (exchange->request().path == "/large")
       return exchange->post(0, [exchange] { exchange->respond({200, {}, {Chunk::literal(large)}}); });
     if (exchange->request().path != "/later") return exchange->respond({});
@@ -225,6 +254,34 @@ TEST_CASE("a user's small request does not wait behind that user's large answers
   thread.run();
   CHECK(thread.has_seen_wanted);
   CHECK(begun() - before <= 8);
+}
+
+TEST_CASE("an answer over HTTP/2 still belongs to a flood after it has waited for the client's window") {
+  Thread thread;
+  const int socket = thread.connect("10.0.0.1", true);
+  Http2ClientSession client;
+  const auto ask = [&client](const char* path) {
+    client.open(
+        {{":method", "GET"}, {":scheme", "https"}, {":authority", "h"}, {":path", path}, {"user", "greedy"}});
+  };
+  // The server gets no window update until it has used up the window.
+  const auto sends_flood = [&] {
+    send_all(socket, client.take_output());
+    std::string bytes(1 << 20, '\0');
+    for (ssize_t size = 1; size > 0;) {
+      thread.run();
+      size = recv(socket, bytes.data(), bytes.size(), 0);
+      if (size > 0) client.feed({bytes.data(), static_cast<std::size_t>(size)});
+    }
+    client.take_events();
+    return thread.has_seen_flood();
+  };
+  ask("/flood");
+  CHECK(sends_flood());
+  CHECK(sends_flood());
+  sends_flood();  // the client may not have opened the whole window
+  ask("/large");
+  CHECK_FALSE(sends_flood());
 }
 
 TEST_CASE("only a payer with many waiting connections is paced, and only while another payer is active") {

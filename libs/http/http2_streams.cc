@@ -83,6 +83,7 @@ class Http2Streams::Stream final : public Responder,
 
   bool is_strangers() const { return payer_->rank == Rank::kStranger; }
   std::int64_t longest_pause_ms() const { return longest_pause_ms_; }
+  bool has_unsent_flood() const { return is_of_flood_ && unsent_.bytes() != 0; }
 
   // The whole connection is closed when one of its streams loses its connection slot.
   bool take_place() {
@@ -255,7 +256,8 @@ class Http2Streams::Stream final : public Responder,
     incoming_.reset();
     deadline_ms_ = 0;
     is_complete_ = true;
-    if (response.is_of_flood) all_.connection_.pace_output();
+    is_of_flood_ = response.is_of_flood;
+    if (is_of_flood_) all_.connection_.pace_output();
     if (has_body(response.status)) {
       response.headers.emplace_back("Content-Length", std::to_string(size_of(response.body)));
       if (!is_head_) unsent_.add(std::move(response.body));
@@ -302,6 +304,7 @@ class Http2Streams::Stream final : public Responder,
   std::int64_t longest_pause_ms_ = 0;
   bool is_head_ = false;
   bool is_streaming_ = false;
+  bool is_of_flood_ = false;
   bool is_complete_ = false;    // the whole answer is queued
   bool is_broken_off_ = false;  // the stream is reset when the client has what was written
   bool is_forgotten_ = false;
@@ -385,6 +388,10 @@ std::int64_t Http2Streams::longest_pause_ms() const {
   std::int64_t longest = 0;
   for (const auto& [id, stream] : streams_) longest = std::max(longest, stream->longest_pause_ms());
   return longest;
+}
+
+bool Http2Streams::has_unsent_flood() const {
+  return std::ranges::any_of(streams_, [](const auto& each) { return each.second->has_unsent_flood(); });
 }
 
 void Http2Streams::drain() {

@@ -25,6 +25,7 @@ class Http2Streams {
   bool check(std::int64_t now_ms, std::int64_t idle_timeout_ms);
   std::int64_t longest_pause_ms() const;  // see allow_pauses()
   bool has_known_client() const { return streams_.size() > strangers_streams_; }
+  bool has_unsent_flood() const;  // see Response::is_of_flood
   void drain();
   void close() noexcept;  // tells all handlers that their client is gone
 
