@@ -185,7 +185,7 @@ def fairness(options):
             yield f"GET {during}, p99 in ms", busy["get"]["p99"], ""
             yield f"GET {during}, p99 of the whole flood as a factor", result["whole"]["get"]["p99"] / idle["get"]["p99"], "at most 2"
             yield f"GET {during}, p99 after the onset as a factor", busy["get"]["p99"] / idle["get"]["p99"], "at most 2"
-            yield f"GET {during}, p99 of the onset as a factor", result["onset"]["get"]["p99"] / idle["get"]["p99"], ""
+            yield f"GET {during}, p99 of the onset as a factor", result["onset"]["get"]["p99"] / idle["get"]["p99"], "at most 2"
             yield f"GET of the listing user {during}, p50 in ms", busy["greedy_get"]["p50"], ""
             for holder, probe in (("node", "lease"), ("leader", "leader")):
                 slowest = max(busy[probe]["max"], result["onset"][probe]["max"])
