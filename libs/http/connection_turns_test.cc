@@ -4,10 +4,12 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include <chrono>
 #include <cstddef>
 #include <deque>
 #include <memory>
 #include <string>
+#include <thread>
 #include <utility>
 #include <vector>
 #include <catch2/catch.hpp>
@@ -228,6 +230,8 @@ TEST_CASE("a request waits for a few parts of another user's large answers, not 
   const int other = thread.connect(modest.address);
   send_all(other, request("/now", modest));
   thread.run();
+  // The first requests came in a burst, and this test is about a user who is not paced.
+  std::this_thread::sleep_for(std::chrono::milliseconds(ConnectionTurns::kFloodMs + 1));
   const auto begun = [&] { return std::ranges::count_if(busy, has_begun); };
   for (const int socket : busy) send_all(socket, request("/large", greedy));
   thread.run(thread.judged + busy.size());
