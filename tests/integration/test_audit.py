@@ -145,6 +145,11 @@ def test_insight_requests_use_up_no_share_of_changes_or_of_secret_reads(s):
     events_of(s, s.call("GET", "/insight/v1/undelete?kind=secret&namespace=default&name=old&secretValues", headers={"Impersonate-User": "eve"}), "refused.log")
 
 
+def test_a_token_in_the_query_is_not_recorded(s):
+    [event] = events_of(s, s.call("DELETE", f"{DEFAULT}/configmaps/a?access_token={CANARY}&dryRun=All"))
+    equal(event["requestURI"], f"{DEFAULT}/configmaps/a?access_token=&dryRun=All", "the URL")
+
+
 def test_a_user_who_takes_a_lease_is_recorded(s):
     leases = "/apis/coordination.k8s.io/v1/namespaces/kube-system/leases"
     lease = created(s, leases, {"metadata": {"name": "kube-scheduler"}})
@@ -197,7 +202,10 @@ def test_routine_writes_are_recorded_only_if_they_are_notable(s):
     equal(changes(change(status, {"metadata": {"labels": {"node-restriction.kubernetes.io/a": "b"}}})), (me, 403, None), "a denial by admission")
     lease = s.call("PUT", f"{leases}/n", {"metadata": {"name": "n"}}, context=node)
     equal(changes(lease), (me, 201, "created"), "a new Lease")
-    renewed = s.call("PUT", f"{leases}/n", {**lease.json(), "spec": {"holderIdentity": "n"}}, context=node)
+    lease = s.call("PUT", f"{leases}/n", {**lease.json(), "spec": {"holderIdentity": "n"}}, context=node)
+    equal(changes(lease), (me, 200, "holderIdentity"), "another holder")
+    equal(changes(change(status, {"status": {"addresses": [{"type": "InternalIP", "address": "192.0.2.7"}]}})), (me, 200, "addresses"), "an address")
+    renewed = s.call("PUT", f"{leases}/n", {**lease.json(), "spec": {"holderIdentity": "n", "leaseDurationSeconds": 40}}, context=node)
     lease = renewed.json()
     lease["metadata"]["ownerReferences"] = [owner]
     equal(changes(s.call("PUT", f"{leases}/n", lease, context=node)), (me, 200, "ownerReferences"), "a changed Lease")

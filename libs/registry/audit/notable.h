@@ -1,5 +1,6 @@
 // The default policy leaves out routine writes: statuses, Leases, Events and reviews. Such a write is
-// notable, and is recorded after all, if it is refused, deletes something, or changes metadata. Pure.
+// notable, and is recorded after all, if it is refused, deletes something, changes metadata, gives a Lease
+// another holder, or changes the addresses of a Node. Pure.
 #pragma once
 
 #include <string>

@@ -79,7 +79,9 @@ std::string audited_uri(const http::Request& head, const Access& access, bool sh
     if (!head.query_value(key).empty()) add(key, head.query_value(key));  // only the first one has an effect
   }
   for (const auto& [key, value] : head.query) {
-    if (key != "command" && key != "labelSelector" && key != "fieldSelector") add(key, value);
+    if (key == "command" || key == "labelSelector" || key == "fieldSelector") continue;
+    // The API has no such parameter, but clients of OAuth may send their token as `access_token`.
+    add(key, to_lower(key).find("token") == std::string::npos ? std::string_view(value) : "");
   }
   return uri;
 }
