@@ -212,7 +212,8 @@ def test_rotations_under_writes(s):
 
 def test_other_daemons_have_no_secret_in_their_memory(s):
     def apply(name):  # like kubectl, which repeats the values in an annotation
-        note = {"kubectl.kubernetes.io/last-applied-configuration": json.dumps({"stringData": {"v": CANARY * 20}})}
+        note = dict.fromkeys(("kubectl.kubernetes.io/last-applied-configuration", "kapp.k14s.io/original"),
+                             json.dumps({"stringData": {"v": CANARY * 20}}))
         equal(s.call("POST", SECRETS, {"metadata": {"name": name, "annotations": note}, "stringData": {"v": CANARY * 20}}).status, 201, name)
     apply("listed-4c1d")
     quotas = "/api/v1/namespaces/default/resourcequotas"

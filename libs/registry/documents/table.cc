@@ -5,7 +5,9 @@
 #include "libs/common/base/strings.h"
 #include "libs/common/base/utf8.h"
 #include "libs/common/json/compact_text.h"
+#include "libs/common/json/members.h"
 #include "libs/registry/custom/definition.h"
+#include "libs/registry/documents/secret_copies.h"
 #include "libs/registry/documents/selectable.h"
 #include "libs/registry/documents/stored_managers.h"
 #include "libs/registry/documents/stored_object.h"
@@ -136,23 +138,30 @@ json::Value table_column_definitions(const api::schema::Resource& resource) {
   return columns;
 }
 
-// In a Secret, this annotation repeats the values. Clients such as the garbage collector ask for metadata so
-// that they never hold them.
-constexpr std::string_view kAppliedValues = "kubectl.kubernetes.io/last-applied-configuration";
-
+// Clients such as the garbage collector ask for the metadata of Secrets, so that they never hold the values.
 // `text` is compact JSON, and `metadata` is the position of the metadata in it.
-static void erase_applied_values(std::string& text, std::size_t metadata) {
-  const std::size_t value =
-      json::find_member(text, json::find_member(text, metadata, "annotations"), kAppliedValues);
-  if (value == text.npos) return;
-  std::size_t begin = value - kAppliedValues.size() - 3;  // two quotes and a colon
-  std::size_t end = json::behind_value(text, value);
-  if (text[begin - 1] == ',')
-    --begin;
-  else if (end < text.size() && text[end] == ',')
-    ++end;
-  text.erase(begin, end - begin);
+static void erase_secret_copies(std::string& text, std::size_t metadata) {
+  const std::size_t annotations = json::find_member(text, metadata, "annotations");
+  std::string kept;
+  bool has_copy = false;
+  json::visit_members(text, annotations, [&](std::size_t key, std::size_t value) {
+    if (repeats_secret_values(json::string_at(text, key), json::string_at(text, value)))
+      has_copy = true;
+    else
+      kept.append(kept.empty() ? "" : ",").append(text, key, json::behind_value(text, value) - key);
+    return true;
+  });
+  if (!has_copy) return;
+  text.replace(annotations + 1, json::behind_value(text, annotations) - annotations - 2, kept);
   text.shrink_to_fit();  // callers charge their client only for the size
+}
+
+static void erase_secret_copies(json::Value& annotations) {
+  json::Value kept = json::Value::object();
+  for (const auto& [name, value] : annotations.as_object()) {
+    if (!repeats_secret_values(name, json::write(value))) kept.set(name, value);
+  }
+  annotations = std::move(kept);
 }
 
 json::Value partial_metadata(const json::Value& object, bool is_beta) {
@@ -161,8 +170,8 @@ json::Value partial_metadata(const json::Value& object, bool is_beta) {
   const json::Value* metadata = object.find("metadata");
   out.set("metadata", metadata == nullptr ? json::Value::object() : *metadata);
   if (object.get_string("kind") == "Secret" && object.get_string("apiVersion") == "v1" &&
-      object.find_path({"metadata", "annotations", kAppliedValues}) != nullptr)
-    out["metadata"]["annotations"].erase(kAppliedValues);
+      metadata != nullptr && json::object_at(*metadata, "annotations") != nullptr)
+    erase_secret_copies(out["metadata"]["annotations"]);
   return out;
 }
 
@@ -173,7 +182,7 @@ std::string partial_metadata_text(std::string_view stored) {
   std::string out;
   out.reserve(kHead.size() + metadata.size() + 1);
   out.append(kHead).append(metadata).append("}");
-  if (stored.starts_with(R"({"kind":"Secret","apiVersion":"v1",)")) erase_applied_values(out, kHead.size());
+  if (stored.starts_with(R"({"kind":"Secret","apiVersion":"v1",)")) erase_secret_copies(out, kHead.size());
   return out;
 }
 

@@ -1,6 +1,7 @@
 #include "libs/registry/insight/secret_values.h"
 
 #include "libs/common/json/compact_text.h"
+#include "libs/registry/documents/secret_copies.h"
 
 namespace coxswain::registry::insight {
 
@@ -17,10 +18,7 @@ std::string without_secret_values(std::string_view stored) {
     return true;
   };
   const auto blank_copy = [&](std::size_t key, std::size_t value) {
-    const std::string_view text = json::string_at(stored, value);
-    if (json::string_at(stored, key).ends_with("last-applied-configuration") ||
-        text.find(R"(\"data\")") != text.npos || text.find(R"(\"stringData\")") != text.npos)
-      blank(value);
+    if (repeats_secret_values(json::string_at(stored, key), json::string_at(stored, value))) blank(value);
     return true;
   };
   json::visit_members(stored, 0, [&](std::size_t key, std::size_t value) {
