@@ -33,3 +33,5 @@ set_tests_properties(e2e_operator_python PROPERTIES LABELS e2e SKIP_RETURN_CODE 
 # The first run downloads the client libraries and compiles client-go. One test for both keeps the rotation of CI short.
 add_test(NAME e2e_operators COMMAND ${operators} go javascript)
 set_tests_properties(e2e_operators PROPERTIES LABELS e2e SKIP_RETURN_CODE 77 RUN_SERIAL TRUE TIMEOUT 1500)
+add_test(NAME e2e_operator_argo COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/operators/argo.py ${PROJECT_BINARY_DIR})
+set_tests_properties(e2e_operator_argo PROPERTIES LABELS e2e SKIP_RETURN_CODE 77 TIMEOUT 600)
