@@ -352,6 +352,21 @@ def test_an_encrypted_object_at_the_url_of_another_kind_is_not_recorded(s):
     disguised = [{"op": "add", "path": "/metadata/labels", "value": {"a": "b"}, "kind": "Secret"}]
     answer = s.call("PATCH", f"{accounts}/b", json.dumps(disguised), {"Content-Type": "application/json-patch+json"})
     equal(events_of(s, answer)[1]["requestObject"], disguised, "a patch that succeeds")
+    disguised = {"preconditions": {"uid": created(s, accounts, {"metadata": {"name": "a"}})["metadata"]["uid"]}, "items": [{"kind": "Secret"}]}
+    answer = s.call("DELETE", accounts, json.dumps(disguised))
+    equal((answer.status, events_of(s, answer)[1]["requestObject"]), (409, disguised), "a request that deletes one object and then fails")
+
+
+@starts_itself
+def test_a_body_that_grows_too_large_as_json_is_reported_as_truncated(s):
+    start_with_rule(s, {"level": "Request"})
+
+    def field(number, data):  # in protobuf, with a length of three bytes
+        return bytes([number << 3 | 2, len(data) & 127 | 128, len(data) >> 7 & 127 | 128, len(data) >> 14]) + data
+    account = field(1, field(1, b"a") + field(4, b"\1" * 90_000))  # the server discards selfLink
+    body = b"k8s\0" + field(1, field(1, b"v1") + field(2, b"ServiceAccount")) + field(2, account)
+    event = events_of(s, s.call("POST", f"{DEFAULT}/serviceaccounts", body, {"Content-Type": "application/vnd.kubernetes.protobuf"}))[1]
+    equal(("requestObject" in event, event["annotations"].get("audit.k8s.io/truncated")), (False, "true"), "the body and the annotation")
 
 
 def test_a_write_that_waits_for_a_webhook_is_answered_at_a_shutdown(s):

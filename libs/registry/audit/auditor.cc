@@ -35,11 +35,23 @@ api::ApiResult<json::Value> decode_body(const AuditEvent::Body& body) {
   return std::move(decoded->value);
 }
 
+// `text` is an event without its bodies. No value can imitate a key, because its quotes are escaped.
+void mark_truncated(std::string& text) {
+  constexpr std::string_view kAnnotations = R"(,"annotations":{)";
+  const std::string note = '"' + std::string(kAuditTruncated) + R"(":"true")";
+  const std::size_t at = text.rfind(kAnnotations);
+  if (at == text.npos)
+    text.append(kAnnotations).append(note).push_back('}');
+  else if (text.find(note, at) == text.npos)
+    text.insert(at + kAnnotations.size(), note + ",");
+}
+
 // Bodies are parsed and serialized again, so that a client cannot inject a line into the log. An unreadable
 // body is left out.
 void complete_text(AuditEvent& event) {
   constexpr std::size_t kMostBytes = 512 << 10;  // YAML aliases can make a body much larger
   bool is_request_sealed = false;
+  std::string bodies;
   for (const AuditEvent::Body& body : event.bodies) {
     api::ApiResult<json::Value> object = decode_body(body);
     if (!object.ok()) continue;
@@ -54,9 +66,12 @@ void complete_text(AuditEvent& event) {
     if (is_request_sealed && object->get_string("kind") == "Status") continue;  // errors can quote values
     if (event.omits_managed_fields) drop_managed_fields(*object);
     const std::string text = json::write_start(*object, kMostBytes + 16);
-    if (text.size() <= kMostBytes) event.text.append(",\"").append(body.field).append("\":").append(text);
+    if (text.size() <= kMostBytes)
+      bodies.append(",\"").append(body.field).append("\":").append(text);
+    else
+      mark_truncated(event.text);
   }
-  event.text += '}';
+  event.text.append(bodies).push_back('}');
 }
 
 std::size_t room_in_queue(const AuditEvent& event) {

@@ -16,6 +16,8 @@
 
 namespace coxswain::registry {
 
+inline constexpr const char* kAuditTruncated = "audit.k8s.io/truncated";  // the key of an annotation
+
 struct AuditSettings {
   AuditPolicy policy;
   AuditFile file;
@@ -53,7 +55,7 @@ struct AuditEvent {
   bool is_bulk = false;          // the Auditor also sets it if the user's share is used up
   std::string payer{};           // the Auditor sets it if there are bodies
   SealedKinds sealed{};          // bodies with these kinds are left out
-  bool is_client_error = false;  // the status is 4xx, so the request has changed nothing
+  bool is_client_error = false;  // the status is 4xx, and the request has changed nothing
 };
 
 class Auditor {

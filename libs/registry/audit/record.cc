@@ -20,7 +20,6 @@ namespace {
 // Clients control these strings, so audit events truncate them.
 constexpr std::size_t kAuditNameBytes = 256, kAuditUriBytes = 4096;
 constexpr std::size_t kAuditObjectNameBytes = 1024;  // the longest valid name, which a search must find
-constexpr const char* kAuditTruncated = "audit.k8s.io/truncated";
 constexpr std::size_t kAuditAnnotations = 32;
 constexpr std::size_t kAuditBodyBytes = 100 << 10;
 
@@ -352,7 +351,7 @@ void AuditRecord::emit(AuditStage stage, std::vector<AuditEvent::Body> bodies) {
   AuditEvent event{std::move(text), std::move(bodies), class_, decision_.omits_managed_fields,
                    is_frequent_,    is_bulk_};
   if (!event.bodies.empty()) event.sealed = std::move(sealed_);
-  event.is_client_error = code_ / 100 == 4;
+  event.is_client_error = code_ / 100 == 4 && !has_changed_;
   auditor_->add(std::move(event), payer_);
 }
 
