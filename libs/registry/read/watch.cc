@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "libs/common/base/cpu_time.h"
+#include "libs/common/pki/identities.h"
 #include "libs/http/chunks.h"
 #include "libs/registry/custom/definition.h"
 #include "libs/registry/read/watch_access.h"
@@ -85,7 +86,9 @@ void Watch::pump_in(std::int64_t delay_ms) {
 
 // Whether even an object that has just been written needs work before it can be selected or sent.
 bool Watch::parses_new_objects() const {
-  if (encoder || cuts || call->output.drops_managers || selection.reads_custom_fields()) return true;
+  if (encoder || cuts || selection.reads_custom_fields()) return true;
+  // The controller-manager has one watch for each kind, and large objects of one must not delay the others.
+  if (call->output.drops_managers && call->payer != pki::kControllerManagerUser) return true;
   const CustomKind* kind = custom_kind(*call->resource);
   return kind != nullptr && kind != &kind->definition.storage_version();
 }
@@ -192,7 +195,9 @@ bool Watch::read_more() {
     fail(more.error().code == ErrorCode::kCompacted ? too_old() : status_of_store_error(more.error()));
     return false;
   }
-  if (*more && (raw || cuts) && parsed_for_selector && initial.ended() && !initial_bookmark &&
+  // In protobuf, every object counts as parsed, so only the work for the selector shows a costly history.
+  const bool is_costly = parsed_for_selector || (!encoder && turn.objects != parsed_before);
+  if (*more && (raw || cuts) && is_costly && initial.ended() && !initial_bookmark &&
       lag.is_too_long(revision, call->core.store.revision(), ended_ms)) {
     fail(too_old());
     return false;

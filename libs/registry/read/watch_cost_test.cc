@@ -410,6 +410,27 @@ TEST_CASE("a watch of very many objects sends its initial events in batches") {
   watch->close_and_forget();
 }
 
+TEST_CASE("a watch that falls behind large managedFields ends, so that its client lists again") {
+  SlowClock clock;
+  Cluster cluster({.clock = &clock});
+  put_unparsed(cluster, "a", 10);
+  const auto watch =
+      open_watch(cluster, "", true,
+                 GENERATE(as<std::string>(), kMetadata, "application/json;drop=metadata.managedFields"));
+  const std::string head =
+      R"({"kind":"ConfigMap","apiVersion":"v1","metadata":{"name":"a","resourceVersion":"1")";
+  const std::string object =
+      head + R"(,"managedFields":[{"manager":")" + std::string(300'000, 'x') + "\"}]}}";
+  for (int i = 0; i < 8; ++i)
+    REQUIRE(cluster.store->txn_wait({.ops = {{.key = kKeys + "a", .value = object}}}).ok());
+  for (int i = 1; i <= 4 && watch->body().find("\"code\":410") == std::string::npos; ++i) {
+    time_ms = i * 6'000;
+    run_turn(*watch, 0);
+  }
+  CHECK(watch->body().find("\"code\":410") != std::string::npos);
+  watch->close_and_forget();
+}
+
 TEST_CASE("an idle watch that converts events waits while its user has no time left") {
   SlowClock clock;
   Options options;
