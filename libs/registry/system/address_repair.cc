@@ -19,7 +19,8 @@ bool is_stale_address(const store::Store& store, const store::Entry& address) {
   if (Selectable(address.value, {}).label(address.value, kAddressManagerLabel) != kAddressManager)
     return false;
   const api::ApiResult<json::Value> object = decode_stored(address);
-  if (!object.ok()) return false;
+  // An address that waits for its finalizers must not use up the writes of each repair.
+  if (!object.ok() || object->find_path({"metadata", "deletionTimestamp"}) != nullptr) return false;
   const auto parent = [&](const char* field) {
     return object->get_string_path({"spec", "parentRef", field});
   };

@@ -4,6 +4,8 @@
 #include <vector>
 
 #include "libs/common/base/text_map.h"
+#include "libs/common/json/members.h"
+#include "libs/registry/documents/stored_managers.h"
 #include "libs/registry/documents/stored_object.h"
 #include "libs/registry/system/service_addresses.h"
 #include "libs/registry/system/service_cidrs.h"
@@ -21,7 +23,7 @@ json::Value record_of(const Attempt& attempt, const std::string& claim) {
 }
 
 // An existing IPAddress that names this Service does not block the Service, because a backup tool may restore
-// the IPAddress first.
+// the IPAddress first. But one that is being deleted does, because the new Service would soon lose it.
 bool is_reserved_for_another(const Attempt& attempt, const std::string& claim) {
   const json::Value record = record_of(attempt, claim);
   if (record.is_null()) return false;
@@ -29,7 +31,32 @@ bool is_reserved_for_another(const Attempt& attempt, const std::string& claim) {
   if (!entry.ok()) return false;
   const api::ApiResult<ParsedObjects::Pointer> stored = attempt.call.core.parsed_objects.get(**entry);
   return !stored.ok() || (*stored)->find("spec") == nullptr ||
-         *(*stored)->find("spec") != *record.find("spec");
+         *(*stored)->find("spec") != *record.find("spec") ||
+         (*stored)->find_path({"metadata", "deletionTimestamp"}) != nullptr;
+}
+
+// A record with finalizers is only marked for deletion. It reserves its claim until they are removed.
+api::ApiResult<void> delete_record(Attempt& attempt, const std::string& key) {
+  store::Txn& txn = attempt.txn;
+  const Result<store::EntryPtr> entry = attempt.call.core.store.get(key);
+  // If a user adds a finalizer in the meantime, this compare fails, and the write runs again.
+  txn.compares.push_back({key, entry.ok() ? (*entry)->mod_revision : 0});
+  if (!entry.ok()) return {};
+  const std::string_view managers = managed_fields_text((*entry)->value);
+  COX_ASSIGN_OR_RETURN(json::Value record, decode_without((*entry)->value, managers));
+  if (json::list_at_path(record, {"metadata", "finalizers"}).empty()) {
+    txn.ops.push_back({store::Op::Type::kDelete, key, {}});
+    return {};
+  }
+  json::Value& metadata = record["metadata"];
+  if (metadata.find("deletionTimestamp") != nullptr) return {};
+  metadata.set("deletionTimestamp", format_rfc3339(attempt.call.now_unix_ms));
+  metadata.set("deletionGracePeriodSeconds", 0);
+  Encoded encoded = encode(record);
+  if (!managers.empty()) insert_managed_fields(managers, encoded.splice_at, encoded.bytes);
+  txn.ops.push_back({store::Op::Type::kPut, key, std::move(encoded.bytes), encoded.splice_at});
+  if (attempt.removes) txn.deletes = true;  // a full store must not refuse the removal because of this mark
+  return {};
 }
 
 }  // namespace
@@ -82,7 +109,7 @@ api::ApiResult<void> take_claims(Attempt& attempt) {
     if (has.count(claim) != 0) continue;
     txn.ops.push_back({store::Op::Type::kDelete, claim_key(claim), {}});
     if (const json::Value record = record_of(attempt, claim); !record.is_null())
-      txn.ops.push_back({store::Op::Type::kDelete, companion_key(record), {}});
+      COX_RETURN_IF_ERROR(delete_record(attempt, companion_key(record)));
   }
   return {};
 }
