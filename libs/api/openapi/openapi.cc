@@ -64,14 +64,24 @@ std::string camel_case(std::string_view text) {
   return out;
 }
 
+// "rbac.authorization.k8s.io" becomes "RbacAuthorization".
+std::string group_in_names(std::string_view group) {
+  constexpr std::string_view kOwnDomain = ".k8s.io";
+  if (group.ends_with(kOwnDomain)) group.remove_suffix(kOwnDomain.size());
+  return camel_case(group.empty() ? "core" : group);
+}
+
+std::string tag_of(std::string_view group) {
+  const std::string name = group_in_names(group);
+  return to_lower(name.substr(0, 1)) + name.substr(1);
+}
+
 // Returns an operation with only its tag and its operationId, such as "apps_v1" and
 // "readAppsV1NamespacedDeploymentScale". Client generators name their classes and methods after them.
 json::Value named_operation(const Operation& how, const Resource& resource, std::string_view path,
                             bool connects = false) {
-  constexpr std::string_view kOwnDomain = ".k8s.io", kName = "/{name}/";
-  std::string_view domain = resource.group.empty() ? "core" : resource.group;
-  if (domain.ends_with(kOwnDomain)) domain.remove_suffix(kOwnDomain.size());
-  const std::string group = camel_case(domain);
+  constexpr std::string_view kName = "/{name}/";
+  const std::string group = group_in_names(resource.group);
   const bool in_namespace = path.find("{namespace}") != path.npos;
   std::string id = (connects ? "connect" : how.name) + group + camel_case(resource.version);
   if (connects) id += camel_case(how.method);
@@ -84,8 +94,7 @@ json::Value named_operation(const Operation& how, const Resource& resource, std:
   }
   if (path.ends_with("{path}")) id += "WithPath";
   if (resource.namespaced && !in_namespace) id += "ForAllNamespaces";
-  const std::string tag =
-      to_lower(group.substr(0, 1)) + group.substr(1) + "_" + std::string(resource.version);
+  const std::string tag = tag_of(resource.group) + "_" + std::string(resource.version);
   return json::Value::object({{"tags", json::Value::array({tag})}, {"operationId", std::move(id)}});
 }
 
@@ -381,6 +390,69 @@ std::string fingerprint_of(const Resources& resources, const Resource& one, cons
 
 json::Value info() { return json::Value::object({{"title", "Kubernetes"}, {"version", kKubernetesVersion}}); }
 
+// A path that has a document of its own, although it has no resources.
+struct PlainPath {
+  std::string path, tag, operation;
+  std::string_view kind{};  // the kind of the answer, if it is one of discovery
+  const char* media_type = "application/json";
+};
+
+// As in Kubernetes, the groups of custom kinds are left out.
+std::vector<PlainPath> plain_paths(const Resources& resources, const CustomSchemas& custom) {
+  std::vector<PlainPath> out = {
+      {"version", "version", "getCodeVersion"},
+      {"api", "core", "getCoreAPIVersions", "APIVersions"},
+      {"apis", "apis", "getAPIVersions", "APIGroupList"},
+      {".well-known/openid-configuration", "WellKnown", "getServiceAccountIssuerOpenIDConfiguration"},
+      {"openid/v1/jwks", "openid", "getServiceAccountIssuerOpenIDKeyset", "", "application/jwk-set+json"}};
+  for (const Resource* resource : resources) {
+    if (resource->group.empty() || custom.has(*resource)) continue;
+    std::string path = "apis/" + std::string(resource->group);
+    if (std::ranges::count(out, path, &PlainPath::path) != 0) continue;
+    out.push_back({std::move(path), tag_of(resource->group),
+                   "get" + group_in_names(resource->group) + "APIGroup", "APIGroup"});
+  }
+  return out;
+}
+
+// Adds the schema of /version to `schemas`, and returns a reference to it.
+json::Value add_version_schema(json::Value& schemas) {
+  constexpr std::string_view kName = "io.k8s.apimachinery.pkg.version.Info";
+  json::Value& schema = schemas.set(kName, json::Value::object({{"type", "object"}}));
+  for (const std::string_view field :
+       {"major", "minor", "emulationMajor", "emulationMinor", "gitVersion", "gitCommit", "gitTreeState",
+        "buildDate", "goVersion", "compiler", "platform"}) {
+    schema["properties"][field].set("type", "string");
+    if (!field.starts_with("emulation")) schema["required"].push_back(field);
+  }
+  return reference_to(kName, Dialect::kV3);
+}
+
+json::Value add_discovery_schema(std::string_view kind, json::Value& schemas) {
+  const std::string name = std::string(kMeta).append(kind);
+  for (const schema::Type* type : reachable({schema::find_type(name)}))
+    schemas.set(type->name, schema_of(*type, Dialect::kV3));
+  schemas[name].set("x-kubernetes-group-version-kind",
+                    json::Value::array({group_version_kind("", "v1", kind)}));
+  return reference_to(name, Dialect::kV3);
+}
+
+json::Value plain_document(const PlainPath& plain) {
+  json::Value schemas = json::Value::object();
+  json::Value ok = json::Value::object({{"description", "OK"}});
+  ok["content"][plain.media_type].set("schema",
+                                      !plain.kind.empty()       ? add_discovery_schema(plain.kind, schemas)
+                                      : plain.path == "version" ? add_version_schema(schemas)
+                                                                : json::Value::object({{"type", "string"}}));
+  json::Value get =
+      json::Value::object({{"tags", json::Value::array({plain.tag})}, {"operationId", plain.operation}});
+  get["responses"].set("200", std::move(ok));
+  json::Value out = json::Value::object({{"openapi", "3.0.0"}, {"info", info()}});
+  out["paths"]["/" + plain.path + "/"].set("get", std::move(get));
+  out["components"].set("schemas", std::move(schemas));
+  return out;
+}
+
 }  // namespace
 
 std::string group_version_path(std::string_view group, std::string_view version) {
@@ -405,20 +477,31 @@ json::Value openapi_v3(const Resources& resources, std::string_view group, std::
   return out;
 }
 
+json::Value openapi_v3_plain(const Resources& resources, std::string_view path, const CustomSchemas& custom) {
+  for (const PlainPath& plain : plain_paths(resources, custom)) {
+    if (plain.path == path) return plain_document(plain);
+  }
+  return {};
+}
+
 json::Value openapi_v3_root(const Resources& resources, const CustomSchemas& custom,
                             DescribeSubresource describe) {
   json::Value paths = json::Value::object();
-  for (const Resource* resource : resources) {
-    const std::string path = group_version_path(resource->group, resource->version);
-    if (paths.find(path) != nullptr) continue;
-    const std::uint64_t hash =
-        fnv1a_64(custom.has(*resource)
-                     ? fingerprint_of(resources, *resource, custom)
-                     : json::write(openapi_v3(resources, resource->group, resource->version, {}, describe)));
+  const auto link = [&paths](const std::string& path, std::string_view content) {
+    const std::uint64_t hash = fnv1a_64(content);
     paths[path].set("serverRelativeURL",
                     "/openapi/v3/" + path +
                         "?hash=" + hex_encode(std::string_view(reinterpret_cast<const char*>(&hash), 8)));
+  };
+  for (const Resource* resource : resources) {
+    const std::string path = group_version_path(resource->group, resource->version);
+    if (paths.find(path) != nullptr) continue;
+    link(path, custom.has(*resource)
+                   ? fingerprint_of(resources, *resource, custom)
+                   : json::write(openapi_v3(resources, resource->group, resource->version, {}, describe)));
   }
+  for (const PlainPath& plain : plain_paths(resources, custom))
+    link(plain.path, json::write(plain_document(plain)));
   json::Value out = json::Value::object();
   out.set("paths", std::move(paths));
   return out;

@@ -36,6 +36,9 @@ std::string group_version_path(std::string_view group, std::string_view version)
 json::Value openapi_v3(const std::vector<const schema::Resource*>& resources, std::string_view group,
                        std::string_view version, const CustomSchemas& custom = {},
                        DescribeSubresource describe = nullptr);
+// /openapi/v3/PATH for a path without resources, such as "version", "apis" or "apis/apps". Null for others.
+json::Value openapi_v3_plain(const std::vector<const schema::Resource*>& resources, std::string_view path,
+                             const CustomSchemas& custom = {});
 // /openapi/v3: links with a content hash, so that clients may cache each document permanently.
 json::Value openapi_v3_root(const std::vector<const schema::Resource*>& resources,
                             const CustomSchemas& custom = {}, DescribeSubresource describe = nullptr);

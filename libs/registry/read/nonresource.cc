@@ -255,7 +255,7 @@ json::Value openapi_document(const Catalogue& catalogue, const std::string& path
     return api::openapi::openapi_v3(served, "", parts[1], {}, describe_subresource);
   if (parts.size() == 3 && parts[0] == "apis")
     return api::openapi::openapi_v3(served, parts[1], parts[2], custom_schemas(), describe_subresource);
-  return nullptr;
+  return api::openapi::openapi_v3_plain(served, std::string_view(path).substr(12), custom_schemas());
 }
 
 DocumentCache::Document openapi_v3_document(const CallPtr& call, const std::string& path, bool protobuf) {
