@@ -5175,7 +5175,7 @@ components:
         group: {type: string, x-protobuf: 8}
         version: {type: string, x-protobuf: 9}
         kind: {type: string, x-required: true, x-protobuf: 3}
-        verbs: {type: array, items: {type: string}, x-required: true, x-protobuf: 4}
+        verbs: {type: array, items: {type: string}, x-required: true, x-protobuf: 1, x-protobuf-inline: [4]}
         shortNames: {type: array, items: {type: string}, x-protobuf: 5}
         categories: {type: array, items: {type: string}, x-protobuf: 7}
         storageVersionHash: {type: string, x-protobuf: 10}

@@ -524,6 +524,13 @@ const Type* type_of(std::string_view api_version, std::string_view kind) {
   for (const std::string_view option : kOptions) {
     if (kind == option) return schema::find_type("io.k8s.apimachinery.pkg.apis.meta.v1." + std::string(kind));
   }
+  // The answer at /api has no apiVersion.
+  static constexpr std::string_view kDiscovery[] = {"APIVersions", "APIGroupList", "APIGroup",
+                                                    "APIResourceList"};
+  for (const std::string_view answer : kDiscovery) {
+    if (kind == answer && group.empty())
+      return schema::find_type("io.k8s.apimachinery.pkg.apis.meta.v1." + std::string(kind));
+  }
   const std::string package(group.substr(0, group.find('.')));
   return schema::find_type("io.k8s.api." + (package.empty() ? std::string("core") : package) + "." +
                            std::string(version) + "." + std::string(kind));
@@ -542,7 +549,8 @@ Result<DecodedObject> decode_answer(std::string_view bytes) {
   Envelope envelope;
   std::string why;
   std::size_t offset = 0;
-  if (!read_envelope(bytes, 0, envelope, why, offset) || !envelope.kind.ends_with(kList))
+  if (!read_envelope(bytes, 0, envelope, why, offset) || !envelope.kind.ends_with(kList) ||
+      envelope.kind == "APIGroupList")
     return decode(bytes);
   const Type* item =
       type_of(envelope.api_version, envelope.kind.substr(0, envelope.kind.size() - kList.size()));

@@ -128,13 +128,13 @@ void respond_document(const CallPtr& call, const DocumentCache::Document& docume
   respond_raw(call, std::move(response));
 }
 
-// Only the JSON form is cached, because hardly any client asks for YAML.
+// Only the JSON form is cached, because few clients ask for YAML or protobuf.
 void respond_discovery(const CallPtr& call, const DocumentCache::Document& document) {
-  const std::string_view accept = http::find_header(call->request().headers, "Accept");
-  if (document.bytes != nullptr && !negotiate(accept, {.protobuf = true}))
+  const std::optional<Output> output =
+      negotiate(http::find_header(call->request().headers, "Accept"), {.protobuf = true});
+  if (document.bytes != nullptr && !output)
     return respond_status(call, api::not_acceptable(std::string(kSupportedMediaTypes)));
-  const std::optional<Output> output = negotiate(accept);
-  if (document.bytes == nullptr || !output || output->type != BodyType::kYaml)
+  if (document.bytes == nullptr || output->type == BodyType::kJson)
     return respond_document(call, document, "application/json");
   call->output = *output;
   continue_on_worker(call, lane_of(*call), [call, bytes = document.bytes] {
