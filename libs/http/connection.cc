@@ -490,7 +490,7 @@ void Connection::dispatch() {
   set_deadline(0);
   answers_payer_ = payer_;
   exchange_ = std::make_shared<ExchangeImpl>(weak_from_this(), loop_, std::move(request),
-                                             std::move(held_request_), payer_);
+                                             std::move(held_request_), payer_, peer_digest());
   run_handler(loop_.shared.handler, exchange_);
 }
 

@@ -66,6 +66,7 @@ class Connection final : public Guest, public Responder, public std::enable_shar
   // Adds the peer to `head`, asks the gate, and sets payer(). Closes the connection if that payer gets no
   // connection slot.
   Result<GateDecision, OwnError> ask_gate(Request& head);
+  CertificateDigest peer_digest() const { return transport_->peer_digest(); }
   const std::shared_ptr<const Payer>& payer() const { return payer_; }
   void send_soon();                            // an HTTP/2 stream has output
   void pace_output() { is_in_flood_ = true; }  // until nothing is left to send; see Response::is_of_flood

@@ -86,6 +86,11 @@ void allow_pauses(Exchange& exchange, std::int64_t longest_ms) {
   if (auto* const able = dynamic_cast<Pausable*>(&exchange)) able->allow_pauses(longest_ms);
 }
 
+const CertificateDigest* certificate_digest(const Exchange& exchange) {
+  const auto* const own = dynamic_cast<const ExchangeImpl*>(&exchange);
+  return own == nullptr || own->request().peer.common_name.empty() ? nullptr : &own->peer_digest();
+}
+
 bool upgrade(Exchange& exchange, Headers headers, Upgradable::OnBytes on_bytes) {
   auto* const able = dynamic_cast<Upgradable*>(&exchange);
   if (able != nullptr) able->upgrade(std::move(headers), std::move(on_bytes));

@@ -10,6 +10,7 @@
 #include <boost/asio/io_context.hpp>
 
 #include "libs/http/byte_budget.h"
+#include "libs/http/certificate_digest.h"
 #include "libs/http/chunks.h"
 #include "libs/http/connection_turns.h"
 #include "libs/http/pauses.h"
@@ -81,13 +82,14 @@ class ExchangeImpl final : public Exchange,
                            public std::enable_shared_from_this<ExchangeImpl> {
  public:
   ExchangeImpl(std::weak_ptr<Responder> responder, IoLoop& loop, Request request, HeldBytes held,
-               std::shared_ptr<const Payer> payer)
+               std::shared_ptr<const Payer> payer, const CertificateDigest& peer_digest)
       : responder_(std::move(responder)),
         io_(loop.io),
         streams_(loop.streams),
         requests_(loop.shared.requests),
         answers_(loop.shared.answers),
         payer_(std::move(payer)),
+        peer_digest_(peer_digest),
         request_(std::move(request)),
         held_request_(std::move(held)) {}
 
@@ -107,6 +109,7 @@ class ExchangeImpl final : public Exchange,
   void take_turn(std::int64_t delay_ms, std::function<void()> task) override;
   void upgrade(Headers headers, OnBytes on_bytes) override;
   void read_on() override;
+  const CertificateDigest& peer_digest() const { return peer_digest_; }
 
   // The connection calls these functions on the I/O thread.
   void sent(std::size_t bytes);
@@ -147,6 +150,7 @@ class ExchangeImpl final : public Exchange,
   ByteBudget& requests_;
   ByteBudget& answers_;
   const std::shared_ptr<const Payer> payer_;
+  const CertificateDigest peer_digest_;
   Request request_;
   HeldBytes held_request_;  // charged while the request body is in memory
   HeldBytes held_unpacked_;

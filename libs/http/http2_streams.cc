@@ -117,8 +117,9 @@ class Http2Streams::Stream final : public Responder,
     if (incoming == nullptr) return;
     deadline_ms_ = 0;
     incoming->request.has_backlog = all_.loop_.connections.has_many_waiting(*payer_);
-    exchange_ = std::make_shared<ExchangeImpl>(weak_from_this(), all_.loop_, std::move(incoming->request),
-                                               std::move(incoming->held), payer_);
+    exchange_ =
+        std::make_shared<ExchangeImpl>(weak_from_this(), all_.loop_, std::move(incoming->request),
+                                       std::move(incoming->held), payer_, all_.connection_.peer_digest());
     auto handling = std::make_shared<Handling>();
     handling->payer = payer_;
     handling_ = handling;

@@ -13,6 +13,7 @@
 #include <string_view>
 
 #include "libs/common/base/text_map.h"
+#include "libs/http/certificate_digest.h"
 #include "libs/http/server.h"
 
 namespace coxswain::http {
@@ -22,6 +23,7 @@ struct VerifiedClient {
   PeerIdentity identity;
   std::time_t verified_at = 0;
   std::time_t expires_at = std::numeric_limits<std::time_t>::max();  // the earliest end in its chain
+  CertificateDigest digest{};
 };
 
 struct TlsSession {

@@ -61,6 +61,8 @@ VerifiedClient verified_client(const SSL* ssl) {
   VerifiedClient client{{}, std::time(nullptr)};
   const X509* const certificate = SSL_get0_peer_certificate(ssl);
   if (certificate == nullptr || SSL_get_verify_result(ssl) != X509_V_OK) return client;
+  auto* const digest = reinterpret_cast<unsigned char*>(client.digest.data());
+  if (X509_digest(certificate, EVP_sha256(), digest, nullptr) != 1) return client;
   const std::vector<std::string> common_names = tls::subject_names(certificate, NID_commonName);
   if (!common_names.empty()) client.identity.common_name = common_names.back();
   client.identity.organizations = tls::subject_names(certificate, NID_organizationName);
@@ -176,6 +178,7 @@ class TlsTransport final : public Transport {
   }
 
   PeerIdentity peer() const override { return client_.identity; }
+  CertificateDigest peer_digest() const override { return client_.digest; }
 
   bool uses_http2() const override {
     const unsigned char* name = nullptr;

@@ -7,6 +7,7 @@
 #include <string_view>
 
 #include "libs/common/base/result.h"
+#include "libs/http/certificate_digest.h"
 #include "libs/http/protocols.h"
 #include "libs/http/server.h"
 
@@ -27,7 +28,8 @@ class Transport {
   virtual bool pending() const = 0;       // buffered bytes are ready, which polling would not report
   virtual void close_notify() = 0;        // best effort
   virtual PeerIdentity peer() const = 0;  // valid after the handshake
-  virtual bool uses_http2() const { return false; }  // valid after the handshake
+  virtual CertificateDigest peer_digest() const { return {}; }  // valid if peer() has a name
+  virtual bool uses_http2() const { return false; }             // valid after the handshake
   // Whether the peer's certificate has expired since the handshake.
   virtual bool peer_has_expired() const { return false; }
   virtual bool has_answered() const = 0;  // the server has answered the peer's whole first message

@@ -1,4 +1,8 @@
 """Static tokens, and tokens of OpenID Connect issuers. The program openssl signs the tokens."""
+import contextlib
+import hashlib
+import socket
+
 from backends import *
 
 
@@ -271,6 +275,19 @@ def test_an_account_can_limit_the_secrets_of_its_pods(s):
             "containers": [{"name": "c", "image": "i"}], "volumes": [{"name": "kube-api-access-x", "secret": {"secretName": name}}]}})
         equal(answer.status, status, name)
     equal(len(answer.json()["spec"]["volumes"]), 1, "the pod's own token volume is used")
+
+
+def test_a_resumed_session_keeps_the_credential_id_of_its_certificate(s):
+    pem = (s.data / "pki/admin-client.crt").read_bytes()
+    wanted = {"authentication.kubernetes.io/credential-id":
+              ["X509SHA256=" + hashlib.sha256(openssl("x509", "-outform", "DER", text=pem)).hexdigest()]}
+    context, session = s.tls(), None
+    for is_resumed in (False, True):
+        with contextlib.closing(s.connect(context)) as connection:
+            connection.sock = context.wrap_socket(socket.create_connection(("127.0.0.1", s.port), 20), server_hostname="127.0.0.1", session=session)
+            answer = s.call("POST", "/apis/authentication.k8s.io/v1/selfsubjectreviews", {}, connection=connection)
+            equal((connection.sock.session_reused, answer.json()["status"]["userInfo"].get("extra")), (is_resumed, wanted), "the extra fields")
+            session = connection.sock.session
 
 
 main(globals())

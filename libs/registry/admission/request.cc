@@ -137,7 +137,7 @@ json::Value describe_request(const AdmissionRequest& request, const CatalogueEnt
   if (!request.name.empty()) out.set("name", request.name);
   if (!request.ns.empty()) out.set("namespace", request.ns);
   out.set("operation", request.operation);
-  out.set("userInfo", user_document(*request.user));
+  out.set("userInfo", user_document(request.shown_user ? request.shown_user() : *request.user));
   out.set("dryRun", request.dry_run);
   out.set("options", request.options ? request.options() : json::Value());
   return out;

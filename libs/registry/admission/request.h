@@ -37,6 +37,7 @@ struct AdmissionRequest {
   std::string ns;  // a Namespace has its own name here
   std::string name;
   const UserInfo* user = nullptr;
+  std::function<UserInfo()> shown_user;  // if set, it returns `user` with the fields that are added on demand
   bool dry_run = false;
   // Labels can be read from these objects directly. Webhooks and expressions need the objects in their own
   // API version, from object_as() and old_object_as().

@@ -10,6 +10,7 @@
 #include "libs/registry/aggregation/extension_apis.h"
 #include "libs/registry/backends/relay.h"
 #include "libs/registry/backends/service_address.h"
+#include "libs/registry/request/credential_id.h"
 #include "libs/registry/request/deadline.h"
 #include "libs/registry/usage/metrics_api.h"
 
@@ -48,7 +49,7 @@ api::ApiResult<Backend> find_backend(const Call& call) {
   const std::optional<std::int64_t> left_ms = time_left_ms(call);
   return Backend{.server = *std::move(server),
                  .path = call.request().path,
-                 .headers = identity_headers(call.user),
+                 .headers = identity_headers(user_with_credential_id(call)),
                  .may_redirect = false,
                  .timeout_ms = left_ms ? std::max<std::int64_t>(*left_ms, 1) : 0};
 }

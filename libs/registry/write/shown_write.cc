@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "libs/registry/request/credential_id.h"
 #include "libs/registry/subresources/subresource.h"
 #include "libs/registry/write/defaults.h"
 #include "libs/registry/write/definition.h"
@@ -74,6 +75,7 @@ void describe_call(Attempt& attempt, AdmissionRequest& request) {
     request.body = {body.group, body.version, body.kind};
   }
   request.user = &call.user;
+  request.shown_user = [&call] { return user_with_credential_id(call); };
   request.options = [&call, &request] { return options_of(call, request); };
 }
 

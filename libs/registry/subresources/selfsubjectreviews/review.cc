@@ -1,5 +1,6 @@
 // authentication.k8s.io/v1 SelfSubjectReview: returns the identity of the requesting user.
 #include "libs/registry/authentication/user_document.h"
+#include "libs/registry/request/credential_id.h"
 #include "libs/registry/request/respond.h"
 #include "libs/registry/subresources/subresource.h"
 #include "libs/registry/write/body.h"
@@ -17,7 +18,7 @@ void handle(const CallPtr& call) {
           {{"kind", "SelfSubjectReview"},
            {"apiVersion", "authentication.k8s.io/v1"},
            {"metadata", json::Value::object({{"creationTimestamp", format_rfc3339(call->now_unix_ms)}})},
-           {"status", json::Value::object({{"userInfo", user_document(call->user)}})}}));
+           {"status", json::Value::object({{"userInfo", user_document(user_with_credential_id(*call))}})}}));
 }
 
 }  // namespace
