@@ -81,7 +81,8 @@ void Connection::wait_for_turn(Step step) {
   ConnectionTurns::Task task = [weak = weak_from_this(), step] {
     if (const auto self = weak.lock()) self->use_turn(step);
   };
-  if (sends_flood_streams() && loop_.connections.is_paced(*payer_))
+  const bool is_new_http2 = may_be_paced_ && transport_->uses_http2();  // it may bring a Lease
+  if ((is_new_http2 || sends_flood_streams()) && loop_.connections.is_paced(*payer_))
     return loop_.connections.add_paced_apart(*payer_, std::move(task));
   loop_.connections.add(payer_->rank, queue_name(), std::move(task), urgency);
 }

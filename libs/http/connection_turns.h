@@ -44,7 +44,8 @@ class ConnectionTurns {
   // A request has the urgency 0, an answer 1 plus its sent bytes. So only begun answers reach this one.
   static constexpr std::size_t kReservedUrgency = 2;
   static constexpr std::int64_t kPauseUs = 200, kFloodMs = 100, kActiveMs = 1'000;
-  // More first requests in this time are a flood. Handshakes take longer, so the client has saved them up.
+  // More first requests in this time are a flood. Handshakes cannot finish this fast, so the client has
+  // opened these connections earlier.
   static constexpr std::size_t kBurstRequests = 16;
   static constexpr std::int64_t kBurstMs = 5;
 
