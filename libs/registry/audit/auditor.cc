@@ -46,6 +46,13 @@ void mark_truncated(std::string& text) {
     text.insert(at + kAnnotations.size(), note + ",");
 }
 
+// The write path ignores unknown members, so a client could add an encrypted kind to hide what it has
+// changed. So lists are searched only if nothing has changed.
+bool must_hide(const AuditEvent& event, const AuditEvent::Body& body, const json::Value& object) {
+  if (event.is_refused) return event.sealed.is_in(object);
+  return !(event.has_succeeded && body.field == "requestObject") && event.sealed.is_one(object);
+}
+
 // Bodies are parsed and serialized again, so that a client cannot inject a line into the log. An unreadable
 // body is left out.
 void complete_text(AuditEvent& event) {
@@ -55,11 +62,7 @@ void complete_text(AuditEvent& event) {
   for (const AuditEvent::Body& body : event.bodies) {
     api::ApiResult<json::Value> object = decode_body(body);
     if (!object.ok()) continue;
-    // The write path ignores unknown members, so a client could add some to hide what it has changed.
-    const bool is_hidden = event.is_client_error
-                               ? event.sealed.appear_in(*object)
-                               : body.field != "requestObject" && event.sealed.include(*object);
-    if (is_hidden) {
+    if (must_hide(event, body, *object)) {
       is_request_sealed = true;  // the request comes first
       continue;
     }

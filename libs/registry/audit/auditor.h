@@ -51,11 +51,12 @@ struct AuditEvent {
   std::vector<Body> bodies{};
   AuditClass type = AuditClass::kChange;
   bool omits_managed_fields = false;
-  bool is_frequent = false;      // see AuditShares::take()
-  bool is_bulk = false;          // the Auditor also sets it if the user's share is used up
-  std::string payer{};           // the Auditor sets it if there are bodies
-  SealedKinds sealed{};          // bodies with these kinds are left out
-  bool is_client_error = false;  // the status is 4xx, and the request has changed nothing
+  bool is_frequent = false;    // see AuditShares::take()
+  bool is_bulk = false;        // the Auditor also sets it if the user's share is used up
+  std::string payer{};         // the Auditor sets it if there are bodies
+  SealedKinds sealed{};        // bodies with these kinds are left out
+  bool is_refused = false;     // the status is 4xx, and the request has changed nothing
+  bool has_succeeded = false;  // the status is 2xx
 };
 
 class Auditor {

@@ -351,7 +351,8 @@ void AuditRecord::emit(AuditStage stage, std::vector<AuditEvent::Body> bodies) {
   AuditEvent event{std::move(text), std::move(bodies), class_, decision_.omits_managed_fields,
                    is_frequent_,    is_bulk_};
   if (!event.bodies.empty()) event.sealed = std::move(sealed_);
-  event.is_client_error = code_ / 100 == 4 && !has_changed_;
+  event.is_refused = code_ / 100 == 4 && !has_changed_;
+  event.has_succeeded = code_ / 100 == 2;
   auditor_->add(std::move(event), payer_);
 }
 

@@ -21,7 +21,7 @@ SealedKinds SealedKinds::of(const Catalogue& catalogue, const std::vector<std::s
   return out;
 }
 
-bool SealedKinds::include(const json::Value& body) const {
+bool SealedKinds::is_one(const json::Value& body) const {
   const std::string kind = body.get_string("kind"), version = body.get_string("apiVersion");
   const auto is_kind = [&](const std::string& one) {
     return iequals(kind, one) || iequals(kind, one + "List");
@@ -30,10 +30,9 @@ bool SealedKinds::include(const json::Value& body) const {
   return std::ranges::any_of(kinds, is_kind) || std::ranges::any_of(groups, is_group);
 }
 
-bool SealedKinds::appear_in(const json::Value& body) const {
-  return include(body) ||
-         std::ranges::any_of(body.is_array() ? body.as_array() : json::list_at(body, "items"),
-                             [this](const json::Value& item) { return appear_in(item); });
+bool SealedKinds::is_in(const json::Value& body) const {
+  return is_one(body) || std::ranges::any_of(body.is_array() ? body.as_array() : json::list_at(body, "items"),
+                                             [this](const json::Value& item) { return is_in(item); });
 }
 
 }  // namespace coxswain::registry

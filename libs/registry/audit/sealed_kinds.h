@@ -16,8 +16,8 @@ struct SealedKinds {
   static SealedKinds of(const Catalogue& catalogue, const std::vector<std::string>& resources);
   // Whether `body` is such an object. The version and the group of a known kind do not matter, because a
   // sender who chose the wrong URL may have them wrong, too.
-  bool include(const json::Value& body) const;
-  bool appear_in(const json::Value& body) const;  // also looks at the items of lists
+  bool is_one(const json::Value& body) const;
+  bool is_in(const json::Value& body) const;  // also looks at the items of lists
 
   std::vector<std::string> kinds;
   std::vector<std::string> groups;  // of the resources without a definition, whose kinds are not known
