@@ -254,14 +254,15 @@ Result<void> ApiServiceWatch::read() {
 void ApiServiceWatch::keep_local(const std::stop_token& stop) {
   const std::shared_ptr<const Catalogue> catalogue = core_.catalogue.get();
   std::map<std::string, json::Value> missing = local_api_services(*catalogue);
+  bool has_failed = false;
   for (const auto& [key, known] : known_) {
     const json::Value& object = *known.object;
     const std::string name = key.substr(kPrefix.size());
     if (const auto wanted = missing.extract(name)) {
       const json::Value restored = restored_api_service(object, wanted.mapped(), is_starting_);
-      if (!restored.is_null() &&
-          call_("PUT", kApiServicesPath + ("/" + name), json::write(restored), stop).code >= 500)
-        return;
+      if (!restored.is_null())
+        has_failed |= call_("PUT", kApiServicesPath + ("/" + name), json::write(restored), stop).code >= 400;
+      if (stop.stop_requested()) return;
       continue;
     }
     if (object.get_string_path({"metadata", "labels", kAutomanagedLabel}) != "true" ||
@@ -273,7 +274,7 @@ void ApiServiceWatch::keep_local(const std::stop_token& stop) {
         stop.stop_requested())
       return;
   }
-  is_starting_ = false;
+  is_starting_ = is_starting_ && has_failed;
   for (const auto& [name, object] : missing) {
     if (call_("POST", kApiServicesPath, json::write(object), stop).code >= 500 || stop.stop_requested())
       return;

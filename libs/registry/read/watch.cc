@@ -155,7 +155,7 @@ void Watch::send_events() {
 bool Watch::read_more() {
   std::vector<http::Chunk> out;
   framed = 0;
-  parsed_for_selector = false;
+  parsed_for_selector = searched_large_text = false;
   const std::size_t parsed_before = turn.objects;
   const std::size_t looked_before = looked_objects;
   const std::int64_t began_ms = call->core.clock.now_ms();
@@ -195,8 +195,7 @@ bool Watch::read_more() {
     fail(more.error().code == ErrorCode::kCompacted ? too_old() : status_of_store_error(more.error()));
     return false;
   }
-  // In protobuf, every object counts as parsed, so only the work for the selector shows a costly history.
-  const bool is_costly = parsed_for_selector || (!encoder && turn.objects != parsed_before);
+  const bool is_costly = parsed_for_selector || searched_large_text;
   if (*more && (raw || cuts) && is_costly && initial.ended() && !initial_bookmark &&
       lag.is_too_long(revision, call->core.store.revision(), ended_ms)) {
     fail(too_old());

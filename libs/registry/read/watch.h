@@ -53,6 +53,7 @@ struct Watch : std::enable_shared_from_this<Watch> {
   bool yaml = false;                              // a stream of YAML documents
   std::optional<api::protobuf::Encoder> encoder;  // set for a stream of protobuf frames
   bool parsed_for_selector = false;               // the current read has parsed objects to match the selector
+  bool searched_large_text = false;               // in the same read, for metadata or managedFields
   bool is_current = false;  // the watch has sent all events, so the next ones are in memory
   bool over = false;
   bool waiting_for_client = false;
@@ -118,6 +119,7 @@ struct Watch : std::enable_shared_from_this<Watch> {
   json::Value shaped(json::Value object);
   bool sends_as_stored(const store::Entry& entry) const;
   void frame(std::string_view type, const store::EntryPtr& entry, std::vector<http::Chunk>& out);
+  void count_search(std::size_t bytes);
   void frame_json(std::string_view type, http::Chunk text, std::vector<http::Chunk>& out);
   void frame_shared(std::string_view type, const store::EntryPtr& entry, std::vector<http::Chunk>& out);
   void frame_protobuf(std::string_view type, std::string_view text, std::vector<http::Chunk>& out);

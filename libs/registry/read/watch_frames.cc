@@ -42,10 +42,16 @@ void Watch::frame(std::string_view type, const store::EntryPtr& entry, std::vect
   frame_json(type, {entry, entry->value}, out);
 }
 
+void Watch::count_search(std::size_t bytes) {
+  if (bytes <= kLargeText) return;
+  turn.add(bytes);
+  searched_large_text = true;
+}
+
 void Watch::frame_json(std::string_view type, http::Chunk text, std::vector<http::Chunk>& out) {
   out.push_back(http::Chunk::literal(event_prefix(type)));
   const std::size_t dropped = append_shown(call->output, std::move(text), 0, out).dropped_bytes;
-  if (dropped > kLargeText) turn.add(dropped);
+  count_search(dropped);
   out.push_back(http::Chunk::literal(kSuffix));
 }
 
@@ -67,7 +73,7 @@ void Watch::frame_protobuf(std::string_view type, std::string_view text, std::ve
 void Watch::frame_metadata(std::string_view type, std::string_view stored, std::vector<http::Chunk>& out) {
   std::string text = partial_metadata_text(stored);
   if (encoder) return frame_protobuf(type, text, out);
-  if (text.size() > kLargeText) turn.add(text.size());
+  count_search(text.size());
   frame_json(type, http::Chunk::of(std::move(text)), out);
 }
 
