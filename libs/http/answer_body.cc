@@ -18,6 +18,7 @@ bool AnswerBody::take(std::string_view bytes, std::string& out) {
   all_bytes_ += bytes.size();
   if (state_ == ChunkedBody::State::kNeedMore)
     state_ = chunks_.take(bytes, {SIZE_MAX, kLineBytes, /*allows_padding=*/true}, out);
+  if (!bytes.empty()) has_surplus_ = true;
   data_bytes_ += out.size() - before;
   return (state_ == ChunkedBody::State::kNeedMore || has_last_chunk()) &&
          all_bytes_ <= kFreeBytes + kMostFactor * data_bytes_;

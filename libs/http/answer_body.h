@@ -21,9 +21,11 @@ class AnswerBody {
   bool is_chunked() const { return is_chunked_; }
   bool is_malformed() const { return state_ == ChunkedBody::State::kMalformed; }
   bool has_last_chunk() const { return state_ == ChunkedBody::State::kDone; }
+  bool has_surplus() const { return has_surplus_; }  // bytes have followed the last chunk
 
  private:
   bool is_chunked_;
+  bool has_surplus_ = false;
   ChunkedBody chunks_;
   ChunkedBody::State state_ = ChunkedBody::State::kNeedMore;
   std::uint64_t all_bytes_ = 0, data_bytes_ = 0;

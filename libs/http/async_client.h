@@ -35,6 +35,9 @@ class CallLoop {
   // Clients call this on the loop's thread only. `easy_handle` is a libcurl handle; `done` gets its CURLcode.
   void add(void* easy_handle, std::function<void(int code)> done);
   void abort(void* easy_handle);  // does nothing if the call has ended
+  // Like add(), for a handle with CURLOPT_CONNECT_ONLY. libcurl keeps its connection until remove().
+  void connect(void* easy_handle, std::function<void(int code)> done);
+  void remove(void* easy_handle);  // `done` is not called afterwards
   // For a socket that libcurl does not manage; also on the loop's thread only. `ready` runs whenever the
   // socket can be read, or, with `for_writing`, written. Returns false if the kernel refuses.
   bool watch_socket(int socket, bool for_writing, Task ready);

@@ -77,8 +77,8 @@ class CallLoop::Impl {
     post_at(0, [this, count] { most_connecting_ = count; });
   }
 
-  void add(CURL* handle, std::function<void(int)> done) {
-    calls_.emplace(handle, Call{*this, std::move(done)});
+  void add(CURL* handle, std::function<void(int)> done, bool stays) {
+    calls_.emplace(handle, Call{*this, std::move(done), stays});
     waiting_.push_back(handle);
     start_waiting_calls();
   }
@@ -87,12 +87,16 @@ class CallLoop::Impl {
     const auto call = calls_.find(handle);
     if (call == calls_.end()) return;
     const std::function<void(int)> done = std::move(call->second.done);
-    call->second.stop_connecting();
-    calls_.erase(call);
-    std::erase(waiting_, handle);
-    curl_multi_remove_handle(multi_, handle);
-    curl_easy_setopt(handle, CURLOPT_PREREQFUNCTION, nullptr);
+    if (call->second.stays)
+      forget(handle);
+    else
+      remove(handle);
     done(code);
+  }
+
+  void remove(CURL* handle) {
+    forget(handle);
+    curl_multi_remove_handle(multi_, handle);
   }
 
   bool watch_socket(int socket, bool for_writing, Task ready) {
@@ -109,12 +113,22 @@ class CallLoop::Impl {
   struct Call {
     Impl& loop;
     std::function<void(int)> done;
+    bool stays = false;  // in libcurl's multi handle, after it has ended
     bool is_connecting = false;
 
     void stop_connecting() {
       if (std::exchange(is_connecting, false)) --loop.connecting_;
     }
   };
+
+  void forget(CURL* handle) {
+    const auto call = calls_.find(handle);
+    if (call == calls_.end()) return;
+    call->second.stop_connecting();
+    calls_.erase(call);
+    std::erase(waiting_, handle);
+    curl_easy_setopt(handle, CURLOPT_PREREQFUNCTION, nullptr);
+  }
 
   void start_waiting_calls() {
     while (!waiting_.empty() && connecting_ < most_connecting_) {
@@ -267,8 +281,12 @@ void CallLoop::limit_new_connections(int count) {
   impl_->limit_new_connections(static_cast<std::size_t>(count));
 }
 void CallLoop::add(void* easy_handle, std::function<void(int code)> done) {
-  impl_->add(easy_handle, std::move(done));
+  impl_->add(easy_handle, std::move(done), /*stays=*/false);
 }
+void CallLoop::connect(void* easy_handle, std::function<void(int code)> done) {
+  impl_->add(easy_handle, std::move(done), /*stays=*/true);
+}
+void CallLoop::remove(void* easy_handle) { impl_->remove(easy_handle); }
 void CallLoop::abort(void* easy_handle) { impl_->finish(easy_handle, CURLE_ABORTED_BY_CALLBACK); }
 bool CallLoop::watch_socket(int socket, bool for_writing, Task ready) {
   return impl_->watch_socket(socket, for_writing, std::move(ready));

@@ -34,6 +34,8 @@ struct ClientOptions {
   std::string server_organization;
   std::string user_agent = "coxswain";
   std::int64_t connect_timeout_ms = 5'000;
+
+  bool operator==(const ClientOptions&) const = default;
 };
 
 struct ClientRequest {

@@ -25,6 +25,11 @@ class RawPeer {
     connected_ = connect(fd_, reinterpret_cast<sockaddr*>(&address), sizeof(address)) == 0;
     set_timeout_ms(30'000);
   }
+  // The server's side of a connection.
+  struct Accepted {
+    int fd;
+  };
+  explicit RawPeer(Accepted accepted) : fd_(accepted.fd), connected_(true) { set_timeout_ms(30'000); }
   ~RawPeer() { close(); }
   RawPeer(const RawPeer&) = delete;
   RawPeer& operator=(const RawPeer&) = delete;

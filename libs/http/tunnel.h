@@ -1,8 +1,9 @@
-// The client's side of a connection with plain bytes in both directions: after the answer 101, or for HTTP/2.
-// upgrade.h has the server's side of an upgrade.
+// The client's side of a connection with plain bytes in both directions: after the answer 101, or for a
+// protocol that the caller speaks itself. upgrade.h has the server's side of an upgrade.
 #pragma once
 
 #include <cstddef>
+#include <functional>
 #include <memory>
 #include <stop_token>
 #include <string>
@@ -12,6 +13,8 @@
 #include "libs/http/client.h"
 
 namespace coxswain::http {
+
+class CallLoop;
 
 // Not thread-safe. No function blocks: when read() or write() can do nothing more, wait for fd() with poll().
 class Tunnel {
@@ -39,5 +42,14 @@ Result<TunnelAnswer> open_tunnel(const ClientOptions& server, const ClientReques
 
 // Opens a TLS connection that offers HTTP/2, and sends nothing. The server may have chosen HTTP/1.1.
 Result<std::unique_ptr<Tunnel>> connect_for_http2(const ClientOptions& server, std::stop_token stop);
+
+// Begins to open a connection without blocking. Returns null if there is no memory. The tunnel can be used
+// once `connected` has reported success, which happens after this function has returned. Destroying the
+// tunnel cancels that. Call this function, and use and destroy the tunnel, only on the thread of `loop`.
+std::unique_ptr<Tunnel> begin_connection(CallLoop& loop, const ClientOptions& server,
+                                         std::function<void(const Result<void>&)> connected);
+
+// The bytes of a request in HTTP/1.1. Call check_text() first.
+std::string request_text(const ClientRequest& request, const ClientOptions& server);
 
 }  // namespace coxswain::http

@@ -3,7 +3,6 @@
 #include <condition_variable>
 #include <mutex>
 #include <optional>
-#include <stop_token>
 #include <utility>
 
 #include "libs/common/base/clock.h"
@@ -12,8 +11,8 @@
 #include "libs/common/log/contain.h"
 #include "libs/common/log/log.h"
 #include "libs/common/log/throttle.h"
-#include "libs/http/async_client.h"
 #include "libs/http/byte_budget.h"
+#include "libs/http/kept_connections.h"
 #include "libs/registry/backends/failing_webhooks.h"
 #include "libs/registry/backends/service_address.h"
 #include "libs/registry/request/user_places.h"
@@ -22,7 +21,6 @@ namespace coxswain::registry {
 namespace {
 
 constexpr int kMostCalls = 1024, kMostCallsOfUser = 256;
-constexpr int kKeptConnections = 64;
 // A call must not time out just before the deadline of its request, or a client could choose a deadline that
 // makes a webhook with the failurePolicy Ignore fail.
 constexpr std::int64_t kTimerSlackMs = 50;
@@ -43,7 +41,6 @@ struct OpenCall {
   http::ClientRequest request;
   std::string name, url;         // used in the log and in error messages
   store::Revision revision = 0;  // of the object that configures the webhook
-  std::unique_ptr<http::AsyncClient> client;
   UserPlaces::Place place;
   WebhookCaller::Done done;
   http::Payer payer;
@@ -140,26 +137,34 @@ class WebhookCaller::Impl {
     open->done = std::move(done);
     open->payer = payer;
     std::unique_lock lock(mutex_);
-    if (stop_.stop_requested()) {
+    if (is_stopped_) {
       lock.unlock();
       return open->done(stopped());
     }
     const auto start_loop = [this] {
-      loop_ = std::make_unique<http::CallLoop>();
-      loop_->keep_connections(kKeptConnections);
+      auto loop = std::make_unique<http::CallLoop>();
+      connections_ = std::make_unique<http::KeptConnections>(*loop, http::KeptConnections::Limits());
+      loop_ = std::move(loop);
     };
     if (loop_ == nullptr && !contain("thread for webhooks", start_loop)) {
       lock.unlock();
       return open->done(
           make_error(ErrorCode::kResourceExhausted, "the server has no resources to call webhooks"));
     }
-    loop_->post([this, loop = loop_.get(), open] { begin(*loop, open); });
+    loop_->post([this, open] { begin(open); });
     ++open_calls_;
   }
 
   void stop() {
     std::unique_lock lock(mutex_);
-    stop_.request_stop();
+    if (!std::exchange(is_stopped_, true) && loop_ != nullptr) {
+      // This task runs after those that begin calls. It counts as a call, so that the loop outlives it.
+      loop_->post([this] {
+        connections_->close();
+        note_end();
+      });
+      ++open_calls_;
+    }
     ended_.wait(lock, [this] { return open_calls_ == 0; });
     const std::unique_ptr<http::CallLoop> loop = std::move(loop_), parser = std::move(parser_);
     lock.unlock();
@@ -206,8 +211,6 @@ class WebhookCaller::Impl {
     open.kept = call.kept;
     open.is_hurried = call.is_hurried;
     open.url = open.server.base_url + request.target;
-    // Connections belong to the event loop, so the next call reuses them although it has a new client.
-    COX_ASSIGN_OR_RETURN(open.client, http::make_async_client(open.server));
     return {};
   }
 
@@ -262,6 +265,10 @@ class WebhookCaller::Impl {
       done(std::move(answer));
     });
     open.hold = nullptr;
+    note_end();
+  }
+
+  void note_end() {
     const std::lock_guard lock(mutex_);
     if (--open_calls_ == 0) ended_.notify_all();
   }
@@ -275,14 +282,14 @@ class WebhookCaller::Impl {
     });
   }
 
-  void begin(http::CallLoop& loop, const std::shared_ptr<OpenCall>& open) {
+  void begin(const std::shared_ptr<OpenCall>& open) {
     const auto on_data = [this, open](std::string_view bytes) { return take_answer(*open, bytes); };
     const auto on_done = [this, open](const Result<http::ClientResponse>& response) {
       const bool is_large = response.ok() && !open->refusal && open->answer.size() > kSmallAnswerBytes;
       if (!is_large || !finish_on_parser(open, response->status)) finish(*open, response);
     };
     const bool begun = contain("call of a webhook", [&] {
-      open->client->begin(loop, std::move(open->request), on_data, on_done, stop_.get_token());
+      connections_->begin(std::move(open->server), std::move(open->request), on_data, on_done);
     });
     if (!begun) finish(*open, make_error(ErrorCode::kCancelled, "out of memory"));
   }
@@ -299,11 +306,12 @@ class WebhookCaller::Impl {
       std::make_shared<http::ByteBudget>(kAllAnswerBytes, kAnswerBytesOfUser, 0);
   const std::shared_ptr<http::ByteBudget> body_bytes_ =
       std::make_shared<http::ByteBudget>(kAllBodyBytes, kBodyBytesOfUser, 0);
-  std::stop_source stop_;
+  std::unique_ptr<http::KeptConnections> connections_;  // set once, and then used only by loop_
   std::mutex mutex_;
   // Guarded by mutex_.
   std::condition_variable ended_;
   int open_calls_ = 0;
+  bool is_stopped_ = false;
   std::unique_ptr<http::CallLoop> loop_, parser_;
 };
 

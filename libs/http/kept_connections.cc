@@ -1,0 +1,275 @@
+#include "libs/http/kept_connections.h"
+
+#include <algorithm>
+#include <map>
+#include <optional>
+#include <utility>
+#include <vector>
+
+#include "libs/common/base/clock.h"
+#include "libs/common/log/contain.h"
+#include "libs/http/answer_reader.h"
+#include "libs/http/curl_server.h"
+#include "libs/http/tunnel.h"
+
+namespace coxswain::http {
+namespace {
+
+constexpr int kReadsPerTurn = 16;
+constexpr std::int64_t kNever = INT64_MAX;
+
+struct Call {
+  std::string text;  // the whole request
+  Client::OnData on_data;
+  AsyncClient::OnDone on_done;
+  std::size_t max_error_bytes = 0;
+  AnswerReader reader;
+  std::size_t sent_bytes = 0;
+  bool may_repeat = false;  // it uses a kept connection, on which no byte of the answer has arrived
+};
+
+struct Connection {
+  ClientOptions server;
+  std::unique_ptr<Tunnel> tunnel;
+  bool is_open = false;  // the handshake is over
+  bool waits_to_write = false;
+  bool will_read = false;     // a task that reads is pending
+  std::optional<Call> call;   // empty while the connection is idle
+  std::int64_t until_ms = 0;  // when its call or its idle time is over
+};
+
+// A connection is shared only by calls with the same address, trust and credentials.
+bool is_same_server(const ClientOptions& kept, ClientOptions& wanted) {
+  const std::int64_t own_timeout_ms = std::exchange(wanted.connect_timeout_ms, kept.connect_timeout_ms);
+  const bool is_same = kept == wanted;
+  wanted.connect_timeout_ms = own_timeout_ms;
+  return is_same;
+}
+
+Error out_of_resources() {
+  return make_error(ErrorCode::kResourceExhausted, "out of memory for a connection");
+}
+
+Error faulty_answer(const Connection& connection, const Error& error) {
+  return make_error(error.code, "the answer of " + connection.server.base_url + " " + error.message);
+}
+
+// Returns whether the call is over.
+Result<bool> take_answer(Call& call, std::string_view bytes) {
+  call.may_repeat = false;
+  COX_ASSIGN_OR_RETURN(const bool has_head, call.reader.take_head(bytes));
+  if (!has_head) return false;
+  ClientResponse& response = call.reader.response();
+  const bool streams = response.status / 100 == 2;
+  std::string data;
+  COX_ASSIGN_OR_RETURN(const bool is_complete, call.reader.take_body(bytes, streams ? data : response.body));
+  if (response.body.size() > call.max_error_bytes)
+    return make_error(ErrorCode::kResourceExhausted, "is too large");
+  if (data.empty() || call.on_data(data)) return is_complete;
+  call.sent_bytes = 0;  // keeps the connection from being used again
+  return true;
+}
+
+}  // namespace
+
+class KeptConnections::Impl {
+ public:
+  Impl(CallLoop& loop, Limits limits) : loop_(loop), limits_(limits) {}
+
+  void begin(ClientOptions server, Call call, std::int64_t timeout_ms) {
+    const std::int64_t until_ms = system_clock().now_ms() + timeout_ms;
+    check_times_at(until_ms);
+    // The newest one is taken, so that the connections of a burst become old and are closed.
+    const auto kept = std::find_if(idle_.rbegin(), idle_.rend(),
+                                   [&](Id id) { return is_same_server(connections_.at(id).server, server); });
+    if (kept == idle_.rend()) return open(std::move(server), std::move(call), until_ms);
+    const Id id = *kept;
+    idle_.erase(std::next(kept).base());
+    Connection& connection = connections_.at(id);
+    call.may_repeat = true;
+    connection.call = std::move(call);
+    connection.until_ms = until_ms;
+    // Nothing is read here, because no callback may run inside begin().
+    // After an exception, the time-out ends the call.
+    contain("request to a server", [&] {
+      if (!send(id, connection)) loop_.post(step(id, &Impl::read));
+    });
+  }
+
+  void fail_later(AsyncClient::OnDone on_done, Error error) {
+    loop_.post([on_done = std::move(on_done), error = std::move(error)] { on_done(error); });
+  }
+
+  void close() {
+    while (!connections_.empty())
+      end(connections_.begin()->first, make_error(ErrorCode::kCancelled, "cancelled"));
+  }
+
+ private:
+  using Id = std::uint64_t;
+
+  // Returns a task that does nothing if the connection has been closed meanwhile.
+  CallLoop::Task step(Id id, void (Impl::*work)(Id, Connection&)) {
+    return [this, id, work] {
+      const auto found = connections_.find(id);
+      if (found == connections_.end()) return;
+      if (!contain("answer of a server", [&] { (this->*work)(id, found->second); }))
+        end(id, out_of_resources());
+    };
+  }
+
+  void open(ClientOptions server, Call call, std::int64_t until_ms) {
+    const Id id = ++last_id_;
+    const auto connected = [this, id](const Result<void>& outcome) {
+      if (!outcome.ok()) return end(id, outcome.error());
+      step(id, &Impl::start)();
+    };
+    std::unique_ptr<Tunnel> tunnel;
+    Connection* connection = nullptr;
+    const bool has_begun = contain("connection", [&] {
+      tunnel = begin_connection(loop_, server, connected);
+      if (tunnel != nullptr) connection = &connections_[id];
+    });
+    if (!has_begun || connection == nullptr) return fail_later(std::move(call.on_done), out_of_resources());
+    *connection = {.server = std::move(server),
+                   .tunnel = std::move(tunnel),
+                   .call = std::move(call),
+                   .until_ms = until_ms};
+  }
+
+  void start(Id id, Connection& connection) {
+    connection.is_open = true;
+    if (!watch(id, connection)) return end(id, out_of_resources());
+    read(id, connection);
+  }
+
+  bool watch(Id id, const Connection& connection) {
+    return loop_.watch_socket(connection.tunnel->fd(), connection.waits_to_write, step(id, &Impl::read));
+  }
+
+  // Returns false if the request cannot be sent.
+  bool send(Id id, Connection& connection) {
+    Call& call = *connection.call;
+    const Result<std::size_t> written =
+        connection.tunnel->write(std::string_view(call.text).substr(call.sent_bytes));
+    if (!written.ok()) return false;
+    call.sent_bytes += *written;
+    const bool is_blocked = call.sent_bytes < call.text.size();
+    return std::exchange(connection.waits_to_write, is_blocked) == is_blocked || watch(id, connection);
+  }
+
+  // Sends the rest of the request, and reads the answer. A server may answer before it has read everything.
+  void read(Id id, Connection& connection) {
+    const bool has_failed = connection.call && connection.call->sent_bytes < connection.call->text.size() &&
+                            !send(id, connection);
+    for (int i = 0; i < kReadsPerTurn; ++i) {
+      input_.clear();
+      const Tunnel::Outcome outcome = connection.tunnel->read(input_);
+      if (outcome == Tunnel::Outcome::kNothingYet && !has_failed) return;
+      if (outcome != Tunnel::Outcome::kSome || !connection.call) return lose(id, connection);
+      const Result<bool> is_over = take_answer(*connection.call, input_);
+      if (!is_over.ok()) return end(id, faulty_answer(connection, is_over.error()));
+      if (*is_over) return finish(id, connection);
+    }
+    // TLS may hold bytes that the socket does not report.
+    if (!std::exchange(connection.will_read, true)) loop_.post(step(id, &Impl::read_again));
+  }
+
+  void read_again(Id id, Connection& connection) {
+    connection.will_read = false;
+    read(id, connection);
+  }
+
+  void finish(Id id, Connection& connection) {
+    Call& call = *connection.call;
+    if (!call.reader.keeps_connection() || call.sent_bytes < call.text.size())
+      return end(id, std::move(call.reader.response()));
+    connection.until_ms = system_clock().now_ms() + limits_.idle_ms;
+    check_times_at(connection.until_ms);
+    idle_.push_back(id);
+    Call done = *std::exchange(connection.call, std::nullopt);
+    if (idle_.size() > limits_.idle_connections) remove(idle_.front());
+    done.on_done(std::move(done.reader.response()));
+  }
+
+  // The server has closed the connection, or has sent bytes without a request.
+  void lose(Id id, Connection& connection) {
+    if (connection.call && connection.call->may_repeat) {
+      Connection lost = remove(id);
+      lost.call->may_repeat = false;
+      lost.call->sent_bytes = 0;
+      return open(std::move(lost.server), *std::move(lost.call), lost.until_ms);
+    }
+    if (connection.call && connection.call->reader.ends_with_connection())
+      return end(id, std::move(connection.call->reader.response()));
+    end(id, make_error(ErrorCode::kIo, "lost the connection to " + connection.server.base_url +
+                                           ": the server has closed it before the end of its answer"));
+  }
+
+  // Closes the connection, and gives the outcome to its call if it has one.
+  void end(Id id, Result<ClientResponse> outcome) {
+    if (!connections_.contains(id)) return;
+    const Connection closed = remove(id);
+    if (closed.call) closed.call->on_done(std::move(outcome));
+  }
+
+  Connection remove(Id id) {
+    Connection connection = std::move(connections_.extract(id).mapped());
+    std::erase(idle_, id);
+    if (connection.is_open) loop_.forget_socket(connection.tunnel->fd());
+    connection.tunnel.reset();
+    return connection;
+  }
+
+  // One timer serves all connections. A timer for each call would stay in the loop long after the call.
+  void check_times_at(std::int64_t due_ms) {
+    if (due_ms >= next_check_ms_) return;
+    loop_.post_after(due_ms - system_clock().now_ms(), [this, due_ms] {
+      if (due_ms == next_check_ms_) check_times();
+    });
+    next_check_ms_ = due_ms;
+  }
+
+  void check_times() {
+    next_check_ms_ = kNever;
+    const std::int64_t now_ms = system_clock().now_ms();
+    for (auto next = connections_.begin(); next != connections_.end();) {
+      const Id id = next->first;
+      if (next->second.until_ms <= now_ms)
+        end(id, make_error(ErrorCode::kDeadlineExceeded,
+                           "no answer from " + next->second.server.base_url + " in time"));
+      next = connections_.upper_bound(id);
+    }
+    std::int64_t due_ms = kNever;
+    for (const auto& [id, connection] : connections_) due_ms = std::min(due_ms, connection.until_ms);
+    check_times_at(due_ms);
+  }
+
+  CallLoop& loop_;
+  const Limits limits_;
+  std::map<Id, Connection> connections_;
+  std::vector<Id> idle_;  // the oldest first
+  Id last_id_ = 0;
+  std::int64_t next_check_ms_ = kNever;
+  std::string input_;
+};
+
+KeptConnections::KeptConnections(CallLoop& loop, Limits limits)
+    : impl_(std::make_unique<Impl>(loop, limits)) {}
+KeptConnections::~KeptConnections() = default;
+
+void KeptConnections::begin(ClientOptions server, ClientRequest request, Client::OnData on_data,
+                            AsyncClient::OnDone on_done) {
+  if (const Result<void> checked = check_text(request, server.bearer_token); !checked.ok())
+    return impl_->fail_later(std::move(on_done), checked.error());
+  Call call{.text = request_text(request, server),
+            .on_data = std::move(on_data),
+            .on_done = std::move(on_done),
+            .max_error_bytes = std::min(request.max_body_bytes, kMaxErrorBody),
+            .reader = AnswerReader(request.method)};
+  impl_->begin(std::move(server), std::move(call), request.timeout_ms);
+}
+
+void KeptConnections::close() { impl_->close(); }
+
+}  // namespace coxswain::http
