@@ -47,6 +47,9 @@ struct AdmissionRequest {
   std::string_view managers, old_managers;
   // CreateOptions, UpdateOptions or DeleteOptions; null for CONNECT.
   std::function<json::Value()> options;
+  // Set only while the objects cannot change any more. It remembers the uids of the reviews for them, so that
+  // a plugin that runs again finds its answers without writing the reviews again.
+  std::map<std::string, std::string>* known_uids = nullptr;
 
   // --- only for custom kinds with a conversion webhook -----------------------------------------
   // Calls that webhook. While its answer is pending, this fails with a status other than 500.

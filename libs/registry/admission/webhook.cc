@@ -144,6 +144,19 @@ std::string request_text(const AdmissionRequest& request, const CatalogueEntry& 
   return text;
 }
 
+// The uid is a hash of the webhook call, so it identifies the response when the plugin runs again. The hash
+// has a secret key, so a client cannot craft two objects that share a response.
+std::string review_uid(const AdmissionRequest& request, const std::string& key, const std::string& text) {
+  const std::string question = std::string(request.id) + " " + key + " " +
+                               (request.is_second_round ? "again " : "") + std::to_string(hash_text(text));
+  return make_uuid(*seeded_random(hash_text(question)));
+}
+
+std::string name_of_version(const CatalogueEntry& version) {
+  const api::schema::Resource& resource = *version.resource;
+  return std::string(resource.group).append("/").append(resource.version).append("/").append(resource.plural);
+}
+
 }  // namespace
 
 std::string Webhook::key() const {
@@ -177,14 +190,17 @@ api::ApiResult<const CatalogueEntry*> match_webhook(AdmissionView& view, const W
 std::optional<WebhookVerdict> consult_webhook(AdmissionView& view, const Webhook& webhook,
                                               const AdmissionRequest& request,
                                               const CatalogueEntry& version) {
-  const std::string text = request_text(request, version);
-  // The uid is a hash of the webhook call, so it identifies the response when the plugin runs again. The hash
-  // has a secret key, so a client cannot craft two objects that share a response.
-  const std::string question = std::string(request.id) + " " + webhook.key() + " " +
-                               (request.is_second_round ? "again " : "") + std::to_string(hash_text(text));
-  const std::string uid = make_uuid(*seeded_random(hash_text(question)));
+  const std::string key = webhook.key();
+  std::string text, own_uid;
+  std::string& uid =
+      request.known_uids == nullptr ? own_uid : (*request.known_uids)[key + " " + name_of_version(version)];
+  if (uid.empty()) {
+    text = request_text(request, version);
+    uid = review_uid(request, key, text);
+  }
   const std::string review_version = review_version_of(webhook);
   const AdmissionView::WebhookAnswer answer = view.ask_webhook(uid, [&] {
+    if (text.empty()) text = request_text(request, version);
     const json::Value* client_config = webhook.settings.find("clientConfig");
     return WebhookCall{
         .client_config = client_config == nullptr ? json::Value() : *client_config,
@@ -192,7 +208,7 @@ std::optional<WebhookVerdict> consult_webhook(AdmissionView& view, const Webhook
                 R"(","request":{"uid":")" + uid + "\"," + text.substr(1) + "}",
         .timeout_seconds =
             static_cast<int>(std::clamp<std::int64_t>(webhook.settings.get_int("timeoutSeconds", 10), 1, 30)),
-        .name = webhook.key()};
+        .name = key};
   });
   if (answer.review == nullptr && answer.failure.empty()) return std::nullopt;
   Result<WebhookVerdict> verdict =

@@ -346,6 +346,7 @@ api::ApiResult<void> run_validating_plugins(Attempt& attempt) {
 api::ApiResult<void> validate_by_configuration(Attempt& attempt) {
   if (!attempt.is_shown) return {};
   ShownWrite shown(attempt, false);
+  shown.request().known_uids = &attempt.review_uids;
   return validate_request(attempt, shown.request());
 }
 

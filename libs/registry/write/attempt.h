@@ -52,6 +52,7 @@ struct Attempt {
     bool applied = false;             // the write is a server-side apply
     bool recorded = false;            // `list` already has the changes of this write
   } managers;
+  std::map<std::string, std::string> review_uids;  // see AdmissionRequest::known_uids
   SeenObjects own_seen;
   // While the attempt is in a group (commit_group.h), this points to the objects of the group.
   SeenObjects* seen = &own_seen;
