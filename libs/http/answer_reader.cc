@@ -5,9 +5,6 @@
 namespace coxswain::http {
 namespace {
 
-constexpr std::size_t kMostHeadBytes = 256 * 1024;  // including interim answers such as 103
-constexpr std::size_t kBytesPerLine = 200;          // the memory that a header takes besides its text
-
 Error malformed(const char* how) { return make_error(ErrorCode::kIo, how); }
 Error too_large() { return make_error(ErrorCode::kResourceExhausted, "is too large"); }
 

@@ -14,6 +14,10 @@
 
 namespace coxswain::http {
 
+// The limit for all headers of an answer together, including those of interim answers such as 103. Each line
+// counts with the memory that a header takes besides its text.
+constexpr std::size_t kMostHeadBytes = 256 * 1024, kBytesPerLine = 200;
+
 // Errors are kIo for a malformed answer, and kResourceExhausted for one whose head or framing is too large.
 // Their messages continue the words "the answer of the server". The reader is useless after an error.
 class AnswerReader {

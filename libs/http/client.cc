@@ -12,6 +12,7 @@
 #include "libs/common/base/strings.h"
 #include "libs/common/log/contain.h"
 #include "libs/http/answer_body.h"
+#include "libs/http/answer_reader.h"
 #include "libs/http/async_client.h"
 #include "libs/http/curl_server.h"
 
@@ -20,9 +21,6 @@ namespace {
 
 constexpr std::size_t kMaxIdleHandles = 16;
 constexpr std::size_t kTlsRecordBytes = 16 * 1024;
-// The limit for all response headers together. The server may be an untrusted pod.
-constexpr std::size_t kMaxHeaderBytes = 256 * 1024;
-constexpr std::size_t kBytesPerLine = 200;  // the memory that a header takes besides its text
 
 // The state of one call: the results of curl's callbacks, and the data that curl uses until the call ends.
 struct Call {
@@ -57,7 +55,7 @@ struct Call {
 // Returns false if the call must end.
 bool take_header(Call& call, std::string_view raw_line) {
   call.header_bytes += raw_line.size() + kBytesPerLine;  // libcurl keeps the spaces, too
-  if (call.header_bytes > kMaxHeaderBytes) {
+  if (call.header_bytes > kMostHeadBytes) {
     call.too_large = true;
     return false;
   }

@@ -113,21 +113,26 @@ CURLcode on_tls_context(CURL*, void* context, void* user) {
   return CURLE_OK;
 }
 
-CURLcode on_http2_context(CURL* handle, void* context, void* user) {
-  constexpr unsigned char kProtocols[] = "\x02h2\x08http/1.1";
-  if (SSL_CTX_set_alpn_protos(static_cast<SSL_CTX*>(context), kProtocols, sizeof kProtocols - 1) != 0)
-    return CURLE_OUT_OF_MEMORY;
-  return on_tls_context(handle, context, user);
-}
-
-// HTTP/1.1 is offered, too, because some load balancers refuse a client that has no protocol that they know.
-CURLcode on_context_for_ca(CURL* handle, void* context, void* user) {
-  const std::string protocols = std::string(kAsksForCa) + "\x08http/1.1";
+// `protocols` are in the wire format of ALPN.
+CURLcode offer(std::string_view protocols, CURL* handle, void* context, void* user) {
   if (SSL_CTX_set_alpn_protos(static_cast<SSL_CTX*>(context),
                               reinterpret_cast<const unsigned char*>(protocols.data()),
                               static_cast<unsigned>(protocols.size())) != 0)
     return CURLE_OUT_OF_MEMORY;
   return on_tls_context(handle, context, user);
+}
+
+CURLcode on_http1_context(CURL* handle, void* context, void* user) {
+  return offer("\x08http/1.1", handle, context, user);
+}
+
+CURLcode on_http2_context(CURL* handle, void* context, void* user) {
+  return offer("\x02h2\x08http/1.1", handle, context, user);
+}
+
+// HTTP/1.1 is offered, too, because some load balancers refuse a client that has no protocol that they know.
+CURLcode on_context_for_ca(CURL* handle, void* context, void* user) {
+  return offer(std::string(kAsksForCa) + "\x08http/1.1", handle, context, user);
 }
 
 int on_progress(void* user, curl_off_t, curl_off_t, curl_off_t, curl_off_t) {
@@ -203,6 +208,8 @@ CurlServer::CurlServer(ClientOptions server_options) : options(std::move(server_
 CurlServer::~CurlServer() { curl_slist_free_all(connect_to_); }
 
 void offer_http2(CURL* handle) { curl_easy_setopt(handle, CURLOPT_SSL_CTX_FUNCTION, on_http2_context); }
+
+void offer_http1(CURL* handle) { curl_easy_setopt(handle, CURLOPT_SSL_CTX_FUNCTION, on_http1_context); }
 
 void offer_to_take_ca(CURL* handle) {
   curl_easy_setopt(handle, CURLOPT_SSL_ENABLE_ALPN, 0L);

@@ -37,6 +37,8 @@ constexpr std::size_t kMaxErrorBody = 1024 * 1024;  // see Client::stream()
 // Offers HTTP/2 in the TLS handshake without telling libcurl, for a caller that speaks it itself. Call it
 // after configure().
 void offer_http2(CURL* handle);
+// Does the same for HTTP/1.1.
+void offer_http1(CURL* handle);
 // Makes the TLS handshake ask for the server's CA (shown_ca.h). Call it after configure().
 void offer_to_take_ca(CURL* handle);
 

@@ -25,7 +25,8 @@ struct Call {
   std::size_t max_error_bytes = 0;
   AnswerReader reader;
   std::size_t sent_bytes = 0;
-  bool may_repeat = false;  // it uses a kept connection, on which no byte of the answer has arrived
+  bool is_abandoned = false;  // the caller does not want the rest of the answer
+  bool may_repeat = false;    // it uses a kept connection, on which no byte of the answer has arrived
 };
 
 struct Connection {
@@ -37,14 +38,6 @@ struct Connection {
   std::optional<Call> call;   // empty while the connection is idle
   std::int64_t until_ms = 0;  // when its call or its idle time is over
 };
-
-// A connection is shared only by calls with the same address, trust and credentials.
-bool is_same_server(const ClientOptions& kept, ClientOptions& wanted) {
-  const std::int64_t own_timeout_ms = std::exchange(wanted.connect_timeout_ms, kept.connect_timeout_ms);
-  const bool is_same = kept == wanted;
-  wanted.connect_timeout_ms = own_timeout_ms;
-  return is_same;
-}
 
 Error out_of_resources() {
   return make_error(ErrorCode::kResourceExhausted, "out of memory for a connection");
@@ -66,7 +59,7 @@ Result<bool> take_answer(Call& call, std::string_view bytes) {
   if (response.body.size() > call.max_error_bytes)
     return make_error(ErrorCode::kResourceExhausted, "is too large");
   if (data.empty() || call.on_data(data)) return is_complete;
-  call.sent_bytes = 0;  // keeps the connection from being used again
+  call.is_abandoned = true;
   return true;
 }
 
@@ -79,20 +72,18 @@ class KeptConnections::Impl {
   void begin(ClientOptions server, Call call, std::int64_t timeout_ms) {
     const std::int64_t until_ms = system_clock().now_ms() + timeout_ms;
     check_times_at(until_ms);
-    // The newest one is taken, so that the connections of a burst become old and are closed.
-    const auto kept = std::find_if(idle_.rbegin(), idle_.rend(),
-                                   [&](Id id) { return is_same_server(connections_.at(id).server, server); });
-    if (kept == idle_.rend()) return open(std::move(server), std::move(call), until_ms);
+    server.connect_timeout_ms = 0;  // each call has only its own deadline, also when it is repeated
+    const std::optional<Id> kept = take_idle(server);
+    if (!kept) return open(std::move(server), std::move(call), until_ms);
     const Id id = *kept;
-    idle_.erase(std::next(kept).base());
     Connection& connection = connections_.at(id);
     call.may_repeat = true;
     connection.call = std::move(call);
     connection.until_ms = until_ms;
-    // Nothing is read here, because no callback may run inside begin().
+    // The answer is not read here, because no callback may run inside begin().
     // After an exception, the time-out ends the call.
     contain("request to a server", [&] {
-      if (!send(id, connection)) loop_.post(step(id, &Impl::read));
+      if (!send(id, connection)) loop_.post(step(id, &Impl::advance));
     });
   }
 
@@ -118,6 +109,24 @@ class KeptConnections::Impl {
     };
   }
 
+  // Takes the newest connection, so that those of a burst become old and are closed. It must have the same
+  // address, trust and credentials.
+  std::optional<Id> take_idle(const ClientOptions& server) {
+    for (std::size_t i = idle_.size(); i-- > 0;) {
+      const Id id = idle_[i];
+      const Connection& connection = connections_.at(id);
+      if (connection.server != server) continue;
+      // A second answer to the previous request must not become the answer to this one.
+      input_.clear();
+      if (connection.tunnel->read(input_) == Tunnel::Outcome::kNothingYet) {
+        std::erase(idle_, id);
+        return id;
+      }
+      remove(id);
+    }
+    return std::nullopt;
+  }
+
   void open(ClientOptions server, Call call, std::int64_t until_ms) {
     const Id id = ++last_id_;
     const auto connected = [this, id](const Result<void>& outcome) {
@@ -140,11 +149,11 @@ class KeptConnections::Impl {
   void start(Id id, Connection& connection) {
     connection.is_open = true;
     if (!watch(id, connection)) return end(id, out_of_resources());
-    read(id, connection);
+    advance(id, connection);
   }
 
   bool watch(Id id, const Connection& connection) {
-    return loop_.watch_socket(connection.tunnel->fd(), connection.waits_to_write, step(id, &Impl::read));
+    return loop_.watch_socket(connection.tunnel->fd(), connection.waits_to_write, step(id, &Impl::advance));
   }
 
   // Returns false if the request cannot be sent.
@@ -159,7 +168,7 @@ class KeptConnections::Impl {
   }
 
   // Sends the rest of the request, and reads the answer. A server may answer before it has read everything.
-  void read(Id id, Connection& connection) {
+  void advance(Id id, Connection& connection) {
     const bool has_failed = connection.call && connection.call->sent_bytes < connection.call->text.size() &&
                             !send(id, connection);
     for (int i = 0; i < kReadsPerTurn; ++i) {
@@ -172,17 +181,17 @@ class KeptConnections::Impl {
       if (*is_over) return finish(id, connection);
     }
     // TLS may hold bytes that the socket does not report.
-    if (!std::exchange(connection.will_read, true)) loop_.post(step(id, &Impl::read_again));
+    if (!std::exchange(connection.will_read, true)) loop_.post(step(id, &Impl::advance_again));
   }
 
-  void read_again(Id id, Connection& connection) {
+  void advance_again(Id id, Connection& connection) {
     connection.will_read = false;
-    read(id, connection);
+    advance(id, connection);
   }
 
   void finish(Id id, Connection& connection) {
     Call& call = *connection.call;
-    if (!call.reader.keeps_connection() || call.sent_bytes < call.text.size())
+    if (call.is_abandoned || !call.reader.keeps_connection() || call.sent_bytes < call.text.size())
       return end(id, std::move(call.reader.response()));
     connection.until_ms = system_clock().now_ms() + limits_.idle_ms;
     check_times_at(connection.until_ms);
@@ -202,8 +211,10 @@ class KeptConnections::Impl {
     }
     if (connection.call && connection.call->reader.ends_with_connection())
       return end(id, std::move(connection.call->reader.response()));
-    end(id, make_error(ErrorCode::kIo, "lost the connection to " + connection.server.base_url +
-                                           ": the server has closed it before the end of its answer"));
+    const std::string why = connection.tunnel->failure();
+    end(id, make_error(ErrorCode::kIo,
+                       "lost the connection to " + connection.server.base_url + ": " +
+                           (why.empty() ? "the server has closed it before the end of its answer" : why)));
   }
 
   // Closes the connection, and gives the outcome to its call if it has one.

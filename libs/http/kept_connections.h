@@ -21,8 +21,9 @@ class KeptConnections {
   KeptConnections(CallLoop& loop, Limits limits);
   ~KeptConnections();
 
-  // Works like AsyncClient::begin() with `on_data`. The request needs a time-out. If a kept connection ends
-  // before the first byte of the answer, the request is sent once more on a new one.
+  // Works like AsyncClient::begin() with `on_data`. The request needs a time-out, which also limits
+  // connecting. If a kept connection ends before the first byte of the answer, the request is sent once more
+  // on a new one.
   void begin(ClientOptions server, ClientRequest request, Client::OnData on_data,
              AsyncClient::OnDone on_done);
   // Ends the open calls with kCancelled, and closes all connections. Do not begin a call afterwards.

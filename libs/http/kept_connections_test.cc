@@ -46,14 +46,16 @@ struct Fixture {
   }
 
   // The result is the status and the body, or the error.
-  std::future<std::string> call(std::string body = "end", std::int64_t timeout_ms = 30'000) {
+  std::future<std::string> call(
+      std::string body = "end", std::int64_t timeout_ms = 30'000, CallLoop::Task just_before = [] {}) {
     const auto outcome = std::make_shared<std::promise<std::string>>();
     const ClientRequest request{.method = "POST",
                                 .target = target,
                                 .body = std::move(body),
                                 .timeout_ms = timeout_ms,
                                 .max_body_bytes = 10};
-    loop->post([this, to = server, request, outcome] {
+    loop->post([this, to = server, request, outcome, just_before] {
+      just_before();
       const auto data = std::make_shared<std::string>();
       connections->begin(
           to, request, [data](std::string_view bytes) { return data->append(bytes).size() < 10; },
@@ -141,6 +143,20 @@ TEST_CASE("kept connections: a connection is closed unless its answer was read e
   CHECK(is_closed(peer));
 }
 
+TEST_CASE("kept connections: a second answer that has arrived does not become that of the next call") {
+  Fixture f;
+  auto first = f.call();
+  const RawPeer peer = f.accept_peer();
+  answer(peer);
+  first.get();
+  // The next call begins before the loop looks at its sockets again.
+  auto second =
+      f.call("end", 30'000, [&] { peer.send("HTTP/1.1 200 OK\r\nContent-Length: 5\r\n\r\nstale"); });
+  CHECK(is_closed(peer));
+  answer(f.accept_peer());
+  CHECK(second.get() == "200 {}");
+}
+
 TEST_CASE("kept connections: an answer may end with its connection") {
   Fixture f;
   auto outcome = f.call();
@@ -184,7 +200,7 @@ TEST_CASE("kept connections: a server that reads slowly gets a large request, an
 TEST_CASE("kept connections: each call has its own time-out, also during the handshake") {
   Fixture f;
   if (GENERATE(false, true)) f.server.base_url.insert(4, "s");
-  f.server.connect_timeout_ms = 60'000;
+  f.server.connect_timeout_ms = 1;  // has no effect
   auto patient = f.call("end", 60'000), late = f.call("end", 100), early = f.call("end", 20);
   CHECK_THAT(early.get(), Catch::StartsWith("no answer from"));
   CHECK_THAT(late.get(), Catch::StartsWith("no answer from"));

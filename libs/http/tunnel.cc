@@ -46,6 +46,7 @@ class CurlTunnel final : public Tunnel {
   bool begin(CallLoop& loop, std::function<void(const Result<void>&)> connected) {
     if (!configure()) return false;
     curl_easy_setopt(handle_, CURLOPT_QUICK_EXIT, 1L);  // the loop must not wait for DNS
+    offer_http1(handle_);
     loop_ = &loop;
     loop.connect(handle_, [this, connected = std::move(connected)](int code) { connected(conclude(code)); });
     return true;
@@ -80,6 +81,7 @@ class CurlTunnel final : public Tunnel {
     return all;
   }
 
+  std::string failure() const override { return message_; }
   void end_writing() override { ::shutdown(socket_, SHUT_WR); }
 
   void put_back(std::string bytes) { unread_ = std::move(bytes); }

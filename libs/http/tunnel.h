@@ -26,6 +26,8 @@ class Tunnel {
   virtual Outcome read(std::string& out) = 0;
   // Returns how many bytes were written. Pass the rest again in the next call; more bytes may be appended.
   virtual Result<std::size_t> write(std::string_view bytes) = 0;
+  // The cause of a failed read or write, such as an alert of TLS. Empty if there is none.
+  virtual std::string failure() const { return {}; }
   // Half-closes the connection: the server reads EOF, and may still send. Only for connections without TLS.
   virtual void end_writing() = 0;
 };

@@ -191,6 +191,9 @@ class WebhookCaller::Impl {
       if (!url.starts_with(kScheme))
         return make_error(ErrorCode::kInvalidArgument, "the URL of the webhook must begin with https://");
       open.server.base_url = url.substr(0, url.find_first_of("/?#", kScheme.size()));
+      if (open.server.base_url.find('@') != std::string::npos)
+        return make_error(ErrorCode::kInvalidArgument,
+                          "the URL of the webhook must not have a user name or password");
       const std::size_t end = url.find_first_of("?#");
       path = url.substr(0, end).substr(open.server.base_url.size());
     }
@@ -198,13 +201,12 @@ class WebhookCaller::Impl {
     if (!bundle) return make_error(ErrorCode::kInvalidArgument, "the caBundle of the webhook is not base64");
     if (call.server == nullptr) open.server.ca_pem = *bundle;
     open.server.user_agent = "kube-apiserver-admission";
-    open.server.connect_timeout_ms = std::int64_t{call.timeout_seconds} * 1000 + kTimerSlackMs;
     http::ClientRequest& request = open.request;
     request.method = "POST";
     request.target = (path.empty() ? "/" : path) + "?timeout=" + std::to_string(call.timeout_seconds) + "s";
     request.headers = {{"Content-Type", "application/json"}, {"Accept", "application/json"}};
     request.body = std::move(call.body);
-    request.timeout_ms = open.server.connect_timeout_ms;
+    request.timeout_ms = std::int64_t{call.timeout_seconds} * 1000 + kTimerSlackMs;
     request.max_body_bytes = kSmallAnswerBytes;  // for error responses
     open.max_answer_bytes = call.max_answer_bytes;
     open.more_values = call.more_values;
