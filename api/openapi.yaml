@@ -9,7 +9,7 @@
 #   x-protobuf          field number                       x-protobuf-inline  numbers of the messages around it
 #   x-kubernetes-patch-strategy, -patch-merge-key, -list-type, -list-map-keys, -map-type   merge rules
 #   x-any               any JSON; the value says how protobuf carries it
-#   x-feature-gate      the gate that guards the field     x-values    known values of a string
+#   x-feature-gate      the gate that guards the field     x-values    the `enum` of a string type; empty if Kubernetes publishes none
 # A kind's schema has `x-resource`: names, scope, verbs, subresources, field selectors, table columns
 # (a column without a path is computed by the kind's strategy), and `served`: has behaviour behind it.
 openapi: 3.1.0
@@ -216,7 +216,7 @@ components:
         selector: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.LabelSelector", x-pointer: true, x-protobuf: 3, description: "Label selector for the parameter objects. Set either selector or name."}
         parameterNotFoundAction: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.ParameterNotFoundActionType", x-pointer: true, x-protobuf: 4, description: "Action if no parameter object is found: Allow, or Deny, which counts as a failure of the policy. Required."}
     io.k8s.api.admissionregistration.v1.ParameterNotFoundActionType:
-      {type: string, x-values: [Allow, Deny]}
+      {type: string, x-values: []}
     io.k8s.api.admissionregistration.v1.PatchType:
       {type: string, x-values: [ApplyConfiguration, JSONPatch]}
     io.k8s.api.admissionregistration.v1.ReinvocationPolicyType:
@@ -518,7 +518,7 @@ components:
         reason: {type: string, x-protobuf: 4, description: "Machine-readable reason for the condition's status, in CamelCase."}
         message: {type: string, x-protobuf: 5, description: "Human-readable details about the condition."}
     io.k8s.api.apps.v1.DeploymentConditionType:
-      {type: string, x-values: [Available, Progressing, ReplicaFailure]}
+      {type: string, x-values: []}
     io.k8s.api.apps.v1.DeploymentSpec:
       description: "Desired state of a Deployment."
       type: object
@@ -553,7 +553,7 @@ components:
     io.k8s.api.apps.v1.DeploymentStrategyType:
       {type: string, x-values: [Recreate, RollingUpdate]}
     io.k8s.api.apps.v1.PersistentVolumeClaimRetentionPolicyType:
-      {type: string, x-values: [Retain, Delete]}
+      {type: string, x-values: []}
     io.k8s.api.apps.v1.PodManagementPolicyType:
       {type: string, x-values: [OrderedReady, Parallel]}
     io.k8s.api.apps.v1.ReplicaSet:
@@ -587,7 +587,7 @@ components:
         reason: {type: string, x-protobuf: 4, description: "Machine-readable reason for the condition's status, in CamelCase."}
         message: {type: string, x-protobuf: 5, description: "Human-readable details about the condition."}
     io.k8s.api.apps.v1.ReplicaSetConditionType:
-      {type: string, x-values: [ReplicaFailure]}
+      {type: string, x-values: []}
     io.k8s.api.apps.v1.ReplicaSetSpec:
       description: "Desired state of a ReplicaSet."
       type: object
@@ -1013,7 +1013,7 @@ components:
         value: {type: integer, format: int32, x-required: true, x-protobuf: 2, description: "Maximum number or percentage of pods to add or remove in one period."}
         periodSeconds: {type: integer, format: int32, x-required: true, x-protobuf: 3, description: "Length of the period that the scaling limit applies to, at most 1,800 seconds."}
     io.k8s.api.autoscaling.v2.HPAScalingPolicyType:
-      {type: string, x-values: [Pods, Percent]}
+      {type: string, x-values: []}
     io.k8s.api.autoscaling.v2.HPAScalingRules:
       description: "How fast the number of pods may change in one direction."
       type: object
@@ -1058,7 +1058,7 @@ components:
         reason: {type: string, x-protobuf: 4, description: "Machine-readable reason for the condition's status, in CamelCase."}
         message: {type: string, x-protobuf: 5, description: "Human-readable details about the condition."}
     io.k8s.api.autoscaling.v2.HorizontalPodAutoscalerConditionType:
-      {type: string, x-values: [ScalingActive, AbleToScale, ScalingLimited, ScaledToZero]}
+      {type: string, x-values: []}
     io.k8s.api.autoscaling.v2.HorizontalPodAutoscalerSpec:
       description: "Desired state of a HorizontalPodAutoscaler."
       type: object
@@ -1085,7 +1085,7 @@ components:
         name: {type: string, x-required: true, x-protobuf: 1, description: "Name of the metric."}
         selector: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.LabelSelector", x-pointer: true, x-protobuf: 2, description: "Label selector that restricts which series of the metric are used."}
     io.k8s.api.autoscaling.v2.MetricSourceType:
-      {type: string, x-values: [Object, Pods, Resource, ContainerResource, External]}
+      {type: string, x-values: []}
     io.k8s.api.autoscaling.v2.MetricSpec:
       description: "A metric to scale on, and its target value."
       type: object
@@ -1115,7 +1115,7 @@ components:
         averageValue: {type: string, format: quantity, x-pointer: true, x-protobuf: 3, description: "Target value of the metric, averaged over the pods."}
         averageUtilization: {type: integer, format: int32, x-pointer: true, x-protobuf: 4, description: "Target average resource usage of the pods, as a percentage of their requests."}
     io.k8s.api.autoscaling.v2.MetricTargetType:
-      {type: string, x-values: [Utilization, Value, AverageValue]}
+      {type: string, x-values: []}
     io.k8s.api.autoscaling.v2.MetricValueStatus:
       description: "The last observed value of a metric."
       type: object
@@ -1162,7 +1162,7 @@ components:
         name: {$ref: "#/components/schemas/io.k8s.api.core.v1.ResourceName", x-required: true, x-protobuf: 1, description: "Name of the resource, for example cpu."}
         current: {$ref: "#/components/schemas/io.k8s.api.autoscaling.v2.MetricValueStatus", x-required: true, x-protobuf: 2, description: "Current usage of the resource."}
     io.k8s.api.autoscaling.v2.ScalingPolicySelect:
-      {type: string, x-values: [Max, Min, Disabled]}
+      {type: string, x-values: []}
     io.k8s.api.batch.v1.CompletionMode:
       {type: string, x-values: [NonIndexed, Indexed]}
     io.k8s.api.batch.v1.ConcurrencyPolicy:
@@ -1242,7 +1242,7 @@ components:
         reason: {type: string, x-protobuf: 5, description: "Machine-readable reason for the condition's status, in CamelCase."}
         message: {type: string, x-protobuf: 6, description: "Human-readable details about the condition."}
     io.k8s.api.batch.v1.JobConditionType:
-      {type: string, x-values: [Suspended, Complete, Failed, FailureTarget, SuccessCriteriaMet]}
+      {type: string, x-values: []}
     io.k8s.api.batch.v1.JobSpec:
       description: "Desired state of a Job."
       type: object
@@ -1383,9 +1383,9 @@ components:
     io.k8s.api.certificates.v1.KeyUsage:
       {type: string, x-values: [signing, "digital signature", "content commitment", "key encipherment", "key agreement", "data encipherment", "cert sign", "crl sign", "encipher only", "decipher only", any, "server auth", "client auth", "code signing", "email protection", s/mime, "ipsec end system", "ipsec tunnel", "ipsec user", timestamping, "ocsp signing", "microsoft sgc", "netscape sgc"]}
     io.k8s.api.certificates.v1.RequestConditionType:
-      {type: string, x-values: [Approved, Denied, Failed]}
+      {type: string, x-values: []}
     io.k8s.api.coordination.v1.CoordinatedLeaseStrategy:
-      {type: string, x-values: [OldestEmulationVersion]}
+      {type: string, x-values: []}
     io.k8s.api.coordination.v1.Lease:
       description: "A time-limited lock, used for example in leader election. The holder renews the Lease as long as it runs."
       x-resource:
@@ -1568,7 +1568,7 @@ components:
         message: {type: string, x-protobuf: 3, description: "Human-readable details about the condition."}
         error: {type: string, x-protobuf: 4, description: "The error of the health check, if there was one."}
     io.k8s.api.core.v1.ComponentConditionType:
-      {type: string, x-values: [Healthy]}
+      {type: string, x-values: []}
     io.k8s.api.core.v1.ComponentStatus:
       description: "Health of a control plane component. Deprecated since Kubernetes 1.19."
       x-resource:
@@ -1586,7 +1586,7 @@ components:
         metadata: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta", x-protobuf: 1, description: "Name, labels and other data about the object."}
         conditions: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.ComponentCondition"}, x-kubernetes-patch-strategy: merge, x-kubernetes-patch-merge-key: type, x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [type], x-protobuf: 2, description: "The observed state of the component."}
     io.k8s.api.core.v1.ConditionStatus:
-      {type: string, x-values: ["True", "False", Unknown]}
+      {type: string, x-values: []}
     io.k8s.api.core.v1.ConfigMap:
       description: "Stores configuration data as key-value pairs."
       x-resource:
@@ -1700,7 +1700,7 @@ components:
         resourceName: {$ref: "#/components/schemas/io.k8s.api.core.v1.ResourceName", x-required: true, x-protobuf: 1, description: "Resource that the resize policy applies to: cpu or memory."}
         restartPolicy: {$ref: "#/components/schemas/io.k8s.api.core.v1.ResourceResizeRestartPolicy", x-required: true, x-protobuf: 2, description: "Whether resizing the resource restarts the container: NotRequired or RestartContainer."}
     io.k8s.api.core.v1.ContainerRestartPolicy:
-      {type: string, x-values: [Always, Never, OnFailure]}
+      {type: string, x-values: []}
     io.k8s.api.core.v1.ContainerRestartRule:
       description: "A rule that specifies the action to take when a container exits with certain codes."
       type: object
@@ -1708,7 +1708,7 @@ components:
         action: {$ref: "#/components/schemas/io.k8s.api.core.v1.ContainerRestartRuleAction", x-required: true, x-protobuf: 1, description: "Action to take when the restart rule matches, such as Restart."}
         exitCodes: {$ref: "#/components/schemas/io.k8s.api.core.v1.ContainerRestartRuleOnExitCodes", x-pointer: true, x-protobuf: 2, description: "Container exit codes that a restart rule matches."}
     io.k8s.api.core.v1.ContainerRestartRuleAction:
-      {type: string, x-values: [Restart, RestartAllContainers]}
+      {type: string, x-values: []}
     io.k8s.api.core.v1.ContainerRestartRuleOnExitCodes:
       description: "Container exit codes that a restart rule matches."
       type: object
@@ -1716,7 +1716,7 @@ components:
         operator: {$ref: "#/components/schemas/io.k8s.api.core.v1.ContainerRestartRuleOnExitCodesOperator", x-required: true, x-protobuf: 1, description: "How the container's exit code is compared with `values`: In or NotIn."}
         values: {type: array, items: {type: integer, format: int32}, x-kubernetes-list-type: set, x-protobuf: 2, description: "Exit codes to compare the container's exit code with."}
     io.k8s.api.core.v1.ContainerRestartRuleOnExitCodesOperator:
-      {type: string, x-values: [In, NotIn]}
+      {type: string, x-values: []}
     io.k8s.api.core.v1.ContainerState:
       description: "State of a container. Exactly one of waiting, running and terminated is set."
       type: object
@@ -2000,7 +2000,7 @@ components:
         key: {type: string, x-required: true, x-protobuf: 3, description: "Key to read from the environment file."}
         optional: {type: boolean, x-pointer: true, default: false, x-protobuf: 4, description: "Whether the file or the key may be missing."}
     io.k8s.api.core.v1.FinalizerName:
-      {type: string, x-values: [kubernetes]}
+      {type: string, x-values: []}
     io.k8s.api.core.v1.FlexPersistentVolumeSource:
       description: "Volume of a FlexVolume driver."
       type: object
@@ -2192,7 +2192,7 @@ components:
       properties:
         limits: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.LimitRangeItem"}, x-required: true, x-protobuf: 1, description: "Resource defaults and limits, with one item for each type of object."}
     io.k8s.api.core.v1.LimitType:
-      {type: string, x-values: [Pod, Container, PersistentVolumeClaim]}
+      {type: string, x-values: []}
     io.k8s.api.core.v1.LinuxContainerUser:
       description: "User of a container on Linux."
       type: object
@@ -2201,7 +2201,7 @@ components:
         gid: {type: integer, format: int64, x-required: true, x-protobuf: 2, description: "Group ID of the container's main process."}
         supplementalGroups: {type: array, items: {type: integer, format: int64}, x-protobuf: 3, description: "Supplementary group IDs of the container's main process."}
     io.k8s.api.core.v1.LoadBalancerIPMode:
-      {type: string, x-values: [VIP, Proxy]}
+      {type: string, x-values: []}
     io.k8s.api.core.v1.LoadBalancerIngress:
       description: "One entry point of a load balancer."
       type: object
@@ -2269,7 +2269,7 @@ components:
         reason: {type: string, x-protobuf: 5, description: "Machine-readable reason for the condition's status, as one CamelCase word."}
         message: {type: string, x-protobuf: 6, description: "Human-readable explanation of the condition's status."}
     io.k8s.api.core.v1.NamespaceConditionType:
-      {type: string, x-values: [NamespaceDeletionDiscoveryFailure, NamespaceDeletionContentFailure, NamespaceDeletionGroupVersionParsingFailure, NamespaceContentRemaining, NamespaceFinalizersRemaining]}
+      {type: string, x-values: []}
     io.k8s.api.core.v1.NamespacePhase:
       {type: string, x-values: [Active, Terminating]}
     io.k8s.api.core.v1.NamespaceSpec:
@@ -2314,7 +2314,7 @@ components:
         type: {$ref: "#/components/schemas/io.k8s.api.core.v1.NodeAddressType", x-required: true, x-protobuf: 1, description: "Type of the address: Hostname, InternalIP, ExternalIP, InternalDNS or ExternalDNS."}
         address: {type: string, x-required: true, x-protobuf: 2, description: "An IP address or host name of the node."}
     io.k8s.api.core.v1.NodeAddressType:
-      {type: string, x-values: [Hostname, InternalIP, ExternalIP, InternalDNS, ExternalDNS]}
+      {type: string, x-values: []}
     io.k8s.api.core.v1.NodeAffinity:
       description: "Which nodes a pod needs or prefers."
       type: object
@@ -2339,7 +2339,7 @@ components:
         reason: {type: string, x-protobuf: 5, description: "Machine-readable reason for the condition's status, as one CamelCase word."}
         message: {type: string, x-protobuf: 6, description: "Human-readable explanation of the condition's status."}
     io.k8s.api.core.v1.NodeConditionType:
-      {type: string, x-values: [Ready, MemoryPressure, DiskPressure, PIDPressure, NetworkUnavailable]}
+      {type: string, x-values: []}
     io.k8s.api.core.v1.NodeConfigSource:
       description: "No longer used."
       type: object
@@ -2451,7 +2451,7 @@ components:
         architecture: {type: string, x-required: true, x-protobuf: 10, description: "CPU architecture of the node, such as amd64."}
         swap: {$ref: "#/components/schemas/io.k8s.api.core.v1.NodeSwapStatus", x-pointer: true, x-protobuf: 11, description: "Swap space of the node."}
     io.k8s.api.core.v1.OSName:
-      {type: string, x-values: [linux, windows]}
+      {type: string, x-values: []}
     io.k8s.api.core.v1.ObjectFieldSelector:
       description: "Selects a field of the pod."
       type: object
@@ -2530,7 +2530,7 @@ components:
         reason: {type: string, x-protobuf: 5, description: "Machine-readable reason for the condition's status, as one CamelCase word."}
         message: {type: string, x-protobuf: 6, description: "Human-readable explanation of the condition's status."}
     io.k8s.api.core.v1.PersistentVolumeClaimConditionType:
-      {type: string, x-values: [Resizing, FileSystemResizePending, ControllerResizeError, NodeResizeError, ModifyVolumeError, ModifyingVolume, Unused]}
+      {type: string, x-values: []}
     io.k8s.api.core.v1.PersistentVolumeClaimModifyVolumeStatus:
       {type: string, x-values: [Pending, InProgress, Infeasible]}
     io.k8s.api.core.v1.PersistentVolumeClaimPhase:
@@ -2730,7 +2730,7 @@ components:
         reason: {type: string, x-protobuf: 5, description: "Machine-readable reason for the condition's status, as one CamelCase word."}
         message: {type: string, x-protobuf: 6, description: "Human-readable explanation of the condition's status."}
     io.k8s.api.core.v1.PodConditionType:
-      {type: string, x-values: [ContainersReady, Initialized, Ready, PodScheduled, DisruptionTarget, PodReadyToStartContainers, PodResizePending, PodResizeInProgress, AllContainersRestarting]}
+      {type: string, x-values: []}
     io.k8s.api.core.v1.PodDNSConfig:
       description: "DNS settings of a pod."
       type: object
@@ -2810,7 +2810,7 @@ components:
       properties:
         conditionType: {$ref: "#/components/schemas/io.k8s.api.core.v1.PodConditionType", x-required: true, x-protobuf: 1, description: "Type of the condition in the pod's status that must be True."}
     io.k8s.api.core.v1.PodResizeStatus:
-      {type: string, x-values: [InProgress, Deferred, Infeasible]}
+      {type: string, x-values: []}
     io.k8s.api.core.v1.PodResourceClaim:
       description: "A device claim of the pod. Exactly one source is set."
       type: object
@@ -2825,7 +2825,7 @@ components:
         name: {type: string, x-required: true, x-protobuf: 1, description: "Name of an entry in the pod's spec.resourceClaims."}
         resourceClaimName: {type: string, x-pointer: true, x-protobuf: 2, description: "Name of the generated ResourceClaim. Empty if no claim was needed."}
     io.k8s.api.core.v1.PodSELinuxChangePolicy:
-      {type: string, x-values: [Recursive, MountOption]}
+      {type: string, x-values: []}
     io.k8s.api.core.v1.PodSchedulingGate:
       description: "Keeps a pod from being scheduled."
       type: object
@@ -3051,7 +3051,7 @@ components:
         range: {type: string, x-required: true, x-protobuf: 2}
         data: {type: string, format: byte, x-required: true, x-protobuf: 3}
     io.k8s.api.core.v1.RecursiveReadOnlyMode:
-      {type: string, x-values: [Disabled, IfPossible, Enabled]}
+      {type: string, x-values: []}
     io.k8s.api.core.v1.ReplicationController:
       description: "Keeps a number of identical pods running. Superseded by Deployment."
       x-resource:
@@ -3084,7 +3084,7 @@ components:
         reason: {type: string, x-protobuf: 4, description: "Machine-readable reason for the condition's status, as one CamelCase word."}
         message: {type: string, x-protobuf: 5, description: "Human-readable explanation of the condition's status."}
     io.k8s.api.core.v1.ReplicationControllerConditionType:
-      {type: string, x-values: [ReplicaFailure]}
+      {type: string, x-values: []}
     io.k8s.api.core.v1.ReplicationControllerSpec:
       description: "Desired state of the ReplicationController."
       type: object
@@ -3125,9 +3125,9 @@ components:
         health: {$ref: "#/components/schemas/io.k8s.api.core.v1.ResourceHealthStatus", x-protobuf: 2, description: "Health of the device: Healthy, Unhealthy or Unknown."}
         message: {type: string, x-pointer: true, x-protobuf: 6, x-feature-gate: ResourceHealthStatusMessage, description: "Human-readable explanation of the device's health."}
     io.k8s.api.core.v1.ResourceHealthStatus:
-      {type: string, x-values: [Healthy, Unhealthy, Unknown]}
+      {type: string, x-values: []}
     io.k8s.api.core.v1.ResourceName:
-      {type: string, x-values: [cpu, memory, storage, ephemeral-storage, pods, services, replicationcontrollers, resourcequotas, secrets, configmaps, persistentvolumeclaims, services.nodeports, services.loadbalancers, requests.cpu, requests.memory, requests.storage, requests.ephemeral-storage, limits.cpu, limits.memory, limits.ephemeral-storage]}
+      {type: string, x-values: []}
     io.k8s.api.core.v1.ResourceQuota:
       description: "Limits the total resource usage of the objects in a namespace."
       x-resource:
@@ -3168,7 +3168,7 @@ components:
         requests: {type: object, additionalProperties: {type: string, format: quantity}, x-protobuf: 2, description: "Amount of each resource that the scheduler reserves on the node. Defaults to the limits."}
         claims: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.ResourceClaim"}, x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [name], x-protobuf: 3, x-feature-gate: DynamicResourceAllocation, description: "Entries of the pod's spec.resourceClaims that the container uses."}
     io.k8s.api.core.v1.ResourceResizeRestartPolicy:
-      {type: string, x-values: [NotRequired, RestartContainer]}
+      {type: string, x-values: []}
     io.k8s.api.core.v1.ResourceStatus:
       description: "Health of a resource's devices."
       type: object
@@ -3285,7 +3285,7 @@ components:
         name: {type: string, x-protobuf: 1, description: "Name of the Secret."}
         namespace: {type: string, x-protobuf: 2, description: "Namespace of the Secret."}
     io.k8s.api.core.v1.SecretType:
-      {type: string, x-values: [Opaque, kubernetes.io/service-account-token, kubernetes.io/dockercfg, kubernetes.io/dockerconfigjson, kubernetes.io/basic-auth, kubernetes.io/ssh-auth, kubernetes.io/tls, bootstrap.kubernetes.io/token]}
+      {type: string, x-values: []}
     io.k8s.api.core.v1.SecretVolumeSource:
       description: "Volume that exposes the keys of a Secret as files."
       type: object
@@ -3419,7 +3419,7 @@ components:
       properties:
         seconds: {type: integer, format: int64, x-required: true, x-protobuf: 1, description: "Duration of the wait in seconds."}
     io.k8s.api.core.v1.StorageMedium:
-      {type: string, x-values: ["", Memory, HugePages, HugePages-]}
+      {type: string, x-values: []}
     io.k8s.api.core.v1.StorageOSPersistentVolumeSource:
       description: "StorageOS volume."
       type: object
@@ -3768,7 +3768,7 @@ components:
         count: {type: integer, format: int32, x-required: true, x-protobuf: 1, description: "Number of times that the event has occurred so far."}
         lastObservedTime: {type: string, format: date-time-micro, x-required: true, x-protobuf: 2, description: "Time when the event last occurred."}
     io.k8s.api.flowcontrol.v1.ConditionStatus:
-      {type: string, x-values: ["True", "False", Unknown]}
+      {type: string, x-values: []}
     io.k8s.api.flowcontrol.v1.ExemptPriorityLevelConfiguration:
       description: "Settings of an exempt priority level, whose requests are never queued."
       type: object
@@ -3781,7 +3781,7 @@ components:
       properties:
         type: {$ref: "#/components/schemas/io.k8s.api.flowcontrol.v1.FlowDistinguisherMethodType", x-required: true, x-protobuf: 1, description: "How requests are divided into flows: ByUser or ByNamespace."}
     io.k8s.api.flowcontrol.v1.FlowDistinguisherMethodType:
-      {type: string, x-values: [ByUser, ByNamespace]}
+      {type: string, x-values: []}
     io.k8s.api.flowcontrol.v1.FlowSchema:
       description: "Assigns requests to a priority level."
       x-resource:
@@ -3835,7 +3835,7 @@ components:
         type: {$ref: "#/components/schemas/io.k8s.api.flowcontrol.v1.LimitResponseType", x-required: true, x-protobuf: 1, description: "Action for requests over the concurrency limit: Queue lets them wait, and Reject responds with HTTP 429."}
         queuing: {$ref: "#/components/schemas/io.k8s.api.flowcontrol.v1.QueuingConfiguration", x-pointer: true, x-protobuf: 2, description: "Queue settings, used when type is Queue."}
     io.k8s.api.flowcontrol.v1.LimitResponseType:
-      {type: string, x-values: [Queue, Reject]}
+      {type: string, x-values: []}
     io.k8s.api.flowcontrol.v1.LimitedPriorityLevelConfiguration:
       description: "Settings of a priority level that limits the number of concurrent requests."
       type: object
@@ -3904,7 +3904,7 @@ components:
       properties:
         conditions: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.flowcontrol.v1.PriorityLevelConfigurationCondition"}, x-kubernetes-patch-strategy: merge, x-kubernetes-patch-merge-key: type, x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [type], x-protobuf: 1, description: "Status conditions of the priority level."}
     io.k8s.api.flowcontrol.v1.PriorityLevelEnablement:
-      {type: string, x-values: [Exempt, Limited]}
+      {type: string, x-values: []}
     io.k8s.api.flowcontrol.v1.QueuingConfiguration:
       description: "Settings of the queues for requests that exceed a priority level's concurrency limit."
       type: object
@@ -3936,7 +3936,7 @@ components:
         group: {$ref: "#/components/schemas/io.k8s.api.flowcontrol.v1.GroupSubject", x-pointer: true, x-protobuf: 3, description: "User group to match, when kind is Group."}
         serviceAccount: {$ref: "#/components/schemas/io.k8s.api.flowcontrol.v1.ServiceAccountSubject", x-pointer: true, x-protobuf: 4, description: "ServiceAccount to match, when kind is ServiceAccount."}
     io.k8s.api.flowcontrol.v1.SubjectKind:
-      {type: string, x-values: [User, Group, ServiceAccount]}
+      {type: string, x-values: []}
     io.k8s.api.flowcontrol.v1.UserSubject:
       description: "Matches requests from a user."
       type: object
@@ -4825,7 +4825,7 @@ components:
         capacity: {type: string, format: quantity, x-pointer: true, x-protobuf: 4, description: "Storage capacity that is available for new volumes."}
         maximumVolumeSize: {type: string, format: quantity, x-pointer: true, x-protobuf: 5, description: "Size of the largest volume that can be provisioned."}
     io.k8s.api.storage.v1.FSGroupPolicy:
-      {type: string, x-values: [ReadWriteOnceWithFSType, File, None]}
+      {type: string, x-values: []}
     io.k8s.api.storage.v1.StorageClass:
       description: "Defines how volumes are provisioned for the PersistentVolumeClaims of this class."
       x-resource:
@@ -4922,14 +4922,14 @@ components:
         message: {type: string, x-protobuf: 2, description: "Human-readable description of the error."}
         errorCode: {type: integer, format: int32, x-pointer: true, x-protobuf: 3, x-feature-gate: MutableCSINodeAllocatableCount, description: "The gRPC status code of the error."}
     io.k8s.api.storage.v1.VolumeLifecycleMode:
-      {type: string, x-values: [Persistent, Ephemeral]}
+      {type: string, x-values: []}
     io.k8s.api.storage.v1.VolumeNodeResources:
       description: "Limits for volumes on a node."
       type: object
       properties:
         count: {type: integer, format: int32, x-pointer: true, x-protobuf: 1, description: "Maximum number of this driver's volumes that the node can use at the same time. Unlimited if omitted."}
     io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.ConditionStatus:
-      {type: string, x-values: ["True", "False", Unknown]}
+      {type: string, x-values: []}
     io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.ConversionRequest:
       type: object
       properties:
@@ -4950,7 +4950,7 @@ components:
         request: {$ref: "#/components/schemas/io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.ConversionRequest", x-pointer: true, x-protobuf: 1}
         response: {$ref: "#/components/schemas/io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.ConversionResponse", x-pointer: true, x-protobuf: 2}
     io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.ConversionStrategyType:
-      {type: string, x-values: [None, Webhook]}
+      {type: string, x-values: []}
     io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceColumnDefinition:
       description: "A column that `kubectl get` shows for a custom resource."
       type: object
@@ -4993,7 +4993,7 @@ components:
         message: {type: string, x-protobuf: 5, description: "Human-readable explanation of the condition's status."}
         observedGeneration: {type: integer, format: int64, x-protobuf: 6, x-feature-gate: CRDObservedGenerationTracking, description: "Generation of the object that the condition is based on."}
     io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceDefinitionConditionType:
-      {type: string, x-values: [Established, NamesAccepted, NonStructuralSchema, Terminating, KubernetesAPIApprovalPolicyConformant, StorageMigrating]}
+      {type: string, x-values: []}
     io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceDefinitionNames:
       description: "The names by which a custom resource is known."
       type: object
@@ -5114,7 +5114,7 @@ components:
         x-kubernetes-map-type: {type: string, x-pointer: true, x-protobuf: 43, description: "How objects are merged: granular or atomic."}
         x-kubernetes-validations: {type: array, items: {$ref: "#/components/schemas/io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.ValidationRule"}, x-kubernetes-patch-strategy: merge, x-kubernetes-patch-merge-key: rule, x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [rule], x-protobuf: 44, description: "CEL validation rules that the value must satisfy."}
     io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.ResourceScope:
-      {type: string, x-values: [Cluster, Namespaced]}
+      {type: string, x-values: []}
     io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.SelectableField:
       description: "A field that field selectors may use."
       type: object
@@ -5194,7 +5194,7 @@ components:
         versions: {type: array, items: {type: string}, x-required: true, x-protobuf: 1}
         serverAddressByClientCIDRs: {type: array, items: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.ServerAddressByClientCIDR"}, x-required: true, x-protobuf: 2}
     io.k8s.apimachinery.pkg.apis.meta.v1.CauseType:
-      {type: string, x-values: [NamespaceTerminating, DisruptionBudget, FieldValueNotFound, FieldValueRequired, FieldValueDuplicate, FieldValueInvalid, FieldValueNotSupported, FieldValueForbidden, FieldValueTooLong, FieldValueTooMany, InternalError, FieldValueTypeInvalid, UnexpectedServerResponse, FieldManagerConflict, ResourceVersionTooLarge]}
+      {type: string, x-values: []}
     io.k8s.apimachinery.pkg.apis.meta.v1.Condition:
       description: "A status condition of an object."
       type: object
@@ -5206,7 +5206,7 @@ components:
         reason: {type: string, x-required: true, x-protobuf: 5, description: "Machine-readable reason for the condition's status, as one CamelCase word."}
         message: {type: string, x-required: true, x-protobuf: 6, description: "Human-readable explanation of the condition's status."}
     io.k8s.apimachinery.pkg.apis.meta.v1.ConditionStatus:
-      {type: string, x-values: ["True", "False", Unknown]}
+      {type: string, x-values: []}
     io.k8s.apimachinery.pkg.apis.meta.v1.CreateOptions:
       type: object
       properties:
@@ -5228,9 +5228,9 @@ components:
         dryRun: {type: array, items: {type: string}, x-protobuf: 5, description: "If set to `All`, the request runs every check but persists no change."}
         ignoreStoreReadErrorWithClusterBreakingPotential: {type: boolean, x-pointer: true, x-protobuf: 6, description: "If true, the object is deleted even if it cannot be read from the store. This is dangerous."}
     io.k8s.apimachinery.pkg.apis.meta.v1.DeletionPropagation:
-      {type: string, x-values: [Orphan, Background, Foreground]}
+      {type: string, x-values: []}
     io.k8s.apimachinery.pkg.apis.meta.v1.FieldSelectorOperator:
-      {type: string, x-values: [In, NotIn, Exists, DoesNotExist]}
+      {type: string, x-values: []}
     io.k8s.apimachinery.pkg.apis.meta.v1.FieldSelectorRequirement:
       description: "One requirement of a field selector."
       type: object
@@ -5269,7 +5269,7 @@ components:
         matchLabels: {type: object, additionalProperties: {type: string}, x-protobuf: 1, description: "Labels that must be present with exactly these values."}
         matchExpressions: {type: array, items: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.LabelSelectorRequirement"}, x-protobuf: 2, description: "Label requirements, all of which an object must meet."}
     io.k8s.apimachinery.pkg.apis.meta.v1.LabelSelectorOperator:
-      {type: string, x-values: [In, NotIn, Exists, DoesNotExist]}
+      {type: string, x-values: []}
     io.k8s.apimachinery.pkg.apis.meta.v1.LabelSelectorRequirement:
       description: "One requirement of a label selector."
       type: object
@@ -5313,7 +5313,7 @@ components:
         fieldsV1: {x-any: fields-v1, x-pointer: true, x-protobuf: 7, description: "Fields that the manager owns, as a tree of path elements."}
         subresource: {type: string, x-protobuf: 8, description: "Subresource through which the fields were written. Empty for the main resource."}
     io.k8s.apimachinery.pkg.apis.meta.v1.ManagedFieldsOperationType:
-      {type: string, x-values: [Apply, Update]}
+      {type: string, x-values: []}
     io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta:
       description: "Metadata of every stored object, such as its name, labels, owners and timestamps."
       type: object
@@ -5405,7 +5405,7 @@ components:
         causes: {type: array, items: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.StatusCause"}, x-protobuf: 4}
         retryAfterSeconds: {type: integer, format: int32, x-protobuf: 5}
     io.k8s.apimachinery.pkg.apis.meta.v1.StatusReason:
-      {type: string, x-values: ["", Unauthorized, Forbidden, NotFound, AlreadyExists, Conflict, Gone, Invalid, ServerTimeout, StorageReadError, Timeout, TooManyRequests, BadRequest, MethodNotAllowed, NotAcceptable, RequestEntityTooLarge, UnsupportedMediaType, InternalError, Expired, ServiceUnavailable]}
+      {type: string, x-values: []}
     io.k8s.apimachinery.pkg.apis.meta.v1.Table:
       type: object
       properties:
@@ -5475,7 +5475,7 @@ components:
         reason: {type: string, x-protobuf: 4, description: "Machine-readable reason for the condition's status, as one CamelCase word."}
         message: {type: string, x-protobuf: 5, description: "Human-readable explanation of the condition's status."}
     io.k8s.kube-aggregator.pkg.apis.apiregistration.v1.APIServiceConditionType:
-      {type: string, x-values: [Available]}
+      {type: string, x-values: []}
     io.k8s.kube-aggregator.pkg.apis.apiregistration.v1.APIServiceSpec:
       type: object
       description: "The group and version of an APIService, and its server."
@@ -5493,7 +5493,7 @@ components:
       properties:
         conditions: {type: array, items: {$ref: "#/components/schemas/io.k8s.kube-aggregator.pkg.apis.apiregistration.v1.APIServiceCondition"}, x-kubernetes-patch-strategy: merge, x-kubernetes-patch-merge-key: type, x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [type], x-protobuf: 1, description: "Status conditions of the APIService. The Available condition reports whether its server responds."}
     io.k8s.kube-aggregator.pkg.apis.apiregistration.v1.ConditionStatus:
-      {type: string, x-values: ["True", "False", Unknown]}
+      {type: string, x-values: []}
     io.k8s.kube-aggregator.pkg.apis.apiregistration.v1.ServiceReference:
       type: object
       description: "The Service behind an APIService."

@@ -203,7 +203,7 @@ Schema read_schema(const std::string& name, const YAML::Node& node) {
   return schema;
 }
 
-// References to string aliases become strings with known values; all others must resolve.
+// References to string aliases become strings with their `enum`; all others must resolve.
 void resolve(Catalogue& catalogue, const Aliases& aliases) {
   for (Schema& schema : catalogue.schemas) {
     for (Field& field : schema.fields) {

@@ -52,6 +52,11 @@ json::Value wrap_reference(json::Value schema, Dialect dialect) {
 
 json::Value field_schema(const Field& field, Dialect dialect) {
   json::Value element = scalar_schema(field, dialect);
+  if (!field.values.empty()) {
+    json::Value values = json::Value::array();
+    for (const std::string_view value : field.values) values.push_back(value);
+    element.set("enum", std::move(values));
+  }
   json::Value out;
   switch (field.container) {
     case Container::kOne:
@@ -80,11 +85,6 @@ json::Value field_schema(const Field& field, Dialect dialect) {
   if (!field.description.empty() && !repeated) out.set("description", field.description);
   if (!field.default_json.empty()) {
     if (auto value = json::parse(field.default_json); value.ok()) out.set("default", *value);
-  }
-  if (!field.values.empty() && field.container == Container::kOne) {
-    json::Value values = json::Value::array();
-    for (const std::string_view value : field.values) values.push_back(value);
-    out.set("enum", std::move(values));
   }
   if (field.patch_merge || field.patch_retain_keys) {
     out.set("x-kubernetes-patch-strategy",

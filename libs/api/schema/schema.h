@@ -62,7 +62,7 @@ struct Field {
   bool map_atomic = false;                   // x-kubernetes-map-type: atomic (struct or map)
   bool map_granular = false;                 // overrides the map_atomic of `type`
   std::string_view default_json;             // static default, JSON text; empty: none
-  std::span<const std::string_view> values;  // known values of a string enumeration; not exhaustive
+  std::span<const std::string_view> values;  // the `enum` that OpenAPI publishes for a string
   std::int32_t protobuf_number = 0;          // 0: not in protobuf
   std::int32_t protobuf_inline = 0;          // number of the inlined message that holds it; 0: direct
   std::string_view description;

@@ -172,7 +172,12 @@ api::ApiResult<json::Value> decode_object(const schema::Resource& resource, std:
   json::Value object;
   if (type == BodyType::kJson) {
     Result<json::Value> parsed = parse_json(body, wanted);
-    if (!parsed.ok()) return api::bad_request("the body is not valid JSON: " + parsed.error().message);
+    if (!parsed.ok()) {
+      const std::string& why = parsed.error().message;
+      const bool is_deep = why.find("exceeded max depth") != std::string::npos;
+      return api::bad_request((is_deep ? "the body is nested too deeply: " : "the body is not valid JSON: ") +
+                              why);
+    }
     object = std::move(*parsed);
   } else if (type == BodyType::kYaml) {
     yaml::ParseOptions options;
