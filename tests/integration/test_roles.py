@@ -3,6 +3,7 @@ from backends import *
 from permissions import facts_of, read_facts, write_facts
 
 RBAC = "/apis/rbac.authorization.k8s.io/v1"
+ADMISSION = "/apis/admissionregistration.k8s.io/v1"
 MANAGER = f"{RBAC}/clusterroles/system:kube-controller-manager"
 MERGE = {"Content-Type": "application/merge-patch+json"}
 
@@ -10,6 +11,12 @@ MERGE = {"Content-Type": "application/merge-patch+json"}
 def served_facts(s):
     return facts_of({**item, "kind": kind} for kind in ("ClusterRole", "ClusterRoleBinding", "Role", "RoleBinding")
                     for item in s.call("GET", f"{RBAC}/{kind.lower()}s").json()["items"])
+
+
+def grant_to_manager(s, verb, resource):
+    created(s, f"{RBAC}/clusterroles", {"metadata": {"name": "more"}, "rules": [{"verbs": [verb], "apiGroups": [""], "resources": [resource]}]})
+    created(s, f"{RBAC}/clusterrolebindings", {"metadata": {"name": "more"}, "roleRef": {"kind": "ClusterRole", "name": "more"},
+                                               "subjects": [{"kind": "User", "name": "system:kube-controller-manager"}]})
 
 
 def test_the_default_roles_are_those_of_kubernetes(s):
@@ -69,6 +76,71 @@ def test_the_controller_manager_cannot_do_what_no_controller_does(s):
         equal(s.call("PATCH", f"{RBAC}/{path}", {"metadata": {"finalizers": ["orphan"]}}, MERGE, manager).status, 200, f"a finalizer of {path}")
     subjects = {"subjects": [{"kind": "User", "name": "eve"}]}
     equal(s.call("PATCH", f"{RBAC}/clusterrolebindings/cluster-admin", subjects, MERGE, manager).status, 403, "a new administrator")
+
+
+def test_the_controller_manager_patches_only_the_fields_of_its_controllers(s):
+    manager, default = s.tls("controller-manager-client"), "/api/v1/namespaces/default"
+
+    def patch(path, change, kind="merge-patch+json"):
+        return s.call("PATCH", path, change, {"Content-Type": f"application/{kind}"}, manager).status
+
+    def new(path, name, **body):
+        created(s, path, {"metadata": {"name": name}, **body})
+        return f"{path}/{name}"
+
+    pod = {"metadata": {"labels": {"a": "b"}}, "spec": {"containers": [{"name": "c", "image": "i"}]}}
+    hooks, config = new(f"{ADMISSION}/validatingwebhookconfigurations", "h"), new(MAPS, "m", data={"a": "b"})
+    secret = new(f"{default}/secrets", "s")
+    deployment = new("/apis/apps/v1/namespaces/default/deployments", "d", spec={"selector": {"matchLabels": {"a": "b"}}, "template": pod})
+    service, node = new(f"{default}/services", "s", spec={"ports": [{"port": 80}]}), new("/api/v1/nodes", "n")
+    owner = {"apiVersion": "v1", "kind": "Node", "name": "n", "uid": "1"}
+    label = {"metadata": {"labels": {"pod-security.kubernetes.io/enforce": "privileged"}}}
+    rollout = {"spec": {"template": {"metadata": {"annotations": {"coxswain.io/config-changed-at": "now"}}}}}
+    for path, change in ((hooks, {"webhooks": []}), (config, {"data": {"a": "c"}}), (secret, {"data": {"token": "YQ=="}}),
+                         (secret, {"metadata": {"annotations": {"coxswain.io/nodes-left": "9"}}}), (default, label), (f"{default}/status", label),
+                         (node, label), (service, {"spec": {"selector": {"a": "b"}}}), (f"{service}/status", {"status": {}}),
+                         ("/apis/apiregistration.k8s.io/v1/apiservices/v1.apps", {"spec": {"versionPriority": 1}}),
+                         (deployment, {"spec": {"template": pod}}), (deployment, {"spec": {"template": {"metadata": {"annotations": None}}}}),
+                         (config, {"metadata": {"managedFields": [{}]}}), (config, {"metadata": {"finalizers": []}, "data": None})):
+        equal(patch(path, change), 403, f"{change} for {path}")
+    named = {"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": "m"}}
+    for kind, change in (("json-patch+json", [{"op": "remove", "path": "/data"}]), ("apply-patch+yaml", named),
+                         ("strategic-merge-patch+json", {"$retainKeys": ["apiVersion", "kind", "metadata"]}),
+                         ("strategic-merge-patch+json", {"metadata": {"$patch": "replace", "finalizers": []}})):
+        equal(patch(f"{config}?fieldManager=m", change, kind), 403, f"{change} as {kind}")
+    equal([patch(deployment, rollout), patch(f"{deployment}/scale", {"spec": {"replicas": 2}})], [200, 200], "a rollout, and the autoscaler")
+    for path in hooks, config, secret, deployment, service, node:
+        equal(patch(path, {"metadata": {"ownerReferences": [owner], "finalizers": ["orphan"]}}), 200, f"the garbage collector at {path}")
+
+    rule = {"apiGroups": [""], "apiVersions": ["v1"], "operations": ["UPDATE"], "resources": ["configmaps"]}
+    mutation = {"patchType": "ApplyConfiguration", "applyConfiguration": {"expression": "Object{data: {'a': 'mutated'}}"}}
+    new(f"{ADMISSION}/mutatingadmissionpolicies", "p", spec={"matchConstraints": {"resourceRules": [rule]}, "mutations": [mutation],
+                                                             "reinvocationPolicy": "IfNeeded"})
+    new(f"{ADMISSION}/mutatingadmissionpolicybindings", "p", spec={"policyName": "p"})
+    equal((patch(config, {"metadata": {"ownerReferences": None}}), s.call("GET", config).json()["data"]), (200, {"a": "mutated"}),
+          "the garbage collector, while a policy changes the object")
+    grant_to_manager(s, "update", "configmaps")
+    wait_until("a role lifts the limit", 30, lambda: patch(config, {"data": {"b": "c"}}) == 200, 0.02)
+
+
+def test_the_controller_manager_gets_tokens_only_for_token_secrets(s):
+    manager, default = s.tls("controller-manager-client"), "/api/v1/namespaces/default"
+
+    def token(account, secret=None):
+        spec = {"boundObjectRef": {"apiVersion": "v1", "kind": "Secret", "name": secret}} if secret else {}
+        return s.call("POST", f"{default}/serviceaccounts/{account}/token", {"spec": spec}, context=manager).status
+
+    def of(account):
+        return {"annotations": {"kubernetes.io/service-account.name": account}}
+
+    for account in "weak", "strong":
+        created(s, f"{default}/serviceaccounts", {"metadata": {"name": account}})
+    created(s, f"{default}/secrets", {"metadata": {"name": "token", **of("weak")}, "type": "kubernetes.io/service-account-token"})
+    created(s, f"{default}/secrets", {"metadata": {"name": "opaque", **of("strong")}})
+    equal([token("weak"), token("strong", "token"), token("strong", "opaque"), token("weak", "token")], [403, 403, 403, 201], "the requests")
+    equal(s.call("PATCH", f"{default}/secrets/token", {"metadata": of("strong")}, MERGE, manager).status, 403, "another account for the Secret")
+    grant_to_manager(s, "create", "secrets")
+    wait_until("a role lifts the limit", 30, lambda: token("strong") == 201, 0.02)
 
 
 def test_the_refusal_of_a_daemon_is_noticed(s):

@@ -85,16 +85,6 @@ bool is_permitted(const Call& call, const UserInfo& user, const Access& access, 
   return call.core.node_relations->find(*call.catalogue, *node_of(user), access);
 }
 
-// A daemon that lacks a permission may only retry in silence. The tests look for this message, too.
-void warn_if_daemon(const Call& call, const http::Request& head, const std::string& refusal) {
-  static LogThrottle throttle(10'000);
-  if (!head.peer.common_name.starts_with("system:") || call.impersonator != nullptr || !throttle.due())
-    return;
-  log_warning("a component of the cluster lacks a permission",
-              {{"agent", std::string(http::find_header(head.headers, "User-Agent").substr(0, 64))},
-               {"error", refusal.substr(0, 512)}});
-}
-
 // The past revision that a list reads or that a watch continues from, or 0 for the current state.
 store::Revision past_revision_of(const RequestInfo& info, const http::Request& request) {
   const bool is_watch = info.verb == "watch";
@@ -149,6 +139,21 @@ bool reaches_into_pod(const RequestInfo& info, const http::Request& head) {
 
 bool is_administrator(const UserInfo& user) {
   return std::find(user.groups.begin(), user.groups.end(), "system:masters") != user.groups.end();
+}
+
+void warn_if_daemon(const Call& call, const http::Request& head, const std::string& refusal) {
+  static LogThrottle throttle(10'000);
+  if (!head.peer.common_name.starts_with("system:") || call.impersonator != nullptr || !throttle.due())
+    return;
+  log_warning("a component of the cluster lacks a permission",
+              {{"agent", std::string(http::find_header(head.headers, "User-Agent").substr(0, 64))},
+               {"error", refusal.substr(0, 512)}});
+}
+
+// The authorization webhook is not asked, because the controllers must work while it is down.
+bool is_limited_to_controllers(const Call& call, const Access& wider) {
+  return call.user.name == pki::kControllerManagerUser && call.core.options.authorize &&
+         !is_administrator(call.user) && !call.core.roles.allows(call.user, wider);
 }
 
 bool may(const Call& call, const UserInfo& user, const Access& access) {

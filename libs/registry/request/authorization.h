@@ -21,6 +21,14 @@ bool reaches_into_pod(const RequestInfo& info, const http::Request& head);
 
 bool is_administrator(const UserInfo& user);
 
+// A daemon that lacks a permission may only retry in silence, so this logs it. The tests look for the
+// message.
+void warn_if_daemon(const Call& call, const http::Request& head, const std::string& refusal);
+
+// Whether the caller is the controller-manager, and may use its verb only as the controllers do (decision
+// 0069). A role that allows `wider`, which would have the same effect, lifts that limit.
+bool is_limited_to_controllers(const Call& call, const Access& wider);
+
 // Whether `user` is authorized for `access`, which may differ from the request. A false result is provisional
 // if has_open_review() is true (webhook_reviews.h).
 bool may(const Call& call, const UserInfo& user, const Access& access);

@@ -1,5 +1,7 @@
 // PATCH: JSON patch, merge patch, strategic merge patch or server-side apply, on the object or its status.
+#include "libs/registry/authorization/controller_access.h"
 #include "libs/registry/documents/stored_managers.h"
+#include "libs/registry/request/authorization.h"
 #include "libs/registry/request/respond.h"
 #include "libs/registry/write/apply.h"
 #include "libs/registry/write/body.h"
@@ -23,9 +25,32 @@ api::Status without_quoted_patch(api::Status error) {
   return error;
 }
 
+// The controller-manager may patch every kind, but only the fields that its controllers write.
+api::ApiResult<void> check_controller_patch(const Attempt& attempt, PatchType type) {
+  const Call& call = attempt.call;
+  Access update = access_to(call.info, call.info.name);
+  update.verb = "update";
+  if (!is_limited_to_controllers(call, update)) return {};
+  std::string why =
+      "the controller-manager may send only a JSON object as a merge patch or a strategic merge patch";
+  if (type == PatchType::kMerge || type == PatchType::kStrategic) {
+    if (const Result<json::Value> patch = parse_json(call.request().body, nullptr);
+        patch.ok() && patch->is_object()) {
+      const std::optional<std::string> field = field_beyond_controllers(update, attempt.old, *patch);
+      if (!field) return {};
+      why = "the controller-manager may not patch the field " + json::write(*field) +
+            ", which no controller writes";
+    }
+  }
+  why += ": use another user, or a role with the verb \"update\"";
+  warn_if_daemon(call, call.request(), call.info.resource + ": " + why);
+  return api::forbidden(call.group_resource(), attempt.operation.name, why);
+}
+
 api::ApiResult<void> decode(Attempt& attempt, PatchType type, FieldValidation validation) {
+  if (type != PatchType::kApply) COX_RETURN_IF_ERROR(read_old(attempt));
+  COX_RETURN_IF_ERROR(check_controller_patch(attempt, type));
   if (type == PatchType::kApply) return decode_apply(attempt);
-  COX_RETURN_IF_ERROR(read_old(attempt));
   const std::string& patch = attempt.call.request().body;
   json::Value& object = attempt.operation.object;
   std::vector<std::string> mistakes;

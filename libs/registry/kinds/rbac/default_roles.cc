@@ -160,7 +160,8 @@ constexpr Line kLines[] = {
     {"system:kube-scheduler", "get,list,watch,patch,update", "resource.k8s.io", "resourceclaims/status"},
 
     // The controller-manager has one role for all of its controllers (decision 0069). The garbage collector
-    // and the namespace controller need the first rule. request/authorization.cc limits its subresources.
+    // and the namespace controller need the first rule. request/authorization.cc limits its subresources,
+    // authorization/controller_access.cc its patches, and subresources/serviceaccounts/token.cc its tokens.
     {kManagerRole, "get,list,watch,patch,delete,deletecollection", "*", "*"},
     {kManagerRole, "update", "*", "*/scale"},
     {kManagerRole, "create", "core", "pods,nodes,endpoints,events,configmaps"},

@@ -10,6 +10,7 @@
 #include "libs/registry/audit/record.h"
 #include "libs/registry/authorization/node_access.h"
 #include "libs/registry/documents/stored_object.h"
+#include "libs/registry/request/authorization.h"
 #include "libs/registry/request/fairness.h"
 #include "libs/registry/request/recent_access.h"
 #include "libs/registry/request/respond.h"
@@ -24,13 +25,19 @@ namespace {
 constexpr std::int64_t kDefaultSeconds = 3600, kLeastSeconds = 600, kMostSeconds = std::int64_t{1} << 32;
 constexpr std::size_t kMostAudiences = 100;
 
+api::ApiResult<store::EntryPtr> find_entry(const Call& call, const std::string& resource,
+                                           const std::string& name) {
+  const std::string ns = resource == "nodes" ? "" : call.info.ns + "/";
+  Result<store::EntryPtr> entry = call.core.store.get("/registry/core/" + resource + "/" + ns + name);
+  if (!entry.ok()) return status_of_read_error(entry.error(), {"", resource}, name);
+  return *std::move(entry);
+}
+
 // Returns only the fields that a token depends on. A user decides how large a pod is and how many tokens it
 // needs, but its node pays for the requests.
 api::ApiResult<json::Value> find_object(const Call& call, const std::string& resource,
                                         const std::string& name) {
-  const std::string ns = resource == "nodes" ? "" : call.info.ns + "/";
-  const Result<store::EntryPtr> entry = call.core.store.get("/registry/core/" + resource + "/" + ns + name);
-  if (!entry.ok()) return status_of_read_error(entry.error(), {"", resource}, name);
+  COX_ASSIGN_OR_RETURN(const store::EntryPtr entry, find_entry(call, resource, name));
   static const json::Projection kFields = [] {
     json::Projection fields;
     for (const char* path : {"metadata.uid", "spec.nodeName", "spec.serviceAccountName",
@@ -39,7 +46,7 @@ api::ApiResult<json::Value> find_object(const Call& call, const std::string& res
     return fields;
   }();
   std::string text;
-  kFields.copy((*entry)->value, text);
+  kFields.copy(entry->value, text);
   return decode_stored(text);
 }
 
@@ -79,6 +86,24 @@ api::ApiResult<void> check_pod_is_on_node(const Call& call, const json::Value& r
       pod->get_string_path({"spec", "serviceAccountName"}) == call.info.name)
     return {};
   return refuse("the node has no such pod with this service account");
+}
+
+// The controller-manager needs tokens only to fill token Secrets, which it can neither create nor assign to
+// another account. Some accounts of kube-system have more permissions than it has.
+api::ApiResult<void> check_secret_names_account(const Call& call, const json::Value& request) {
+  if (request.get_string_path({"spec", "boundObjectRef", "kind"}) == "Secret") {
+    const std::string name = request.get_string_path({"spec", "boundObjectRef", "name"});
+    COX_ASSIGN_OR_RETURN(const store::EntryPtr entry, find_entry(call, "secrets", name));
+    COX_ASSIGN_OR_RETURN(const json::Value secret, decode_stored(*entry));
+    if (secret.get_string("type") == "kubernetes.io/service-account-token" &&
+        secret.get_string_path({"metadata", "annotations", "kubernetes.io/service-account.name"}) ==
+            call.info.name)
+      return {};
+  }
+  return api::forbidden(
+      {"", "serviceaccounts"}, call.info.name,
+      "the controller-manager may request only a token that is bound to a token Secret of this "
+      "account: use another user, or a role that allows it to create Secrets");
 }
 
 api::ApiResult<void> bind_to_pod(const Call& call, const json::Value& request, const json::Value& pod,
@@ -161,6 +186,8 @@ api::ApiResult<json::Value> make(const Call& call) {
   COX_ASSIGN_OR_RETURN(json::Value request,
                        read_subresource_body(call, "io.k8s.api.authentication.v1.TokenRequest"));
   if (const auto node = node_of(call.user)) COX_RETURN_IF_ERROR(check_pod_is_on_node(call, request, *node));
+  if (is_limited_to_controllers(call, {.verb = "create", .resource = "secrets", .ns = call.info.ns}))
+    COX_RETURN_IF_ERROR(check_secret_names_account(call, request));
   COX_ASSIGN_OR_RETURN(const json::Value account, find_object(call, "serviceaccounts", call.info.name));
   TokenClaims claims;
   claims.id = make_uuid(call.core.random);
